@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import sqlite3
 
 import pytest
@@ -34,7 +35,8 @@ def test_one_slowed_one_sped_up_each_named(project):
     head = project.git("rev-parse", "HEAD")
     assert f"swarmperf profile first --base {base[:10]} --head {head[:10]}\n" in told.out, "HEAD is another commit later"
     assert f"swarmperf bisect first {base[:10]} {head[:10]}\n" in told.out
-    assert "as long: 2 commits" in project.call("log").out, "none of them is to be blamed unseen"
+    # Twice the work is measured as a little less or a little more than twice the time, and the wording changes right there.
+    assert re.search(r"first (is \d+ % slower|takes \S+ times as long): 2 commits\n", project.call("log").out), "none of them is to be blamed unseen"
 
 
 def test_a_confirmed_change_is_that_of_the_medians_beside_it(project):
