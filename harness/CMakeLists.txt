@@ -47,16 +47,17 @@ target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/schema.cpp)
 set_source_files_properties(runs/stored.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 cmake_language(DEFER CALL unity harness)
 
-# So are the files that give benchmarks of Go their clock.
+# So are the files that are added to Go's package "testing".
 set(go_texts)
-foreach(go_file own_time own_time_elsewhere)
-  set(go_path ${CMAKE_CURRENT_SOURCE_DIR}/suite/fair_clock/go/${go_file}.go)
+foreach(go_place fair_clock/go/own_time fair_clock/go/own_time_elsewhere heap_offset/own_heap)
+  set(go_path ${CMAKE_CURRENT_SOURCE_DIR}/suite/${go_place}.go)
+  get_filename_component(go_file ${go_place} NAME)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${go_path})
   file(READ ${go_path} go_text)
   string(APPEND go_texts "{\"${go_file}.go\", R\"go(${go_text})go\"},\n")
 endforeach()
 file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp CONTENT
-"#include \"harness/suite/fair_clock/go/sources.h\"\nnamespace harness {\nconst std::array<std::pair<std::string, std::string_view>, 2> go_clock_sources = {{\n@go_texts@}};\n}\n" @ONLY)
+"#include \"harness/suite/fair_clock/go/sources.h\"\nnamespace harness {\nconst std::array<std::pair<std::string, std::string_view>, 3> go_clock_sources = {{\n@go_texts@}};\n}\n" @ONLY)
 target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp)
 
 installed_library(harness harness)
@@ -205,18 +206,20 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
   target_link_options(swarmperf-launch PRIVATE ${launch_options})
   add_dependencies(swarmperf swarmperf-launch)
 
-  # The clock of programs that share a core is loaded into them. It names no library either, so that it fits every C library.
+  # These libraries are loaded into suites: the clock of programs that share a core, and the one that moves the heap. They name no
+  # library either, so that they fit every C library.
   file(GLOB clock_sources CONFIGURE_DEPENDS suite/fair_clock/*.cpp)
   list(FILTER clock_sources EXCLUDE REGEX "\\.test\\.cpp$")
   add_library(swarmperf-clock MODULE ${clock_sources})
-  set_target_properties(swarmperf-clock PROPERTIES PREFIX "" CXX_VISIBILITY_PRESET hidden
-                                                   LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
-  set(clock_options -nostdlib -fno-sanitize=all)
-  target_compile_options(swarmperf-clock PRIVATE -O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics -fno-stack-protector
-                                                 -ftls-model=initial-exec ${clock_options})
-  # In place of all others: packages link what is a program statically.
-  set_target_properties(swarmperf-clock PROPERTIES LINK_OPTIONS "-nostdlib;-fno-sanitize=all;-Wl,-z,lazy")
-  add_dependencies(swarmperf swarmperf-clock)
+  add_library(swarmperf-heap MODULE suite/heap_offset/main.cpp)
+  foreach(library swarmperf-clock swarmperf-heap)
+    set_target_properties(${library} PROPERTIES PREFIX "" CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
+    target_compile_options(${library} PRIVATE -O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics -fno-stack-protector
+                                              -ftls-model=initial-exec -nostdlib -fno-sanitize=all)
+    # In place of all others: packages link what is a program statically.
+    set_target_properties(${library} PROPERTIES LINK_OPTIONS "-nostdlib;-fno-sanitize=all;-Wl,-z,lazy")
+    add_dependencies(swarmperf ${library})
+  endforeach()
 endif()
 
 # The control suite stands beside swarmperf: a session without it says so.
@@ -310,5 +313,5 @@ set_source_files_properties(unchanged/reach.test.cpp code/trapped_copy.test.cpp 
 add_dependencies(harness_tests stranger odd_names habits odd_suite swarmperf-control clock_probe
                  waits_first old_versions cannot_wait libjvm)
 if(TARGET swarmperf-clock)
-  add_dependencies(harness_tests swarmperf-clock)
+  add_dependencies(harness_tests swarmperf-clock swarmperf-heap)
 endif()

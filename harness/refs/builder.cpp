@@ -41,6 +41,10 @@ constexpr const char* obstacle_ending = ".no-layouts";
 // Part of a build's key: an older swarmperf replaced the project's flags, and make doesn't compile again for new flags.
 constexpr const char* watched_links = "links are watched, and scripts add our flags";
 
+bool has_go(const Config& config) {
+  return std::ranges::any_of(config.suites, [](const SuiteSpec& suite) { return suite.kind == SuiteKind::go; });
+}
+
 // A path in the work tree would be the same program on both sides, whatever was built.
 void refuse_work_tree(const std::vector<SuiteSpec>& suites, const fs::path& root) {
   for (const SuiteSpec& suite : suites) {
@@ -95,15 +99,10 @@ struct Job {
     if (std::ranges::any_of(config.build.commands, installs)) remove_packed(source.root.string());
   }
 
-  bool has_go() const {
-    return std::any_of(config.suites.begin(), config.suites.end(),
-                       [](const SuiteSpec& suite) { return suite.kind == SuiteKind::go; });
-  }
-
   // The variables for this command, with the clock for a shared core, which is built into Go programs.
   std::map<std::string, std::string> all_variables(const std::string& command = "") const {
     std::map<std::string, std::string> all = variables;
-    if (const std::string flags = has_go() ? go_flags(source.folder) : ""; !flags.empty()) all["GOFLAGS"] = flags;
+    if (const std::string flags = has_go(config) ? go_flags(source.folder) : ""; !flags.empty()) all["GOFLAGS"] = flags;
     if (links) links->add_to(all, command);
     return all;
   }
@@ -261,7 +260,7 @@ struct Job {
   // keep_links(): make and cargo leave nothing else that tells it.
   void record_code(const Place& kept) const {
     GoListing go;
-    if (has_go()) go = list_go_code(source.root, source.folder, config.build.commands, all_variables());
+    if (has_go(config)) go = list_go_code(source.root, source.folder, config.build.commands, all_variables());
     for (const std::string& executable : executables(kept)) {
       const std::string built = (source.folder / executable).lexically_normal(),
                         inputs = link_inputs_of(kept.folder / executable, Linker::lld);
@@ -371,6 +370,7 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
   identity += "without committed programs";  // an older version kept builds with them
   // Builds that an older version kept have only one layout.
   if (watches_links(layout, recipe)) identity += watched_links;
+  if (has_go(config)) identity += go_additions();  // another version of swarmperf may have added other code
 
   Built built;
   built.build.key = hash_text(identity);

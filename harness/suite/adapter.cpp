@@ -124,6 +124,7 @@ Listing list_adapted(const SuiteSpec& suite) {
   if (const std::string ended = why_ended(adapter, outcome); !ended.empty()) fail(ended);
   Listing listing;
   listing.lane = adapter.lane;
+  listing.loads_libraries = listed.loads_clock;
   listing.start_s = double(outcome.elapsed_ns) * 1e-9;
   listing.takes_several = adapter.takes_several;
   listing.measures_all = adapter.measures_all;

@@ -51,6 +51,12 @@ std::string with_own_time(const std::string& source) {
   return changed == source ? "" : changed;
 }
 
+std::string go_additions() {
+  std::string all;
+  for (const auto& [name, text] : go_clock_sources) all += text;
+  return all;
+}
+
 std::string go_flags(const std::string& folder) {
   Command command;
   command.arguments = {"go", "env", "GOROOT", "GOMODCACHE", "GOVERSION", "GOFLAGS"};

@@ -1,6 +1,6 @@
-// Gives benchmarks of Go the clock of fair_clock/, which their programs cannot load: the go tool replaces a file of
-// Go's own package "testing" while it builds (`go help build`, -overlay). Nothing that is installed or checked in
-// changes.
+// Gives benchmarks of Go the clock of fair_clock/ and the offset of heap_offset.h, which their programs cannot load:
+// the go tool replaces and adds files of Go's own package "testing" while it builds (`go help build`, -overlay).
+// Nothing that is installed or checked in changes.
 #pragma once
 
 #include <string>
@@ -11,6 +11,9 @@ namespace harness {
 // cannot be had: without the go tool, before Go 1.16, with one that it fetched for the project, with an -overlay of
 // somebody's own, and where "testing" is not written as expected.
 std::string go_flags(const std::string& folder);
+
+// The text of all files that these flags add.
+std::string go_additions();
 
 // What times benchmarks in a file of "testing", by the new clock; "" where nothing does.
 std::string with_own_time(const std::string& source);

@@ -2,45 +2,29 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdlib>
-#include <filesystem>
 #include <fstream>
 #include <vector>
 
 #include "harness/suite/fair_clock/self_check.h"
 #include "harness/suite/fair_clock/summary.h"
-#include "harness/suite/machine.h"
+#include "harness/suite/preloaded.h"
 #include "harness/suite/temporary.h"
 
 namespace harness {
 namespace {
 
-constexpr const char* preload = "LD_PRELOAD";
+constexpr const char* clock_library = "swarmperf-clock.so";
 
 // Shares of the processor time of the busiest thread. The one that measures may wait for others for as long as leaves
 // its times right within 3 %. Others may compute beside the busiest: compilers and collectors of a runtime do. Above a
 // half, the work is most likely shared out among threads, which one core would slow down.
 constexpr double most_blocked = 0.03, most_beside = 0.5;
 
-const std::string& library() {
-  static const std::string path = beside_this_executable("swarmperf-clock.so");
-  return path;
-}
-
-// The variable separates paths by blanks and colons, and has no way to quote them.
-std::string without_separators(const std::string& path, const std::string& folder) {
-  if (path.find_first_of(" :") == std::string::npos) return path;
-  std::string link = folder + "/clock.so";
-  std::error_code none;
-  std::filesystem::create_symlink(path, link, none);
-  return link;
-}
-
 // The clock needs dlsym(). Before glibc 2.34 that has a library of its own, which not every program loads; newer ones
 // have an empty one in its place. Which of them a program uses is not known here.
-constexpr const char* with_dlsym = ":libdl.so.2";
+constexpr const char* with_dlsym = "libdl.so.2";
 // The same goes for threads and timers, which the self-check needs.
-constexpr const char* with_threads = ":libpthread.so.0:librt.so.1";
+constexpr const char* with_threads = "libpthread.so.0:librt.so.1";
 
 // Gives the command the path of a new file that processes add lines to.
 void name_file(Command& command, const char* variable, const std::string& path) {
@@ -70,16 +54,17 @@ bool is_of_one_thread(double ran_ns, double blocked_ns, double others_ns) {
 
 }  // namespace
 
-bool has_shared_core_clock() { return !library().empty() && std::getenv(preload) == nullptr; }
+bool has_shared_core_clock() { return can_preload(clock_library); }
 
 void load_shared_core_clock(Command& command, const std::string& folder) {
-  command.added[preload] = without_separators(library(), folder) + with_dlsym;
+  preload(command, clock_library, folder);
+  preload_installed(command, with_dlsym);
   name_file(command, fair_clock::summary_variable, folder + "/summary");
 }
 
 void unload_shared_core_clock(Command& command) {
   if (!loads_shared_core_clock(command)) return;
-  command.added.erase(preload);
+  for (const char* library : {clock_library, with_dlsym}) preload_no_more(command, library);
   command.added.erase(fair_clock::summary_variable);
 }
 
@@ -124,7 +109,7 @@ bool has_right_clock(int core) {
   command.arguments = {"/bin/sh", "-c", ":"};
   command.cores = {core};
   load_shared_core_clock(command, folder.path);
-  command.added[preload] += with_threads;
+  preload_installed(command, with_threads);
   name_file(command, fair_clock::check_variable, folder.path + "/check");
   run_all(std::vector(processes, command), std::vector(processes, limits));
   std::vector<double> ratios;

@@ -15,6 +15,7 @@
 #include "harness/suite/doubled.h"
 #include "harness/suite/freed_memory.h"
 #include "harness/suite/google_benchmark.h"
+#include "harness/suite/heap_offset.h"
 #include "harness/suite/last_words.h"
 #include "harness/suite/printed_numbers.h"
 #include "harness/suite/same_seed.h"
@@ -167,6 +168,7 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
   const RunWithClock listed = run_with_clock(command, limits);
   const Outcome& outcome = listed.outcome;
   listing.start_s = double(outcome.elapsed_ns) * 1e-9;
+  listing.loads_libraries = listed.loads_clock;
   // An executable without a bench.toml has its own name already.
   const bool is_named = suite.name != std::filesystem::path(suite.command[0]).filename();
   const auto fail = [&](const std::string& what) {
@@ -237,12 +239,15 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
   command_.added["SWARMPERF_PADDING"] = std::string(request_.seed % max_padding_bytes, 'x');
   if (request_.same_seed) seed_tables(command_, *request_.same_seed);
   const bool shares_by_clock = shares_core_by_clock(request_);
-  if (shares_by_clock || suite.kind != SuiteKind::benchmark) folder_ = std::make_unique<const TemporaryFolder>();
+  const bool moves_heap = request_.same_seed && listing.loads_libraries;
+  if (shares_by_clock || moves_heap || suite.kind != SuiteKind::benchmark)
+    folder_ = std::make_unique<const TemporaryFolder>();
   if (suite.kind == SuiteKind::command) {  // a whole program is measured as its users have it
     if (shares_by_clock) ask_for_waiting(command_, folder_->path);
     return;
   }
   if (shares_by_clock) load_shared_core_clock(command_, folder_->path);
+  if (moves_heap) move_heap(command_, *request_.same_seed, folder_->path);
   if (suite.kind == SuiteKind::metric) {
     command_.output = Command::Keep::whole;
     return;

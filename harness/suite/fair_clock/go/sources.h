@@ -1,4 +1,4 @@
-// The files of this folder that end in .go, as CMake writes them into the program.
+// The files that are added to Go's package "testing", as CMake writes them into the program.
 #pragma once
 
 #include <array>
@@ -8,6 +8,6 @@
 
 namespace harness {
 
-extern const std::array<std::pair<std::string, std::string_view>, 2> go_clock_sources;  // name and text
+extern const std::array<std::pair<std::string, std::string_view>, 3> go_clock_sources;  // name and text
 
 }  // namespace harness

@@ -1,0 +1,82 @@
+"""Both versions of a pair have their objects at the same place within a page, and other pairs have them elsewhere."""
+
+import collections
+import shutil
+
+import pytest
+from conftest import TOOL
+
+# Each process adds a line: the offset that it was given, and where its object lies.
+CPP = r"""#include <benchmark/benchmark.h>
+#include <cstdint>
+#include <cstdio>
+#include <cstdlib>
+void* const object = std::malloc(2000);
+static void work(benchmark::State& state) {
+  for (auto _ : state) benchmark::DoNotOptimize(std::rand());
+}
+BENCHMARK(work)->Name("cpu");
+BENCHMARK(work)->Name("wall")->UseRealTime();
+int main(int count, char** arguments) {
+  if (const char* offset = std::getenv("SWARMPERF_HEAP_OFFSET"))
+    std::fprintf(std::fopen(std::getenv("PLACES"), "a"), "%s %d\n", offset, int(std::uintptr_t(object) % 4096));
+  benchmark::Initialize(&count, arguments);
+  benchmark::RunSpecifiedBenchmarks();
+}
+"""
+GO = r"""package work
+
+import (
+    "fmt"
+    "os"
+    "testing"
+    "unsafe"
+)
+
+var object = make([]*int, 52)
+
+func BenchmarkWork(b *testing.B) {
+    if offset := os.Getenv("SWARMPERF_HEAP_OFFSET"); offset != "" && b.N == 1 {
+        file, _ := os.OpenFile(os.Getenv("PLACES"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o644)
+        fmt.Fprintln(file, offset, uintptr(unsafe.Pointer(&object[0]))%4096)
+    }
+    for i := 0; i < b.N; i++ {
+        object[0] = new(int)
+    }
+}
+"""
+
+
+def compare(project, build, kind, *arguments):
+    """Compares a commit with itself, and returns the places of the object by the offset of their pair."""
+    places = project.folder.parent / "places"
+    project.tool = TOOL  # the libraries lie next to it
+    project.environment |= {"PLACES": str(places), "SWARMPERF_LOCK": str(project.folder.parent / "lock")}
+    project.write(bench_dot_toml=f'schema = 1\n[build]\ncommands = ["{build}"]\nartefacts = ["bench"]\n'
+                                 f'[[suite]]\nname = "work"\nkind = "{kind}"\ncommand = "./bench"\n')
+    project.commit("tell the place")
+    result = project.call("ab", "HEAD", "HEAD", "--all", "--layout", "as-built", "--tolerance", "50%", "--seed", "1", *arguments)
+    found = collections.defaultdict(set)
+    assert places.exists(), result.err
+    for line in places.read_text().splitlines():
+        offset, place = line.split()
+        found[offset].add(place)
+    return found
+
+
+def assert_moved(found):
+    assert all(len(places) == 1 for places in found.values()), found
+    assert len(set.union(*found.values())) >= 4, found
+
+
+@pytest.mark.parametrize("name", ["cpu", "wall*"])
+def test_malloc_begins_elsewhere_in_each_pair(project, name):
+    project.write(bench_dot_cpp=CPP)
+    assert_moved(compare(project, "c++ bench.cpp -o bench -lbenchmark -lpthread", "benchmark", "--filter", name))
+
+
+@pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")
+def test_objects_of_go_lie_elsewhere_in_each_pair(project):
+    project.git("rm", "-r", "--quiet", ".")  # Go takes the C++ beside it for a part of the package
+    project.write(go_dot_mod="module example.org/work\n\ngo 1.16\n", work_test_dot_go=GO)
+    assert_moved(compare(project, "go test -c -o bench .", "go"))

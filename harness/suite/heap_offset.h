@@ -1,0 +1,23 @@
+// Moves a suite's heap by a random number of bytes.
+//
+// The kernel moves the heap by whole pages, so an object lies at the same place within its page in every process. That
+// place decides whether it straddles cache lines, and with which other addresses it collides. A change that allocates
+// 16 bytes more at the start can therefore make an unrelated loop 14 % slower in every process, and so can one more
+// environment variable in Go. With another offset in each pair, that's noise, which the interval accounts for. Both
+// versions get the same offset, so it adds no noise if they allocate alike.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "harness/suite/process.h"
+
+namespace harness {
+
+// Holds a number of bytes below 4096. heap_offset/main.cpp reads it, and so does heap_offset/own_heap.go.
+inline constexpr const char* heap_offset_variable = "SWARMPERF_HEAP_OFFSET";
+
+// Only for programs that tolerate preloaded libraries. `folder` must exist until the command has ended.
+void move_heap(Command& command, std::uint32_t seed, const std::string& folder);
+
+}  // namespace harness

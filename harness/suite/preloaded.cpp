@@ -1,0 +1,42 @@
+#include "harness/suite/preloaded.h"
+
+#include <cstdlib>
+#include <filesystem>
+#include <sstream>
+
+#include "harness/suite/machine.h"
+
+namespace harness {
+namespace {
+
+constexpr const char* preload_variable = "LD_PRELOAD";
+
+}  // namespace
+
+bool can_preload(const std::string& library) {
+  return std::getenv(preload_variable) == nullptr && !beside_this_executable(library).empty();
+}
+
+void preload(Command& command, const std::string& library, const std::string& folder) {
+  const std::string path = beside_this_executable(library), link = folder + "/" + library;
+  // The variable separates paths by spaces and colons, and has no way to quote them.
+  if (path.find_first_of(" :") == std::string::npos) return preload_installed(command, path);
+  std::error_code none;
+  std::filesystem::create_symlink(path, link, none);
+  preload_installed(command, link);
+}
+
+void preload_installed(Command& command, const std::string& library) {
+  std::string& all = command.added[preload_variable];
+  all += (all.empty() ? "" : ":") + library;
+}
+
+void preload_no_more(Command& command, const std::string& library) {
+  const auto before = command.added.extract(preload_variable);
+  std::istringstream paths(before ? before.mapped() : "");
+  for (std::string path; std::getline(paths, path, ':');) {
+    if (std::filesystem::path(path).filename() != library) preload_installed(command, path);
+  }
+}
+
+}  // namespace harness
