@@ -73,19 +73,21 @@ role_sources(formats lib ${CMAKE_CURRENT_SOURCE_DIR}/formats)
 add_library(formats OBJECT ${formats})
 target_link_libraries(formats PUBLIC harness ZLIB::ZLIB pugixml::static)
 
-# And the modules that are loaded into suites of JavaScript.
-file(GLOB node_hooks CONFIGURE_DEPENDS formats/suites/node/*.mjs)
-list(FILTER node_hooks EXCLUDE REGEX "\\.test\\.mjs$")
-set(hook_texts)
-foreach(hook ${node_hooks})
-  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${hook})
-  get_filename_component(hook_name ${hook} NAME)
-  file(READ ${hook} hook_text)
-  string(APPEND hook_texts "{\"${hook_name}\", R\"mjs(${hook_text})mjs\"},\n")
+# And the modules that are loaded into suites of JavaScript and Python, as node_hook_sources and python_hook_sources.
+foreach(language node python)
+  file(GLOB hooks CONFIGURE_DEPENDS formats/suites/${language}/*.mjs formats/suites/${language}/swarmperf_*.py)
+  list(FILTER hooks EXCLUDE REGEX "\\.test\\.mjs$")
+  set(hook_texts)
+  foreach(hook ${hooks})
+    set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${hook})
+    get_filename_component(hook_name ${hook} NAME)
+    file(READ ${hook} hook_text)
+    string(APPEND hook_texts "{\"${hook_name}\", R\"hook(${hook_text})hook\"},\n")
+  endforeach()
+  file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/${language}_hook_sources.cpp CONTENT
+"#include \"harness/formats/suites/@language@/sources.h\"\nnamespace harness {\nnamespace {\nconstexpr std::pair<const char*, std::string_view> @language@_texts[] = {\n@hook_texts@};\n}\nconst std::span<const std::pair<const char*, std::string_view>> @language@_hook_sources = @language@_texts;\n}\n" @ONLY)
+  target_sources(formats PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${language}_hook_sources.cpp)
 endforeach()
-file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/node_hook_sources.cpp CONTENT
-"#include \"harness/formats/suites/node/sources.h\"\nnamespace harness {\nnamespace {\nconstexpr std::pair<const char*, std::string_view> texts[] = {\n@hook_texts@};\n}\nconst std::span<const std::pair<const char*, std::string_view>> node_hook_sources = texts;\n}\n" @ONLY)
-target_sources(formats PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/node_hook_sources.cpp)
 if(read_by_most)
   target_precompile_headers(formats REUSE_FROM harness)  # its options are the same
 endif()

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include "harness/formats/suites/answer.h"
+#include "harness/formats/suites/python/sources.h"
 #include "harness/suite/adapter.h"
 
 namespace harness::pytest_suite {
@@ -26,80 +26,19 @@ std::string expression_of(const std::string& full_name) {
   return {name.begin(), std::find_if_not(name.begin(), name.end(), is_taken)};
 }
 
-// For its file, pytest-benchmark asks other programs about the machine and the commit. That takes longer than most
-// measurements, and nobody reads it. The settings of a project are for its tests: with several processes (pytest-xdist)
-// nothing is measured, coverage costs time and wants all tests, and results of before are missing here.
-constexpr const char* plugin = "swarmperf_session";
-// pytest-codspeed's own file has no single rounds, and its name isn't known before.
-constexpr const char* plugin_text = R"(import json
-import os
-
-import pytest
-
-measured = []
-
-
-def keep_rounds():
-    try:
-        from pytest_codspeed.instruments.walltime import BenchmarkStats
-    except ImportError:
-        return
-    summarize = BenchmarkStats.from_list.__func__
-
-    def from_list(cls, times, **others):
-        test, operations = os.environ["PYTEST_CURRENT_TEST"].rsplit(" (", 1)[0], others["iter_per_round"]
-        data = [time / operations * 1e-9 for time in times]
-        measured.append({"fullname": test, "name": test, "stats": {"iterations": operations, "data": data}})
-        return summarize(cls, times, **others)
-
-    BenchmarkStats.from_list = classmethod(from_list)
-
-
-keep_rounds()
-
-
-def pytest_sessionfinish(session):
-    if session.config.getoption("codspeed", False):
-        with open(os.environ["SWARMPERF_ANSWER"], "w") as file:
-            json.dump({"machine_info": {}, "benchmarks": measured}, file)
-
-
-@pytest.hookimpl(tryfirst=True, optionalhook=True)
-def pytest_benchmark_generate_machine_info(config):
-    return {}
-
-
-@pytest.hookimpl(tryfirst=True, optionalhook=True)
-def pytest_benchmark_generate_commit_info(config):
-    return {}
-
-
-@pytest.hookimpl(hookwrapper=True)
-def pytest_load_initial_conftests(early_config):
-    early_config.known_args_namespace.no_cov = True
-    yield
-
-
-@pytest.hookimpl(tryfirst=True)
-def pytest_cmdline_main(config):
-    if hasattr(config.option, "numprocesses"):
-        config.option.numprocesses, config.option.dist, config.option.tx = 0, "no", []
-    for kept in "autosave", "compare", "compare_fail", "cprofile", "histogram", "save":
-        setattr(config.option, "benchmark_" + kept, None)
-)";
-
-void leave_out_machine(const std::string& folder, Command& command) {
+// Has pytest load python/swarmperf_pytest.py.
+void load_plugin(const std::string& folder, Command& command) {
   // An isolated Python does not look there.
   for (const char* flag : {"-I", "-E"}) {
     if (std::count(command.arguments.begin(), command.arguments.end(), flag) > 0) return;
   }
-  std::ofstream(folder + "/" + plugin + ".py") << plugin_text;
+  write_python_hooks(folder);
   const char* const before = std::getenv("PYTHONPATH");
   command.added["PYTHONPATH"] = folder + (before == nullptr ? "" : std::string(":") + before);
   for (std::string& argument : command.arguments) {  // of env, which goes before it
     if (argument.starts_with("PYTHONPATH=")) argument += ":" + folder;
   }
-  command.arguments.insert(command.arguments.end(), {"-p", plugin});
+  command.arguments.insert(command.arguments.end(), {"-p", "swarmperf_pytest"});
 }
 
 void ask_codspeed(const Question& question, Command& command) {
@@ -112,8 +51,9 @@ void ask_codspeed(const Question& question, Command& command) {
 }
 
 void ask(const Question& question, Command& command) {
-  leave_out_machine(std::filesystem::path(question.answer).parent_path().string(), command);
+  load_plugin(std::filesystem::path(question.answer).parent_path().string(), command);
   command.removed.emplace_back("PYTEST_XDIST_WORKER");  // pytest-benchmark measures nothing in a worker of pytest-xdist
+  if (question.seed) command.added["SWARMPERF_IN_PAIR"] = "1";
   const bool lists = question.benchmarks.empty();
   std::string selected;
   for (const Benchmark& b : question.benchmarks)

@@ -1,0 +1,46 @@
+"""Lets both versions of a pair begin each benchmark at the same moment.
+
+They share a core so that whatever slows one down slows the other, too. But Python takes much longer to start than a
+benchmark is measured, so without waiting, one version would often be done before the other has begun.
+"""
+import os
+import select
+from typing import List
+
+PATIENCE_S = 2  # the other version may have failed, or have no such benchmark
+
+
+def open_pipe(folder: str) -> int:
+    path = os.path.join(folder, "ready")
+    try:
+        os.mkfifo(path)
+    except FileExistsError:  # the other version was first
+        pass
+    return os.open(path, os.O_RDWR | os.O_NONBLOCK)
+
+
+def open_pipes() -> List[int]:
+    """Returns this version's pipe and the other's, or none if this one runs alone."""
+    other = os.environ.pop("SWARMPERF_BESIDE", "")  # processes that a benchmark starts don't take part
+    try:
+        return [open_pipe(os.path.dirname(os.path.abspath(__file__))), open_pipe(other)] if other else []
+    except OSError:  # not every file system has pipes
+        return []
+
+
+pipes = open_pipes()
+
+
+def wait_for_other() -> None:
+    """Says that this version is ready for its next benchmark, and waits until the other one is."""
+    if not pipes:
+        return
+    own, other = pipes
+    os.write(own, b"x")
+    waiting = select.poll()
+    waiting.register(other, select.POLLIN)
+    if waiting.poll(1000 * PATIENCE_S):
+        os.read(other, 1)
+    else:
+        os.write(own, b"x" * 4096)  # from now on, neither version waits
+        pipes.clear()
