@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 #include <fstream>
+#include <optional>
 #include <vector>
 
 #include "harness/suite/fair_clock/self_check.h"
@@ -98,10 +99,11 @@ TurnsFor turns_for(const Command& command) {
   return is_of_one_thread(most[0], most[1], most[2]) ? TurnsFor::nothing : TurnsFor::several_threads;
 }
 
-bool has_right_clock(int core) {
+namespace {
+
+// Returns the time of a few processes by the clock, divided by their processor time; nothing if one of them failed.
+std::optional<double> clock_by_processor_time(int core) {
   constexpr std::size_t processes = 3;
-  constexpr double tolerance = 0.05;
-  if (!has_shared_core_clock()) return false;
   Limits limits;
   limits.seconds = 10;
   const TemporaryFolder folder;
@@ -114,9 +116,24 @@ bool has_right_clock(int core) {
   run_all(std::vector(processes, command), std::vector(processes, limits));
   std::vector<double> ratios;
   for (const auto& times : lines_of(command, fair_clock::check_variable, 2)) ratios.push_back(times[0] / times[1]);
-  if (ratios.size() != processes) return false;
+  if (ratios.size() != processes) return std::nullopt;
   std::sort(ratios.begin(), ratios.end());
-  return std::abs(ratios[processes / 2] - 1) <= tolerance;  // the host may have taken the core from one of them
+  return ratios[processes / 2];
+}
+
+}  // namespace
+
+bool has_right_clock(int core) {
+  constexpr double tolerance = 0.05;
+  // A right clock seems wrong while the host takes the core away. A wrong one is three times too fast every time.
+  constexpr int tries = 5;
+  if (!has_shared_core_clock()) return false;
+  for (int i = 0; i < tries; ++i) {
+    const std::optional<double> ratio = clock_by_processor_time(core);
+    if (!ratio) return false;
+    if (std::abs(*ratio - 1) <= tolerance) return true;
+  }
+  return false;
 }
 
 RunWithClock run_with_clock(const Command& command, const Limits& limits) {
