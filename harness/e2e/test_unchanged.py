@@ -183,14 +183,6 @@ def test_a_measured_benchmark_names_the_changed_function(linked):
     assert result.code == 1
 
 
-def test_data_that_differ_have_everything_measured(linked):
-    linked.write(**{"data.txt": "2"})
-    linked.commit("other data")
-    result, rows = gate(linked, rules=WIDE)
-    assert all(row["pairs"] > 0 and row["reason"] is None for row in rows.values())
-    assert any(f["code"] == "N050" and "data.txt differs" in f["text"] for f in result.json["findings"])
-
-
 def test_all_measures_what_runs_unchanged_code(linked):
     linked.write(**{"parse.cpp": PARSE.replace("n + 1", "n + 2")})
     linked.commit("change what nobody calls")

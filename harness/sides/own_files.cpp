@@ -42,16 +42,6 @@ bool is_code(const std::string& path) {
              "ELF");
 }
 
-// ".../slug/__pycache__/text.cpython-311.pyc" is ".../slug/text.py", where that is there.
-std::string source_of(const std::string& file) {
-  const fs::path path = file;
-  if (path.extension() != ".pyc" || path.parent_path().filename() != "__pycache__") return file;
-  const std::string name = path.filename();
-  const fs::path source = path.parent_path().parent_path() / (name.substr(0, name.find('.')) + ".py");
-  std::error_code none;
-  return fs::is_regular_file(source, none) ? source.string() : file;
-}
-
 std::string below(const std::string& folder, const std::string& path) {
   return path.starts_with(folder + "/") ? path.substr(folder.size() + 1) : "";
 }

@@ -24,6 +24,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
+#include <filesystem>
 #include <functional>
 #include <set>
 #include <string_view>
@@ -116,12 +117,12 @@ class Watcher {
   void note(const std::string& path) {
     std::array<char, PATH_MAX> whole;
     struct stat info = {};
-    if (realpath(path.c_str(), whole.data()) == nullptr || stat(whole.data(), &info) != 0 || !S_ISREG(info.st_mode))
-      return;
+    if (realpath(path.c_str(), whole.data()) == nullptr || stat(whole.data(), &info) != 0) return;
+    if (!S_ISREG(info.st_mode) && !S_ISDIR(info.st_mode)) return;
     std::string found = whole.data();
     if (!lies_in_one(folders_, found) && path_in_packages(found).empty()) return;
     if (!seen_.insert(found).second) return;
-    found += '\n';
+    found += S_ISDIR(info.st_mode) ? "/\n" : "\n";
     [[maybe_unused]] const auto written = write(list_, found.data(), found.size());
   }
 
@@ -130,7 +131,8 @@ class Watcher {
   std::set<std::string> seen_;
 };
 
-// In a process of its own: starts another one that becomes the command, and ends when that one does.
+// In a process of its own: starts another one that becomes the command, and ends when that one does, with 0
+// if it succeeded.
 [[noreturn]] void look_on(const std::vector<std::string>& folders, int list, const std::function<void()>& become) {
   int ready[2] = {-1, -1};
   char is_watched = 0;
@@ -152,7 +154,7 @@ class Watcher {
     const pid_t one = waitpid(-1, &status, __WALL);
     if (one < 0) _exit(127);
     if (!WIFSTOPPED(status)) {
-      if (one == process) _exit(0);
+      if (one == process) _exit(status == 0 ? 0 : 1);
       continue;
     }
     const int event = status >> 16, signal = WSTOPSIG(status);
@@ -198,11 +200,13 @@ class Process {
     kill(process_, SIGKILL);
     waitpid(process_, nullptr, 0);
   }
-  bool is_over() { return is_over_ = is_over_ || process_ < 0 || waitpid(process_, nullptr, WNOHANG) == process_; }
+  bool is_over() { return is_over_ = is_over_ || process_ < 0 || waitpid(process_, &status_, WNOHANG) == process_; }
+  bool has_succeeded() const { return status_ == 0; }
 
  private:
   const pid_t process_;
   bool is_over_ = false;
+  int status_ = -1;
 };
 
 std::vector<std::string> lines_in(int file) {
@@ -221,8 +225,7 @@ std::vector<std::string> lines_in(int file) {
 
 }  // namespace
 
-std::vector<std::string> files_opened_by(const Command& command, double limit_s,
-                                         const std::vector<std::string>& folders) {
+WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders) {
   constexpr int tick_ms = 5;
   const int list = memfd_create("opened", MFD_CLOEXEC);
   const struct Closed {
@@ -236,7 +239,29 @@ std::vector<std::string> files_opened_by(const Command& command, double limit_s,
     poll(&interrupt, 1, tick_ms);
     throw_if_interrupted();
   }
-  return lines_in(list);
+  WatchedRun run{.files = {}, .folders = {}, .has_succeeded = process.has_succeeded()};
+  for (const std::string& path : lines_in(list)) {
+    if (path.ends_with('/')) {
+      run.folders.push_back(path.substr(0, path.size() - 1));
+    } else {
+      run.files.push_back(path);
+    }
+  }
+  return run;
+}
+
+std::vector<std::string> files_opened_by(const Command& command, double limit_s,
+                                         const std::vector<std::string>& folders) {
+  return watched_run(command, limit_s, folders).files;
+}
+
+std::string source_of(const std::string& file) {
+  const std::filesystem::path path = file;
+  if (path.extension() != ".pyc" || path.parent_path().filename() != "__pycache__") return file;
+  const std::string name = path.filename();
+  const std::filesystem::path source = path.parent_path().parent_path() / (name.substr(0, name.find('.')) + ".py");
+  std::error_code none;
+  return std::filesystem::is_regular_file(source, none) ? source.string() : file;
 }
 
 std::string path_in_packages(const std::string& file) {

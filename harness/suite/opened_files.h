@@ -15,6 +15,17 @@ namespace harness {
 std::vector<std::string> files_opened_by(const Command& command, double limit_s,
                                          const std::vector<std::string>& folders);
 
+struct WatchedRun {
+  std::vector<std::string> files;    // as files_opened_by() returns them
+  std::vector<std::string> folders;  // that were opened, which is how programs list them
+  bool has_succeeded = false;        // it exited with 0 in time
+};
+WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders);
+
+// Returns ".../slug/text.py" for ".../slug/__pycache__/text.cpython-311.pyc" if that source exists, and other files as
+// they are. Python doesn't open a source whose compiled copy is up to date.
+std::string source_of(const std::string& file);
+
 // "slug/__init__.py" of ".../site-packages/slug/__init__.py"; "" for what is no installed package.
 std::string path_in_packages(const std::string& file);
 

@@ -37,6 +37,19 @@ TEST_F(OpenedFiles, AreThoseThatAnyProcessReads) {
               UnorderedElementsAre(folder_ + "/a", folder_ + "/b"));
 }
 
+TEST_F(OpenedFiles, ComeWithListedFoldersAndWhetherTheCommandSucceeded) {
+  Command command;
+  command.folder = folder_;
+  for (const auto& [script, succeeds] : {std::pair("ls site-packages", true), {"ls site-packages; exit 1", false}}) {
+    command.arguments = {"sh", "-c", script};
+    const WatchedRun run = watched_run(command, 60, {folder_});
+    EXPECT_THAT(run.folders, UnorderedElementsAre(folder_ + "/site-packages"));
+    EXPECT_EQ(run.has_succeeded, succeeds);
+  }
+  command.arguments = {"sleep", "60"};
+  EXPECT_FALSE(watched_run(command, 0.01, {folder_}).has_succeeded);
+}
+
 // Node 20.3 opened files through io_uring, which hid them from swarmperf.
 TEST_F(OpenedFiles, AreOpenedBySystemCallsOfNode) {
   EXPECT_THAT(of("test \"$UV_USE_IO_URING\" = 0 && cat a", {folder_}), UnorderedElementsAre(folder_ + "/a"));

@@ -43,7 +43,13 @@ std::vector<std::string> RanFunctions::names_of(const std::set<std::string>& fun
   return found;
 }
 
-// A function is written as "lib/parse.js .2.1", and code that was made from a string as "1f0c... ".
+void record_functions(Command& command, const std::string& file, const std::string& root) {
+  command.added["SWARMPERF_FUNCTIONS"] = file;
+  command.added["SWARMPERF_ROOT"] = root;
+}
+
+// A function is written as "lib/parse.js .2.1" or "lib/parse.py Parser.parse#0", and code that was made from a string
+// as "1f0c... ".
 RanFunctions ran_functions(const std::string& file) {
   RanFunctions ran;
   std::set<std::string> silent, seen;  // threads, benchmarks

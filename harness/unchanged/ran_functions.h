@@ -1,5 +1,5 @@
-// Finds out which functions of a JavaScript project each benchmark runs (formats/suites/node/functions.mjs), and which
-// benchmarks run none that a change altered.
+// Finds out which functions of a project in JavaScript or Python each benchmark runs, and which benchmarks run none
+// that a change altered. formats/suites/node/functions.mjs and python/swarmperf_functions.py record them.
 #pragma once
 
 #include <functional>
@@ -7,6 +7,8 @@
 #include <set>
 #include <string>
 #include <vector>
+
+#include "harness/suite/process.h"
 
 namespace harness {
 
@@ -26,6 +28,9 @@ struct RanFunctions {
   // Returns readable names for functions that are given by their places, such as "parse (lib/index.js)".
   std::vector<std::string> names_of(const std::set<std::string>& functions) const;
 };
+
+// Has the suite write the functions that run below the folder `root` into `file`.
+void record_functions(Command& command, const std::string& file, const std::string& root);
 
 // Reads what the suite wrote into `file`. The result is empty if a thread didn't report its functions, for example
 // because it was ended from outside, or if two processes or threads have a benchmark of the same name.

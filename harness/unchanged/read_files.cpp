@@ -33,8 +33,7 @@ ReadFiles::Part run_once(const SuiteSpec& suite, const Adapter& adapter, const s
   adapter.ask(question, command);
   std::error_code none;
   const fs::path root = fs::canonical(folder, none);
-  command.added["SWARMPERF_FUNCTIONS"] = functions;
-  command.added["SWARMPERF_ROOT"] = root;
+  record_functions(command, functions, root);
   std::set<std::string> found;
   for (const fs::path file : files_opened_by(command, suite.limit_s, {root})) {
     const std::string path = file.lexically_relative(root);

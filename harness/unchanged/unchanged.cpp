@@ -7,7 +7,7 @@
 
 namespace harness {
 
-CodeOf UnchangedCode::of(const Task& task) {
+CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) {
   if (!base_.is_known() || !head_.is_known())
     return {.doubt = "the build folder differs, and the benchmarks may read it"};
   const BenchmarkCode base = base_.of(*task.base_arm, task.base), head = head_.of(*task.head_arm, task.head);
@@ -22,7 +22,7 @@ CodeOf UnchangedCode::of(const Task& task) {
       });
       if (same != others->end()) {
         if (same->text != input.text) commented.insert(input.file);
-      } else if (!(input.is_in_program && is_same_program)) {
+      } else if (!(input.is_in_program && is_same_program) && !unread.contains(input.file)) {
         differing.push_back(input);
       }
     }
@@ -32,12 +32,14 @@ CodeOf UnchangedCode::of(const Task& task) {
     differing.clear();
   }
   if (differing.empty()) return {.is_unchanged = true, .commented = std::move(commented)};
+  CodeOf found;
   for (const CodeInput& input : differing) {
-    if (!input.doubt.empty()) return {.doubt = input.doubt};
+    if (found.doubt.empty()) found.doubt = input.doubt;
+    if (!input.doubt.empty() && !input.file.empty()) found.may_read.insert(input.file);
   }
+  if (!found.doubt.empty()) return found;
   if (auto functions = differing_functions(differing, task, base, head))
     return {.is_unchanged = functions->empty(), .commented = std::move(commented), .changed = std::move(*functions)};
-  CodeOf found;
   for (const CodeInput& input : differing) {  // of an interpreted language, files are what is known
     if (!input.file.empty() && std::find(found.changed.begin(), found.changed.end(), input.file) == found.changed.end())
       found.changed.push_back(input.file);

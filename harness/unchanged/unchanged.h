@@ -2,6 +2,7 @@
 // When in doubt, the answer is to measure.
 #pragma once
 
+#include <array>
 #include <map>
 #include <optional>
 #include <set>
@@ -23,7 +24,8 @@ struct CodeOf {
   // Mangled names of the functions that do something else than before. If the benchmark enters none of them, it runs
   // unchanged code. Nothing where that cannot be told.
   std::optional<std::set<std::string>> altered = {};
-  std::string doubt = {};  // why it is measured although nothing shows that it changed, or ""
+  std::string doubt = {};               // why it is measured although nothing shows that it changed, or ""
+  std::set<std::string> may_read = {};  // files that differ, and of which nobody knows yet whether it reads them
 };
 
 class UnchangedCode {
@@ -32,7 +34,12 @@ class UnchangedCode {
   UnchangedCode(const Version& base, const Version& head) : base_(base), head_(head) {}
   UnchangedCode(BuildCode base, BuildCode head) : base_(std::move(base)), head_(std::move(head)) {}
 
-  CodeOf of(const Task& task);
+  CodeOf of(const Task& task) { return of(task, {}); }
+  // The same if a trial has shown that these files don't affect the benchmark.
+  CodeOf of(const Task& task, const std::set<std::string>& unread);
+
+  // The folders of the old and the new build.
+  std::array<std::string, 2> folders() const { return {base_.folder(), head_.folder()}; }
 
  private:
   // Whether the inputs that differ are files of Python with the same code.

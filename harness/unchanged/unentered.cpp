@@ -14,14 +14,12 @@
 namespace harness {
 namespace {
 
-constexpr double run_s = 0.06;  // as long as a launch of a pair measures
-
 Task task_of(const Task& task, const Arm& arm) {
   Task run = task;
   run.base = task.head;
   run.base_arm = &arm;
   run.head_arm = nullptr;
-  run.min_time_s = run_s;
+  run.min_time_s = trial_s;
   return run;
 }
 

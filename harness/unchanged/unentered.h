@@ -9,6 +9,8 @@
 
 namespace harness {
 
+inline constexpr double trial_s = 0.06;  // as long as a launch of a pair measures
+
 struct Candidate {
   const Task* task;
   std::set<std::string> altered;  // mangled names of the functions that differ and that it may reach

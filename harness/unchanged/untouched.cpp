@@ -6,6 +6,7 @@
 
 #include "harness/notices.h"
 #include "harness/unchanged/unentered.h"
+#include "harness/unchanged/unread.h"
 
 namespace harness {
 namespace {
@@ -18,6 +19,31 @@ Finding may_be_unchanged(std::size_t benchmarks, const std::string& why) {
   return (benchmarks == 1 ? notices::one_may_be_unchanged : notices::some_may_be_unchanged)("", benchmarks, why);
 }
 
+// Collects why benchmarks are measured although they may be unchanged, and why others aren't although files changed.
+class Reasons {
+ public:
+  void add(const CodeOf& found) {
+    if (!found.doubt.empty()) ++doubts_[found.doubt];
+    if (found.is_unchanged) commented_.insert(found.commented.begin(), found.commented.end());
+  }
+
+  std::vector<Finding> findings() const {
+    std::vector<Finding> findings;
+    findings.reserve(doubts_.size() + 1);
+    for (const auto& [why, count] : doubts_) findings.push_back(may_be_unchanged(count, why));
+    if (!commented_.empty()) {
+      const std::size_t others = commented_.size() - 1;
+      findings.push_back(notices::only_comments_changed(
+          "", *commented_.begin() + (others == 0 ? "" : fmt::format(" and {} more", others))));
+    }
+    return findings;
+  }
+
+ private:
+  std::map<std::string, std::size_t> doubts_;
+  std::set<std::string> commented_;
+};
+
 }  // namespace
 
 void Untouched::take(const Task& task) {
@@ -27,32 +53,48 @@ void Untouched::take(const Task& task) {
 }
 
 std::vector<Finding> Untouched::leave_out(std::vector<Task>& tasks, UnchangedCode code) {
-  std::map<std::string, std::size_t> doubts;
-  std::set<std::string> commented;
+  code_.emplace(std::move(code));
+  Reasons reasons;
   std::erase_if(tasks, [&](const Task& task) {
-    CodeOf found = code.of(task);
-    if (!found.doubt.empty()) ++doubts[found.doubt];
-    if (found.is_unchanged) {
-      take(task);
-      commented.merge(found.commented);
-    } else {
-      reached_[key_of(task)] = {std::move(found.changed), std::move(found.altered)};
+    CodeOf found = code_->of(task);
+    if (!found.may_read.empty()) {
+      // The trial is of no use if the benchmark is measured anyway.
+      const CodeOf at_best = can_watch(task) ? code_->of(task, found.may_read) : found;
+      if (!at_best.is_unchanged && !at_best.altered) found.may_read.clear();
     }
-    return found.is_unchanged;
+    if (found.may_read.empty()) reasons.add(found);
+    if (found.is_unchanged) take(task);
+    return (reached_[key_of(task)] = std::move(found)).is_unchanged;
   });
-  std::vector<Finding> findings;
-  findings.reserve(doubts.size() + 1);
-  for (const auto& [why, count] : doubts) findings.push_back(may_be_unchanged(count, why));
-  if (!commented.empty()) {
-    const std::size_t others = commented.size() - 1;
-    findings.push_back(notices::only_comments_changed(
-        "", *commented.begin() + (others == 0 ? "" : fmt::format(" and {} more", others))));
+  return reasons.findings();
+}
+
+std::vector<Finding> Untouched::leave_out_unread(std::vector<Task>& tasks, Tools& tools, Deadline end,
+                                                 std::size_t most_cores) {
+  std::vector<Reader> readers;
+  for (const Task& task : tasks) {
+    const auto found = reached_.find(key_of(task));
+    if (found != reached_.end() && !found->second.may_read.empty()) readers.push_back({&task, found->second.may_read});
   }
-  return findings;
+  if (readers.empty() || !code_) return {};
+  std::vector<Unread> unread = unread_files(readers, code_->folders(), tools, end, most_cores);
+  Reasons reasons;
+  for (std::size_t i = 0; i < readers.size(); ++i) {
+    const Task& task = *readers[i].task;
+    CodeOf found = code_->of(task, unread[i].files);
+    if (!found.is_unchanged && !unread[i].changed.empty()) found = {.changed = std::move(unread[i].changed)};
+    reasons.add(found);
+    if (found.is_unchanged) take(task);
+    reached_[key_of(task)] = std::move(found);
+  }
+  std::erase_if(tasks, [&](const Task& task) { return reached_.at(key_of(task)).is_unchanged; });
+  return reasons.findings();
 }
 
 std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random,
                                                     double limit_s, std::size_t most_cores) {
+  const Deadline end = after(tools.launcher, limit_s);
+  std::vector<Finding> findings = leave_out_unread(tasks, tools, end, most_cores);
   std::vector<Candidate> candidates;
   for (const Task& task : tasks) {
     const auto found = reached_.find(key_of(task));
@@ -60,8 +102,9 @@ std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, To
     if (found != reached_.end() && found->second.altered && !is_whole_program(task.head_arm->suite.kind))
       candidates.push_back({&task, *found->second.altered});
   }
-  if (candidates.empty()) return {};
-  const Unentered unentered = enter_nothing_altered(candidates, tools, random, limit_s, most_cores);
+  if (candidates.empty()) return findings;
+  const Unentered unentered =
+      enter_nothing_altered(candidates, tools, random, seconds_until(tools.launcher, end), most_cores);
   std::set<std::pair<const Listing*, std::string>> left_out;
   for (std::size_t i = 0; i < candidates.size(); ++i) {
     if (!unentered.found[i]) continue;
@@ -69,8 +112,9 @@ std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, To
     left_out.insert(key_of(*candidates[i].task));
   }
   std::erase_if(tasks, [&](const Task& task) { return left_out.contains(key_of(task)); });
-  if (unentered.untried == 0) return {};
-  return {may_be_unchanged(unentered.untried, "time ran out before a trial could show it")};
+  if (unentered.untried > 0)
+    findings.push_back(may_be_unchanged(unentered.untried, "time ran out before a trial could show it"));
+  return findings;
 }
 
 std::vector<std::string> Untouched::changed_functions(const Task& task) const {

@@ -10,6 +10,7 @@ import sys
 from typing import Any, Dict, List
 
 from swarmperf_beside import wait_for_other
+from swarmperf_functions import recorder
 
 try:
     from asv_runner._aux import update_sys_path
@@ -59,7 +60,8 @@ def measure(root: str, name: str, seconds: float) -> Dict[str, Any]:
         return {"skipped": "its setup skips it"}
     wait_for_other()
     try:
-        result = benchmark.do_run()
+        with recorder.benchmark(name):
+            result = benchmark.do_run()
     except SkipNotImplemented as error:
         return {"skipped": str(error) or "it skips itself"}
     finally:
@@ -81,6 +83,7 @@ with open(sys.argv[2]) as file:
 os.chdir(os.path.dirname(question["answer"]))  # asv's have a folder to write to, too
 if question["name"]:
     told = measure(folder, question["name"], question["seconds"])
+    recorder.report()
     with open(question["answer"], "w") as file:
         json.dump(told, file)
 else:

@@ -6,6 +6,7 @@ from typing import Any, Callable, Dict, Iterator, List, Tuple
 
 import pytest
 from swarmperf_beside import wait_for_other
+from swarmperf_functions import recorder
 
 SHORTEST_ROUND_S = 1e-4  # reading the clock is then less than a per cent of it
 WARM_UP_SHARE = 0.15  # of the time to measure for
@@ -57,6 +58,7 @@ keep_rounds_of_codspeed()
 
 
 def pytest_sessionstart() -> None:
+    recorder.forget_children()  # pytest-benchmark has asked git
     if os.environ.get("SWARMPERF_IN_PAIR"):  # the times of single runs stay comparable with earlier ones
         calibrate_warm()
 
@@ -64,10 +66,12 @@ def pytest_sessionstart() -> None:
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_call(item: Any) -> Iterator[None]:
     wait_for_other()
-    yield
+    with recorder.benchmark(item.nodeid):
+        yield
 
 
 def pytest_sessionfinish(session: Any) -> None:
+    recorder.report()
     if session.config.getoption("codspeed", False):
         with open(os.environ["SWARMPERF_ANSWER"], "w") as file:
             json.dump({"machine_info": {}, "benchmarks": measured}, file)

@@ -1,0 +1,130 @@
+"""Records which functions of the project each benchmark runs, if swarmperf asks for that.
+
+harness/unchanged/ran_functions.h reads the result. A file that's left out of it counts as a whole, so this module leaves
+out whatever it isn't sure about.
+"""
+import contextlib
+import gc
+import json
+import os
+import resource
+import sys
+import threading
+from types import CodeType, FrameType
+from typing import Any, Callable, Iterator, List, Optional, Set, Tuple
+
+Codes = Set[Tuple[str, int, str]]  # the file, first line and name of each
+
+# These read a module's source only to run it.
+IMPORTERS = ("<frozen importlib.", "/_pytest/assertion/rewrite.py")
+
+
+class Idle:
+    """Stands in for the recorder while benchmarks are measured."""
+
+    @contextlib.contextmanager
+    def benchmark(self, name: str) -> Iterator[None]:
+        yield
+
+    def forget_children(self) -> None:
+        """Says that the processes that have ended so far ran none of the project's code."""
+
+    def report(self) -> None:
+        pass
+
+
+def time_of_children() -> float:
+    used = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return used.ru_utime + used.ru_stime
+
+
+def has_children() -> bool:
+    try:
+        os.waitid(os.P_ALL, 0, os.WEXITED | os.WNOHANG | os.WNOWAIT)
+    except ChildProcessError:
+        return False
+    return True
+
+
+class Recorder(Idle):
+    def __init__(self, file: str, root: str) -> None:
+        from swarmperf_sources import Sources  # only trials need it
+        self.file, self.root, self.read = file, root + "/", Sources
+        self.ran: Codes = set()
+        self.benchmarks: List[Tuple[str, Codes, Codes]] = []  # with what ran before each, and in it
+        self.forget_children()
+        # What these ran while they were imported is unknown. pytest itself imports pluggy, for example.
+        self.whole = {os.path.realpath(getattr(module, "__file__", None) or "/") for module in list(sys.modules.values())}
+        self.tracer = self.trace()
+        sys.addaudithook(self.audit)
+
+    def trace(self) -> Callable[..., None]:
+        ran, settrace = self.ran, sys.settrace
+
+        def tracer(frame: FrameType, event: str, argument: Any) -> None:
+            code = frame.f_code
+            ran.add((code.co_filename, code.co_firstlineno, code.co_name))
+
+        # pytest-benchmark turns tracing off while it measures. New threads call this function, too.
+        def keep_tracing(function: Any) -> None:
+            if threading.current_thread() is not threading.main_thread():
+                settrace(tracer)
+
+        settrace(tracer)
+        threading.settrace(tracer)
+        setattr(sys, "settrace", keep_tracing)
+        return tracer
+
+    def audit(self, event: str, arguments: Tuple[Any, ...]) -> None:
+        if event == "object.__getattr__":
+            # Compilers such as Numba run a function without calling it. Asking for the code again would come back here.
+            if arguments[1] == "__code__":
+                codes = [part for part in gc.get_referents(arguments[0]) if isinstance(part, CodeType)]
+                self.ran.update((code.co_filename, code.co_firstlineno, code.co_name) for code in codes)
+        elif event == "open" and not isinstance(arguments[0], int):
+            if not is_import(sys._getframe().f_back):
+                self.whole.add(os.path.realpath(os.fsdecode(arguments[0])))
+
+    def forget_children(self) -> None:
+        self.children_s = time_of_children()
+
+    def take(self) -> Codes:
+        ran = self.ran.copy()
+        self.ran.clear()
+        return ran
+
+    @contextlib.contextmanager
+    def benchmark(self, name: str) -> Iterator[None]:
+        before = self.take()
+        yield
+        self.benchmarks.append((name, before, self.take()))
+
+    def report(self) -> None:
+        # Python turns tracing off after an error, and nothing traces other processes.
+        if sys.gettrace() is not self.tracer or has_children() or time_of_children() != self.children_s:
+            return
+        paths = {path for _, before, measured in self.benchmarks for path, _, _ in before | measured}
+        real = {path: os.path.realpath(path) for path in paths}
+        whole = {path for path in self.whole if path.endswith(".py") or path in real.values()}
+        sources = self.read(self.root, {path for path in (*real.values(), *whole) if path.startswith(self.root)}, whole)
+        with open(self.file, "a") as file:
+            for benchmark, before, measured in self.benchmarks:
+                texts = [sources.texts_of((real[path], line, name) for path, line, name in codes) for codes in (before, measured)]
+                told = {"thread": "all", "benchmark": benchmark, "before": list(texts[0]), "measured": list(texts[1]), "texts": {**texts[0], **texts[1]}}
+                file.write(json.dumps(told) + "\n")
+
+
+def is_import(frame: Optional[FrameType]) -> bool:
+    while frame and "/pathlib" in frame.f_code.co_filename:
+        frame = frame.f_back
+    return frame is not None and any(name in frame.f_code.co_filename for name in IMPORTERS)
+
+
+def start() -> Idle:
+    file = os.environ.pop("SWARMPERF_FUNCTIONS", "")
+    if not file or sys.version_info < (3, 8) or sys.implementation.name != "cpython":  # others have no audit events for this
+        return Idle()
+    return Recorder(file, os.environ["SWARMPERF_ROOT"])
+
+
+recorder = start()

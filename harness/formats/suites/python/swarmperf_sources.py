@@ -1,0 +1,102 @@
+"""Splits Python files into their functions, and gives each a hash of its syntax tree, in which comments and layout don't count.
+
+The top level of a module counts as a function. It includes its classes, and the names, decorators and parameters of its
+functions, because these are evaluated when it's imported.
+"""
+import ast
+import hashlib
+import re
+from typing import AbstractSet, Dict, Iterable, List, NamedTuple, Tuple, Union
+
+# As in harness/unchanged/python_code.cpp. PLY takes its tokens and grammars from docstrings.
+READS_DOCSTRINGS = re.compile(rb"__doc__|getdoc|yacc|ply\.lex|ply import")
+
+
+class Function(NamedTuple):
+    name: str  # such as "Parser.parse"; "" for the top level
+    lines: range
+    hash: str
+
+
+def hash_of(node: ast.AST) -> str:
+    return hashlib.sha256(ast.dump(node).encode()).hexdigest()
+
+
+class Splitter(ast.NodeTransformer):
+    """Collects the functions of a module, inner ones first, and removes their bodies from the tree."""
+
+    def __init__(self, keeps_docstrings: bool) -> None:
+        self.keeps_docstrings = keeps_docstrings
+        self.names: List[str] = []
+        self.functions: List[Function] = []
+
+    def enter(self, node: Union[ast.Module, ast.ClassDef, ast.FunctionDef, ast.AsyncFunctionDef]) -> List[ast.stmt]:
+        """Visits everything in the node. Returns the docstring, if it counts."""
+        docstring = [node.body.pop(0)] if ast.get_docstring(node, clean=False) is not None else []
+        self.generic_visit(node)
+        return docstring if self.keeps_docstrings else []
+
+    def visit_Module(self, node: ast.Module) -> ast.AST:
+        node.body[:0] = self.enter(node)
+        self.functions.append(Function("", range(1 << 30), hash_of(node)))
+        return node
+
+    def visit_ClassDef(self, node: ast.ClassDef) -> ast.AST:
+        self.names.append(node.name)
+        node.body[:0] = self.enter(node)
+        self.names.pop()
+        return node
+
+    def visit_FunctionDef(self, node: Union[ast.FunctionDef, ast.AsyncFunctionDef]) -> ast.AST:
+        self.names.append(node.name)
+        docstring = self.enter(node)
+        first = min(part.lineno for part in (node, *node.decorator_list))
+        self.functions.append(Function(".".join(self.names), range(first, (node.end_lineno or first) + 1), hash_of(node)))
+        self.names.pop()
+        # Calling a generator doesn't enter it, so the code around it has to show whether it is one.
+        is_generator = any(isinstance(part, (ast.Yield, ast.YieldFrom)) for part in ast.walk(node))
+        node.body = docstring + ([ast.Pass()] if is_generator else [])
+        return node
+
+    visit_AsyncFunctionDef = visit_FunctionDef
+
+    def visit_If(self, node: ast.If) -> ast.AST:
+        if "TYPE_CHECKING" in (getattr(node.test, "id", ""), getattr(node.test, "attr", "")):
+            node.body = []  # only type checkers read it
+        return self.generic_visit(node)
+
+
+class Sources:
+    """The project's files in which code ran. Those in `whole` aren't split."""
+
+    def __init__(self, root: str, paths: AbstractSet[str], whole: AbstractSet[str]) -> None:
+        self.root = root
+        texts = {}
+        for path in paths:
+            try:
+                with open(path, "rb") as file:
+                    texts[path] = file.read()
+            except OSError:  # generated code has names such as "<string>"
+                pass
+        keeps_docstrings = any(READS_DOCSTRINGS.search(text) for text in texts.values())
+        self.functions: Dict[str, List[Function]] = {}
+        for path in texts.keys() - whole:
+            try:
+                splitter = Splitter(keeps_docstrings)
+                splitter.visit(ast.parse(texts[path]))
+                self.functions[path] = splitter.functions
+            except (SyntaxError, ValueError, RecursionError):  # such as a template that was compiled to Python
+                pass
+
+    def texts_of(self, codes: Iterable[Tuple[str, int, str]]) -> Dict[str, Tuple[str, str]]:
+        """Takes the file, first line and name of code objects. Returns the name and hash of their functions by places, such as "lib/parse.py parse#0"."""
+        found = {}
+        for path, line, name in codes:
+            functions = self.functions.get(path)
+            if functions is None:
+                continue
+            # A lambda or a comprehension is a part of the innermost function around it.
+            one = functions[-1] if name == "<module>" else next(one for one in functions if line in one.lines)
+            number = [other for other in functions if other.name == one.name].index(one)  # a property has two of the same name
+            found[f"{path[len(self.root):]} {one.name}#{number}"] = one.name, one.hash
+        return found
