@@ -45,7 +45,8 @@ MAY_INCLUDE = {
     "harness/config": [*VOCABULARY, "harness/suite/suite.h"],  # what a suite is
     "harness/code": VOCABULARY,
     "harness/refs": [*VOCABULARY, "harness/code", "harness/config/config.h", "harness/output/command_line.h", "harness/suite/file_lock.h", "harness/suite/go_clock.h",
-                     "harness/suite/machine.h", "harness/suite/machine_queue.h", "harness/suite/process.h", "harness/suite/started_program.h",
+                     "harness/suite/last_words.h", "harness/suite/machine.h", "harness/suite/machine_queue.h", "harness/suite/process.h",
+                     "harness/suite/started_program.h",
                      "harness/suite/temporary.h"],  # how to build, start, wait, and where
     "harness/launches": [*VOCABULARY, "harness/refs/layouts.h", "harness/suite", "harness/stats"],  # a code layout is linked when it is launched
     "harness/profile": [*VOCABULARY, "harness/code", "harness/launches", "harness/suite"],

@@ -8,34 +8,42 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/suite/last_words.h"
+
 namespace harness {
 namespace {
 
 constexpr std::size_t most_lines = 6;  // of one error: the compiler shows the source below it
 
 // "x.cpp:1:2: error: ", "CMake Error at", "ld: cannot find -lz", "error[E0425]:", "Error [ERR_X]:",
-// "make: *** No rule", "ninja: error: ", and what pnpm warns of before it crashes
+// "make: *** No rule", "ninja: error: ", Maven's "[ERROR] ", Go's "./x.go:1:2: ", pnpm's " ERR_PNPM_X " and " ERROR ",
+// and what pnpm warns of before it crashes. pnpm puts thin spaces around its marks.
 const std::regex& mark() {
   static const std::regex marks(
       R"((^|[\s:])(fatal )?([Ee]rror|ERROR)( ?\[\w+\]| \w+\d+)?:|^CMake Error|undefined reference to)"
       R"(|^\w*Error: |: cannot find |: not found$|No rule to make target|command not found)"
+      R"(|^\S+\.go:\d+:\d+: |ERR_PNPM_|^\W{1,3}ERROR\W)"
       R"(|requires at least Node\.js)");
   return marks;
 }
 
-bool is_empty(const std::string& line) { return line.find_first_not_of(" \t\r") == std::string::npos; }
+bool is_advice_of_maven(const std::string& line) {
+  return line.starts_with("[ERROR] -> [Help") || line.starts_with("[ERROR] To see the full");
+}
 
 // The first lines with the mark, each with those that explain it.
 std::vector<std::string> marked(std::istringstream& lines, const std::regex& by, std::size_t most) {
   std::vector<std::string> found;
   std::size_t count = 0;  // lines of the last one; 0: it has ended
   for (std::string line; std::getline(lines, line);) {
-    // CMake leaves an empty line before its reasons.
-    if (is_empty(line)) continue;
-    if (count > 0 && (!line.starts_with("  ") || count == most_lines)) count = 0;
+    line = without_escapes(line);
+    if (line.empty()) continue;  // CMake leaves an empty line before its reasons
+    // Maven marks each line, and ends with advice on its own options.
+    const bool goes_on = line.starts_with("  ") || (line.starts_with("[ERROR] ") && !is_advice_of_maven(line));
+    if (count > 0 && (!goes_on || count == most_lines)) count = 0;
     if (count == 0) {
       if (found.size() == most) break;
-      if (!std::regex_search(line.substr(0, 2000), by)) continue;
+      if (!std::regex_search(line, by)) continue;
       found.emplace_back();
     }
     found.back() += line + "\n";
@@ -122,7 +130,8 @@ std::string last_lines(const std::string& text, int count) {
   std::istringstream lines(text);
   std::vector<std::string> kept;
   for (std::string line; std::getline(lines, line);) {
-    if (!is_empty(line)) kept.push_back(line);
+    line = without_escapes(line);
+    if (!line.empty()) kept.push_back(line);
   }
   std::string out;
   for (std::size_t i = kept.size() - std::min(kept.size(), std::size_t(count)); i < kept.size(); ++i)

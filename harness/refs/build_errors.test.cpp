@@ -33,10 +33,24 @@ TEST(BuildErrors, TheFirstErrorIsFoundAsEachToolMarksIt) {
        "Error [ERR_UNKNOWN]: No such module: z\n  at f\n"},
       {"warn: This version of pnpm requires at least Node.js v22.13\nwarn: The current version is v20\nError: z\n",
        "warn: This version of pnpm requires at least Node.js v22.13\n"},
+      {"\x1b[0m[ERROR] Failed to execute goal enforce: \n[ERROR] Detected Maven Version: 3.8.7\n[ERROR] -> [Help 1]\n"
+       "[ERROR] \n[ERROR] To see the full stack trace\n\x1b[0m\x1b[0m",
+       "[ERROR] Failed to execute goal enforce:\n[ERROR] Detected Maven Version: 3.8.7\n"},
+      {"[ERROR] COMPILATION ERROR : \n[ERROR] A.java:[3,1] cannot find symbol\n  symbol: x\n[INFO] 1 error\n",
+       "[ERROR] COMPILATION ERROR :\n[ERROR] A.java:[3,1] cannot find symbol\n  symbol: x\n"},
+      {"# example.org/x\n./x.go:3:9: undefined: y\nFAIL\texample.org/x [build failed]\n", "./x.go:3:9: undefined: y\n"},
+      {"Progress: 1\n\u2009ERR_PNPM_FETCH_404\u2009 GET x.tgz: Not Found\n\nNo authorization header was set.\n",
+       "\u2009ERR_PNPM_FETCH_404\u2009 GET x.tgz: Not Found\n"},
+      {"\u2009ERROR\u2009 Refusing to run pnpm@11\nThis can indicate more.\n",
+       "\u2009ERROR\u2009 Refusing to run pnpm@11\n"},
       {"all is well with -Werror and 0 errors\n", ""},
       {"", ""},
   };
   for (const auto& [said, first] : cases) EXPECT_EQ(first_error(said), first) << said;
+}
+
+TEST(BuildErrors, TheLastLinesHaveNoColours) {
+  EXPECT_EQ(last_lines("first\n\x1b[1mlast\x1b[m\r\n\x1b[0m\x1b[0m", 1), "last");
 }
 
 TEST(BuildErrors, WhatAConfigurationWarnsOfIsToldWithItsReason) {

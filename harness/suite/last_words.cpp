@@ -14,6 +14,15 @@ namespace {
 // Regular expressions in the library's own way recurse over every character: lines are cut before.
 constexpr std::size_t line_bytes_max = 2000;
 
+bool is_below_an_error(const std::string& line) {
+  // The stack of JavaScript and Java, V8's, and the line before it. Java names the options that it was given.
+  static const std::regex below(R"(^(    |\t)at .*|^\t\.\.\. \d+ more$|^ *\d+: 0x[0-9a-f]+ .*)"
+                                R"(|^-+ .* stack trace -+$|^Node\.js v.*|^Picked up \w+: .*)");
+  return line.empty() || std::regex_match(line, below);
+}
+
+}  // namespace
+
 std::string without_escapes(const std::string& line) {
   std::string out;
   for (std::size_t i = 0; i < line.size(); ++i) {
@@ -27,15 +36,6 @@ std::string without_escapes(const std::string& line) {
   const std::size_t end = out.find_last_not_of(" \t");
   return out.substr(0, std::min(end == std::string::npos ? 0 : end + 1, line_bytes_max));
 }
-
-bool is_below_an_error(const std::string& line) {
-  // The stack of JavaScript and Java, V8's, and the line before it. Java names the options that it was given.
-  static const std::regex below(R"(^(    |\t)at .*|^\t\.\.\. \d+ more$|^ *\d+: 0x[0-9a-f]+ .*)"
-                                R"(|^-+ .* stack trace -+$|^Node\.js v.*|^Picked up \w+: .*)");
-  return line.empty() || std::regex_match(line, below);
-}
-
-}  // namespace
 
 std::string last_words(const std::string& errors) {
   std::vector<std::string> said;

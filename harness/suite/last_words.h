@@ -7,6 +7,9 @@
 
 namespace harness {
 
+// Returns a line of output without colours and trailing spaces, cut to 2,000 bytes.
+std::string without_escapes(const std::string& line);
+
 // The line that says why, "" where there is none: the last one, without colours. What stands below an error is passed
 // over, stacks and the version that Node writes there, and so is what Google Benchmark writes before it measures. Of
 // what Node or V8 wrote when they ended a program, the error.
