@@ -74,9 +74,23 @@ bool is_initialiser(std::string_view symbol) {
 }
 
 // "example.org/x.init", and "example.org/x.init.0" of a function init() in its sources.
-bool runs_first_in_go(std::string_view symbol) {
+namespace {
+
+std::string_view without_go_package(std::string_view symbol) {
   const std::string_view in_package = symbol.substr(symbol.rfind('/') + 1);
-  const std::string_view name = in_package.substr(in_package.find('.') + 1);
+  return in_package.substr(in_package.find('.') + 1);
+}
+
+}  // namespace
+
+bool is_test_in_go(std::string_view symbol) {
+  const std::string_view name = without_go_package(symbol);
+  const bool has_prefix = name.starts_with("Test") || name.starts_with("Example") || name.starts_with("Fuzz");
+  return has_prefix && name.size() < symbol.size() && name != "TestMain";
+}
+
+bool runs_first_in_go(std::string_view symbol) {
+  const std::string_view name = without_go_package(symbol);
   for (const std::string_view start : {"init.", "map.init."}) {
     if (name.starts_with(start) && name.find_first_not_of("0123456789", start.size()) == std::string_view::npos)
       return true;

@@ -18,6 +18,8 @@ bool is_initialiser(std::string_view symbol);
 
 // Whether a Go program calls this function before its benchmarks: it initialises a package, or is TestMain.
 bool runs_first_in_go(std::string_view symbol);
+// Whether a function of Go is named like a test, which doesn't run while benchmarks do.
+bool is_test_in_go(std::string_view symbol);
 // Go programs start other processes with this function.
 inline constexpr std::string_view go_starter = "syscall.forkExec";
 

@@ -27,6 +27,13 @@ TEST(Names, SayWhatGoRunsFirst) {
     EXPECT_FALSE(runs_first_in_go(other)) << other;
 }
 
+TEST(Names, SayWhichFunctionsOfGoAreTests) {
+  for (const char* test : {"example.org/x/v3.TestParse", "x_test.TestParse.func1", "x.ExampleParse", "x.FuzzParse"})
+    EXPECT_TRUE(is_test_in_go(test)) << test;
+  for (const char* other : {"example.org/Test.Parse", "x.TestMain", "x.(*Rule).Test", "TestInC"})
+    EXPECT_FALSE(is_test_in_go(other)) << other;
+}
+
 TEST(Names, SayWhatMakesTheWorkOfHarnessBench) {
   for (const char* symbol :
        {"_ZN12_GLOBAL__N_13ownERKN5bench6ParamsE",

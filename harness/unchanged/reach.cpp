@@ -275,12 +275,12 @@ std::vector<std::string> Reach::changed_since(const Reach& before, const std::ve
     if (!part.is_function || part.name.empty()) continue;
     if (known.contains({std::string(without_part_number(part.name)), part.own})) continue;
     const bool is_benchmark = std::find(beginnings.begin(), beginnings.end(), at) != beginnings.end();
-    std::vector<std::string>& list = is_benchmark ? itself : changed;
+    std::vector<std::string>& list = is_benchmark || is_test_in_go(part.name) ? itself : changed;
     const std::string name =
         is_initialiser(part.name) ? "static initialisation" : without_result(function_name(part.name));
     if (std::find(list.begin(), list.end(), name) == list.end()) list.push_back(name);
   }
-  // What it calls says more than that it calls it.
+  // What it calls says more than that it calls it. In Go, it seems to reach the tests, too.
   changed.insert(changed.end(), itself.begin(), itself.end());
   return changed;
 }
