@@ -133,6 +133,7 @@ std::string unchanged_text(const std::vector<Verdict>& verdicts) {
   const auto unchanged =
       std::count_if(verdicts.begin(), verdicts.end(), [](const Verdict& v) { return runs_unchanged_code(v); });
   if (unchanged == 0) return "";
+  if (verdicts.size() == 1) return "the benchmark runs unchanged code, so it wasn't measured\n\n";
   const auto others = std::ssize(verdicts) - unchanged;
   return fmt::format("{} of {} benchmarks run{} unchanged code; {} measured\n\n", unchanged, verdicts.size(),
                      unchanged == 1 ? "s" : "",
@@ -154,7 +155,8 @@ std::string unchanged_names(const std::vector<Verdict>& verdicts) {
   if (count > most_named) names += fmt::format(" and {} more", count - most_named);
   std::string text;
   for (const std::string& line : wrapped(names, screen_width() - 4)) text += "    " + line + "\n";
-  return fmt::format("{}  these run unchanged code:\n{}\n", verdict_word(Shown::same), text);
+  return fmt::format("{}  {} unchanged code:\n{}\n", verdict_word(Shown::same),
+                     count == 1 ? "this one runs" : "these run", text);
 }
 
 // Of benchmarks that weren't measured, all for one reason, only the first has a row, with the number of the others.
