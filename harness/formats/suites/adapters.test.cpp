@@ -326,6 +326,17 @@ TEST(JmhSuites, AreListedWhileOthersRun) {
   EXPECT_THAT(command.added.at("JAVA_TOOL_OPTIONS"), HasSubstr("jmh.ignoreLock=true"));
 }
 
+TEST(JmhSuites, AreListedWithoutRunningUnlessAnErrorWouldEndTheList) {
+  for (const bool ends_on_error : {false, true}) {
+    Command command;
+    command.arguments = {"java", "-jar", "x.jar"};
+    if (ends_on_error) command.arguments.insert(command.arguments.end(), {"-foe", "true"});
+    adapter_of(SuiteKind::jmh).ask({}, command);
+    EXPECT_EQ(std::ranges::count(command.arguments, "-jvmArgsPrepend"), ends_on_error ? 0 : 1);
+    EXPECT_EQ(*(std::ranges::find(command.arguments, "-f") + 1), ends_on_error ? "0" : "1");
+  }
+}
+
 // Without this name, swarmperf would judge by JMH's main thread, which only waits for the one that measures.
 TEST(JmhSuites, MeasureInAThreadOfThisName) {
   Benchmark one;
@@ -343,7 +354,7 @@ TEST(JmhSuites, ListABenchmarkThatFailsAndSayWhy) {
   spec.command = {"python3", SWARMPERF_SOURCES "/harness/formats/suites/fixture/tool.py", "jmh"};
   setenv("BROKEN_ALONE", "Parse/large", 1);
   const Listing listing = list_suite(spec);
-  const Launch launch = launched(spec, listing, listing.benchmarks.back());
+  const Launch launch = launched(spec, listing, listing.benchmarks.at(1));
   unsetenv("BROKEN_ALONE");
   EXPECT_EQ(listing.benchmarks.size(), 3u);
   EXPECT_EQ(launch.benchmarks, std::vector<std::string>{"org.x.Parse/size=large"});

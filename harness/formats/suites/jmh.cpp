@@ -43,8 +43,13 @@ void ask(const Question& question, Command& command) {
   const bool lists = question.benchmarks.empty();
   if (lists || question.shares_core) allow_another(command);
   if (lists) {
-    // In JMH's own process: one for each benchmark would take a second.
-    for (const auto& [option, value] : {std::pair("-f", "0"), {"-wi", "0"}, {"-i", "1"}, {"-r", "1ms"}})
+    // JMH's own list can't tell the values "a" and "b" from "a, b", and running each benchmark once may take minutes.
+    // But JMH names a benchmark before it starts its process, and goes on if Java refuses an option there.
+    const bool ends_on_error =
+        std::ranges::any_of(command.arguments, [](const auto& a) { return a.starts_with("-foe"); });
+    if (!ends_on_error) add_option(command, "-jvmArgsPrepend", "-XX:+OnlyListed", ' ');
+    for (const auto& [option, value] :
+         {std::pair("-f", ends_on_error ? "0" : "1"), {"-wi", "0"}, {"-i", "1"}, {"-r", "1ms"}})
       add_option(command, option, value, ' ');
   } else {
     const double iteration_s = std::max(least_iteration_s, question.seconds / iterations);
@@ -91,8 +96,7 @@ std::string failure_in(const std::string& output) {
   return "";
 }
 
-// JMH ends well after a benchmark that fails, and leaves it out of its results. It's listed all the same: some only
-// fail in JMH's own process, which hasn't the options that their annotations give to Java.
+// JMH exits with 0 after a benchmark that fails, and leaves it out of its results. While it lists, all of them fail.
 std::vector<Sample> read(const Question& question, const Outcome& outcome) {
   const std::string failure = failure_in(outcome.output);
   std::vector<Sample> samples;
