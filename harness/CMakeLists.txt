@@ -15,11 +15,11 @@ foreach(module ${modules})
 endforeach()
 list(FILTER sources EXCLUDE REGEX "/suite/fair_clock/")  # a library of its own, for other people's programs
 list(FILTER sources EXCLUDE REGEX "/store/shared/")      # another, so that programs with the engine need no PostgreSQL
-add_library(harness STATIC engine.cpp notice.cpp ${sources})
+add_library(harness STATIC engine.cpp inflated.cpp notice.cpp ${sources})
 target_link_libraries(harness PUBLIC nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp sqlite3 tomlplusplus::tomlplusplus
-                                     xxhash Threads::Threads PRIVATE dw elf utf8proc)
+                                     xxhash Threads::Threads PRIVATE dw elf utf8proc z)
 if(SWARMPERF_STATIC)
-  target_link_libraries(harness PRIVATE z lzma bz2)  # of libdw
+  target_link_libraries(harness PRIVATE lzma bz2)  # of libdw
 endif()
 target_compile_definitions(harness PUBLIC SWARMPERF_VERSION="${PROJECT_VERSION}")
 
@@ -66,12 +66,11 @@ if(NOT with_tool)
 endif()
 
 find_package(CLI11 REQUIRED)
-find_package(ZLIB REQUIRED)
 find_package(pugixml REQUIRED)
 # Formats and commands announce themselves, so their objects go into the executables whole.
 role_sources(formats lib ${CMAKE_CURRENT_SOURCE_DIR}/formats)
 add_library(formats OBJECT ${formats})
-target_link_libraries(formats PUBLIC harness ZLIB::ZLIB pugixml::static)
+target_link_libraries(formats PUBLIC harness pugixml::static)
 
 # And the modules that are loaded into suites of JavaScript and Python, as node_hook_sources and python_hook_sources.
 foreach(language node python)

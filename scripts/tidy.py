@@ -20,7 +20,7 @@ SOURCES = {".cpp", ".h", ".py", ".mjs", ".cmake", ".sql", ".sh"}
 
 # Who may include whom, inside the project; a folder may always include itself. The longest prefix counts.
 VOCABULARY = ["harness/error.h", "harness/model.h", "harness/words.h", "harness/history.h", "harness/whole_file.h", "harness/hash_text.h",
-              "harness/lower_case.h", "harness/listener.h", "harness/outcome.h", "harness/notice.h", "harness/notices.h"]
+              "harness/inflated.h", "harness/lower_case.h", "harness/listener.h", "harness/outcome.h", "harness/notice.h", "harness/notices.h"]
 KERNEL_TOOLS = ["kernels/buffers.h", "kernels/testing.h", "kernels/bad_input.test.h"]  # inputs of benchmarks and tests
 # The runtime is what users link: it includes kernels and itself, in this order.
 RUNTIME = {
@@ -112,7 +112,7 @@ DOORS = {
     r"gtest/|gmock/": r".*\.test\.cpp|.*/testing\.h",
     r"CLI/": r"harness/cli/(app\.cpp|command_tree\.h)",
     r"toml\+\+/|toml\.h": r"harness/config/toml_reader\.h|packaging/static/tomlplusplus\.cpp",
-    r"zlib\.h": r"harness/formats/plain_text\.cpp|docs/examples/train_digits\.cpp",
+    r"zlib\.h": r"harness/inflated\.cpp|docs/examples/train_digits\.cpp",
     r"pugi": r"harness/formats/xml\.cpp",
     r"elfutils/": r"harness/profile/call_stacks\.cpp",
     r"utf8proc\.h": r"harness/output/composed\.cpp",

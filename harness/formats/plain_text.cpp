@@ -1,50 +1,27 @@
 #include "harness/formats/plain_text.h"
 
-#include <zlib.h>
-
 #include <algorithm>
-#include <array>
-#include <memory>
 #include <string_view>
 
 #include "harness/formats/format.h"
 #include "harness/formats/limits.h"
+#include "harness/inflated.h"
 #include "harness/output/utf8.h"
 
 namespace harness {
 namespace {
 
-constexpr int gzip_only = 15 + 16;  // zlib's largest window, and gzip's header
-
 // A file may be several packed ones in a row, as cat makes them.
-std::string unpacked(std::string& packed) {
-  z_stream stream{};
-  if (inflateInit2(&stream, gzip_only) != Z_OK) throw BadFormat("there is not enough memory to unpack the file");
-  const std::unique_ptr<z_stream, int (*)(z_stream*)> end(&stream, inflateEnd);
+std::string unpacked(std::string_view packed) {
   std::string text;
-  std::array<char, 1 << 16> part;
-  std::size_t at = 0;
-  while (true) {
-    // zlib counts in 32 bits.
-    const std::size_t given = std::min<std::size_t>(packed.size() - at, 1 << 30);
-    stream.next_in = reinterpret_cast<Bytef*>(packed.data() + at);
-    stream.avail_in = uInt(given);
-    stream.next_out = reinterpret_cast<Bytef*>(part.data());
-    stream.avail_out = uInt(part.size());
-    const int result = inflate(&stream, Z_NO_FLUSH);
-    at += given - stream.avail_in;
-    text.append(part.data(), part.size() - stream.avail_out);
-    if (text.size() > most_file_mib << 20)
+  while (packed.starts_with("\x1f\x8b")) {
+    const Inflated result = inflate_onto(text, packed, Deflated::gzip, most_file_mib << 20);
+    if (result == Inflated::too_large)
       throw BadFormat("the unpacked file has more than " + std::to_string(most_file_mib) + " MiB; split it");
-    if (result == Z_STREAM_END) {
-      if (packed.compare(at, 2, "\x1f\x8b") != 0) return text;
-      inflateReset(&stream);
-    } else if (result == Z_BUF_ERROR) {
-      throw BadFormat("the gzip data is cut short; copy or download the file again");
-    } else if (result != Z_OK) {
-      throw BadFormat("the gzip data is damaged; copy or download the file again");
-    }
+    if (result == Inflated::cut_short) throw BadFormat("the gzip data is cut short; copy or download the file again");
+    if (result == Inflated::damaged) throw BadFormat("the gzip data is damaged; copy or download the file again");
   }
+  return text;
 }
 
 std::string from_utf16(const std::string& bytes, bool low_first) {

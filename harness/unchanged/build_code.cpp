@@ -56,7 +56,8 @@ BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark) {
     if (known != nullptr && known->libraries.contains(file)) continue;
     if (std::find(told.begin(), told.end(), file) != told.end()) continue;
     code.inputs.push_back({fmt::format("{} differs, which suites may {}", file, is_library(file) ? "load" : "read"),
-                           files_.hash_of(file), false, file});
+                           suite.kind == SuiteKind::jmh ? files_.hash_for_java(file) : files_.hash_of(file), false,
+                           file});
   }
   if (is_native) {
     add_program(arm, benchmark, code);

@@ -14,6 +14,7 @@
 #include "harness/suite/started_program.h"
 #include "harness/unchanged/comment_lines.h"
 #include "harness/unchanged/host_scripts.h"
+#include "harness/unchanged/java_code.h"
 #include "harness/whole_file.h"
 
 namespace harness {
@@ -255,6 +256,13 @@ const std::string& SuiteFiles::hash_for_node(const std::string& file) {
     const std::string text = whole_file(folder_ + "/" + file).value_or("");
     found->second = hash_text(is_package ? without_notes_on_package(text) : without_comment_lines(text));
   }
+  return found->second;
+}
+
+const std::string& SuiteFiles::hash_for_java(const std::string& file) {
+  if (!file.ends_with(".jar") && !file.ends_with(".class") && !file.ends_with(".MF")) return hash_of(file);
+  const auto [found, is_new] = hashes_for_java_.try_emplace(file);
+  if (is_new) found->second = java_hash(file, whole_file(folder_ + "/" + file).value_or(""));
   return found->second;
 }
 

@@ -33,6 +33,8 @@ class SuiteFiles {
   // The same for a file that Node runs: comments of JavaScript and TypeScript don't count (comment_lines.h), nor what
   // package.json has for people and package managers, such as scripts.
   const std::string& hash_for_node(const std::string& file);
+  // The same for a file on the class path of Java (java_code.h).
+  const std::string& hash_for_java(const std::string& file);
   // Whether the command may run scripts of package.json, as "npm run bench" does.
   static bool may_run_package_scripts(const SuiteSpec& suite);
   // Whether it's a script of the project that may load package.json as data.
@@ -58,7 +60,7 @@ class SuiteFiles {
   std::set<std::string> files_;     // by path from the first
   std::set<std::string> programs_;  // those of them that suites start
   bool starts_others_ = false;      // whether a suite starts a program that isn't among them, such as an interpreter
-  std::map<std::string, std::string> hashes_, hashes_for_node_, texts_;
+  std::map<std::string, std::string> hashes_, hashes_for_java_, hashes_for_node_, texts_;
   std::map<std::string, bool> reads_text_;
   std::map<std::string, Uses> uses_;                                                  // by program or library
   std::map<std::vector<std::string>, std::vector<std::string>> read_;                 // by the command of the suite

@@ -1,0 +1,14 @@
+// Reads the files in a jar, which is a zip file (PKWARE's APPNOTE.TXT, section 4.3).
+#pragma once
+
+#include <functional>
+#include <string>
+#include <string_view>
+
+namespace harness {
+
+// Calls `take` with the name and the content of each file. Returns false if the jar is damaged, or has more than 65,534
+// files or one of more than 256 MiB.
+bool read_jar(std::string_view jar, const std::function<void(std::string_view name, const std::string& content)>& take);
+
+}  // namespace harness
