@@ -56,20 +56,52 @@ std::string without_version(const std::string& jar) {
   return std::regex_replace(jar, version, "-*");
 }
 
+std::string path_in(const std::string& folder, const std::string& inside) {
+  return folder == "." ? inside : folder + "/" + inside;
+}
+
+// Returns ">parser<" for the project whose artifactId is "parser"; "" if it has none.
+std::string marked_name_of(std::string pom) {
+  constexpr std::string_view tag = "<artifactId";
+  if (const std::size_t parent = pom.find("<parent>"); parent != std::string::npos)
+    pom.erase(parent, pom.find("</parent>") - parent);
+  const std::size_t at = pom.find(tag), begin = at + tag.size();
+  return at == std::string::npos ? "" : pom.substr(begin, pom.find('<', begin) - begin + 1);
+}
+
+// Returns the folders of the libraries in this repository that the module's pom.xml names.
+std::vector<std::string> libraries_of(const std::string& module, const std::vector<std::string>& files) {
+  const std::string pom = whole_file(path_in(module, "pom.xml")).value_or("");
+  std::vector<std::string> found;
+  for (const std::string& file : files) {
+    const std::string folder = folder_of(file);
+    if (fs::path(file).filename() != "pom.xml" || folder == module || !fs::exists(path_in(folder, "src/main")))
+      continue;
+    const std::string name = marked_name_of(whole_file(file).value_or(""));
+    if (!name.empty() && pom.find(name) != std::string::npos) found.push_back(folder);
+  }
+  return found;
+}
+
+std::string command_for(const std::string& class_path) {
+  return fmt::format("java -cp {} org.openjdk.jmh.Main", harness::quoted(class_path));
+}
+
 struct Module {
   const std::string folder;
+  const std::vector<std::string>& files;
   Recipe& recipe;
 
-  std::string path(const std::string& inside) const { return folder == "." ? inside : folder + "/" + inside; }
+  std::string path(const std::string& inside) const { return path_in(folder, inside); }
   void add(const std::string& command) const {
     recipe.suites.push_back({folder == "." ? "jmh" : folder, command, "", SuiteKind::jmh});
   }
 
+  static bool has_modules() { return whole_file("pom.xml").value_or("").find("<module>") != std::string::npos; }
+
   std::string build_command() const {
-    const bool is_part = folder != "." && fs::exists("pom.xml") &&
-                         whole_file("pom.xml").value_or("").find("<module>") != std::string::npos;
     const std::string which =
-        folder == "." ? "" : (is_part ? "--also-make --projects " : "--file ") + harness::quoted(folder) + " ";
+        folder == "." ? "" : (has_modules() ? "--also-make --projects " : "--file ") + harness::quoted(folder) + " ";
     return "mvn --batch-mode --quiet " + which + "-DskipTests package";
   }
 
@@ -77,7 +109,16 @@ struct Module {
   std::string build() const {
     const std::string jars = harness::quoted(path("target")) + "/*.jar";
     std::vector<std::string> commands = {"rm -f " + jars, build_command()};
+    // A module that's built alone gets the project's library from a repository, so each commit would measure the same
+    // release. The library's own classes therefore come first on the class path.
+    std::string classes;
+    std::vector<std::string> compiled;
+    for (const std::string& library : has_modules() ? std::vector<std::string>() : libraries_of(folder, files)) {
+      commands.insert(commands.end() - 1, "mvn --batch-mode --quiet --file " + harness::quoted(library) + " compile");
+      classes += compiled.emplace_back(path_in(library, "target/classes")) + ":";
+    }
     if (std::string error = error_of(commands); !error.empty()) return error;
+    append_new(recipe.artefacts, compiled);
     if (const auto jar = jar_in(path("target"))) {
       std::string name = without_version(jar->lexically_normal());
       if (name.find('*') != std::string::npos) {
@@ -87,7 +128,7 @@ struct Module {
         name = fixed;
       }
       recipe.artefacts.push_back(name);
-      add("java -jar " + harness::quoted(name));
+      add(classes.empty() ? "java -jar " + harness::quoted(name) : command_for(classes + name));
     } else {
       // In one run with the build, which knows the other modules as they are now. Alone, Maven takes those that
       // somebody installed before, or finds none.
@@ -95,14 +136,13 @@ struct Module {
       commands.front() += " " + harness::quoted(libraries) + "/*.jar";  // the next version may need others
       commands.back() += " dependency:copy-dependencies -DoutputDirectory=target/libraries";
       if (std::string error = error_of({commands.back()}); !error.empty()) return error;
-      std::string classes;
       for (const std::string& part : {path("target/test-classes"), path("target/classes")}) {
         if (!fs::exists(part)) continue;
         recipe.artefacts.push_back(part);
         classes += part + ":";
       }
       recipe.artefacts.push_back(libraries);
-      add(fmt::format("java -cp {} org.openjdk.jmh.Main", harness::quoted(classes + libraries + "/*")));
+      add(command_for(classes + libraries + "/*"));
     }
     recipe.commands.insert(recipe.commands.end(), commands.begin(), commands.end());
     return "";
@@ -130,7 +170,7 @@ Recipe find(Search& search) {
   }
   for (const std::string& folder : modules) {
     search.say("building " + (folder == "." ? "this project" : folder) + " with Maven");
-    if (const std::string error = Module{folder, recipe}.build(); !error.empty())
+    if (const std::string error = Module{folder, files, recipe}.build(); !error.empty())
       recipe.suites.push_back({folder == "." ? "jmh" : folder, "java -jar target/benchmarks.jar",
                                "it does not build: " + error, SuiteKind::jmh});
   }

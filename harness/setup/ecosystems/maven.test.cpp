@@ -18,15 +18,16 @@ void write_program(const std::string& name, const std::string& lines) {
   fs::permissions(name, fs::perms::owner_all);
 }
 
-// Alone, a module gets its neighbours from what somebody installed, so that each version would measure the same old
-// code.
-TEST(MavenProjects, AModuleGetsItsNeighboursFromTheSameBuild) {
+// Returns what init finds in a library with this pom.xml, whose benchmarks are in the folder "speed".
+Recipe recipe_for(const std::string& pom) {
   const harness::TemporaryFolder folder;
   const fs::path before = fs::current_path();
   fs::current_path(folder.path);
   fs::create_directories("speed/src");
-  std::ofstream("pom.xml") << "<project><modules><module>core</module><module>speed</module></modules></project>";
-  std::ofstream("speed/pom.xml") << "<project><artifactId>jmh-core</artifactId></project>";
+  fs::create_directories("src/main");
+  std::ofstream("pom.xml") << pom;
+  std::ofstream("speed/pom.xml")
+      << "<project><artifactId>jmh-core</artifactId><artifactId>parser</artifactId></project>";
   std::ofstream("speed/src/Parse.java") << "@Benchmark";
   write_program("mvn", "mkdir -p speed/target/classes");
   write_program("jar", "");
@@ -36,9 +37,16 @@ TEST(MavenProjects, AModuleGetsItsNeighboursFromTheSameBuild) {
                 "  \"primaryMetric\": {\"score\": 5, \"scoreUnit\": \"ns/op\", \"rawData\": [[5]]}}]' > \"$file\"");
   const std::string path = std::getenv("PATH");
   setenv("PATH", (folder.path + ":" + path).c_str(), 1);
-  const Recipe recipe = recipe_here({});
+  Recipe recipe = recipe_here({});
   setenv("PATH", path.c_str(), 1);
   fs::current_path(before);
+  return recipe;
+}
+
+// Alone, a module gets its neighbours from what somebody installed, so that each version would measure the same old
+// code.
+TEST(MavenProjects, AModuleGetsItsNeighboursFromTheSameBuild) {
+  const Recipe recipe = recipe_for("<project><modules><module>core</module><module>speed</module></modules></project>");
   ASSERT_EQ(recipe.suites.size(), 1U);
   EXPECT_EQ(recipe.suites[0].problem, "");
   ASSERT_EQ(recipe.commands.size(), 2U);
@@ -46,6 +54,20 @@ TEST(MavenProjects, AModuleGetsItsNeighboursFromTheSameBuild) {
   EXPECT_EQ(recipe.commands[1],
             "mvn --batch-mode --quiet --also-make --projects speed -DskipTests package "
             "dependency:copy-dependencies -DoutputDirectory=target/libraries");
+}
+
+TEST(MavenProjects, ASeparateProjectMeasuresTheLibraryOfItsCommit) {
+  const Recipe recipe =
+      recipe_for("<project><parent><artifactId>all</artifactId></parent><artifactId>parser</artifactId></project>");
+  ASSERT_EQ(recipe.suites.size(), 1U);
+  EXPECT_EQ(recipe.commands.at(1), "mvn --batch-mode --quiet --file . compile");
+  EXPECT_EQ(recipe.artefacts.at(0), "target/classes");
+  EXPECT_EQ(recipe.suites[0].command,
+            "java -cp 'target/classes:speed/target/classes:speed/target/libraries/*' org.openjdk.jmh.Main");
+}
+
+TEST(MavenProjects, ALibraryThatTheBenchmarksDoNotNameIsNotBuilt) {
+  EXPECT_EQ(recipe_for("<project><artifactId>pars</artifactId></project>").commands.size(), 2U);
 }
 
 }  // namespace
