@@ -22,9 +22,13 @@ bool is_of_rust_itself(const std::string& name) {
   return crate == "std" || crate == "core" || crate == "alloc";
 }
 
-// Before criterion.rs measures, it asks gnuplot for its version, and cargo for a folder.
+// Before criterion.rs measures, it asks gnuplot for its version, and cargo for a folder. Which function does that
+// depends on its version, and on what the compiler inlined. None of these can contain a benchmark's code.
 bool starts_only_tools(const std::string& name) {
-  return crate_of(name) == "criterion_plot" || name.find("DEFAULT_OUTPUT_DIRECTORY") != std::string::npos;
+  const auto has = [&](const char* word) { return name.find(word) != std::string::npos; };
+  const bool makes_criterion = has("Criterion") && has("Default") && has("7default");  // Criterion::default()
+  return crate_of(name) == "criterion_plot" ||
+         (has("criterion") && (has("DEFAULT_OUTPUT_DIRECTORY") || has("cargo_target_directory") || makes_criterion));
 }
 
 }  // namespace

@@ -39,5 +39,14 @@ TEST(Starters, OfRustUseItsCommand) {
               ElementsAre("_ZN5bench3run17h0123456789abcdefE"));
 }
 
+// As Rust 1.95 compiles criterion 0.3, 0.4 and 0.8. A benchmark's code is inlined into Bencher::iter.
+TEST(Starters, AreNotThoseThatCriterionRunsFirst) {
+  const std::string hash = "17h0123456789abcdefE", iter = "_ZN9criterion7bencher16Bencher$LT$M$GT$4iter" + hash;
+  EXPECT_THAT(starters_of("1 0 00001 posix_spawnp\n2 0 10000 _ZN9criterion22cargo_target_directory" + hash + " 0\n" +
+                          "3 0 10000 _ZN63_$LT$criterion..Criterion$u20$as$u20$core..default..Default$GT$7default" +
+                          hash + " 0\n4 0 10000 " + iter + " 0\n"),
+              ElementsAre(iter));
+}
+
 }  // namespace
 }  // namespace harness
