@@ -41,6 +41,10 @@ class Deeds {
   // says which is meant.
   CodeHash seen_from_outside(std::uint32_t target) const {
     const CodePart& part = parts_[target];
+    // Rust makes a function local or global, depending on where the functions that call it end up.
+    if (part.is_joint && part.targets.size() == 1 && parts_[part.targets[0]].is_function &&
+        !parts_[part.targets[0]].name.empty())
+      return seen_from_outside(part.targets[0]);
     if (!part.is_function) return deeds_[target];
     const std::string name = name_of_function(part);
     Hasher hasher;

@@ -121,6 +121,15 @@ TEST(Altered, AFunctionOfRustIsTheSameWithAnotherNumber) {
             std::set<std::string>{"_ZN5bench3run17h0123456789abcdefE.llvm.22"});
 }
 
+TEST(Altered, AFunctionIsTheSameIfWhatItCallsBecomesGlobal) {
+  const Reach local(CodeGraph::read("1 0 10000 main 1\n2 0 10000 start 2\n3 0 10000 run\n"));
+  const auto global = [](const std::string& name) {
+    return Reach(CodeGraph::read("1 0 10000 main 1\n2 0 10000 start 3\n3 0 10000 " + name + "\n4 0 00001 - 2\n"));
+  };
+  EXPECT_EQ(altered_between(local, global("run")), std::set<std::string>());
+  EXPECT_EQ(altered_between(local, global("other")), (std::set<std::string>{"other", "start"}));
+}
+
 // A benchmark that could start a process, but perhaps only when it handles an error, is tried, too.
 TEST(Altered, ATrialLooksForWhatStartsProcesses) {
   const Reach program(CodeGraph::read("1 0 10000 main 1\n2 0 10000 report 2\n3 0 00001 system\n"));
