@@ -57,10 +57,11 @@ std::vector<Finding> Untouched::leave_out(std::vector<Task>& tasks, UnchangedCod
   Reasons reasons;
   std::erase_if(tasks, [&](const Task& task) {
     CodeOf found = code_->of(task);
+    if (!can_watch(task)) found.may_read.clear();
     if (!found.may_read.empty()) {
-      // The trial is of no use if the benchmark is measured anyway.
-      const CodeOf at_best = can_watch(task) ? code_->of(task, found.may_read) : found;
-      if (!at_best.is_unchanged && !at_best.altered) found.may_read.clear();
+      // If the benchmark is measured anyway, the files need no trial, and aren't the reason.
+      CodeOf at_best = code_->of(task, found.may_read);
+      if (!at_best.is_unchanged && !at_best.altered) found = std::move(at_best);
     }
     if (found.may_read.empty()) reasons.add(found);
     if (found.is_unchanged) take(task);
