@@ -186,7 +186,7 @@ inline constexpr Notice<double> busy_machine{
 // What shares no core takes turns. The first of them is the subject.
 inline constexpr Notice<string> takes_turns{"N060", "both versions take turns: {}", {"why"}};
 inline constexpr Notice<Count, string> several_take_turns{
-    "N060", "both versions take turns, as do those of {} others: {}", {"others", "why"}};
+    "N060", "both versions take turns, here and in {} more: {}", {"others", "why"}};
 
 // --- stored runs and files ---
 
