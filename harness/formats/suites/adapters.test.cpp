@@ -361,6 +361,13 @@ TEST(JmhSuites, ListABenchmarkThatFailsAndSayWhy) {
   EXPECT_EQ(launch.failure, "java.lang.IllegalStateException: wrong result");
 }
 
+TEST(CriterionSuites, SayWhyThereAreNoResults) {
+  Outcome outcome;
+  outcome.output = "Criterion.rs ERROR: At least one measurement took zero time\n";
+  EXPECT_THAT([&] { adapter_of(SuiteKind::criterion).read({.answer = "/nowhere/answer"}, outcome); },
+              testing::ThrowsMessage<std::runtime_error>(testing::EndsWith("one measurement took zero time")));
+}
+
 // Its executables hold ": bench" and not ": benchmark". init starts those of a workspace by env.
 TEST(CriterionSuites, AnOldOneIsAskedForWholeSeconds) {
   const TemporaryFolder folder;

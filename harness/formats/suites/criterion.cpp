@@ -15,6 +15,7 @@
 #include "harness/formats/suites/answer.h"
 #include "harness/formats/suites/cargo_program.h"
 #include "harness/suite/adapter.h"
+#include "harness/suite/last_words.h"
 #include "harness/whole_file.h"
 
 namespace harness::criterion_suite {
@@ -95,7 +96,11 @@ void name_by_titles(const std::string& folder) {
   }
 }
 
-std::vector<Sample> read(const Question& question, const Outcome&) {
+std::vector<Sample> read(const Question& question, const Outcome& outcome) {
+  if (!std::filesystem::exists(question.answer)) {  // criterion only prints its errors, and exits with 0
+    const std::string said = last_words(outcome.output + "\n" + outcome.errors);
+    throw std::runtime_error("criterion wrote no results" + (said.empty() ? "" : "; its last message: " + said));
+  }
   name_by_titles(question.answer);
   return samples_at(question.answer, "criterion");
 }

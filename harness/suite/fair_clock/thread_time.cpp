@@ -120,7 +120,8 @@ std::int64_t own_time_ns(clockid_t clock, std::int64_t kernel_ns) {
   }
   // The scheduler's clock and this one differ by some millionths.
   const std::int64_t own_ns = kernel_ns - own.behind_ns + __atomic_load_n(&forward_ns, __ATOMIC_RELAXED);
-  return own.last[clock] = std::max(own_ns, own.last[clock]);
+  // If too much was subtracted, the clock creeps until it has caught up. criterion drops a benchmark that took no time.
+  return own.last[clock] = own_ns < own.last[clock] ? own.last[clock] + 1 : own_ns;
 }
 
 std::int64_t behind_ns() {
