@@ -84,6 +84,16 @@ fi
 exit 0
 )";
 
+// Cargo calls Rust's compiler through this script, and through the user's own wrapper, such as sccache. RUSTFLAGS would
+// replace the flags in a project's .cargo/config.toml.
+constexpr const char* rust_script = R"(#!/bin/sh
+case $* in
+  *align-all-functions*) ;;
+  *) set -- "$@" -C llvm-args=-align-all-functions=6 ;;  # 64 bytes
+esac
+exec ${SWARMPERF_RUSTC_WRAPPER:+"$SWARMPERF_RUSTC_WRAPPER"} "$@"
+)";
+
 void write_script(const fs::path& file, const char* text) {
   fs::create_directories(file.parent_path());
   std::ofstream(file) << text;
@@ -143,6 +153,7 @@ LinkWatch::LinkWatch(const fs::path& source, const std::vector<std::string>& com
   if (has_go_ || has_compilers_) fs::create_directories(folder_ / "programs");
   if (has_go_) write_script(folder_ / "go", go_script);
   if (!has_compilers_) return;
+  write_script(folder_ / "rustc", rust_script);
   fs::remove_all(folder_ / "bin");
   for (const std::string& name : installed_compilers()) write_script(folder_ / "bin" / name, compiler_script);
 }
@@ -156,6 +167,8 @@ void LinkWatch::add_to(std::map<std::string, std::string>& variables, const std:
   if (!has_compilers_ || calls_cmake_or_meson(command)) return;
   variables["PATH"] = (folder_ / "bin").string() + ":" + std::getenv("PATH");
   variables["SWARMPERF_CFLAGS"] = alignment_flags;
+  if (const char* const theirs = std::getenv("RUSTC_WRAPPER")) variables["SWARMPERF_RUSTC_WRAPPER"] = theirs;
+  variables["RUSTC_WRAPPER"] = folder_ / "rustc";
   for (const char* name : {"CFLAGS", "CXXFLAGS"}) variables.erase(name);
 }
 

@@ -51,6 +51,23 @@ TEST(LinkWatch, ProgramsOfCargoAreLinkedAgain) {
   EXPECT_NE(whole_file(layout_names(kept)[0]), whole_file(layout_names(kept)[1]));
 }
 
+TEST(LinkWatch, AlignsFunctionsOfRustAndKeepsTheFlagsAndTheWrapperOfTheUser) {
+  if (!has_cargo()) GTEST_SKIP() << "cargo or lld is not installed";
+  const Project project;
+  project.write("tree/Cargo.toml", "[package]\nname = \"program\"\nversion = \"1.0.0\"\nedition = \"2021\"\n");
+  project.write("tree/.cargo/config.toml", "[build]\nrustflags = [\"--cfg\", \"theirs\"]\n");
+  project.write("tree/src/main.rs",
+                "fn one() -> u8 { 1 }\nfn two() -> u8 { 2 }\nfn main() {\n"
+                "  let places = (one as fn() -> u8) as usize | (two as fn() -> u8) as usize;\n"
+                "  println!(\"{} {} {}\", places % 64, cfg!(theirs), env!(\"WRAPPED\"));\n}\n");
+  project.write("their wrapper", "#!/bin/sh\nWRAPPED=wrapped exec \"$@\"\n");
+  fs::permissions(project.folder / "their wrapper", fs::perms::owner_all);
+  setenv("RUSTC_WRAPPER", (project.folder / "their wrapper").c_str(), 1);
+  const std::vector<std::string> said = said_by(project, "cargo build --release --offline", "target/release/program");
+  unsetenv("RUSTC_WRAPPER");
+  EXPECT_EQ(said, std::vector<std::string>(2, "0 true wrapped"));
+}
+
 TEST(LinkWatch, ProgramsOfMakeAreLinkedAgain) {
   if (shell("command -v make && command -v ld.lld").exit != 0) GTEST_SKIP() << "make or lld is not installed";
   const Project project;
