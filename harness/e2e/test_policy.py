@@ -33,7 +33,8 @@ def test_an_acknowledged_slowdown_is_shown_with_reason_and_owner(project):
 
 
 def test_what_withholds_a_verdict_is_named_with_the_tolerance_that_settles_it(project):
-    noisy = BASE | {"agents/spawn": "1000 -13,13"}
+    # Which pairs are repeated depends on the machine. The times scatter widely whichever two of them are dropped.
+    noisy = BASE | {"agents/spawn": "1000 -20,20,-12,12,-4,4,-16,16"}
     base = commit(project, BASE)
     commit(project, noisy)
     result = project.call("gate", "--base", base, "--json")
