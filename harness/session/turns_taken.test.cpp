@@ -16,7 +16,7 @@ TEST(TurnsTaken, EachReasonIsSaidOnce) {
   ASSERT_EQ(found.size(), 2u);
   EXPECT_EQ(found[0].code, "N060");
   EXPECT_EQ(found[0].subject, "b");
-  EXPECT_THAT(found[0].text, testing::HasSubstr("2 others"));
+  EXPECT_THAT(found[0].text, testing::HasSubstr("here and in 2 more"));
   EXPECT_EQ(found[1].subject, "d");
   EXPECT_THAT(found[1].text, testing::HasSubstr("self-check"));
 }

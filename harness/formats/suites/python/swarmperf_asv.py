@@ -40,7 +40,7 @@ def list_all(root: str) -> None:
 
 
 def measure(root: str, name: str, seconds: float) -> Dict[str, Any]:
-    benchmark = get_benchmark_from_name(root, name.split("(")[0])
+    benchmark: Any = get_benchmark_from_name(root, name.split("(")[0])
     if benchmark.params:
         benchmark.set_param_idx(names_of(benchmark).index(name))
 
