@@ -115,6 +115,14 @@ def test_python_without_a_package_that_one_file_imports(theirs):
     assert "benchmarks/test_others.py: left out" in said and "No module named 'absent_package'" in said
 
 
+@pytest.mark.skipif(not has_pytest_benchmark(), reason="not installed: pytest-benchmark")
+def test_python_application_that_is_not_a_package(theirs):
+    """The package below it would be imported from wherever it's installed, so its benchmark is left alone."""
+    add(theirs, {"requirements.txt": "", "slug.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "test_slug.py": PYTHON_TEST,
+                 "client/pyproject.toml": "", "client/tests/test_client.py": "def test_client(benchmark):\n    benchmark(int)\n"})
+    works(theirs, "test_slug.py::test_slug")
+
+
 def test_python_packages_of_an_environment_that_is_not_active(theirs, tmp_path):
     add(theirs, {"pyproject.toml": "[project]\nname = 'slug'\nversion = '1'\n", "slug/__init__.py": "", "benchmarks/test_slug.py": PYTHON_TEST})
     for program in tmp_path / "python", tmp_path / "python3", tmp_path / "pytest", theirs.folder / ".venv/bin/python":

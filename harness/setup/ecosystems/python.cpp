@@ -138,8 +138,8 @@ std::vector<FoundSuite> leave_out(const std::vector<std::string>& files, std::st
 }
 
 Recipe find(Search& search) {
-  const std::vector<std::string> files = project_files();
-  if (!is_python_project(files) || !search.may_build) return {};
+  const std::vector<std::string> files = without_inner_packages(project_files());
+  if (!search.may_build) return {};
   const std::vector<std::string> places = places_of(files);
   if (places.empty()) return {};
   Recipe recipe;
@@ -155,7 +155,8 @@ Recipe find(Search& search) {
   const char* const name = (used == nullptr ? plugins[0] : *used).name;
   // Of its own: the system's Python takes no packages by pip.
   recipe.preparation = {
-      .commands = {"python3 -m venv /tmp/python", fmt::format("/tmp/python/bin/pip install pytest {} .", name)},
+      .commands = {"python3 -m venv /tmp/python",
+                   fmt::format("/tmp/python/bin/pip install pytest {}{}", name, pip_arguments(files))},
       .programs = "/tmp/python/bin",
       .image = "python:3"};
   if (used == nullptr) {

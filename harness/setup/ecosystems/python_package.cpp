@@ -30,6 +30,10 @@ bool is_compiled(const std::vector<std::string>& files) {
   });
 }
 
+bool describes_package(const std::string& file) {
+  return file == "pyproject.toml" || file == "setup.py" || file == "setup.cfg";
+}
+
 }  // namespace
 
 bool is_python(const std::string& file) { return file.ends_with(".py"); }
@@ -55,9 +59,23 @@ std::string why_absent(const std::string& package) {
 }
 
 bool is_python_project(const std::vector<std::string>& files) {
-  return std::any_of(files.begin(), files.end(), [](const std::string& file) {
-    return file == "pyproject.toml" || file == "setup.py" || file == "setup.cfg";
-  });
+  return std::any_of(files.begin(), files.end(), describes_package);
+}
+
+std::vector<std::string> without_inner_packages(std::vector<std::string> files) {
+  if (is_python_project(files)) return files;
+  std::set<std::string> packages;
+  for (const std::string& file : files) {
+    if (describes_package(fs::path(file).filename())) packages.insert(folder_of(file) + "/");
+  }
+  for (const std::string& package : packages)
+    std::erase_if(files, [&](const std::string& file) { return file.starts_with(package); });
+  return files;
+}
+
+std::string pip_arguments(const std::vector<std::string>& files) {
+  if (is_python_project(files)) return " .";
+  return std::find(files.begin(), files.end(), "requirements.txt") != files.end() ? " -r requirements.txt" : "";
 }
 
 std::vector<std::string> python_artefacts(const std::vector<std::string>& files,
@@ -84,6 +102,7 @@ std::vector<PythonWay> python_ways(const std::vector<std::string>& files) {
   const bool has_src = std::any_of(files.begin(), files.end(),
                                    [](const std::string& file) { return is_python(file) && file.starts_with("src/"); });
   const PythonWay plain = {{}, {}, has_src ? "src" : "."}, bare = {{}, {}, plain.path, true};
+  if (!is_python_project(files)) return {plain, bare};
   const std::string install = fmt::format(
       "python3 -m pip install --quiet --no-deps --upgrade --target {0} . || "
       "python3 -m pip install --quiet --no-deps --upgrade --no-build-isolation --target {0} .",

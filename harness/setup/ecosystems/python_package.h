@@ -30,4 +30,11 @@ std::string why_absent(const std::string& package);
 // Whether the folder has a package, by the files of its project.
 bool is_python_project(const std::vector<std::string>& files);
 
+// If the folder isn't a package itself, leaves out the packages below it. Their tests can't import them from here, and
+// would measure an installed copy.
+std::vector<std::string> without_inner_packages(std::vector<std::string> files);
+
+// What pip needs to install the project's dependencies, with a space in front.
+std::string pip_arguments(const std::vector<std::string>& files);
+
 }  // namespace setup
