@@ -39,7 +39,7 @@ namespace fs = std::filesystem;
 constexpr double build_limit_s = 3600;
 constexpr const char* obstacle_ending = ".no-layouts";
 // Part of a build's key: an older swarmperf used other flags, and neither make nor cargo would notice that.
-constexpr const char* watched_links = "links are watched, and scripts add our flags, also for Rust";
+constexpr const char* watched_links = "links are watched, and scripts add our flags, also for Rust and Go";
 
 bool has_go(const Config& config) {
   return std::ranges::any_of(config.suites, [](const SuiteSpec& suite) { return suite.kind == SuiteKind::go; });

@@ -52,7 +52,12 @@ keep() {
   done < "$packages" > "$into/importcfg"
 }
 case $1 in
-  */link) (keep "$@") 2> /dev/null ;;
+  */link)
+    linker=$1
+    shift
+    if "$linker" -help 2>&1 | grep -q -e -funcalign; then set -- -funcalign=64 "$@"; fi  # since Go 1.25
+    set -- "$linker" "$@"
+    (keep "$@") 2> /dev/null ;;
 esac
 exec "$@"
 )";

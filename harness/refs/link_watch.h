@@ -3,7 +3,7 @@
 // that keep that.
 //
 // The scripts for compilers also add the alignment_flags. Many Makefiles and configure scripts have a default such as
-// -O2 that only holds if CFLAGS isn't set. Another script aligns the functions of Rust.
+// -O2 that only holds if CFLAGS isn't set. Rust's and Go's functions are aligned, too.
 #pragma once
 
 #include <filesystem>

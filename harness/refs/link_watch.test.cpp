@@ -40,6 +40,25 @@ TEST(LinkWatch, ProgramsOfGoAreLinkedAgain) {
   EXPECT_NE(whole_file(layout_names(kept)[0]), whole_file(layout_names(kept)[1]));
 }
 
+TEST(LinkWatch, AlignsFunctionsOfGo) {
+  if (shell("go tool link -help 2>&1 | grep -q -e -funcalign").exit != 0) GTEST_SKIP() << "Go 1.25 is not installed";
+  const Project project;
+  project.write("tree/go.mod", "module example.org/program\n\ngo 1.21\n");
+  project.write("tree/main.go", R"(package main
+
+import ("fmt"; "reflect"; "strings")
+
+func main() {
+  var places uintptr
+  for _, f := range []any{main, fmt.Sprint, fmt.Sprintf, fmt.Errorf, strings.Fields, strings.Repeat, strings.Join} {
+    places |= reflect.ValueOf(f).Pointer()
+  }
+  fmt.Println(places % 64)
+}
+)");
+  EXPECT_EQ(said_by(project, "go build -o program main.go", "program"), std::vector<std::string>(2, "0"));
+}
+
 TEST(LinkWatch, ProgramsOfCargoAreLinkedAgain) {
   if (!has_cargo()) GTEST_SKIP() << "cargo or lld is not installed";
   const Project project;
