@@ -31,16 +31,19 @@ def open_pipes() -> List[int]:
 pipes = open_pipes()
 
 
-def wait_for_other() -> None:
-    """Says that this version is ready for its next benchmark, and waits until the other one is."""
+def wait_for_other(agrees: bool = False) -> bool:
+    """Says that this version is ready for its next benchmark, and waits until the other one is.
+
+    Returns whether both agree. A version that runs alone decides by itself.
+    """
     if not pipes:
-        return
+        return agrees
     own, other = pipes
-    os.write(own, b"x")
+    os.write(own, b"y" if agrees else b"x")
     waiting = select.poll()
     waiting.register(other, select.POLLIN)
     if waiting.poll(1000 * PATIENCE_S):
-        os.read(other, 1)
-    else:
-        os.write(own, b"x" * 4096)  # from now on, neither version waits
-        pipes.clear()
+        return os.read(other, 1) == b"y" and agrees
+    os.write(own, b"x" * 4096)  # from now on, neither version waits
+    pipes.clear()
+    return False

@@ -2,14 +2,17 @@
 import json
 import os
 import statistics
+import time
 from typing import Any, Callable, Dict, Iterator, List, Tuple
 
 import pytest
+from _pytest.runner import runtestprotocol
 from swarmperf_beside import wait_for_other
 from swarmperf_functions import recorder
 
 SHORTEST_ROUND_S = 1e-4  # reading the clock is then less than a per cent of it
 WARM_UP_SHARE = 0.15  # of the time to measure for
+MOST_RUNS, MOST_RUNS_S = 20, 1.0  # of a test with too few rounds, and the processor time for them
 
 measured: List[Dict[str, Any]] = []
 
@@ -24,7 +27,7 @@ def keep_rounds_of_codspeed() -> None:
 
     def from_list(cls: type, times: List[float], **others: Any) -> Any:
         test, operations = os.environ["PYTEST_CURRENT_TEST"].rsplit(" (", 1)[0], others["iter_per_round"]
-        data = [time / operations * 1e-9 for time in times]
+        data = [each / operations * 1e-9 for each in times]
         measured.append({"fullname": test, "name": test, "stats": {"iterations": operations, "data": data}})
         return summarize(cls, times, **others)
 
@@ -68,6 +71,30 @@ def pytest_runtest_call(item: Any) -> Iterator[None]:
     wait_for_other()
     with recorder.benchmark(item.nodeid):
         yield
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_protocol(item: Any, nextitem: Any) -> Iterator[None]:
+    """benchmark.pedantic() has a fixed number of rounds, which may be over in less than a millisecond. A test may rely on that
+    number, so the whole test runs again, with new fixtures. A single round stays single: it may be meant to measure a first call."""
+    results = getattr(getattr(item.config, "_benchmarksession", None), "benchmarks", [])
+    before, started_s = len(results), time.process_time()
+    yield
+    if not os.environ.get("SWARMPERF_IN_PAIR") or len(results) != before + 1:
+        return
+    first = results[-1]
+    rounds = first.stats.data
+    if len(rounds) < 2 or "pedantic" not in str(getattr(getattr(first, "fixture", None), "_mode", "")):
+        return
+    has_passed = not first.has_error
+    for _ in range(MOST_RUNS - 1):
+        is_short = sum(rounds) * first.iterations < first.options["max_time"] / 2
+        if not wait_for_other(has_passed and is_short and time.process_time() - started_s < MOST_RUNS_S):
+            break
+        has_passed = all(report.passed for report in runtestprotocol(item, log=False, nextitem=nextitem))
+        if has_passed:
+            rounds.extend(each for again in results[before + 1:] for each in again.stats.data)
+        del results[before + 1:]
 
 
 def pytest_sessionfinish(session: Any) -> None:

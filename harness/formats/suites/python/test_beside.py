@@ -47,3 +47,11 @@ def test_a_version_waits_only_once_for_one_that_never_comes(start):
 
 def test_a_version_that_runs_alone_does_not_wait(start):
     assert start("old", "", 3).wait(60) == 0
+
+
+def test_a_test_only_runs_again_if_both_versions_agree(start, tmp_path):
+    script = "import sys, swarmperf_beside as b\nb.PATIENCE_S = 600\nprint([b.wait_for_other(wish == 'y') for wish in sys.argv[1]])"
+    both = [subprocess.Popen([sys.executable, "-c", script, wishes], cwd=tmp_path / name, stdout=subprocess.PIPE, text=True,
+                             env=os.environ | {"SWARMPERF_BESIDE": str(tmp_path / other)})
+            for name, other, wishes in (("old", "new", "yynn"), ("new", "old", "ynyn"))]
+    assert [process.communicate(timeout=60)[0] for process in both] == ["[True, False, False, False]\n"] * 2
