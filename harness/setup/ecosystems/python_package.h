@@ -34,7 +34,7 @@ bool is_python_project(const std::vector<std::string>& files);
 // would measure an installed copy.
 std::vector<std::string> without_inner_packages(std::vector<std::string> files);
 
-// What pip needs to install the project's dependencies, with a space in front.
+// Returns the arguments that make pip install the project's dependencies, with a space in front.
 std::string pip_arguments(const std::vector<std::string>& files);
 
 }  // namespace setup
