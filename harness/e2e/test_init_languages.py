@@ -113,6 +113,16 @@ def test_python_without_a_package_that_one_file_imports(theirs):
                  "benchmarks/test_others.py": "import absent_package\n\n\ndef test_absent(benchmark):\n    benchmark(absent_package.run)\n"})
     said = works(theirs, "benchmarks/test_slug.py::test_slug")
     assert "benchmarks/test_others.py: left out" in said and "No module named 'absent_package'" in said
+    assert not (theirs.folder / "build-python").exists(), "installing the package didn't help"
+
+
+@pytest.mark.skipif(not has_pytest_benchmark(), reason="not installed: pytest-benchmark")
+@pytest.mark.parametrize("folder", ["benchmarks/gpu", "gpu"])
+def test_python_without_a_package_that_a_conftest_imports(theirs, folder):
+    add(theirs, {"slug.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "benchmarks/test_slug.py": PYTHON_TEST,
+                 f"{folder}/conftest.py": "import absent_package\n", f"{folder}/test_gpu.py": "def test_gpu(benchmark):\n    benchmark(int)\n"})
+    said = works(theirs, "benchmarks/test_slug.py::test_slug")
+    assert f"{folder}/test_gpu.py: left out" in said and "No module named 'absent_package'" in said
 
 
 @pytest.mark.skipif(not has_pytest_benchmark(), reason="not installed: pytest-benchmark")

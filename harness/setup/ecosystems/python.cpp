@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <regex>
+#include <set>
 
 #include "harness/refs/shell.h"
 #include "harness/setup/ecosystem.h"
@@ -116,25 +118,48 @@ std::string text_of(const std::vector<std::string>& places) {
   return text;
 }
 
+// Returns the outermost folder around a file that has a conftest.py, but none of the working files; else the file.
+// pytest loads a folder's conftest.py even if it ignores all of its tests, and that may be what fails.
+std::string part_to_ignore(const std::string& file, const std::vector<std::string>& working) {
+  std::string part = file;
+  for (std::string folder = folder_of(file); folder != "."; folder = folder_of(folder)) {
+    if (std::ranges::any_of(working, [&](const std::string& other) { return other.starts_with(folder + "/"); })) break;
+    if (fs::exists(folder + "/conftest.py")) part = folder;
+  }
+  return part;
+}
+
 // Leaves out the files that pytest can't measure, such as one that imports a package which isn't there. Returns them
 // with their problems, or nothing if no file is left.
 std::vector<FoundSuite> leave_out(const std::vector<std::string>& files, std::string& command,
                                   std::vector<std::string> places) {
   std::vector<FoundSuite> problems;
-  std::string ignored;
-  bool any = false;
+  std::vector<std::string> working, failing;
   for (const std::string& file : files) {
     if (!measures(file)) continue;
     std::vector<FoundSuite> one = {{"pytest/" + file, command + text_of({file}), "", SuiteKind::pytest}};
     list_each(one);
-    any = any || one[0].problem.empty();
-    if (one[0].problem.empty()) continue;
-    problems.push_back(one[0]);
-    if (std::erase(places, file) == 0) ignored += " " + harness::quoted("--ignore=" + file);
+    (one[0].problem.empty() ? working : failing).push_back(file);
+    if (!one[0].problem.empty()) problems.push_back(one[0]);
   }
-  if (!any) return {};
+  if (working.empty()) return {};
+  std::set<std::string> parts;
+  for (const std::string& file : failing) parts.insert(part_to_ignore(file, working));
+  std::string ignored;
+  for (const std::string& part : parts) {
+    const auto is_inside = [&](const std::string& place) { return (place + "/").starts_with(part + "/"); };
+    if (std::erase_if(places, is_inside) == 0) ignored += " " + harness::quoted("--ignore=" + part);
+  }
   command += text_of(places) + ignored;
   return problems;
+}
+
+// Removes what init itself installed for a way that bench.toml won't use.
+void remove_unused(const std::vector<std::string>& made, const std::vector<std::string>& used) {
+  std::error_code ignored;
+  for (const std::string& folder : made) {
+    if (std::ranges::find(used, folder) == used.end()) fs::remove_all(folder, ignored);
+  }
 }
 
 Recipe find(Search& search) {
@@ -165,6 +190,9 @@ Recipe find(Search& search) {
   }
   search.say("asking pytest for the benchmarks in " + fmt::format("{}", fmt::join(places, ", ")));
   const std::vector<PythonWay> ways = python_ways(files);
+  std::vector<std::string> made;
+  for (const PythonWay& way : ways)
+    std::ranges::copy_if(way.artefacts, std::back_inserter(made), [](const auto& path) { return !fs::exists(path); });
   std::string first_problem;
   const bool has_several = std::count_if(files.begin(), files.end(), measures) > 1;
   for (const bool is_whole : {true, false}) {
@@ -188,9 +216,12 @@ Recipe find(Search& search) {
       recipe.commands = way.commands;
       recipe.artefacts = python_artefacts(files, places);
       recipe.artefacts.insert(recipe.artefacts.end(), way.artefacts.begin(), way.artefacts.end());
-      if (suites[0].problem.empty()) return recipe;
+      if (!suites[0].problem.empty()) continue;
+      remove_unused(made, way.artefacts);
+      return recipe;
     }
   }
+  remove_unused(made, {});
   recipe.suites[0].problem = first_problem;  // of the plainest way
   return recipe;
 }
