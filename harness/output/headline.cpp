@@ -49,7 +49,7 @@ std::string range(std::set<double> values, const char* form) {
 }
 
 std::string name_of(const Verdict& v) {
-  const std::string name = visible(v.series.benchmark);
+  const std::string name = visible_name(v.series.benchmark);
   std::string_view rest = name;
   for (std::size_t i = 0; i < longest_name && !rest.empty(); ++i) rest.remove_prefix(first_character(rest).bytes);
   return name.substr(0, name.size() - rest.size()) + (rest.empty() ? "" : "…");

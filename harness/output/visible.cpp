@@ -49,11 +49,12 @@ std::string escaped(std::string_view text, std::string_view kept) {
 }  // namespace
 
 std::string visible(std::string_view text) { return escaped(text, ""); }
+std::string visible_name(std::string_view name) { return visible(name.substr(0, name.find_last_not_of(' ') + 1)); }
 std::string visible_lines(std::string_view text) { return escaped(text, "\n\t"); }
 
 std::string finding_line(const Finding& f) {
-  const std::string line =
-      fmt::format("{}  {}{}{}\n", f.code, visible(f.subject), f.subject.empty() ? "" : ": ", visible_lines(f.text));
+  const std::string line = fmt::format("{}  {}{}{}\n", f.code, visible_name(f.subject), f.subject.empty() ? "" : ": ",
+                                       visible_lines(f.text));
   if (isatty(STDOUT_FILENO) == 0 || line.find('\n') + 1 != line.size()) return line;  // programs read whole lines
   const std::string indent(6, ' ');
   std::string out;

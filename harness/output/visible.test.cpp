@@ -41,5 +41,10 @@ TEST(Visible, TablesHoldItAndKeepTheirColumns) {
             "name          n\n\\::error::a   1\nb\\x1b[0m     20\n");
 }
 
+TEST(Visible, NamesLoseTheirPadding) {
+  EXPECT_EQ(visible_name("parse:  a\x1b      "), "parse:  a\\x1b");
+  EXPECT_EQ(finding_line({.code = "W126", .subject = "parse    ", .text = "why"}), "W126  parse: why\n");
+}
+
 }  // namespace
 }  // namespace harness

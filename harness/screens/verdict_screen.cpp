@@ -149,7 +149,7 @@ std::string unchanged_names(const std::vector<Verdict>& verdicts) {
   std::size_t count = 0;
   for (const Verdict& v : verdicts) {
     if (!runs_unchanged_code(v) || ++count > most_named) continue;
-    names += (names.empty() ? "" : ", ") + visible(v.series.benchmark);
+    names += (names.empty() ? "" : ", ") + visible_name(v.series.benchmark);
   }
   if (count == 0) return "";
   if (count > most_named) names += fmt::format(" and {} more", count - most_named);

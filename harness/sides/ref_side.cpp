@@ -16,15 +16,16 @@ Config config_of(Repository& repository, const Checkout& checkout, const std::op
   }
   was_absent = true;
   if (otherwise && !otherwise->suites.empty()) return *otherwise;
+  const std::string version = checkout.label == "work tree" ? "the work tree" : "commit '" + checkout.label + "'";
   if (otherwise) {
     throw Error(Exit::usage,
-                "neither the bench.toml here nor that of commit '" + checkout.label +
-                    "' has a [[suite]], so there is nothing to measure; add one with the name and the command of your "
+                "neither the bench.toml here nor that of " + version +
+                    " has a [[suite]], so there is nothing to measure; add one with the name and the command of your "
                     "benchmark",
                 Setting::no_suites);
   }
-  throw Error(Exit::usage, "commit '" + checkout.label +
-                               "' has no bench.toml with its build commands; write one: swarmperf init; two "
+  throw Error(Exit::usage, version +
+                               " has no bench.toml with its build commands; write one: swarmperf init; two "
                                "executables can be compared without one: swarmperf ab OLD NEW");
 }
 
