@@ -215,17 +215,31 @@ void conclude_pilot(Task& task, Launch& launch, const Effort& effort, Launcher& 
   task.measured_s = batch_s * double(task.batches);
 }
 
-// What measures itself by the wall clock shares a core only if nothing speaks against it.
-void settle_sharing(std::span<Task* const> tasks, Launcher& launcher, Random& random) {
+// Head's time divided by base's; 1 if either has none.
+double ratio_of(const Launch& base, const Launch& head) {
+  if (!base.failure.empty() || !head.failure.empty()) return 1;
+  const Sample &of_base = primary_sample(base), &of_head = primary_sample(head);
+  const double base_s = stats::median(of_base.values), head_s = stats::median(of_head.values);
+  return of_base.series.kind == MetricKind::time && base_s > 0 && head_s > 0 ? head_s / base_s : 1;
+}
+
+// Benchmarks that read the wall clock share a core only if nothing speaks against it. To find out, each version is
+// launched alone. Returns the launches of base if they can serve as the pilot's.
+std::vector<Launch> settle_sharing(std::span<Task* const> tasks, Launcher& launcher, Random& random) {
   const Task& first = *tasks[0];
-  if (first.pairing != Pairing::twin || first.base.clock != wall_clock) return;
+  if (first.pairing != Pairing::twin || first.base.clock != wall_clock) return {};
   const std::vector<const Task*> asked(tasks.begin(), tasks.end());
-  const TurnsFor why = launcher.turns_for(asked, random);
-  if (why == TurnsFor::nothing) return;
-  for (Task* task : tasks) {
-    task->turns_for = why;
-    task->pairing = best_pairing(*task);
+  Sharing sharing = launcher.try_sharing(asked, random);
+  if (sharing.why != TurnsFor::nothing) {
+    for (Task* task : tasks) {
+      task->turns_for = sharing.why;
+      task->pairing = best_pairing(*task);
+    }
+    return {};
   }
+  for (std::size_t i = 0; i < sharing.head.size(); ++i)
+    tasks[i]->pilot_ratio = ratio_of(sharing.base[i], sharing.head[i]);
+  return std::move(sharing.base);
 }
 
 }  // namespace
@@ -233,8 +247,8 @@ void settle_sharing(std::span<Task* const> tasks, Launcher& launcher, Random& ra
 Launch pilot(Task& task, const Effort& effort, Launcher& launcher, Random& random) {
   prepare_pilot(task);
   Task* const only[] = {&task};
-  settle_sharing(only, launcher, random);
-  Launch launch = launcher.alone(task, -1, random, {});
+  std::vector<Launch> earlier = settle_sharing(only, launcher, random);
+  Launch launch = earlier.empty() ? launcher.alone(task, -1, random, {}) : std::move(earlier[0]);
   conclude_pilot(task, launch, effort, launcher, random);
   if (launch.failure.empty()) split(task, launch);
   return launch;
@@ -244,9 +258,9 @@ std::vector<Launch> pilot_together(std::span<Task* const> tasks, const Effort& e
                                    Random& random) {
   if (tasks.size() == 1) return {pilot(*tasks[0], effort, launcher, random)};
   for (Task* task : tasks) prepare_pilot(*task);
-  settle_sharing(tasks, launcher, random);
+  std::vector<Launch> launches = settle_sharing(tasks, launcher, random);
   const std::vector<const Task*> asked(tasks.begin(), tasks.end());
-  std::vector<Launch> launches = launcher.alone_together(asked, random);
+  if (launches.empty()) launches = launcher.alone_together(asked, random);
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     // One that crashes takes the others with it.
     if (launches[i].failure.empty()) {
@@ -307,27 +321,35 @@ std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, in
 
 namespace {
 
-TurnsFor look_for_sharing(std::span<const Task* const> tasks, bool is_head, int core, Random& random) {
+// Returns why this version can't share a core. If it can, `launches` gets its results.
+TurnsFor look_for_sharing(std::span<const Task* const> tasks, bool is_head, int core, Random& random,
+                          std::vector<Launch>& launches) {
   const Arm& arm = is_head ? *tasks[0]->head_arm : *tasks[0]->base_arm;
   const PreparedLaunch prepared(arm.suite, arm.listing, request_for(tasks, is_head, core, random));
   Command command = prepared.command();
   let_spread(arm.suite.kind, command);
   const Outcome outcome = run(command, prepared.limits());
-  const bool is_well = outcome.failure.empty() && outcome.exit == 0;
-  return is_well ? turns_for(prepared.command()) : TurnsFor::not_loaded;  // the clock may be what it can't bear
+  if (!outcome.failure.empty() || outcome.exit != 0)
+    return TurnsFor::not_loaded;  // the clock may be what it can't bear
+  const TurnsFor why = turns_for(prepared.command());
+  if (why == TurnsFor::nothing) launches = prepared.finish_each(outcome);
+  return why;
 }
 
 }  // namespace
 
-TurnsFor launch_for_sharing(std::span<const Task* const> tasks, int core, Random& random) {
+Sharing launch_each_alone(std::span<const Task* const> tasks, int core, Random& random) {
+  Sharing sharing;
   const auto look = [&](bool is_head) {
-    const TurnsFor why = look_for_sharing(tasks, is_head, core, random);
+    std::vector<Launch>& launches = is_head ? sharing.head : sharing.base;
+    const TurnsFor why = look_for_sharing(tasks, is_head, core, random, launches);
     // It lasts for milliseconds: on a busy machine, a single thread may wait for as long as if it needed others.
-    return why == TurnsFor::several_threads ? look_for_sharing(tasks, is_head, core, random) : why;
+    return why == TurnsFor::several_threads ? look_for_sharing(tasks, is_head, core, random, launches) : why;
   };
-  if (const TurnsFor why = look(false); why != TurnsFor::nothing) return why;
+  sharing.why = look(false);
   const bool has_another = tasks[0]->head_arm != nullptr && tasks[0]->head_arm != tasks[0]->base_arm;
-  return has_another ? look(true) : TurnsFor::nothing;
+  if (sharing.why == TurnsFor::nothing && has_another) sharing.why = look(true);
+  return sharing;
 }
 
 namespace {

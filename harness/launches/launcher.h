@@ -54,6 +54,8 @@ struct Task {
   TurnsFor turns_for = TurnsFor::nothing;  // why its versions can't share a core, if the pilot saw that
   // The layouts of base and head. Without them, each launch gets random ones.
   std::optional<std::array<std::size_t, 2>> held_layouts;
+  // The time of head divided by that of base, if the pilot launched both. It's too rough for a verdict.
+  double pilot_ratio = 1;
 };
 
 using Random = std::mt19937_64;
@@ -77,6 +79,12 @@ class Tap {
 
 // Called while the launch's processes run.
 using Meanwhile = std::function<void()>;
+
+// The result of launching each version alone, to see whether they can share a core.
+struct Sharing {
+  TurnsFor why = TurnsFor::nothing;
+  std::vector<Launch> base = {}, head = {};  // one for each task; none if the version wasn't launched, or can't share
+};
 
 using Deadline = std::chrono::steady_clock::time_point;
 
@@ -129,6 +137,8 @@ class Launcher {
   // Returns why the versions of these tasks, which belong to one group, can't share a core, although their programs
   // load the clock for that. Called before the first pair if a suite measures by the wall clock.
   virtual TurnsFor turns_for(std::span<const Task* const> /*tasks*/, Random& /*random*/) { return TurnsFor::nothing; }
+  // Like turns_for(), but it also returns the launches, so that the pilot doesn't need one of its own.
+  virtual Sharing try_sharing(std::span<const Task* const> tasks, Random& random) { return {turns_for(tasks, random)}; }
   // Whether a suite that declares nothing can be told how many iterations to run.
   virtual bool takes_iterations(const Arm& /*arm*/) { return false; }
   // The core that measures single-threaded work.
@@ -165,7 +175,10 @@ Launch launch_alone(const Task& task, std::int64_t round, int core, Random& rand
                     Tap* tap = nullptr);
 
 // Launches each arm alone, to see whether its times would be right if it shared the core with the other one.
-TurnsFor launch_for_sharing(std::span<const Task* const> tasks, int core, Random& random);
+Sharing launch_each_alone(std::span<const Task* const> tasks, int core, Random& random);
+inline TurnsFor launch_for_sharing(std::span<const Task* const> tasks, int core, Random& random) {
+  return launch_each_alone(tasks, core, random).why;
+}
 
 // Launches both arms: at once on one core (twin), at once but batch by batch in turn (lockstep), or one after the other
 // (alternate). Launches and taps are in the order base, head. Lockstep supports no taps.

@@ -7,10 +7,25 @@
 #include "harness/suite/started_program.h"
 
 namespace harness {
+namespace {
+
+std::string executable_of(const Arm& arm) {
+  return (std::filesystem::path(arm.suite.folder) / program_path(arm.suite.command)).lexically_normal();
+}
+
+}  // namespace
+
+void link_first_layouts(std::span<const Task> tasks) {
+  for (const Task& task : tasks) {
+    for (const Arm* arm : {task.base_arm, task.head_arm}) {
+      if (arm != nullptr && !arm->suite.layouts.empty())
+        link_layouts(executable_of(*arm), int(std::min(layouts_in_lot, arm->suite.layouts.size())));
+    }
+  }
+}
 
 const LayoutDeck::Order& LayoutDeck::linked(const Arm& arm, std::size_t count, Random& random) {
-  const std::string executable =
-      (std::filesystem::path(arm.suite.folder) / program_path(arm.suite.command)).lexically_normal();
+  const std::string executable = executable_of(arm);
   Order& order = orders_[{&arm, executable}];
   while (order.size() < std::min(count, arm.suite.layouts.size())) {
     const std::size_t before = order.size(), after = std::min(before + layouts_in_lot, arm.suite.layouts.size());

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <map>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,6 +12,9 @@
 #include "harness/launches/launcher.h"
 
 namespace harness {
+
+// Links the layouts of the first pairs. That takes seconds, which would make these pairs seem slow.
+void link_first_layouts(std::span<const Task> tasks);
 
 class LayoutDeck {
  public:

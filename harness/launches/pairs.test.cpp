@@ -97,6 +97,22 @@ TEST(Pairs, ShareACoreOnlyIfBothVersionsCan) {
   EXPECT_EQ(why(alone, with_another), TurnsFor::several_threads);
 }
 
+TEST(Pairs, APilotLaunchesEachVersionOnlyOnce) {
+  const TemporaryFolder folder;
+  Arm base = arm_of("echo base >> " + folder.path + "/log", 20),
+      head = arm_of("echo head >> " + folder.path + "/log", 20);
+  base.suite.kind = head.suite.kind = SuiteKind::command;
+  Task task;
+  task.base.clock = task.head.clock = wall_clock;
+  task.base.twin = task.head.twin = true;
+  task.base_arm = &base, task.head_arm = &head;
+  task.pairing = Pairing::twin;
+  Random random(7);
+  ProcessLauncher launcher;
+  EXPECT_EQ(pilot(task, {}, launcher, random).failure, "");
+  EXPECT_EQ(whole_file(folder.path + "/log"), "base\nhead\n");
+}
+
 TEST(Pairs, WhatWasDealtNoLayoutRunsAsItWasLinked) {
   Arm arm = arm_of(good, 20);
   arm.suite.layouts = {"/layouts/are/linked/later"};

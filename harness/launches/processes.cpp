@@ -86,13 +86,13 @@ std::vector<CountedLaunch> ProcessLauncher::counted(const Task& task, std::int64
   return launch_counted(task, round, operations, misses, limit_s);
 }
 
-TurnsFor ProcessLauncher::turns_for(std::span<const Task* const> tasks, Random& random) {
+Sharing ProcessLauncher::try_sharing(std::span<const Task* const> tasks, Random& random) {
   // Whole programs are timed from outside, by the kernel's clock.
   if (tasks[0]->base_arm->suite.kind != SuiteKind::command) {
     if (!has_right_clock_) has_right_clock_ = has_right_clock(core_);
-    if (!*has_right_clock_) return TurnsFor::wrong_clock;
+    if (!*has_right_clock_) return {TurnsFor::wrong_clock};
   }
-  return launch_for_sharing(tasks, core_, random);
+  return launch_each_alone(tasks, core_, random);
 }
 
 bool ProcessLauncher::takes_iterations(const Arm& arm) {

@@ -41,7 +41,10 @@ class ProcessLauncher final : public Launcher {
   std::unique_ptr<const FileLock> claim_cores(std::size_t most_cores,
                                               const std::function<void(const std::string&)>& say) override;
   std::unique_ptr<const FileLock> claim_machine(const std::function<void(const std::string&)>& say) override;
-  TurnsFor turns_for(std::span<const Task* const> tasks, Random& random) override;
+  TurnsFor turns_for(std::span<const Task* const> tasks, Random& random) override {
+    return try_sharing(tasks, random).why;
+  }
+  Sharing try_sharing(std::span<const Task* const> tasks, Random& random) override;
   bool takes_iterations(const Arm& arm) override;
   int core() const override { return core_; }
 

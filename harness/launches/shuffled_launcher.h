@@ -53,6 +53,9 @@ class ShuffledLauncher final : public Launcher {
   TurnsFor turns_for(std::span<const Task* const> tasks, Random& random) override {
     return processes_.turns_for(tasks, random);
   }
+  Sharing try_sharing(std::span<const Task* const> tasks, Random& random) override {
+    return processes_.try_sharing(tasks, random);
+  }
   bool takes_iterations(const Arm& arm) override { return processes_.takes_iterations(arm); }
   int core() const override { return processes_.core(); }
 

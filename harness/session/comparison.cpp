@@ -12,6 +12,7 @@
 #include "harness/gate/decide.h"
 #include "harness/gate/policy.h"
 #include "harness/gate/unsure.h"
+#include "harness/launches/layout_deck.h"
 #include "harness/notices.h"
 #include "harness/refs/declaration.h"
 #include "harness/session/chosen.h"
@@ -118,6 +119,7 @@ Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen cho
     claim = tools.launcher.claim_cores(std::min(most_cores, cores_for(tasks)),
                                        [&listener = tools.listener](const std::string& line) { listener.say(line); });
 
+  link_first_layouts(tasks);  // like the builds, this comes before the time limit
   const TimeLimit limit(policy.budget_s, tools.launcher);
   Counted counted;
   if (counts) {

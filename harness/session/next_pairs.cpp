@@ -32,9 +32,13 @@ double pairs_left(const Subject& subject) {
 }
 
 double urgency_of(const Subject& subject) {
+  if (subject.measured.pairs.empty()) {
+    constexpr double least_ratio = 1.5;  // between launches at different times, less is often noise
+    const double size = std::abs(std::log(subject.measured.task.pilot_ratio));
+    return size >= std::log(least_ratio) ? size : 0;
+  }
   const double size = std::abs(subject.judged.judgement.estimate);
-  const bool is_open = subject.judged.judgement.call == gate::Call::open && !subject.measured.pairs.empty();
-  return is_open && size >= 2 * subject.judged.tolerance ? size : 0;
+  return subject.judged.judgement.call == gate::Call::open && size >= 2 * subject.judged.tolerance ? size : 0;
 }
 
 std::vector<bool> chosen_of(const std::vector<Subject*>& open, double left_s, bool begins_one) {

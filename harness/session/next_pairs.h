@@ -17,6 +17,7 @@ double pairs_left(const Subject& subject);
 
 // How much a benchmark seems to have changed, if that's twice the tolerance or more; else 0. Such a benchmark gets its
 // pairs before all others: a large change is what people want to know of, and a slower program costs more time.
+// Until it has a pair, the pilot's launches of both versions decide.
 double urgency_of(const Subject& subject);
 
 // Chooses the open benchmarks that get pairs until their next look: those that can be decided in time, and others that

@@ -311,6 +311,21 @@ TEST_F(Sessions, FindALargeChangeAmongManyInLittleTime) {
   }
 }
 
+// Only Google Benchmark can be told to measure so briefly that there's time for a pair of each.
+TEST_F(Sessions, FindALargeChangeAmongManyByThePilots) {
+  for (const double factor : {4.0, 0.25}) {
+    launcher_ = {};
+    for (int i = 0; i < 50; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 9 ? factor : 1);
+    launcher_.reads_wall_clock = true;
+    launcher_.pilot_s = 0.055;
+    launcher_.takes_s = 0.2;
+    Request request;
+    request.measuring.time_limit_s = 20;
+    const Compared compared = compare(request);
+    EXPECT_EQ(verdict(compared, "b9").verdict, factor > 1 ? "slower" : "faster");
+  }
+}
+
 TEST_F(Sessions, SettleSomeWhereThePilotsPromiseTooMuch) {
   for (int i = 0; i < 40; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.pilots_tell = 0.3;  // as on a machine where others build

@@ -46,12 +46,13 @@ class Scripted final : public Launcher {
   double pilot_s = 0;                    // what a pilot takes by the clock
   double usual_s = 0;                    // what a launch measures for; a shorter one saves the difference
   bool can_be_told = false;              // how many iterations to run, if the suite chooses them itself
-  double start_s = 0;        // of a process, beside what it measures; such a suite can measure several benchmarks
-  std::size_t starts = 0;    // of pairs of processes, pilots left out
-  double told_s = 0;         // how long others were last told that this takes
-  bool has_threads = false;  // each benchmark needs several cores
-  std::size_t claimed = 0;   // cores, at most
-  double waits_s = 0;        // until they are free
+  double start_s = 0;             // of a process, beside what it measures; such a suite can measure several benchmarks
+  std::size_t starts = 0;         // of pairs of processes, pilots left out
+  double told_s = 0;              // how long others were last told that this takes
+  bool has_threads = false;       // each benchmark needs several cores
+  bool reads_wall_clock = false;  // as most tools do
+  std::size_t claimed = 0;        // cores, at most
+  double waits_s = 0;             // until they are free
   // The benchmarks that a trial shows to run changed code, and how many seconds all trials take.
   std::set<std::string> run_changes;
   double tried_s = 0;
@@ -67,7 +68,7 @@ class Scripted final : public Launcher {
       b.name = b.suite_name = name;
       const bool is_threaded = has_threads && suite.name != "control";
       b.single_threaded = b.twin = !is_threaded;
-      if (is_threaded) b.clock = wall_clock;
+      if (is_threaded || (reads_wall_clock && suite.name != "control")) b.clock = wall_clock;
       listing.benchmarks.push_back(b);
     };
     if (unlisted.contains(suite.name + " " + suite.command.at(0)))
@@ -119,6 +120,16 @@ class Scripted final : public Launcher {
     std::vector<std::array<Launch, 2>> launches;
     for (const Task* task : tasks) launches.push_back(measured(*task, 0));
     return launches;
+  }
+
+  Sharing try_sharing(std::span<const Task* const> tasks, Random& random) override {
+    Sharing sharing;
+    for (const Task* task : tasks) {
+      sharing.base.push_back(alone(*task, 0, random, {}));
+      pass(pilot_s);
+      sharing.head.push_back(launch(*task, benchmarks.at(task->head.suite_name)(0).second));
+    }
+    return sharing;
   }
 
   bool takes_iterations(const Arm&) override { return can_be_told; }

@@ -61,9 +61,15 @@ std::string processors_of(const Command& command, bool shares_core) {
   return !given.empty() ? given : shares_core ? "1" : all_processors();
 }
 
-void give_all_processors(Command& command) {
-  if (given_processors(command).empty()) command.added["GOMAXPROCS"] = all_processors();
+constexpr const char* answer_variable = "SWARMPERF_ANSWER";
+
+// Go adds the number of processors to the names, so read() has to know it.
+void set_processors(Command& command, const std::string& processors) {
+  if (processors.find(',') == std::string::npos) command.added["GOMAXPROCS"] = processors;
+  std::ofstream(command.added[answer_variable]) << "gomaxprocs: " << processors << "\n";
 }
+
+void give_all_processors(Command& command) { set_processors(command, processors_of(command, false)); }
 
 void ask(const Question& question, Command& command) {
   const bool lists = question.benchmarks.empty();
@@ -86,8 +92,8 @@ void ask(const Question& question, Command& command) {
   if (std::any_of(command.arguments.begin(), command.arguments.end(), is_go)) {
     if (const std::string flags = go_flags(command.folder); !flags.empty()) command.added["GOFLAGS"] = flags;
   }
-  if (!has_several) command.added["GOMAXPROCS"] = processors;
-  std::ofstream(question.answer) << "gomaxprocs: " << processors << "\n";
+  command.added[answer_variable] = question.answer;
+  set_processors(command, processors);
 }
 
 // Names end with the number of processors unless that is 1, and what stands there may as well belong to the name.
