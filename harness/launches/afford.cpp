@@ -36,7 +36,7 @@ std::vector<bool> affordable_together(std::span<const Cost> costs, double left_s
   if (!is_any && begins_one && !order.empty()) {
     const auto cheapest =
         std::ranges::min_element(costs, {}, [](const Cost& cost) { return cost.own_s + cost.start_s; });
-    chosen[std::size_t(cheapest - costs.begin())] = true;
+    chosen[costs[order[0]].urgent > 0 ? order[0] : std::size_t(cheapest - costs.begin())] = true;
   }
   return chosen;
 }

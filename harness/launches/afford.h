@@ -9,8 +9,8 @@
 namespace harness {
 
 // Given what it would take to decide each benchmark (infinity where nothing would), returns which ones to go on with in
-// the time that is left: as many as can be decided, the cheapest first; where none can, the cheapest alone. Where a
-// benchmark is `urgent`, by a number above 0, it comes before those that are less so, whatever it costs.
+// the time that is left: as many as can be decided, the cheapest first. If none can, only the first one is chosen.
+// A benchmark that is `urgent`, by a number above 0, comes before those that are less so, whatever it costs.
 std::vector<bool> affordable(std::span<const double> costs_s, double left_s, std::span<const double> urgent = {});
 
 // How long it takes to decide a benchmark, if its processes can measure others, too.
@@ -20,7 +20,7 @@ struct Cost {
   std::size_t launch = 0;  // the same number for benchmarks that share processes
   double urgent = 0;
 };
-// Chooses among such benchmarks in the same way. If none can be decided, it chooses the cheapest only if `begins_one`.
+// Chooses among such benchmarks in the same way. If none can be decided, it chooses one only if `begins_one`.
 std::vector<bool> affordable_together(std::span<const Cost> costs, double left_s, bool begins_one = true);
 
 }  // namespace harness

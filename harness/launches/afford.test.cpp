@@ -27,6 +27,7 @@ TEST(Affordable, TheMostUrgentBeforeAnyOther) {
 }
 TEST(Affordable, OneAtLeast) {
   EXPECT_THAT(affordable(std::vector<double>{30, 10}, 4), ElementsAre(false, true));
+  EXPECT_THAT(affordable(std::vector<double>{30, 10}, 4, std::vector<double>{1, 0}), ElementsAre(true, false));
   EXPECT_THAT(affordable(std::vector<double>{never}, 4), ElementsAre(true));
   EXPECT_TRUE(affordable({}, 4).empty());
 }

@@ -54,6 +54,12 @@ std::vector<bool> chosen_of(const std::vector<Subject*>& open, double left_s, bo
     }
   }
   std::vector<bool> chosen = affordable_together(costs, left_s, begins_one);
+  // Even if it can't be decided, the most urgent one gets a pair, so that its change can be named.
+  const auto most = std::ranges::max_element(costs, {}, &Cost::urgent);
+  if (most != costs.end() && most->urgent > 0) {
+    const auto i = std::size_t(most - costs.begin());
+    if (open[i]->measured.pairs.empty()) chosen[i] = true;
+  }
   const auto own_s = [&](std::size_t i) { return own_cost_s(open[i]->measured) * double(until_next_look(*open[i])); };
   std::vector<double> starts_s;
   for (const std::vector<std::size_t>& group : groups) {

@@ -22,7 +22,7 @@ double urgency_of(const Subject& subject);
 
 // Chooses the open benchmarks that get pairs until their next look: those that can be decided in time, and others that
 // the same processes can measure, because these cost little more if a start takes seconds. If none can be decided and
-// `begins_one` is set, the cheapest one is measured as far as the time allows.
+// `begins_one` is set, the most urgent or else the cheapest one is measured as far as the time allows.
 std::vector<bool> chosen_of(const std::vector<Subject*>& open, double left_s, bool begins_one);
 
 // For groups_of().

@@ -1,5 +1,7 @@
 #include "harness/session/not_run.h"
 
+#include <fmt/format.h>
+
 #include "harness/launches/common_failure.h"
 
 namespace harness {
@@ -7,6 +9,15 @@ namespace {
 
 gate::Obstacle fails_in_both(const std::string& why, const std::string& base_failure) {
   return {VerdictKind::skipped, "fails in both versions: " + why, Unmeasured::failed_in_both, base_failure};
+}
+
+gate::Obstacle not_in_time(const Task& task) {
+  constexpr double worth_telling = 2;  // a busy machine seldom makes such a difference
+  gate::Obstacle obstacle = harness::not_in_time();
+  const double ratio = task.pilot_ratio;
+  if (ratio >= worth_telling || ratio <= 1 / worth_telling)
+    obstacle.why = fmt::format("took {:.2g} times as long in a single trial, but was {}", ratio, obstacle.why);
+  return obstacle;
 }
 
 }  // namespace
@@ -27,7 +38,7 @@ gate::Obstacle why_not_run(const Task& task, const Launch& of_base, const Effort
 }
 
 gate::Obstacle why_no_pairs(const PairedTask& task) {
-  if (task.failure.empty()) return not_in_time();
+  if (task.failure.empty()) return not_in_time(task.task);
   if (!task.common_failure.empty()) return fails_in_both(task.common_failure, task.base_failure);
   return {VerdictKind::failed, task.failure, Unmeasured::none, task.base_failure};
 }

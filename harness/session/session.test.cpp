@@ -326,6 +326,25 @@ TEST_F(Sessions, FindALargeChangeAmongManyByThePilots) {
   }
 }
 
+TEST_F(Sessions, NameALargeChangeThatThereIsNoTimeToDecide) {
+  const auto compare_in = [&](double limit_s) {
+    launcher_ = {};
+    for (int i = 0; i < 10; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 9 ? 4 : 1);
+    launcher_.reads_wall_clock = true;
+    launcher_.start_s = 1;
+    launcher_.pilot_s = 0.25;
+    launcher_.takes_s = 2;
+    Request request;
+    request.measuring.time_limit_s = limit_s;
+    return compare(request);
+  };
+  EXPECT_THAT(compare_in(30).session.conclusion.headline, HasSubstr("b9 takes 4.0 times as long (not confirmed)"));
+  const Compared too_short = compare_in(3);
+  EXPECT_THAT(verdict(too_short, "b9").note, HasSubstr("took 4 times as long in a single trial"));
+  EXPECT_FALSE(verdict(too_short, "b9").change.has_value()) << "a trial is no measurement";
+  EXPECT_EQ(verdict(too_short, "b1").note, "not measured, because time ran out; allow more time");
+}
+
 TEST_F(Sessions, SettleSomeWhereThePilotsPromiseTooMuch) {
   for (int i = 0; i < 40; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.pilots_tell = 0.3;  // as on a machine where others build
