@@ -64,8 +64,9 @@ void remove_abandoned_once() {
   seen = folder;
 }
 
+// By folder. It's never destroyed, because static variables that are older than it may hold folders.
 std::map<std::string, int>& locks() {
-  static std::map<std::string, int> held;  // by folder
+  static auto& held = *new std::map<std::string, int>;
   return held;
 }
 

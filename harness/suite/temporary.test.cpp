@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 
@@ -40,6 +41,23 @@ TEST(TemporaryFolder, IsRemovedByALaterProcessIfItsOwnWasKilled) {
   EXPECT_EQ(count(folder), 2U) << "its own, and one that isn't empty";
   before == nullptr ? unsetenv("TMPDIR") : setenv("TMPDIR", kept.c_str(), 1);
   fs::remove_all(folder);
+}
+
+// The handler is registered first, so it runs after all static variables that the folder brought with it are destroyed.
+TEST(TemporaryFolderDeathTest, MayLiveUntilTheProgramEnds) {
+  testing::GTEST_FLAG(death_test_style) = "threadsafe";  // a new process, which has had no folder yet
+  static const TemporaryFolder* folder = nullptr;
+  const auto end_with_a_folder = [] {
+    std::atexit([] {
+      const auto open_files = [] { return std::distance(fs::directory_iterator("/proc/self/fd"), {}); };
+      const auto before = open_files();
+      delete folder;
+      _exit(open_files() == before - 1 ? 0 : 1);
+    });
+    folder = new TemporaryFolder;
+    std::exit(2);
+  };
+  EXPECT_EXIT(end_with_a_folder(), testing::ExitedWithCode(0), "") << "it gives its lock back";
 }
 
 }  // namespace
