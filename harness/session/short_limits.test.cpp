@@ -1,0 +1,141 @@
+// Comparisons whose time limit is too short for all benchmarks: which ones get the time, and what is said of the rest.
+#include <gmock/gmock.h>
+
+#include <algorithm>
+#include <string>
+
+#include "harness/session/testing.h"
+
+namespace harness {
+namespace {
+
+using testing::HasSubstr;
+
+TEST_F(Sessions, SayWhatWasNotMeasuredInTime) {
+  for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
+  Request request;
+  request.measuring.time_limit_s = 10 * Scripted::pair_s;
+  request.measuring.seed = 1;  // seven pairs can fall so that one benchmark has enough of them to rule out a slowdown
+  const Compared compared = compare(request);
+  EXPECT_EQ(launcher_.pairs, 7u) << "looks have 70 % of the limit";
+  EXPECT_THAT(compared.doubts.at(compared.doubts.size() - 1).text, HasSubstr("20 benchmarks are unsure"));
+  const auto unmeasured = std::count_if(compared.verdicts.begin(), compared.verdicts.end(), [](const Verdict& v) {
+    return v.note == "not measured, because time ran out; allow more time";
+  });
+  EXPECT_GE(unmeasured, 13);
+  EXPECT_EQ(compared.exits, std::vector{Exit::no_verdict});
+}
+
+TEST_F(Sessions, KeepALimitWhereTrialsAreSlow) {
+  for (int i = 0; i < 100; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
+  launcher_.pilot_s = 2;  // as on a machine where many others work
+  Request request;
+  request.measuring.time_limit_s = 100 * Scripted::pair_s;
+  const Deadline start = launcher_.now();
+  const Compared compared = compare(request);
+  EXPECT_EQ(compared.verdicts.size(), 100u);
+  EXPECT_LE(seconds_since(launcher_, start), 110);
+}
+
+TEST_F(Sessions, SettleSomeWhereTheLimitIsTooShortForAll) {
+  for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
+  Request request;
+  // 70 for looks: 16 pairs of self-checks, and 54. Nothing has to be confirmed, so another 12, 6 and 3 follow.
+  request.measuring.time_limit_s = 100 * Scripted::pair_s;
+  const Compared compared = compare(request);
+  const auto settled = std::count_if(compared.verdicts.begin(), compared.verdicts.end(),
+                                     [](const Verdict& v) { return v.verdict == VerdictKind::same; });
+  EXPECT_GE(settled, 8);
+  EXPECT_LE(launcher_.pairs, 95u);
+}
+
+TEST_F(Sessions, SettleWhatChangedMostWhereTheLimitIsTooShortForAll) {
+  // The slower a version is, the longer its pairs take.
+  for (int i = 0; i < 11; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 5 ? 4 : 1);
+  launcher_.longer = {{"b5", 2}};
+  Request request;
+  request.measuring.time_limit_s = 120 * Scripted::pair_s;
+  const Compared compared = compare(request);
+  EXPECT_EQ(verdict(compared, "b5").verdict, "slower");
+  EXPECT_THAT(compared.session.conclusion.headline, HasSubstr("b5 takes 4.0 times as long"));
+  const auto unsure = std::count_if(compared.verdicts.begin(), compared.verdicts.end(),
+                                    [](const Verdict& v) { return v.verdict == VerdictKind::unsure; });
+  EXPECT_GT(unsure, 0) << "the time would have sufficed";
+}
+
+// One start takes as long as measuring 60 benchmarks. If each benchmark counted only as its share of a start, many
+// would be begun, and none decided.
+TEST_F(Sessions, SettleASuiteThatStartsSlowlyInLittleTime) {
+  for (int i = 0; i < 30; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
+  launcher_.start_s = 8;
+  launcher_.takes_s = 0.13;
+  Request request;
+  request.measuring.time_limit_s = 120;
+  for (const Verdict& v : compare(request).verdicts) EXPECT_EQ(v.verdict, "same") << v.series.benchmark << v.note;
+}
+
+TEST_F(Sessions, FindALargeChangeAmongManyInLittleTime) {
+  // b9 is the last one by name, so that it isn't measured just because its turn comes.
+  for (const int benchmarks : {50, 70}) {
+    launcher_ = {};
+    for (int i = 0; i < benchmarks; ++i)
+      launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 9 ? 4 : 1);
+    launcher_.pilot_s = 0.03;
+    launcher_.takes_s = 0.13;  // with a single core
+    launcher_.usual_s = 0.06;
+    launcher_.longer = {{"b9", 2.5}};
+    Request request;
+    request.measuring.time_limit_s = 20;
+    const Compared compared = compare(request);
+    EXPECT_EQ(verdict(compared, "b9").verdict, "slower") << benchmarks;
+    EXPECT_THAT(compared.session.conclusion.headline, HasSubstr("b9 takes 4.0 times as long"));
+  }
+}
+
+// Only Google Benchmark can be told to measure so briefly that there's time for a pair of each.
+TEST_F(Sessions, FindALargeChangeAmongManyByThePilots) {
+  for (const double factor : {4.0, 0.25}) {
+    launcher_ = {};
+    for (int i = 0; i < 50; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 9 ? factor : 1);
+    launcher_.reads_wall_clock = true;
+    launcher_.pilot_s = 0.055;
+    launcher_.takes_s = 0.2;
+    Request request;
+    request.measuring.time_limit_s = 20;
+    const Compared compared = compare(request);
+    EXPECT_EQ(verdict(compared, "b9").verdict, factor > 1 ? "slower" : "faster");
+  }
+}
+
+TEST_F(Sessions, NameALargeChangeThatThereIsNoTimeToDecide) {
+  const auto compare_in = [&](double limit_s) {
+    launcher_ = {};
+    for (int i = 0; i < 10; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 9 ? 4 : 1);
+    launcher_.reads_wall_clock = true;
+    launcher_.start_s = 1;
+    launcher_.pilot_s = 0.25;
+    launcher_.takes_s = 2;
+    Request request;
+    request.measuring.time_limit_s = limit_s;
+    return compare(request);
+  };
+  EXPECT_THAT(compare_in(30).session.conclusion.headline, HasSubstr("b9 takes 4.0 times as long (not confirmed)"));
+  const Compared too_short = compare_in(3);
+  EXPECT_THAT(verdict(too_short, "b9").note, HasSubstr("took 4 times as long in a single trial"));
+  EXPECT_FALSE(verdict(too_short, "b9").change.has_value()) << "a trial is no measurement";
+  EXPECT_EQ(verdict(too_short, "b1").note, "not measured, because time ran out; allow more time");
+}
+
+TEST_F(Sessions, SettleSomeWhereThePilotsPromiseTooMuch) {
+  for (int i = 0; i < 40; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
+  launcher_.pilots_tell = 0.3;  // as on a machine where others build
+  Request request;
+  request.measuring.time_limit_s = 100 * Scripted::pair_s;
+  const Compared compared = compare(request);
+  const auto settled = std::count_if(compared.verdicts.begin(), compared.verdicts.end(),
+                                     [](const Verdict& v) { return v.verdict == VerdictKind::same; });
+  EXPECT_GE(settled, 4) << "of the 6 that there is time for";
+}
+
+}  // namespace
+}  // namespace harness
