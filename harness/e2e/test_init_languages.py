@@ -2,8 +2,10 @@
 and measures a clean checkout, unedited."""
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
+import sys
 
 import pytest
 from conftest import BENCH_CPP, RELEASED, ROOT, WORK_H
@@ -48,10 +50,15 @@ def needs(*programs):
     return pytest.mark.skipif(bool(missing), reason=f"not installed: {', '.join(missing)}")
 
 
-def has_pytest_benchmark():
-    """As init looks for it."""
-    return any(subprocess.run(["sh", "-c", line], capture_output=True).returncode == 0 for line in (
-        "python3 -c 'import pytest, pytest_benchmark'", "pytest --version --version 2>&1 | grep -q benchmark"))
+@pytest.fixture
+def with_python(theirs, tmp_path):
+    """Gives the project the Python that runs these tests, because the first one on the PATH may lack their packages."""
+    pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
+    (tmp_path / "bin").mkdir()
+    (tmp_path / "bin/python3").write_text(f'#!/bin/sh\nexec {shlex.quote(sys.executable)} "$@"\n')
+    (tmp_path / "bin/python3").chmod(0o755)
+    theirs.environment["PATH"] = f"{tmp_path / 'bin'}:{theirs.environment['PATH']}"
+    theirs.environment["PIP_NO_INDEX"] = "1"
 
 
 def works(project, *benchmarks, options=()):
@@ -97,7 +104,7 @@ def test_go_with_a_module_that_the_workspace_does_not_list(theirs):
     works(theirs, "BenchmarkRead")
 
 
-@pytest.mark.skipif(not has_pytest_benchmark(), reason="not installed: pytest-benchmark")
+@pytest.mark.usefixtures("with_python")
 @pytest.mark.parametrize("place", ["", "src/"])
 def test_python(theirs, place):
     add(theirs, {"pyproject.toml": "[project]\nname = 'slug'\nversion = '1'\n[tool.pytest.ini_options]\naddopts = '--cov=slug'\nfilterwarnings = ['error']\n",
@@ -106,7 +113,7 @@ def test_python(theirs, place):
     works(theirs, "tests/test_slug.py::test_slug")
 
 
-@pytest.mark.skipif(not has_pytest_benchmark(), reason="not installed: pytest-benchmark")
+@pytest.mark.usefixtures("with_python")
 def test_python_without_a_package_that_one_file_imports(theirs):
     add(theirs, {"pyproject.toml": "[project]\nname = 'slug'\nversion = '1'\n",
                  "slug/__init__.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "benchmarks/test_slug.py": PYTHON_TEST,
@@ -116,7 +123,7 @@ def test_python_without_a_package_that_one_file_imports(theirs):
     assert not (theirs.folder / "build-python").exists(), "installing the package didn't help"
 
 
-@pytest.mark.skipif(not has_pytest_benchmark(), reason="not installed: pytest-benchmark")
+@pytest.mark.usefixtures("with_python")
 @pytest.mark.parametrize("folder", ["benchmarks/gpu", "gpu"])
 def test_python_without_a_package_that_a_conftest_imports(theirs, folder):
     add(theirs, {"slug.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "benchmarks/test_slug.py": PYTHON_TEST,
@@ -125,7 +132,7 @@ def test_python_without_a_package_that_a_conftest_imports(theirs, folder):
     assert f"{folder}/test_gpu.py: left out" in said and "No module named 'absent_package'" in said
 
 
-@pytest.mark.skipif(not has_pytest_benchmark(), reason="not installed: pytest-benchmark")
+@pytest.mark.usefixtures("with_python")
 def test_python_application_that_is_not_a_package(theirs):
     """The package below it would be imported from wherever it's installed, so its benchmark is left alone."""
     add(theirs, {"requirements.txt": "", "slug.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "test_slug.py": PYTHON_TEST,
