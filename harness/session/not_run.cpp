@@ -15,8 +15,10 @@ gate::Obstacle not_in_time(const Task& task) {
   constexpr double worth_telling = 2;  // a busy machine seldom makes such a difference
   gate::Obstacle obstacle = harness::not_in_time();
   const double ratio = task.pilot_ratio;
-  if (ratio >= worth_telling || ratio <= 1 / worth_telling)
-    obstacle.why = fmt::format("took {:.2g} times as long in a single trial, but was {}", ratio, obstacle.why);
+  if (ratio >= worth_telling)
+    obstacle.why = fmt::format("took {:.1f} times as long in a single trial, but was {}", ratio, obstacle.why);
+  if (ratio <= 1 / worth_telling)
+    obstacle.why = fmt::format("ran {:.1f} times as fast in a single trial, but was {}", 1 / ratio, obstacle.why);
   return obstacle;
 }
 
