@@ -412,7 +412,7 @@ class Timing {
     if (wanted.empty()) return round < rounds_;
     look_ahead(left_s());
     // A launch of several is alone if one of them has to be.
-    std::ranges::stable_partition(wanted, [&](const TimedTask* t) { return goes_beside(*t); });
+    std::stable_partition(wanted.begin(), wanted.end(), [&](const TimedTask* t) { return goes_beside(*t); });
     const auto split = std::ranges::find_if(wanted, [&](const TimedTask* t) { return !goes_beside(*t); });
     const auto take_all = [&](const Group& some, bool are_beside) {
       return for_each<std::vector<Launch>>(
