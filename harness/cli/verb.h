@@ -42,6 +42,7 @@ struct Common {
   std::string budget, limit;
   std::string kind = harness::text_of(harness::SuiteKind::benchmark);  // for a suite that the user types as a command
   std::vector<std::string> better;    // which way is better, for the numbers that it prints
+  std::string prepare;                // a shell command that runs before each of its processes
   std::optional<std::uint64_t> seed;  // default: random, and printed
 
   void add_store(App app);

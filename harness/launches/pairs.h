@@ -31,6 +31,7 @@ struct PairedTask {
   bool fills_time = false;                        // a version has measured for as long as it should
   std::size_t cores = 1;                          // on which pairs like the last one run at once
   double pace = 1;                                // how many times as long as planned they take
+  bool may_have_collided = false;                 // a version that worked before failed while other processes ran
 };
 
 // Called for every pair, in order, with both launches: while the next one runs, or before take_pairs() returns or

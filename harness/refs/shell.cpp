@@ -35,6 +35,7 @@ Command command_for(const std::string& line, const std::string& folder, const st
   command.folder = folder;
   command.added = added;
   command.output = kept;
+  command.without_terminal = true;
   return command;
 }
 

@@ -20,6 +20,8 @@ const char* reason(TurnsFor why) {
       return "the program shares its work among threads or processes, or waits for theirs";
     case TurnsFor::wrong_clock:
       return "swarmperf's clock for a shared core failed its self-check on this machine, or is missing";
+    case TurnsFor::collision:
+      return "two processes of the benchmark can't run at once, because they need the same port, file or lock";
   }
   return "";
 }

@@ -24,6 +24,7 @@ struct Measuring {
   std::optional<std::size_t> cores = {};      // that a comparison may use at the same time; default: all that suit
   Word<SuiteKind> suite_kind = {};            // for a suite that's given as a command, not in bench.toml
   PrintedNumbers numbers = {};                // printed by such a suite of the kind `metric`
+  std::string prepare = {};                   // a shell command that runs before each process of such a suite
 };
 
 // One side of a comparison, as the user named it.

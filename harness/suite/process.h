@@ -23,7 +23,8 @@ struct Command {
   bool gives_way = false;                    // runs at low priority
   bool measured = false;                     // started by the launcher, for exact memory and times
   enum class Keep { nothing, whole, end };
-  Keep output = Keep::nothing;  // what to keep of stdout; `whole` fails beyond 16 MiB
+  Keep output = Keep::nothing;    // what to keep of stdout; `whole` fails beyond 16 MiB
+  bool without_terminal = false;  // it can't open /dev/tty, where it would wait for an answer that nobody can give
 };
 
 struct Limits {

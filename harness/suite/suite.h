@@ -64,7 +64,8 @@ struct SuiteSpec {
   std::string_view limit_from = "default of --limit";  // named in the message if a launch reaches the limit
   std::vector<std::string> layouts = {};               // copies with another order of functions, linked when needed
   PrintedNumbers numbers = {};
-  std::string prefix = {};  // added to the stored names of its benchmarks
+  std::string prefix = {};   // added to the stored names of its benchmarks
+  std::string prepare = {};  // a shell command that runs before each process, untimed
 
   void limit_to(double seconds) {
     limit_s = seconds;
@@ -133,7 +134,8 @@ struct LaunchRequest {
 
 struct Question;
 
-// Prepares the command of one launch, and reads its results. The destructor removes the result file.
+// Prepares the command of one launch, and reads its results. The constructor runs the suite's `prepare` command, so
+// make one right before the launch. The destructor removes the result file.
 class PreparedLaunch {
  public:
   PreparedLaunch(const SuiteSpec& suite, const Listing& listing, LaunchRequest request);
@@ -164,6 +166,7 @@ class PreparedLaunch {
   LaunchRequest request_;
   Command command_;
   std::string out_file_;
+  std::string prepare_failure_;                    // why the suite's `prepare` command failed, or ""
   std::unique_ptr<const TemporaryFolder> folder_;  // for an adapter's files
   std::unique_ptr<const Question> question_;
 };
