@@ -1,5 +1,7 @@
 #include "workloads/runtime/agents/coroutine.h"
 
+#include <stdexcept>
+
 #include "workloads/runtime/agents/heap.h"
 
 namespace workloads::agents {
@@ -10,7 +12,27 @@ thread_local std::pmr::memory_resource* heap_of_next = nullptr;
 using braces::head_bytes;
 static_assert(head_bytes >= sizeof(void*) + sizeof(std::size_t));
 
+// The coroutine that the innermost loop of transfer() on this thread runs, or is to run next.
+thread_local constinit std::coroutine_handle<> resumed_by_loop;
+
 }  // namespace
+
+// This is a trampoline: the first transfer starts a loop, and later ones return to it. It mustn't be inlined, not even
+// at link time, because a compiler might keep its variables in a coroutine frame that is destroyed meanwhile.
+[[gnu::noinline]] void detail::transfer(std::coroutine_handle<> from, std::coroutine_handle<> to) noexcept {
+  const std::coroutine_handle<> outer = std::exchange(resumed_by_loop, to);
+  if (outer == from) return;
+  for (;;) {
+    to.resume();
+    if (resumed_by_loop == to) break;  // it waits for something other than a task, or the agent has ended
+    to = resumed_by_loop;
+  }
+  resumed_by_loop = outer;
+}
+
+void detail::throw_task_already_awaited() {
+  throw std::logic_error("this Task was already awaited or moved; call its function again to get a new one");
+}
 
 HeapOfNext::HeapOfNext(std::pmr::memory_resource& heap) : before_(std::exchange(heap_of_next, &heap)) {}
 HeapOfNext::~HeapOfNext() { heap_of_next = before_; }

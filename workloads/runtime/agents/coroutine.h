@@ -70,6 +70,11 @@ class HeapOfNext {
 
 namespace detail {
 
+// Continues with the coroutine `to`; `from` has just suspended, and may be gone when this returns. An await_suspend()
+// that returns `to` would do the same, but only with tail calls: without them, each await leaves a stack frame behind.
+void transfer(std::coroutine_handle<> from, std::coroutine_handle<> to) noexcept;
+[[noreturn]] void throw_task_already_awaited();
+
 // What a task's promise has whatever it returns.
 struct TaskPromise {
   static void* operator new(std::size_t bytes) {
@@ -82,9 +87,9 @@ struct TaskPromise {
   struct Final {
     bool await_ready() const noexcept { return false; }
     template <class Promise>
-    std::coroutine_handle<> await_suspend(std::coroutine_handle<Promise> frame) const noexcept {
+    void await_suspend(std::coroutine_handle<Promise> frame) const noexcept {
       braces::running_frame = frame.promise().awaiting_frame;
-      return frame.promise().awaiting;
+      transfer(frame, frame.promise().awaiting);
     }
     void await_resume() const noexcept {}
   };
@@ -113,7 +118,7 @@ struct VoidPromise : TaskPromise {
 
 }  // namespace detail
 
-// Begins when it is awaited, once.
+// A task begins when it is awaited. Awaiting it a second time throws std::logic_error.
 template <class Result = void>
 class [[nodiscard]] Task {
  public:
@@ -131,11 +136,12 @@ class [[nodiscard]] Task {
   }
 
   bool await_ready() const noexcept { return false; }
-  std::coroutine_handle<> await_suspend(std::coroutine_handle<> awaiting) noexcept {
+  void await_suspend(std::coroutine_handle<> awaiting) {
     own();
+    if (!frame_ || frame_.promise().awaiting) detail::throw_task_already_awaited();
     frame_.promise().awaiting = awaiting;
     frame_.promise().awaiting_frame = std::exchange(braces::running_frame, static_cast<std::byte*>(frame_.address()));
-    return frame_;
+    detail::transfer(awaiting, frame_);
   }
   Result await_resume() {
     if (frame_.promise().failure) std::rethrow_exception(frame_.promise().failure);
