@@ -30,9 +30,30 @@ std::unique_ptr<TextMessage> with_text(std::unique_ptr<TicketMessage> message) {
   return std::unique_ptr<TextMessage>(static_cast<TextMessage*>(message.release()));
 }
 
+std::string why_missing(Missing missing) {
+  switch (missing) {
+    case Missing::late:
+      return "none arrived in time";
+    case Missing::gone:
+      return "the agent that was asked has ended, or dropped the question";
+    case Missing::dismissed:
+      return "this agent was asked to end";
+    case Missing::refused:
+      return "the agent that was asked has too many unread messages";
+    case Missing::nothing:
+      break;
+  }
+  return "it was moved away, or never received";
+}
+
 }  // namespace
 
 void Message::give_back() { core_->give_back(std::move(received_)); }
+
+void Message::throw_no_message() const {
+  throw NoMessage("there is no message, because " + why_missing(missing_) +
+                  "; test it with `if (message)` before you use it");
+}
 
 void Wait::suspend(std::coroutine_handle<> frame, bool holds) const {
   Life& life = self.life();
@@ -118,7 +139,7 @@ Sent Context::send(Address to, std::string body) {
 
 Sent Context::reply(Message& message, std::string body) {
   own(body);
-  TextMessage& asked = *message.received_;
+  TextMessage& asked = message.received();
   const bool waits = kind_of(asked) == Kind::question;
   set_kind(asked, Kind::message);  // it has its answer
   if (!post(life_, std::make_unique<TextMessage>(waits ? Kind::answer : Kind::message, address(), asked.from,

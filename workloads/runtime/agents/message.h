@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <stdexcept>
 #include <string>
 #include <utility>
 
@@ -78,6 +79,11 @@ struct Question : TextMessage {
 // agent that waits is asked to end; the agent that was asked has as many unread messages as it may (Plan::letters).
 enum class Missing { nothing, late, gone, dismissed, refused };
 
+// An agent tried to read or answer an empty Message. The text says why it's empty.
+struct NoMessage : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 class Message {
  public:
   Message() = default;
@@ -96,23 +102,29 @@ class Message {
     if (received_ && kind_of(*received_) == Kind::question) give_back();
   }
 
-  // Whether there is one; the others are for that case.
+  // Whether there is one. If there isn't, body(), take() and from() throw NoMessage.
   explicit operator bool() const { return received_ != nullptr; }
-  const std::string& body() const { return received_->body; }
+  const std::string& body() const { return received().body; }
   // The value that was sent, or nothing if the message is no such value (typed.h).
   template <Typed T>
   std::optional<T> as() const {
     return received_ ? unpack<T>(received_->body) : std::nullopt;
   }
   // Takes the bytes out of the message.
-  std::string take() { return std::move(received_->body); }
-  Address from() const { return received_->from; }
+  std::string take() { return std::move(received().body); }
+  Address from() const { return received().from; }
   // Why there is none.
   Missing missing() const { return missing_; }
 
  private:
   friend class Context;  // answers it
   void give_back();
+  TextMessage& received() const {
+    if (!received_) [[unlikely]]
+      throw_no_message();
+    return *received_;
+  }
+  [[noreturn]] void throw_no_message() const;
 
   Core* core_ = nullptr;
   std::unique_ptr<TextMessage> received_;
