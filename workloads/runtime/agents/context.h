@@ -182,13 +182,13 @@ class Context : public Starts {
     return write(std::move(state));
   }
   template <class T>
-  requires Typed<std::decay_t<T>> Task<> save(T&& value) { return write(pack(std::forward<T>(value))); }
+  requires Typed<std::decay_t<T>> Task<> save(T&& value) { return write(pack_state(std::forward<T>(value))); }
   // What was saved last as that record, by an earlier process too.
   std::optional<std::string> saved();
+  // The same as a struct. Throws StateMismatch if the record holds anything else, so that it isn't overwritten.
   template <Typed T>
   std::optional<T> saved() {
-    const std::optional<std::string> state = saved();
-    return state ? unpack<T>(*state) : std::nullopt;
+    return unpack_state<T>(saved().value_or(""), "record", record());
   }
   const std::string& record() const { return life_.record; }  // "": it has none
 

@@ -93,6 +93,57 @@ TEST_F(Records, HaveNamesAndYourOwnTypes) {
   EXPECT_EQ((system.ask<Basket>(agent, Basket{"Ann", 1}, 10s).value().items), 2);
 }
 
+struct Account {
+  static constexpr std::string_view packed_name = "Account";
+  long balance = 0, debt = 0;
+};
+// Two later versions of that struct.
+struct WithNote {
+  static constexpr std::string_view packed_name = "Account";
+  long balance = 0, debt = 0;
+  std::optional<std::string> note = {};
+};
+struct Swapped {
+  static constexpr std::string_view packed_name = "Account";
+  long debt = 0, balance = 0;
+};
+
+// Returns the balance before the deposit, or the reason why the agent failed.
+template <class State>
+std::string deposit(const std::string& file) {
+  std::string result;
+  System system({.records = file, .on_end = [&](const Ended& ended) { result += ended.why; }});
+  system.spawn({.record = "ann"}, [&](Context& self) -> Agent {
+    State account = self.saved<State>().value_or(State{});
+    result = std::to_string(account.balance);
+    account.balance += 100;
+    co_await self.save(account);
+  });
+  system.run();
+  return result;
+}
+
+TEST_F(Records, AreNeitherReadNorOverwrittenAfterTheirStructHasChanged) {
+  EXPECT_EQ(deposit<Account>(file_), "0");
+  EXPECT_THAT(deposit<WithNote>(file_), testing::HasSubstr("record \"ann\" as Account"));
+  EXPECT_THAT(deposit<Swapped>(file_), testing::HasSubstr("record \"ann\" as Account"));
+  EXPECT_EQ(deposit<Account>(file_), "100");
+}
+
+TEST_F(Records, AreReadIfTheyWereSavedWithoutMemberNames) {
+  {
+    System system({.records = file_});
+    system.spawn({.record = "ann"}, [](Context& self) -> Agent {
+      const std::string bytes("\x10\x3e\x54\xc0\x57\xbd\x65\xa6\xc8\0\0\0\0\0\0\0\7\0\0\0\0\0\0\0",
+                              24);  // Account{200, 7}
+      co_await self.save(bytes);
+    });
+    system.run();
+  }
+  EXPECT_EQ(deposit<Account>(file_), "200");
+  EXPECT_THAT(deposit<Swapped>(file_), testing::HasSubstr("record \"ann\""));
+}
+
 Agent saves_twice(Context& self, std::string text, std::shared_ptr<std::vector<std::string>> found) {
   co_await self.save(text);
   co_await self.receive();  // the other one tries meanwhile

@@ -7,7 +7,12 @@
 //
 // Its members may be numbers, bool, enums, std::string, std::vector, std::array, std::optional, std::pair, maps, and
 // such structs; sixteen at most. The bytes begin with a number that stands for the type's name and members, so two
-// programs understand each other as long as they have the same struct, and notice where they have not.
+// programs understand each other as long as they have the same struct, and notice where they have not. In a message,
+// only the members' types count. In saved state, their names count, too.
+//
+// To read what an earlier version of a struct wrote, keep a copy of that version, and give it its former name:
+//
+//   struct OrderV1 { static constexpr std::string_view packed_name = "Order"; std::string item; };
 #pragma once
 
 #include <algorithm>
@@ -16,6 +21,7 @@
 #include <cstdint>
 #include <cstring>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -27,7 +33,7 @@
 
 namespace workloads::agents {
 
-// pack() makes the bytes, also for Context::save() and Journal; unpack() is nothing where they are of another type.
+// pack() makes the bytes of a message. unpack() reads them, or saved state, and returns nothing for another type.
 template <class T>
 concept Typed = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_convertible_v<T, std::string_view>;
 template <Typed T>
@@ -36,6 +42,11 @@ template <Typed T>
 std::string pack(T&& value);
 template <Typed T>
 std::optional<T> unpack(std::string_view bytes);
+
+// Saved state exists, but isn't of the type that was asked for.
+struct StateMismatch : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 namespace typed {
 
@@ -105,9 +116,55 @@ constexpr decltype(auto) with_members(T& value, Use use) {
   // clang-format on
 }
 
-// As the compiler writes it, "... [with T = Order]" say.
+// C++20 can't list the names of members. But compilers write them, in the name of a function whose template argument
+// is the member's address. The value is never constructed. Its holder has to be defined all the same, because a
+// struct that is local to a function can't be declared extern.
+template <class T>
+union Holder {
+  Holder() {}
+  ~Holder() {}
+  T value;
+};
+template <class T>
+inline Holder<T> nowhere;
+template <class T>
+struct Pointer {
+  T* of;
+};
+template <class T>
+Pointer(T*) -> Pointer<T>;  // Clang before 17 can't deduce it otherwise
+template <auto argument>
+constexpr std::string_view name_of_argument() {
+  std::string_view text = __PRETTY_FUNCTION__;
+  text = text.substr(text.find("argument = "));
+  text = text.substr(0, text.find(';'));  // g++ says more behind it
+  const auto is_part = [](char c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || (c & 0x80) != 0;
+  };
+  while (!is_part(text.back())) text.remove_suffix(1);
+  std::size_t begin = text.size();
+  while (begin > 0 && is_part(text[begin - 1])) --begin;
+  return text.substr(begin);
+}
+template <class T, std::size_t i>
+constexpr std::string_view member_name() {
+  constexpr auto address = [](const auto&... each) { return Pointer{std::get<i>(std::make_tuple(&each...))}; };
+  return name_of_argument<with_members(nowhere<T>.value, address)>();
+}
+
+template <class T>
+const auto& member_names() {
+  static const auto names = []<std::size_t... i>(std::index_sequence<i...>) {
+    return std::array<std::string, sizeof...(i)>{std::string(member_name<T, i>())...};
+  }
+  (std::make_index_sequence<members<T>()>());
+  return names;
+}
+
+// Returns T::packed_name, or else the name that the compiler writes, as in "... [with T = Order]".
 template <class T>
 std::string_view name_of() {
+  if constexpr (requires { std::string_view(T::packed_name); }) return T::packed_name;
   std::string_view text = __PRETTY_FUNCTION__;
   text.remove_prefix(std::min(text.find("T = "), text.size() - 4) + 4);
   return text.substr(0, text.find_first_of(";]"));
@@ -115,7 +172,7 @@ std::string_view name_of() {
 
 // The type in words. One that holds itself is described once.
 template <class T>
-void describe(std::string& text, std::vector<std::string_view>& known) {
+void describe(std::string& text, std::vector<std::string_view>& known, bool with_member_names = false) {
   if constexpr (Number<T>) {
     text += std::is_enum_v<T> ? 'e' : std::is_floating_point_v<T> ? 'f' : std::is_signed_v<T> ? 'i' : 'u';
     text += std::to_string(sizeof(T));
@@ -123,15 +180,15 @@ void describe(std::string& text, std::vector<std::string_view>& known) {
     text += 's';
   } else if constexpr (is_array<T>) {
     text += 'a' + std::to_string(std::tuple_size_v<T>);
-    describe<typename T::value_type>(text, known);
+    describe<typename T::value_type>(text, known, with_member_names);
   } else if constexpr (is_a<T, std::optional> || is_a<T, std::vector>) {
     text += is_a<T, std::vector> ? 'v' : 'o';
-    describe<typename T::value_type>(text, known);
+    describe<typename T::value_type>(text, known, with_member_names);
   } else if constexpr (is_a<T, std::pair> || Map<T>) {
     using Pair = typename std::conditional_t<Map<T>, T, std::vector<T>>::value_type;
     text += Map<T> ? 'm' : 'p';
-    describe<std::remove_const_t<typename Pair::first_type>>(text, known);
-    describe<typename Pair::second_type>(text, known);
+    describe<std::remove_const_t<typename Pair::first_type>>(text, known, with_member_names);
+    describe<typename Pair::second_type>(text, known, with_member_names);
   } else {
     static_assert(Typed<T>, "a message has members of the types that typed.h lists");
     const std::string_view name = name_of<T>();
@@ -142,8 +199,12 @@ void describe(std::string& text, std::vector<std::string_view>& known) {
     known.push_back(name);
     text += '{';
     T value{};
-    with_members(value,
-                 [&]<class... Members>(Members&...) { (describe<std::remove_const_t<Members>>(text, known), ...); });
+    with_members(value, [&]<class... Members>(Members&...) {
+      (describe<std::remove_const_t<Members>>(text, known, with_member_names), ...);
+    });
+    if (with_member_names) {
+      for (const std::string& member : member_names<T>()) text.append(" ").append(member);
+    }
     text += '}';
   }
 }
@@ -156,12 +217,12 @@ inline std::uint64_t hash_of(std::string_view text) {
 }
 
 // Returns the hash of a type's description.
-template <class T>
+template <class T, bool with_member_names = false>
 std::uint64_t number_of() {
   static const std::uint64_t number = [] {
     std::string text;
     std::vector<std::string_view> known;
-    describe<T>(text, known);
+    describe<T>(text, known, with_member_names);
     return hash_of(text);
   }();
   return number;
@@ -272,6 +333,8 @@ void own(T& value) {
   }
 }
 
+[[noreturn]] void throw_state_mismatch(std::string_view kind, std::string_view name, std::string_view type);
+
 }  // namespace typed
 
 template <Typed T>
@@ -291,9 +354,27 @@ std::string pack(T&& value) {
 template <Typed T>
 std::optional<T> unpack(std::string_view bytes) {
   std::uint64_t type = 0;
-  if (!typed::read(bytes, type) || type != typed::number_of<T>()) return std::nullopt;
+  if (!typed::read(bytes, type)) return std::nullopt;
+  if (type != typed::number_of<T>() && type != typed::number_of<T, true>()) return std::nullopt;
   std::optional<T> value(std::in_place);
   if (!typed::read(bytes, *value) || !bytes.empty()) return std::nullopt;
+  return value;
+}
+
+// Packs a value that later versions of the program will read, so that they notice members that have changed places.
+template <class T>
+requires Typed<std::decay_t<T>> std::string pack_state(T&& value) {
+  std::string bytes = pack(std::forward<T>(value));
+  const std::uint64_t type = typed::number_of<std::decay_t<T>, true>();
+  std::memcpy(bytes.data(), &type, sizeof type);
+  return bytes;
+}
+
+// Returns nothing only if there are no bytes. StateMismatch names their source by `kind` ("record") and `name`.
+template <Typed T>
+std::optional<T> unpack_state(std::string_view bytes, std::string_view kind, std::string_view name) {
+  std::optional<T> value = unpack<T>(bytes);
+  if (!value && !bytes.empty()) typed::throw_state_mismatch(kind, name, typed::name_of<T>());
   return value;
 }
 

@@ -35,6 +35,19 @@ struct Tree {
 };
 struct Stop {};
 struct Start {};
+struct Leg {
+  static constexpr std::string_view packed_name = "Leg";
+  int from = 0, to = 0;
+};
+struct ReversedLeg {
+  static constexpr std::string_view packed_name = "Leg";
+  int to = 0, from = 0;
+};
+template <class Part>
+struct Route {
+  static constexpr std::string_view packed_name = "Route";
+  std::vector<Part> legs;
+};
 
 Order any_order(std::mt19937& random) {
   const auto word = [&] { return std::string(random() % 200, char(random() % 256)); };
@@ -69,6 +82,21 @@ TEST(TypedMessages, AreNothingWhereTheyAreOfAnotherTypeOrDamaged) {
     for (int change = 0; change < 3; ++change) damaged[8 + random() % (damaged.size() - 8)] = char(random());
     (void)unpack<Order>(damaged);
   }
+}
+
+TEST(SavedState, NoticesRenamedMembersOfInnerStructs) {
+  struct Point {
+    int x = 0, y = 0;
+  };
+  EXPECT_EQ(unpack<Point>(pack_state(Point{1, 2})).value().y, 2);
+  const std::string bytes = pack_state(Route<Leg>{{{1, 2}}});
+  EXPECT_EQ(unpack_state<Route<Leg>>(bytes, "record", "r").value().legs.at(0).to, 2);
+  EXPECT_THROW(unpack_state<Route<ReversedLeg>>(bytes, "record", "r"), StateMismatch);
+  EXPECT_THROW(unpack_state<Route<Leg>>("text", "record", "r"), StateMismatch);
+  EXPECT_FALSE(unpack_state<Route<Leg>>("", "record", "r"));
+  std::mt19937 random(7);
+  const Order order = any_order(random);
+  EXPECT_EQ(unpack<Order>(pack_state(order)), order);
 }
 
 TEST(TypedMessages, GoBesideText) {

@@ -30,56 +30,9 @@ std::string to_json(const T& value);
 
 namespace json_type {
 
-#if defined(__clang__)
-#pragma clang diagnostic push
-#pragma clang diagnostic ignored "-Wundefined-var-template"
-#pragma clang diagnostic ignored "-Wundefined-internal"
-#endif
-
-// C++20 can't list the names of members. But compilers write them, in the name of a function whose template argument
-// is the member's address. Nothing reads this object, so it's never defined.
-template <class T>
-struct Holder {
-  T value;
-};
-template <class T>
-extern const Holder<T> nowhere;
-template <class T>
-struct Pointer {
-  T* of;
-};
-template <class T>
-Pointer(T*) -> Pointer<T>;  // Clang before 17 can't deduce it otherwise
-template <auto argument>
-constexpr std::string_view name_of_argument() {
-  std::string_view text = __PRETTY_FUNCTION__;
-  text = text.substr(text.find("argument = "));
-  text = text.substr(0, text.find(';'));  // g++ says more behind it
-  const auto is_part = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
-  };
-  while (!is_part(text.back())) text.remove_suffix(1);
-  std::size_t begin = text.size();
-  while (begin > 0 && is_part(text[begin - 1])) --begin;
-  return text.substr(begin);
-}
-template <class T, std::size_t i>
-constexpr std::string_view member_name() {
-  constexpr auto address = [](const auto&... each) { return Pointer{std::get<i>(std::make_tuple(&each...))}; };
-  return name_of_argument<typed::with_members(nowhere<T>.value, address)>();
-}
-#if defined(__clang__)
-#pragma clang diagnostic pop
-#endif
-
-template <class T>
-const auto& member_names() {
-  static const auto names = []<std::size_t... i>(std::index_sequence<i...>) {
-    return std::array<std::string, sizeof...(i)>{std::string(member_name<T, i>())...};
-  }
-  (std::make_index_sequence<typed::members<T>()>());
-  return names;
-}
+using typed::member_name;
+using typed::member_names;
+using typed::name_of_argument;
 
 // Of enumerators 0, 1 and so on; none where the type has no such names.
 inline constexpr std::size_t enumerators_max = 32;

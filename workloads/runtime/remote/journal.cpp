@@ -226,6 +226,7 @@ Task<Journal> Journal::stand_by(Context& self, Remote remote, std::string name) 
 }
 
 const std::string& Journal::state() const { return place_->state; }
+const std::string& Journal::name() const { return place_->name; }
 
 Task<std::optional<std::string>> Journal::next(Context& self, Duration within) {
   const std::shared_ptr<Place> place = place_;

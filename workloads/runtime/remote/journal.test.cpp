@@ -82,7 +82,10 @@ TEST_F(Journals, KeepValuesOfYourOwnTypes) {
       co_await remote.post(self, "log", turn == 0 ? long_page : "text", 10s);
       Journal journal = co_await Journal::open(self, remote, "log");
       EXPECT_EQ(journal.state<Visits>().has_value(), turn == 1);
-      EXPECT_FALSE(journal.state<Visit>());
+      const auto as_another_type = [&journal] { return journal.state<Visit>(); };
+      if (turn == 1) {
+        EXPECT_THAT(as_another_type, testing::ThrowsMessage<StateMismatch>(testing::HasSubstr("journal \"log\"")));
+      }
       visits = journal.state<Visits>().value_or(Visits{});
       for (int i = 0; i < 3; ++i) {
         const std::optional<std::string> message = co_await journal.next(self, 10s);

@@ -105,10 +105,10 @@ class Journal {
 
   // As it was saved last, "" if never.
   const std::string& state() const;
-  // The same as a value of your own type; nothing if none was saved, or another type.
+  // The same as a value of your own type; nothing if none was saved. Throws StateMismatch if it's of another type.
   template <Typed T>
   std::optional<T> state() const {
-    return unpack<T>(state());
+    return unpack_state<T>(state(), "journal", name());
   }
   // The next message; nothing where none came in time. unpack() gets a value out of it (agents/typed.h). Bridges a
   // server that is away, and throws RemoteError only for one that answers that it cannot.
@@ -122,7 +122,7 @@ class Journal {
   }
   template <class T>
   requires Typed<std::decay_t<T>> Task<> save(Context& self, T&& value, Duration within = std::chrono::seconds{5}) {
-    return write(self, pack(std::forward<T>(value)), within);
+    return write(self, pack_state(std::forward<T>(value)), within);
   }
 
  private:
@@ -130,6 +130,7 @@ class Journal {
   enum class Reader { any, absent, hangs };  // whom it may be taken from
   static Task<Journal> take(Context& self, Remote remote, std::string name, Duration within, Reader reader);
   Task<> write(Context& self, std::string state, Duration within);
+  const std::string& name() const;
   explicit Journal(std::shared_ptr<Place> place) : place_(std::move(place)) {}
   std::shared_ptr<Place> place_;
 };
