@@ -35,7 +35,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        system: ["debian:11", "debian:12", "debian:13", "ubuntu:22.04", "ubuntu:24.04"]
+        # List only systems that are still supported: first_verdict.sh needs their package mirrors, and a failure here stops the release.
+        system: ["debian:12", "debian:13", "ubuntu:22.04", "ubuntu:24.04"]
     runs-on: ubuntu-latest
     container: ${{ matrix.system }}
     timeout-minutes: 30
