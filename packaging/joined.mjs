@@ -7,14 +7,30 @@ const staticImport = /^import \{([^}]*)\} from "\.\/([\w.]+)\.mjs";\n/gm;
 const dynamicImport = /\b(?:import|URL)\((?:\/\*.*?\*\/ *)?"\.\/([\w.]+)\.mjs"/g;
 const declaration = /^export ((?:async )?function|class|const) (\w+)/gm;
 
+const libraryName = (name) => `library_${name.replaceAll("-", "_")}`;
+
 // Throws where a script has a form that would get lost.
 function assertKnown(name, text) {
-  const left = text.match(/^(import .* from "\.|import "|export (\*|default|\{)).*/m);
+  const left = text.match(/^(import .* from ["'](?!node:)|import ["']|export (\*|default|\{)).*/m);
   if (left) throw new Error(`${name}.mjs: cannot join scripts with: ${left[0]}`);
 }
 
 // A script's text with the names that it imports taken from the scripts that stand before it.
 const linked = (text) => text.replace(staticImport, (_, names, from) => `const {${names.replaceAll(" as ", ": ")}} = $${from};\n`);
+
+// Returns the scripts of a library in the form of the runtime's own, for `replaced`. They're found by their imports, starting from `names`.
+export function libraryScripts(folder, names) {
+  const scripts = {}, wanted = new Set(names);
+  for (const name of wanted) {
+    scripts[libraryName(name)] = readFileSync(join(folder, `${name}.js`), "utf8")
+      .replace(/^import \{ (.*) \} from '\.\/([\w-]+)\.js';$/gm, (_, imported, from) => {
+        wanted.add(from);
+        return `import {${imported}} from "./${libraryName(from)}.mjs";`;
+      })
+      .replace(/^\/\/# sourceMappingURL=.*/m, "");
+  }
+  return scripts;
+}
 
 // `replaced`: texts that stand in the place of files. Returns the text of each joined script by its name, without ending.
 export function joinedScripts(folder, roots, replaced = {}) {

@@ -9,7 +9,7 @@ import {basename, join, resolve} from "node:path";
 import {fileURLToPath} from "node:url";
 import {brotliCompressSync, gzipSync} from "node:zlib";
 
-import {joinedScripts} from "./joined.mjs";
+import {joinedScripts, libraryScripts} from "./joined.mjs";
 import {modules} from "../workloads/runtime/js/modules.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -42,6 +42,15 @@ function moduleList() {
   return {text, bytes: [...sizes.values()].reduce((sum, size) => sum + size, 0), compressed};
 }
 
+// The schema validator is copied in, so that the package installs without a network, and pages need no bundler or import map.
+function withValidator() {
+  const library = libraryScripts(join(root, "node_modules/@cfworker/json-schema/dist/esm"), ["validate"]);
+  const notice = readFileSync(join(root, "packaging/validator_license.txt"), "utf8");
+  const imports = 'import {dereference} from "./library_dereference.mjs";\nimport {validate} from "./library_validate.mjs";';
+  const schema = readFileSync(join(source, "schema.mjs"), "utf8").replace(/^import .* from "@cfworker\/json-schema";$/m, imports);
+  return {...library, library_validate: `/*!\n${notice}*/\n${library.library_validate}`, schema};
+}
+
 // npm takes a package from a workflow only if it names the workflow's repository.
 const project = process.env.SWARMPERF_PROJECT;
 const repository = project && {repository: {type: "git", url: `git+${project}.git`}};
@@ -68,7 +77,7 @@ const inPackage = JSON.parse(JSON.stringify(exports).replaceAll(packed, "./"));
 const entries = Object.values(inPackage).flatMap((conditions) => Object.values(conditions)).map((path) => basename(path));
 const {text, bytes, compressed} = moduleList();
 const roots = entries.filter((name) => name.endsWith(".mjs")).map((name) => basename(name, ".mjs"));
-for (const [name, script] of joinedScripts(source, roots, {modules: text})) writeFileSync(join(to, `${name}.mjs`), script);
+for (const [name, script] of joinedScripts(source, roots, {modules: text, ...withValidator()})) writeFileSync(join(to, `${name}.mjs`), script);
 for (const name of entries.filter((name) => name.endsWith(".d.ts"))) cpSync(join(source, name), join(to, name));
 const manual = readFileSync(join(source, "README.md"), "utf8");
 writeFileSync(join(to, "README.md"), tool ? `${readFileSync(join(root, "packaging/npm_tool.md"), "utf8")}\n${manual.replace(/^# /, "## ")}` : manual);

@@ -2,7 +2,7 @@
 // the next step begins. A program that is started again asks the same questions, gets what was saved, and goes on from there.
 import {assertOptions} from "./arrays.mjs";
 import {ModelError} from "./model_client.mjs";
-import {misfit} from "./schema.mjs";
+import {parseArguments} from "./schema.mjs";
 
 /**
  * @typedef {import("./models.d.ts").ConversationPlan} ConversationPlan
@@ -268,9 +268,7 @@ class Conversation {
     });
     late.catch(() => {});
     try {
-      const input = JSON.parse(text);
-      const wrong = misfit(schema, input);
-      if (wrong) throw new TypeError(`the arguments don't fit the schema: ${wrong}`);
+      const input = parseArguments(schema, text);
       if (open.running) await Promise.race([open.running, late]);
       const running = (async () => run(input, {signal: stop.signal, call}))();
       open.running = running.then(() => {}, () => {});

@@ -78,9 +78,9 @@ test("a model calls tools at the same time, and answers; the next program gets t
 
 test("the model hears what is wrong with a call, and goes on", async () => {
   const cases = [
-    [["weather", {name: 5}], "Error: the arguments don't fit the schema: name: want string, and not 5"],
-    [["weather", {}], "Error: the arguments don't fit the schema: name: is missing"],
-    [["weather", {name: "x", colour: 1}], "Error: the arguments don't fit the schema: colour: isn't there; want name"],
+    [["weather", {name: 5}], `Error: the arguments don't fit the schema: name: Instance type "number" is invalid. Expected "string".`],
+    [["weather", {}], `Error: the arguments don't fit the schema: Instance does not have required property "name".`],
+    [["weather", {name: "x", colour: 1}], `Error: the arguments don't fit the schema: Property "colour" does not match additional properties schema.`],
     [["weather", {name: "Nowhere"}], "Error: no such city: the map is closed"],
     [["hangs", {}], "Error: hangs has not answered within 10 ms; nobody knows whether it does what it was asked to"],
     [["fly", {}], "Error: there is no tool fly; there are weather, hangs"],

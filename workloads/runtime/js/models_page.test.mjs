@@ -1,14 +1,16 @@
-// Steps in a browser's database, by the scripts as they are here.
+// Steps in a browser's database, by the scripts of the package, in a page that forbids eval.
 import assert from "node:assert/strict";
 import {test} from "node:test";
-import {fileURLToPath} from "node:url";
 
+import {installedPackage, skip} from "./fixture/package.mjs";
 import {openBrowser, serveFolder} from "./fixture/static_server.mjs";
 
-test("a page that is loaded again goes on where it was", async () => {
-  const server = await serveFolder(fileURLToPath(new URL(".", import.meta.url)), (path, answer) => {
+test("a page that is loaded again goes on where it was", {skip}, async () => {
+  const {installed, remove} = installedPackage();
+  const server = await serveFolder(installed, (path, answer) => {
     if (path !== "/index.html") return;
-    Object.assign(answer, {status: 200, headers: {"Content-Type": "text/html"}, body: '<!doctype html><link rel="icon" href="data:,">'});
+    const headers = {"Content-Type": "text/html", "Content-Security-Policy": "script-src 'self'"};
+    Object.assign(answer, {status: 200, headers, body: '<!doctype html><link rel="icon" href="data:,">'});
   });
   const browser = await openBrowser();
   try {
@@ -20,19 +22,21 @@ test("a page that is loaded again goes on where it was", async () => {
         let asked = 0;
         const model = {async ask({said}) { ++asked; return {text: `answer ${said.length}`, calls: said.length === 1 ? [{id: "a", name: "add", input: "{}"}] : [], tokens: 1}; }};
         const steps = await openSteps("test");
-        const talk = await createConversation({model, steps, record: "a", tools: {add: {run: () => 5}}});
+        const talk = await createConversation({model, steps, record: "a", tools: {add: {schema: {required: ["a"]}, run: () => 5}}});
         const answer = await talk.ask("?");
         const conflict = await steps.append("a", 0, [{question: "other"}]).then(() => "none", (problem) => problem.message);
-        return {answer, asked, roles: talk.said.map(({role}) => role).join(), conflict};
+        return {answer, asked, roles: talk.said.map(({role}) => role).join(), result: talk.said[2].text, conflict};
       });
     };
     const first = await visit(), second = await visit();
     assert.deepEqual([first.answer, first.asked, first.roles], ["answer 3", 2, "user,assistant,tool,assistant"]);
+    assert.match(first.result, /don't fit the schema/);
     assert.equal(first.conflict, 'another conversation goes on with the record "a"');
     assert.deepEqual({...second, asked: 2}, first);
     assert.equal(second.asked, 0);
   } finally {
     await browser.close();
     await server.close();
+    remove();
   }
 });

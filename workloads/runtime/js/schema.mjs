@@ -1,34 +1,56 @@
-// Whether a value fits a JSON schema: what tools use of it, which is type, enum, properties, required,
-// additionalProperties and items. Returns "", or what doesn't fit.
+// Checks the arguments of a tool against its JSON schema. The validator interprets the schema instead of compiling it, so it also works in
+// pages whose content security policy forbids eval. packaging/npm.mjs copies it into the package.
+import {dereference, validate} from "@cfworker/json-schema";
+
+/** @typedef {import("@cfworker/json-schema").Schema} Schema */
 
 /**
- * @typedef {{type?: string | string[], enum?: unknown[], items?: Schema, properties?: Record<string, Schema | boolean>, required?: string[],
- *   additionalProperties?: Schema | boolean}} Schema
+ * Returns a schema and its parts in the form that the validator needs. Throws for a keyword that it would skip.
+ * @param {object} given
  */
-
-/** @param {unknown} value */
-const kindOf = (value) => (value === null ? "null" : Array.isArray(value) ? "array" : Number.isInteger(value) ? "integer" : typeof value);
-/** @param {string} type @param {unknown} value */
-const fitsType = (type, value) => { const kind = kindOf(value); return type === kind || (type === "number" && kind === "integer"); };
-
-/** @param {Schema} schema @param {unknown} value @returns {string} */
-export function misfit(schema, value, where = "") {
-  const place = where === "" ? "" : `${where}: `;
-  const types = [schema.type ?? []].flat();
-  if (types.length > 0 && !types.some((type) => fitsType(type, value))) return `${place}want ${types.join(" or ")}, and not ${JSON.stringify(value)}`;
-  if (schema.enum && !schema.enum.includes(value)) return `${place}want one of ${JSON.stringify(schema.enum)}, and not ${JSON.stringify(value)}`;
-  if (Array.isArray(value)) return value.map((one, i) => misfit(schema.items ?? {}, one, `${where}[${i}]`)).find(Boolean) ?? "";
-  if (value === null || typeof value !== "object") return "";
-  const {properties = {}, required = [], additionalProperties = true} = schema;
-  /** @param {string} name */
-  const within = (name) => (where === "" ? name : `${where}.${name}`);
-  const missing = required.find((name) => !(name in value));
-  if (missing !== undefined) return `${within(missing)}: is missing`;
-  for (const [name, member] of Object.entries(value)) {
-    const of = Object.hasOwn(properties, name) ? properties[name] : additionalProperties;
-    if (of === false) return `${within(name)}: isn't there; want ${Object.keys(properties).join(", ") || "an object without members"}`;
-    const wrong = misfit(of === true ? {} : of, member, within(name));
-    if (wrong) return wrong;
+function prepareSchema(given) {
+  /** A copy, because the validator writes into it. @type {Schema} */
+  const schema = JSON.parse(JSON.stringify(given));
+  const parts = dereference(schema);
+  for (const part of Object.values(parts)) {
+    if (typeof part !== "object") continue;
+    if (typeof part.$dynamicRef === "string") throw new Error("$dynamicRef isn't supported; use $ref");
+    // In draft 4 and OpenAPI 3.0, these two keywords are flags for the limit beside them.
+    for (const [exclusive, limit] of [["exclusiveMinimum", "minimum"], ["exclusiveMaximum", "maximum"]]) {
+      if (typeof part[exclusive] === "boolean") part[exclusive] = part[exclusive] ? part[limit] : undefined;
+    }
   }
-  return "";
+  return {schema, parts};
+}
+
+/** @param {object} given @param {unknown} value */
+function violationsOf(given, value) {
+  try {
+    const {schema, parts} = prepareSchema(given);
+    return validate(value, schema, "2020-12", parts).errors;
+  } catch (problem) {
+    throw new TypeError(`the call wasn't carried out, because the tool's schema can't be checked: ${/** @type {Error} */ (problem).message.split("\n")[0]}`);
+  }
+}
+
+// These only repeat that a part is wrong, and another violation says how.
+const summaries = new Set(["properties", "items", "prefixItems", "allOf", "$ref", "false"]);
+const reasonsMax = 5;
+
+/**
+ * Returns the arguments of a call. Throws if they aren't JSON, don't fit the schema, or can't be checked.
+ * @param {object} schema @param {string} text
+ */
+export function parseArguments(schema, text) {
+  const value = JSON.parse(text, (name, member) => {
+    // JSON.parse() reads 1e999 as Infinity, which would pass for an integer.
+    if (typeof member === "number" && !Number.isFinite(member)) throw new RangeError(`${name}: the number is too large`);
+    return member;
+  });
+  const violations = violationsOf(schema, value);
+  if (violations.length === 0) return value;
+  const specific = violations.filter(({keyword}) => !summaries.has(keyword));
+  const reasons = (specific.length > 0 ? specific : violations).slice(0, reasonsMax)
+    .map(({instanceLocation, error}) => (instanceLocation === "#" ? error : `${decodeURI(instanceLocation.slice(2))}: ${error}`));
+  throw new TypeError(`the arguments don't fit the schema: ${reasons.join(" ")}`);
 }
