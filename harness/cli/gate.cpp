@@ -8,6 +8,7 @@
 #include "harness/cli/flags.h"
 #include "harness/cli/paired.h"
 #include "harness/cli/shared_store.h"
+#include "harness/config/config.h"
 #include "harness/output/json.h"
 #include "harness/output/number_of.h"
 #include "harness/output/progress.h"
