@@ -3,7 +3,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <memory>
+
 #include "harness/error.h"
+#include "harness/store/store.h"
+#include "harness/suite/temporary.h"
 
 namespace harness {
 namespace {
@@ -55,10 +59,12 @@ class Lists final : public Launcher {
 class NeededSuites : public testing::Test {
  protected:
   std::vector<std::string> commands(const Measuring& measuring) {
-    Tools tools{*static_cast<Store*>(nullptr), lists_, listener_};  // which nobody asks
+    Tools tools{*store_, lists_, listener_};
     const Config config = parse_config(config_text, "bench.toml", "");
     return without(config, needless_suites(config, measuring, tools)).build.commands;
   }
+  const TemporaryFolder folder_;
+  const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/results.db", Access::write);
   Lists lists_;
   Listener listener_;
 };
