@@ -115,7 +115,7 @@ DOORS = {
     r"zlib\.h": r"harness/inflated\.cpp|docs/examples/train_digits\.cpp",
     r"pugi": r"harness/formats/xml\.cpp",
     r"elfutils/": r"harness/profile/call_stacks\.cpp",
-    r"utf8proc\.h": r"harness/output/composed\.cpp",
+    r"utf8proc\.h": r"harness/output/(composed|utf8)\.cpp",
     r"lz4\.h": r"workloads/runtime/state/compression\.cpp",
     r"httplib\.h": r"workloads/runtime/monitor/alerts/webhook\.(test\.)?cpp",
     r"asio(\.hpp|/)": r"workloads/(runtime/agents/net|peers/asio\.peer)\.cpp",

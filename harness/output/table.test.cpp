@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "harness/output/text.h"
+#include "harness/output/utf8.h"
 
 namespace harness {
 namespace {
@@ -60,6 +61,18 @@ TEST(Table, FitsAndLosesNothing) {
 TEST(Table, ColoursTakeNoRoom) {
   EXPECT_EQ(width("\033[38;5;208mslower\033[0m"), 6U);
   EXPECT_EQ(width("▲ µs"), 4U);
+}
+
+TEST(Table, AlignsWideAndCombiningCharacters) {
+  EXPECT_EQ(table({{"name"}, {"n", true}}, {{"日本語", "1"}, {"cafe\u0301", "2"}, {"🚀", "3"}, {"\xff", "4"}}, 80),
+            "name    n\n日本語  1\ncafe\u0301    2\n🚀      3\n\uFFFD       4\n");
+  EXPECT_THAT(wrapped("日本 語", 6), testing::ElementsAre("日本", "語"));
+}
+
+TEST(FirstColumns, EndBetweenCharacters) {
+  EXPECT_EQ(first_columns("日本語", 5), "日本");
+  EXPECT_EQ(first_columns("e\u0301e", 1), "e\u0301");
+  EXPECT_EQ(first_columns("ab", 5), "ab");
 }
 
 TEST(Wrapped, BreaksBetweenWords) {

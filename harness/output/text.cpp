@@ -8,6 +8,7 @@
 
 #include "harness/output/quantity.h"
 #include "harness/output/rate.h"
+#include "harness/output/utf8.h"
 #include "harness/output/visible.h"
 
 namespace harness {
@@ -54,10 +55,12 @@ std::string duration_text(double seconds) {
 std::size_t width(const std::string& text) {
   std::size_t positions = 0;
   bool is_colour = false;
-  for (const char c : text) {
-    is_colour = is_colour || c == '\033';
-    if (!is_colour && (c & 0xC0) != 0x80) ++positions;
-    if (c == 'm') is_colour = false;
+  for (std::string_view rest = text; !rest.empty();) {
+    const Character c = first_character(rest);
+    rest.remove_prefix(c.bytes);
+    is_colour = is_colour || c.code == '\033';
+    if (!is_colour) positions += character_width(c.code);
+    if (c.code == 'm') is_colour = false;
   }
   return positions;
 }

@@ -16,4 +16,10 @@ Character first_character(std::string_view text);
 
 void append_utf8(std::string& out, char32_t code);
 
+// Returns how many columns a character takes on a terminal: 2 for wide ones such as 漢, and 0 for combining marks.
+std::size_t character_width(char32_t code);
+
+// Returns the longest beginning of a text that takes at most so many columns. It never ends within a character.
+std::string_view first_columns(std::string_view text, std::size_t columns);
+
 }  // namespace harness
