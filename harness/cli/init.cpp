@@ -96,15 +96,6 @@ void update_ignore_file(const std::vector<std::string>& needed, const std::vecto
   if (!added.empty()) fmt::print("{}: added {}\n", ignore_file, fmt::join(added, ", "));
 }
 
-// Why nothing can be measured; "" if something can, or if somebody only has to name a suite.
-std::string obstacle_of(const Recipe& recipe) {
-  if (recipe.has_suite()) return "";
-  if (!recipe.obstacle.empty() || !recipe.sure) return recipe.obstacle;
-  std::string why;
-  for (const FoundSuite& suite : recipe.suites) why += "\n  " + suite.name + ": " + suite.problem;
-  return why;
-}
-
 // Some results are stored under the name of their suite, so a suite with the same command keeps its name. bench.toml
 // has the command as it was typed, or what init made of it.
 void keep_name(FoundSuite& suite, const std::string& typed) {
@@ -126,7 +117,7 @@ Recipe recipe_of(const Options& options) {
   if (!options.suite.empty() && recipe.suites.size() == 1) keep_name(recipe.suites[0], options.suite);
   if (!options.build.empty()) recipe.commands = options.build;
   if (!options.artefacts.empty()) recipe.artefacts = options.artefacts;
-  if (!options.only_ci && obstacle_of(recipe).empty()) recipe.tests = own_tests(options.cmake_arguments, search.say);
+  if (!options.only_ci && recipe.problem().empty()) recipe.tests = own_tests(options.cmake_arguments, search.say);
   return recipe;
 }
 
@@ -288,7 +279,8 @@ Exit init(const Options& options) {
   const std::vector<std::string> before = unknown_to_git();
   const Recipe recipe = recipe_of(options);
   // --only-ci works even if this build fails, because bench.toml may have other commands.
-  if (const std::string obstacle = options.only_ci ? "" : obstacle_of(recipe); !obstacle.empty()) {
+  if (std::string obstacle = options.only_ci ? "" : recipe.problem(); !obstacle.empty()) {
+    for (const std::string& part : recipe.left_out) obstacle += "\nalso found " + part;
     throw Error(Exit::build,
                 fmt::format("found {}, but nothing to measure, and wrote nothing: {}\nonce that's fixed, run swarmperf "
                             "init again; if it's built or started in another way: swarmperf init --build 'make bench' "

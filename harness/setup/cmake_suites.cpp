@@ -215,6 +215,8 @@ std::vector<std::string> packages_of(const CMakeProject& project) {
 void build_once(const CMakeRequest& request, std::vector<FoundSuite>& suites, const std::vector<std::string>& paths) {
   std::vector<std::string> targets;
   for (const FoundSuite& suite : suites) targets.push_back(suite.name);
+  std::error_code none;
+  for (const std::string& path : paths) fs::remove(path, none);  // or an earlier build would hide that this one fails
   try_line(build_command(request, targets) + (uses_ninja(request) ? " -- -k 0" : " -- -k"));
   std::size_t explained = 0;
   for (std::size_t i = 0; i < suites.size(); ++i) {

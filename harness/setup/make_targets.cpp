@@ -5,15 +5,11 @@
 #include <set>
 #include <sstream>
 
-#include "harness/refs/shell.h"
+#include "harness/setup/make_dry_run.h"
 #include "harness/setup/programs.h"
 
 namespace setup {
 namespace {
-
-using namespace harness;
-
-constexpr double limit_s = 120;
 
 bool is_program(const std::string& target) {
   // What make writes beside them: objects, sources and lists of dependencies.
@@ -73,10 +69,8 @@ bool has_target(const std::string& makefile, const std::string& target) {
 }
 
 std::vector<std::string> benchmark_targets(const std::string& folder) {
-  // -q runs nothing, and its exit code only says that something is to be done.
-  return benchmark_targets_in(shell("make --print-data-base --question --no-builtin-rules 2>/dev/null", folder, {},
-                                    limit_s, Command::Keep::whole)
-                                  .output);
+  // The exit code only says that something is to be done.
+  return benchmark_targets_in(ask_make("--print-data-base --question --no-builtin-rules", folder).output);
 }
 
 }  // namespace setup

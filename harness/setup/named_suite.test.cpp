@@ -212,11 +212,16 @@ TEST_F(NamedSuites, AProgramOfGoOrRustIsBuiltByItsTool) {
 TEST_F(NamedSuites, ACommittedMakefileStaysAsItIsUnlessItNeedsConfigure) {
   write_script("echo done");
   fs::copy("tool", "configure");
-  for (const char* file : {"Makefile", "tool.c"}) std::ofstream(file).flush();
+  std::ofstream("tool.c").flush();
+  std::ofstream("Makefile") << "tool: tool.c\n";
   const auto commands = [] { return recipe_with("./tool", {}, {}).commands; };
   EXPECT_EQ(commands(), (std::vector<std::string>{"./configure", "make"}));
   ASSERT_EQ(harness::shell("git init --quiet && git add Makefile").exit, 0);
   EXPECT_EQ(commands(), std::vector<std::string>{"make"});
+  std::ofstream("Makefile") << "all: words\n\tcp words ../words\nwords: tool.c\n\tcc -o $@ $<\n";
+  EXPECT_TRUE(commands().empty());
+  fs::copy("/bin/true", "words");
+  EXPECT_EQ(recipe_with("./words", {}, {}).commands, std::vector<std::string>{"make words"});
   std::ofstream("Makefile") << "all:\n\t@echo Please use ./configure first.\n";
   EXPECT_EQ(commands(), (std::vector<std::string>{"./configure", "make"}));
 }

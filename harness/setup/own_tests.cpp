@@ -13,6 +13,7 @@
 #include "harness/setup/cmake_options.h"
 #include "harness/setup/ecosystems/npm_package.h"
 #include "harness/setup/ecosystems/python_package.h"
+#include "harness/setup/make_dry_run.h"
 #include "harness/setup/make_targets.h"
 #include "harness/setup/project_files.h"
 #include "harness/setup/trial_build.h"
@@ -48,7 +49,11 @@ OwnTests run_by_make() {
   }
   if (!makefile || makefile->find("CMAKE generated file") != std::string::npos) return {};
   for (const char* target : {"check", "test"}) {
-    if (has_target(*makefile, target)) return run_by("make", target);
+    if (!has_target(*makefile, target)) continue;
+    OwnTests tests = run_by("make", target);
+    if (const std::string change = plan_of_make(target).outside_change; !change.empty())
+      tests.problem = fmt::format("check first that you want `{}`, which `make {}` runs", change, target);
+    return tests;
   }
   return {};
 }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <iterator>
 
 #include "harness/error.h"
 #include "harness/setup/ecosystem.h"
@@ -31,6 +32,8 @@ void add(Recipe& all, Recipe more) {
   append(all.commands, more.commands);
   append_new(all.artefacts, more.artefacts);
   append(all.suites, more.suites);
+  append(all.left_out, more.left_out);
+  append(all.remarks, more.remarks);
   append_new(all.preparation.packages, more.preparation.packages);
   append_new(all.preparation.commands, more.preparation.commands);
   if (all.preparation.programs.empty()) all.preparation.programs = more.preparation.programs;
@@ -66,6 +69,16 @@ bool Recipe::has_suite() const {
          std::any_of(suites.begin(), suites.end(), [](const FoundSuite& suite) { return suite.problem.empty(); });
 }
 
+std::string Recipe::problem() const {
+  if (has_suite()) return "";
+  if (!obstacle.empty()) return obstacle;
+  std::string why;
+  for (const FoundSuite& suite : suites) {
+    if (!suite.problem.empty()) why += "\n  " + suite.name + ": " + suite.problem;
+  }
+  return why;
+}
+
 Recipe recipe_here(Search search) {
   std::vector<Ecosystem>& ecosystems = all();
   std::stable_sort(ecosystems.begin(), ecosystems.end(),
@@ -86,10 +99,13 @@ Recipe recipe_here(Search search) {
     }
   }
   if (found.what.empty()) {
-    // What stands in the way of one is told first.
-    const auto first = std::find_if(unfinished.begin(), unfinished.end(),
-                                    [](const Recipe& recipe) { return !recipe.obstacle.empty(); });
-    if (first != unfinished.end()) return *first;
+    // A part that failed may be the one with the benchmarks, so it comes before those that simply have none.
+    std::vector<Recipe> failed;
+    std::ranges::copy_if(unfinished, std::back_inserter(failed),
+                         [](const Recipe& recipe) { return !recipe.problem().empty(); });
+    for (std::size_t i = 1; i < failed.size(); ++i)
+      failed[0].left_out.push_back(failed[i].what + ": " + failed[i].problem());
+    if (!failed.empty()) return failed[0];
     Recipe recipe = unfinished.empty() ? unknown_project() : unfinished.front();
     if (recipe.suites.empty()) recipe.sure = false;
     return recipe;

@@ -38,6 +38,8 @@ struct Recipe {
   OwnTests tests = {};
 
   bool has_suite() const;  // that can be measured as it is
+  // Explains why nothing can be measured; "" if something can, or if the project simply has no benchmark.
+  std::string problem() const;
 };
 
 // Adds the elements that `to` doesn't have yet.

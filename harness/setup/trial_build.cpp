@@ -61,7 +61,7 @@ ShellResult try_line(const std::string& line, double limit_s) {
   const TemporaryFolder folder;
   const std::string log = folder.path + "/log";
   const Shown shown(log);
-  ShellResult done = shell("{ " + line + "\n} > " + harness::quoted(log) + " 2>&1", "", {}, limit_s);
+  ShellResult done = shell_for_build("{ " + line + "\n} > " + harness::quoted(log) + " 2>&1", "", {}, limit_s);
   done.output = whole_file(log).value_or("") + done.errors;
   return done;
 }

@@ -8,6 +8,7 @@
 
 #include "harness/refs/shell.h"
 #include "harness/setup/ecosystem.h"
+#include "harness/setup/make_dry_run.h"
 #include "harness/setup/make_targets.h"
 #include "harness/setup/programs.h"
 #include "harness/setup/project_files.h"
@@ -38,7 +39,8 @@ std::vector<std::string> more_commands(const std::vector<std::string>& files) {
     const std::string folder = folder_of(file);
     std::string names;
     for (const std::string& target : benchmark_targets(folder)) {
-      if (!fs::exists(fs::path(folder) / target)) names += " " + harness::quoted(target);
+      if (!fs::exists(fs::path(folder) / target) && plan_of_make(target, folder).is_build())
+        names += " " + harness::quoted(target);
     }
     if (!names.empty()) commands.push_back(fmt::format("make -j\"$(nproc)\" -C {}{}", harness::quoted(folder), names));
   }
@@ -75,9 +77,17 @@ Recipe find(Search& search) {
     return recipe;
   }
   for (const std::string& command : more_commands(files)) {
-    if (error_of({command}).empty()) recipe.commands.push_back(command);
+    if (const std::string error = error_of({command}); error.empty()) {
+      recipe.commands.push_back(command);
+    } else {
+      recipe.left_out.push_back(command + " fails: " + error);
+    }
   }
   add_programs_here(search, recipe);
+  if (!recipe.has_suite() && !recipe.left_out.empty()) {
+    recipe.obstacle = recipe.left_out.front();
+    recipe.left_out.erase(recipe.left_out.begin());
+  }
   return recipe;
 }
 

@@ -60,7 +60,7 @@ Recipe asked_of_cmake(Search& search) {
     for (const std::string& folder : cmake_projects_below(".")) found_in(folder, fmt::format("{}/{}", build, folder));
   }
   if (projects.empty()) {
-    recipe.what = is_here ? "a CMake project" : "";
+    recipe.what = is_here || !recipe.obstacle.empty() ? "a CMake project" : "";
     return recipe;
   }
   std::vector<std::string> names;
@@ -76,6 +76,7 @@ Recipe asked_of_cmake(Search& search) {
   }
   recipe.artefacts.insert(recipe.artefacts.begin(), programs.begin(), programs.end());
   recipe.build_folder = build;
+  if (!recipe.obstacle.empty()) recipe.left_out.push_back("another CMake project: " + recipe.obstacle);
   recipe.obstacle.clear();
   return recipe;
 }
@@ -117,11 +118,13 @@ Recipe find(Search& search) {
   std::string obstacle;
   if (search.may_build && is_installed("cmake")) {
     Recipe recipe = asked_of_cmake(search);
-    if (!recipe.suites.empty()) return recipe;
+    if (!recipe.suites.empty() || !fs::exists("CMakeLists.txt")) return recipe;
     obstacle = recipe.obstacle;
   }
   if (!fs::exists("CMakeLists.txt")) return {};
   Recipe recipe = read_from_files(search);
+  if (search.may_build && recipe.suites.empty() && !is_installed("cmake"))
+    obstacle = "cmake is not installed: apt-get install cmake";
   recipe.obstacle = obstacle;
   // What the files name was not found by CMake, so nothing of it is sure.
   if (!obstacle.empty()) recipe.sure = false;

@@ -3,9 +3,12 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <optional>
 
 #include "harness/refs/shell.h"
 #include "harness/setup/ecosystem.h"
+#include "harness/setup/ecosystems/python_package.h"
+#include "harness/setup/make_dry_run.h"
 #include "harness/setup/make_targets.h"
 #include "harness/setup/programs.h"
 #include "harness/setup/project_files.h"
@@ -14,6 +17,7 @@
 namespace setup::make_ecosystem {
 namespace {
 
+using harness::SuiteKind;
 namespace fs = std::filesystem;
 
 bool is_c(const std::string& file) {
@@ -30,17 +34,62 @@ bool has_own_configure() {
   return !fs::exists("configure.ac") && !fs::exists("configure.in") && harness::shell(condition).exit == 0;
 }
 
+// Adds the build of a suite that the user named: the default target, or else the one for its program.
+void add_named_build(const std::string& program, bool may_run_default, Recipe& recipe) {
+  const MakePlan plan = may_run_default ? plan_of_make("") : MakePlan();
+  if (plan.is_build()) {
+    recipe.commands = {"make"};
+  } else if (!program.empty() && plan_of_make(program).is_build()) {
+    recipe.commands = {"make " + harness::quoted(program)};
+  } else {
+    recipe.has_build = false;
+    if (plan.builds) recipe.remarks.push_back(why_not_run("", plan) + "; name the build with --build COMMAND");
+  }
+}
+
+// Returns the arguments for the targets that init may run, or nothing if there are none. The recipe gets the reasons.
+std::optional<std::string> targets_to_build(bool may_run_default, Recipe& recipe) {
+  std::string targets;
+  for (const std::string& target : benchmark_targets(".")) {
+    const MakePlan plan = plan_of_make(target);
+    if (plan.is_build()) {
+      targets += " " + harness::quoted(target);
+    } else if (!plan.outside_change.empty() || !plan.error.empty()) {
+      recipe.suites.push_back(
+          {fs::path(target).filename(), harness::quoted("./" + target), why_not_run(target, plan), SuiteKind::command});
+    }
+  }
+  if (!targets.empty()) return targets;
+  if (!may_run_default) return std::nullopt;
+  const MakePlan plan = plan_of_make("");
+  if (plan.is_build()) return "";
+  if (!plan.error.empty() || plan.builds) {
+    recipe.obstacle = why_not_run("", plan);
+  } else {
+    recipe.remarks.push_back(why_not_run("", plan));
+  }
+  return std::nullopt;
+}
+
 Recipe find(Search& search) {
   const std::vector<std::string> files = project_files();
-  const bool has_configure = has_own_configure();
+  // The C files of a Python project are extensions, and its Makefile is for chores.
+  const bool may_run_default = !is_python_project(files);
+  const bool has_configure = may_run_default && has_own_configure();
   const bool is_here = has_configure || fs::exists("Makefile") || fs::exists("makefile") || fs::exists("GNUmakefile");
   if (!is_here || std::none_of(files.begin(), files.end(), is_c)) return {};
   Recipe recipe;
   recipe.what = has_configure ? "a project with a configure script" : "a project with a Makefile";
   recipe.preparation.packages = {"g++", "make"};
   if (has_configure) recipe.commands = {"./configure"};
-  recipe.commands.emplace_back("make");
-  if (!search.may_build) return recipe;
+  if (!search.may_build) {
+    if (has_configure) {
+      recipe.commands.emplace_back("make");
+    } else {
+      add_named_build(search.program, may_run_default, recipe);
+    }
+    return recipe;
+  }
   if (!is_installed("make")) {
     recipe.obstacle = "make is not installed: apt-get install make";
     return recipe;
@@ -52,10 +101,9 @@ Recipe find(Search& search) {
       return recipe;
     }
   }
-  // Without a target it may do anything; with one, it makes what that needs.
-  std::string& make = recipe.commands.back();
-  make = "make -j\"$(nproc)\"";
-  for (const std::string& target : benchmark_targets(".")) make += " " + harness::quoted(target);
+  const std::optional<std::string> targets = targets_to_build(may_run_default, recipe);
+  if (!targets) return recipe;
+  const std::string make = recipe.commands.emplace_back("make -j\"$(nproc)\"" + *targets);
   search.say("running " + make + ", to ask what can be measured");
   if (const std::string error = error_of({make}); !error.empty()) {
     recipe.obstacle = make + " fails: " + error;

@@ -58,9 +58,9 @@ Configured configure(const std::string& build, Search& search) {
   std::string options = benchmark_options();
   for (;;) {
     const std::string command = "meson setup " + build + " --buildtype=release" + options;
-    const ShellResult done = shell(command, "", {}, 3600, Command::Keep::whole);
+    const ShellResult done = try_line(command);
     if (done.exit == 0) return {command, ""};
-    const std::string said = done.output + "\n" + done.errors;
+    const std::string& said = done.output;
     const std::string more = option_named_in(said.substr(std::min(said.find("ERROR: "), said.size())), options);
     if (more.empty())
       return {"", "Meson cannot configure this project" + (options.empty() ? "" : " with" + options) + ": " +

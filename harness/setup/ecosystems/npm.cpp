@@ -34,7 +34,7 @@ struct Package {
   std::set<std::string> files;
   std::vector<Script> scripts = {};                             // that load a tool, without benchmarks of Vitest
   std::map<std::string, std::vector<std::string>> vitest = {};  // these, by the folder in which it's started
-  std::map<std::string, std::string> uninstalled = {};          // why a package can't be installed, by its folder
+  std::map<std::string, std::string> uninstalled = {};  // why a package can't be installed or built, by its folder
 
   // The folder of the package that brings a tool to a file: this one if it depends on the tool, else the nearest one
   // that does, as in a workspace. "" for none.
@@ -180,9 +180,10 @@ Recipe find(Search& search) {
       if (!problem.empty()) package.uninstalled[folder] = problem;
     }
     if (has_build(package.text) || !has_build(package_in(folder))) continue;
-    const std::string build = "cd " + harness::quoted(folder) + " && npm run build";
-    search.say("running " + build);
-    if (error_of({build}).empty()) recipe.commands.push_back(build);  // a suite that needs it says what it lacks
+    if (const std::string problem = run_build_script(folder, search, recipe); !problem.empty()) {
+      package.uninstalled.emplace(folder, problem);
+      recipe.remarks.push_back(problem);  // a suite may still work, with an earlier build
+    }
   }
   search.say("asking the suites what can be measured");
   recipe.suites = suites_of(package, search.taken);

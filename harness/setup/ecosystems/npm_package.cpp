@@ -1,5 +1,6 @@
 #include "harness/setup/ecosystems/npm_package.h"
 
+#include <fmt/format.h>
 #include <fnmatch.h>
 
 #include <algorithm>
@@ -9,6 +10,7 @@
 
 #include "harness/refs/shell.h"
 #include "harness/setup/project_files.h"
+#include "harness/setup/shell_effects.h"
 #include "harness/setup/trial_build.h"
 #include "harness/whole_file.h"
 
@@ -31,19 +33,59 @@ std::string install_command(const std::set<std::string>& files, const std::strin
   return has("package-lock.json") || has("npm-shrinkwrap.json") ? "npm ci" : "npm install --no-package-lock";
 }
 
+const char* option_against_scripts(const std::string& install) {
+  return install.find("--immutable") == std::string::npos ? " --ignore-scripts" : " --mode=skip-build";
+}
+
 // A CI job runs this before it uses yarn or pnpm. Node doesn't include corepack from version 25 on.
 constexpr const char* enabling = "npm install --global corepack && corepack enable";
+
+// Returns a command that may change something outside the project, in these scripts of a package or in those that they
+// call; "" if there's none.
+std::string outside_change_in(const std::string& folder, std::vector<std::string> names) {
+  const json package = package_in(folder);
+  if (!package.is_object() || !package.contains("scripts") || !package["scripts"].is_object()) return "";
+  const json& scripts = package["scripts"];
+  std::string lines;
+  for (std::size_t i = 0; i < names.size(); ++i) {
+    for (const std::string& name : {"pre" + names[i], names[i], "post" + names[i]}) {
+      if (!scripts.contains(name) || !scripts[name].is_string()) continue;
+      const std::string line = scripts[name].get<std::string>();
+      lines += line + "\n";
+      static const std::regex call(R"(\b(?:npm|pnpm|yarn) +(?:run(?:-script)? +)?([\w:.-]+))");
+      for (std::sregex_iterator at(line.begin(), line.end(), call), end; at != end; ++at)
+        append_new(names, {(*at)[1].str()});
+    }
+  }
+  return effects_of(lines, folder).outside_change;
+}
+
+// The same for the scripts that run when the package is installed, also those of the packages in its workspace.
+std::string outside_change_by_install(const std::string& folder, const std::set<std::string>& files) {
+  const json whole = package_in(folder);
+  for (const std::string& file : files) {
+    if (fs::path(file).filename() != "package.json") continue;
+    const std::string each = folder_of(file);
+    if (each != folder && (folder != "." || !is_in_workspace(each, whole))) continue;
+    std::string change = outside_change_in(each, {"install", "prepublish", "prepare"});
+    if (!change.empty()) return change;
+  }
+  return "";
+}
 
 // Installs the packages with this command. If that fails, it tries again without their install scripts, which download
 // a browser or set up git's hooks, and which benchmarks seldom need, and then without the lock file, which may be too
 // old for yarn or pnpm. Changes the command to the one that works, or returns the first error.
-std::string install_by(std::string& command, const std::string& before) {
+std::string install_by(std::string& command, const std::string& before, bool may_run_scripts) {
   const std::string program = command.substr(0, command.find(' '));
   if (!is_installed(program))
     return program + " is not installed: " + (program == "npm" ? "apt-get install npm" : enabling);
-  const bool is_new_yarn = command.ends_with("--immutable");
-  std::vector<std::string> ways = {command, command + (is_new_yarn ? " --mode=skip-build" : " --ignore-scripts")};
-  if (program != "npm") ways.push_back(program + (is_new_yarn ? " install --no-immutable" : " install --no-lockfile"));
+  const bool is_new_yarn = command.find("--immutable") != std::string::npos;
+  std::vector<std::string> ways = {command};
+  if (may_run_scripts) ways.push_back(command + option_against_scripts(command));
+  if (program != "npm")
+    ways.push_back(program + (is_new_yarn ? " install --no-immutable" : " install --no-lockfile") +
+                   (may_run_scripts ? "" : option_against_scripts(command)));
   std::string problem;
   for (const std::string& way : ways) {
     const std::string error = error_of({before + way});
@@ -97,9 +139,17 @@ std::string install_packages(const std::string& folder, const std::set<std::stri
   std::string command = install_command(files, folder);
   if (!command.starts_with("npm ")) recipe.preparation.commands = {enabling};
   const std::string before = folder == "." ? "" : "cd " + harness::quoted(folder) + " && ";
+  const std::string change = outside_change_by_install(folder, files);
+  if (!change.empty()) {
+    command += option_against_scripts(command);
+    recipe.remarks.push_back(
+        fmt::format("the packages are installed without their scripts, because `{}` may change something outside the "
+                    "project; if the benchmarks need them, remove{} in bench.toml",
+                    change, option_against_scripts(command)));
+  }
   if (!fs::exists(place / "node_modules")) {  // what is installed here is somebody's own
     search.say("running " + before + command);
-    const std::string error = install_by(command, before);
+    const std::string error = install_by(command, before, change.empty());
     if (!error.empty()) return before + command + " fails: " + error;
   }
   if (fs::exists(place / ".pnp.cjs") && !fs::exists(place / "node_modules"))
@@ -109,21 +159,24 @@ std::string install_packages(const std::string& folder, const std::set<std::stri
   return "";
 }
 
+std::string run_build_script(const std::string& folder, const Search& search, Recipe& recipe) {
+  const std::string build = (folder == "." ? "" : "cd " + harness::quoted(folder) + " && ") + "npm run build";
+  if (const std::string change = outside_change_in(folder, {"build"}); !change.empty())
+    return fmt::format("init didn't run `{}`, because `{}` in it may change something outside the project", build,
+                       change);
+  search.say("running " + build);
+  if (const std::string error = error_of({build}); !error.empty()) return build + " fails: " + error;
+  recipe.commands.push_back(build);
+  return "";
+}
+
 Recipe built_package(const std::set<std::string>& files, const Search& search) {
   Recipe recipe;
   recipe.what = "an npm package";
   recipe.preparation.image = "node:lts";
   const json package = package_in(".");
   if (package.is_object()) recipe.obstacle = install_packages(".", files, search, recipe);
-  if (!recipe.obstacle.empty() || !has_build(package)) return recipe;
-  const std::string build = "npm run build";
-  search.say("running " + build);
-  const std::string error = error_of({build});
-  if (error.empty()) {
-    recipe.commands.push_back(build);
-  } else {
-    recipe.obstacle = build + " fails: " + error;
-  }
+  if (recipe.obstacle.empty() && has_build(package)) recipe.obstacle = run_build_script(".", search, recipe);
   return recipe;
 }
 
@@ -158,6 +211,7 @@ void add_package(const Search& search, Recipe& recipe) {
   if (search.may_build) {
     const Recipe built = built_package(files, search);
     recipe.commands.insert(recipe.commands.end(), built.commands.begin(), built.commands.end());
+    append_new(recipe.remarks, built.remarks);
     if (!built.obstacle.empty()) recipe.remarks.push_back(built.obstacle);
     if (!recipe.has_build) {
       recipe.what = built.what;

@@ -16,6 +16,10 @@ nlohmann::json package_in(const std::string& folder);
 // Whether the package has a script that builds it.
 bool has_build(const nlohmann::json& package);
 
+// Runs the script "build" of the package in a folder, and adds the command to the recipe. Returns what went wrong, or
+// "". A script that would change something outside the project isn't run.
+std::string run_build_script(const std::string& folder, const Search& search, Recipe& recipe);
+
 // Whether the package in this folder is one of a workspace, which is installed as a whole.
 bool is_in_workspace(const std::string& folder, const nlohmann::json& whole);
 

@@ -1,0 +1,28 @@
+// Asks make what it would do. A Makefile's targets can do anything, so init only runs those that turn out to be builds.
+#pragma once
+
+#include <string>
+
+#include "harness/refs/shell.h"
+
+namespace setup {
+
+// Runs make with these arguments, but none of its recipes. --dry-run and --question alone aren't enough: they still run
+// each line that mentions $(MAKE), and the recipes of included files.
+harness::ShellResult ask_make(const std::string& arguments, const std::string& folder = ".");
+
+struct MakePlan {
+  bool builds = false;
+  std::string outside_change = {};  // as in ShellEffects
+  std::string error = {};           // why make couldn't tell the whole plan, or ""
+
+  bool is_build() const { return builds && outside_change.empty(); }
+};
+
+// The default target is "".
+MakePlan plan_of_make(const std::string& target, const std::string& folder = ".");
+
+// Explains why init doesn't run a target whose plan isn't a build.
+std::string why_not_run(const std::string& target, const MakePlan& plan);
+
+}  // namespace setup

@@ -1,0 +1,18 @@
+// Reads shell commands without running them, so that init can tell a build from a chore such as `pip install`.
+#pragma once
+
+#include <string>
+
+namespace setup {
+
+struct ShellEffects {
+  bool builds = false;  // a compiler or another build system is called
+  bool calls_make = false;
+  std::string outside_change = {};  // the first command that installs, publishes or writes outside the project, or ""
+};
+
+// The lines start in `folder`, or where make says that it's "Entering directory". The project is the repository around
+// the current folder. Scripts that the commands start aren't read.
+ShellEffects effects_of(const std::string& lines, const std::string& folder = ".");
+
+}  // namespace setup
