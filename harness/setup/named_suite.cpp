@@ -15,6 +15,7 @@
 #include "harness/setup/build_folder.h"
 #include "harness/setup/command_name.h"
 #include "harness/setup/ecosystems/npm_package.h"
+#include "harness/setup/ecosystems/python_package.h"
 #include "harness/setup/npm_scripts.h"
 #include "harness/setup/programs.h"
 #include "harness/setup/project_files.h"
@@ -205,6 +206,33 @@ bool runs_node(const std::vector<std::string>& words) {
   return std::ranges::any_of(words, [](const std::string& word) { return known.contains(fs::path(word).filename()); });
 }
 
+bool runs_python(const std::vector<std::string>& words) {
+  return std::ranges::any_of(words, [](const std::string& word) {
+    return is_python(word) || fs::path(word).filename().string().starts_with("python");
+  });
+}
+
+// Compiles the extension modules of the project's package, if it has any, and returns the command that imports them.
+std::string with_python_extensions(const std::string& command, const Search& search, Recipe& recipe) {
+  const std::vector<std::string> files = project_files();
+  if (!has_extensions(files)) return command;
+  const PythonWay way = python_ways(files).front();
+  search.say("compiling the Python package");
+  if (const std::string error = error_of(way.commands); !error.empty())
+    throw Error(Exit::build, fmt::format("the Python package cannot be installed: {}\nif it's built in another way: "
+                                         "swarmperf init --build COMMAND --suite {}",
+                                         error, harness::quoted(command)));
+  recipe.what = "a Python project";
+  recipe.commands = way.commands;
+  append_new(recipe.artefacts, way.artefacts);
+  recipe.preparation = {.commands = {"python3 -m venv /tmp/python", "/tmp/python/bin/pip install ."},
+                        .programs = "/tmp/python/bin",
+                        .image = "python:3"};
+  recipe.remarks = remarks_on_extensions(files);
+  recipe.has_build = true;
+  return command.find("PYTHONPATH=") == std::string::npos ? "env PYTHONPATH=" + way.path + " " + command : command;
+}
+
 // What of the project the command names, beside what is built: scripts and data.
 std::vector<std::string> files_named_in(const StartedCommand& started) {
   const std::vector<std::string> files = project_files();
@@ -286,6 +314,8 @@ Recipe recipe_with(const std::string& given, const std::vector<std::string>& bui
     recipe.remarks.push_back(unknown_build_of(program, command));
   }
   recipe.suites = {{name_by_command(words), command, "", kind_of(program)}};
+  if (build.empty() && !is_built && runs_python(words))
+    recipe.suites[0].command = with_python_extensions(command, search, recipe);
   recipe.sure = true;
   // Somebody's own build keeps its settings.
   const bool is_free =

@@ -65,7 +65,9 @@ Recipe find(Search& search) {
     recipe.commands = way.commands;
     recipe.artefacts = python_artefacts(files, {folder});
     recipe.artefacts.insert(recipe.artefacts.end(), way.artefacts.begin(), way.artefacts.end());
-    if (suites[0].problem.empty()) return recipe;
+    if (!suites[0].problem.empty()) continue;
+    recipe.remarks = remarks_on_extensions(files);
+    return recipe;
   }
   recipe.suites[0].problem = first_problem;  // of the plainest way
   return recipe;

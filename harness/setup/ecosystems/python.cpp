@@ -218,6 +218,7 @@ Recipe find(Search& search) {
       recipe.artefacts.insert(recipe.artefacts.end(), way.artefacts.begin(), way.artefacts.end());
       if (!suites[0].problem.empty()) continue;
       remove_unused(made, way.artefacts);
+      recipe.remarks = remarks_on_extensions(files);
       return recipe;
     }
   }

@@ -20,21 +20,28 @@ namespace fs = std::filesystem;
 
 constexpr const char* installed_in = "build-python";  // packages that are compiled, or that ask for their own version
 
-// Whether a compiler has to make a part of the package.
-bool is_compiled(const std::vector<std::string>& files) {
-  static const std::regex compiles(
-      R"(ext_modules|Extension\(|cythonize|cffi_modules|RustExtension|maturin|scikit-build|scikit_build|mesonpy|pybind11)");
-  return std::any_of(files.begin(), files.end(), [](const std::string& file) {
-    return (file == "setup.py" || file == "pyproject.toml") &&
-           std::regex_search(harness::whole_file(file).value_or(""), compiles);
-  });
-}
-
 bool describes_package(const std::string& file) {
   return file == "pyproject.toml" || file == "setup.py" || file == "setup.cfg";
 }
 
 }  // namespace
+
+bool has_extensions(const std::vector<std::string>& files) {
+  static const std::regex compiles(
+      R"(ext[_-]modules|Extension\(|cythonize|cffi_modules|setuptools[_-]rust|maturin|scikit[_-]build|mesonpy|pybind11)"
+      R"(|hatch-(cython|mypyc)|tool\.poetry\.build|\nbuild *= *"[\w/]+\.py")");
+  static const std::regex apart("(^|/)(bench|doc|example|test)[^/]*/");
+  return is_python_project(files) && std::any_of(files.begin(), files.end(), [](const std::string& file) {
+           if (file.ends_with(".pyx")) return !std::regex_search(file, apart);
+           return describes_package(file) && std::regex_search(harness::whole_file(file).value_or(""), compiles);
+         });
+}
+
+std::vector<std::string> remarks_on_extensions(const std::vector<std::string>& files) {
+  if (!has_extensions(files) || !harness::shell(fmt::format("find {} -name '*.so'", installed_in)).output.empty())
+    return {};
+  return {"pip compiled no extension module, so only Python code is measured; to see why: python3 -m pip wheel -v ."};
+}
 
 bool is_python(const std::string& file) { return file.ends_with(".py"); }
 
@@ -103,13 +110,21 @@ std::vector<PythonWay> python_ways(const std::vector<std::string>& files) {
                                    [](const std::string& file) { return is_python(file) && file.starts_with("src/"); });
   const PythonWay plain = {{}, {}, has_src ? "src" : "."}, bare = {{}, {}, plain.path, true};
   if (!is_python_project(files)) return {plain, bare};
-  const std::string install = fmt::format(
-      "python3 -m pip install --quiet --no-deps --upgrade --target {0} . || "
-      "python3 -m pip install --quiet --no-deps --upgrade --no-build-isolation --target {0} .",
-      installed_in);
-  const PythonWay installed = {{install}, {installed_in}, installed_in};
-  const PythonWay installed_bare = {{install}, {installed_in}, installed_in, true};
-  return is_compiled(files) ? std::vector{installed, installed_bare} : std::vector{plain, bare, installed};
+  std::vector<std::string> install = {
+      // setuptools would keep the objects of another commit if only a header or a flag has changed.
+      fmt::format("rm -rf {} build/lib.linux-* build/temp.linux-*", installed_in),
+      fmt::format("python3 -m pip install --quiet --no-deps --target {0} . || "
+                  "python3 -m pip install --quiet --no-deps --no-build-isolation --target {0} .",
+                  installed_in)};
+  // Python and pytest may find the sources before the installed package, and many packages then silently fall back on
+  // Python code. So the sources get the extension modules, too: as links, which can't outlast their build.
+  install.push_back(
+      fmt::format("cd {} && find . -name '*.so' | while read -r f; do to=../{}$f; "
+                  "[ ! -d \"${{to%/*}}\" ] || cmp -s \"$f\" \"$to\" || ln -sfr \"$f\" \"$to\" || exit; done",
+                  installed_in, has_src ? "src/" : ""));
+  const PythonWay installed = {install, {installed_in}, installed_in};
+  const PythonWay installed_bare = {install, {installed_in}, installed_in, true};
+  return has_extensions(files) ? std::vector{installed, installed_bare} : std::vector{plain, bare, installed};
 }
 
 }  // namespace setup

@@ -21,6 +21,12 @@ std::vector<PythonWay> python_ways(const std::vector<std::string>& files);
 std::vector<std::string> python_artefacts(const std::vector<std::string>& files,
                                           const std::vector<std::string>& places);
 
+// Whether a compiler has to make a part of the package.
+bool has_extensions(const std::vector<std::string>& files);
+
+// Returns a warning if the package was installed without its extension modules: an optional one fails silently.
+std::vector<std::string> remarks_on_extensions(const std::vector<std::string>& files);
+
 bool is_python(const std::string& file);
 
 // Explains why python3 lacks a package, and how to get it. The package may be in an environment of the project that
