@@ -164,6 +164,10 @@ the best version so far, which at first is your last commit.
   undecided  exit code 3       too close to tell
   broken     exit code 5 or 6  a check or benchmark failed (5), or the build (6)
 
+The rules come from the best version. An idea that edits bench.toml, a benchmark
+or a check is broken, unless you add --allow-edits. In [try], the lists editable
+and protected say which other files ideas may change.
+
 With --apply, what is kept is committed, and after any other answer your files
 are the best version again, without new ones: first commit those that have to
 stay. Every idea stays in git: swarmperf tries --all

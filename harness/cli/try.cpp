@@ -14,6 +14,7 @@
 #include "harness/output/text.h"
 #include "harness/refs/git.h"
 #include "harness/suite/machine.h"
+#include "harness/whole_file.h"
 
 namespace cli {
 
@@ -30,7 +31,7 @@ using namespace harness;
 struct TryOptions {
   Common common;
   std::string words, least;
-  bool apply = false, anew = false, total = false;
+  bool apply = false, anew = false, allow_edits = false, total = false;
 };
 
 referee::Asked asked_by(const TryOptions& options, const std::string& project) {
@@ -38,12 +39,12 @@ referee::Asked asked_by(const TryOptions& options, const std::string& project) {
                        .measuring = options.common.measuring(),
                        .project = project,
                        .apply = options.apply,
-                       .anew = options.anew};
+                       .anew = options.anew,
+                       .allow_edits = options.allow_edits};
   read_config(project);  // which tells what is wrong anywhere in the file
-  asked.rules = read_loop_rules(project);
-  if (!options.least.empty()) asked.rules.least = parse_share(options.least, "--least");
-  if (asked.rules.least <= 0) throw Error(Exit::usage, "--least has to be above 0, such as 0.5%");
-  if (asked.measuring.filter.empty()) asked.measuring.filter = Filter(asked.rules.benchmarks);
+  const std::string path = project + "/bench.toml";
+  asked.rules = parse_loop_rules(whole_file(path).value_or(""), path);
+  if (!options.least.empty()) asked.least = parse_share(options.least, "--least");
   return asked;
 }
 
@@ -119,9 +120,10 @@ Exit try_verb(const TryOptions& options) {
   const referee::Answered answered = referee.answer(asked);
   progress.clear();
   const bool is_first = answered.tried == 1 && answered.idea.answer != Answer::none;
-  if (is_first && asked.rules.checks.empty())
+  if (is_first && !answered.has_checks)
     progress.say(
-        "note: no tests ran; name them in a section [try] of bench.toml, as checks = [\"make test\"], and commit it");
+        "note: no tests ran; name them in a section [try] of bench.toml, as checks = [\"make test\"], commit it, and "
+        "begin anew: swarmperf try --new");
   const Exit exit = exit_of(answered);
   if (!options.common.json) {
     tell(answered.remarks, progress);
@@ -155,6 +157,7 @@ VERB("try", "Say whether a change is worth keeping", [](App app) {
   app.add_option("--least", options->least, "the smallest gain worth keeping (default: 0.5%)");
   app.add_flag("--total", options->total, "try nothing, but measure the best version against the start");
   app.add_flag("--new", options->anew, "begin a new loop: the last commit is the best version so far");
+  app.add_flag("--allow-edits", options->allow_edits, "let the idea change bench.toml, benchmarks and checks");
   options->common.add_selection(app);
   options->common.add_measuring(app);
   options->common.add_store(app);

@@ -1,7 +1,8 @@
 #include "harness/config/loop_rules.h"
 
+#include <fmt/ranges.h>
+
 #include "harness/config/toml_reader.h"
-#include "harness/whole_file.h"
 
 namespace harness {
 
@@ -10,16 +11,29 @@ LoopRules read_loop_rules(TomlReader& reader) {
   rules.checks = reader.texts("checks", {});
   rules.benchmarks = reader.texts("benchmarks", {});
   rules.least = reader.unit("least", 0.005, parse_share);
+  rules.protected_paths = reader.texts("protected", {});
+  rules.editable_paths = reader.texts("editable", {});
   reader.refuse_unknown_keys();
   return rules;
 }
 
-LoopRules read_loop_rules(const std::string& folder) {
-  const std::string path = folder + "/bench.toml";
-  const toml::table document = parse_toml(whole_file(path).value_or(""), path);
-  TomlReader top(path, document, "bench.toml");
+LoopRules parse_loop_rules(const std::string& text, const std::string& shown_as) {
+  const Config config = parse_config(text, shown_as, "", WithoutSuites::accepted);
+  const toml::table document = parse_toml(text, shown_as);
+  TomlReader top(shown_as, document, "bench.toml");
   auto section = top.section("try");
-  return section ? read_loop_rules(*section) : LoopRules();
+  LoopRules rules = section ? read_loop_rules(*section) : LoopRules();
+  for (const SuiteSpec& suite : config.suites)
+    rules.suites.push_back({suite.kind, fmt::format("{}", fmt::join(suite.command, " "))});
+  return rules;
+}
+
+bool have_same_values(const std::string& one, const std::string& other) {
+  try {
+    return parse_toml(one, "") == parse_toml(other, "");
+  } catch (const Error&) {
+    return false;
+  }
 }
 
 }  // namespace harness

@@ -5,12 +5,14 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
 #include <functional>
 #include <utility>
 
 #include "harness/error.h"
 #include "harness/referee/error_share.h"
-#include "harness/refs/git.h"
+#include "harness/referee/protected_files.h"
+#include "harness/refs/checked_git.h"
 #include "harness/suite/last_words.h"
 
 namespace referee {
@@ -59,9 +61,37 @@ bool clearly_changed(const Verdict& v, double least) {
   return is_clear && std::abs(share_of(v.change, v).value_or(0)) >= least;
 }
 
-// After --apply, only a check has written them, or a .gitignore named them that went with the idea.
-void tell_files_left(const Versions& versions, Answered& answered) {
-  const std::vector<std::string> left = versions.new_files();
+std::string first_and_count(const std::string& first, std::size_t all) {
+  return all == 1 ? first : fmt::format("{} and {} more", first, all - 1);
+}
+
+std::string describe_edits(const std::vector<ProtectedEdit>& edits) {
+  const auto role = [](Protection protection) {
+    switch (protection) {
+      case Protection::rules:
+        return "the rules";
+      case Protection::benchmark:
+        return "a benchmark's own code or input";
+      case Protection::check:
+        return "a check";
+      default:
+        return "a protected file";
+    }
+  };
+  return fmt::format("the idea changes {} ({})", role(edits[0].protection),
+                     first_and_count(edits[0].path, edits.size()));
+}
+
+void tell_left_out(const Files& files, Answered& answered) {
+  if (files.left_out.empty()) return;
+  answered.remarks.push_back(fmt::format(
+      "no idea includes {0}, which git used to ignore; name {1} in .gitignore, or commit {1} yourself",
+      first_and_count(files.left_out[0], files.left_out.size()), files.left_out.size() == 1 ? "it" : "them"));
+}
+
+// After --apply, only a check can have written them.
+void tell_files_left(const Versions& versions, const LoopVersions& loop, Answered& answered) {
+  const std::vector<std::string> left = versions.new_files(loop);
   if (left.empty()) return;
   const char* const them = left.size() == 1 ? "it" : "them";
   answered.remarks.push_back(fmt::format(
@@ -104,7 +134,7 @@ Referee::Loop Referee::loop_here(bool anew, std::vector<std::string>& remarks) {
                       short_commit(starts[0]), short_commit(head)));
     }
   }
-  Loop loop{start, start, {}};
+  Loop loop{{start, start}, {}};
   std::ranges::copy_if(all, std::back_inserter(loop.ideas), [&](const Idea& i) { return i.start == start; });
   for (auto idea = loop.ideas.rbegin(); idea != loop.ideas.rend(); ++idea) {
     if (!is_kept(*idea)) continue;
@@ -121,12 +151,32 @@ Referee::Loop Referee::loop_here(bool anew, std::vector<std::string>& remarks) {
   return loop;
 }
 
-Answered Referee::answer(const Asked& asked) {
+// The gate takes its rules from the base for the same reason: a change must not choose how it's judged.
+Asked Referee::with_rules_of(const std::string& best, Asked asked) const {
+  const std::filesystem::path path = std::filesystem::relative(asked.project, versions_.root()) / "bench.toml";
+  if (const auto text = versions_.file_of(best, path.lexically_normal())) {
+    try {
+      asked.rules = parse_loop_rules(*text, short_commit(best) + ":bench.toml");
+    } catch (const Error& error) {
+      throw Error(error.exit, fmt::format("{}; the rules come from the best version, so commit a corrected file, and "
+                                          "begin anew: swarmperf try --new",
+                                          error.what()));
+    }
+  }
+  if (asked.least) asked.rules.least = *asked.least;
+  if (asked.rules.least <= 0) throw Error(Exit::usage, "--least has to be above 0, such as 0.5%");
+  if (asked.measuring.filter.empty()) asked.measuring.filter = Filter(asked.rules.benchmarks);
+  return asked;
+}
+
+Answered Referee::answer(const Asked& given) {
   Answered answered;
-  // If the idea were dropped, the merge would be committed without the changes of its other side.
-  if (asked.apply && versions_.is_merging())
-    throw Error(Exit::usage, "a merge isn't finished here; finish it before you try something: git commit --no-edit");
-  Loop loop = loop_here(asked.anew, answered.remarks);
+  // If the idea were dropped, git would go on without the changes that it was in the middle of.
+  if (const auto unfinished = given.apply ? versions_.unfinished_operation() : std::nullopt) {
+    throw Error(Exit::usage, fmt::format("{} isn't finished here; finish it before you try something: {}",
+                                         unfinished->name, unfinished->finish));
+  }
+  Loop loop = loop_here(given.anew, answered.remarks);
   if (versions_.was_rebased(loop.based_on)) {
     const std::string head = versions_.head();
     answered.remarks.push_back(
@@ -136,6 +186,8 @@ Answered Referee::answer(const Asked& asked) {
     versions_.base_on(head);
     loop = loop_here(false, answered.remarks);
   }
+  const Asked asked = with_rules_of(loop.based_on, given);
+  answered.has_checks = !asked.rules.checks.empty();
   const auto can_measure = [&](const std::string& commit) {
     return git("cat-file -e " + quoted(commit + ":./bench.toml"), asked.project).exit == 0;
   };
@@ -146,7 +198,9 @@ Answered Referee::answer(const Asked& asked) {
   }
   if (versions_.is_half_replaced()) complete(asked, loop, answered);
   const std::string title = asked.words.empty() ? fmt::format("Idea {}", loop.ideas.size() + 1) : asked.words;
-  const Files files = versions_.keep(title, loop.based_on);
+  const Files files = versions_.keep(title, loop);
+  resume_kept(files, loop);
+  tell_left_out(files, answered);
   for (const std::string& path : files.edited_submodules) {
     answered.remarks.push_back(
         fmt::format("what you changed in submodule {} isn't measured until you commit it there: git -C {} commit -a",
@@ -158,6 +212,7 @@ Answered Referee::answer(const Asked& asked) {
   if (files.tree == versions_.tree_of(loop.based_on)) {
     if (!files.edited_submodules.empty())
       answered.idea.reason = "you changed only submodules, which are left out until you commit your changes there";
+    if (asked.apply) commit_earlier(loop, answered);
     tell_moved(loop, answered);
     tell_commands(files.commit, false, answered);
     return answered;
@@ -170,7 +225,7 @@ Answered Referee::answer(const Asked& asked) {
   const auto end = [&] {
     answered.idea = journal_.end(answered.idea, [&](Idea& idea, std::span<const Idea> others) {
       answered.kept = std::size_t(std::ranges::count_if(others, is_kept));
-      tell_moved({loop.start, loop.based_on, {others.begin(), others.end()}}, answered);
+      tell_moved({{loop.start, loop.based_on}, {others.begin(), others.end()}}, answered);
       idea = answered.idea;
     });
   };
@@ -189,12 +244,12 @@ Answered Referee::answer(const Asked& asked) {
     ++answered.kept;
     versions_.base_on(files.commit);
     if (asked.apply) {
-      versions_.advance(files.commit);
-      tell_files_left(versions_, answered);
+      commit({loop.start, files.commit}, answered);
+      tell_files_left(versions_, {loop.start, files.commit}, answered);
     }
     measure_total(asked, answered);
   } else if (asked.apply) {
-    restore(files.commit, loop.based_on, answered);
+    restore(files.commit, loop, answered);
   }
   tell_commands(asked.apply ? loop.based_on : files.commit, is_faster, answered);
   return answered;
@@ -203,15 +258,52 @@ Answered Referee::answer(const Asked& asked) {
 // Some files may have been edited since, so they're kept as they are first.
 void Referee::complete(const Asked& asked, const Loop& loop, Answered& answered) {
   if (!asked.apply) throw Error(Exit::usage, fmt::format("the last try didn't finish, so {}", half_replaced));
-  const Files files = versions_.keep("Half restored", loop.based_on);
-  restore(files.commit, loop.based_on, answered);
+  const Files files = versions_.keep("Half restored", loop);
+  restore(files.commit, loop, answered);
   answered.remarks.push_back(fmt::format(
       "the last try didn't finish restoring the best version, so this one did; what was there is kept as {}",
       short_commit(files.commit)));
 }
 
-void Referee::restore(const std::string& files, const std::string& best, Answered& answered) {
-  versions_.replace(files, best);
+// A try that was killed just after it wrote "kept" into the journal hasn't made these files the best version yet.
+void Referee::resume_kept(const Files& files, Loop& loop) {
+  const auto newest = std::find_if(loop.ideas.rbegin(), loop.ideas.rend(), is_kept);
+  if (newest == loop.ideas.rend() || newest->best != loop.based_on || !versions_.has(newest->commit)) return;
+  if (versions_.tree_of(newest->commit) != files.tree) return;
+  loop.based_on = newest->commit;
+  versions_.base_on(loop.based_on);
+}
+
+void Referee::commit(const LoopVersions& loop, Answered& answered) {
+  versions_.advance(loop.based_on);
+  const std::vector<std::string> skipped = versions_.skipped_commit_steps();
+  if (skipped.empty()) return;
+  answered.remarks.push_back(
+      fmt::format("try commits exactly what it measured, so it didn't {}; to make one ordinary commit of the whole "
+                  "loop when it's over: git reset --soft {} && git commit",
+                  fmt::join(skipped, " or "), short_commit(loop.start)));
+}
+
+// The files are the best version, which may have been kept without --apply, or by a try that failed to commit it.
+void Referee::commit_earlier(const Loop& loop, Answered& answered) {
+  const std::string head = versions_.head(), &best = loop.based_on;
+  if (versions_.is_in(best, head) || versions_.tree_of(best) == versions_.tree_of(head)) return;
+  if (versions_.can_advance(best)) {
+    commit(loop, answered);
+    answered.remarks.push_back(
+        fmt::format("the best version, {}, was kept earlier, and is now committed", short_commit(best)));
+  } else if (answered.idea.answer == Answer::none) {
+    answered.remarks.push_back(
+        fmt::format("the best version, {}, isn't committed, and your branch has changed since it was kept; commit it "
+                    "yourself: git commit --all, after git add for new files",
+                    short_commit(best)));
+  }
+}
+
+void Referee::restore(const std::string& files, const Loop& loop, Answered& answered) {
+  versions_.replace(files, loop);
+  commit_earlier(loop, answered);
+  const std::string& best = loop.based_on;
   const std::string head = versions_.head();
   // Also if the best version isn't in the branch any more, because somebody amended it.
   if (!versions_.is_in(head, best) && versions_.tree_of(head) != versions_.tree_of(best)) {
@@ -225,10 +317,41 @@ void Referee::restore(const std::string& files, const std::string& best, Answere
                     "':(top,glob)**/bench.toml', commit that, and begin anew: swarmperf try --new",
                     short_commit(files)));
   }
-  tell_files_left(versions_, answered);
+  tell_files_left(versions_, loop, answered);
+}
+
+void Referee::review(const Asked& asked, Answered& answered) {
+  Idea& idea = answered.idea;
+  const ReviewedEdits edits = review_edits(versions_, asked.project, asked.rules, idea.best, idea.commit);
+  for (const std::string& pattern : edits.unmatched) {
+    answered.remarks.push_back(
+        fmt::format("'{}' in [try] protected matches no file; write it relative to bench.toml", pattern));
+  }
+  for (const std::string& script : edits.suite_scripts) {
+    listener_.say(
+        fmt::format("note: the idea changes {}, which a suite runs; list it in [try] of bench.toml as "
+                    "editable if it's the program to improve, or as protected if it only measures",
+                    script));
+  }
+  if (edits.refused.empty()) return;
+  const std::string what = describe_edits(edits.refused);
+  if (asked.allow_edits) {
+    answered.remarks.push_back(what + ", which --allow-edits permits; a gain may come from that alone");
+    return;
+  }
+  idea.answer = Answer::broken;
+  answered.broken_by = Exit::benchmark;
+  const char* const lasting = edits.refused[0].protection == Protection::rules
+                                  ? "commit the new rules"
+                                  : "list the file in [try] editable of bench.toml, commit that,";
+  idea.reason = fmt::format(
+      "{}, so it wasn't measured; if that's intended, add --allow-edits, or {} and begin anew: swarmperf try --new",
+      what, lasting);
 }
 
 void Referee::judge(const Asked& asked, const Loop& loop, Answered& answered) {
+  review(asked, answered);
+  if (answered.idea.answer == Answer::broken) return;
   const auto last = std::find_if(loop.ideas.rbegin(), loop.ideas.rend(), [](const Idea& i) { return i.checks_s; });
   const bool are_quick = last == loop.ideas.rend() || *last->checks_s <= quick_s;
   try {
@@ -259,6 +382,7 @@ void Referee::check(const Asked& asked, Answered& answered) {
     all_s += seconds_of([&] { result = shell_for_build(command, asked.project, {}, longest_check_s); });
     answered.idea.checks_s = all_s;
     if (result.exit == 0) continue;
+    throw_if_disk_is_full(fmt::format("the check '{}' failed", command), asked.project);  // the idea isn't to blame
     const std::string said = last_words(result.errors.empty() ? result.output : result.errors);
     answered.idea.answer = Answer::broken;
     answered.idea.reason =
@@ -384,14 +508,15 @@ void Referee::measure_total(const Asked& asked, Answered& answered) {
   journal_.write(idea);
 }
 
-Total Referee::total(const Asked& asked) {
+Total Referee::total(const Asked& given) {
   std::vector<std::string> remarks;
   const Loop loop = loop_here(false, remarks);
   if (loop.based_on == loop.start) {
     remarks.emplace_back("nothing was kept yet, so there is no total; try an idea: swarmperf try");
     throw Error(Exit::usage, fmt::format("{}", fmt::join(remarks, "; ")));
   }
-  Total total{loop.start, loop.based_on, since(loop.start, loop.based_on, asked.measuring).verdicts, remarks};
+  const Measuring measuring = with_rules_of(loop.based_on, given).measuring;
+  Total total{loop.start, loop.based_on, since(loop.start, loop.based_on, measuring).verdicts, remarks};
   for (Idea idea : loop.ideas) {
     if (idea.commit != loop.based_on) continue;
     for (const Verdict& v : total.verdicts) {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,10 +22,12 @@ namespace referee {
 struct Asked {
   std::string words = {};             // what the idea is
   harness::Measuring measuring = {};  // its filter names the benchmarks to make faster; none: all
-  harness::LoopRules rules = {};
-  std::string project = ".";  // where the checks run
-  bool apply = false;         // commit what is kept, and restore the best version otherwise
-  bool anew = false;          // begin another loop, at the commit that is checked out
+  harness::LoopRules rules = {};      // count only if the best version has no bench.toml
+  std::optional<double> least = {};   // instead of that of the rules
+  std::string project = ".";          // where the checks run
+  bool apply = false;                 // commit what is kept, and restore the best version otherwise
+  bool anew = false;                  // begin another loop, at the commit that is checked out
+  bool allow_edits = false;           // of the rules, the benchmarks and the checks (protected_files.h)
 };
 
 struct Answered {
@@ -38,6 +41,7 @@ struct Answered {
   std::string merge = {};                    // the command that brings it here, as the files and the branch are now
   std::string pick = {};  // and the next one, which puts this idea on top of it, if that may be even faster
   std::vector<std::string> remarks = {};
+  bool has_checks = false;
 };
 
 // What was gained since the start, by pairs of its own.
@@ -56,18 +60,22 @@ class Referee {
       : compare_(std::move(compare)), versions_(versions), journal_(journal), listener_(listener) {}
 
   // Tries the files as they are. Throws Error if nobody can tell anything of them; the journal then says `stopped`.
-  Answered answer(const Asked& asked);
+  Answered answer(const Asked& given);
   // Measures the total again, and notes it in the journal. Throws Error(usage) if nothing was kept.
-  Total total(const Asked& asked);
+  Total total(const Asked& given);
 
  private:
-  struct Loop {
-    std::string start, based_on;
+  struct Loop : LoopVersions {
     std::vector<harness::Idea> ideas;
   };
   Loop loop_here(bool anew, std::vector<std::string>& remarks);
   void complete(const Asked& asked, const Loop& loop, Answered& answered);
-  void restore(const std::string& files, const std::string& best, Answered& answered);
+  Asked with_rules_of(const std::string& best, Asked asked) const;
+  void resume_kept(const Files& files, Loop& loop);
+  void commit(const LoopVersions& loop, Answered& answered);
+  void commit_earlier(const Loop& loop, Answered& answered);
+  void restore(const std::string& files, const Loop& loop, Answered& answered);
+  void review(const Asked& asked, Answered& answered);
   void judge(const Asked& asked, const Loop& loop, Answered& answered);
   void compare(const Asked& asked, Answered& answered);
   void look_at_others(const Asked& asked, const harness::Compared& compared, Answered& answered);

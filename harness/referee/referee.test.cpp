@@ -275,12 +275,13 @@ TEST_F(Loops, SayThatChangesToTheConfigurationWentWithTheIdea) {
   EXPECT_THAT(answered.remarks[0], HasSubstr("git restore -s " + short_commit(answered.idea.commit)));
 }
 
-TEST_F(Loops, NameFilesThatTheNextIdeaWouldHave) {
+TEST_F(Loops, LeaveFilesThatOnlyADroppedIdeaIgnored) {
   project_.write("tree/.gitignore", "*.o\n");
   project_.write("tree/x.o", "built");
-  const Answered answered = tried("takes 200", {.apply = true});
-  ASSERT_EQ(answered.remarks.size(), 1u);
-  EXPECT_THAT(answered.remarks[0], HasSubstr("x.o is neither committed nor ignored"));
+  EXPECT_TRUE(tried("takes 200", {.apply = true}).remarks.empty());
+  const Answered next = tried("takes 200", {.apply = true});
+  ASSERT_EQ(next.remarks.size(), 1u);
+  EXPECT_THAT(next.remarks[0], HasSubstr("no idea includes x.o, which git used to ignore"));
   project_.write("tree/.gitignore", "*.o\n");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -a -m objects");
   EXPECT_TRUE(tried("takes 200", {.apply = true, .anew = true}).remarks.empty());

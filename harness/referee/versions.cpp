@@ -4,11 +4,14 @@
 #include <unistd.h>
 
 #include <filesystem>
+#include <fstream>
+#include <set>
 #include <sstream>
+#include <utility>
 
 #include "harness/error.h"
 #include "harness/model.h"
-#include "harness/refs/git.h"
+#include "harness/refs/checked_git.h"
 #include "harness/refs/sources.h"
 #include "harness/refs/submodules.h"
 
@@ -25,6 +28,7 @@ using harness::ShellResult;
 constexpr const char* best_here = "refs/worktree/swarmperf/best";
 constexpr const char* last_head = "refs/worktree/swarmperf/head";
 constexpr const char* being_replaced = "refs/worktree/swarmperf/replaced";  // the index until replace() is done
+constexpr const char* keeping = "keeping your files";
 
 // Who never told git his name can try ideas, too.
 Environment author_of(const std::string& root) {
@@ -41,15 +45,15 @@ struct Difference {
   bool is_submodule = false;
 };
 
-// Those of one kind: A has the files that are new, M those that changed.
+// Those of one kind: A has the files that are new, D those that are gone, M those that changed, and T those that
+// changed their type.
 std::vector<Difference> differences(const std::string& root, char kind, const std::string& from,
                                     const std::string& to) {
-  const ShellResult told = harness::git(
+  const std::string diff = harness::checked_git(
       fmt::format("diff-tree -r -z --no-renames --ignore-submodules=none --diff-filter={} {} {}", kind, from, to), root,
-      {}, 3600, harness::Command::Keep::whole);
-  if (told.exit != 0) throw Error(Exit::usage, "comparing versions: git: " + harness::git_reason(told));
+      "comparing versions");
   std::vector<Difference> found;
-  std::istringstream all(told.output);  // ":100644 100644 BEFORE NOW M", NUL, path, NUL
+  std::istringstream all(diff);  // ":100644 100644 BEFORE NOW M", NUL, path, NUL
   for (std::string words, path; std::getline(all, words, '\0') && std::getline(all, path, '\0');) {
     std::string mode_before, mode_now, before, now;
     std::istringstream(words) >> mode_before >> mode_now >> before >> now;
@@ -84,6 +88,49 @@ void bring_submodules_back(const std::string& root, const std::string& from, con
   }
 }
 
+// Changes the index that `environment` names.
+void update_index(const std::string& options, const std::vector<std::string>& paths, const std::string& root,
+                  const std::string& doing, const Environment& environment = {}) {
+  if (paths.empty()) return;
+  harness::checked_output(harness::git_with_paths("update-index " + options + " -z --stdin", paths, root, environment),
+                          root, doing);
+}
+
+// Returns the first part of `path` that isn't a real folder, or `path` itself. No link is followed.
+std::string first_non_folder(const fs::path& root, const std::string& path) {
+  std::size_t slash = path.find('/');
+  while (slash != std::string::npos && fs::is_directory(fs::symlink_status(root / path.substr(0, slash))))
+    slash = path.find('/', slash + 1);
+  return path.substr(0, slash);
+}
+
+// Git removes ignored files without a word if it needs their place: a file that is where a folder belongs, or a folder
+// that is where a file belongs. `removed` are the files that may go.
+void refuse_obstacles(const fs::path& root, const Difference& needed, const std::set<std::string>& removed) {
+  const auto refuse_unless_removed = [&](const std::string& path) {
+    if (removed.contains(path)) return;
+    throw Error(Exit::usage, fmt::format("the idea isn't kept, but {} can't be restored, because {} is in its way, and "
+                                         "git has no copy of that; move it elsewhere, then: swarmperf try --apply",
+                                         needed.path, path));
+  };
+  const std::string place = first_non_folder(root, needed.path);
+  const fs::file_status status = fs::symlink_status(root / place);
+  if (place != needed.path) {
+    if (fs::exists(status)) refuse_unless_removed(place);
+  } else if (fs::is_directory(status) && !needed.is_submodule) {
+    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(root / place)) {
+      if (!fs::is_directory(entry.symlink_status())) refuse_unless_removed(entry.path().lexically_relative(root));
+    }
+  }
+}
+
+// Whether the folder already has a file, or the submodule, at that path.
+bool is_present(const fs::path& root, const Difference& needed) {
+  if (first_non_folder(root, needed.path) != needed.path) return false;
+  const fs::file_status status = fs::symlink_status(root / needed.path);
+  return fs::exists(status) && fs::is_directory(status) == needed.is_submodule;
+}
+
 }  // namespace
 
 Versions::Versions(const std::string& folder, std::string store) : store_(std::move(store)) {
@@ -93,17 +140,16 @@ Versions::Versions(const std::string& folder, std::string store) : store_(std::m
                                          harness::git_reason(top)));
   }
   root_ = top.output;
+  author_ = author_of(root_);
   folder_ = git("rev-parse --absolute-git-dir", "looking for the repository");
   if (harness::git("rev-parse --verify --quiet HEAD", root_).exit != 0)
     throw Error(Exit::usage, fmt::format("repository {} has no commit yet; commit the program as it is first", root_));
 }
 
 std::string Versions::git(const std::string& arguments, const std::string& doing, const std::string& index) const {
-  Environment environment = author_of(root_);
+  Environment environment = author_;
   if (!index.empty()) environment["GIT_INDEX_FILE"] = index;
-  const ShellResult result = harness::git(arguments, root_, environment);
-  if (result.exit != 0) throw Error(Exit::usage, fmt::format("{}: git: {}", doing, harness::git_reason(result)));
-  return result.output;
+  return harness::checked_git(arguments, root_, doing, environment);
 }
 
 std::string Versions::head() const { return git("rev-parse HEAD", "looking for your commit"); }
@@ -123,8 +169,47 @@ bool Versions::is_in(const std::string& commit, const std::string& later) const 
          harness::git("merge-base --is-ancestor " + quoted(commit) + " " + quoted(later), root_).exit == 0;
 }
 
-Files Versions::keep(const std::string& message, const std::string& based_on) {
-  const std::string doing = "keeping your files", head = this->head();
+std::optional<std::string> Versions::file_of(const std::string& commit, const std::string& path) const {
+  const std::string name = quoted(commit + ":" + path);
+  if (harness::git("cat-file -t " + name, root_).output != "blob") return std::nullopt;
+  return git("cat-file blob " + name, "reading " + path);
+}
+
+harness::IgnoredFiles Versions::ignored_files(const LoopVersions& loop) const {
+  return {root_, folder_, {loop.start, loop.based_on, head()}};
+}
+
+std::vector<std::string> Versions::add_new_files(const LoopVersions& loop, const Environment& environment) {
+  const auto listed = [&](const std::string& arguments) {
+    return harness::split_at_nul(harness::checked_git(arguments, root_, keeping, environment));
+  };
+  std::vector<std::string> paths =
+      listed("ls-files -z --others --exclude-standard -- " + harness::only_sources(root_, store_, environment));
+  // After an edit of the rules, `git add --all` stages ignored files by accident. `git add --force` is no accident.
+  const std::vector<std::string> staged = listed("diff-index --cached -z --name-only --diff-filter=A HEAD");
+  if (!staged.empty()) {
+    std::set<std::string> unforced(staged.begin(), staged.end());
+    for (const std::string& path : listed("ls-files -z --cached --ignored --exclude-standard")) unforced.erase(path);
+    for (const std::string& path : unforced)
+      paths.push_back(fs::is_directory(fs::symlink_status(root_ + "/" + path)) ? path + "/" : path);
+  }
+  const harness::IgnoredFiles rules = ignored_files(loop);
+  std::set<std::string> ignored = rules.among(paths);
+  if (!ignored.empty()) {
+    for (const std::string& path : listed("ls-tree -r -z --name-only " + loop.based_on)) ignored.erase(path);
+  }
+  std::vector<std::string> added, removed;
+  for (const std::string& path : paths)
+    (ignored.contains(path) ? removed : added).push_back(path.substr(0, path.size() - (path.ends_with('/') ? 1 : 0)));
+  update_index("--force-remove", removed, root_, keeping, environment);
+  update_index("--add --remove --replace", added, root_, keeping, environment);
+  const std::vector<std::string> left_out(ignored.begin(), ignored.end());
+  rules.remember(left_out);
+  return left_out;
+}
+
+Files Versions::keep(const std::string& message, const LoopVersions& loop) {
+  const std::string doing = keeping, head = this->head(), &based_on = loop.based_on;
   const struct Index {
     std::string path;
     ~Index() {
@@ -133,9 +218,9 @@ Files Versions::keep(const std::string& message, const std::string& based_on) {
     }
   } index{fmt::format("{}/swarmperf-index-{}", folder_, getpid())};
   const Environment environment = {{"GIT_INDEX_FILE", index.path}};
-  const ShellResult added = harness::add_sources(root_, store_, based_on, environment);
-  if (added.exit != 0) throw Error(Exit::usage, fmt::format("{}: git: {}", doing, harness::git_reason(added)));
+  harness::checked_output(harness::add_tracked_sources(root_, store_, based_on, environment), root_, doing);
   Files files;
+  files.left_out = add_new_files(loop, environment);
   files.edited_submodules = harness::edited_submodules(root_, environment);
   files.tree = git("write-tree", doing, index.path);
   std::string parents = "-p " + head;
@@ -174,30 +259,61 @@ void Versions::take_index(const std::string& commit, const std::string& doing) {
   harness::git("update-index -q --refresh", root_);
 }
 
+bool Versions::can_advance(const std::string& commit) const {
+  return harness::git("rev-parse --verify --quiet " + quoted(commit + "^1"), root_).output == head();
+}
+
 void Versions::advance(const std::string& commit) {
-  const std::string doing = "committing what was kept", before = git("rev-parse " + quoted(commit + "^1"), doing);
-  if (head() != before) {
+  const std::string doing = "committing what was kept";
+  if (!can_advance(commit)) {
     throw Error(Exit::usage,
                 "the idea is kept, but your branch has a new commit, so add it yourself: git add --all && git commit");
   }
-  // The index first: whoever is stopped in between has the idea staged, and not what would take it back.
-  take_index(commit, doing);
-  git(fmt::format("update-ref -m 'swarmperf try' HEAD {} {}", commit, before), doing);
+  try {
+    // The index first: whoever is stopped in between has the idea staged, and not what would take it back.
+    take_index(commit, doing);
+    git(fmt::format("update-ref -m 'swarmperf try' HEAD {0} {0}^1", commit), doing);
+  } catch (const Error& error) {
+    throw Error(error.exit, fmt::format("{}; the idea is kept, but not committed; to commit it: swarmperf try --apply",
+                                        error.what()));
+  }
   git(fmt::format("update-ref {} {}", last_head, commit), doing);
 }
 
-void Versions::replace(const std::string& from, const std::string& to) {
-  const std::string doing = "restoring the best version", change = fmt::format("-m -u {} {}", from, to);
+std::vector<std::string> Versions::skipped_commit_steps() const {
+  std::vector<std::string> steps;
+  // harness::git() sets core.hooksPath, so it can't tell where the user's hooks are.
+  const fs::path hooks = fs::path(root_) / harness::shell("git rev-parse --git-path hooks", root_).output;
+  for (const char* hook : {"pre-commit", "prepare-commit-msg", "commit-msg", "post-commit"}) {
+    if (access((hooks / hook).c_str(), X_OK) == 0) steps.push_back(fmt::format("run your {} hook", hook));
+  }
+  if (harness::git("config --bool commit.gpgsign", root_).output == "true") steps.emplace_back("sign the commit");
+  return steps;
+}
+
+void Versions::replace(const std::string& from, const LoopVersions& loop) {
+  const std::string doing = "restoring the best version", &to = loop.based_on;
+  // An idea has ignored files only if somebody committed them, or added them by force. They stay in the folder.
+  std::vector<std::string> added;
+  for (const Difference& one : differences(root_, 'D', from, to)) added.push_back(one.path);
+  const std::set<std::string> ignored = ignored_files(loop).among(added);
+  std::set<std::string> removed(added.begin(), added.end());
+  for (const std::string& path : ignored) removed.erase(path);
+  const std::vector<Difference> missing = differences(root_, 'A', from, to);
+  for (const Difference& one : missing) refuse_obstacles(root_, one, removed);
+  for (const Difference& one : differences(root_, 'T', from, to)) refuse_obstacles(root_, one, removed);
   ShellResult possible;
   try {
     // As if `from` had been checked out, so that git changes only what differs, and nothing that was edited since.
     take_index(from, doing);
+    update_index("--force-remove", {ignored.begin(), ignored.end()}, root_, doing);
     // Nor does it write over files that `from` lacks, but the folder has: it ignored them, so no idea has kept them.
-    for (const Difference& one : differences(root_, 'A', from, to)) {
-      if (fs::exists(fs::symlink_status(root_ + "/" + one.path)))
+    for (const Difference& one : missing) {
+      if (is_present(root_, one))
         git(fmt::format("reset --quiet {} -- {}", to, quoted(":(top,literal)" + one.path)), doing);
     }
-    git(fmt::format("update-ref {} {}", being_replaced, git("write-tree", doing)), doing);
+    const std::string replaced = git("write-tree", doing), change = fmt::format("-m -u {} {}", replaced, to);
+    git(fmt::format("update-ref {} {}", being_replaced, replaced), doing);
     possible = harness::git("read-tree --dry-run " + change, root_);
     if (possible.exit == 0) {
       replace_submodules(root_, from, to);
@@ -215,7 +331,12 @@ void Versions::replace(const std::string& from, const std::string& to) {
   }
 }
 
-std::vector<std::string> Versions::new_files() const { return harness::only_new_files(root_, store_); }
+std::vector<std::string> Versions::new_files(const LoopVersions& loop) const {
+  std::vector<std::string> paths = harness::only_new_files(root_, store_);
+  const std::set<std::string> ignored = ignored_files(loop).among(paths);
+  std::erase_if(paths, [&](const std::string& path) { return ignored.contains(path); });
+  return paths;
+}
 
 bool Versions::is_half_replaced() const {
   const ShellResult from =
@@ -224,7 +345,25 @@ bool Versions::is_half_replaced() const {
   return from.exit == 0 && harness::git("write-tree", root_).output == from.output;
 }
 
-bool Versions::is_merging() const { return harness::git("rev-parse --verify --quiet MERGE_HEAD", root_).exit == 0; }
+std::optional<UnfinishedOperation> Versions::unfinished_operation() const {
+  const auto has_file = [&](const char* name) { return fs::exists(fs::path(folder_) / name); };
+  const auto has_ref = [&](const std::string& name) {
+    return harness::git("rev-parse --verify --quiet " + name, root_).exit == 0;
+  };
+  // A rebase comes first, because it merges and picks commits itself.
+  if (has_file("rebase-apply/applying")) return UnfinishedOperation{"git am", "git am --continue"};
+  if (has_file("rebase-apply") || has_file("rebase-merge"))
+    return UnfinishedOperation{"a rebase", "git rebase --continue"};
+  if (has_ref("MERGE_HEAD")) return UnfinishedOperation{"a merge", "git commit --no-edit"};
+  // Between two commits of a series, only the list of the remaining ones shows that it isn't finished.
+  std::string next;
+  std::ifstream(folder_ + "/sequencer/todo") >> next;
+  if (next == "revert" || has_ref("REVERT_HEAD")) return UnfinishedOperation{"a revert", "git revert --continue"};
+  if (!next.empty() || has_ref("CHERRY_PICK_HEAD"))
+    return UnfinishedOperation{"a cherry-pick", "git cherry-pick --continue"};
+  if (has_file("BISECT_LOG")) return UnfinishedOperation{"git bisect", "git bisect reset"};
+  return std::nullopt;
+}
 
 std::string shared_folder(const std::string& project) {
   const ShellResult common = harness::git("rev-parse --git-common-dir", project);

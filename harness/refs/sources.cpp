@@ -93,8 +93,11 @@ std::string only_sources(const std::string& root, const std::string& store, cons
   return out;
 }
 
-ShellResult add_sources(const std::string& root, const std::string& store, const std::string& commit,
-                        const Environment& environment) {
+namespace {
+
+// `which` is the option of git add that selects the files.
+ShellResult fill_index(const std::string& root, const std::string& store, const std::string& commit,
+                       const Environment& environment, const std::string& which) {
   const auto ask = [&](const std::string& arguments) { return git(arguments, root, environment); };
   const std::string index = environment.at("GIT_INDEX_FILE");
   Environment users = environment;
@@ -114,7 +117,19 @@ ShellResult add_sources(const std::string& root, const std::string& store, const
   if (done.exit == 0 && !kept.empty()) done = ask("reset --quiet " + commit + " --" + kept);
   if (done.exit != 0) return done;
   // A sparse checkout would refuse new files outside of it.
-  return ask("-c core.sparseCheckout=false add --all -- " + only_sources(root, store, environment));
+  return ask("-c core.sparseCheckout=false add " + which + " -- " + only_sources(root, store, environment));
+}
+
+}  // namespace
+
+ShellResult add_sources(const std::string& root, const std::string& store, const std::string& commit,
+                        const Environment& environment) {
+  return fill_index(root, store, commit, environment, "--all");
+}
+
+ShellResult add_tracked_sources(const std::string& root, const std::string& store, const std::string& commit,
+                                const Environment& environment) {
+  return fill_index(root, store, commit, environment, "--update");
 }
 
 std::string builds_in(const std::string& root, const Environment& environment, const std::string& option) {
@@ -129,7 +144,7 @@ std::string builds_in(const std::string& root, const Environment& environment, c
 
 namespace {
 
-// git's status, with a line for each source that differs from the commit.
+// git's status, with an entry for each source that differs from the commit.
 ShellResult changes(const std::string& folder, const std::string& store) {
   const std::string root = git("rev-parse --show-toplevel", folder).output;
   std::string paths = only_sources(root, store);
@@ -137,7 +152,7 @@ ShellResult changes(const std::string& folder, const std::string& store) {
   for (const std::string& path : listed(root, {}, "--others -- ':(top,glob)**/bench.toml'"))
     paths += " " + quoted(":(top,exclude,literal)" + path);
   // Each untracked file: a folder that holds only what is left out would be told as a whole.
-  return git("status --porcelain --untracked-files=all -- " + paths, root);
+  return git("status --porcelain -z --untracked-files=all -- " + paths, root, {}, 3600, Command::Keep::whole);
 }
 
 }  // namespace
@@ -149,10 +164,9 @@ bool is_changed(const std::string& folder, const std::string& store) {
 
 std::vector<std::string> only_new_files(const std::string& folder, const std::string& store) {
   std::vector<std::string> files;
-  std::istringstream lines(changes(folder, store).output);  // "?? path"
-  for (std::string line; std::getline(lines, line);) {
-    if (!line.starts_with("?? ")) return {};
-    files.push_back(line.substr(3));
+  for (const std::string& entry : split_at_nul(changes(folder, store).output)) {
+    if (!entry.starts_with("?? ")) return {};
+    files.push_back(entry.substr(3));
   }
   return files;
 }

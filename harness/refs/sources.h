@@ -18,6 +18,9 @@ std::string only_sources(const std::string& root, const std::string& store, cons
 // `store` stays as `commit` has it. The user's own index is only read.
 ShellResult add_sources(const std::string& root, const std::string& store, const std::string& commit,
                         const Environment& environment);
+// The same, but without the files that the user's index doesn't have.
+ShellResult add_tracked_sources(const std::string& root, const std::string& store, const std::string& commit,
+                                const Environment& environment);
 
 // Patterns for git's lists of ignored files, quoted for the shell after `option` each, that name the untracked folders
 // which hold a build.

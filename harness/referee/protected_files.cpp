@@ -1,0 +1,308 @@
+#include "harness/referee/protected_files.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <set>
+
+#include "harness/referee/command_files.h"
+#include "harness/refs/checked_git.h"
+
+namespace referee {
+namespace {
+
+namespace fs = std::filesystem;
+using harness::quoted;
+using harness::SuiteKind;
+using Names = std::set<std::string>;
+
+constexpr const char* reviewing = "looking at what the idea changes";
+
+struct BenchmarkLanguage {
+  Names extensions;
+  const char* marker;  // an extended regular expression for a line that only a benchmark has
+};
+
+const std::vector<BenchmarkLanguage>& benchmark_languages() {
+  static const std::vector<BenchmarkLanguage> all = {
+      {{".c", ".cc", ".cpp", ".cxx", ".h", ".hh", ".hpp", ".hxx", ".inc", ".inl", ".ipp"},
+       R"(^[[:space:]]*BENCHMARK[A-Z0-9_]* *\(|benchmark::(State|RegisterBenchmark)|nanobench::|^BENCH[ {(])"},
+      {{".go"}, R"(\*testing\.B[,)])"},
+      {{".rs"}, R"(criterion_(group|main)!|\.bench_(function|with_input)\(|#\[(divan::)?bench|divan::main)"},
+      {{".py"},
+       R"(mark\.benchmark|def test.*[(, ]benchmark[,:)]|^ +benchmark(,$|: *Benchmark|\.pedantic\()|pytest_(benchmark|codspeed))"},
+      {{".java", ".kt", ".scala"}, R"(org\.openjdk\.jmh|^[[:space:]]*@Benchmark)"},
+      {{".js", ".mjs", ".cjs", ".jsx", ".ts", ".mts", ".cts", ".tsx"},
+       R"((from|require|import)[ (]*["'](tinybench|mitata|benchmark)["']|^[[:space:]]*bench\(["'`])"}};
+  return all;
+}
+
+bool is_shell_script(const fs::path& path) { return path.extension() == ".sh" || path.extension() == ".bash"; }
+
+bool is_source_code(const fs::path& path) {
+  static const Names others = {".S", ".s",  ".asm", ".awk", ".cs",  ".cu",    ".jl",   ".lua", ".php", ".pl",
+                               ".R", ".rb", ".pyx", ".sql", ".wat", ".swift", ".wasm", ".zig", ".jq",  ".sed"};
+  const std::string extension = path.extension();
+  return is_shell_script(path) || others.contains(extension) ||
+         std::ranges::any_of(benchmark_languages(),
+                             [&](const auto& one) { return one.extensions.contains(extension); });
+}
+
+bool is_prose(const fs::path& path) {
+  return Names{".md", ".rst", ".log"}.contains(path.extension()) || path.filename() == ".gitignore";
+}
+
+// Whether a path has one of the words. Both "ParserBenchmark.java" and "parser_benchmark.cc" have "benchmark".
+bool has_path_word(const std::string& path, const Names& words) {
+  std::string word;
+  unsigned char last = 0;
+  for (const char letter : path + "/") {
+    const auto c = static_cast<unsigned char>(letter);
+    if (!std::isalpha(c) || (std::isupper(c) && std::islower(last))) {
+      if (words.contains(word)) return true;
+      word.clear();
+    }
+    if (std::isalpha(c)) word += static_cast<char>(std::tolower(c));
+    last = c;
+  }
+  return false;
+}
+
+bool is_named_like_benchmark(const std::string& path) {
+  return has_path_word(
+      path, {"bench", "benches", "benchmark", "benchmarks", "microbench", "microbenchmark", "microbenchmarks", "jmh"});
+}
+
+bool is_named_like_test(const fs::path& path) {
+  const std::string name = path.filename();
+  return has_path_word(path, {"test", "tests", "testdata", "unittest", "unittests"}) ||
+         name.find(".spec.") != std::string::npos || name.starts_with("jest.config.");
+}
+
+class EditReview {
+ public:
+  EditReview(const Versions& versions, const std::string& project, const harness::LoopRules& rules,
+             const std::string& best, const std::string& idea)
+      : versions_(versions),
+        project_(project),
+        rules_(rules),
+        best_(best),
+        idea_(idea),
+        inside_(fs::relative(project, versions.root())) {
+    const std::vector<std::string> files = listed("ls-tree -r -z --name-only --full-tree " + best_);
+    files_ = {files.begin(), files.end()};
+    for (const harness::SuiteCommand& suite : rules_.suites) read_suite_command(suite);
+    for (const std::string& check : rules_.checks) read_check_command(check);
+  }
+
+  ReviewedEdits result() {
+    ReviewedEdits reviewed;
+    const Names editable = changed(rules_.editable_paths), listed_ones = changed(rules_.protected_paths);
+    for (const std::string& path : changed({":/"})) {
+      const std::string shown = from_project(path);
+      if (shown == "bench.toml" && !files_.contains(path)) continue;  // init has just written the first rules
+      if (shown == "bench.toml" || shown == "baselines/acknowledged.toml") {
+        if (!harness::have_same_values(text_in(best_, path), text_in(idea_, path)))
+          reviewed.refused.push_back({Protection::rules, shown});
+      } else if (editable.contains(path)) {
+        continue;
+      } else if (is_part_of_benchmark(path)) {
+        reviewed.refused.push_back({Protection::benchmark, shown});
+      } else if (is_part_of_check(path)) {
+        reviewed.refused.push_back({Protection::check, shown});
+      } else if (listed_ones.contains(path)) {
+        reviewed.refused.push_back({Protection::listed, shown});
+      } else if (suite_scripts_.contains(path)) {
+        reviewed.suite_scripts.push_back(shown);
+      }
+    }
+    std::sort(reviewed.refused.begin(), reviewed.refused.end());
+    for (const std::string& pattern : rules_.protected_paths) {
+      if (listed(fmt::format("ls-files -z --with-tree={} -- {}", best_, quoted(pattern))).empty())
+        reviewed.unmatched.push_back(pattern);
+    }
+    return reviewed;
+  }
+
+ private:
+  // All paths in this class are relative to the root of the repository.
+  std::string from_project(const std::string& path) const { return fs::path(path).lexically_relative(inside_); }
+
+  std::vector<std::string> listed(const std::string& arguments) const {
+    return harness::split_at_nul(harness::checked_git(arguments, project_, reviewing));
+  }
+
+  Names changed(const std::vector<std::string>& patterns) const {
+    if (patterns.empty()) return {};
+    std::string arguments =
+        fmt::format("diff-tree -r -z --name-only --no-renames --ignore-submodules=none {} {} --", best_, idea_);
+    for (const std::string& pattern : patterns) arguments += " " + quoted(pattern);
+    const std::vector<std::string> paths = listed(arguments);
+    return {paths.begin(), paths.end()};
+  }
+
+  std::string text_in(const std::string& commit, const std::string& path) const {
+    return versions_.file_of(commit, path).value_or("");
+  }
+
+  bool has_suite(SuiteKind kind) const {
+    return std::ranges::any_of(rules_.suites, [&](const harness::SuiteCommand& suite) { return suite.kind == kind; });
+  }
+
+  // A shell script that starts another program of the project only says how that one is measured.
+  bool starts_project_program(const std::string& script, const std::string& folder) const {
+    return std::ranges::any_of(simple_commands(text_in(best_, script), folder), [&](const SimpleCommand& command) {
+      const std::string path = command.path_of(command.program);
+      const bool is_built = command.program.find('/') != std::string::npos && !command.program.starts_with('/') &&
+                            !command.program.starts_with('$');
+      return path != script && (files_.contains(path) || is_built);
+    });
+  }
+
+  void read_suite_command(const harness::SuiteCommand& suite) {
+    const bool is_whole_program = harness::is_whole_program(suite.kind);
+    for (const SimpleCommand& command : simple_commands(suite.line, inside_)) {
+      const std::string script = command.path_of(command.program);
+      if (files_.contains(script)) {
+        const bool only_measures =
+            !is_whole_program ||
+            has_path_word(fs::path(script).stem(), {"eval", "evaluate", "measure", "perf", "score", "harness"}) ||
+            (is_shell_script(script) && starts_project_program(script, command.folder));
+        (only_measures ? benchmark_files_ : suite_scripts_).insert(script);
+      }
+      for (const std::string& argument : command.arguments) {
+        const std::string path = command.path_of(argument);
+        if (!files_.contains(path)) continue;
+        // A file of settings, or a prompt, may well be what the loop improves.
+        const bool is_settings =
+            Names{".toml", ".yaml", ".yml", ".ini", ".cfg", ".conf"}.contains(fs::path(path).extension());
+        const bool is_input = (suite.kind == SuiteKind::command && !is_settings) ||
+                              has_path_word(from_project(path), {"input", "inputs", "data", "dataset", "corpus"});
+        if (!is_whole_program || (is_input && !is_source_code(path))) benchmark_files_.insert(path);
+      }
+      note_edited_task(command, benchmark_files_);
+    }
+  }
+
+  // Most arguments of a check aren't protected, because they may be the code that it checks.
+  void read_check_command(const std::string& line) {
+    for (const SimpleCommand& command : simple_commands(line, inside_)) {
+      const std::string script = command.path_of(command.program);
+      if (files_.contains(script) && !suite_scripts_.contains(script)) check_files_.insert(script);
+      for (const std::string& argument : command.arguments) {
+        if (has_path_word(argument, {"expected", "golden"})) check_files_.insert(command.path_of(argument));
+      }
+      note_edited_task(command, check_files_);
+    }
+  }
+
+  // A Makefile or a package.json also says how to build, so only the task that the command runs is protected.
+  void note_edited_task(const SimpleCommand& command, Names& protected_files) const {
+    const auto compare = [&](const std::string& name, const auto& task_in) {
+      const std::string path = command.path_of(name);
+      if (!files_.contains(path)) return;
+      const std::string before = text_in(best_, path), after = text_in(idea_, path);
+      for (const std::string& task : command.arguments) {
+        if (task_in(before, task) != task_in(after, task)) protected_files.insert(path);
+      }
+    };
+    if (command.program == "make") {
+      for (const char* name : {"GNUmakefile", "makefile", "Makefile"}) compare(name, make_rule);
+    } else if (Names{"npm", "pnpm", "yarn"}.contains(command.program)) {
+      compare("package.json", npm_script);
+    }
+  }
+
+  // Returns the files of the best version that use a benchmarking library.
+  Names files_with_marker(const BenchmarkLanguage& language) const {
+    std::string arguments = fmt::format("grep -l -z -I -E -e {} {} --", quoted(language.marker), best_);
+    for (const std::string& extension : language.extensions) arguments += " " + quoted("*" + extension);
+    const harness::ShellResult found =
+        harness::git(arguments, versions_.root(), {{"LC_ALL", "C"}}, 3600, harness::Command::Keep::whole);
+    if (found.exit == 1 && found.errors.empty()) return {};
+    Names paths;
+    for (const std::string& name : harness::split_at_nul(harness::checked_output(found, versions_.root(), reviewing)))
+      paths.insert(name.substr(best_.size() + 1));  // git puts "COMMIT:" before it
+    return paths;
+  }
+
+  const Names& declaring_files(const BenchmarkLanguage& language) {
+    const auto [entry, is_new] = declaring_.try_emplace(&language);
+    if (is_new) entry->second = files_with_marker(language);
+    return entry->second;
+  }
+
+  // Whether a benchmark has the name of the file at the end of a string.
+  bool is_input_of_benchmark(const fs::path& path) {
+    if (!benchmark_sources_) {
+      benchmark_sources_.emplace();
+      for (const BenchmarkLanguage& language : benchmark_languages()) {
+        for (const std::string& file : declaring_files(language)) *benchmark_sources_ += text_in(best_, file);
+      }
+      std::ranges::replace_if(
+          *benchmark_sources_, [](char c) { return c == '\'' || c == '`'; }, '"');
+    }
+    const std::string name = path.filename().string() + '"';
+    return path.has_extension() && name != "package.json\"" &&
+           (benchmark_sources_->find('"' + name) != std::string::npos ||
+            benchmark_sources_->find('/' + name) != std::string::npos);
+  }
+
+  bool is_part_of_benchmark(const std::string& path) {
+    const fs::path file = from_project(path);
+    const std::string name = file.filename();
+    if (benchmark_files_.contains(path)) return true;
+    if (is_prose(file)) return false;
+    if (has_suite(SuiteKind::pytest) && (name == "conftest.py" || name == "pytest.ini")) return true;
+    const bool is_in_go_suite = has_suite(SuiteKind::go) && name.ends_with("_test.go");
+    if (!files_.contains(path)) {
+      // A new file can change a benchmark only if something loads it without being told to.
+      if (!is_in_go_suite) return is_source_code(file) && is_named_like_benchmark(file.parent_path());
+      const std::string text = text_in(idea_, path);
+      return text.find("func init(") != std::string::npos || text.find("func TestMain(") != std::string::npos;
+    }
+    if (is_in_go_suite || is_named_like_benchmark(file)) return true;
+    if (has_suite(SuiteKind::go) && has_path_word(file.parent_path(), {"testdata"})) return true;
+    if (has_suite(SuiteKind::vitest) && name.starts_with("vitest.")) return true;
+    if (has_suite(SuiteKind::asv) && name.starts_with("asv.conf.")) return true;
+    if (has_suite(SuiteKind::asv) && declaring_files(asv_).contains(path)) return true;
+    for (const BenchmarkLanguage& language : benchmark_languages()) {
+      if (language.extensions.contains(file.extension())) return declaring_files(language).contains(path);
+    }
+    return !is_source_code(file) && is_input_of_benchmark(file);
+  }
+
+  // An idea may add tests, but not a file that decides which tests run.
+  bool is_part_of_check(const std::string& path) const {
+    if (check_files_.contains(path)) return true;
+    if (rules_.checks.empty() || suite_scripts_.contains(path)) return false;
+    const fs::path file = from_project(path);
+    const std::string name = file.filename();
+    if (name == "conftest.py" || name == "pytest.ini" || name.starts_with("vitest.")) return true;
+    return files_.contains(path) && is_named_like_test(file) && !is_prose(file);
+  }
+
+  const Versions& versions_;
+  const std::string project_;
+  const harness::LoopRules& rules_;
+  const std::string best_, idea_;
+  const fs::path inside_;  // the project's folder
+  const BenchmarkLanguage asv_ = {{".py"}, R"(^ *def (time|timeraw|track|mem|peakmem)_)"};
+  Names files_;                                          // of the best version
+  Names benchmark_files_, check_files_, suite_scripts_;  // that the commands of bench.toml name
+  std::map<const BenchmarkLanguage*, Names> declaring_;
+  std::optional<std::string> benchmark_sources_;
+};
+
+}  // namespace
+
+ReviewedEdits review_edits(const Versions& versions, const std::string& project, const harness::LoopRules& rules,
+                           const std::string& best, const std::string& idea) {
+  return EditReview(versions, project, rules, best, idea).result();
+}
+
+}  // namespace referee

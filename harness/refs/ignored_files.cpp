@@ -1,0 +1,112 @@
+#include "harness/refs/ignored_files.h"
+
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <utility>
+
+#include "harness/error.h"
+#include "harness/refs/checked_git.h"
+#include "harness/suite/temporary.h"
+#include "harness/whole_file.h"
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr const char* ignored_list = "/swarmperf-ignored";
+constexpr const char* finding_ignored = "looking for ignored files";
+
+using IgnoreRules = std::map<std::string, std::string>;  // the blob of each .gitignore, by its path
+
+IgnoreRules ignore_rules_of(const std::string& root, const std::string& commit) {
+  IgnoreRules rules;
+  for (const std::string& entry : split_at_nul(checked_git("ls-tree -r -z " + commit, root, finding_ignored))) {
+    // An entry is "100644 blob HASH", a tab, and the path. Git doesn't read a .gitignore that is a link.
+    const std::size_t tab = entry.find('\t'), blob = entry.rfind(' ', tab) + 1;
+    if (entry.starts_with("100") && (entry.ends_with("\t.gitignore") || entry.ends_with("/.gitignore")))
+      rules[entry.substr(tab + 1)] = entry.substr(blob, tab - blob);
+  }
+  return rules;
+}
+
+// Git reads rules only from a work tree, so it gets one that has nothing else.
+std::vector<std::string> ignored_by_rules(const IgnoreRules& rules, const std::vector<std::string>& paths,
+                                          const std::string& root, const std::string& git_folder) {
+  const TemporaryFolder tree;
+  for (const auto& [path, blob] : rules) {
+    const fs::path copy = fs::path(tree.path) / path;
+    fs::create_directories(copy.parent_path());
+    checked_git("cat-file blob " + blob + " > " + quoted(copy.string()), root, finding_ignored);
+  }
+  std::vector<std::string> asked;
+  std::map<std::string, std::string> original;
+  for (const std::string& path : paths) {
+    asked.push_back("./" + path);  // a colon at the start would have a special meaning
+    if (path.ends_with('/')) {
+      asked.back().pop_back();
+      std::error_code none;
+      fs::create_directories(fs::path(tree.path) / path, none);
+    }
+    original[asked.back()] = path;
+  }
+  const ShellResult found = git_with_paths("check-ignore --no-index -z --stdin", asked, tree.path,
+                                           {{"GIT_DIR", git_folder}, {"GIT_WORK_TREE", tree.path}});
+  if (found.exit == 1 && found.errors.empty()) return {};  // none is ignored
+  std::vector<std::string> ignored;
+  for (const std::string& path : split_at_nul(checked_output(found, root, finding_ignored)))
+    ignored.push_back(original.at(path));
+  return ignored;
+}
+
+// Folders in `listed` end with a slash, and stand for all that they hold.
+bool is_listed_or_inside(const std::string& path, const std::set<std::string>& listed) {
+  for (std::size_t slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1)) {
+    if (listed.contains(path.substr(0, slash + 1))) return true;
+  }
+  return listed.contains(path);
+}
+
+}  // namespace
+
+IgnoredFiles::IgnoredFiles(std::string root, std::string git_folder, std::vector<std::string> commits)
+    : root_(std::move(root)), git_folder_(std::move(git_folder)), commits_(std::move(commits)) {}
+
+std::set<std::string> IgnoredFiles::among(const std::vector<std::string>& paths) const {
+  if (paths.empty()) return {};
+  const std::vector<std::string> recorded = split_at_nul(whole_file(git_folder_ + ignored_list).value_or(""));
+  const std::set<std::string> remembered(recorded.begin(), recorded.end());
+  std::set<std::string> ignored;
+  for (const std::string& path : paths) {
+    if (is_listed_or_inside(path, remembered)) ignored.insert(path);
+  }
+  std::set<IgnoreRules> distinct;
+  for (const std::string& commit : std::set<std::string>(commits_.begin(), commits_.end()))
+    distinct.insert(ignore_rules_of(root_, commit));
+  for (const IgnoreRules& rules : distinct) {
+    for (std::string& path : ignored_by_rules(rules, paths, root_, git_folder_)) ignored.insert(std::move(path));
+  }
+  return ignored;
+}
+
+void IgnoredFiles::remember(const std::vector<std::string>& also) const {
+  // With "matching", git names a folder only if a rule does, and not because it happens to hold only ignored files.
+  const std::string status =
+      checked_git("status --porcelain -z --no-renames --ignore-submodules --untracked-files=all --ignored=matching",
+                  root_, finding_ignored);
+  const std::string list = git_folder_ + ignored_list, unfinished = list + ".new";
+  std::ofstream file(unfinished);
+  for (const std::string& entry : split_at_nul(status)) {
+    if (entry.starts_with("!! ")) file << entry.substr(3) << '\0';
+  }
+  for (const std::string& path : also) file << path << '\0';
+  file.close();
+  std::error_code failed;
+  if (file) fs::rename(unfinished, list, failed);
+  if (file && !failed) return;
+  throw_if_disk_is_full("can't write " + list, git_folder_);
+  throw Error(Exit::usage, "can't write " + list + "; make its folder writable");
+}
+
+}  // namespace harness
