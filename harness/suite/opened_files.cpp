@@ -10,6 +10,7 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -18,12 +19,14 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
 #include <chrono>
 #include <climits>
 #include <csignal>
 #include <cstddef>
 #include <cstdint>
 #include <cstdlib>
+#include <deque>
 #include <filesystem>
 #include <functional>
 #include <set>
@@ -34,23 +37,41 @@
 namespace harness {
 namespace {
 
+namespace fs = std::filesystem;
+
 #ifdef __aarch64__
 constexpr std::uint32_t our_processor = AUDIT_ARCH_AARCH64;
 #else
 constexpr std::uint32_t our_processor = AUDIT_ARCH_X86_64;
 #endif
 
+constexpr long faccessat2_number = 439;  // Headers before Linux 5.8 lack it; it's the same on all processors.
+
 // Where a call has its path: the folder that it starts from, the path, and the flags that say what for.
 struct PathCall {
   long number;
   int folder, path, flags;  // positions of arguments; -1: it has none
+  bool reads = false;       // Other calls only probe the path.
 };
 constexpr PathCall path_calls[] = {
 #ifdef SYS_open
-    {SYS_open, -1, 0, 1},
+    {SYS_open, -1, 0, 1, true},      {SYS_stat, -1, 0, -1},
+    {SYS_lstat, -1, 0, -1},          {SYS_access, -1, 0, -1},
+    {SYS_readlink, -1, 0, -1},       {SYS_link, -1, 0, -1, true},  // It can read the file by its new name.
+    {SYS_rename, -1, 0, -1, true},   {SYS_mkdir, -1, 0, -1},
 #endif
-    {SYS_openat, 0, 1, 2}, {SYS_openat2, 0, 1, -1}, {SYS_execve, -1, 0, -1}, {SYS_execveat, 0, 1, -1},
+    {SYS_openat, 0, 1, 2, true},     {SYS_openat2, 0, 1, -1, true},
+    {SYS_execve, -1, 0, -1, true},   {SYS_execveat, 0, 1, -1, true},
+    {SYS_linkat, 0, 1, -1, true},    {SYS_renameat, 0, 1, -1, true},
+    {SYS_renameat2, 0, 1, -1, true}, {SYS_newfstatat, 0, 1, -1},
+    {SYS_statx, 0, 1, -1},           {SYS_faccessat, 0, 1, -1},
+    {faccessat2_number, 0, 1, -1},   {SYS_readlinkat, 0, 1, -1},
+    {SYS_mkdirat, 0, 1, -1},         {SYS_chdir, -1, 0, -1},
+    {SYS_connect, -1, 1, -1},
 };
+
+// The tracer sends each path with one of these in front, and a NUL behind.
+constexpr char read_mark = 'r', listed_mark = 'l', probed_mark = 'p', connected_mark = 'c';
 
 bool ask_to_be_stopped() {
   std::vector<sock_filter> rules = {
@@ -63,6 +84,9 @@ bool ask_to_be_stopped() {
     rules.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, std::uint32_t(call.number), 0, 1));
     rules.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE));
   }
+  // io_uring would open files unseen. Programs fall back to system calls, as they have to on older kernels.
+  rules.push_back(BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_io_uring_setup, 0, 1));
+  rules.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS));
   rules.push_back(BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
   const sock_fprog program{static_cast<unsigned short>(rules.size()), rules.data()};
   return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
@@ -102,30 +126,62 @@ class Watcher {
                                    [&](const PathCall& one) { return one.number == long(info.seccomp.nr); });
     if (call == std::end(path_calls)) return;
     const auto& arguments = info.seccomp.args;
-    if (call->flags >= 0 && (arguments[call->flags] & O_ACCMODE) == O_WRONLY) return;
+    if (call->number == SYS_connect) return note_connection(process, arguments[call->path]);
     std::string path = text_at(process, arguments[call->path]);
     if (path.empty()) return;
+    const std::string self = "/proc/self/", own = "/proc/" + std::to_string(process) + "/";
+    if (path.starts_with(self)) path.replace(0, self.size(), own);
     if (path[0] != '/') {
       const int folder = call->folder < 0 ? AT_FDCWD : int(arguments[call->folder]);
-      const std::string start = "/proc/" + std::to_string(process);
-      path = start + (folder == AT_FDCWD ? "/cwd/" : "/fd/" + std::to_string(folder) + "/") + path;
+      std::error_code none;
+      path = fs::read_symlink(own + (folder == AT_FDCWD ? "cwd" : "fd/" + std::to_string(folder)), none) / path;
     }
-    note(path);
+    const bool only_writes = call->flags >= 0 && (arguments[call->flags] & O_ACCMODE) == O_WRONLY;
+    const bool reads = call->reads && !only_writes;
+    if (asked_.insert({path, reads}).second) follow(path, reads);
   }
 
  private:
-  void note(const std::string& path) {
-    std::array<char, PATH_MAX> whole;
-    struct stat info = {};
-    if (realpath(path.c_str(), whole.data()) == nullptr || stat(whole.data(), &info) != 0) return;
-    if (!S_ISREG(info.st_mode) && !S_ISDIR(info.st_mode)) return;
-    std::string found = whole.data();
-    if (!lies_in_one(folders_, found) && path_in_packages(found).empty()) return;
-    if (!seen_.insert(found).second) return;
-    found += S_ISDIR(info.st_mode) ? "/\n" : "\n";
-    [[maybe_unused]] const auto written = write(list_, found.data(), found.size());
+  // The C library asks such services for the names of users and hosts.
+  void note_connection(pid_t process, std::uint64_t address) {
+    const std::string path = text_at(process, address + sizeof(sa_family_t));
+    if (path.find("/nscd/") == std::string::npos && !path.starts_with("/run/systemd/")) send(connected_mark, "");
   }
 
+  // Resolves the path as the kernel does, because each link on the way, and the first missing part, decide the result.
+  void follow(const fs::path& path, bool reads) {
+    constexpr int most_links = 40;
+    std::deque<fs::path> parts(path.begin(), path.end());
+    fs::path at = "/";
+    struct stat info = {};
+    for (int links = 0; !parts.empty() && links <= most_links;) {
+      const fs::path part = std::move(parts.front());
+      parts.pop_front();
+      if (part.empty() || part == ".") continue;
+      at = part == ".." ? at.parent_path() : at / part;
+      if (lstat(at.c_str(), &info) != 0) return note(probed_mark, at);
+      if (!S_ISLNK(info.st_mode)) continue;
+      note(probed_mark, at);
+      std::error_code none;
+      const fs::path target = fs::read_symlink(at, none);
+      parts.insert(parts.begin(), target.begin(), target.end());
+      at = at.parent_path();
+      ++links;
+    }
+    note(reads && S_ISREG(info.st_mode) ? read_mark : reads && S_ISDIR(info.st_mode) ? listed_mark : probed_mark, at);
+  }
+
+  void note(char mark, const std::string& path) {
+    if (lies_in_one(folders_, path) || (mark != probed_mark && !path_in_packages(path).empty())) send(mark, path);
+  }
+
+  void send(char mark, const std::string& path) {
+    const std::string record = mark + path;
+    if (!seen_.insert(record).second) return;
+    [[maybe_unused]] const auto written = write(list_, record.c_str(), record.size() + 1);
+  }
+
+  std::set<std::pair<std::string, bool>> asked_;
   const std::vector<std::string>& folders_;
   const int list_;
   std::set<std::string> seen_;
@@ -209,14 +265,14 @@ class Process {
   int status_ = -1;
 };
 
-std::vector<std::string> lines_in(int file) {
+std::vector<std::string> records_in(int file) {
   std::string text;
   std::array<char, 65536> part;
   for (ssize_t got = 0; (got = pread(file, part.data(), part.size(), off_t(text.size()))) > 0;)
     text.append(part.data(), std::size_t(got));
   std::vector<std::string> lines;
   for (std::size_t at = 0; at < text.size();) {
-    const std::size_t end = std::min(text.find('\n', at), text.size());
+    const std::size_t end = std::min(text.find('\0', at), text.size());
     lines.push_back(text.substr(at, end - at));
     at = end + 1;
   }
@@ -240,11 +296,15 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
     throw_if_interrupted();
   }
   WatchedRun run{.files = {}, .folders = {}, .has_succeeded = process.has_succeeded()};
-  for (const std::string& path : lines_in(list)) {
-    if (path.ends_with('/')) {
-      run.folders.push_back(path.substr(0, path.size() - 1));
+  run.has_timed_out = !process.is_over();
+  for (const std::string& record : records_in(list)) {
+    if (record[0] == connected_mark) {
+      run.has_connected = true;
     } else {
-      run.files.push_back(path);
+      (record[0] == read_mark     ? run.files
+       : record[0] == listed_mark ? run.folders
+                                  : run.probed)
+          .push_back(record.substr(1));
     }
   }
   return run;
@@ -253,6 +313,22 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
 std::vector<std::string> files_opened_by(const Command& command, double limit_s,
                                          const std::vector<std::string>& folders) {
   return watched_run(command, limit_s, folders).files;
+}
+
+bool can_trace_files() {
+  static const bool is_possible = [] {
+    Command command;
+    command.arguments = {"/bin/sh", "-c", ":"};
+    command.folder = "/";
+    const WatchedRun run = watched_run(command, 60, {""});
+    return run.has_succeeded && !run.files.empty();
+  }();
+  return is_possible;
+}
+
+void record_functions(Command& command, const std::string& file, const std::string& root) {
+  command.added["SWARMPERF_FUNCTIONS"] = file;
+  command.added["SWARMPERF_ROOT"] = root;
 }
 
 std::string source_of(const std::string& file) {

@@ -19,8 +19,19 @@ struct WatchedRun {
   std::vector<std::string> files;    // as files_opened_by() returns them
   std::vector<std::string> folders;  // that were opened, which is how programs list them
   bool has_succeeded = false;        // it exited with 0 in time
+  // It depends on these paths without having read them: it asked for their status, didn't find them, wrote to them, or
+  // followed them as links.
+  std::vector<std::string> probed = {};
+  bool has_timed_out = false;
+  bool has_connected = false;  // to a server, which may read files on its behalf
 };
 WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders);
+
+// Whether the system lets us trace a process. Some containers and emulators don't, and then no file seems to be read.
+bool can_trace_files();
+
+// Has a suite in JavaScript or Python write the functions that run below the folder `root` into `file`.
+void record_functions(Command& command, const std::string& file, const std::string& root);
 
 // Returns ".../slug/text.py" for ".../slug/__pycache__/text.cpython-311.pyc" if that source exists, and other files as
 // they are. Python doesn't open a source whose compiled copy is up to date.

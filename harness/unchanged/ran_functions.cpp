@@ -43,17 +43,14 @@ std::vector<std::string> RanFunctions::names_of(const std::set<std::string>& fun
   return found;
 }
 
-void record_functions(Command& command, const std::string& file, const std::string& root) {
-  command.added["SWARMPERF_FUNCTIONS"] = file;
-  command.added["SWARMPERF_ROOT"] = root;
-}
+RanFunctions ran_functions(const std::string& file) { return parse_ran_functions(whole_file(file).value_or("")); }
 
 // A function is written as "lib/parse.js .2.1" or "lib/parse.py Parser.parse#0", and code that was made from a string
 // as "1f0c... ".
-RanFunctions ran_functions(const std::string& file) {
+RanFunctions parse_ran_functions(const std::string& text) {
   RanFunctions ran;
   std::set<std::string> silent, seen;  // threads, benchmarks
-  std::istringstream lines(whole_file(file).value_or(""));
+  std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
     const json told = json::parse(line, nullptr, false);
     if (!told.is_object()) return {};  // a process was ended while it wrote

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/process.h"
+#include "harness/suite/opened_files.h"
 
 namespace harness {
 
@@ -29,12 +29,10 @@ struct RanFunctions {
   std::vector<std::string> names_of(const std::set<std::string>& functions) const;
 };
 
-// Has the suite write the functions that run below the folder `root` into `file`.
-void record_functions(Command& command, const std::string& file, const std::string& root);
-
-// Reads what the suite wrote into `file`. The result is empty if a thread didn't report its functions, for example
-// because it was ended from outside, or if two processes or threads have a benchmark of the same name.
+// Reads what record_functions() had the suite write. The result is empty if a thread didn't report its functions, for
+// example because it was ended from outside, or if two processes or threads have a benchmark of the same name.
 RanFunctions ran_functions(const std::string& file);
+RanFunctions parse_ran_functions(const std::string& text);
 
 // Returns the functions that the benchmark runs while it's measured, and that are new or changed since `before`.
 std::set<std::string> altered_functions_of(const std::string& benchmark, const RanFunctions& before,
