@@ -19,7 +19,7 @@ LINES_MAX = 600
 SOURCES = {".cpp", ".h", ".py", ".mjs", ".cmake", ".sql", ".sh"}
 
 # Who may include whom, inside the project; a folder may always include itself. The longest prefix counts.
-VOCABULARY = ["harness/error.h", "harness/model.h", "harness/words.h", "harness/history.h", "harness/whole_file.h", "harness/hash_text.h",
+VOCABULARY = ["harness/changed_file.h", "harness/error.h", "harness/model.h", "harness/words.h", "harness/history.h", "harness/whole_file.h", "harness/hash_text.h",
               "harness/inflated.h", "harness/lower_case.h", "harness/listener.h", "harness/outcome.h", "harness/notice.h", "harness/notices.h"]
 KERNEL_TOOLS = ["kernels/buffers.h", "kernels/testing.h", "kernels/bad_input.test.h"]  # inputs of benchmarks and tests
 # The runtime is what users link: it includes kernels and itself, in this order.
@@ -46,7 +46,7 @@ MAY_INCLUDE = {
     "harness/code": VOCABULARY,
     "harness/refs": [*VOCABULARY, "harness/code", "harness/config/config.h", "harness/output/command_line.h", "harness/suite/file_lock.h", "harness/suite/go_clock.h",
                      "harness/suite/last_words.h", "harness/suite/machine.h", "harness/suite/machine_queue.h", "harness/suite/process.h",
-                     "harness/suite/started_program.h",
+                     "harness/suite/opened_files.h", "harness/suite/started_program.h",
                      "harness/suite/temporary.h"],  # how to build, start, wait, and where
     "harness/launches": [*VOCABULARY, "harness/refs/layouts.h", "harness/suite", "harness/stats"],  # a code layout is linked when it is launched
     "harness/profile": [*VOCABULARY, "harness/code", "harness/launches", "harness/suite"],

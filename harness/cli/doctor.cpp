@@ -17,6 +17,7 @@
 #include "harness/refs/shell.h"
 #include "harness/session/open_session.h"
 #include "harness/suite/machine.h"
+#include "harness/suite/opened_files.h"
 #include "harness/validate/measured/study.h"
 
 namespace cli::doctor_verb {
@@ -71,6 +72,10 @@ std::vector<Check> checks(const Machine& machine) {
   const std::string obstacle = Sampler::obstacle();
   out.push_back(
       {obstacle.empty(), "N034", "profiles", obstacle.empty() ? "the kernel permits taking samples" : obstacle});
+  out.push_back({can_trace_files(), "W115", "tracing",
+                 can_trace_files() ? "ptrace shows which files a benchmark uses"
+                                   : "ptrace isn't allowed, so every benchmark is measured, and changes of Python get "
+                                     "no verdict: docker run --cap-add SYS_PTRACE"});
   const std::string no_counts = counting_obstacle();
   out.push_back({no_counts.empty(), "N035", "counts",
                  no_counts.empty() ? "valgrind can count instructions and allocations" : no_counts});

@@ -7,6 +7,7 @@
 #include "harness/engine.h"
 #include "harness/output/progress.h"
 #include "harness/output/visible.h"
+#include "harness/screens/changed_files_text.h"
 #include "harness/screens/verdict_screen.h"
 #include "harness/screens/versions_screen.h"
 
@@ -167,6 +168,7 @@ std::vector<Exit> compare_sides(const PairedOptions& options) {
   const Compared compared = Engine(*store, progress).compare(request);
   progress.clear();
   options.files.write(compared);
+  if (options.explain && !options.common.json) fmt::print("{}", screens::changed_files_text(compared.changed_files));
   fmt::print("{}", options.common.json ? screens::as_json(compared) : screens::as_text(compared));
   return screens::exits_of(compared);
 }

@@ -24,6 +24,7 @@ struct PairedOptions {
   std::vector<std::string> head_files;  // that both versions take from the new one
   std::optional<std::uint64_t> cores;   // to measure on at the same time
   bool all = false;
+  bool explain = false;
   bool strict = false;
   bool resume = false;
   bool own_only = false;  // leave competitors out

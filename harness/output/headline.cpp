@@ -113,6 +113,19 @@ std::string faster_text(std::span<const Verdict> verdicts) {
   return text;
 }
 
+// Returns ": 3 were measured, 15 don't run the changed code", or "" if none was left out as unchanged.
+std::string coverage_of(std::span<const Verdict> verdicts) {
+  const Names measured = names_of(verdicts, [](const Verdict& v) { return v.change && !runs_unchanged_code(v); });
+  const std::size_t unchanged = names_of(verdicts, [&](const Verdict& v) {
+                                  return runs_unchanged_code(v) && !measured.contains(v.series.benchmark);
+                                }).size();
+  if (unchanged == 0) return "";
+  if (verdicts.size() == 1) return ": it doesn't run the changed code";
+  if (measured.empty()) return ": none runs the changed code";
+  return fmt::format(": {} {} measured, {} {} run the changed code", measured.size(),
+                     measured.size() == 1 ? "was" : "were", unchanged, unchanged == 1 ? "doesn't" : "don't");
+}
+
 struct Answer {
   const char* gate;
   std::string why;
@@ -131,7 +144,8 @@ Answer answer_of(Result result, std::span<const Verdict> verdicts, std::span<con
       if (count(verdicts, Shown::unsure) > 0)
         return {passed,
                 (open_change.empty() ? "no slowdown was found" : open_change) + ", " + some(Shown::unsure) + " unsure"};
-      return {passed, all <= 1 ? "the benchmark is not slower" : fmt::format("none of {} benchmarks is slower", all)};
+      return {passed, (all <= 1 ? "the benchmark is not slower" : fmt::format("none of {} benchmarks is slower", all)) +
+                          coverage_of(verdicts)};
     case Result::accepted:
       return {passed, with_open(largest(verdicts, Shown::acknowledged) + ", as accepted")};
     case Result::only_new:

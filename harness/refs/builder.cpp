@@ -14,18 +14,20 @@
 #include "harness/error.h"
 #include "harness/hash_text.h"
 #include "harness/refs/artefacts.h"
+#include "harness/refs/build_cache.h"
 #include "harness/refs/build_errors.h"
+#include "harness/refs/checkout_copy.h"
 #include "harness/refs/commit_names.h"
 #include "harness/refs/committed_programs.h"
 #include "harness/refs/earlier_objects.h"
 #include "harness/refs/go_code.h"
 #include "harness/refs/layouts.h"
-#include "harness/refs/libraries.h"
 #include "harness/refs/libtool.h"
 #include "harness/refs/link_watch.h"
 #include "harness/refs/linked_code.h"
 #include "harness/refs/npm_install.h"
 #include "harness/refs/shell.h"
+#include "harness/refs/stale_outputs.h"
 #include "harness/suite/file_lock.h"
 #include "harness/suite/go_clock.h"
 #include "harness/suite/started_program.h"
@@ -53,7 +55,7 @@ void refuse_work_tree(const std::vector<SuiteSpec>& suites, const fs::path& root
       if (part.is_relative() || !lies_in(root, fs::weakly_canonical(part, none))) continue;
       throw Error(Exit::usage,
                   fmt::format("suite {}: {} is an absolute path, so both versions would run the same file; write the "
-                              "path relative to bench.toml, and list it in [build] artefacts",
+                              "path relative to bench.toml",
                               suite.name, part.string()));
     }
   }
@@ -78,6 +80,7 @@ struct Job {
   const std::string variant;
   const Place source;
   std::optional<LinkWatch> links = {};  // once the build begins, where watches_links()
+  Manifest previous = {};               // lists the source folder after the last build, if that one succeeded
 
   // The files that the build has to make.
   std::vector<std::string> wanted() const {
@@ -120,6 +123,7 @@ struct Job {
       const ShellResult result = shell_for_build(line, source.folder, all_variables(command), build_limit_s);
       if (result.exit == 0) {
         install.note();
+        restore_times_of_generated(source.root, previous);
         continue;
       }
       const std::string all = whole_file(log).value_or(""),
@@ -150,7 +154,35 @@ struct Job {
               checkout.label, artefact, what_was_said()),
           {.artefact = artefact}};
     }
+    if (!config.build.artefacts.empty() || config.build.commands.empty()) return {};
+    for (const SuiteSpec& suite : config.suites) {
+      const std::string program = program_path(suite.command);
+      if (program.find('/') == std::string::npos || program.starts_with('/') || fs::exists(source.folder / program))
+        continue;
+      return {fmt::format("building {}: the build commands succeeded, but {} is missing; check the command of suite {} "
+                          "in bench.toml{}",
+                          checkout.label, program, suite.name, what_was_said()),
+              {.artefact = program}};
+    }
     return {};
+  }
+
+  // Returns the files of the commit. Those of its submodules belong to it, too.
+  std::set<std::string> tracked_files() const {
+    std::set<std::string> files = repository.files_of(checkout);
+    for (const Submodule& module : checkout.submodules) {
+      files.insert({module.path, module.path + "/.git"});
+      if (module.clone.objects.empty()) continue;
+      const ShellResult listed = git("ls-files -z", source.root / module.path, {}, 60, Command::Keep::whole);
+      for (const std::string& file : split_at_nul(listed.output)) files.insert(module.path + "/" + file);
+    }
+    return files;
+  }
+
+  // Removes what the last build made, unless the build tools can be trusted to bring it up to date.
+  void remove_stale_outputs() const {
+    const Manifest now = scan_checkout(source.root, tracked_files(), previous);
+    if (previous.empty() || !only_sources_differ(previous, now)) remove_configured_outputs(source.root, now);
   }
 
   // Whether a suite starts this file: itself, or by a program of the system, such as env, sh or node.
@@ -221,8 +253,9 @@ struct Job {
       std::vector<fs::path> committed;
       if (!commands.empty()) committed = committed_programs(tracked, wanted(), source);
       const std::string rules =
-          hash_text((links ? watched_links : "") + commands + rules_of_make(tracked, committed, source.root));
+          hash_text((links ? watched_links : "") + commands + rules_of_make({}, committed, source.root));
       if (!afresh && whole_file(note) != rules) continue;
+      if (!afresh) remove_stale_outputs();
       std::ofstream(note) << rules;
       const auto [problem, unbuilt] = make(outdate(committed));
       if (problem.empty()) break;
@@ -258,7 +291,7 @@ struct Job {
 
   // Records what code the programs run, so that comparisons measure only what a change can reach. It needs the files of
   // keep_links(): make and cargo leave nothing else that tells it.
-  void record_code(const Place& kept) const {
+  void record_code(const Place& kept, const Manifest& manifest) const {
     GoListing go;
     if (has_go(config)) go = list_go_code(source.root, source.folder, config.build.commands, all_variables());
     for (const std::string& executable : executables(kept)) {
@@ -273,11 +306,37 @@ struct Job {
       write_code(record, kept.folder / executable);
     }
     // Scripts load modules of WebAssembly.
-    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(kept.root)) {
-      if (entry.path().extension() != ".wasm" || !entry.is_regular_file()) continue;
-      const fs::path built = source.root / entry.path().lexically_relative(kept.root);
-      if (fs::exists(built)) write_code(code_of(built, source.root), entry.path());
+    for (const auto& [path, entry] : manifest) {
+      if (path.ends_with(".wasm") && entry.type == ManifestEntry::Type::file && !entry.is_tracked &&
+          path.find("node_modules/") == std::string::npos)
+        write_code(code_of(source.root / path, source.root), kept.root / path);
     }
+  }
+
+  // Copies the checkout to `parts`, and returns its manifest. `final` is the later name of `parts`.
+  Manifest copy_to(const fs::path& parts, const std::string& final) const {
+    // Bazel builds outside of the checkout, in a folder that the next commit uses, too.
+    std::vector<std::string> outside;
+    const auto add_if_outside = [&](const fs::path& path, const fs::path& link) {
+      std::error_code none;
+      if (fs::exists(path, none) && !lies_in(source.root, fs::weakly_canonical(link, none)))
+        outside.push_back(path.lexically_relative(source.folder));
+    };
+    for (const fs::path& path : named_by(config.build.artefacts, source)) add_if_outside(path, path);
+    for (const SuiteSpec& suite : config.suites) {
+      const std::string program = program_path(suite.command);
+      for (const fs::path& path : named_by({program, program + ".runfiles"}, source))
+        add_if_outside(path, path.parent_path());
+    }
+    copy_artefacts(outside, source, parts);
+    const Manifest detached = outside.empty() ? Manifest() : scan_checkout(parts, {}, {});
+    Manifest manifest = scan_checkout(source.root, tracked_files(), previous);
+    const std::string last_copy = source.root.string() + ".copy";
+    copy_checkout(source.root, manifest, parts, final, {whole_file(last_copy).value_or(""), previous});
+    std::ofstream(last_copy) << final;
+    write_manifest(manifest, source.root);
+    for (const auto& [path, entry] : detached) manifest[path] = entry;
+    return manifest;
   }
 
   void keep_links(const Place& kept, const std::string& final) const {
@@ -299,22 +358,26 @@ bool watches_links(Layout layout, const BuildRecipe& recipe) {
 void build_and_keep(Job& job, Layout layout, const std::string& folder,
                     const std::function<void(const std::string&)>& say) {
   const FileLock alone(job.repository.lock_file(), "is building commits of this project", say);
-  if (fs::exists(folder)) return;
+  if (claim_build(folder)) return;
   const std::string commit = short_commit(job.checkout.commit, job.checkout.dirty);
   say("building " + job.checkout.label + (job.checkout.label == commit ? "" : " (" + commit + ")"));
   if (const std::string empty = empty_submodules(job.checkout.submodules); !empty.empty()) say("note: " + empty);
   // Not before this build has the lock: another one may be calling the scripts that this overwrites.
   if (watches_links(layout, job.config.build)) job.links.emplace(job.source.root, job.config.build.commands);
+  job.previous = read_manifest(job.source.root).value_or(Manifest());
+  fs::remove(manifest_file(job.source.root));  // It's untrue as soon as the build begins.
   job.build();
   const std::string parts = folder + ".part";
-  fs::remove_all(parts);
-  copy_artefacts(job.config.build.artefacts, job.source, parts);
+  for (const std::string& left_over : {parts, folder}) fs::remove_all(left_over);
+  const Manifest manifest = job.copy_to(parts, folder);
   if (layout == Layout::shuffled) job.keep_links(place_in(parts, job.repository), folder);
-  job.record_code(place_in(parts, job.repository));
+  job.record_code(place_in(parts, job.repository), manifest);
   if (job.links) job.links->forget_unused();
   keep_libtool_programs(job.source.root, parts, folder);
-  keep_libraries(job.source.root, parts, folder);
+  write_manifest(manifest, folder);
   fs::rename(parts, folder);
+  claim_build(folder);
+  prune_builds(job.repository);
 }
 
 }  // namespace
@@ -350,12 +413,6 @@ Repository repository_here(const std::string& store) {
 Built build_ref(Repository& repository, const Checkout& checkout, const Config& config, Layout layout,
                 const std::function<void(const std::string&)>& say) {
   const BuildRecipe& recipe = config.build;
-  if (recipe.artefacts.empty()) {
-    throw Error(
-        Exit::usage,
-        "building " + checkout.label +
-            ": bench.toml does not say which files the build makes; add [build] artefacts = [\"build/my_bench\"]");
-  }
   refuse_work_tree(config.suites, repository.root());
   const std::map<std::string, std::string> variables = build_variables(layout);
   std::string variant;
@@ -365,9 +422,17 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
   for (const std::string& part : recipe.commands) identity += "\n" + part;
   for (const std::string& part : recipe.artefacts) identity += "\n" + part;
   identity += empty_submodules(checkout.submodules);
-  // An older version left files of other commits in submodules that were not fetched.
-  if (!checkout.submodules.empty()) identity += "submodules have .git, or are empty";
-  identity += "without committed programs";  // an older version kept builds with them
+  identity += "the whole checkout";  // An older version kept only the artefacts.
+  const bool has_own_folder = needs_separate_folders(repository);
+  if (has_own_folder) identity += "in a folder of its own";
+  // The code and the links of these programs are recorded.
+  if (recipe.artefacts.empty()) {
+    std::set<std::string> programs;
+    for (const auto* suites : {&config.suites, &config.only_built}) {
+      for (const SuiteSpec& suite : *suites) programs.insert(program_path(suite.command));
+    }
+    for (const std::string& program : programs) identity += "\n" + program;
+  }
   // Builds that an older version kept have only one layout.
   if (watches_links(layout, recipe)) identity += watched_links;
   if (has_go(config)) identity += go_additions();  // another version of swarmperf may have added other code
@@ -386,9 +451,9 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
                                          repository.root(), checkout.commit);
   const std::string folder = repository.build_folder(built.build.key);
   built.folder = place_in(folder, repository).folder.string();
-  if (fs::exists(folder)) return built;
+  if (claim_build(folder)) return built;
   // Build systems remember flags: each set of them has a checkout of its own, so that a cached build folder stays true.
-  variant = hash_text(variant);
+  variant = has_own_folder ? built.build.key : hash_text(variant);
   // The next comparison takes this build from the cache, and may measure what this one leaves out.
   Config whole = config;
   whole.suites.insert(whole.suites.end(), config.only_built.begin(), config.only_built.end());

@@ -16,7 +16,7 @@ namespace harness {
 
 struct Built {
   Build build;
-  std::string folder;  // holds the artefacts at the paths that they have from bench.toml
+  std::string folder;  // the folder of bench.toml in the version's own tree
 };
 
 // A part of bench.toml that a build can't make. An older version of the project may not have it yet.
@@ -31,7 +31,7 @@ struct FailedBuild : Error {
   Unbuilt unbuilt;
 };
 
-// Checks out, runs the build commands of `config`, copies the artefacts away and returns where they are, with what the
+// Checks out, runs the build commands of `config`, copies the whole checkout and returns where it is, with what the
 // layouts of its suites are linked from beside them; one build at a time. Throws Error(build) with the last lines of
 // the compiler, and Error(usage) for a suite that would not run what was built, Error(store) where there is no room for
 // it. `say` is told what is being done.

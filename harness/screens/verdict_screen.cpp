@@ -134,30 +134,37 @@ std::string unchanged_text(const std::vector<Verdict>& verdicts) {
       std::count_if(verdicts.begin(), verdicts.end(), [](const Verdict& v) { return runs_unchanged_code(v); });
   if (unchanged == 0) return "";
   if (verdicts.size() == 1) return "the benchmark runs unchanged code, so it wasn't measured\n\n";
-  const auto others = std::ssize(verdicts) - unchanged;
-  return fmt::format("{} of {} benchmarks run{} unchanged code; {} measured\n\n", unchanged, verdicts.size(),
-                     unchanged == 1 ? "s" : "",
-                     others == 0   ? "none was"
-                     : others == 1 ? "1 was"
-                                   : fmt::format("{} were", others));
+  const auto count = [&](const auto& fits) { return std::count_if(verdicts.begin(), verdicts.end(), fits); };
+  const auto measured = count([](const Verdict& v) { return !runs_unchanged_code(v) && (v.pairs > 0 || v.change); });
+  std::string text = fmt::format("{} of {} benchmarks run{} unchanged code; {} measured", unchanged, verdicts.size(),
+                                 unchanged == 1 ? "s" : "",
+                                 measured == 0   ? "none was"
+                                 : measured == 1 ? "1 was"
+                                                 : fmt::format("{} were", measured));
+  for (const Shown word : {Shown::missing, Shown::added}) {
+    const auto some = count([&](const Verdict& v) { return shown_as(v) == word; });
+    if (some > 0) text += fmt::format(", {} {} {}", some, some == 1 ? "is" : "are", text_of(word));
+  }
+  return text + "\n\n";
 }
 
-// Dozens of them would bury the rows that were measured, which have a table of their own.
+// Names may contain commas and blanks, so each has a line. Many would bury the rows that were measured, and if all run
+// unchanged code, their number says enough.
 std::string unchanged_names(const std::vector<Verdict>& verdicts) {
   constexpr std::size_t most_named = 10;
   std::string names;
   std::size_t count = 0;
   for (const Verdict& v : verdicts) {
-    if (!runs_unchanged_code(v) || ++count > most_named) continue;
-    names += (names.empty() ? "" : ", ") + visible_name(v.series.benchmark);
+    if (runs_unchanged_code(v) && ++count <= most_named) names += "    " + visible_name(v.series.benchmark) + "\n";
   }
-  if (count == 0) return "";
-  if (count > most_named) names += fmt::format(" and {} more", count - most_named);
-  std::string text;
-  for (const std::string& line : wrapped(names, screen_width() - 4)) text += "    " + line + "\n";
+  if (count == 0 || (count > 1 && count == verdicts.size())) return "";
+  if (count > most_named) names += fmt::format("    and {} more\n", count - most_named);
   return fmt::format("{}  {} unchanged code:\n{}\n", verdict_word(Shown::same),
-                     count == 1 ? "this one runs" : "these run", text);
+                     count == 1 ? "this one runs" : "these run", names);
 }
+
+// This finding says what a pass doesn't cover, so it's shown right below the answer.
+bool limits_the_answer(const Finding& finding) { return finding.code == "N052"; }
 
 // Of benchmarks that weren't measured, all for one reason, only the first has a row, with the number of the others.
 class SharedReasons {
@@ -301,8 +308,17 @@ std::string as_text(const Compared& screen) {
                  rows) +
            "\n";
   out += quiet.text(screen.session.id != 0) + unchanged_names(verdicts);
-  for (const Finding& f : told_once(screen.findings)) out += finding_line(f);
-  out += answer_text(screen) + numbers_text(screen);
+  std::string limits;
+  for (const Finding& f : told_once(screen.findings)) {
+    if (!limits_the_answer(f)) {
+      out += finding_line(f);
+      continue;
+    }
+    const std::size_t indent = screen.session.kind == SessionKind::gate ? 6 : 0;
+    for (const std::string& line : wrapped(visible(f.text), screen_width() - indent))
+      limits += std::string(indent, ' ') + line + "\n";
+  }
+  out += answer_text(screen) + limits + numbers_text(screen);
   const std::vector<NextStep> steps = next_steps(screen, verdicts, false);
   for (const NextStep& step : steps) out += step.title + ": " + step.command + "\n";
   const bool has_new =
@@ -326,6 +342,9 @@ nlohmann::json json_of(const Compared& screen) {
   out["results"] = nlohmann::json::array();
   for (const Verdict& v : worst_first(screen.verdicts)) out["results"].push_back(json_of(v));
   out["findings"] = json_of(screen.findings);
+  out["changed_files"] = nlohmann::json::array();
+  for (const ChangedFile& file : screen.changed_files)
+    out["changed_files"].push_back({{"path", file.path}, {"coverage", file.coverage}, {"benchmarks", file.benchmarks}});
   out["verdict"] = conclusion(screen.exits);
   out["counts"] = gate::counts(screen.verdicts);
   const std::vector<Exit> exits = exits_of(screen);

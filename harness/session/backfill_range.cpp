@@ -124,7 +124,8 @@ class Backfill {
   // Once all are built, since the folder where that is done holds the last one.
   bool keeps_to_itself(Ready& ready) {
     try {
-      keep_to_own_files(ready.side, repository_, ready.checkout, tools_.launcher);
+      const BuiltCommit commit{&ready.side, &ready.checkout};
+      keep_to_own_files({&commit, 1}, repository_, selection_, request_.measuring, tools_.launcher, tools_.listener);
       list(ready);
       return true;
     } catch (const Error& error) {
@@ -274,6 +275,13 @@ class Backfill {
 
 }  // namespace
 
-Backfilled backfill(const BackfillRequest& request, Tools& tools) { return Backfill(request, tools).run(); }
+Backfilled backfill(const BackfillRequest& request, Tools& tools) {
+  try {
+    return Backfill(request, tools).run();
+  } catch (const NeedsSeparateFolders& why) {
+    tools.listener.say(std::string("note: ") + why.what());
+    return Backfill(request, tools).run();
+  }
+}
 
 }  // namespace harness

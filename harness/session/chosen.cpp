@@ -29,21 +29,6 @@ void override_pairing(std::vector<Task>& tasks, Pairing pairing) {
   }
 }
 
-Selection selection_of(const Request& request, const Sides& sides) {
-  Selection selection;
-  selection.on_demand = !request.pair.empty();
-  selection.pair = request.pair;
-  if (!request.pair.empty()) return selection;
-  selection.filter = request.measuring.filter;
-  // An explicit filter overrides the default tags.
-  if (!selection.filter.includes()) selection.tags = sides.policy.tags;
-  if (!request.tags.empty()) selection.tags = request.tags;
-  std::erase(selection.tags, "");  // an empty one asks for all
-  selection.own_only = request.own_only;
-  selection.renames = sides.renames;
-  return selection;
-}
-
 constexpr Notice<std::size_t, std::string> several_may_be_renamed{
     "P409",
     "{} benchmarks may have new names: {}; if they're the same ones, add this to bench.toml, so that they're compared: "

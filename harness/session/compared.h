@@ -3,6 +3,7 @@
 
 #include <vector>
 
+#include "harness/changed_file.h"
 #include "harness/error.h"
 #include "harness/model.h"
 
@@ -15,7 +16,8 @@ struct Compared {
   std::vector<Finding> findings;
   std::vector<Finding> doubts;  // the findings that make the session untrustworthy, or leave it without a verdict
   std::vector<Exit> exits;      // exit codes of a gate, worst first
-  std::vector<Compared> since_release = {};  // head compared with the last release, if requested
+  std::vector<Compared> since_release = {};     // head compared with the last release, if requested
+  std::vector<ChangedFile> changed_files = {};  // of two commits; not stored
 };
 
 }  // namespace harness

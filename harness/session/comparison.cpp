@@ -23,7 +23,9 @@
 #include "harness/session/regression_turns.h"
 #include "harness/session/resume.h"
 #include "harness/session/weighing.h"
+#include "harness/unchanged/changed_files.h"
 #include "harness/unchanged/kept_code.h"
+#include "harness/unchanged/unrun_functions.h"
 #include "harness/unchanged/untouched.h"
 
 namespace harness {
@@ -70,8 +72,10 @@ std::vector<Finding> look_at_code(const Comparing& with, std::vector<Task>& task
   const bool are_refs = with.request.base.kind == Source::Kind::ref;
   BuildCode base = are_refs ? BuildCode(base_side) : code_in_place(base_side);
   BuildCode head = are_refs ? BuildCode(head_side) : code_in_place(head_side);
-  keep_code(with.tools.store, base_side.build, base, tasks, Side::base);
-  keep_code(with.tools.store, head_side.build, head, tasks, Side::head);
+  if (!are_refs || !with.sides.is_one_build) {  // Otherwise, the benchmarks would be traced only for this.
+    keep_code(with.tools.store, base_side.build, base, tasks, Side::base);
+    keep_code(with.tools.store, head_side.build, head, tasks, Side::head);
+  }
   const bool is_launched = measures_time(with.policy.metrics) || measures_memory(with.policy.metrics);
   if (!is_launched || !are_refs || with.request.all) return {};
   return untouched.leave_out(tasks, {std::move(base), std::move(head)});
@@ -89,6 +93,7 @@ struct Found {
   Told told = {};
   SelfCheck self_check = SelfCheck::none;
   double others_share = 0;
+  std::vector<ChangedFile> changed_files = {};
 };
 
 Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen chosen, const PairRule* rule) {
@@ -101,6 +106,7 @@ Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen cho
   };
   found.told.add(chosen.findings);
   Untouched untouched(policy.tolerance);
+  const std::vector<Task> selected = tasks;
   if (request.pair.empty()) found.told.add(look_at_code(with, tasks, untouched));
   // Without times, pairs are taken only of programs whose memory counts.
   if (rule == nullptr && !timed) std::erase_if(tasks, [&](const Task& task) { return !weighs || !is_program(task); });
@@ -113,6 +119,10 @@ Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen cho
   const std::size_t most_cores = request.measuring.cores.value_or(std::numeric_limits<std::size_t>::max());
   found.told.add(
       untouched.leave_out_unentered(tasks, tools, random, TimeLimit::for_entering_s(policy.budget_s), most_cores));
+  if (request.pair.empty() && shard.of == 1) {
+    found.changed_files = account_for_changes(sides.base, sides.head, selected, tasks);
+    if (timed && !selected.empty()) found.told.add(unrun_functions(sides.edited, untouched, tasks));
+  }
   // If no benchmark runs changed code, there's no need to wait for other measurements.
   std::unique_ptr<const FileLock> claim;
   if (counts || !tasks.empty())
@@ -206,7 +216,8 @@ Compared judge(const Comparing& with, bool is_part, Found found) {
           .verdicts = std::move(verdicts),
           .findings = std::move(found.told.findings),
           .doubts = std::move(found.told.doubts),
-          .exits = std::move(exits)};
+          .exits = std::move(exits),
+          .changed_files = std::move(found.changed_files)};
 }
 
 // By the rule, or without one by the gate's.

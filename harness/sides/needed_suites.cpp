@@ -8,6 +8,7 @@
 
 #include "harness/error.h"
 #include "harness/sides/for_targets.h"
+#include "harness/suite/started_program.h"
 
 namespace harness {
 namespace {
@@ -118,6 +119,11 @@ std::optional<Config> without_unbuilt(Config config, const Unbuilt& unbuilt) {
     if (*command == unbuilt.command) return std::nullopt;
     if (command->empty()) config.build.commands.erase(command);
     file = made_by(unbuilt.target, config.build.artefacts);
+    if (config.build.artefacts.empty()) {
+      std::vector<std::string> programs;
+      for (const SuiteSpec& suite : config.suites) programs.push_back(program_path(suite.command));
+      file = made_by(unbuilt.target, programs);
+    }
     if (file.empty()) return config;  // what the next build lacks will say whose target it was
   }
   for (const auto* const list : {&config.suites, &config.only_built}) {

@@ -1,15 +1,21 @@
 #include "harness/sides/own_files.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <cstdlib>
+#include <deque>
 #include <filesystem>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
 
-#include "harness/error.h"
+#include "harness/refs/artefacts.h"
+#include "harness/refs/build_cache.h"
+#include "harness/sides/footprints.h"
 #include "harness/suite/opened_files.h"
 #include "harness/whole_file.h"
 
@@ -18,14 +24,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr double look_s = 10;  // at a program that is measured as a whole: it loads its files when it starts
-
 // Whose file it is, and where the project has it.
 struct Found {
   std::string file;   // as it was opened; of a compiled module of Python its source
   std::string place;  // from the root of the repository
   std::string whose;  // in words
-  bool is_installed = false;
 };
 
 bool ends_with_one(const std::string& path, std::initializer_list<std::string_view> endings) {
@@ -49,104 +52,144 @@ std::string without_first(const std::string& path) {
   return path.substr(std::min(path.find('/'), path.size() - 1) + 1);
 }
 
-// Runs a launch by itself, only to see what it reads.
-class Look final : public Tap {
- public:
-  Look(double limit_s, std::vector<std::string> folders, bool lists)
-      : limit_s_(limit_s), folders_(std::move(folders)), lists_(lists) {}
-  Command instead_of(const Command& launch) override {
-    Command command = launch;
-    // One that speaks the protocol has its code before it lists, and may count its launches.
-    if (lists_) command.arguments.emplace_back("--benchmark_list_tests=true");
-    files = files_opened_by(command, limit_s_, folders_);
-    Command nothing;
-    nothing.arguments = {"true"};
-    return nothing;
+bool runs_python(const SuiteSpec& suite) {
+  return suite.kind == SuiteKind::pytest || suite.kind == SuiteKind::asv ||
+         std::ranges::any_of(suite.command, [](const fs::path& word) {
+           return word.filename().string().starts_with("python") || word.extension() == ".py";
+         });
+}
+
+// Puts the folders in front of the command's own PYTHONPATH, or of the inherited one.
+void prepend_python_path(SuiteSpec& suite, const std::set<std::string>& folders) {
+  const std::string name = "PYTHONPATH=", path = fmt::format("{}", fmt::join(folders, ":"));
+  bool has_own = false;
+  for (std::string& word : suite.command) {
+    if (!word.starts_with(name)) continue;
+    word.insert(name.size(), path + ":");
+    has_own = true;
   }
-  void started() override {}
-
-  std::vector<std::string> files;
-
- private:
-  const double limit_s_;
-  const std::vector<std::string> folders_;
-  const bool lists_;
-};
+  if (has_own) return;
+  const char* const inherited = std::getenv("PYTHONPATH");
+  suite.command.insert(
+      suite.command.begin(),
+      {"env", name + path + (inherited != nullptr && *inherited != 0 ? std::string(":") + inherited : "")});
+}
 
 class OwnFiles {
  public:
-  OwnFiles(Version& version, Repository& repository, const Checkout& checkout, Launcher& launcher)
-      : repository_(repository), checkout_(checkout), launcher_(launcher) {
-    const std::string copies = fs::path(repository.build_folder("")).parent_path();
-    const std::string inside = below(copies, version.suites[0].folder);
-    copies_ = copies;
-    own_ = copies + "/" + inside.substr(0, inside.find('/'));
-  }
+  OwnFiles(const BuiltCommit& commit, Repository& repository)
+      : version_(*commit.version),
+        repository_(repository),
+        checkout_(*commit.checkout),
+        manifest_(version_.footprints->manifest()),
+        copies_(fs::path(repository.build_folder("")).parent_path()),
+        own_(version_.footprints->folders().root) {}
 
   // Which installed files a suite of npm read instead of the version's own; "" for none.
   std::string installed_self;
 
-  void look_at(SuiteSpec& suite) {
-    const std::vector<Found> foreign = foreign_files(suite);
-    if (foreign.empty()) return;
-    std::set<std::string> entries;
-    for (const Found& found : foreign) {
-      if (is_python(found.place) && fs::exists(own_ + "/" + found.place)) entries.insert(entry_of(found.place));
+  // Lists the suites as they're started now, and adds the selected benchmarks to `wanted`.
+  void list(const Selection& selection, const std::vector<std::string>& lanes, Launcher& launcher,
+            std::vector<Footprints::Wanted>& wanted) {
+    arms_.clear();
+    try {
+      std::vector<Unlisted> reported_later;
+      arms_ = arms_of(launcher, version_.suites, lanes, &reported_later);
+    } catch (const Error& error) {
+      if (error.is_interrupt()) throw;  // The comparison reports other errors, when it asks for the list.
     }
-    if (entries.empty()) refuse(suite, foreign[0]);
-    std::string path = "PYTHONPATH=";
-    for (const std::string& entry : entries) path += (path.ends_with('=') ? "" : ":") + entry;
-    if (const char* given = std::getenv("PYTHONPATH"); given != nullptr && *given != 0)
-      path += std::string(":") + given;
-    suite.command.insert(suite.command.begin(), {"env", path});
-    if (const std::vector<Found> left = foreign_files(suite); !left.empty()) refuse(suite, left[0]);
+    for (const std::unique_ptr<Arm>& arm : arms_) {
+      std::vector<Benchmark> benchmarks = arm->listing.benchmarks;
+      std::erase_if(benchmarks, [&](const Benchmark& benchmark) { return !selected(*arm, benchmark, selection); });
+      wanted.push_back({version_.footprints.get(), arm.get(), std::move(benchmarks)});
+    }
+  }
+
+  // Returns whether it has changed the command of a suite, which then has to be traced again.
+  bool check(std::span<const Footprints::Wanted> traced, bool may_redirect) {
+    std::map<std::string, std::set<std::string>> python_folders;  // by suite
+    for (const Footprints::Wanted& one : traced) {
+      if (one.footprints != version_.footprints.get()) continue;
+      std::set<const Footprint*> seen;
+      for (const Benchmark& benchmark : one.benchmarks) {
+        const Footprint& footprint = one.footprints->of(*one.arm, benchmark);
+        if (!seen.insert(&footprint).second) continue;
+        check_build_folder(benchmark, footprint);
+        const std::vector<Found> foreign = foreign_files(footprint);
+        std::set<std::string> folders;
+        for (const Found& found : foreign) {
+          if (may_redirect && is_python_module(found.place)) folders.insert(entry_of(found.place));
+        }
+        if (!foreign.empty() && folders.empty()) refuse(one.arm->suite, foreign[0]);
+        if (!folders.empty()) python_folders[one.arm->suite.name].merge(folders);
+      }
+    }
+    for (SuiteSpec& suite : version_.suites) {
+      if (python_folders.contains(suite.name)) prepend_python_path(suite, python_folders[suite.name]);
+    }
+    return !python_folders.empty();
   }
 
  private:
-  // By one short launch: an executable may load more than it needs to list its benchmarks.
-  std::vector<std::string> opened_by(const SuiteSpec& suite) {
-    try {
-      Arm arm{suite, launcher_.list(suite, {}), {}};
-      arm.suite.layouts.clear();  // they all load the same, and none is linked yet
-      Task task;
-      task.base = task.head = arm.listing.benchmarks.at(0);
-      task.base_arm = &arm;
-      task.min_time_s = 0.001;
-      const bool is_whole = suite.kind == SuiteKind::command || arm.listing.measures_all;
-      const double limit_s = is_whole ? std::min(look_s, suite.limit_s) : suite.limit_s;
-      Look look(limit_s, {repository_.root(), fs::path(copies_).parent_path()}, arm.listing.declared);
-      Random random;
-      launcher_.watched(task, 0, random, {&look, nullptr});
-      return look.files;
-    } catch (const Error& error) {
-      if (error.is_interrupt()) throw;
-      return {};  // whoever needs the list is told why there is none, and a launcher without processes reads nothing
-    }
+  bool is_python_module(const std::string& place) const {
+    return manifest_.contains(place) && ends_with_one(place, {".py", ".so"});
   }
 
-  std::vector<Found> foreign_files(const SuiteSpec& suite) {
+  // Bazel, for example, builds outside of the checkout, in a folder that depends on the checkout's path.
+  bool follows_link_to_build(const Footprint& footprint) const {
+    return std::ranges::any_of(footprint.probed, [&](const std::string& path) {
+      const auto found = manifest_.find(path);
+      if (found == manifest_.end() || found->second.is_tracked || found->second.type != ManifestEntry::Type::link)
+        return false;
+      std::error_code none;
+      const fs::path target = fs::canonical(own_ + "/" + path, none);
+      return fs::is_directory(target, none) && !lies_in(own_, target);
+    });
+  }
+
+  void check_build_folder(const Benchmark& benchmark, const Footprint& footprint) const {
+    if (!version_.footprints->folders().own_build.empty()) {
+      if (!footprint.reaches_build_folder) return;
+      throw Error(Exit::no_verdict,
+                  fmt::format("{} of version {} uses the build folder of another version; remove what your build "
+                              "keeps outside of the checkout, such as a cache with absolute paths, and try again",
+                              benchmark.name, checkout_.label));
+    }
+    const bool has_built_files = std::ranges::any_of(manifest_, [](const auto& file) {
+      return !file.second.is_tracked && file.second.type != ManifestEntry::Type::folder;
+    });
+    const bool reaches = footprint.reaches_build_folder || follows_link_to_build(footprint);
+    if (!reaches && !(footprint.has_timed_out && has_built_files)) return;
+    remember_separate_folders(repository_);
+    throw NeedsSeparateFolders(
+        fmt::format("{} {} the build folder, so each version is now built in a folder of its own", benchmark.name,
+                    reaches ? "uses" : "runs too long to see whether it uses"));
+  }
+
+  std::vector<Found> foreign_files(const Footprint& footprint) {
     std::vector<Found> foreign;
-    for (const std::string& file : opened_by(suite)) {
-      const std::optional<Found> found = find(source_of(file));
-      if (found && !is_of_this_version(*found)) foreign.push_back(*found);
-      if (!found && installed_self.empty() && is_installed_self(file)) installed_self = below(own_, file);
+    for (const std::string& file : footprint.outside) {
+      const auto [known, is_new] = foreign_.try_emplace(file);
+      if (is_new) known->second = find(file);
+      if (is_new && known->second && is_of_this_version(*known->second)) known->second.reset();
+      if (known->second) foreign.push_back(*known->second);
+    }
+    for (const std::string& file : footprint.read) {
+      if (installed_self.empty() && is_installed_self(own_ + "/" + file)) installed_self = file;
     }
     return foreign;
   }
 
   // Nothing for what is of this version, or of no version.
   std::optional<Found> find(const std::string& file) {
-    if (!below(own_, file).empty()) return std::nullopt;
     if (const std::string package = path_in_packages(file); !package.empty()) {
       const std::string place = project_place_of(package);
       if (place.empty()) return std::nullopt;
-      return Found{file, place, "an installed copy (" + file + ")", true};
+      return Found{file, place, "an installed copy (" + file + ")"};
     }
     if (const std::string place = below(copies_, file); !place.empty())
       return Found{file, without_first(place), "the build of another version"};
     const std::string cache = fs::path(copies_).parent_path();
-    if (const std::string place = below(cache + "/source", file); !place.empty())
-      return Found{file, without_first(place), "the folder where commits are built, which holds the last one"};
     if (!below(cache, file).empty()) return std::nullopt;
     const std::string place = below(repository_.root(), file);
     // Tools look for their settings in the folders above the one where they are started.
@@ -169,12 +212,28 @@ class OwnFiles {
     return repository_.has_content(checkout_, inside + file.substr(at + folder.size()), file) == false;
   }
 
-  // Where the project has the file of a package, in one of the usual layouts.
+  // Where the project has the file of a package: in one of the usual layouts, in a member of a workspace, or in a
+  // folder that its build installed it into.
   std::string project_place_of(const std::string& package) {
-    if (!files_) files_ = repository_.files_of(checkout_);
-    for (const char* folder : {"", "src/", "lib/", "python/"}) {
-      const std::string place = folder + package;
-      if (files_->contains(place) || fs::is_regular_file(own_ + "/" + place)) return place;
+    if (by_name_.empty()) {
+      for (const auto& [path, entry] : manifest_) {
+        if (entry.type == ManifestEntry::Type::file && path_in_packages("/" + path).empty())
+          by_name_.emplace(fs::path(path).filename(), path);
+      }
+    }
+    const std::string inside = repository_.inside().empty() ? "" : repository_.inside() + "/";
+    for (const std::string& start : {inside, std::string()}) {
+      for (const char* folder : {"", "src/", "lib/", "python/"}) {
+        std::string place = start + folder + package;
+        if (manifest_.contains(place)) return place;
+      }
+    }
+    const auto [first, end] = by_name_.equal_range(fs::path(package).filename());
+    for (auto at = first; at != end; ++at) {
+      const std::string& path = at->second;
+      const bool is_built_package = !manifest_.at(path).is_tracked && path.ends_with("/" + package) &&
+                                    !manifest_.contains(path.substr(0, path.size() - package.size()) + "__init__.py");
+      if (is_built_package || path.ends_with("/src/" + package)) return path;
     }
     return "";
   }
@@ -193,39 +252,70 @@ class OwnFiles {
   }
 
   [[noreturn]] void refuse(const SuiteSpec& suite, const Found& found) const {
-    const fs::path place = found.place;
-    const std::string pattern = (place.has_parent_path() ? place.parent_path() / "*" : place).string();
-    std::string advice = fmt::format("add \"{}\" to [build] artefacts, so that each version has its own copy", pattern);
-    if (fs::exists(own_ + "/" + found.place)) {
-      advice = "each version has its own copy of it, so open that one, by a path relative to bench.toml";
-    } else if (is_python(found.place)) {
-      advice += found.is_installed ? "; or let the build install the package into a folder of its own"
-                                   : "; a package of pip install -e is then found there";
-    } else if (is_code(found.file)) {
-      advice += ", or link it statically; of a script of libtool, start the program in .libs";
-    } else {
-      advice += ", and open it by a path relative to bench.toml";
+    std::string advice = "open it by a path relative to bench.toml, so that each version reads its own";
+    if (is_python_module(found.place)) {
+      advice = "Python prefers that copy even to PYTHONPATH, so uninstall the package from this environment";
+    } else if (!manifest_.contains(found.place) && is_code(found.file)) {
+      advice = "let [build] commands in bench.toml make it, and use it by a path relative to bench.toml";
     }
     throw Error(Exit::usage, fmt::format("suite {}: version {} would run with code or data of another version: it read "
                                          "{} from {}; {}",
                                          suite.name, checkout_.label, found.place, found.whose, advice));
   }
 
+  Version& version_;
   Repository& repository_;
   const Checkout& checkout_;
-  Launcher& launcher_;
-  std::string copies_, own_;                    // folders: of all builds that are kept, and of this one
-  std::optional<std::set<std::string>> files_;  // of the commit
-  std::optional<std::string> npm_name_;         // that its package.json gives it, or ""
+  const Manifest& manifest_;
+  const std::string copies_, own_;  // folders: of all builds that are kept, and of this one
+  std::vector<std::unique_ptr<Arm>> arms_;
+  std::multimap<std::string, std::string> by_name_;      // paths of the version, by the name of the file
+  std::map<std::string, std::optional<Found>> foreign_;  // by path; nothing if the file is harmless
+  std::optional<std::string> npm_name_;                  // that its package.json gives it, or ""
 };
+
+// Each version has a build folder of its own here, but Python finds packages by other means, too.
+void refuse_untraced_python(std::span<const BuiltCommit> commits) {
+  const Version &first = *commits.front().version, &last = *commits.back().version;
+  const auto suite = std::ranges::find_if(last.suites, runs_python);
+  if (suite == last.suites.end()) return;
+  for (const std::string& path : differing_paths(first.footprints->manifest(), last.footprints->manifest())) {
+    if (!ends_with_one(path, {".py", ".so"})) continue;
+    throw Error(Exit::no_verdict,
+                fmt::format("suite {}: this system doesn't allow ptrace, so swarmperf can't check that each version "
+                            "imports its own {}; allow it (docker run --cap-add SYS_PTRACE), or run without emulation",
+                            suite->name, path));
+  }
+}
 
 }  // namespace
 
+std::string keep_to_own_files(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
+                              const Measuring& measuring, Launcher& launcher, Listener& listener) {
+  if (!can_trace_files()) {
+    refuse_untraced_python(commits);
+    return "";
+  }
+  std::deque<OwnFiles> versions;
+  for (const BuiltCommit& commit : commits) versions.emplace_back(commit, repository);
+  const std::size_t cores = std::min(launcher.untimed_places().size(), measuring.cores.value_or(SIZE_MAX));
+  // A package that's redirected may import another one that has to be redirected, too.
+  constexpr int most_rounds = 3;
+  for (int round = 1, redirected = 1; redirected > 0; ++round) {
+    std::vector<Footprints::Wanted> wanted;
+    for (OwnFiles& version : versions) version.list(selection, measuring.lanes, launcher, wanted);
+    Footprints::trace_all(wanted, cores, listener);
+    redirected = 0;
+    for (OwnFiles& version : versions) redirected += version.check(wanted, round < most_rounds) ? 1 : 0;
+  }
+  return versions.back().installed_self;
+}
+
 std::string keep_to_own_files(Version& version, Repository& repository, const Checkout& checkout, Launcher& launcher) {
-  if (version.suites.empty()) return "";
-  OwnFiles own(version, repository, checkout, launcher);
-  for (SuiteSpec& suite : version.suites) own.look_at(suite);
-  return own.installed_self;
+  if (!version.footprints) return "";
+  const BuiltCommit commit{&version, &checkout};
+  Listener silent;
+  return keep_to_own_files({&commit, 1}, repository, {}, {}, launcher, silent);
 }
 
 }  // namespace harness

@@ -2,17 +2,34 @@
 // user's checkout: then a process of the old version can load code of the new one, and both take equally long.
 #pragma once
 
+#include <span>
+
+#include "harness/error.h"
 #include "harness/launches/launcher.h"
 #include "harness/refs/repository.h"
+#include "harness/sides/arms.h"
 #include "harness/sides/sides.h"
 
 namespace harness {
 
-// Looks which files each suite of a built version reads when it is started. Python is told to look for packages in the
-// version first, where it found those of another one. Throws Error(usage) for any other file that has not the content
-// that it has in this version: it says which file, and what to do. To be asked once all versions are built.
-// Returns a file of this very project that npm installed from elsewhere and a suite read, or "": it may be there to be
-// compared with.
+// The versions have to be built again, each in a folder of its own. The project's cache already remembers that.
+struct NeedsSeparateFolders : Error {
+  explicit NeedsSeparateFolders(const std::string& why) : Error(Exit::no_verdict, why) {}
+};
+
+struct BuiltCommit {
+  Version* version;
+  const Checkout* checkout;
+};
+
+// Traces each selected benchmark of these versions. Python is told to look for packages in the version first, if it
+// found those of another one. Throws NeedsSeparateFolders, or Error(usage) for any other file whose content isn't that
+// of the version. Returns a file of this very project that npm installed from elsewhere and the last version read, or
+// "": it may be there to be compared with.
+std::string keep_to_own_files(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
+                              const Measuring& measuring, Launcher& launcher, Listener& listener);
+
+// The same for all benchmarks of one version.
 std::string keep_to_own_files(Version& version, Repository& repository, const Checkout& checkout, Launcher& launcher);
 
 }  // namespace harness

@@ -1,5 +1,8 @@
 #include "harness/sides/ref_side.h"
 
+#include <filesystem>
+
+#include "harness/sides/footprints.h"
 #include "harness/sides/for_targets.h"
 #include "harness/suite/started_program.h"
 
@@ -47,7 +50,16 @@ std::vector<SuiteSpec> started_in(std::vector<SuiteSpec> suites, const std::stri
 Version built_version(Repository& repository, const Checkout& checkout, const Config& config, Layout layout,
                       const std::function<void(const std::string&)>& say) {
   const Built built = build_ref(repository, checkout, config, layout, say);
-  return {built.build, started_in(config.suites, built.folder)};
+  VersionFolders folders{.root = repository.build_folder(built.build.key),
+                         .own_build = repository.source_folder(built.build.key),
+                         .cache = std::filesystem::path(repository.lock_file()).parent_path(),
+                         .checkout = repository.root()};
+  if (!std::filesystem::exists(folders.own_build)) folders.own_build.clear();
+  std::optional<Manifest> manifest = read_manifest(folders.root);
+  if (!manifest)
+    throw Error(Exit::store, manifest_file(folders.root) + " is damaged; delete it, and the commit is built again");
+  return {built.build, started_in(config.suites, built.folder),
+          std::make_shared<Footprints>(std::move(folders), std::move(*manifest))};
 }
 
 bool is_of_the_commit(const Error& error) {

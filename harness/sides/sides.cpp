@@ -21,6 +21,7 @@
 #include "harness/sides/ref_side.h"
 #include "harness/sides/this_build.h"
 #include "harness/sides/unrun.h"
+#include "harness/suite/opened_files.h"
 #include "harness/suite/started_program.h"
 #include "harness/whole_file.h"
 
@@ -29,6 +30,12 @@ namespace {
 
 namespace fs = std::filesystem;
 
+constexpr Notice<> untraced_versions{
+    "W115",
+    "this system doesn't allow ptrace, so swarmperf can't see whether a benchmark reads files of the other version, "
+    "for example from your checkout; allow it: docker run --cap-add SYS_PTRACE",
+    {}};
+
 bool any_shuffled(const Version& side) {
   return std::any_of(side.suites.begin(), side.suites.end(),
                      [](const SuiteSpec& suite) { return !suite.layouts.empty(); });
@@ -36,8 +43,8 @@ bool any_shuffled(const Version& side) {
 
 // Whether the code that is measured was linked, and not made while it runs.
 bool is_linked(const SuiteSpec& suite) {
-  constexpr SuiteKind others[] = {SuiteKind::benchmarkjs, SuiteKind::jmh,       SuiteKind::mitata,
-                                  SuiteKind::pytest,      SuiteKind::tinybench, SuiteKind::vitest};
+  constexpr SuiteKind others[] = {SuiteKind::asv,    SuiteKind::benchmarkjs, SuiteKind::jmh,   SuiteKind::mitata,
+                                  SuiteKind::pytest, SuiteKind::tinybench,   SuiteKind::vitest};
   return std::find(std::begin(others), std::end(others), suite.kind) == std::end(others);
 }
 
@@ -151,7 +158,7 @@ void leave_out_new_files(BuildRecipe& build, Repository& repository, const Check
     };
     return has(now) && !has(before);
   });
-  if (!left.empty()) build.artefacts = std::move(left);  // or the build says what is missing
+  build.artefacts = std::move(left);
 }
 
 // Builds an old version by the bench.toml of the new one, which may name suites that came with the change.
@@ -253,8 +260,11 @@ Sides from_refs(const Request& request, Tools& tools) {
       return repository.sources_with(head, words);
     });
     sides.added_benchmarks = added_benchmarks(repository.additions(base, head, files_that_declare()));
-    keep_to_own_files(sides.base, repository, built, tools.launcher);
-    const std::string installed = keep_to_own_files(sides.head, repository, head, tools.launcher);
+    for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
+    const BuiltCommit commits[] = {{&sides.base, &built}, {&sides.head, &head}};
+    const std::string installed = keep_to_own_files(commits, repository, selection_of(request, sides),
+                                                    request.measuring, tools.launcher, tools.listener);
+    if (!can_trace_files()) sides.findings.push_back(untraced_versions(""));
     if (!installed.empty()) {
       tools.listener.remark(
           fmt::format("note: a suite reads {}, which npm installed and this change isn't in; to measure the change, "
@@ -267,6 +277,15 @@ Sides from_refs(const Request& request, Tools& tools) {
   for (const Version* side : {&sides.base, &sides.head}) tell_unshuffled(*side, sides.findings);
   sides.layout = any_shuffled(sides.base) && any_shuffled(sides.head) ? "shuffled" : "aligned";
   return sides;
+}
+
+Sides from_isolated_refs(const Request& request, Tools& tools) {
+  try {
+    return from_refs(request, tools);
+  } catch (const NeedsSeparateFolders& why) {
+    tools.listener.say(std::string("note: ") + why.what());
+    return from_refs(request, tools);
+  }
 }
 
 // Of finished executables or builds: nothing is compiled, and their layout is what it is.
@@ -309,11 +328,27 @@ Sides as_they_are(const Request& request, Tools& tools) {
 Sides sides_of(const Request& request, Tools& tools) {
   if (request.base.kind != request.head.kind)
     throw Error(Exit::usage, "both versions have to be of one kind: two commits, two build folders or two executables");
-  Sides sides = request.base.kind == Source::Kind::ref ? from_refs(request, tools) : as_they_are(request, tools);
+  Sides sides =
+      request.base.kind == Source::Kind::ref ? from_isolated_refs(request, tools) : as_they_are(request, tools);
   if (!request.pair.empty()) sides.is_one_build = false;  // its benchmarks may well differ
   if (sides.is_one_build) sides.findings.push_back(notices::one_build(""));
   for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
   return sides;
+}
+
+Selection selection_of(const Request& request, const Sides& sides) {
+  Selection selection;
+  selection.on_demand = !request.pair.empty();
+  selection.pair = request.pair;
+  if (!request.pair.empty()) return selection;
+  selection.filter = request.measuring.filter;
+  // An explicit filter overrides the default tags.
+  if (!selection.filter.includes()) selection.tags = sides.policy.tags;
+  if (!request.tags.empty()) selection.tags = request.tags;
+  std::erase(selection.tags, "");  // an empty one asks for all
+  selection.own_only = request.own_only;
+  selection.renames = sides.renames;
+  return selection;
 }
 
 void limit_launches(const Measuring& measuring, std::vector<SuiteSpec>& suites) {

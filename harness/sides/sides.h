@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -14,9 +15,12 @@
 
 namespace harness {
 
+class Footprints;
+
 struct Version {
   Build build;
   std::vector<SuiteSpec> suites;
+  std::shared_ptr<Footprints> footprints = {};  // Only a commit that swarmperf built has them.
 };
 
 struct Sides {
@@ -36,6 +40,10 @@ struct Sides {
 
 // Throws Error(usage) if a side doesn't exist, and Error(build) if it doesn't build.
 Sides sides_of(const Request& request, Tools& tools);
+
+struct Selection;
+// Returns the benchmarks that the request and the policy ask for.
+Selection selection_of(const Request& request, const Sides& sides);
 
 // Applies the time limit for one launch, if there is one, to all suites.
 void limit_launches(const Measuring& measuring, std::vector<SuiteSpec>& suites);

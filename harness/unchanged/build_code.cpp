@@ -8,44 +8,114 @@
 #include "harness/hash_text.h"
 #include "harness/refs/linked_code.h"
 #include "harness/refs/toolchain.h"
+#include "harness/sides/footprints.h"
+#include "harness/suite/adapter.h"
 #include "harness/suite/started_program.h"
+#include "harness/unchanged/touched_files.h"
 
 namespace harness {
 namespace {
 
-std::string joined(const std::vector<std::string>& words) {
+// Leaves out the path of the version's tree, which differs for each version.
+std::string joined(const std::vector<std::string>& words, const std::string& root) {
   std::string out;
   for (const std::string& word : words) out += word + '\n';
+  for (std::size_t at = 0; !root.empty() && (at = out.find(root, at)) != std::string::npos;) out.erase(at, root.size());
   return out;
+}
+
+bool runs_javascript(const SuiteSpec& suite) {
+  return suite.kind != SuiteKind::benchmark && !is_whole_program(suite.kind) && adapter_of(suite.kind).part_of;
 }
 
 std::string text_of(const CodeHash& hash) { return fmt::format("{:016x}{:016x}", hash.high, hash.low); }
 
 }  // namespace
 
-BuildCode::BuildCode(const Version& version, const InPlace& place) : files_(version, place), root_(place.root) {}
+BuildCode::BuildCode(const Version& version, const InPlace& place)
+    : files_(version, place), footprints_(version.footprints), root_(place.root) {}
 
 BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark) {
   BenchmarkCode code;
+  const std::string& root = files_.folder();
+  code.inputs.push_back({"the command of suite " + arm.suite.name + " changed",
+                         hash_text(joined(arm.suite.command, root) + '\n' + joined(arm.lane_arguments, root))});
+  if (footprints_) {
+    add_touched(arm, benchmark, code);
+  } else {
+    add_listed(arm, benchmark, code);
+  }
+  return code;
+}
+
+bool BuildCode::has_same_file(const BuildCode& other, const std::string& path) const {
+  if (!footprints_ || !other.footprints_) return false;
+  const Manifest &ours = footprints_->manifest(), &theirs = other.footprints_->manifest();
+  return ours.contains(path) && theirs.contains(path) && ours.at(path).hash == theirs.at(path).hash;
+}
+
+void BuildCode::add_touched(const Arm& arm, const Benchmark& benchmark, BenchmarkCode& code) {
   const SuiteSpec& suite = arm.suite;
-  code.inputs.push_back({"suite " + suite.name + " is started otherwise",
-                         hash_text(joined(suite.command) + '\n' + joined(arm.lane_arguments))});
-  const ReadFiles::Part& part = read_.of(arm, benchmark, files_.folder());
-  if (const auto& read = part.files) {
-    code.functions = &part.functions;
-    const auto has_script = [&](bool (SuiteFiles::*does)(const std::string&)) {
-      return std::any_of(read->begin(), read->end(), [&](const std::string& file) { return (files_.*does)(file); });
-    };
-    // A script that reads text may read any of these files.
-    const bool reads_text = has_script(&SuiteFiles::reads_text);
-    const bool needs_package = SuiteFiles::may_run_package_scripts(suite) || has_script(&SuiteFiles::names_package);
-    for (const std::string& file : *read) {
-      const bool is_package = file.ends_with("package.json");
-      const std::string& whole = files_.hash_of(file);
-      const std::string& hash = reads_text || (needs_package && is_package) ? whole : files_.hash_for_node(file);
-      code.inputs.push_back({"", file + '\n' + hash, false, file, reads_text || is_package ? "" : whole});
+  const Footprint& footprint = footprints_->of(arm, benchmark);
+  const Manifest& manifest = footprints_->manifest();
+  const std::string started = files_.program_of(suite);
+  const bool is_native = !started.empty() && files_.is_machine_code(started);
+  if (!footprint.blind_spot.empty()) code.inputs.push_back({footprint.blind_spot, hash_of_all(manifest)});
+  if (!footprint.functions.empty()) {
+    const auto [found, is_new] = functions_.try_emplace(&footprint);
+    if (is_new) found->second = parse_ran_functions(footprint.functions);
+    code.functions = &found->second;
+  }
+  for (const std::string& folder : footprint.listed) {
+    if (!folder.empty() && !manifest.contains(folder)) continue;  // The benchmark made it.
+    code.inputs.push_back(
+        {fmt::format("{}/ has other files, and the benchmark lists it", folder.empty() ? "." : folder),
+         hash_of_names(manifest, folder)});
+  }
+  // The program is compared by its code, and its libraries as they were built. The start may lead through a link.
+  const std::string linked = is_native ? target_in(files_.folder(), started) : "";
+  std::vector<std::string> scripts;
+  for (const std::string& file : touched_files(footprint, manifest, suite.folder.substr(files_.folder().size()))) {
+    if (is_native && (file == linked || program(started).libraries.contains(file))) continue;
+    const ManifestEntry& entry = manifest.at(file);
+    const bool is_file = entry.type == ManifestEntry::Type::file;
+    if (is_file && runs_javascript(suite)) {
+      scripts.push_back(file);
+    } else if (is_file && code.functions != nullptr && file.ends_with(".py")) {
+      code.inputs.push_back({"", file + '\n' + entry.hash, false, file, entry.hash});
+    } else if (!is_file || is_native || !is_module(file) || !add_module(file, benchmark, code)) {
+      code.inputs.push_back({file + " differs, and the benchmark uses it",
+                             is_file && suite.kind == SuiteKind::jmh ? files_.hash_for_java(file) : entry.hash, false,
+                             file});
     }
-    return code;
+  }
+  add_scripts(suite, scripts, code);
+  if (is_native) add_program(arm, benchmark, code);
+}
+
+void BuildCode::add_scripts(const SuiteSpec& suite, const std::vector<std::string>& files, BenchmarkCode& code) {
+  const auto has_script = [&](bool (SuiteFiles::*does)(const std::string&)) {
+    return std::ranges::any_of(files, [&](const std::string& file) { return (files_.*does)(file); });
+  };
+  // A script that reads text may read any of these files.
+  const bool reads_text = has_script(&SuiteFiles::reads_text);
+  const bool needs_package = SuiteFiles::may_run_package_scripts(suite) || has_script(&SuiteFiles::names_package);
+  for (const std::string& file : files) {
+    const bool is_package = file.ends_with("package.json");
+    // A file that was opened, but never ran, is data, and so are its comments.
+    const bool is_code = !reads_text && code.functions != nullptr && code.functions->has_file(file);
+    const std::string& whole = files_.hash_of(file);
+    const std::string& hash =
+        is_code || (is_package && !needs_package && !reads_text) ? files_.hash_for_node(file) : whole;
+    code.inputs.push_back({"", file + '\n' + hash, false, file, is_code ? whole : ""});
+  }
+}
+
+void BuildCode::add_listed(const Arm& arm, const Benchmark& benchmark, BenchmarkCode& code) {
+  const SuiteSpec& suite = arm.suite;
+  if (const ReadFiles::Part& part = read_.of(arm, benchmark, files_.folder()); part.files) {
+    code.functions = &part.functions;
+    return add_scripts(suite, *part.files, code);
   }
   const std::string started = files_.program_of(suite);
   const bool is_native = !started.empty() && files_.is_machine_code(started);
@@ -64,7 +134,6 @@ BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark) {
   } else if (!started.empty()) {
     code.inputs.push_back({started + " differs, which suites may read", files_.hash_of(started)});
   }
-  return code;
 }
 
 void BuildCode::add_program(const Arm& arm, const Benchmark& benchmark, BenchmarkCode& code) {
@@ -89,20 +158,26 @@ void BuildCode::add_program(const Arm& arm, const Benchmark& benchmark, Benchmar
               code);
 }
 
+// Returns whether the benchmark is declared in a source of this module, so that it only depends on what it reaches.
+bool BuildCode::add_module(const std::string& file, const Benchmark& benchmark, BenchmarkCode& code) {
+  if (benchmark.source.empty() || is_script(benchmark.source.substr(0, benchmark.source.rfind(':')))) return false;
+  const Program& module = program(file);
+  if (!module.obstacle.empty()) return false;
+  std::vector<std::uint32_t> beginnings = module.reach->declared_in(benchmark.source);
+  if (beginnings.empty()) return false;
+  code.inputs.push_back({"the link command of " + file + " changed", hash_text(module.link_flags)});
+  add_reached(file, std::move(beginnings), code);
+  return true;
+}
+
 // A benchmark that is declared in a source of a module runs that module's code. Modules that do not have that source
 // are of other benchmarks, unless the host may load them for all. Returns the modules that need no other look.
 std::vector<std::string> BuildCode::add_modules(const SuiteSpec& suite, const Benchmark& benchmark,
                                                 BenchmarkCode& code) {
   std::vector<std::string> holding, others;
-  if (benchmark.source.empty() || is_script(benchmark.source.substr(0, benchmark.source.rfind(':')))) return {};
   for (const std::string& file : files_.read_by(suite)) {
     if (!is_module(file)) continue;
-    const Program& module = program(file);
-    std::vector<std::uint32_t> beginnings;
-    if (module.obstacle.empty()) beginnings = module.reach->declared_in(benchmark.source);
-    if (!beginnings.empty()) {
-      code.inputs.push_back({"the link command of " + file + " changed", hash_text(module.link_flags)});
-      add_reached(file, std::move(beginnings), code);
+    if (add_module(file, benchmark, code)) {
       holding.push_back(file);
     } else if (!files_.may_host_load(suite, file)) {
       others.push_back(file);

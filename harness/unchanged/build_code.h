@@ -23,7 +23,7 @@ struct CodeInput {
   std::string doubt;  // what is to be said where it differs; "" of the code itself, whose functions say it
   std::string hash;
   bool is_in_program = false;  // so that it does not matter where the whole program is the same
-  std::string file = {};       // that the benchmark runs or may read, where that is known
+  std::string file = {};       // that the benchmark touches, where that is known
   std::string text = {};       // hash of the whole file, if `hash` leaves its comments out
 };
 
@@ -37,7 +37,7 @@ struct BenchmarkCode {
   std::vector<CodeInput> inputs = {};       // the most telling first
   std::string program = {};                 // hash of the whole executable; "" where an interpreter is started
   std::vector<ReachedCode> reached = {};    // where its code is known
-  const RanFunctions* functions = nullptr;  // in JavaScript: those that its part of the suite runs
+  const RanFunctions* functions = nullptr;  // in JavaScript and Python: those that its part of the suite runs
 };
 
 class BuildCode {
@@ -50,6 +50,8 @@ class BuildCode {
   BenchmarkCode of(const Arm& arm, const Benchmark& benchmark);
   // One hash of all, also over what is installed here; "" where nothing is known.
   std::string identity(const Arm& arm, const Benchmark& benchmark);
+  // Whether both are builds of commits, and have the same content at this path.
+  bool has_same_file(const BuildCode& other, const std::string& path) const;
 
  private:
   struct Program {
@@ -60,11 +62,17 @@ class BuildCode {
     std::map<std::vector<std::uint32_t>, std::string> identities;  // by what a benchmark begins with
   };
   Program& program(const std::string& file);
+  void add_touched(const Arm& arm, const Benchmark& benchmark, BenchmarkCode& code);
+  void add_listed(const Arm& arm, const Benchmark& benchmark, BenchmarkCode& code);
+  void add_scripts(const SuiteSpec& suite, const std::vector<std::string>& files, BenchmarkCode& code);
+  bool add_module(const std::string& file, const Benchmark& benchmark, BenchmarkCode& code);
   void add_program(const Arm& arm, const Benchmark& benchmark, BenchmarkCode& code);
   std::vector<std::string> add_modules(const SuiteSpec& suite, const Benchmark& benchmark, BenchmarkCode& code);
   void add_reached(const std::string& file, std::vector<std::uint32_t> beginnings, BenchmarkCode& code);
 
   SuiteFiles files_;
+  std::shared_ptr<Footprints> footprints_;         // A build in place has none, and goes by the files that it lists.
+  std::map<const void*, RanFunctions> functions_;  // by footprint
   ReadFiles read_;
   std::string root_;  // of a build in place, whose objects are still there
   std::map<std::string, Program> programs_;

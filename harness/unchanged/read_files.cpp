@@ -4,10 +4,8 @@
 #include <filesystem>
 #include <iterator>
 
-#include "harness/error.h"
+#include "harness/sides/footprints.h"
 #include "harness/suite/adapter.h"
-#include "harness/suite/opened_files.h"
-#include "harness/suite/temporary.h"
 
 namespace harness {
 namespace {
@@ -22,33 +20,15 @@ bool is_cache(const std::string& file) {
   return false;
 }
 
-ReadFiles::Part run_once(const SuiteSpec& suite, const Adapter& adapter, const std::vector<Benchmark>& benchmarks,
-                         const std::string& folder) {
-  const TemporaryFolder temporary;
-  const std::string functions = temporary.path + "/functions";
-  const Question question{.benchmarks = benchmarks, .answer = temporary.path + "/answer"};
-  Command command;
-  command.arguments = suite.command;
-  command.folder = suite.folder;
-  adapter.ask(question, command);
+ReadFiles::Part run_once(const Arm& arm, const std::vector<Benchmark>& benchmarks, const std::string& folder) {
   std::error_code none;
   const fs::path root = fs::canonical(folder, none);
-  record_functions(command, functions, root);
-  std::set<std::string> found;
-  for (const fs::path file : files_opened_by(command, suite.limit_s, {root})) {
-    const std::string path = file.lexically_relative(root);
-    if (!path.starts_with("..") && !is_cache(path) && fs::exists(file, none)) found.insert(path);
-  }
-  // All of them must have run. If the question names none, read() accepts those that failed, too.
-  std::set<std::string> ran;
-  try {
-    for (const Sample& sample : adapter.read({.answer = question.answer}, {})) ran.insert(sample.series.benchmark);
-  } catch (const std::runtime_error&) {
-    return {};
-  }
-  const auto has_run = [&](const Benchmark& b) { return ran.contains(b.suite_name); };
-  if (found.empty() || !std::all_of(benchmarks.begin(), benchmarks.end(), has_run)) return {};
-  return {std::vector(found.begin(), found.end()), ran_functions(functions)};
+  const Footprint footprint = trace_benchmarks(arm, benchmarks, {.root = root});
+  std::vector<std::string> files;
+  std::ranges::copy_if(footprint.read, std::back_inserter(files),
+                       [&](const std::string& file) { return !is_cache(file) && fs::exists(root / file, none); });
+  if (files.empty() || !footprint.blind_spot.empty()) return {};
+  return {std::move(files), parse_ran_functions(footprint.functions)};
 }
 
 }  // namespace
@@ -66,7 +46,7 @@ const ReadFiles::Part& ReadFiles::of(const Arm& arm, const Benchmark& benchmark,
   for (const Benchmark& b : arm.listing.benchmarks) {
     if (adapter.part_of(b.suite_name) == part) benchmarks.push_back(b);
   }
-  found->second = run_once(suite, adapter, benchmarks, folder);
+  found->second = run_once(arm, benchmarks, folder);
   return found->second;
 }
 
@@ -74,7 +54,7 @@ RanFunctions ReadFiles::run_by(const Arm& arm, const std::set<std::string>& name
   std::vector<Benchmark> benchmarks;
   std::copy_if(arm.listing.benchmarks.begin(), arm.listing.benchmarks.end(), std::back_inserter(benchmarks),
                [&](const Benchmark& b) { return names.contains(b.suite_name); });
-  return run_once(arm.suite, adapter_of(arm.suite.kind), benchmarks, folder).functions;
+  return run_once(arm, benchmarks, folder).functions;
 }
 
 }  // namespace harness

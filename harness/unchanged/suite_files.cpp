@@ -10,7 +10,10 @@
 #include "harness/code/trapped_copy.h"
 #include "harness/hash_text.h"
 #include "harness/refs/artefacts.h"
+#include "harness/refs/file_kinds.h"
+#include "harness/refs/git.h"
 #include "harness/refs/layouts.h"
+#include "harness/sides/footprints.h"
 #include "harness/suite/started_program.h"
 #include "harness/unchanged/comment_lines.h"
 #include "harness/unchanged/host_scripts.h"
@@ -67,13 +70,20 @@ std::set<std::string> artefacts_of(const InPlace& build, const std::string& star
   return found;
 }
 
-// The folder of a build is named by its key; suites may be started in a folder inside of it.
-fs::path kept_folder(const Version& version) {
-  fs::path start = version.suites[0].folder;
-  for (fs::path folder = start; folder.has_relative_path(); folder = folder.parent_path()) {
-    if (folder.filename() == version.build.key) return folder;
+// Without such a list, it's the programs and every file in git, except for sources that only a compiler reads.
+std::set<std::string> programs_and_data(const Version& version, const std::string& root) {
+  std::set<std::string> found;
+  for (const std::string& file : split_at_nul(git("ls-files -z", root, {}, 60, Command::Keep::whole).output)) {
+    if (!is_compiled_source(file) && !is_document(file)) found.insert(file);
   }
-  return start;
+  for (const SuiteSpec& suite : version.suites) {
+    for (const std::string& word : suite.command) {
+      const fs::path path = (fs::path(suite.folder) / word).lexically_normal();
+      std::error_code none;
+      if (lies_in(root, path) && fs::is_regular_file(path, none)) found.insert(path.lexically_relative(root));
+    }
+  }
+  return found;
 }
 
 bool holds(const std::string& text, std::string_view word) { return text.find(word) != std::string::npos; }
@@ -139,11 +149,22 @@ bool is_library(const std::string& path) {
 SuiteFiles::SuiteFiles(const Version& version, const InPlace& place) {
   if (version.suites.empty()) return;
   const bool is_in_place = !place.root.empty();
-  const fs::path folder = is_in_place ? fs::path(place.root) : kept_folder(version);
+  const fs::path folder = is_in_place          ? place.root
+                          : version.footprints ? version.footprints->folders().root
+                                               : version.suites[0].folder;
   if (!fs::is_directory(folder)) return;
   folder_ = folder;
   inside_ = fs::path(version.suites[0].folder).lexically_relative(folder);
-  files_ = is_in_place ? artefacts_of(place, version.suites[0].folder) : files_in(folder_);
+  if (is_in_place) {
+    files_ =
+        place.artefacts.empty() ? programs_and_data(version, folder_) : artefacts_of(place, version.suites[0].folder);
+  } else if (version.footprints) {
+    for (const auto& [path, entry] : version.footprints->manifest()) {
+      if (entry.type != ManifestEntry::Type::folder) files_.insert(files_.end(), path);
+    }
+  } else {
+    files_ = files_in(folder_);
+  }
   for (const SuiteSpec& suite : version.suites) {
     const std::string program = program_of(suite);
     if (program.empty()) {

@@ -3,13 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/unchanged/python_code.h"
-
 namespace harness {
 
 CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) {
   if (!base_.is_known() || !head_.is_known())
     return {.doubt = "the build folder differs, and the benchmarks may read it"};
+  if (base_.folder() == head_.folder() && task.base_arm->suite.command == task.head_arm->suite.command &&
+      task.base.suite_name == task.head.suite_name)
+    return {.is_unchanged = true};
   const BenchmarkCode base = base_.of(*task.base_arm, task.base), head = head_.of(*task.head_arm, task.head);
   const bool is_same_program = !base.program.empty() && base.program == head.program;
   // The inputs that only one side has, or has otherwise; head's first.
@@ -22,20 +23,17 @@ CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) 
       });
       if (same != others->end()) {
         if (same->text != input.text) commented.insert(input.file);
-      } else if (!(input.is_in_program && is_same_program) && !unread.contains(input.file)) {
+      } else if (!(input.is_in_program && is_same_program) && !unread.contains(input.file) &&
+                 !base_.has_same_file(head_, input.file)) {
         differing.push_back(input);
       }
     }
-  }
-  if (!differing.empty() && are_same_python(differing, task.head_arm->suite, head)) {
-    for (const CodeInput& input : differing) commented.insert(input.file);
-    differing.clear();
   }
   if (differing.empty()) return {.is_unchanged = true, .commented = std::move(commented)};
   CodeOf found;
   for (const CodeInput& input : differing) {
     if (found.doubt.empty()) found.doubt = input.doubt;
-    if (!input.doubt.empty() && !input.file.empty()) found.may_read.insert(input.file);
+    if (!input.file.empty()) found.may_read.insert(input.file);
   }
   if (!found.doubt.empty()) return found;
   if (auto functions = differing_functions(differing, task, base, head))
@@ -57,19 +55,6 @@ CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) 
   return found;
 }
 
-bool UnchangedCode::are_same_python(const std::vector<CodeInput>& differing, const SuiteSpec& suite,
-                                    const BenchmarkCode& head) {
-  const auto files_of = [](const std::vector<CodeInput>& inputs) {
-    std::set<std::string> files;
-    for (const CodeInput& input : inputs) files.insert(input.file);
-    return files;
-  };
-  const std::set<std::string> edited = files_of(differing);
-  const auto [found, is_new] = same_python_.try_emplace({suite.command, edited});
-  if (is_new) found->second = has_same_python(suite, edited, files_of(head.inputs), base_.folder(), head_.folder());
-  return found->second;
-}
-
 std::optional<std::vector<std::string>> UnchangedCode::differing_functions(const std::vector<CodeInput>& differing,
                                                                            const Task& task, const BenchmarkCode& base,
                                                                            const BenchmarkCode& head) {
@@ -83,7 +68,11 @@ std::optional<std::vector<std::string>> UnchangedCode::differing_functions(const
   const auto [found, is_new] = entering_nothing_altered_.try_emplace(&now);
   if (is_new) {
     found->second = entering_nothing_altered(before, now, [&](const std::set<std::string>& names) {
-      return ReadFiles::run_by(*task.head_arm, names, head_.folder());
+      const RanFunctions again = ReadFiles::run_by(*task.head_arm, names, head_.folder());
+      // If a file was read as text this time, its functions are missing, and would look unchanged.
+      const bool has_all =
+          std::ranges::all_of(differing, [&](const CodeInput& input) { return again.has_file(input.file); });
+      return has_all ? again : RanFunctions();
     });
   }
   if (found->second.contains(task.head.suite_name)) return std::vector<std::string>();

@@ -25,7 +25,7 @@ struct CodeOf {
   // unchanged code. Nothing where that cannot be told.
   std::optional<std::set<std::string>> altered = {};
   std::string doubt = {};               // why it is measured although nothing shows that it changed, or ""
-  std::set<std::string> may_read = {};  // files that differ, and of which nobody knows yet whether it reads them
+  std::set<std::string> may_read = {};  // files that differ, and that it touches
 };
 
 class UnchangedCode {
@@ -35,17 +35,15 @@ class UnchangedCode {
   UnchangedCode(BuildCode base, BuildCode head) : base_(std::move(base)), head_(std::move(head)) {}
 
   CodeOf of(const Task& task) { return of(task, {}); }
-  // The same if a trial has shown that these files don't affect the benchmark.
+  // The same if these files are known not to affect the benchmark.
   CodeOf of(const Task& task, const std::set<std::string>& unread);
 
   // The folders of the old and the new build.
   std::array<std::string, 2> folders() const { return {base_.folder(), head_.folder()}; }
 
  private:
-  // Whether the inputs that differ are files of Python with the same code.
-  bool are_same_python(const std::vector<CodeInput>& differing, const SuiteSpec& suite, const BenchmarkCode& head);
-  // For JavaScript, returns the changed functions that the benchmark runs, which may be none. Returns nothing if
-  // they're unknown.
+  // For JavaScript and Python, returns the changed functions that the benchmark runs, which may be none. Returns
+  // nothing if they're unknown.
   std::optional<std::vector<std::string>> differing_functions(const std::vector<CodeInput>& differing, const Task& task,
                                                               const BenchmarkCode& base, const BenchmarkCode& head);
   std::optional<std::set<std::string>> altered(const BenchmarkCode& base, const BenchmarkCode& head);
@@ -53,7 +51,6 @@ class UnchangedCode {
   BuildCode base_, head_;
   std::map<const Reach*, Altered> altered_;                                        // by the new version of a program
   std::map<const RanFunctions*, std::set<std::string>> entering_nothing_altered_;  // benchmarks, by the new version
-  std::map<std::pair<std::vector<std::string>, std::set<std::string>>, bool> same_python_;  // by command and files
 };
 
 }  // namespace harness

@@ -6,7 +6,6 @@
 
 #include "harness/notices.h"
 #include "harness/unchanged/unentered.h"
-#include "harness/unchanged/unread.h"
 
 namespace harness {
 namespace {
@@ -53,49 +52,19 @@ void Untouched::take(const Task& task) {
 }
 
 std::vector<Finding> Untouched::leave_out(std::vector<Task>& tasks, UnchangedCode code) {
-  code_.emplace(std::move(code));
   Reasons reasons;
   std::erase_if(tasks, [&](const Task& task) {
-    CodeOf found = code_->of(task);
-    if (!can_watch(task)) found.may_read.clear();
-    if (!found.may_read.empty()) {
-      // If the benchmark is measured anyway, the files need no trial, and aren't the reason.
-      CodeOf at_best = code_->of(task, found.may_read);
-      if (!at_best.is_unchanged && !at_best.altered) found = std::move(at_best);
-    }
-    if (found.may_read.empty()) reasons.add(found);
+    CodeOf found = code.of(task);
+    reasons.add(found);
     if (found.is_unchanged) take(task);
     return (reached_[key_of(task)] = std::move(found)).is_unchanged;
   });
   return reasons.findings();
 }
 
-std::vector<Finding> Untouched::leave_out_unread(std::vector<Task>& tasks, Tools& tools, Deadline end,
-                                                 std::size_t most_cores) {
-  std::vector<Reader> readers;
-  for (const Task& task : tasks) {
-    const auto found = reached_.find(key_of(task));
-    if (found != reached_.end() && !found->second.may_read.empty()) readers.push_back({&task, found->second.may_read});
-  }
-  if (readers.empty() || !code_) return {};
-  std::vector<Unread> unread = unread_files(readers, code_->folders(), tools, end, most_cores);
-  Reasons reasons;
-  for (std::size_t i = 0; i < readers.size(); ++i) {
-    const Task& task = *readers[i].task;
-    CodeOf found = code_->of(task, unread[i].files);
-    if (!found.is_unchanged && !unread[i].changed.empty()) found = {.changed = std::move(unread[i].changed)};
-    reasons.add(found);
-    if (found.is_unchanged) take(task);
-    reached_[key_of(task)] = std::move(found);
-  }
-  std::erase_if(tasks, [&](const Task& task) { return reached_.at(key_of(task)).is_unchanged; });
-  return reasons.findings();
-}
-
 std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random,
                                                     double limit_s, std::size_t most_cores) {
-  const Deadline end = after(tools.launcher, limit_s);
-  std::vector<Finding> findings = leave_out_unread(tasks, tools, end, most_cores);
+  std::vector<Finding> findings;
   std::vector<Candidate> candidates;
   for (const Task& task : tasks) {
     const auto found = reached_.find(key_of(task));
@@ -104,8 +73,7 @@ std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, To
       candidates.push_back({&task, *found->second.altered});
   }
   if (candidates.empty()) return findings;
-  const Unentered unentered =
-      enter_nothing_altered(candidates, tools, random, seconds_until(tools.launcher, end), most_cores);
+  const Unentered unentered = enter_nothing_altered(candidates, tools, random, limit_s, most_cores);
   std::set<std::pair<const Listing*, std::string>> left_out;
   for (std::size_t i = 0; i < candidates.size(); ++i) {
     if (!unentered.found[i]) continue;
@@ -116,6 +84,11 @@ std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, To
   if (unentered.untried > 0)
     findings.push_back(may_be_unchanged(unentered.untried, "time ran out before a trial could show it"));
   return findings;
+}
+
+bool Untouched::knows_cause(const Task& task) const {
+  const auto found = reached_.find(key_of(task));
+  return found != reached_.end() && found->second.doubt.empty() && found->second.may_read.empty();
 }
 
 std::vector<std::string> Untouched::changed_functions(const Task& task) const {

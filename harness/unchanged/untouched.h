@@ -20,8 +20,7 @@ class Untouched {
 
   // Removes the tasks that can reach no change. Of the rest it says what changed, or why nobody can tell.
   std::vector<Finding> leave_out(std::vector<Task>& tasks, UnchangedCode code);
-  // Then removes those that could read a changed file or enter a changed function, and do not (unread.h, unentered.h).
-  // Says how many it didn't try.
+  // Then removes those that could enter a changed function, and do not (unentered.h). Says how many it didn't try.
   std::vector<Finding> leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random, double limit_s,
                                            std::size_t most_cores);
 
@@ -29,15 +28,14 @@ class Untouched {
   const std::vector<gate::Evidence>& evidence() const { return evidence_; }
   // What a task reaches, as people write it.
   std::vector<std::string> changed_functions(const Task& task) const;
+  // Whether those functions are the only reason to measure it.
+  bool knows_cause(const Task& task) const;
 
  private:
   void take(const Task& task);
-  // Returns why the benchmarks that it leaves are measured.
-  std::vector<Finding> leave_out_unread(std::vector<Task>& tasks, Tools& tools, Deadline end, std::size_t most_cores);
 
   const double tolerance_;
   std::vector<gate::Evidence> evidence_;
-  std::optional<UnchangedCode> code_;
   std::map<std::pair<const Listing*, std::string>, CodeOf> reached_;  // by the new version's suite, and its name there
 };
 

@@ -8,7 +8,7 @@ import hashlib
 import re
 from typing import AbstractSet, Dict, Iterable, List, NamedTuple, Tuple, Union
 
-# As in harness/unchanged/python_code.cpp. PLY takes its tokens and grammars from docstrings.
+# PLY takes its tokens and grammars from docstrings.
 READS_DOCSTRINGS = re.compile(rb"__doc__|getdoc|yacc|ply\.lex|ply import")
 
 

@@ -1,0 +1,82 @@
+#include "harness/refs/build_cache.h"
+
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <functional>
+#include <utility>
+#include <vector>
+
+#include "harness/refs/manifest.h"
+#include "harness/suite/opened_files.h"
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+fs::path project_cache(const Repository& repository) { return fs::path(repository.lock_file()).parent_path(); }
+
+// Removes the copy, the folder in which it alone was built, and the notes beside both.
+void remove_build(const Repository& repository, const std::string& key) {
+  std::error_code ignored;
+  // An interruption mustn't leave half of a tree under the name of a complete one.
+  fs::rename(repository.build_folder(key), repository.build_folder(key) + ".removed", ignored);
+  for (const char* part : {"copies", "source", "indices"}) {
+    std::vector<fs::path> paths;
+    for (const fs::directory_entry& entry : fs::directory_iterator(project_cache(repository) / part, ignored)) {
+      if (entry.path().filename().string().starts_with(key)) paths.push_back(entry.path());
+    }
+    for (const fs::path& path : paths) fs::remove_all(path, ignored);
+  }
+}
+
+}  // namespace
+
+bool claim_build(const std::string& folder) {
+  const int file = open(manifest_file(folder).c_str(), O_RDONLY | O_CLOEXEC);
+  if (file < 0) return false;
+  flock(file, LOCK_SH);
+  if (!fs::exists(folder)) {
+    close(file);
+    return false;
+  }
+  futimens(file, nullptr);
+  return true;  // The file stays open, so that the lock lasts.
+}
+
+void prune_builds(const Repository& repository, const CacheLimit& limit) {
+  std::vector<std::pair<fs::file_time_type, std::string>> builds;
+  std::error_code ignored;
+  for (const fs::directory_entry& entry : fs::directory_iterator(repository.build_folder(""), ignored)) {
+    if (entry.path().extension() == ".files") builds.emplace_back(entry.last_write_time(ignored), entry.path().stem());
+  }
+  std::sort(builds.begin(), builds.end(), std::greater<>());
+  std::uint64_t bytes = 0;
+  std::size_t count = 0;
+  for (const auto& [used, key] : builds) {
+    const std::string folder = repository.build_folder(key);
+    bytes += manifest_bytes(folder) * (fs::exists(repository.source_folder(key)) ? 2 : 1);
+    if (++count <= limit.builds && bytes <= limit.bytes) continue;
+    const int file = open(manifest_file(folder).c_str(), O_RDWR | O_CLOEXEC);
+    if (file < 0) continue;
+    if (flock(file, LOCK_EX | LOCK_NB) == 0) remove_build(repository, key);
+    close(file);
+  }
+}
+
+bool needs_separate_folders(const Repository& repository) {
+  return fs::exists(project_cache(repository) / "separate-folders") || !can_trace_files();
+}
+
+void remember_separate_folders(const Repository& repository) {
+  std::ofstream(project_cache(repository) / "separate-folders")
+      << "Benchmarks of this project use paths into the build folder, so each version is built in its own.\n";
+}
+
+}  // namespace harness

@@ -1,0 +1,28 @@
+// Keeps the cache of a project's builds within its limit, and remembers how the project has to be built.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+#include "harness/refs/repository.h"
+
+namespace harness {
+
+// Whether the build in `folder` is complete. If so, nobody removes it while this process runs.
+bool claim_build(const std::string& folder);
+
+struct CacheLimit {
+  std::uint64_t bytes = std::uint64_t{10} << 30;
+  std::size_t builds = 64;
+};
+
+// Removes the builds that were used longest ago, until the rest fits. Claimed ones stay.
+void prune_builds(const Repository& repository, const CacheLimit& limit = {});
+
+// Whether each version is built in a folder of its own, because benchmarks use absolute paths into the build folder, or
+// because the system doesn't let us see whether they do.
+bool needs_separate_folders(const Repository& repository);
+void remember_separate_folders(const Repository& repository);
+
+}  // namespace harness

@@ -1,0 +1,75 @@
+#include "harness/refs/checkout_copy.h"
+
+#include <fcntl.h>
+#include <linux/fs.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <set>
+
+#include "harness/refs/artefacts.h"
+#include "harness/refs/committed_programs.h"
+#include "harness/refs/libraries.h"
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Only compilers write these files, and they never do that in a copy. They're most of a build folder's size.
+bool is_compiler_output(const fs::path& path, const ManifestEntry& entry) {
+  static const std::set<std::string> endings = {".a", ".dwo", ".gch", ".o", ".pch", ".rlib", ".rmeta"};
+  return !entry.is_tracked && endings.contains(path.extension());
+}
+
+// On Btrfs, XFS and ZFS, both files share their blocks until one of them is written.
+bool make_reflink(const fs::path& from, const fs::path& to) {
+  const int in = open(from.c_str(), O_RDONLY | O_CLOEXEC);
+  const int out = open(to.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+  const bool has_worked = in >= 0 && out >= 0 && ioctl(out, FICLONE, in) == 0;
+  close(in);
+  close(out);
+  return has_worked;
+}
+
+void copy_link(const fs::path& source, const std::string& path, const fs::path& copy) {
+  const fs::path written = fs::read_symlink(source / path), folder = (source / path).parent_path();
+  const fs::path target = (folder / written).lexically_normal();
+  if (!lies_in(source, target)) return fs::create_symlink(target, copy / path);
+  fs::create_symlink(written.is_relative() ? written : target.lexically_relative(folder), copy / path);
+}
+
+}  // namespace
+
+void copy_checkout(const fs::path& source, const Manifest& manifest, const fs::path& copy, const std::string& final,
+                   const EarlierCopy& earlier) {
+  fs::create_directories(copy);
+  bool has_reflinks = true;
+  for (const auto& [path, entry] : manifest) {
+    const fs::path from = source / path, to = copy / path;
+    std::error_code failed;
+    if (entry.type == ManifestEntry::Type::folder) {
+      fs::create_directories(to);
+      continue;
+    }
+    if (fs::exists(fs::symlink_status(to, failed))) continue;
+    if (entry.type == ManifestEntry::Type::link) {
+      copy_link(source, path, copy);
+      continue;
+    }
+    const bool is_object = is_compiler_output(path, entry);
+    if (const auto known = earlier.manifest.find(path);
+        is_object && known != earlier.manifest.end() && known->second.hash == entry.hash) {
+      fs::create_hard_link(earlier.folder / path, to, failed);
+      if (!failed) continue;
+    }
+    has_reflinks = has_reflinks && make_reflink(from, to);
+    if (!has_reflinks) fs::copy_file(from, to, fs::copy_options::overwrite_existing);
+    fs::permissions(to, fs::status(from).permissions() | fs::perms::owner_write);
+    if (!is_object && !entry.is_tracked && is_machine_code(to)) redirect_libraries(to, source, final);
+    // Python's compiled modules, and tools that a suite starts, compare the times of files.
+    fs::last_write_time(to, fs::last_write_time(from));
+  }
+}
+
+}  // namespace harness

@@ -1,0 +1,41 @@
+// Lists every file of a built checkout with a hash, so that two versions can be compared without reading them again.
+// Files that benchmarks write later aren't in the list.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace harness {
+
+struct ManifestEntry {
+  enum class Type : char { file = 'f', folder = 'd', link = 'l' };
+  Type type = Type::file;
+  bool is_tracked = false;  // Otherwise, the build made it.
+  std::string hash = {};    // It covers the content and the right to execute, or the target of a link.
+  std::uint64_t bytes = 0;
+  std::int64_t modified_ns = 0, changed_ns = 0;
+};
+
+// The keys are paths from the root of the checkout.
+using Manifest = std::map<std::string, ManifestEntry>;
+
+// Lists all that's below `root`. `tracked` has the paths of the commit, including its submodules. A file that nobody
+// has written since the `earlier` list was made isn't read again.
+Manifest scan_checkout(const std::filesystem::path& root, const std::set<std::string>& tracked,
+                       const Manifest& earlier);
+
+// The manifest of a folder is stored beside it, where no benchmark comes across it.
+std::string manifest_file(const std::filesystem::path& folder);
+void write_manifest(const Manifest& manifest, const std::filesystem::path& folder);
+std::optional<Manifest> read_manifest(const std::filesystem::path& folder);
+// Returns the size of all files without reading the whole manifest.
+std::uint64_t manifest_bytes(const std::filesystem::path& folder);
+
+// Returns the paths that only one version has, or that differ.
+std::set<std::string> differing_paths(const Manifest& before, const Manifest& after);
+
+}  // namespace harness

@@ -1,0 +1,86 @@
+#include "harness/refs/stale_outputs.h"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <string>
+
+#include "harness/hash_text.h"
+#include "harness/refs/file_kinds.h"
+#include "harness/whole_file.h"
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+// CMake caches the results of the test programs that projects keep in such folders.
+bool may_be_configure_check(const fs::path& file) {
+  return std::any_of(file.begin(), file.end(), [](const fs::path& part) { return part == "cmake" || part == "CMake"; });
+}
+
+bool is_managed_by_its_tool(const std::string& folder, const Manifest& now) {
+  const fs::path path = folder;
+  const std::string name = path.filename();
+  // CMake's FetchContent downloads into these, and does so again if the address or the tag changes.
+  const bool is_download = path.parent_path().filename() == "_deps" && !name.ends_with("-build");
+  return name == "node_modules" || is_download || now.contains(folder + "/.rustc_info.json");
+}
+
+// Ninja logs the command and the headers of each object.
+bool is_checked_by_ninja(const fs::path& file, const Manifest& now) {
+  const bool is_object = file.extension() == ".o" || file.extension() == ".gch" || file.extension() == ".pch";
+  if (!is_object) return file.filename() == ".ninja_log" || file.filename() == ".ninja_deps";
+  for (fs::path folder = file.parent_path();; folder = folder.parent_path()) {
+    if (now.contains(folder / ".ninja_deps")) return true;
+    if (folder.empty()) return false;
+  }
+}
+
+}  // namespace
+
+bool only_sources_differ(const Manifest& before, const Manifest& now) {
+  const auto is_tracked_in = [](const Manifest& manifest, const std::string& path) {
+    const auto found = manifest.find(path);
+    return found != manifest.end() && found->second.is_tracked;
+  };
+  return std::ranges::all_of(differing_paths(before, now), [&](const std::string& path) {
+    const bool was_tracked = is_tracked_in(before, path), is_tracked = is_tracked_in(now, path);
+    if ((!was_tracked && !is_tracked) || is_document(path)) return true;
+    return was_tracked && is_tracked && is_compiled_source(path) && !may_be_configure_check(path);
+  });
+}
+
+void remove_configured_outputs(const fs::path& root, const Manifest& now) {
+  std::set<std::string> managed;
+  const auto lies_in_managed = [&](fs::path path) {
+    while (!path.empty() && !managed.contains(path)) path = path.parent_path();
+    return !path.empty();
+  };
+  for (const auto& [path, entry] : now) {
+    if (entry.type == ManifestEntry::Type::folder && is_managed_by_its_tool(path, now)) managed.insert(path);
+  }
+  // A folder comes after its files in this order, and is only removed if it's empty then.
+  for (auto at = now.rbegin(); at != now.rend(); ++at) {
+    const auto& [path, entry] = *at;
+    std::error_code not_empty;
+    if (!entry.is_tracked && !lies_in_managed(path) && !is_checked_by_ninja(path, now))
+      fs::remove(root / path, not_empty);
+  }
+}
+
+void restore_times_of_generated(const fs::path& root, const Manifest& before) {
+  constexpr std::int64_t billion = 1'000'000'000;
+  for (const auto& [path, entry] : before) {
+    if (entry.is_tracked || entry.type != ManifestEntry::Type::file || !is_c_source(path)) continue;
+    const std::string file = root / path;
+    const timespec times[2] = {{0, UTIME_OMIT}, {entry.modified_ns / billion, entry.modified_ns % billion}};
+    struct stat info = {};
+    if (stat(file.c_str(), &info) != 0) continue;
+    if (info.st_mtim.tv_sec == times[1].tv_sec && info.st_mtim.tv_nsec == times[1].tv_nsec) continue;
+    if (hash_text(whole_file(file).value_or("")) == entry.hash.substr(1)) utimensat(AT_FDCWD, file.c_str(), times, 0);
+  }
+}
+
+}  // namespace harness

@@ -1,0 +1,13 @@
+// What `gate --explain` prints: each changed file, and how the comparison has covered it.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/changed_file.h"
+
+namespace screens {
+
+std::string changed_files_text(const std::vector<harness::ChangedFile>& files);
+
+}  // namespace screens

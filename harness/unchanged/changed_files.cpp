@@ -1,0 +1,94 @@
+#include "harness/unchanged/changed_files.h"
+
+#include <filesystem>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "harness/sides/footprints.h"
+#include "harness/unchanged/touched_files.h"
+
+namespace harness {
+namespace {
+
+using BenchmarkNames = std::set<std::string>;
+
+// Says which benchmarks depend on which differing paths.
+class FileUsers {
+ public:
+  FileUsers(const Version& base, const Version& head)
+      : base_(*base.footprints), head_(*head.footprints), paths_(differing_paths(base_.manifest(), head_.manifest())) {}
+
+  void add(const Task& task, bool is_measured) {
+    add(base_, *task.base_arm, task.base, task.head.name, is_measured);
+    add(head_, *task.head_arm, task.head, task.head.name, is_measured);
+  }
+
+  std::vector<ChangedFile> changed_files() {
+    BenchmarkNames by_build;
+    for (const std::string& path : paths_) {
+      if (!is_tracked(path)) by_build.insert(measured_[path].begin(), measured_[path].end());
+    }
+    std::vector<ChangedFile> files;
+    for (const std::string& path : paths_) {
+      if (!is_tracked(path)) continue;
+      ChangedFile& file = files.emplace_back(ChangedFile{path});
+      for (const auto& [coverage, names] : {std::pair(FileCoverage::measured, &measured_[path]),
+                                            {FileCoverage::untraced, &untraced_},
+                                            {FileCoverage::same_functions, &left_out_[path]},
+                                            {FileCoverage::built, &by_build}}) {
+        if (names->empty()) continue;
+        file.coverage = coverage;
+        file.benchmarks.assign(names->begin(), names->end());
+        break;
+      }
+    }
+    return files;
+  }
+
+ private:
+  bool is_tracked(const std::string& path) const {
+    for (const Manifest* manifest : {&base_.manifest(), &head_.manifest()}) {
+      if (const auto found = manifest->find(path); found != manifest->end() && found->second.is_tracked) return true;
+    }
+    return false;
+  }
+
+  void add(Footprints& version, const Arm& arm, const Benchmark& benchmark, const std::string& name, bool is_measured) {
+    const Footprint& footprint = version.of(arm, benchmark);
+    if (!footprint.blind_spot.empty()) untraced_.insert(name);
+    const auto [used, is_new] = used_.try_emplace(&footprint);
+    if (is_new) {
+      const std::set<std::string> touched =
+          touched_files(footprint, version.manifest(), arm.suite.folder.substr(version.folders().root.size()));
+      for (const std::string& path : paths_) {
+        const bool is_in_one = base_.manifest().contains(path) != head_.manifest().contains(path);
+        if (touched.contains(path) ||
+            (is_in_one && footprint.listed.contains(std::filesystem::path(path).parent_path())))
+          used->second.push_back(path);
+      }
+    }
+    for (const std::string& path : used->second) (is_measured ? measured_ : left_out_)[path].insert(name);
+  }
+
+  Footprints &base_, &head_;
+  const std::set<std::string> paths_;
+  std::map<const Footprint*, std::vector<std::string>> used_;
+  std::map<std::string, BenchmarkNames> measured_, left_out_;  // by path
+  BenchmarkNames untraced_;
+};
+
+}  // namespace
+
+std::vector<ChangedFile> account_for_changes(const Version& base, const Version& head, std::span<const Task> all,
+                                             std::span<const Task> measured) {
+  if (!base.footprints || !head.footprints || base.build.key == head.build.key) return {};
+  std::set<std::pair<const Arm*, std::string>> is_measured;
+  for (const Task& task : measured) is_measured.emplace(task.head_arm, task.head.suite_name);
+  FileUsers users(base, head);
+  for (const Task& task : all) users.add(task, is_measured.contains({task.head_arm, task.head.suite_name}));
+  return users.changed_files();
+}
+
+}  // namespace harness

@@ -1,0 +1,71 @@
+#include "harness/unchanged/touched_files.h"
+
+#include <filesystem>
+#include <vector>
+
+#include "harness/hash_text.h"
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+std::vector<std::string> entries_of(const Manifest& manifest, const std::string& folder) {
+  const std::string prefix = folder.empty() ? "" : folder + "/";
+  std::vector<std::string> entries;
+  for (auto at = manifest.lower_bound(prefix); at != manifest.end() && at->first.starts_with(prefix); ++at) {
+    if (at->first.find('/', prefix.size()) == std::string::npos) entries.push_back(at->first);
+  }
+  return entries;
+}
+
+// Python lists folders to find modules, and then only opens those that are imported.
+bool is_importable(const fs::path& file) { return file.extension() == ".py" || file.extension() == ".pyc"; }
+
+// A benchmark that works through a folder only gets to its first files in a short run.
+void add_unread_siblings(const Footprint& footprint, const Manifest& manifest, const std::string& folder, bool is_top,
+                         std::set<std::string>& files) {
+  const std::vector<std::string> entries = entries_of(manifest, folder);
+  std::set<std::string> read_endings;
+  for (const std::string& file : entries) {
+    if (footprint.read.contains(file) && !is_importable(file)) read_endings.insert(fs::path(file).extension());
+  }
+  for (const std::string& file : entries) {
+    // Tools list the top folder of a project, and read their settings there.
+    const bool is_alike = is_top ? read_endings.contains(fs::path(file).extension()) : !read_endings.empty();
+    if (is_alike && !is_importable(file)) files.insert(file);
+  }
+}
+
+}  // namespace
+
+std::set<std::string> touched_files(const Footprint& footprint, const Manifest& manifest, const std::string& start) {
+  std::set<std::string> files;
+  for (const std::set<std::string>* paths : {&footprint.read, &footprint.probed, &footprint.listed}) {
+    for (const std::string& path : *paths) {
+      if (manifest.contains(path)) files.insert(path);
+    }
+  }
+  for (const std::string& folder : footprint.listed)
+    add_unread_siblings(footprint, manifest, folder, folder.empty() || "/" + folder == start, files);
+  return files;
+}
+
+std::string hash_of_names(const Manifest& manifest, const std::string& folder) {
+  std::string names;
+  for (const std::string& path : entries_of(manifest, folder)) names += char(manifest.at(path).type) + path + '\0';
+  return hash_text(names);
+}
+
+std::string hash_of_all(const Manifest& manifest) {
+  std::string all;
+  for (const auto& [path, entry] : manifest) all += path + '\0' + entry.hash + '\0';
+  return hash_text(all);
+}
+
+std::string target_in(const std::string& root, const std::string& path) {
+  std::error_code none;
+  return fs::canonical(root + "/" + path, none).lexically_relative(root);
+}
+
+}  // namespace harness

@@ -1,0 +1,24 @@
+// Derives from a traced run which files of a version a benchmark depends on.
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "harness/refs/manifest.h"
+#include "harness/sides/footprints.h"
+
+namespace harness {
+
+// Returns the paths of the manifest that the run touched, or that a longer run would probably read, because it lists
+// their folder. `start` is the path from the root to the folder in which the suite starts.
+std::set<std::string> touched_files(const Footprint& footprint, const Manifest& manifest, const std::string& start);
+
+// Returns a hash of the names in a folder; "" is the root.
+std::string hash_of_names(const Manifest& manifest, const std::string& folder);
+
+std::string hash_of_all(const Manifest& manifest);
+
+// Returns the path from `root` of the file that `path` leads to, through all links.
+std::string target_in(const std::string& root, const std::string& path);
+
+}  // namespace harness
