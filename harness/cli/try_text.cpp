@@ -7,6 +7,7 @@
 
 #include "harness/output/gain_text.h"
 #include "harness/output/number_of.h"
+#include "harness/output/utf8.h"
 #include "harness/output/visible.h"
 
 namespace cli {
@@ -106,7 +107,7 @@ std::string answer_text(const referee::Answered& answered) {
 std::string short_words(const std::string& words) {
   const std::string first = words.substr(0, words.find('\n'));
   constexpr std::size_t most = 100;
-  return first.size() <= most ? first : first.substr(0, most - 3) + "...";
+  return first_columns(first, most) == first ? first : std::string(first_columns(first, most - 3)) + "...";
 }
 
 nlohmann::json json_of(const Idea& idea) {

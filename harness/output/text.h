@@ -17,7 +17,7 @@ std::string change_text(double change, const Series& series);
 // The change as a share: expm1 of a log ratio; points for shares; unchanged for counts.
 double change_value(double change, const Series& series);
 std::string duration_text(double seconds);
-// Returns how many columns a string takes on a terminal. It's in UTF-8, without wide characters. Colours take none.
+// Returns how many columns a string takes on a terminal. Wide characters take two, and colours none.
 std::size_t width(const std::string& text);
 
 struct Column {
