@@ -46,7 +46,7 @@ def tried(project: Project, options, folder: Path) -> dict:
     result = {"project": project.repository, "commit": project.commit, "init": code, "seconds": seconds,
               "said": [line for line in out.split("\nnext\n")[0].splitlines() if "left out" in line or "no help" in line]}
     text = (folder / "bench.toml").read_text() if code == 0 else err
-    result["switches"] = re.findall(r"-D(?!CMAKE_)\S+?(?=[ \"\\])", text.split("artefacts")[0])
+    result["switches"] = re.findall(r"-D(?!CMAKE_)\S+?(?=[ \"\\])", text.split("# What measures")[0])
     result["suites"] = 0 if "TO CHANGE" in text else len(re.findall(r"^\[\[suite\]\]", text, re.M))
     code, out, err, _ = called(options, folder, "list")
     result["list"], result["benchmarks"] = code, max(0, len(out.splitlines()) - 1) if code == 0 else 0

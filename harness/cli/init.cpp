@@ -13,7 +13,6 @@
 #include "harness/refs/committed_programs.h"
 #include "harness/refs/git.h"
 #include "harness/setup/agent_skill.h"
-#include "harness/setup/data_files.h"
 #include "harness/setup/ecosystem.h"
 #include "harness/setup/gitignore.h"
 #include "harness/setup/gitlab_file.h"
@@ -23,6 +22,7 @@
 #include "harness/setup/releases.h"
 #include "harness/setup/trial_build.h"
 #include "harness/setup/workflow.h"
+#include "harness/suite/started_program.h"
 #include "harness/whole_file.h"
 
 namespace cli::init_verb {
@@ -41,13 +41,30 @@ struct Options {
   bool force = false, no_ci = false, only_ci = false, agents = false, quiet = false;
 };
 
+// Returns the project's programs that the suites start, and the files that the user named.
+std::vector<std::string> named_files(const std::vector<SuiteSpec>& suites, std::vector<std::string> artefacts) {
+  for (const SuiteSpec& suite : suites) {
+    const std::string program = program_path(suite.command);
+    if (program.find('/') != std::string::npos) append_new(artefacts, {fs::path(program).lexically_normal().string()});
+  }
+  return artefacts;
+}
+
+std::vector<std::string> named_files(const Recipe& recipe) {
+  std::vector<SuiteSpec> suites;
+  for (const FoundSuite& suite : recipe.suites) {
+    if (suite.problem.empty()) suites.push_back(spec_of(suite));
+  }
+  return named_files(suites, recipe.artefacts);
+}
+
 // What lies in the work tree once it was built and swarmperf was used, and is no source of it. `left` is what the build
 // left there.
 std::vector<std::string> no_sources(const Recipe& recipe, const std::vector<std::string>& left) {
   std::vector<std::string> out = {first_own_line, "/report.html"};
   if (!recipe.build_folder.empty()) out.push_back("/" + recipe.build_folder + "/");
   std::error_code none;
-  for (const std::string& artefact : recipe.artefacts) {
+  for (const std::string& artefact : named_files(recipe)) {
     const fs::path folder = *fs::path(artefact).begin();
     if (folder.is_absolute() || folder == ".." || folder == recipe.build_folder) continue;
     const bool is_build =
@@ -116,7 +133,7 @@ Recipe recipe_of(const Options& options) {
   Recipe recipe = options.suite.empty() ? recipe_here(search) : recipe_with(options.suite, options.build, search);
   if (!options.suite.empty() && recipe.suites.size() == 1) keep_name(recipe.suites[0], options.suite);
   if (!options.build.empty()) recipe.commands = options.build;
-  if (!options.artefacts.empty()) recipe.artefacts = options.artefacts;
+  recipe.artefacts = options.artefacts;
   if (!options.only_ci && recipe.problem().empty()) recipe.tests = own_tests(options.cmake_arguments, search.say);
   return recipe;
 }
@@ -295,7 +312,8 @@ Exit init(const Options& options) {
   Written written;
   std::vector<std::string> earlier;
   if (!options.only_ci) {
-    earlier = earlier_config().build.artefacts;
+    const Config replaced = earlier_config();
+    earlier = named_files(replaced.suites, replaced.build.artefacts);
     const std::string config = config_text(recipe);
     parse_config(config, config_file, ".", WithoutSuites::accepted);  // what init writes, swarmperf reads
     write_file(config_file, config);
@@ -316,9 +334,8 @@ Exit init(const Options& options) {
   for (const FoundSuite& suite : recipe.suites) {
     if (!suite.problem.empty()) fmt::print("{}: left out: {}\n", suite.name, suite.problem);
   }
-  const std::vector<std::string> tracked = tracked_files();
-  for (const std::string& artefact : recipe.artefacts) {
-    if (std::count(tracked.begin(), tracked.end(), artefact) > 0 && is_machine_code(artefact))
+  for (const std::string& artefact : named_files(recipe)) {
+    if (is_machine_code(artefact) && git("ls-files --error-unmatch -- " + quoted(artefact), "").exit == 0)
       written.remarks.push_back(fmt::format(
           "{} is a built program, and committed; remove it from git: git rm --cached {}", artefact, quoted(artefact)));
   }
@@ -335,7 +352,7 @@ VERB("init", "Set up this project: bench.toml and CI", [](App app) {
                  "that prints METRIC name=value (default: the benchmarks that init finds)");
   app.add_option("--build", options->build, "a command that builds the project; repeatable (default: as init finds it)")
       .repeatable();
-  app.add_option("--artefact", options->artefacts, "a file of the build that the benchmarks need to run; repeatable")
+  app.add_option("--artefact", options->artefacts, "a file that the build has to make (optional); repeatable")
       .repeatable();
   app.add_option("--cmake", options->cmake_arguments,
                  "an argument that CMake needs for this project, such as --cmake=-DWITH_SSL=OFF; repeatable")

@@ -391,7 +391,7 @@ def test_what_init_writes_is_always_read(project, files):
         assert listed.code == 2 and "there is no [[suite]]" in listed.err and "swarmperf init --force --suite 'COMMAND'" in listed.err
         assert project.call("list", "--kind", "command", "--suite", "true").code == 0, "its other settings are valid"
     assert project.call("init", "--force", "--no-ci", "--suite", "'./the suite' --flag").code == 0
-    assert 'artefacts = ["the suite"]' in (project.folder / "bench.toml").read_text()
+    assert "command = \"'./the suite' --flag\"" in (project.folder / "bench.toml").read_text()
 
 
 def complete(script, line):

@@ -47,7 +47,7 @@ def test_the_options_that_switch_benchmarks_on_are_found(theirs):
     add(theirs, {"CMakeLists.txt": PROJECT + options + BENCHMARKS + "endif()\n", "work.cpp": BENCH_CPP, "work.h": WORK_H})
     result = theirs.call("init", "--no-ci")
     assert result.code == 0, result.err
-    commands = config_of(theirs.folder).split("artefacts")[0]
+    commands = " ".join(tomllib.loads(config_of(theirs.folder))["build"]["commands"])
     assert "-DTHEIRS_NO_BENCHMARKS=OFF" in commands and "SHARED" not in commands
     assert {row["benchmark"] for row in theirs.call("list", "--json").json["results"]} == {"first", "second"}
 
@@ -185,10 +185,24 @@ def test_data_of_the_repository_are_there_when_the_suite_runs(theirs):
     theirs.shares_machine = True
     add(theirs, {"CMakeLists.txt": PROJECT + BENCHMARKS, "work.cpp": READS, "words/few.txt": "a b\n", "docs/notes.txt": ""})
     assert theirs.call("init", "--no-ci").code == 0
-    assert re.search(r'artefacts = \[\s+"build/quick",\s+"words/few.txt",\s+\]', config_of(theirs.folder)), config_of(theirs.folder)
+    assert "artefacts" not in config_of(theirs.folder)
     assert "words" not in (theirs.folder / ".gitignore").read_text()
     gate = theirs.call("gate", "--base", "HEAD", "--head", "HEAD", "--all", "--budget", "20s", "--json")
     assert gate.json["results"][0]["pairs"] > 0, gate.err
+
+
+def test_a_branch_may_remove_a_file_that_no_benchmark_uses(theirs):
+    theirs.shares_machine = True
+    add(theirs, {"speed.sh": "echo METRIC used_bytes=9\n", "release.sh": ""})
+    assert theirs.call("init", "--no-ci", "--suite", "sh speed.sh").code == 0
+    assert "build" not in tomllib.loads(config_of(theirs.folder)), "there's nothing to build"
+    theirs.commit("measure")
+    (theirs.folder / "release.sh").unlink()
+    theirs.commit("the CI makes releases")
+    gate = theirs.call("gate", "--base", "HEAD~1")
+    assert gate.code == 0, gate.out + gate.err
+    assert theirs.call("init", "--no-ci", "--force", "--suite", "sh speed.sh", "--artefact", "speed.sh").code == 0
+    assert tomllib.loads(config_of(theirs.folder))["build"]["artefacts"] == ["speed.sh"]
 
 
 def test_a_project_in_a_sub_folder(theirs):

@@ -1,7 +1,11 @@
 """The builds that `init` tries: they stay inside the project, their errors are shown, and what they compile is measured."""
+import fcntl
 import json
+import os
 import pathlib
+import subprocess
 import sysconfig
+import termios
 from typing import Any
 
 import pytest
@@ -92,3 +96,15 @@ def test_an_optional_extension_module_that_does_not_compile_is_reported(theirs: 
     add_package(theirs, ".", {"tally/_fast.c": BROKEN_C, "speed.py": "print('METRIC used_bytes=1')\n"})
     result = theirs.call("init", "--no-ci", "--suite", "python3 speed.py")
     assert "pip compiled no extension module" in result.out, result.err
+
+
+def test_a_build_cannot_ask_at_the_terminal(theirs: Any) -> None:
+    """It would wait for ever, because init hides its output."""
+    controller, terminal = os.openpty()
+    take_terminal = lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0)
+    done = subprocess.run([theirs.tool, "init", "--no-ci", "--build", "read answer < /dev/tty", "--suite", "./speed"], cwd=theirs.folder,
+                          env=theirs.environment, stdin=terminal, start_new_session=True, preexec_fn=take_terminal, capture_output=True, text=True,
+                          timeout=120)
+    os.close(terminal)
+    os.close(controller)
+    assert "speed doesn't build: " in done.stdout and "/dev/tty" in done.stdout, done.stdout + done.stderr

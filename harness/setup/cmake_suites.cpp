@@ -14,7 +14,6 @@
 
 #include "harness/refs/shell.h"
 #include "harness/setup/cmake_options.h"
-#include "harness/setup/data_files.h"
 #include "harness/setup/programs.h"
 #include "harness/setup/trial_build.h"
 #include "harness/whole_file.h"
@@ -254,17 +253,6 @@ void remove_included(std::vector<FoundSuite>& suites, const std::vector<CMakeExe
   });
 }
 
-// The data that the programs of usable suites name.
-std::vector<std::string> data_of(const std::vector<FoundSuite>& suites, const std::vector<std::string>& paths) {
-  const std::vector<std::string> tracked = tracked_files();
-  std::set<std::string> data;
-  for (std::size_t i = 0; i < suites.size(); ++i) {
-    if (!suites[i].problem.empty()) continue;
-    for (const std::string& name : data_named_in(whole_file(paths[i]).value_or(""), tracked)) data.insert(name);
-  }
-  return {data.begin(), data.end()};
-}
-
 }  // namespace
 
 CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
@@ -283,7 +271,6 @@ CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
                          targets.size() == 1 ? "it" : "them"));
   build_once(request, found.suites, paths);
   ask_each(found.suites, paths, search);
-  found.data = data_of(found.suites, paths);
   remove_included(found.suites, project.executables);
   take_names(found.suites, search.taken);
   // What does not build now would keep all others from being built.

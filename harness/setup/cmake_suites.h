@@ -14,7 +14,7 @@ struct CMakeSuites {
   std::vector<std::string> commands;  // that build them
   std::vector<FoundSuite> suites;
   std::vector<std::string> packages;  // Debian's, which the configuration found things in
-  std::vector<std::string> data;      // of the repository, which the suites read
+  std::vector<std::string> data;      // unused
   std::string error;                  // why CMake could not be asked, and what may help; or ""
 };
 

@@ -20,7 +20,7 @@ struct FoundSuite {
   std::string problem = {};  // why it cannot be measured as it is, or ""
   harness::Word<harness::SuiteKind> kind = harness::SuiteKind::benchmark;
   std::vector<harness::PrintedNumbers::Number> numbers = {};  // that it prints, if that's how it measures
-  // The commands of the recipe that only this suite needs, and the files that they make.
+  // The commands of the recipe that only this suite needs. `artefacts` is unused.
   std::vector<std::string> build = {}, artefacts = {};
   std::string prefix = {};     // before the names of its benchmarks, if another suite has the same
   TakenNames benchmarks = {};  // that it listed, without the prefix

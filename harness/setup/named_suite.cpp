@@ -73,17 +73,6 @@ bool is_meant(const FoundSuite& suite, const std::vector<std::string>& words) {
   return true;
 }
 
-// The project's own files, without what only tells about it.
-std::vector<std::string> all_parts() {
-  static const std::set<std::string> aside = {"docs", "doc", "LICENSE", "README.md", "CHANGELOG.md", "bench.toml"};
-  std::set<std::string> parts;
-  for (const std::string& file : project_files()) {
-    const std::string top = *fs::path(file).begin();
-    if (!top.starts_with('.') && !aside.contains(top)) parts.insert(top);
-  }
-  return {parts.begin(), parts.end()};
-}
-
 std::string unknown_build_of(const std::string& program, const std::string& command) {
   return fmt::format(
       "nothing here says how {} is built; name the command that does it: swarmperf init --force --build COMMAND "
@@ -120,7 +109,7 @@ Recipe with_tool(const std::string& command, SuiteKind kind, Search& search) {
   const bool is_loaded = kind == SuiteKind::tinybench || kind == SuiteKind::mitata || kind == SuiteKind::benchmarkjs;
   std::string before;
   if (recipe.suites.empty()) {
-    recipe = {.what = "a project", .artefacts = all_parts(), .has_build = false};
+    recipe = {.what = "a project", .has_build = false};
     if (is_loaded || kind == SuiteKind::vitest) add_package(search, recipe);
   } else {
     before = variables_of(recipe.suites[0].command);
@@ -132,7 +121,6 @@ Recipe with_tool(const std::string& command, SuiteKind kind, Search& search) {
   if (!recipe.suites[0].problem.empty()) throw Error(Exit::usage, "--suite: " + recipe.suites[0].problem);
   for (const std::string& word : words) {
     if (kind != SuiteKind::jmh || !word.ends_with(".jar") || !fs::is_regular_file(word)) continue;
-    append_new(recipe.artefacts, {word});  // git may ignore it, as all that is built
     if (recipe.commands.empty()) recipe.remarks.push_back(unknown_build_of(word, command));
   }
   return recipe;
@@ -193,8 +181,9 @@ void try_once(FoundSuite& suite, const std::string& program) {
 }
 
 // Returns the path of a command's program from this folder: the project's program that nice or env starts, or else the
-// first word. A script that they start may read any file of the project, like one that an interpreter starts.
-std::string program_in(const std::vector<std::string>& words, const StartedCommand& started) {
+// first word.
+std::string program_in(const std::vector<std::string>& words) {
+  const StartedCommand started = without_starters(words);
   const std::string& name = started.arguments[0];
   const fs::path path = started.entered / name;
   const bool is_of_project = path.is_relative() && name.find('/') != std::string::npos;
@@ -224,24 +213,12 @@ std::string with_python_extensions(const std::string& command, const Search& sea
                                          error, harness::quoted(command)));
   recipe.what = "a Python project";
   recipe.commands = way.commands;
-  append_new(recipe.artefacts, way.artefacts);
   recipe.preparation = {.commands = {"python3 -m venv /tmp/python", "/tmp/python/bin/pip install ."},
                         .programs = "/tmp/python/bin",
                         .image = "python:3"};
   recipe.remarks = remarks_on_extensions(files);
   recipe.has_build = true;
   return command.find("PYTHONPATH=") == std::string::npos ? "env PYTHONPATH=" + way.path + " " + command : command;
-}
-
-// What of the project the command names, beside what is built: scripts and data.
-std::vector<std::string> files_named_in(const StartedCommand& started) {
-  const std::vector<std::string> files = project_files();
-  std::vector<std::string> named;
-  for (const std::string& word : started.arguments) {
-    const std::string path = (started.entered / word).lexically_normal();
-    if (std::binary_search(files.begin(), files.end(), path)) named.push_back(path);
-  }
-  return named;
 }
 
 }  // namespace
@@ -292,22 +269,14 @@ Recipe recipe_with(const std::string& given, const std::vector<std::string>& bui
     }
     return recipe;
   }
-  const StartedCommand started = without_starters(words);
-  const std::string typed = program_in(words, started), program = fs::path(typed).lexically_normal();
-  // An interpreter, which may read any file of the project.
+  const std::string typed = program_in(words), program = fs::path(typed).lexically_normal();
   const bool is_of_system =
       program.starts_with("node_modules/") || (typed.find('/') == std::string::npos && !fs::exists(program));
   const bool is_built = !is_of_system && (is_machine_code(program) || !fs::exists(program));
   search.may_build = false;
   if (is_built) search.program = program;
   Recipe recipe = recipe_here(search);
-  recipe.artefacts = is_of_system ? all_parts() : files_named_in(started);
-  if (!is_of_system && std::count(recipe.artefacts.begin(), recipe.artefacts.end(), program) == 0)
-    recipe.artefacts.insert(recipe.artefacts.begin(), program);
-  if (!run.empty() || (!is_built && runs_node(words))) {
-    search.may_build = build.empty();
-    add_package(search, recipe);
-  }
+  if (build.empty() && (!run.empty() || (!is_built && runs_node(words)))) add_package(search, recipe);
   if (!build.empty()) {
     recipe.commands = build;
   } else if (!recipe.has_build && is_built) {

@@ -73,14 +73,12 @@ TEST_F(NamedSuites, AScriptOfNpmIsStartedWithoutIt) {
   std::ofstream("speed.txt") << "METRIC words_per_second=9\n";
   const Recipe recipe = recipe_with("pnpm run speed", {"make"}, {});
   EXPECT_EQ(recipe.suites.at(0).command, "cat speed.txt");
-  EXPECT_EQ(recipe.artefacts, (std::vector<std::string>{"package.json", "speed.txt", "node_modules"}));
 }
 
 TEST_F(NamedSuites, OthersAreKnownByWhatTheyPrint) {
   const auto kind = [](const std::string& lines) {
     write_script(lines);
     const Recipe recipe = recipe_with("./tool 3000", {}, {});
-    EXPECT_EQ(recipe.artefacts, std::vector<std::string>{"tool"});
     return SuiteKind(recipe.suites.at(0).kind);
   };
   EXPECT_EQ(kind("echo $(($1 * 2))"), SuiteKind::command);
@@ -95,15 +93,12 @@ TEST_F(NamedSuites, OthersAreKnownByWhatTheyPrint) {
 // Running a jar of JMH to its end takes many minutes, but it lists its benchmarks in a moment.
 TEST_F(NamedSuites, AJarOfJmhIsOnlyListed) {
   std::ofstream("speed.jar") << "META-INF/BenchmarkList";
-  std::ofstream(".gitignore") << "*.jar\n";
-  ASSERT_EQ(harness::shell("git init --quiet").exit, 0);
   write_script(
       "while [ \"${1:--rff}\" != -rff ]; do shift; done\n"
       "echo '[{\"benchmark\": \"org.x.Parse\", \"mode\": \"avgt\", \"primaryMetric\": "
       "{\"score\": 5, \"scoreUnit\": \"ns/op\", \"rawData\": [[5]]}}]' > \"$2\"");
   const Recipe recipe = recipe_with_cargo("java -jar speed.jar", "java");
   EXPECT_EQ(SuiteKind(recipe.suites.at(0).kind), SuiteKind::jmh);
-  EXPECT_EQ(recipe.artefacts.back(), "speed.jar");
   EXPECT_EQ(recipe.remarks.at(0).find("nothing here says how speed.jar is built; "), 0U);
 }
 
@@ -144,16 +139,16 @@ TEST_F(NamedSuites, AreNotCalledAfterWhatStartsThem) {
   for (const auto& [command, name] : names) EXPECT_EQ(name_by_command(harness::split_arguments(command)), name);
 }
 
-TEST_F(NamedSuites, KeepTheBuiltProgramBehindWhatStartsIt) {
-  const auto artefacts = [](const std::string& command) { return recipe_with(command, {}, {}).artefacts; };
+TEST_F(NamedSuites, FindTheBuiltProgramBehindWhatStartsIt) {
+  const auto lacks_build_of = [](const std::string& command, const std::string& program) {
+    return recipe_with(command, {}, {}).remarks.at(0).starts_with("nothing here says how " + program + " is built");
+  };
   fs::create_directory("part");
   for (const char* program : {"tool", "part/tool"}) fs::copy("/bin/true", program);
-  std::ofstream("part/words.txt").flush();
   for (const char* command : {"nice ./tool", "nice -n 5 ./tool 3", "env -i A=1 ./tool", "env -S 'A=1 ./tool 3'"})
-    EXPECT_EQ(artefacts(command), std::vector<std::string>{"tool"}) << command;
-  EXPECT_EQ(artefacts("nice env -C part ./tool words.txt"), (std::vector<std::string>{"part/tool", "part/words.txt"}));
-  EXPECT_EQ(artefacts("nice ./unbuilt"), std::vector<std::string>{"unbuilt"});
-  EXPECT_EQ(artefacts("nice sort part/words.txt"), (std::vector<std::string>{"part", "tool"})) << "it may read any";
+    EXPECT_TRUE(lacks_build_of(command, "tool")) << command;
+  EXPECT_TRUE(lacks_build_of("nice env -C part ./tool words.txt", "part/tool"));
+  EXPECT_TRUE(lacks_build_of("nice ./unbuilt", "unbuilt"));
 }
 
 TEST(BetterByName, IsOnlyKnownIfTheNameLeavesNoDoubt) {
@@ -243,7 +238,6 @@ TEST_F(NamedSuites, CargoStartsBenchesOfDivan) {
   ASSERT_EQ(recipe.suites.size(), 1U);
   EXPECT_EQ(recipe.suites[0].kind, SuiteKind::divan) << recipe.suites[0].problem;
   EXPECT_EQ(recipe.suites[0].command, "env -C part ../target/swarmperf/speed");
-  EXPECT_EQ(recipe.artefacts, (std::vector<std::string>{"target/swarmperf/speed", "part/Cargo.toml"}));
   ASSERT_EQ(recipe.commands.size(), 1U);
   EXPECT_NE(recipe.commands[0].find(" --manifest-path part/Cargo.toml --features measure "), std::string::npos)
       << recipe.commands[0];

@@ -11,7 +11,6 @@
 
 #include "harness/hash_text.h"
 #include "harness/refs/shell.h"
-#include "harness/setup/data_files.h"
 #include "harness/setup/project_files.h"
 #include "harness/setup/trial_build.h"
 #include "harness/suite/last_words.h"
@@ -157,7 +156,6 @@ std::vector<std::string> executables_below(const std::string& folder) {
 }
 
 void add_programs(const std::vector<Program>& programs, Search& search, Recipe& recipe) {
-  const std::vector<std::string> files = project_files();
   std::set<std::string> seen;
   for (const Program& program : programs) {
     const std::optional<SuiteKind> kind = framework_of(program.path);
@@ -176,11 +174,6 @@ void add_programs(const std::vector<Program>& programs, Search& search, Recipe& 
     list_each(suite, search.taken);
     if (kind == SuiteKind::catch2 && !is_benchmark && !suite[0].problem.empty()) continue;
     recipe.suites.push_back(suite[0]);
-    if (!suite[0].problem.empty()) continue;
-    recipe.artefacts.push_back(program.path);
-    append_new(recipe.artefacts, program.files);
-    append_new(recipe.artefacts, data_named_in(text_of_program(program.path), files));
-    append_new(recipe.artefacts, data_read_by(suite[0], files));
   }
 }
 
@@ -188,9 +181,11 @@ void add_programs_here(Search& search, Recipe& recipe) {
   std::vector<Program> programs;
   for (const std::string& path : executables_below(".")) {
     Program program = {path};
-    if (framework_of(path) || is_called_benchmark(path)) program.files = libraries_not_found_by(path);
     std::string folders;
-    for (const std::string& library : program.files) folders += (folders.empty() ? "" : ":") + folder_of(library);
+    if (framework_of(path) || is_called_benchmark(path)) {
+      for (const std::string& library : libraries_not_found_by(path))
+        folders += (folders.empty() ? "" : ":") + folder_of(library);
+    }
     if (!folders.empty()) program.variables = {"LD_LIBRARY_PATH=" + folders};
     programs.push_back(std::move(program));
   }

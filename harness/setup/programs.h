@@ -30,10 +30,10 @@ struct Program {
   std::string path;                         // from here
   bool is_benchmark = false;                // the project says so
   std::vector<std::string> variables = {};  // that it needs, as NAME=VALUE
-  std::vector<std::string> files = {};      // that the build makes and it needs, too
+  std::vector<std::string> files = {};      // unused
 };
 
-// Adds what the programs of a build measure, each of them asked for its benchmarks, and what of the build they need.
+// Adds what the programs of a build measure, each of them asked for its benchmarks.
 // Unit tests of Catch2 are left alone. A benchmark that measures in a way of its own is timed as a whole, if it always
 // does the same work.
 void add_programs(const std::vector<Program>& programs, Search& search, Recipe& recipe);

@@ -16,8 +16,7 @@ std::vector<std::string> project_files();
 // git.
 std::vector<std::string> unknown_to_git();
 
-// Data that the suite reads while it lists its benchmarks, or when it is called with `arguments`: files, and folders
-// that hold nothing else.
+// This is only declared, for the reason that data_files.h gives.
 std::vector<std::string> data_read_by(const FoundSuite& suite, const std::vector<std::string>& files,
                                       const std::vector<std::string>& arguments = {});
 

@@ -30,7 +30,6 @@ void add(Recipe& all, Recipe more) {
   all.what += (all.what.empty() ? "" : " and ") + more.what;
   name_apart(more.suites, all.suites, more.what);
   append(all.commands, more.commands);
-  append_new(all.artefacts, more.artefacts);
   append(all.suites, more.suites);
   append(all.left_out, more.left_out);
   append(all.remarks, more.remarks);

@@ -26,7 +26,8 @@ struct Preparation {
 
 struct Recipe {
   std::string what = {};  // for people; "" where the folder has no such project
-  std::vector<std::string> commands = {}, artefacts = {};
+  std::vector<std::string> commands = {};
+  std::vector<std::string> artefacts = {};  // only those that the user names
   std::vector<FoundSuite> suites = {};
   Preparation preparation = {};
   std::string build_folder = {};           // that holds nothing else, or ""

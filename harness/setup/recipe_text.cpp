@@ -50,21 +50,14 @@ std::string better_line(std::vector<harness::PrintedNumbers::Number> numbers) {
   return are_open ? "# better = " + words + "        # or \"more\"; needed for a verdict" : "better = " + words;
 }
 
-// Removes from `all` what `own` has, and from `own` what `all` doesn't have: with --build, the recipe has other
-// commands.
-void take_own(std::vector<std::string>& own, std::vector<std::string>& all) {
-  std::erase_if(own, [&](const std::string& part) { return std::erase(all, part) == 0; });
-}
-
-// If there are several suites, each gets its own commands and files, because an older commit may lack one of the
-// suites.
+// If there are several suites, each gets its own commands, because an older commit may lack one of the suites.
 void keep_with_suites(Recipe& recipe) {
   const auto is_usable = [](const FoundSuite& suite) { return suite.problem.empty(); };
   const bool has_several = std::count_if(recipe.suites.begin(), recipe.suites.end(), is_usable) > 1;
   for (FoundSuite& suite : recipe.suites) {
-    if (!has_several || !is_usable(suite)) suite.build = suite.artefacts = {};
-    take_own(suite.build, recipe.commands);
-    take_own(suite.artefacts, recipe.artefacts);
+    if (!has_several || !is_usable(suite)) suite.build.clear();
+    // With --build, the recipe has other commands.
+    std::erase_if(suite.build, [&](const std::string& command) { return std::erase(recipe.commands, command) == 0; });
   }
 }
 
@@ -85,7 +78,6 @@ std::string suites_text(const Recipe& recipe) {
           fmt::format("\nprefix = {}  # another suite has benchmarks of the same names", toml_string(suite.prefix));
     if (suite.kind == SuiteKind::metric) entry += "\n" + better_line(suite.numbers);
     if (!suite.build.empty()) entry += "\nbuild = " + toml_list(suite.build);
-    if (!suite.artefacts.empty()) entry += "\nartefacts = " + toml_list(suite.artefacts);
     text += text.empty() ? "" : "\n";
     if (suite.problem.empty()) {
       text += entry + "\n";
@@ -109,23 +101,25 @@ bool is_compiled(const FoundSuite& suite) {
   return suite.kind == SuiteKind::benchmark || suite.kind == SuiteKind::catch2 || suite.kind == SuiteKind::nanobench;
 }
 
+std::string build_text(const Recipe& recipe) {
+  if (recipe.commands.empty() && recipe.artefacts.empty()) return "# [build]\n# commands = [\"make\"]\n";
+  std::string text =
+      std::ranges::any_of(recipe.suites, is_compiled) ? "# They add compiler flags that align functions.\n" : "";
+  text += "[build]\ncommands = " + toml_list(recipe.commands) + "\n";
+  return recipe.artefacts.empty() ? text : text + "artefacts = " + toml_list(recipe.artefacts) + "\n";
+}
+
 }  // namespace
 
 std::string config_text(const Recipe& found) {
   Recipe recipe = found;
   keep_with_suites(recipe);
-  const char* const flags = std::any_of(recipe.suites.begin(), recipe.suites.end(), is_compiled)
-                                ? "# They add compiler flags that align functions.\n"
-                                : "";
   return fmt::format(
       R"(# What swarmperf measures in this project, and how. An unknown key is an error, shown with its line and column.
 schema = 1
 
-# How a clean checkout is built. gate and ab build both versions with these commands, in the same folder.
-{}[build]
-commands = {}
-artefacts = {}  # what the suites need when they run; shell patterns
-
+# How a clean checkout is built. gate and ab build both versions with these commands.
+{}
 # What measures. Without a kind, it's a Google Benchmark executable, or one that speaks swarmperf's suite protocol.
 {}
 # A whole program, timed as a process, is a suite too:
@@ -154,7 +148,7 @@ tolerance = "5%"         # changes shown to be smaller count as same; a confirme
 # from = "old/*"
 # to = "new/*"
 )",
-      flags, toml_list(recipe.commands), toml_list(recipe.artefacts), suites_text(recipe), checks_text(recipe.tests));
+      build_text(recipe), suites_text(recipe), checks_text(recipe.tests));
 }
 
 }  // namespace setup

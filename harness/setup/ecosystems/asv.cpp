@@ -63,8 +63,6 @@ Recipe find(Search& search) {
     if (first_problem.empty()) first_problem = suites[0].problem;
     recipe.suites = suites;
     recipe.commands = way.commands;
-    recipe.artefacts = python_artefacts(files, {folder});
-    recipe.artefacts.insert(recipe.artefacts.end(), way.artefacts.begin(), way.artefacts.end());
     if (!suites[0].problem.empty()) continue;
     recipe.remarks = remarks_on_extensions(files);
     return recipe;

@@ -197,15 +197,9 @@ Recipe find(Search& search) {
     }
     if (kind == SuiteKind::criterion && needs_quick_mode(bench, program)) suite[0].command += " --quick";
     suite[0].build = {build};
-    suite[0].artefacts = {program};
     list_each(suite, search.taken);
     recipe.suites.push_back(suite[0]);
-    if (!suite[0].problem.empty()) continue;
-    recipe.commands.push_back(build);
-    recipe.artefacts.push_back(program);
-    std::vector<std::string> others = data_read_by(suite[0], files, {"--test"});
-    if (bench.folder != ".") others.push_back(bench.folder + "/Cargo.toml");  // keeps the folder that it starts in
-    append_new(recipe.artefacts, others);
+    if (suite[0].problem.empty()) recipe.commands.push_back(build);
   }
   return recipe;
 }

@@ -36,7 +36,6 @@ bool add(CMakeSuites found, const std::string& folder, Recipe& recipe) {
   recipe.suites.insert(recipe.suites.end(), found.suites.begin(), found.suites.end());
   auto& packages = recipe.preparation.packages;
   packages.insert(packages.end(), found.packages.begin(), found.packages.end());
-  append_new(recipe.artefacts, found.data);
   return !found.suites.empty();
 }
 
@@ -70,11 +69,6 @@ Recipe asked_of_cmake(Search& search) {
   recipe.what =
       fmt::format("a CMake project{} {}", projects[0] == "." ? "" : fmt::format(" in {}", fmt::join(projects, ", ")),
                   are_linked ? "whose " + linking(names) : fmt::format("with {}", fmt::join(names, ", ")));
-  std::vector<std::string> programs;
-  for (const FoundSuite& suite : recipe.suites) {
-    if (suite.problem.empty()) programs.push_back(split_arguments(suite.command)[0]);
-  }
-  recipe.artefacts.insert(recipe.artefacts.begin(), programs.begin(), programs.end());
   recipe.build_folder = build;
   if (!recipe.obstacle.empty()) recipe.left_out.push_back("another CMake project: " + recipe.obstacle);
   recipe.obstacle.clear();
@@ -99,8 +93,7 @@ Recipe read_from_files(const Search& search) {
   std::vector<std::string> targets;
   for (const std::string& path : cmake_benchmarks(".")) {
     targets.push_back(fs::path(path).filename().string());
-    recipe.artefacts.push_back(fmt::format("{}/{}", build, path));
-    recipe.suites.push_back({targets.back(), harness::quoted(recipe.artefacts.back())});
+    recipe.suites.push_back({targets.back(), harness::quoted(fmt::format("{}/{}", build, path))});
   }
   recipe.what = targets.empty() ? "a CMake project" : "a CMake project whose " + linking(targets);
   const std::string program = fs::path(search.program).filename();

@@ -69,10 +69,6 @@ std::string build_command(const Package& package) {
   return package.module == "." ? line : fmt::format("(cd {} && {})", harness::quoted(package.module), line);
 }
 
-std::string program_of(const Package& package) {
-  return package.folder == "." ? program : package.folder + "/" + program;
-}
-
 // As `go test` does, its program is started in the folder of the package, whose data it reads.
 std::string command_of(const Package& package) {
   if (package.folder == ".") return std::string("./") + program;
@@ -151,8 +147,7 @@ Recipe recipe_for(const std::string& named) {
 
 Recipe find(Search& search) {
   if (!search.may_build) return recipe_for(search.program);
-  std::vector<std::string> files = project_files();
-  std::vector<Package> packages = packages_in(files);
+  std::vector<Package> packages = packages_in(project_files());
   if (packages.empty()) return {};
   Recipe recipe;
   recipe.what = "a Go module";
@@ -166,16 +161,12 @@ Recipe find(Search& search) {
     package.suite = {package.folder == "." ? "go" : package.folder, command_of(package), "", SuiteKind::go};
     const std::string error = build(package);
     package.suite.build = {build_command(package)};
-    package.suite.artefacts = {program_of(package)};
     if (!error.empty()) {
       package.suite.problem = "it does not build: " + error;
       if (package.module.empty()) package.suite.problem += "; there is no go.mod, which go mod init writes";
     }
     if (error.empty()) list(package);
-    if (!package.suite.problem.empty()) continue;
-    recipe.commands.push_back(build_command(package));
-    recipe.artefacts.push_back(program_of(package));
-    append_new(recipe.artefacts, data_read_by(package.suite, files));
+    if (package.suite.problem.empty()) recipe.commands.push_back(build_command(package));
   }
   recipe.suites = suites_of(packages);
   return recipe;

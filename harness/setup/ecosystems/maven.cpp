@@ -112,13 +112,11 @@ struct Module {
     // A module that's built alone gets the project's library from a repository, so each commit would measure the same
     // release. The library's own classes therefore come first on the class path.
     std::string classes;
-    std::vector<std::string> compiled;
     for (const std::string& library : has_modules() ? std::vector<std::string>() : libraries_of(folder, files)) {
       commands.insert(commands.end() - 1, "mvn --batch-mode --quiet --file " + harness::quoted(library) + " compile");
-      classes += compiled.emplace_back(path_in(library, "target/classes")) + ":";
+      classes += path_in(library, "target/classes") + ":";
     }
     if (std::string error = error_of(commands); !error.empty()) return error;
-    append_new(recipe.artefacts, compiled);
     if (const auto jar = jar_in(path("target"))) {
       std::string name = without_version(jar->lexically_normal());
       if (name.find('*') != std::string::npos) {
@@ -127,7 +125,6 @@ struct Module {
         if (std::string error = error_of({commands.back()}); !error.empty()) return error;
         name = fixed;
       }
-      recipe.artefacts.push_back(name);
       add(classes.empty() ? "java -jar " + harness::quoted(name) : command_for(classes + name));
     } else {
       // In one run with the build, which knows the other modules as they are now. Alone, Maven takes those that
@@ -137,11 +134,8 @@ struct Module {
       commands.back() += " dependency:copy-dependencies -DoutputDirectory=target/libraries";
       if (std::string error = error_of({commands.back()}); !error.empty()) return error;
       for (const std::string& part : {path("target/test-classes"), path("target/classes")}) {
-        if (!fs::exists(part)) continue;
-        recipe.artefacts.push_back(part);
-        classes += part + ":";
+        if (fs::exists(part)) classes += part + ":";
       }
-      recipe.artefacts.push_back(libraries);
       add(command_for(classes + libraries + "/*"));
     }
     recipe.commands.insert(recipe.commands.end(), commands.begin(), commands.end());

@@ -61,7 +61,6 @@ TEST(MavenProjects, ASeparateProjectMeasuresTheLibraryOfItsCommit) {
       recipe_for("<project><parent><artifactId>all</artifactId></parent><artifactId>parser</artifactId></project>");
   ASSERT_EQ(recipe.suites.size(), 1U);
   EXPECT_EQ(recipe.commands.at(1), "mvn --batch-mode --quiet --file . compile");
-  EXPECT_EQ(recipe.artefacts.at(0), "target/classes");
   EXPECT_EQ(recipe.suites[0].command,
             "java -cp 'target/classes:speed/target/classes:speed/target/libraries/*' org.openjdk.jmh.Main");
 }

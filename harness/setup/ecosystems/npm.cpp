@@ -188,8 +188,6 @@ Recipe find(Search& search) {
   search.say("asking the suites what can be measured");
   recipe.suites = suites_of(package, search.taken);
   if (!recipe.has_suite()) recipe.obstacle = recipe.suites[0].name + ": " + recipe.suites[0].problem;
-  recipe.artefacts = package_artefacts(package.files);
-  for (const Script& script : package.scripts) append_new(recipe.artefacts, {fs::path(script.file).begin()->string()});
   return recipe;
 }
 

@@ -180,46 +180,18 @@ Recipe built_package(const std::set<std::string>& files, const Search& search) {
   return recipe;
 }
 
-std::vector<std::string> package_artefacts(const std::set<std::string>& files) {
-  static const std::set<std::string> aside = {"docs", "doc", "examples", "LICENSE", "README.md", "CHANGELOG.md"};
-  std::set<std::string> found;
-  if (fs::exists("node_modules")) found.insert("node_modules");  // a package that depends on none has none
-  for (const std::string& file : files) {
-    const std::string top = *fs::path(file).begin();
-    if (!top.starts_with('.') && !aside.contains(top)) found.insert(top);
-  }
-  const json package = package_in(".");
-  std::set<std::string> named;
-  for (const char* key : {"main", "module", "exports", "files"}) {
-    if (package.is_object()) add_texts(package.value(key, json()), named);
-  }
-  for (const std::string& name : named) {
-    const fs::path path = fs::path(name).lexically_normal();
-    if (path.empty() || path.is_absolute()) continue;
-    const std::string top = *path.begin();
-    if (!top.starts_with('.') && top.find('*') == std::string::npos && !aside.contains(top) && fs::exists(top))
-      found.insert(top);
-  }
-  return {found.begin(), found.end()};
-}
-
 void add_package(const Search& search, Recipe& recipe) {
   const json package = package_in(".");
   if (!package.is_object() || (!depends_on_others(package) && !has_build(package))) return;
   const std::vector<std::string> all = project_files();
-  const std::set<std::string> files(all.begin(), all.end());
-  if (search.may_build) {
-    const Recipe built = built_package(files, search);
-    recipe.commands.insert(recipe.commands.end(), built.commands.begin(), built.commands.end());
-    append_new(recipe.remarks, built.remarks);
-    if (!built.obstacle.empty()) recipe.remarks.push_back(built.obstacle);
-    if (!recipe.has_build) {
-      recipe.what = built.what;
-      recipe.preparation = built.preparation;
-      recipe.has_build = true;
-    }
-  }
-  append_new(recipe.artefacts, package_artefacts(files));
+  const Recipe built = built_package({all.begin(), all.end()}, search);
+  recipe.commands.insert(recipe.commands.end(), built.commands.begin(), built.commands.end());
+  append_new(recipe.remarks, built.remarks);
+  if (!built.obstacle.empty()) recipe.remarks.push_back(built.obstacle);
+  if (recipe.has_build) return;
+  recipe.what = built.what;
+  recipe.preparation = built.preparation;
+  recipe.has_build = true;
 }
 
 }  // namespace setup

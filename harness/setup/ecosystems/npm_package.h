@@ -32,12 +32,7 @@ std::string install_packages(const std::string& folder, const std::set<std::stri
 // recipe's obstacle says why.
 Recipe built_package(const std::set<std::string>& files, const Search& search);
 
-// Returns the project's files, except those that only describe it; its dependencies; and the files that the build
-// writes, as package.json names them.
-std::vector<std::string> package_artefacts(const std::set<std::string>& files);
-
 // Adds the package in this folder to the recipe of a script that Node runs, if the package has dependencies or a build.
-// Installs and builds it only if the search may.
 void add_package(const Search& search, Recipe& recipe);
 
 }  // namespace setup

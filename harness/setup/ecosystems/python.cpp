@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <iterator>
 #include <map>
 #include <regex>
 #include <set>
@@ -154,14 +153,6 @@ std::vector<FoundSuite> leave_out(const std::vector<std::string>& files, std::st
   return problems;
 }
 
-// Removes what init itself installed for a way that bench.toml won't use.
-void remove_unused(const std::vector<std::string>& made, const std::vector<std::string>& used) {
-  std::error_code ignored;
-  for (const std::string& folder : made) {
-    if (std::ranges::find(used, folder) == used.end()) fs::remove_all(folder, ignored);
-  }
-}
-
 Recipe find(Search& search) {
   const std::vector<std::string> files = without_inner_packages(project_files());
   if (!search.may_build) return {};
@@ -190,9 +181,12 @@ Recipe find(Search& search) {
   }
   search.say("asking pytest for the benchmarks in " + fmt::format("{}", fmt::join(places, ", ")));
   const std::vector<PythonWay> ways = python_ways(files);
-  std::vector<std::string> made;
-  for (const PythonWay& way : ways)
-    std::ranges::copy_if(way.artefacts, std::back_inserter(made), [](const auto& path) { return !fs::exists(path); });
+  // An installation that didn't help is removed again, unless the sources have links to its extension modules.
+  const bool may_remove = !fs::exists(python_install_folder) && !has_extensions(files);
+  const auto remove_installed = [&] {
+    std::error_code ignored;
+    if (may_remove) fs::remove_all(python_install_folder, ignored);
+  };
   std::string first_problem;
   const bool has_several = std::count_if(files.begin(), files.end(), measures) > 1;
   for (const bool is_whole : {true, false}) {
@@ -214,15 +208,13 @@ Recipe find(Search& search) {
       recipe.suites = suites;
       recipe.suites.insert(recipe.suites.end(), left_out.begin(), left_out.end());
       recipe.commands = way.commands;
-      recipe.artefacts = python_artefacts(files, places);
-      recipe.artefacts.insert(recipe.artefacts.end(), way.artefacts.begin(), way.artefacts.end());
       if (!suites[0].problem.empty()) continue;
-      remove_unused(made, way.artefacts);
+      if (way.commands.empty()) remove_installed();
       recipe.remarks = remarks_on_extensions(files);
       return recipe;
     }
   }
-  remove_unused(made, {});
+  remove_installed();
   recipe.suites[0].problem = first_problem;  // of the plainest way
   return recipe;
 }

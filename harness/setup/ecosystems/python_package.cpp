@@ -18,8 +18,6 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* installed_in = "build-python";  // packages that are compiled, or that ask for their own version
-
 bool describes_package(const std::string& file) {
   return file == "pyproject.toml" || file == "setup.py" || file == "setup.cfg";
 }
@@ -38,7 +36,8 @@ bool has_extensions(const std::vector<std::string>& files) {
 }
 
 std::vector<std::string> remarks_on_extensions(const std::vector<std::string>& files) {
-  if (!has_extensions(files) || !harness::shell(fmt::format("find {} -name '*.so'", installed_in)).output.empty())
+  if (!has_extensions(files) ||
+      !harness::shell(fmt::format("find {} -name '*.so'", python_install_folder)).output.empty())
     return {};
   return {"pip compiled no extension module, so only Python code is measured; to see why: python3 -m pip wheel -v ."};
 }
@@ -85,45 +84,25 @@ std::string pip_arguments(const std::vector<std::string>& files) {
   return std::find(files.begin(), files.end(), "requirements.txt") != files.end() ? " -r requirements.txt" : "";
 }
 
-std::vector<std::string> python_artefacts(const std::vector<std::string>& files,
-                                          const std::vector<std::string>& places) {
-  static const std::set<std::string> settings = {"conftest.py", "pyproject.toml", "pytest.ini",
-                                                 ".pytest.ini", "setup.cfg",      "tox.ini"};
-  std::set<std::string> first;  // folders here that hold Python, and modules here
-  for (const std::string& file : files) {
-    const std::string top = *fs::path(file).begin();
-    if (settings.contains(file) || (is_python(file) && file != "setup.py")) first.insert(top);
-  }
-  for (const std::string& place : places) first.insert(*fs::path(place).begin());
-  // What tells about the project, and is neither imported nor read.
-  for (const char* aside : {"doc", "docs", "examples", "release-notes", "scripts", "tools"}) {
-    const bool is_needed = std::any_of(places.begin(), places.end(), [&](const std::string& place) {
-      return *fs::path(place).begin() == fs::path(aside);
-    });
-    if (!is_needed) first.erase(aside);
-  }
-  return {first.begin(), first.end()};
-}
-
 std::vector<PythonWay> python_ways(const std::vector<std::string>& files) {
   const bool has_src = std::any_of(files.begin(), files.end(),
                                    [](const std::string& file) { return is_python(file) && file.starts_with("src/"); });
-  const PythonWay plain = {{}, {}, has_src ? "src" : "."}, bare = {{}, {}, plain.path, true};
+  const PythonWay plain = {{}, has_src ? "src" : "."}, bare = {{}, plain.path, true};
   if (!is_python_project(files)) return {plain, bare};
   std::vector<std::string> install = {
       // setuptools would keep the objects of another commit if only a header or a flag has changed.
-      fmt::format("rm -rf {} build/lib.linux-* build/temp.linux-*", installed_in),
+      fmt::format("rm -rf {} build/lib.linux-* build/temp.linux-*", python_install_folder),
       fmt::format("python3 -m pip install --quiet --no-deps --target {0} . || "
                   "python3 -m pip install --quiet --no-deps --no-build-isolation --target {0} .",
-                  installed_in)};
+                  python_install_folder)};
   // Python and pytest may find the sources before the installed package, and many packages then silently fall back on
   // Python code. So the sources get the extension modules, too: as links, which can't outlast their build.
   install.push_back(
       fmt::format("cd {} && find . -name '*.so' | while read -r f; do to=../{}$f; "
                   "[ ! -d \"${{to%/*}}\" ] || cmp -s \"$f\" \"$to\" || ln -sfr \"$f\" \"$to\" || exit; done",
-                  installed_in, has_src ? "src/" : ""));
-  const PythonWay installed = {install, {installed_in}, installed_in};
-  const PythonWay installed_bare = {install, {installed_in}, installed_in, true};
+                  python_install_folder, has_src ? "src/" : ""));
+  const PythonWay installed = {install, python_install_folder};
+  const PythonWay installed_bare = {install, python_install_folder, true};
   return has_extensions(files) ? std::vector{installed, installed_bare} : std::vector{plain, bare, installed};
 }
 

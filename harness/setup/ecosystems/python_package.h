@@ -6,8 +6,11 @@
 
 namespace setup {
 
+// The build installs a package here if it's compiled, or asks for its own version.
+inline constexpr const char* python_install_folder = "build-python";
+
 struct PythonWay {
-  std::vector<std::string> commands, artefacts;
+  std::vector<std::string> commands;
   std::string path;  // of the packages, for PYTHONPATH
   // pytest gets none of the options that the project sets for its daily tests, and doesn't treat warnings as errors.
   bool sets_no_options = false;
@@ -16,10 +19,6 @@ struct PythonWay {
 // From the sources, as most packages can be; without the project's options for pytest, such as those for coverage; and
 // installed into a folder of its own, which packages need that are compiled.
 std::vector<PythonWay> python_ways(const std::vector<std::string>& files);
-
-// The benchmarks with all that stands beside them, the packages, and what pytest is told by files. Folders as a whole.
-std::vector<std::string> python_artefacts(const std::vector<std::string>& files,
-                                          const std::vector<std::string>& places);
 
 // Whether a compiler has to make a part of the package.
 bool has_extensions(const std::vector<std::string>& files);
