@@ -16,6 +16,7 @@
 #include "harness/output/json.h"
 #include "harness/output/text.h"
 #include "harness/screens/advice.h"
+#include "harness/store/readable_file.h"
 #include "harness/store/store.h"
 #include "harness/suite/machine.h"
 
@@ -224,10 +225,13 @@ VERB("targets target budget", "Compare results with your targets", [](App app) {
   return [options] {
     // A part of the budgets is no scorecard: only a whole one is kept.
     const bool whole = options->common.filter.empty() && options->tier == 3 && !options->dry && !options->history;
-    const auto store = open_sqlite(store_path(options->common), whole ? Access::write : Access::read);
+    const std::string path = store_path(options->common);
+    const Access access = whole ? best_access(path) : Access::read;
+    const auto store = open_sqlite(path, access);
     if (options->history) return print_history(*options, *store);
     const Looked card = look(*options, *store);
-    if (whole) store->history().add(card.card);
+    if (access == Access::write) store->history().add(card.card);
+    if (whole && access == Access::read) fmt::print(stderr, "this result was not stored: the database is read-only\n");
     options->common.json ? print_json(card) : print_text(card);
     return options->check ? verdict(card) : Exit::ok;
   };

@@ -24,6 +24,7 @@
 #include "harness/runs/on_machines.h"
 #include "harness/screens/machines_table.h"
 #include "harness/store/liveness.h"
+#include "harness/store/readable_file.h"
 #include "harness/suite/machine.h"
 #include "harness/trend/by_machine.h"
 #include "harness/trend/look.h"
@@ -222,7 +223,8 @@ std::string stored_names(History& history) {
 
 Exit trend_verb(const Options& options) {
   if (!options.inputs.empty()) return trend_of_files(options.inputs, options.common.json, options.classes);
-  const auto db = open_sqlite(store_path(options.common), options.dry ? Access::read : Access::write);
+  const std::string path = store_path(options.common);
+  const auto db = open_sqlite(path, options.dry ? Access::read : best_access(path));
   const std::string project = find_project(".");
   const trend::LookRequest request{.filter = Filter(options.common.filter),
                                    .lanes = options.common.lanes,

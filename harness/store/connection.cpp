@@ -27,6 +27,9 @@ void refuse(const std::string& path, const SQLite::Exception& error) {
     case SQLITE_FULL:
       remedy = "free some space; finished measurements are kept";
       break;
+    case SQLITE_NOMEM:
+      remedy = "free some memory, or raise its limit";
+      break;
     case SQLITE_READONLY:
       remedy = error.getExtendedErrorCode() == SQLITE_READONLY_ROLLBACK
                    ? "a write was interrupted; run any swarmperf command with write access to the file and its folder "
@@ -85,6 +88,9 @@ Connection::Connection(const std::string& path, Access access) try
       database_(access == Access::read ? readable_file(path) : path,
                 SQLite::OPEN_READWRITE | (access == Access::read ? 0 : SQLite::OPEN_CREATE)),
       busy_(database_.getHandle()) {
+  // Otherwise a migration or a write-ahead log fails first, with an error that hides the cause.
+  if (access == Access::write && is_read_only(path))
+    throw SQLite::Exception(sqlite3_errstr(SQLITE_READONLY), SQLITE_READONLY);
   if (access == Access::read) database_.exec("PRAGMA query_only = ON");
   database_.exec("PRAGMA cache_size = -65536");  // KiB: the inner pages of a long history stay in memory
   prepare_schema(access);

@@ -1,5 +1,6 @@
 #include "harness/store/readable_file.h"
 
+#include <SQLiteCpp/Backup.h>
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sqlite3.h>
@@ -19,10 +20,33 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool can_be_written(const fs::path& path) {
-  const fs::path folder = fs::absolute(path).parent_path();  // where the journal goes
-  return faccessat(AT_FDCWD, path.c_str(), W_OK, AT_EACCESS) == 0 &&
-         faccessat(AT_FDCWD, folder.c_str(), W_OK, AT_EACCESS) == 0;
+// Whether the file uses a write-ahead log, as the first versions of swarmperf did, and nobody has it open.
+bool lacks_wal_index(const std::string& path) {
+  constexpr std::streamoff format_version_at = 18;  // https://sqlite.org/fileformat.html#file_format_version_numbers
+  std::error_code none;
+  return !fs::exists(path + "-shm", none) && std::ifstream(path, std::ios::binary).seekg(format_version_at).get() == 2;
+}
+
+void copy_with_wal(const std::string& path, const std::string& copy) {
+  for (const char* suffix : {"", "-wal"}) {
+    if (!fs::exists(path + suffix)) continue;
+    fs::copy_file(path + suffix, copy + suffix);
+    fs::permissions(copy + suffix, fs::perms::owner_read | fs::perms::owner_write);
+  }
+}
+
+// VACUUM INTO can't be used: SQLite 3.40 fails to copy a table with a generated column out of a read-only file.
+void copy_pages(const std::string& path, const std::string& copy) {
+  SQLite::Database from(path, SQLite::OPEN_READONLY), to(copy, SQLite::OPEN_READWRITE | SQLite::OPEN_CREATE);
+  if (const int result = SQLite::Backup(to, from).executeStep(); result != SQLITE_DONE)
+    throw SQLite::Exception(sqlite3_errstr(result), result);
+}
+
+bool is_disk_full(const std::exception& error) {
+  const auto* const of_sqlite = dynamic_cast<const SQLite::Exception*>(&error);
+  const auto* const of_system = dynamic_cast<const fs::filesystem_error*>(&error);
+  return (of_sqlite != nullptr && (of_sqlite->getErrorCode() & 0xff) == SQLITE_FULL) ||
+         (of_system != nullptr && of_system->code() == std::errc::no_space_on_device);
 }
 
 // 0 where there is nothing to bring forward. What is wrong with the file, whoever opens it says.
@@ -37,31 +61,35 @@ int earlier_schema(const std::string& path) try {
 
 }  // namespace
 
+bool is_read_only(const std::string& path) {
+  std::error_code missing;
+  const fs::path file = fs::canonical(path, missing);
+  return !missing && (faccessat(AT_FDCWD, file.c_str(), W_OK, AT_EACCESS) != 0 ||
+                      faccessat(AT_FDCWD, file.parent_path().c_str(), W_OK, AT_EACCESS) != 0);
+}
+
 std::string readable_file(const std::string& path) {
   static std::map<std::pair<std::string, fs::file_time_type>, TemporaryFolder> folders;
-  std::error_code none;
-  if (!fs::exists(path, none) || can_be_written(path)) return path;
-  const int version = earlier_schema(path);
-  if (version == 0) return path;
-  const auto [folder, is_new] = folders.try_emplace({path, fs::last_write_time(path)});
+  if (!is_read_only(path)) return path;
+  const std::string file = fs::canonical(path);
+  const bool is_wal = lacks_wal_index(file);
+  if (!is_wal && earlier_schema(file) == 0) return path;
+  const auto [folder, is_new] = folders.try_emplace({file, fs::last_write_time(file)});
   std::string copy = folder->second.path + "/" + fs::path(path).filename().string();
   if (!is_new) return copy;
   try {
-    SQLite::Database file(path, SQLite::OPEN_READONLY);
-    SQLite::Statement copying(file, "VACUUM INTO ?");
-    copying.bind(1, copy);
-    copying.exec();
-    const std::ofstream no_second_copy(fmt::format("{}.schema-{}", copy, version));
-    Connection(copy, Access::write);
+    is_wal ? copy_with_wal(file, copy) : copy_pages(file, copy);
+    if (const int version = earlier_schema(copy); version != 0) {
+      const std::ofstream no_second_copy(fmt::format("{}.schema-{}", copy, version));
+      Connection(copy, Access::write);
+    }
   } catch (const std::exception& error) {
     folders.erase(folder);
-    const auto* const failed = dynamic_cast<const SQLite::Exception*>(&error);
-    const bool is_full = failed != nullptr && (failed->getErrorCode() & 0xff) == SQLITE_FULL;
     throw Error(Exit::store,
-                fmt::format("database {}: it's read-only, and of an earlier schema; to read it, swarmperf copies it to "
+                fmt::format("database {}: it's read-only, and of an earlier {}; to read it, swarmperf copies it to "
                             "{}: {}",
-                            path, fs::path(copy).parent_path().string(),
-                            is_full ? "disk is full: free some space, or set TMPDIR" : error.what()),
+                            path, is_wal ? "format" : "schema", fs::path(copy).parent_path().string(),
+                            is_disk_full(error) ? "disk is full: free some space, or set TMPDIR" : error.what()),
                 Setting::store);
   }
   return copy;
