@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/suite/terminal_text.h"
+
 namespace harness {
 namespace {
 
@@ -45,17 +47,7 @@ std::string printed_line(std::string_view line) {
     if (tab == std::string_view::npos) break;
     begin = tab + 1;
   }
-  std::string out;
-  for (std::size_t at = 0; at < line.size(); ++at) {
-    if (line.substr(at, 2) != "\x1b[") {
-      out += line[at];
-      continue;
-    }
-    at += 2;
-    while (at < line.size() && !(line[at] >= '@' && line[at] <= '~')) ++at;  // up to the letter that says what it does
-  }
-  if (out.ends_with('\r')) out.pop_back();
-  return out;
+  return final_line(line);
 }
 
 std::string printed_text(const std::string& text) {

@@ -8,6 +8,8 @@
 #include <sstream>
 #include <vector>
 
+#include "harness/suite/terminal_text.h"
+
 namespace harness {
 namespace {
 
@@ -24,15 +26,7 @@ bool is_below_an_error(const std::string& line) {
 }  // namespace
 
 std::string without_escapes(const std::string& line) {
-  std::string out;
-  for (std::size_t i = 0; i < line.size(); ++i) {
-    if (line[i] == '\x1b' && i + 1 < line.size() && line[i + 1] == '[') {
-      i += 2;
-      while (i < line.size() && !(line[i] >= '@' && line[i] <= '~')) ++i;
-    } else if (line[i] != '\r') {
-      out += line[i];
-    }
-  }
+  const std::string out = final_line(line);
   const std::size_t end = out.find_last_not_of(" \t");
   return out.substr(0, std::min(end == std::string::npos ? 0 : end + 1, line_bytes_max));
 }

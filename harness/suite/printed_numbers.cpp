@@ -4,48 +4,82 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cmath>
 #include <cstdlib>
-#include <functional>
+#include <optional>
 #include <regex>
-#include <sstream>
 #include <stdexcept>
 
 #include "harness/error.h"
 #include "harness/suite/last_words.h"
 #include "harness/suite/samples.h"
+#include "harness/suite/terminal_text.h"
 
 namespace harness {
 namespace {
-
-constexpr std::size_t longest_line = 2000;  // std::regex recurses over every character
 
 std::string trimmed(const std::string& text) {
   const std::size_t begin = text.find_first_not_of(" \t\r");
   return begin == std::string::npos ? "" : text.substr(begin, text.find_last_not_of(" \t\r") + 1 - begin);
 }
 
-// What a program wrote to its standard output, or else the end of what it wrote to the other one.
-void for_each_line(const Outcome& outcome, const std::function<void(const std::string&)>& look) {
-  for (const std::string* text : {&outcome.errors, &outcome.output}) {
-    std::istringstream lines(*text);
-    for (std::string line; std::getline(lines, line);) look(line.substr(0, longest_line));
-  }
+// A suite's two streams arrive in order as `output`. If the caller kept them apart, standard output has the last word.
+std::vector<std::string> printed_lines(const Outcome& outcome) {
+  return drawn_lines(outcome.errors + "\n" + outcome.output);
+}
+
+bool follows_a_letter(const std::string& line, std::size_t at) {
+  return at > 0 && (std::isalpha(static_cast<unsigned char>(line[at - 1])) != 0 || line[at - 1] == '_');
 }
 
 struct Printed {
   std::string name, value;
 };
 
-// "METRIC loss=2.31"
+bool begins_with_number(const std::string& text) {
+  char* end = nullptr;
+  std::strtod(text.c_str(), &end);
+  return end != text.c_str();
+}
+
+// Finds "METRIC loss=2.31". It may follow a log's prefix or a progress bar that didn't end its line, but then only a
+// number tells it from a sentence about such lines.
 std::optional<Printed> metric_in(const std::string& line) {
   constexpr std::string_view mark = "METRIC ";
-  const std::string text = trimmed(line);
-  const std::size_t equals = text.find('=');
-  if (!text.starts_with(mark) || equals == std::string::npos) return std::nullopt;
-  const std::string name = trimmed(text.substr(mark.size(), equals - mark.size()));
+  const std::size_t at = line.rfind(mark), equals = line.find('=', at);
+  if (equals == std::string::npos) return std::nullopt;
+  const std::string name = trimmed(line.substr(at + mark.size(), equals - at - mark.size()));
   if (name.empty() || name.find(' ') != std::string::npos) return std::nullopt;
-  return Printed{name, trimmed(text.substr(equals + 1))};
+  const std::string value = trimmed(line.substr(equals + 1));
+  if (at == line.find_first_not_of(" \t")) return Printed{name, value};
+  const bool ends_a_word = (line[at - 1] >= 'A' && line[at - 1] <= 'Z') || line[at - 1] == '_';  // as in BIOMETRIC
+  return !ends_a_word && begins_with_number(value) ? std::optional(Printed{name, value}) : std::nullopt;
+}
+
+// Returns the first group of the last match. std::regex recurses over every character, so a long line is searched in
+// pieces, from its end. Each piece has margins, because a match may reach into its neighbours.
+std::optional<std::string> last_match(const std::string& line, const std::regex& expression) {
+  constexpr std::size_t piece = 2000, margin = 1000;
+  for (std::size_t end = line.size(); end > 0;) {
+    const std::size_t begin = end - std::min(end, piece);
+    const std::size_t from = begin - std::min(begin, margin), to = std::min(end + margin, line.size());
+    auto flags = std::regex_constants::match_default;
+    if (from > 0) flags |= std::regex_constants::match_prev_avail | std::regex_constants::match_not_bol;
+    if (to < line.size()) flags |= std::regex_constants::match_not_eol;
+    std::optional<std::string> value;
+    const char* const text = line.data();
+    for (std::cregex_iterator match(text + from, text + to, expression, flags), none; match != none; ++match) {
+      const std::csub_match &whole = (*match)[0], &number = (*match)[1];
+      const auto at = std::size_t((number.matched ? number : whole).first - text);
+      if (at < begin || (at >= end && end < line.size()) || (value && number.length() == 0)) continue;
+      // The pattern "loss: (\S+)" means the first number of "loss: 0.5 val_loss: 0.7".
+      if (!value || !follows_a_letter(line, std::size_t(whole.first - text))) value = trimmed(number.str());
+    }
+    if (value) return value;
+    end = begin;
+  }
+  return std::nullopt;
 }
 
 double number_in(const std::string& text, const std::string& what) {
@@ -71,13 +105,11 @@ std::string last_line(const Outcome& outcome) {
 
 std::string value_by_pattern(const std::string& pattern, const Outcome& outcome) {
   const std::regex expression(pattern);  // bench.toml was read with it
-  std::optional<std::string> value;
-  for_each_line(outcome, [&](const std::string& line) {
-    std::smatch found;
-    if (std::regex_search(line, found, expression)) value = trimmed(found[1].str());
-  });
-  if (!value) throw std::runtime_error(fmt::format("no line matches the pattern {}; {}", pattern, last_line(outcome)));
-  return *value;
+  const std::vector<std::string> lines = printed_lines(outcome);
+  for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
+    if (const std::optional<std::string> value = last_match(*line, expression)) return *value;
+  }
+  throw std::runtime_error(fmt::format("no line matches the pattern {}; {}", pattern, last_line(outcome)));
 }
 
 std::string value_by_name(std::string name, const Outcome& outcome) {
@@ -91,10 +123,10 @@ std::string value_by_name(std::string name, const Outcome& outcome) {
   }
   if (name.empty()) name = names[0];
   std::optional<std::string> value;
-  for_each_line(outcome, [&](const std::string& line) {
+  for (const std::string& line : printed_lines(outcome)) {
     const std::optional<Printed> metric = metric_in(line);
     if (metric && metric->name == name) value = metric->value;
-  });
+  }
   if (!value) throw std::runtime_error(fmt::format("it printed no METRIC {}, only {}", name, fmt::join(names, ", ")));
   return *value;
 }
@@ -158,10 +190,10 @@ std::vector<PrintedNumbers::Number> numbers_of(const std::vector<std::string>& w
 
 std::vector<std::string> metric_names(const Outcome& outcome) {
   std::vector<std::string> names;
-  for_each_line(outcome, [&](const std::string& line) {
+  for (const std::string& line : printed_lines(outcome)) {
     const std::optional<Printed> metric = metric_in(line);
     if (metric && std::ranges::find(names, metric->name) == names.end()) names.push_back(metric->name);
-  });
+  }
   return names;
 }
 

@@ -62,6 +62,29 @@ TEST(PrintedNumbers, CanBeFoundByAPattern) {
             R"(no line matches the pattern tokens/s: (\S+); its last line is: tokens: 11)");
 }
 
+TEST(PrintedNumbers, AreReadAsATerminalShowsThem) {
+  for (const char* output : {"50%\r100%\rMETRIC loss=0.5\n", "\x1b[32mMETRIC loss=\x1b[1m0.5\x1b(B\x1b[m\n",
+                             "METRIC loss=0.777\rMETRIC loss=0.5", "METRIC loss=9\n\r 50%|##  |METRIC loss=0.5\n",
+                             "INFO:root:METRIC loss=0.5\nprints METRIC name=value\nBIOMETRIC id=7\n"})
+    EXPECT_EQ(number(suite(), printed(output)), 0.5) << output;
+  const SuiteSpec spec = suite({.pattern = R"(loss: (\S+))"});
+  for (const char* output : {"\rloss: 8 \rloss: 4.25 \rloss: 2 \n", "loss: 8 loss: 4 loss: 2\n", "loss: 8\b4\b2\n",
+                             "loss: \x1b[31m2\x1b[0m\r\x1b[K", "loss: 2 val_loss: 3\n"})
+    EXPECT_EQ(number(spec, printed(output)), 2) << output;
+}
+
+TEST(PrintedNumbers, AreFoundAnywhereInALongLine) {
+  EXPECT_EQ(number(suite(), printed("METRIC loss=9\n" + std::string(100'000, '.') + "METRIC loss=0.5\n")), 0.5);
+  const SuiteSpec spec = suite({.pattern = R"(([0-9.]+) tokens/s)"});
+  for (const std::size_t edge : {2000U, 3000U}) {
+    for (std::size_t after = edge - 17; after < edge + 2; ++after) {
+      const std::string line = std::string(1500, '#') + " 1520.5 tokens/s" + std::string(after, '#');
+      EXPECT_EQ(number(spec, printed("11 tokens/s\n" + line)), 1520.5) << after;
+    }
+  }
+  EXPECT_EQ(number(suite({.pattern = R"(^(\d)\d)"}), printed("12" + std::string(9000, '3'))), 1);
+}
+
 TEST(PrintedNumbers, AreKeptInBaseUnits) {
   const SuiteSpec spec = suite({.unit = "ms"});
   EXPECT_DOUBLE_EQ(number(spec, printed("METRIC t=12.5\n")), 0.0125);

@@ -21,6 +21,7 @@ TEST(TestLog, NamesWhatPassed) {
   const std::vector<Row> rows = {
       {"", {}},
       {"PASSED", {}},
+      {"\x1b[32mPASSED\x1b[0m a.py::\x1b[1mx\x1b[0m\n", {"a.py::x"}},
       {"PASSED a.py::x\nFAILED a.py::y - assert 1 == 2\n", {"a.py::x"}},
       {"PASSED a.py::x\r\nXFAIL a.py::y - known\r\n", {"a.py::x", "a.py::y"}},
       {"SKIPPED [1] a.py:3: why\nXPASS a.py::y\nERROR a.py - ImportError\n", {}},

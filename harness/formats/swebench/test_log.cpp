@@ -2,13 +2,14 @@
 
 #include <sstream>
 
+#include "harness/suite/terminal_text.h"
+
 namespace harness::swebench {
 
 std::set<std::string> passed_tests(const std::string& log) {
   std::set<std::string> passed, other;
-  std::istringstream lines(log);
+  std::istringstream lines(final_text(log));
   for (std::string line; std::getline(lines, line);) {
-    if (!line.empty() && line.back() == '\r') line.pop_back();
     const std::size_t space = line.find(' ');
     if (space == std::string::npos) continue;
     const std::string state = line.substr(0, space), rest = line.substr(space + 1);
