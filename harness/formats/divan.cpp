@@ -11,6 +11,7 @@
 #include "harness/formats/format.h"
 #include "harness/formats/left_out.h"
 #include "harness/formats/repeated.h"
+#include "harness/suite/terminal_text.h"
 
 namespace harness::divan_format {
 namespace {
@@ -19,6 +20,7 @@ constexpr const char* lane = "native";
 constexpr std::string_view column = "│";
 constexpr std::size_t columns = 6;  // fastest, slowest, median, mean, samples, iters
 constexpr std::size_t median = 2;
+constexpr std::size_t longest_row = 12'000;  // bytes; std::regex recurses over every character
 
 // The cells of a line; the first one begins with the branches of the tree and the name. A name may have the character
 // that parts them, so that the last cells count.
@@ -54,26 +56,34 @@ class Tree {
   Launch launch = foreign_launch(0, lane);
   RepeatedNames names = {};
 
-  void take(const std::string& line) {
+  // Throws BadFormat, beginning with `where`, if the line is a benchmark's row whose time can't be read.
+  void take(const std::string& where, std::string line) {
     static const std::regex heading("^(.*[^ ]) +fastest +│ slowest +│ median ");
     static const std::regex leaf("^(.*[^ ]) {2,}[0-9.]+ [^ ]+ *$");
     std::smatch found;
-    if (std::regex_search(line, found, heading)) {
+    const bool is_short = line.size() <= longest_row;
+    if (is_short && line.find("│ slowest ") != std::string::npos && std::regex_search(line, found, heading)) {
       path_ = {found[1]};
       return;
     }
-    const std::vector<std::string> cells = cells_of(line);
-    if (path_.empty() || cells.empty()) return;
-    std::string name = cells[0];
     std::size_t depth = 1;
-    for (; name.starts_with("│  ") || name.starts_with("   "); ++depth) name.erase(0, name.starts_with("   ") ? 3 : 5);
-    if (!name.starts_with("├─ ") && !name.starts_with("╰─ ")) return;  // throughput and allocations of the one above
-    name.erase(0, 7);
-    const bool is_leaf = std::regex_match(name, found, leaf);
+    for (; is_short && (line.starts_with("│  ") || line.starts_with("   ")); ++depth)
+      line.erase(0, line.starts_with("   ") ? 3 : 5);
+    // Other lines have the throughput and allocations of the row above, or are the benchmarks' own.
+    if (path_.empty() || (!line.starts_with("├─ ") && !line.starts_with("╰─ "))) return;
+    line.erase(0, 7);
+    const std::vector<std::string> cells = cells_of(line);
+    const bool is_leaf = is_short && !cells.empty() && std::regex_match(cells[0], found, leaf);
+    const bool is_group = !cells.empty() && cells[median].find_first_not_of(' ') == std::string::npos;
     path_.resize(std::min(depth, path_.size()));
-    path_.push_back(is_leaf ? found[1].str() : name.substr(0, name.find_last_not_of(' ') + 1));
-    if (!is_leaf) return;  // a module, or one that is ignored
-    const std::string full = names.next(fmt::format("{}", fmt::join(path_, "::")));
+    path_.push_back(is_leaf    ? found[1].str()
+                    : is_group ? cells[0].substr(0, cells[0].find_last_not_of(' ') + 1)
+                               : line.substr(0, line.find("  ")));
+    const std::string path = fmt::format("{}", fmt::join(path_, "::"));
+    if (!is_leaf && is_group) return;  // a module, or a benchmark that is ignored
+    const std::string full = names.next(path);
+    if (!is_leaf)
+      throw BadFormat(fmt::format("{}'{}': the row is cut off, or other output is in it", where, path.substr(0, 60)));
     launch.samples.push_back(time_of(full, cells[median]));
     launch.benchmarks.push_back(full);
   }
@@ -86,11 +96,11 @@ std::vector<Record> read(const Input& input) {
   Record record = import_record(input.path, "unknown machine (divan)");
   Tree tree;
   LeftOut left_out;
-  std::istringstream lines(input.text);
+  std::istringstream lines(final_text(input.text));
   std::size_t number = 0;
   for (std::string line; std::getline(lines, line);) {
-    if (line.ends_with('\r')) line.pop_back();
-    left_out.attempt(fmt::format("line {}: ", ++number), [&] { tree.take(line); });
+    const std::string where = fmt::format("line {}: ", ++number);
+    left_out.attempt(where, [&] { tree.take(where, line); });
   }
   const bool any = !tree.launch.samples.empty();
   record.findings = std::move(tree.names.findings);
@@ -101,7 +111,7 @@ std::vector<Record> read(const Input& input) {
 
 IMPORT({"divan", "the table that divan prints",
         [](const Input& in) {
-          const std::string head = in.text.substr(0, 4096);
+          const std::string head = final_text(std::string_view(in.text).substr(0, 4096));
           return head.find(" fastest ") != std::string::npos && head.find("│ slowest ") != std::string::npos;
         },
         read});

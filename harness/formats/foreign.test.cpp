@@ -308,6 +308,34 @@ TEST_F(FormatsForeign, DivansTreeBecomesPaths) {
                   "plain::group::odd, name (x)::c::d time s less: 1.795e-07", "plain::group::slow time s less: 90"));
 }
 
+TEST_F(FormatsForeign, BrokenRowsAreNamed) {
+  EXPECT_THAT(read("c          fastest │ slowest │ median │ mean  │ samples │ iters\n"
+                   "├─ copy    12 ns   │ 15 ns   │ 13 ns  │ 13 ns │ 100     │ 25600\n"
+                   "├─ grow    hello from println\n" +
+                   std::string(200'000, 'x') +
+                   "\n41 ns   │ 90 ns   │ 45 ns  │ 46 ns │ 100     │ 6400\n"
+                   "├─ glued   hello41 ns │ 90 ns │ 45 ns │ 46 ns │ 100     │ 6400\n"
+                   "╰─ lock    50 ns   │ 70\n"),
+              ElementsAre("c::copy time s less: 1.3e-08"));
+  for (const char* row : {"line 3: 'c::grow'", "line 6: 'c::glued'", "line 7: 'c::lock'"})
+    EXPECT_THAT(findings, HasSubstr(row));
+  EXPECT_THAT(read("| ns/op | op/s | err% | benchmark\n|--:|--:|--:|:--\n| 5.00 | 1 | 0.1% | `a`\n| 6.00 | 1\n"
+                   "| 7.00 | 1 | 0.1% | `cu"),
+              ElementsAre("a time s less: 5e-09"));
+  for (const char* row : {"line 4: the row is cut off", "line 5: the row is cut off"})
+    EXPECT_THAT(findings, HasSubstr(row));
+}
+
+TEST_F(FormatsForeign, TablesAreReadAsATerminalShowsThem) {
+  EXPECT_THAT(read("c  \x1b[1mfastest\x1b[0m │ slowest │ median │ mean │ samples │ iters\n"
+                   "50%\r╰─ a  1 ns │ 3 ns │ \x1b[32m2 ns\x1b[0m │ 2 ns │ 1 │ 1\n"),
+              ElementsAre("c::a time s less: 2e-09"));
+  EXPECT_THAT(read("\x1b[1m| ns/op | op/s | err% | benchmark\x1b[0m\n50%\r| \x1b[32m5.00\x1b[0m | 1 | 0.1% | `a`\n"),
+              ElementsAre("a time s less: 5e-09"));
+  EXPECT_THAT(read("BenchmarkA 1 9 ns/op\rBenchmarkA 10 5 ns/op\x1b(B\x1b[m\n"),
+              ElementsAre("BenchmarkA time s less: 5e-09"));
+}
+
 TEST_F(FormatsForeign, ANewGoogleBenchmarkMakesNoThreadSlower) {
   const auto file = [](const std::string& version, int real) {
     return fmt::format(

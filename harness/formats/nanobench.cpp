@@ -12,6 +12,7 @@
 #include "harness/formats/json_records.h"
 #include "harness/formats/left_out.h"
 #include "harness/formats/repeated.h"
+#include "harness/suite/terminal_text.h"
 
 namespace harness::nanobench_format {
 namespace {
@@ -79,11 +80,14 @@ class Table {
     const std::size_t code = line.find('`');
     const std::vector<std::string> cells = cells_of(line.substr(0, code));
     if (!line.starts_with("|")) return;
-    if (code == std::string::npos) return take_header(cells);
+    if (code == std::string::npos && take_header(cells)) return;
     if (column_ == 0) return;  // a table of something else
+    if (code == std::string::npos && (column_ >= cells.size() || !is_number(cells[column_]))) return;  // a rule
+    if (code == line.rfind('`'))
+      throw BadFormat(fmt::format("line {}: the row is cut off, or other output is in it", number));
     if (column_ >= cells.size()) throw BadFormat(fmt::format("line {}: the row has no time", number));
     const std::string size = size_column_ == 0 ? "" : digits_in(cells[size_column_]);
-    const std::string name = names_.next(full_name(title_, name_in(line.substr(code)), size));
+    const std::string name = names_.next(full_name(title_, name_in(line.substr(code)), size) + context_in(cells));
     const std::string digits = Decimals().with_point(cells[column_]);
     char* end = nullptr;
     const double value = std::strtod(digits.c_str(), &end);
@@ -98,7 +102,18 @@ class Table {
     return cell;
   }
 
-  void take_header(const std::vector<std::string>& cells) {
+  static bool is_number(const std::string& cell) { return !cell.empty() && cell[0] >= '0' && cell[0] <= '9'; }
+
+  // Returns "/threads=4" for a column of Bench::context(): rows with another context measure something else.
+  std::string context_in(const std::vector<std::string>& cells) const {
+    std::string text;
+    for (std::size_t i = 1; i < column_; ++i) {
+      if (i != size_column_ && header_[i] != "relative" && !cells[i].empty()) text += "/" + header_[i] + "=" + cells[i];
+    }
+    return text;
+  }
+
+  bool take_header(const std::vector<std::string>& cells) {
     const auto size = std::find(cells.begin(), cells.end(), "complexityN");
     for (std::size_t i = 1; i < cells.size(); ++i) {
       const std::size_t slash = cells[i].find('/');
@@ -107,9 +122,11 @@ class Table {
       column_ = i;
       unit_ = unit;
       title_ = cells.back();
+      header_ = cells;
       size_column_ = size == cells.end() ? 0 : std::size_t(size - cells.begin());
-      return;
+      return true;
     }
+    return false;
   }
 
   Launch& launch_;
@@ -117,6 +134,7 @@ class Table {
   std::size_t column_ = 0, size_column_ = 0;  // of the time and of complexityN; 0: there is none
   ForeignUnit unit_;
   std::string title_;
+  std::vector<std::string> header_;
 };
 
 std::vector<Record> read(const Input& input) {
@@ -130,7 +148,7 @@ std::vector<Record> read(const Input& input) {
     });
   } else {
     Table table(launch, names);
-    std::istringstream lines(input.text);
+    std::istringstream lines(final_text(input.text));
     std::size_t number = 0;
     for (std::string line; std::getline(lines, line);)
       left_out.attempt(fmt::format("line {}: ", ++number), [&] { table.take(number, line); });
@@ -144,7 +162,7 @@ std::vector<Record> read(const Input& input) {
 IMPORT({"nanobench", "nanobench's JSON, or the table that it prints",
         [](const Input& in) {
           return looks_like(in.text, '{', {"\"results\"", "\"median(elapsed)\""}) ||
-                 (looks_like(in.text, '|', {"/s |", "err%"}));
+                 (looks_like(final_text(std::string_view(in.text).substr(0, sniffed_bytes)), '|', {"/s |", "err%"}));
         },
         read});
 

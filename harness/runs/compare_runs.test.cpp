@@ -183,6 +183,24 @@ TEST_F(ComparedFiles, TwoBenchmarksOfTwoFilesAreCompared) {
   EXPECT_THAT(findings, HasSubstr("W212 : each side has one benchmark"));
 }
 
+TEST_F(ComparedFiles, APairOfFamiliesHasBothWholeNames) {
+  const StoredRun both = run("both", go("BenchmarkOld/4", 40) + go("BenchmarkNew/4", 20));
+  auto [base, head] = two_benchmarks(both, both, "BenchmarkOld,BenchmarkNew");
+  EXPECT_THAT(compare(base, head), ElementsAre(HasSubstr("BenchmarkOld/4 -> BenchmarkNew/4 [time]")));
+}
+
+TEST_F(ComparedFiles, AnotherContextOfNanobenchIsAnotherBenchmark) {
+  const auto table = [](int threads) {
+    return fmt::format(
+        "| relative | threads | ns/op | op/s | err% | benchmark\n| 100.0% | {} | 9.00 | 1 | 0.4% | `sum`\n", threads);
+  };
+  StoredRun old = run("old", table(1)), fresh = run("new", table(4));
+  pair_only_ones(old, fresh);
+  EXPECT_THAT(compare(old, fresh), IsEmpty());
+  EXPECT_THAT(compared.only_base, ElementsAre(HasSubstr("sum/threads=1")));
+  EXPECT_THAT(compared.only_head, ElementsAre(HasSubstr("sum/threads=4")));
+}
+
 TEST_F(ComparedFiles, WhatOnlyOneSideHasSaysWhatDiffers) {
   const auto jmh = [](const char* mode, const char* unit) {
     return fmt::format(R"([{{"benchmark":"a","mode":"{}","primaryMetric":{{"scoreUnit":"{}","rawData":[[1],[1]]}}}}])",

@@ -14,11 +14,13 @@ namespace harness {
 namespace {
 
 // The launches of one benchmark or family, under the name that both sides share.
-StoredRun only_of(StoredRun run, const std::string& name, const std::string& shared) {
+StoredRun only_of(StoredRun run, const std::string& name, const std::string& old, const std::string& fresh) {
   const auto is_meant = [&](const std::string& benchmark) {
     return benchmark == name || benchmark.starts_with(name + "/") || benchmark.starts_with(name + "<");
   };
-  const auto rename = [&](std::string& benchmark) { benchmark = shared + benchmark.substr(name.size()); };
+  const auto rename = [&](std::string& benchmark) {
+    benchmark = fmt::format("{0}{2} -> {1}{2}", old, fresh, benchmark.substr(name.size()));
+  };
   run.label = name + " of " + run.label;
   for (Launch& launch : run.launches) {
     std::erase_if(launch.benchmarks, [&](const std::string& benchmark) { return !is_meant(benchmark); });
@@ -28,6 +30,16 @@ StoredRun only_of(StoredRun run, const std::string& name, const std::string& sha
   }
   std::erase_if(run.launches, [](const Launch& launch) { return launch.benchmarks.empty(); });
   return run;
+}
+
+// Returns "sum" for "sum/threads=4/N=100". A path or an option in a command is no setting.
+std::string without_settings(std::string name) {
+  for (std::size_t slash = name.rfind('/'); slash != std::string::npos; slash = name.rfind('/')) {
+    const std::size_t equals = name.find('=', slash);
+    if (equals == std::string::npos || name.find_first_of(" -.", slash) < equals) break;
+    name.resize(slash);
+  }
+  return name;
 }
 
 std::set<std::string> names_in(const StoredRun& run) {
@@ -83,8 +95,7 @@ std::pair<StoredRun, StoredRun> two_benchmarks(const StoredRun& base, const Stor
   for (std::size_t comma = names.find(','); comma != std::string::npos; comma = names.find(',', comma + 1)) {
     const std::string old = names.substr(0, comma), fresh = names.substr(comma + 1);
     if (old.empty() || fresh.empty()) continue;
-    const std::string shared = old + " -> " + fresh;
-    std::pair<StoredRun, StoredRun> sides{only_of(base, old, shared), only_of(head, fresh, shared)};
+    std::pair<StoredRun, StoredRun> sides{only_of(base, old, old, fresh), only_of(head, fresh, old, fresh)};
     if (&base == &head) sides.second.findings.clear();
     if (!sides.first.launches.empty() && !sides.second.launches.empty()) return sides;
   }
@@ -104,7 +115,7 @@ void pair_only_ones(const StoredRun& base, StoredRun& head) {
   known.add(base.packages);
   known.rename(head.launches, head.packages);
   const std::string was = *old.begin(), is = *names_in(head).begin();
-  if (was == is) return;
+  if (without_settings(was) == without_settings(is)) return;
   for (Launch& launch : head.launches) {
     for (std::string& benchmark : launch.benchmarks) benchmark = was;
     for (Sample& sample : launch.samples) sample.series.benchmark = was;

@@ -20,7 +20,8 @@ StoredRun joined(std::vector<StoredRun> runs);
 // two.
 std::pair<StoredRun, StoredRun> two_benchmarks(const StoredRun& base, const StoredRun& head, const std::string& names);
 
-// If each side has a single benchmark, they get one name, and a finding of `head` says both.
+// If each side has a single benchmark, they get one name, and a finding of `head` says both. Names that differ
+// only in settings, as sum/threads=1 and sum/threads=4 do, stay apart: they are different work.
 void pair_only_ones(const StoredRun& base, StoredRun& head);
 
 }  // namespace harness
