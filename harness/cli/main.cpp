@@ -4,9 +4,12 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <cstring>
+#include <exception>
 #include <filesystem>
 #include <functional>
+#include <new>
 #include <sstream>
 #include <system_error>
 
@@ -29,6 +32,28 @@ namespace {
 int fail(Exit exit, const std::string& text) {
   std::fputs(fmt::format("swarmperf: {}\n", harness::visible_lines(harness::masked(text))).c_str(), stderr);
   return int(exit);
+}
+
+constexpr const char* out_of_memory = "memory ran out; split large input files, or allow swarmperf more memory";
+
+// This function doesn't allocate.
+int fail_without_memory() {
+  std::fprintf(stderr, "swarmperf: %s\n", out_of_memory);
+  return int(Exit::usage);
+}
+
+// The destructor of a JSON value allocates, so running out of memory can end in std::terminate despite every handler.
+void report_lack_of_memory_on_terminate() {
+  static const std::terminate_handler usual = std::set_terminate([] {
+    try {
+      if (std::current_exception()) std::rethrow_exception(std::current_exception());
+    } catch (const std::bad_alloc&) {
+      std::_Exit(fail_without_memory());
+    } catch (...) {
+      usual();
+    }
+    usual();
+  });
 }
 
 // What was printed may not have arrived. Who closed a pipe, as head does, has read what he wanted.
@@ -143,6 +168,9 @@ Exit act(const CLI::App& command, const std::function<Exit()>& action) {
     const Error error = with_next_step(command, {thrown.exit, with_flag(thrown)});
     tell(error.exit, error.what());
     throw error;
+  } catch (const std::bad_alloc&) {
+    tell(Exit::usage, out_of_memory);
+    throw;
   } catch (const std::exception& error) {
     tell(Exit::internal, error.what());
     throw;
@@ -194,6 +222,7 @@ VerbRegistration::VerbRegistration(const std::string& names, std::string help,
 }  // namespace cli
 
 int main(int argc, char** argv) {
+  cli::report_lack_of_memory_on_terminate();
   harness::watch_interrupts();
   harness::Busy::say = [](const std::string& text) { cli::fail(harness::Exit::ok, text); };
   harness::allowed_cores();  // as given to us, before the harness leaves one of them
@@ -202,6 +231,8 @@ int main(int argc, char** argv) {
     code = cli::run(argc, argv);
   } catch (const harness::Error& error) {
     code = cli::fail(error.exit, error.what());
+  } catch (const std::bad_alloc&) {
+    code = cli::fail_without_memory();
   } catch (const std::exception& error) {
     const auto* failed = dynamic_cast<const std::system_error*>(&error);
     if (failed != nullptr && std::ferror(stdout) != 0) return cli::output_failed(failed->code().value());

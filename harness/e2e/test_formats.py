@@ -3,6 +3,7 @@
 import json
 import random
 import re
+import resource
 import shutil
 import sqlite3
 import subprocess
@@ -456,3 +457,12 @@ def test_report_writes_markdown_and_an_index(project, stranger, tmp_path):
     assert index.code == 0 and "a.html" in (tmp_path / "site/index.html").read_text(), index.err
     assert project.call("report", "--repository", "ftp://x").code == 2
     assert project.call("report", "--index", str(tmp_path), "--out", "x").code == 2
+
+
+def test_an_import_without_enough_memory_says_so(project, tmp_path):
+    (tmp_path / "large.json").write_text('{"context": {}, "benchmarks": [{"name": "a", "iterations": 1, "rest": [' + "[]," * 5_000_000 + "0]}]}")
+    limit = 200 << 20
+    process = project.start("import", "--format", "gbench", str(tmp_path / "large.json"),
+                            preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (limit, limit)))
+    errors = process.communicate(timeout=120)[1]
+    assert process.returncode == 2 and "memory ran out; split" in errors, errors

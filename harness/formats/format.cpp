@@ -7,6 +7,7 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
+#include <new>
 #include <nlohmann/json.hpp>
 
 #include "harness/formats/json_records.h"
@@ -112,7 +113,7 @@ const ExportFormat& export_format(const std::string& name) {
   throw BadFormat(fmt::format("'{}' is not a known format; choose one of {}", name, names(export_formats())));
 }
 
-std::vector<Record> read_records(const std::string& path, const std::string& name) {
+std::vector<Record> read_records(const std::string& path, const std::string& name) try {
   if (is_large(path)) {
     if (auto records = read_large(path, name)) {
       check_names(*records);
@@ -147,6 +148,8 @@ std::vector<Record> read_records(const std::string& path, const std::string& nam
         -1, ' ', false, nlohmann::json::error_handler_t::replace);
   }
   return records;
+} catch (const std::bad_alloc&) {
+  throw BadFormat("memory ran out; split the file, or allow swarmperf more memory");
 }
 
 }  // namespace harness
