@@ -1,5 +1,6 @@
 // export: stored sessions as files of other tools, or exactly as they are in our own JSON.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <memory>
@@ -10,9 +11,13 @@
 #include "harness/config/config.h"
 #include "harness/formats/format.h"
 #include "harness/launches/processes.h"
+#include "harness/output/command_line.h"
+#include "harness/output/number_of.h"
+#include "harness/output/visible.h"
 #include "harness/output/written_file.h"
 #include "harness/sides/arms.h"
 #include "harness/store/carried_code.h"
+#include "harness/store/journal.h"
 #include "harness/store/store.h"
 
 namespace cli::export_verb {
@@ -108,6 +113,22 @@ class Reader {
   std::set<std::string> carrying_;  // builds: each says once in a file what benchmarks run in it
 };
 
+// People take --all for a backup, but a file of sessions has no place for what covers several of them.
+void name_what_is_left_out(Store& store) {
+  const std::pair<std::size_t, const char*> counts[] = {
+      {open_journal(store.path(), Access::read)->ideas().size(), "idea"},
+      {store.history().regressions().size(), "regression"},
+      {store.history().change_points().size(), "change point"},
+      {store.history().scorecards().size(), "scorecard"}};
+  std::vector<std::string> parts;
+  for (const auto& [count, what] : counts) {
+    if (count > 0) parts.push_back(number_of(count, what));
+  }
+  if (parts.empty()) return;
+  fmt::print(stderr, "export: only sessions are written, so this leaves out {}; for a complete backup: {}\n",
+             fmt::join(parts, ", "), visible(command_line({"swarmperf", "db", "copy", store.path(), "backup.db"})));
+}
+
 Exit export_sessions(const Options& options) {
   const ExportFormat* format = nullptr;
   try {
@@ -139,6 +160,7 @@ Exit export_sessions(const Options& options) {
     put(format->write(records));
   }
   if (file) file->done();
+  if (options.all && options.format == "json") name_what_is_left_out(*store);
   return Exit::ok;
 }
 
@@ -154,7 +176,7 @@ VERB("export", "Write results for other tools", [](App app) {
   app.add_option("sessions", options->sessions, "sessions to write: @last, numbers or uuids (default: @last)");
   app.add_option("--format", options->format, format_help() + " (default: json)");
   app.add_option("-o,--out", options->out, "file to write (default: standard output)");
-  app.add_flag("--all", options->all, "write all sessions of the database");
+  app.add_flag("--all", options->all, "write all sessions; for a backup with ideas and regressions, use db copy");
   options->common.add_store(app);
   return [options] { return export_sessions(*options); };
 });

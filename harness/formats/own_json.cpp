@@ -317,7 +317,7 @@ IMPORT({"json", "what swarmperf export --format json writes",
           return looks_like(in.text, '{', {"\"schema\"", "\"sessions\""});
         },
         [](const Input& in) { return read_sessions(in.text); }, [](std::istream& in) { return read_sessions(in); }});
-EXPORT({"json", "all stored data; importing it restores the same sessions",
+EXPORT({"json", "sessions with all their data; importing it restores them",
         [](const std::vector<Record>& records) { return joined(pieces(), records); }, pieces()});
 
 }  // namespace
