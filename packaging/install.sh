@@ -30,6 +30,7 @@ install() {
   command -v xz > /dev/null || fail "xz is needed to unpack the archive; on Debian and Ubuntu it's in the package xz-utils"
 
   mkdir -p "$prefix/bin" "$prefix/share"
+  prefix=$(CDPATH='' cd -- "$prefix" && pwd)
   new=$(mktemp -d "$prefix/share/swarmperf.XXXXXX")
   trap 'rm -rf "$new"' EXIT
   fetch "$from/$archive" "$new/archive" || fail "can't download $from/$archive"
@@ -37,7 +38,8 @@ install() {
   xz -dc "$new/archive" | tar -xf - -C "$new"
   rm -rf "$prefix/share/swarmperf"
   mv "$new"/swarmperf-* "$prefix/share/swarmperf"
-  ln -sf ../share/swarmperf/bin/swarmperf "$prefix/bin/swarmperf"
+  # A relative link would point nowhere if bin is itself a link.
+  ln -sf "$prefix/share/swarmperf/bin/swarmperf" "$prefix/bin/swarmperf"
 
   "$prefix/bin/swarmperf" --version
   case :$PATH: in

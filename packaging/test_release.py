@@ -63,6 +63,16 @@ def test_the_script_installs_the_archive_without_root(packages, tmp_path):
     assert [path.name for path in (home / ".local/share").iterdir()] == ["swarmperf"]
 
 
+def test_the_script_installs_into_a_bin_folder_that_is_a_link(packages, tmp_path):
+    release.write(packages, "")
+    (tmp_path / "tools").mkdir()
+    (tmp_path / "dotfiles/bin").mkdir(parents=True)
+    (tmp_path / "tools/bin").symlink_to("../dotfiles/bin")
+    done = run("sh", packages / "install.sh", "tools", cwd=tmp_path, env={"HOME": str(tmp_path), "PATH": "/usr/bin:/bin"})
+    assert done.returncode == 0 and f'export PATH="{tmp_path}/tools/bin:$PATH"' in done.stdout, done.stderr
+    assert run(tmp_path / "tools/bin/swarmperf", "again").stdout == "called again\n"
+
+
 def test_the_script_refuses_another_archive(packages, tmp_path):
     release.write(packages, "")
     sum_of_it = hashlib.sha256((packages / NAMES[0]).read_bytes()).hexdigest()
