@@ -3,21 +3,16 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/lower_case.h"
 #include "harness/output/rate.h"
 
 namespace harness {
 namespace {
 
-// Google Benchmark's MemoryManager, and the events that --benchmark_perf_counters counts.
-constexpr std::array<std::string_view, 9> costs = {"allocs_per_iter", "max_bytes_used", "total_allocated_bytes",
-                                                   "net_heap_growth", "cycles",         "instructions",
-                                                   "branches",        "page-faults",    "context-switches"};
+// Google Benchmark writes these itself, for a MemoryManager. Any other name, even CYCLES, may be a user's own counter.
+constexpr std::array<std::string_view, 4> costs = {"allocs_per_iter", "max_bytes_used", "total_allocated_bytes",
+                                                   "net_heap_growth"};
 
-bool is_cost(const std::string& metric) {
-  const std::string name = lower_case(metric);
-  return std::find(costs.begin(), costs.end(), name) != costs.end() || name.ends_with("-misses");
-}
+bool is_cost(const std::string& metric) { return std::find(costs.begin(), costs.end(), metric) != costs.end(); }
 
 }  // namespace
 

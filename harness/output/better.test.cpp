@@ -18,11 +18,11 @@ Series counter(const std::string& metric, const std::string& unit = "1") {
 }
 
 TEST(Direction, OfACounterIsKnownByItsNameOrUnitAlone) {
-  for (const char* cost : {"allocs_per_iter", "max_bytes_used", "total_allocated_bytes", "net_heap_growth",
-                           "INSTRUCTIONS", "L1-DCACHE-LOAD-MISSES"})
+  for (const char* cost : {"allocs_per_iter", "max_bytes_used", "total_allocated_bytes", "net_heap_growth"})
     EXPECT_EQ(direction_of(counter(cost)), Better::less) << cost;
   EXPECT_EQ(direction_of(counter("items_per_second", "1/s")), Better::more);
-  EXPECT_EQ(direction_of(counter("errors")), std::nullopt);
+  for (const char* own : {"errors", "CYCLES", "branches", "near-misses"})
+    EXPECT_EQ(direction_of(counter(own)), std::nullopt) << own;
   Series declared = counter("errors");
   declared.judged = true;
   EXPECT_EQ(direction_of(declared), Better::more);
