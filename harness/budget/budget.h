@@ -17,10 +17,10 @@ namespace budget {
 // "< 50 ms", ">= 6x", "70..85 %": bounds in base units; one may be absent.
 struct Target {
   std::optional<double> lo, hi;
-  std::string unit;  // base unit: s, B, 1, share, x, 1/s, B/s, B/h
+  std::string unit;  // base unit: s, B, 1, share, x, 1/s, B/s, B/h, or a suite's own
   std::string text;  // as written
 };
-// Throws Error(usage) on a number without a unit, a unit that is none, or bounds that exclude each other.
+// A plain number has the unit 1. Throws Error(usage) if there's no number or relation, or if the range is empty.
 Target parse_target(const std::string& text, const std::string& what);
 
 struct Budget {

@@ -42,8 +42,7 @@ TEST(Target, ReadsBoundsRangesAndUnits) {
 }
 
 TEST(Target, RefusesWhatIsNone) {
-  for (const char* text :
-       {"", "50 ms", "< 50", "< ms", "< 50 parsecs", "85..70 %", "< 1..2 s", "70.. %", "< nan s", "< inf s"})
+  for (const char* text : {"", "50 ms", "< ms", "< 1,000", "85..70 %", "< 1..2 s", "70.. %", "< nan s", "< inf s"})
     EXPECT_THROW(parse_target(text, "target"), Error) << text;
 }
 

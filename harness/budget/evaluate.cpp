@@ -11,8 +11,10 @@
 
 #include "harness/budget/budget.h"
 #include "harness/budget/places.h"
+#include "harness/budget/target.h"
 #include "harness/output/better.h"
 #include "harness/output/command_line.h"
+#include "harness/output/quantity.h"
 #include "harness/output/text.h"
 #include "harness/stats/level.h"
 #include "harness/stats/summary.h"
@@ -133,8 +135,8 @@ std::string base_unit(const Budget& b, const Series& s) {
 // What is missing of the target, as a number to sort by: positive is missed.
 double shortfall(const Target& t, const Measured& m) {
   double worst = -1;
-  if (t.hi) worst = std::max(worst, *t.hi == 0 ? m.value : m.value / *t.hi - 1);
-  if (t.lo) worst = std::max(worst, *t.lo == 0 ? -m.value : 1 - m.value / *t.lo);
+  if (t.hi) worst = std::max(worst, *t.hi == 0 ? m.value : (m.value - *t.hi) / std::abs(*t.hi));
+  if (t.lo) worst = std::max(worst, *t.lo == 0 ? -m.value : (*t.lo - m.value) / std::abs(*t.lo));
   return worst;
 }
 
@@ -234,7 +236,7 @@ std::string bound_text(const Budget& b, const StoredSeries& s, const std::option
   if (!point) return "";
   const double least = stats::median(point->launches);
   const std::string possible = theirs ? fmt::format("{:.1f} times", stats::median(theirs->launches) / least)
-                                      : harness::with_unit(least, s.series.unit);
+                                      : harness::with_unit(least, harness::shown_unit(s.series));
   return fmt::format("this machine allows {} at best, as {} shows", possible, b.bound);
 }
 
@@ -318,9 +320,25 @@ void add_what_only_fails(const Budget& b, const Sources& sources, const std::set
   }
 }
 
+// Times, sizes and shares are stored in base units. Other numbers keep the unit that their suite gave them.
+Budget in_unit_of_benchmark(Budget b, const Sources& sources) {
+  const auto first = std::find_if(sources.series.begin(), sources.series.end(), [&](const StoredSeries& s) {
+    return fits(b, s.series) && !is_outdated(sources.series, s.series);
+  });
+  if (first == sources.series.end() || first->series.kind != harness::MetricKind::count) return b;
+  if (b.reach) b.reach = in_unit(*b.reach, first->series.unit);
+  if (!b.reach && compared_with(b).empty()) b.target = in_unit(b.target, first->series.unit);
+  return b;
+}
+
+std::string unit_name(const std::string& unit) {
+  return unit == "1" ? "plain numbers" : unit == harness::share_unit ? "%" : unit;
+}
+
 }  // namespace
 
-BudgetResult evaluate(const Budget& b, const Sources& sources) {
+BudgetResult evaluate(const Budget& written, const Sources& sources) {
+  const Budget b = in_unit_of_benchmark(written, sources);
   BudgetResult r;
   r.budget = b.id;
   r.section = b.section;
@@ -353,8 +371,8 @@ BudgetResult evaluate(const Budget& b, const Sources& sources) {
   for (const StoredSeries& s : sources.series) {
     if (!fits(b, s.series) || is_outdated(sources.series, s.series)) continue;
     if (base_unit(b, s.series) != b.target.unit) {
-      r.note = fmt::format("{} is measured in {}, the target is in {}", s.series.benchmark, base_unit(b, s.series),
-                           b.target.unit);
+      r.note = fmt::format("{} is measured in {}, the target is in {}; correct the target's unit", s.series.benchmark,
+                           unit_name(base_unit(b, s.series)), unit_name(b.target.unit));
       return r;
     }
     const std::optional<Point> point = sources.newest(s.id);

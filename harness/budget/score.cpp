@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "harness/budget/target.h"
+
 namespace budget {
 namespace {
 
@@ -28,6 +30,9 @@ double metric_score(const Target& t, double value) {
     const double outside = value < *t.lo ? *t.lo - value : value > *t.hi ? value - *t.hi : 0;
     return 100 * std::clamp(1 - outside / (*t.hi - *t.lo), 0.0, 1.0);
   }
+  // A missed negative limit is scored as its mirror image: -4 instead of -2 or more is half of it.
+  if (t.hi && *t.hi < 0) return metric_score({-*t.hi, std::nullopt, t.unit, t.text}, -value);
+  if (t.lo && *t.lo < 0) return metric_score({std::nullopt, -*t.lo, t.unit, t.text}, -value);
   if (t.hi) return value <= *t.hi ? 100 : 100 * std::clamp(*t.hi / value, 0.0, 1.0);
   return value >= *t.lo ? 100 : 100 * std::clamp(value / *t.lo, 0.0, 1.0);
 }
@@ -42,8 +47,9 @@ std::vector<MetricValue> metrics_of(std::span<const Budget> budgets, std::span<c
     for (std::size_t i = 0; i < budgets.size(); ++i) {
       if (budgets[i].group != group) continue;
       const std::optional<double>& value = results[i].farthest ? results[i].farthest : results[i].value;
-      MetricValue m{group, budgets[i].id, budgets[i].target.unit, value, std::nullopt, results[i].note};
-      if (m.value) m.score = metric_score(budgets[i].target, *m.value);
+      const Target target = in_unit(budgets[i].target, results[i].unit);
+      MetricValue m{group, budgets[i].id, target.unit, value, std::nullopt, results[i].note};
+      if (m.value) m.score = metric_score(target, *m.value);
       out.push_back(std::move(m));
     }
   }

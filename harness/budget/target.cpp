@@ -1,7 +1,10 @@
 // Targets as the strategy writes them. Sizes count in 1024 where they say KiB and MiB, in 1000 where they say KB and
 // MB.
+#include "harness/budget/target.h"
+
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cmath>
 #include <cstdlib>
 #include <map>
@@ -31,7 +34,8 @@ const std::map<std::string, Unit> units = {
 
 Target parse_target(const std::string& text, const std::string& what) {
   const auto fail = [&](const std::string& why) {
-    return Error(Exit::usage, fmt::format("{} '{}': {}; write it as < 50 ms, >= 6x or 70..85 %", what, text, why));
+    return Error(Exit::usage,
+                 fmt::format("{} '{}': {}; write it as < 50 ms, >= 6x, 70..85 % or < 0.5", what, text, why));
   };
   std::size_t at = text.find_first_not_of("<>= ");
   if (at == std::string::npos) throw fail("no number");
@@ -53,16 +57,34 @@ Target parse_target(const std::string& text, const std::string& what) {
     second = number();
   }
   at = std::min(text.find_first_not_of(' ', at), text.size());
-  const auto unit = units.find(text.substr(at));
-  if (unit == units.end()) throw fail(at == text.size() ? "no unit" : "unknown unit '" + text.substr(at) + "'");
+  const std::string written = text.substr(at, text.find_last_not_of(' ') + 1 - std::min(at, text.size()));
+  const auto known = units.find(written);
+  // Any other word may be a suite's own unit, but ",000" is the rest of a number.
+  if (known == units.end() && written.find_first_of("0123456789.,'_+-<>=") == 0 && !written.starts_with("1/"))
+    throw fail("'" + written + "' is not a unit");
+  const double scale = known == units.end() ? 1 : known->second.scale;
   Target target;
-  target.unit = unit->second.base;
+  target.unit = known != units.end() ? known->second.base : written.empty() ? "1" : written;
   target.text = text;
   if (range && !relation.empty()) throw fail("a range has no < or >");
   if (range ? first >= second : false) throw fail("the range is empty");
-  if (range || relation == ">" || relation == ">=") target.lo = first * unit->second.scale;
-  if (range || relation == "<" || relation == "<=") target.hi = second * unit->second.scale;
+  if (range || relation == ">" || relation == ">=") target.lo = first * scale;
+  if (range || relation == "<" || relation == "<=") target.hi = second * scale;
   if (!target.lo && !target.hi) throw fail("no < or >");
+  return target;
+}
+
+Target in_unit(Target target, const std::string& unit) {
+  const std::size_t end = target.text.find_last_not_of(' ') + 1;
+  const std::string_view text = std::string_view(target.text).substr(0, end);
+  const bool is_plain = target.unit == "1" && !text.ends_with("pieces");
+  const auto known = units.find(unit);
+  const bool is_multiple = known != units.end() && known->second.base == target.unit;
+  if (unit.empty() || (!is_plain && !is_multiple)) return target;
+  for (std::optional<double>* bound : {&target.lo, &target.hi}) {
+    if (*bound && !is_plain) **bound /= known->second.scale;
+  }
+  target.unit = unit;
   return target;
 }
 

@@ -17,6 +17,7 @@
 #include "harness/config/config.h"
 #include "harness/notices.h"
 #include "harness/output/json.h"
+#include "harness/output/quantity.h"
 #include "harness/output/rate.h"
 #include "harness/output/text.h"
 #include "harness/output/visible.h"
@@ -58,7 +59,7 @@ void print_text(const ComparedRuns& c) {
     const bool is_known = std::isfinite(r.change.lo) || std::isfinite(r.change.hi) || r.change.lo == r.change.hi;
     rows.push_back(
         {s.benchmark + (metrics[key_of(r)] > 1 ? " [" + metric_of(s) + "]" : ""), s.impl == own_impl ? "" : s.impl,
-         s.lane, with_unit(r.base.median, s.unit), with_unit(r.head.median, s.unit),
+         s.lane, with_unit(r.base.median, shown_unit(s)), with_unit(r.head.median, shown_unit(s)),
          std::isfinite(r.change.estimate) ? change_text(r.change.estimate, s, r.base.median) : "-",
          is_known ? fmt::format("[{}, {}]", bound(turned ? r.change.hi : r.change.lo),
                                 bound(turned ? r.change.lo : r.change.hi))

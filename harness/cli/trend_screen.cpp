@@ -46,7 +46,8 @@ Row row_of(const Standing& s, const TrendScreen& screen, bool has_lanes) {
   const double base = reference.empty() ? s.before.value_or(0) : 0;
   const auto change = [&](double size) { return change_text(size, series, base); };
   const auto level = [&](double value) {
-    return reference.empty() ? quantity(value, series.unit) : Quantity{fmt::format("{:.4g}", value), " x " + reference};
+    return reference.empty() ? quantity(value, shown_unit(series))
+                             : Quantity{fmt::format("{:.4g}", value), " x " + reference};
   };
   Row row;
   row.direction = !direction_of(series) ? Direction::none : s.size > 0 ? Direction::worse : Direction::better;

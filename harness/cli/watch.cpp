@@ -15,6 +15,7 @@
 #include "harness/config/policy.h"
 #include "harness/output/json.h"
 #include "harness/output/number_of.h"
+#include "harness/output/quantity.h"
 #include "harness/output/rate.h"
 #include "harness/output/text.h"
 #include "harness/output/visible.h"
@@ -195,7 +196,7 @@ nlohmann::json measurement(const Common& common) {
     if (is_comparison(seen.session)) {
       for (const auto& [v, is_open] : seen.compared) {
         const auto value = [&, &of = v](const std::optional<double>& x) {
-          return x ? with_unit(*x, of.series.unit) : "";
+          return x ? with_unit(*x, shown_unit(of.series)) : "";
         };
         rows.push_back({v.series.benchmark, v.series.lane, value(v.base_median), value(v.head_median),
                         v.change ? change_text(*v.change, v) : "", std::to_string(v.pairs)});
@@ -207,7 +208,7 @@ nlohmann::json measurement(const Common& common) {
     for (const SeriesSummary& s : summarise(seen.launches)) {
       if (!s.series.primary && s.series.mode != Mode::insn) continue;
       const std::string impl = s.series.impl == own_impl ? "" : s.series.impl + ", ";
-      const auto value = [&](double x) { return with_unit(x, s.series.unit); };
+      const auto value = [&](double x) { return with_unit(x, shown_unit(s.series)); };
       rows.push_back({s.series.benchmark, impl + s.series.lane, value(s.median),
                       s.interval ? fmt::format("{} to {}", value(s.interval->lo), value(s.interval->hi)) : "",
                       std::to_string(s.per_launch.size())});

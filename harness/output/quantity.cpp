@@ -13,12 +13,19 @@ namespace {
 
 constexpr double most_told_as_percent = 100;  // times as much, or as little
 
-// Four significant digits without an exponent.
+// About four significant digits. Only values below 0.0001 get an exponent.
 std::string digits(double value) {
   if (value == 0) return "0";
   const double size = std::abs(value);
+  if (size < 0.1) return fmt::format("{:.4g}", value);
   const int decimals = size >= 1000 ? 0 : size >= 100 ? 1 : size >= 10 ? 2 : 3;
   return fmt::format("{:.{}f}", value, decimals);
+}
+
+// An availability of 99.999 % isn't 100 %, so the last tenth of a point gets more digits.
+std::string percent_digits(double percent) {
+  if (std::abs(percent) >= 1000) return digits(percent);
+  return fmt::format("{:.{}g}", percent, percent > 99.9 && percent < 100 ? 7 : 4);
 }
 
 // Such as instructions: what stands apart from a number and from its k or M.
@@ -51,6 +58,7 @@ bool utf8_locale() {
 
 UnitScale scale_of(double value, const std::string& unit, bool utf8) {
   const double size = std::abs(value);
+  if (unit == share_unit) return {100, 1, " %"};
   if (unit == "s") {
     if (size < 1e-6) return {1e9, 1, " ns"};
     if (size < 1e-3) return {1e6, 1, utf8 ? " µs" : " us"};
@@ -77,6 +85,7 @@ UnitScale scale_of(double value, const std::string& unit, bool utf8) {
 Quantity quantity(double value, const std::string& unit, bool utf8) {
   const UnitScale scale = scale_of(value, unit, utf8);
   if (unit == "B" && scale.by == 1) return {fmt::format("{}", std::llround(value)), scale.unit};
+  if (unit == share_unit) return {percent_digits(value * scale.times), scale.unit};
   return {digits(value * scale.times / scale.by), scale.unit};
 }
 
@@ -92,6 +101,8 @@ Quantity change_quantity(double change, const Series& series, double base) {
     return {fmt::format("{:+.1f}", points == 0 || std::abs(points) < 0.05 ? 0.0 : points), " %"};
   }
   if (!is_word(series.unit)) return {fmt::format("{:+g}", change)};
+  if (series.unit != "instructions" && series.mode == Mode::time)
+    return {fmt::format("{:+.4g}", change == 0 ? 0.0 : change), " " + series.unit};
   const double hundredths = std::round(100 * change) / 100;  // of one instruction: what tells nothing is left out
   return {fmt::format("{:+.4g}", hundredths == 0 ? 0.0 : hundredths), " " + series.unit};
 }

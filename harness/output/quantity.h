@@ -26,6 +26,12 @@ struct UnitScale {
 };
 UnitScale scale_of(double value, const std::string& unit, bool utf8 = utf8_locale());
 
+// Returns the unit to pass to quantity(). Shares are stored with the unit "1", but are shown as percentages.
+inline constexpr const char* share_unit = "share";
+inline std::string shown_unit(const Series& s) {
+  return s.kind == MetricKind::share && s.unit == "1" ? share_unit : s.unit;
+}
+
 // 4.128e-7 s is 412.8 ns; 2097152 B is 2.000 MiB.
 Quantity quantity(double value, const std::string& unit, bool utf8 = utf8_locale());
 

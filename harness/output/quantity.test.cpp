@@ -30,5 +30,25 @@ TEST(Interval, IsUnknownWhereNeitherEndIs) {
   EXPECT_EQ(interval_text(v), "exact");
 }
 
+TEST(Quantity, KeepsTheDigitsOfSmallNumbers) {
+  EXPECT_EQ(with_unit(0.00012, "1"), "0.00012");
+  EXPECT_EQ(with_unit(-0.012345678, "1"), "-0.01235");
+  EXPECT_EQ(with_unit(2.4e-9, "1"), "2.4e-09");
+  EXPECT_EQ(with_unit(0.5, "1"), "0.500");
+  Series loss;
+  loss.kind = MetricKind::count;
+  loss.unit = "nats/token";
+  EXPECT_EQ(change_text(0.00012, loss), "+0.00012 nats/token");
+}
+
+TEST(Quantity, OfAShareIsAPercentage) {
+  Series accuracy;
+  accuracy.kind = MetricKind::share;
+  accuracy.unit = "1";
+  EXPECT_EQ(with_unit(0.935, shown_unit(accuracy)), "93.5 %");
+  EXPECT_EQ(with_unit(0.99999, shown_unit(accuracy)), "99.999 %");
+  EXPECT_EQ(with_unit(1, shown_unit(accuracy)), "100 %");
+}
+
 }  // namespace
 }  // namespace harness

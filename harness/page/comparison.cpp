@@ -54,7 +54,7 @@ json result_of(const Verdict& v, const Subject& subject) {
   const double base = v.base_median.value_or(0);
   const bool is_percent = is_in_percent(v.series, base),
              is_changed = word == Shown::slower || word == Shown::faster || word == Shown::acknowledged;
-  const auto value = [&](const std::optional<double>& x) { return x ? value_text(*x, v.series.unit) : ""; };
+  const auto value = [&](const std::optional<double>& x) { return x ? value_text(*x, shown_unit(v.series)) : ""; };
   json out = named(v.series, subject);
   out.update({{"word", word == Shown::acknowledged ? "accepted" : text_of(word)},
               {"sign", sign.substr(0, sign.find(' '))},
@@ -94,7 +94,7 @@ void add_pairs(const Verdict& v, const Pairs& pairs, json& out) {
   if (v.confirmed.value_or(false)) out["count"] = contrast->base.size();
   std::vector<double> both = contrast->base;
   both.insert(both.end(), contrast->head.begin(), contrast->head.end());
-  const Digits digits(both, v.series.unit);
+  const Digits digits(both, shown_unit(v.series));
   json launches = {{"before", digits.all(contrast->base)}, {"after", digits.all(contrast->head)}};
   digits.describe(launches);
   out["launches"] = std::move(launches);

@@ -11,7 +11,7 @@ namespace page {
 using nlohmann::json;
 
 Digits::Digits(std::span<const double> values, const std::string& unit) {
-  constexpr int shown = 4, most_decimals = 6;
+  constexpr int shown = 4, most_decimals = 12;
   std::vector<double> sizes;
   for (const double value : values) {
     if (std::isfinite(value) && value != 0) sizes.push_back(std::abs(value));

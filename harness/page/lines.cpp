@@ -73,8 +73,8 @@ json change_of(const ChangePoint& c, const SeriesHistory& h, const Runs& runs, c
           {"before", is_absolute ? digits.of(c.before) : json(nullptr)},
           {"after", is_absolute ? digits.of(c.after) : json(nullptr)},
           {"words", is_spread ? text
-                              : fmt::format("{}: {} → {}", text, level_text(c.before, c.reference, series.unit),
-                                            level_text(c.after, c.reference, series.unit))}};
+                              : fmt::format("{}: {} → {}", text, level_text(c.before, c.reference, shown_unit(series)),
+                                            level_text(c.after, c.reference, shown_unit(series)))}};
 }
 
 // Whether a change is told in per cent of the old value, as for times and rates. Those of shares and counts are told as
@@ -114,10 +114,10 @@ json chart_of(std::vector<const SeriesHistory*> histories, const Subject& subjec
   });
   const SeriesHistory& newest = *histories.back();
   const Series& series = newest.stored.series;
-  const Digits digits(all, series.unit);
+  const Digits digits(all, shown_unit(series));
   const std::vector<double> values = medians_of(newest);
   json out = {{"better", direction_of(series) ? json(series.better) : json("")},
-              {"value", value_text(values.back(), series.unit)},
+              {"value", value_text(values.back(), shown_unit(series))},
               {"noise", noise_of(values, series)},
               {"lines", json::array()},
               {"changes", json::array()}};

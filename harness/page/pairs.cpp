@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "harness/output/better.h"
+#include "harness/output/quantity.h"
 #include "harness/output/rate.h"
 #include "harness/output/visible.h"
 #include "harness/page/cells.h"
@@ -92,8 +93,8 @@ json Pairs::metrics(const Verdict& v) const {
     const Series series = with_direction(s);
     const double change =
         base == head ? 0 : stats::difference(base, head, stats::scale_of(series.kind), series.better == Better::more);
-    out.push_back({visible(s.metric == "time" ? s.clock + " time" : s.metric), value_text(base, s.unit),
-                   value_text(head, s.unit), std::isfinite(change) ? change_text(change, series, base) : ""});
+    out.push_back({visible(s.metric == "time" ? s.clock + " time" : s.metric), value_text(base, shown_unit(s)),
+                   value_text(head, shown_unit(s)), std::isfinite(change) ? change_text(change, series, base) : ""});
   }
   return out;
 }

@@ -1,6 +1,7 @@
 // Every process of the newest run: how far each one is from the median, which shows at a glance how steady a benchmark
 // is.
 
+#include "harness/output/quantity.h"
 #include "harness/page/cells.h"
 #include "harness/page/digits.h"
 #include "harness/page/parts.h"
@@ -24,7 +25,7 @@ void add_processes(const Subject& subject, json& page) {
     for (const double value : s.per_launch) one["pairs"].push_back(apart(value));
     one["low"] = s.interval ? apart(s.interval->lo) : json(nullptr);
     one["high"] = s.interval ? apart(s.interval->hi) : json(nullptr);
-    const Digits digits(s.per_launch, s.series.unit);
+    const Digits digits(s.per_launch, shown_unit(s.series));
     values["before"] = json::array();
     values["after"] = digits.all(s.per_launch);
     digits.describe(values);

@@ -113,7 +113,7 @@ class Histories {
 };
 
 std::string end_text(const Standing& s, const std::optional<double>& level) {
-  return level ? level_text(*level, s.history->reference, s.history->stored.series.unit) : "";
+  return level ? level_text(*level, s.history->reference, shown_unit(s.history->stored.series)) : "";
 }
 
 trend::BlockName name_of(const Block& block, const Subject& subject) {

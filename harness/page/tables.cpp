@@ -34,7 +34,8 @@ json spread_cell(double share) { return share > 0 ? cell(percent(share), share) 
 
 std::string interval_of(const SeriesSummary& s) {
   if (!s.interval) return "";
-  return joined(quantity(s.interval->lo, s.series.unit, true), " to ", quantity(s.interval->hi, s.series.unit, true));
+  return joined(quantity(s.interval->lo, shown_unit(s.series), true), " to ",
+                quantity(s.interval->hi, shown_unit(s.series), true));
 }
 
 // As a person counts: agents=5 before agents=10, and own code before others'.
@@ -75,7 +76,7 @@ void add_earlier(const Subject& subject, json& page) {
       const Series& s = row->head.series;
       const double was = row->base.median, is = row->head.median, change = row->change.estimate;
       table.rows.push_back({name_cell(s), cell(change_text(change, s, was), change, tone),
-                            value_text(was, s.unit) + " → " + value_text(is, s.unit), about(s, subject)});
+                            value_text(was, shown_unit(s)) + " → " + value_text(is, shown_unit(s)), about(s, subject)});
     }
   }
   add_table(page, std::move(table), "swarmperf compare");
@@ -113,11 +114,11 @@ void add_values(const Subject& subject, json& page) {
             : stats::difference(known->second, s.median, stats::scale_of(series.kind), series.better == Better::more);
     table.rows.push_back(
         {name_cell(series), visible(series.lane + (series.impl == own_impl ? "" : ", " + series.impl)),
-         visible(series.primary ? "" : series.metric), cell(value_text(s.median, series.unit), s.median),
+         visible(series.primary ? "" : series.metric), cell(value_text(s.median, shown_unit(series)), s.median),
          interval_of(s), spread_cell(s.between), spread_cell(s.within),
          s.items_per_s ? cell(value_text(*s.items_per_s, "1/s"), s.items_per_s) : json(""),
          cell(std::to_string(s.per_launch.size()), double(s.per_launch.size())),
-         has_before ? cell(value_text(known->second, series.unit), known->second) : json(""),
+         has_before ? cell(value_text(known->second, shown_unit(series)), known->second) : json(""),
          has_before && std::isfinite(change) ? cell(change_text(change, series, known->second), change) : json("")});
   }
   table.note = number_of(names.size(), "benchmark");
@@ -222,8 +223,8 @@ void add_memory(const Subject& subject, json& page) {
   for (const SeriesSummary& s : values_of(subject.run->launches)) {
     const std::string place = visible(s.series.lane + (s.series.impl == own_impl ? "" : ", " + s.series.impl));
     if (s.series.kind == MetricKind::bytes)
-      table.rows.push_back(
-          {name_cell(s.series), place, visible(s.series.metric), cell(value_text(s.median, s.series.unit), s.median)});
+      table.rows.push_back({name_cell(s.series), place, visible(s.series.metric),
+                            cell(value_text(s.median, shown_unit(s.series)), s.median)});
     if (s.series.primary && s.peak_rss_bytes > 0)
       table.rows.push_back({name_cell(s.series), place, "peak memory of its process",
                             cell(value_text(double(s.peak_rss_bytes), "B"), double(s.peak_rss_bytes))});

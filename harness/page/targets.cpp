@@ -7,6 +7,7 @@
 #include "harness/budget/places.h"
 #include "harness/budget/reached.h"
 #include "harness/budget/scorecard.h"
+#include "harness/budget/target.h"
 #include "harness/error.h"
 #include "harness/output/visible.h"
 #include "harness/page/cells.h"
@@ -21,7 +22,7 @@ using budget::Budget;
 
 // How many times better than its target a value is: 0.1 is ten times worse.
 json times_better(const budget::Target& target, const BudgetResult& r) {
-  if (!r.value) return nullptr;
+  if (!r.value || target.lo.value_or(0) < 0 || target.hi.value_or(0) < 0) return nullptr;
   const double value = *r.value;
   if (target.lo && value < *target.lo) return rounded(value / *target.lo);
   if (target.hi && value > *target.hi) return rounded(*target.hi / value);
@@ -44,7 +45,7 @@ json result_of(const Budget& b, const BudgetResult& r) {
           {"target", visible(r.target)},
           {"status", r.status},
           {"tier", r.tier},
-          {"times", times_better(b.target, r)},
+          {"times", times_better(budget::in_unit(b.target, r.unit), r)},
           {"benchmark", visible(r.benchmark)},
           {"note", visible(r.note)},
           {"advice", visible(with_code(screens::advice(b, r)))}};
@@ -61,7 +62,7 @@ std::optional<Limit> limit_of(const Budget& b, const BudgetResult& r) {
   const bool is_absolute =
       b.metric.empty() && budget::compared_with(b).empty() && !b.reach && b.target.hi && !b.target.lo;
   if (!r.value || !is_absolute || space == std::string::npos) return std::nullopt;
-  return Limit{r.benchmark.substr(0, space), r.benchmark.substr(space + 1), *b.target.hi,
+  return Limit{r.benchmark.substr(0, space), r.benchmark.substr(space + 1), *budget::in_unit(b.target, r.unit).hi,
                "target " + visible(r.target)};
 }
 

@@ -9,8 +9,10 @@
 
 #include "harness/budget/budget.h"
 #include "harness/budget/reached.h"
+#include "harness/budget/target.h"
 #include "harness/output/command_line.h"
 #include "harness/output/number_of.h"
+#include "harness/output/quantity.h"
 #include "harness/output/rate.h"
 #include "harness/output/text.h"
 #include "harness/output/visible.h"
@@ -53,7 +55,7 @@ std::string findings_text(std::vector<Finding> findings, const Room& room) {
 
 // How many times worse than its target it is.
 double times_off(const BudgetResult* r) {
-  const budget::Target target = budget::parse_target(r->target, r->title);
+  const budget::Target target = budget::in_unit(budget::parse_target(r->target, r->title), r->unit);
   if (target.hi && *r->value > *target.hi) return *r->value / *target.hi;
   return target.lo ? *target.lo / *r->value : 1;
 }
@@ -85,7 +87,7 @@ std::string changes_text(const RunContext& context, const Room& room) {
     for (const ComparedSeries* row : std::span(found).first(std::min(found.size(), room.rows))) {
       const Series& s = row->head.series;
       rows.push_back({coloured(verdict_word(text_of(way)), direction), s.benchmark, s.impl == own_impl ? "" : s.impl,
-                      s.lane, with_unit(row->base.median, s.unit), with_unit(row->head.median, s.unit),
+                      s.lane, with_unit(row->base.median, shown_unit(s)), with_unit(row->head.median, shown_unit(s)),
                       change_text(row->change.estimate, s, row->base.median)});
     }
   }

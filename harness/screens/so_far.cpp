@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "harness/gate/verdict.h"
+#include "harness/output/quantity.h"
 #include "harness/output/rate.h"
 #include "harness/output/text.h"
 #include "harness/session/control_session.h"
@@ -82,7 +83,7 @@ std::string so_far_table(const std::vector<SoFar>& rows) {
                      : v.verdict == VerdictKind::faster ? Direction::better
                                                         : Direction::none;
     const auto value = [&](const std::optional<double>& x) {
-      return x ? with_unit(*x, v.series.unit) : std::string("-");
+      return x ? with_unit(*x, shown_unit(v.series)) : std::string("-");
     };
     cells.push_back({row.is_open ? "..." : coloured(verdict_word(shown_as(v)), way),
                      v.series.benchmark + (v.series.impl == own_impl ? "" : " (" + v.series.impl + ")"), v.series.lane,

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/output/quantity.h"
 #include "harness/output/text.h"
 
 namespace screens {
@@ -13,7 +14,7 @@ std::string summary_table(const std::vector<SeriesSummary>& summaries) {
   for (const SeriesSummary& s : summaries) {
     const bool counted = s.series.mode == Mode::insn;
     if (!s.series.primary && !counted) continue;
-    const auto value = [&](double x) { return with_unit(x, s.series.unit); };
+    const auto value = [&](double x) { return with_unit(x, shown_unit(s.series)); };
     rows.push_back({s.series.benchmark, s.series.impl == own_impl ? "" : s.series.impl, s.series.lane, value(s.median),
                     s.series.exact && s.between == 0 ? "exact"
                     : s.interval ? fmt::format("[{}, {}]", value(s.interval->lo), value(s.interval->hi))

@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "harness/output/quantity.h"
 #include "harness/output/rate.h"
 #include "harness/output/text.h"
 
@@ -13,7 +14,7 @@ void VersionsTable::add(std::size_t version, const Series& series, std::optional
                         std::optional<double> change) {
   Row& row = rows_[{series.benchmark, series.impl, series.lane}][series.metric];
   row.changes.resize(versions_.size());
-  if (base && row.base.empty()) row.base = with_unit(*base, series.unit);
+  if (base && row.base.empty()) row.base = with_unit(*base, shown_unit(series));
   const bool has_size = change && std::isfinite(*change);
   const Direction direction = word == Shown::slower || word == Shown::failed ? Direction::worse
                               : word == Shown::faster                        ? Direction::better

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/notices.h"
+#include "harness/output/quantity.h"
 #include "harness/output/rate.h"
 #include "harness/output/text.h"
 #include "harness/refs/builder.h"
@@ -24,8 +25,8 @@ std::string release_ref(const std::string& wanted, const Build& base, const std:
 
 std::string change_of(const Verdict& v) {
   if (v.change) return change_text(*v.change, v) + " " + interval_text(v);
-  return fmt::format("from {} to {}", with_unit(v.base_median.value_or(0), v.series.unit),
-                     with_unit(v.head_median.value_or(0), v.series.unit));
+  return fmt::format("from {} to {}", with_unit(v.base_median.value_or(0), shown_unit(v.series)),
+                     with_unit(v.head_median.value_or(0), shown_unit(v.series)));
 }
 
 bool is_in_both(const Verdict& v) {

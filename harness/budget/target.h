@@ -1,0 +1,14 @@
+// Converts a target to the unit of a suite's own number, such as a loss or tokens/s.
+#pragma once
+
+#include <string>
+
+#include "harness/budget/budget.h"
+
+namespace budget {
+
+// A number that's stored in `unit` as the suite printed it, such as "MB", can be held to "< 2 GB" or to a plain "<
+// 900". Returns the target unchanged if it's in another kind of unit.
+Target in_unit(Target target, const std::string& unit);
+
+}  // namespace budget
