@@ -104,6 +104,29 @@ def test_an_idea_must_not_make_another_number_worse(trained):
                         "also     train/speed is 3.0 % lower, which is within its tolerance\n")
 
 
+def test_a_corrected_direction_or_unit_gets_advice_that_works(trained):
+    exact = BENCH_TOML + "exact = true\n"
+    trained.write(bench_dot_toml=exact + 'better = "less"\n')
+    assert trained.call("run", "-q").code == 0
+    for correction in 'better = "more"\n', 'better = "less"\nunit = "%"\n':
+        trained.write(bench_dot_toml=exact + correction)
+        refused = trained.call("run", "-q")
+        assert refused.code == 2 and "Give the suite another name in bench.toml" in refused.err, refused.out + refused.err
+    trained.write(bench_dot_toml=exact.replace('"train"', '"accuracy"') + 'better = "more"\nunit = "%"\n')
+    renamed = trained.call("run", "-q")
+    assert renamed.code == 0 and "2.5 %" in renamed.out, renamed.out + renamed.err
+
+
+def test_an_export_of_all_sessions_says_that_it_has_no_ideas(trained):
+    trained.write(bench_dot_toml=BENCH_TOML + 'better = "less"\nexact = true\n')
+    trained.commit("less is better")
+    assert trained.call("run", "-q").code == 0 and trained.call("export", "--all").err == ""
+    trained.write(train_dot_sh="echo METRIC loss=2.5; true\n")
+    trained.call("try", "-q")
+    exported = trained.call("export", "--all")
+    assert exported.code == 0 and "leaves out 1 idea" in exported.err and "swarmperf db copy" in exported.err, exported.err
+
+
 def test_init_sees_that_a_script_prints_numbers(theirs):
     theirs.write(train_dot_sh="echo METRIC loss=2.5\n")
     theirs.commit("a script")

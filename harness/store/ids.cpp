@@ -4,12 +4,22 @@
 
 namespace harness {
 
-Error two_units(const std::string& series, const std::string& now, const std::string& before) {
+namespace {
+
+// The lane of suites that print their numbers, or are timed as a whole. They can't declare a version.
+constexpr std::string_view lane_of_programs = "process";
+
+Error changed_unit(const std::string& series, const std::string& now, const std::string& before, const char* remedy) {
   return {Exit::usage,
-          fmt::format(
-              "{}: this result is {}, but the stored ones are {}; the unit and direction of a metric cannot change. "
-              "Nothing was stored. Give the benchmark another name or version, or use another database",
-              series, now, before)};
+          fmt::format("{}: this result is {}, but the stored ones are {}; the unit and direction of a metric cannot "
+                      "change. Nothing was stored. {}, or use another database",
+                      series, now, before, remedy)};
+}
+
+}  // namespace
+
+Error two_units(const std::string& series, const std::string& now, const std::string& before) {
+  return changed_unit(series, now, before, "Give the benchmark another name or version");
 }
 
 std::string unit_text(const std::string& kind, const std::string& unit, const std::string& better) {
@@ -82,13 +92,20 @@ std::int64_t Ids::series(const Series& s, const std::string& machine_class) {
 
 // As long as nobody says which way is better, a series has no direction.
 void Ids::refuse_turned(std::int64_t id, const Series& s) {
-  SQLite::Statement& row = connection_.query("SELECT better FROM series WHERE id = ? AND judged", id);
-  const std::string before = row.executeStep() ? text(row.getColumn(0)) : s.better.text();
+  SQLite::Statement& row = connection_.query(
+      "SELECT kind, unit, iif(judged AND ?2, better, ?3) FROM series WHERE id = ?1", id, s.judged, s.better);
+  row.executeStep();
+  const std::string now = unit_text(s.kind, s.unit, s.better);
+  const std::string before = unit_text(text(row.getColumn(0)), text(row.getColumn(1)), text(row.getColumn(2)));
+  const bool is_turned = text(row.getColumn(2)) != s.better.text();
   row.tryReset();
-  if (before == s.better.text()) return;
+  // A plain number and a percentage have the same metric and unit, but the percentage is stored as a share of 1.
+  const bool is_printed = s.lane == lane_of_programs && s.primary;
+  if (is_printed ? before == now : !is_turned) return;
   labels_.erase(id);
-  throw two_units(s.metric + " of " + s.benchmark, unit_text(s.kind, s.unit, s.better),
-                  unit_text(s.kind, s.unit, before));
+  const std::string series = s.metric + " of " + s.benchmark;
+  if (!is_printed) throw two_units(series, now, before);
+  throw changed_unit(series, now, before, "Give the suite another name in bench.toml, which begins a new history");
 }
 
 std::int64_t Ids::measured(const Series& s, const std::string& machine_class) {
@@ -96,7 +113,7 @@ std::int64_t Ids::measured(const Series& s, const std::string& machine_class) {
   const std::array<int, 3> now = {s.primary ? 1 : 0, s.exact ? 1 : 0, s.judged ? 1 : 0};
   const auto [stored, fresh] = labels_.try_emplace(id, now);
   if (!fresh && stored->second == now) return id;
-  if (fresh && s.judged) refuse_turned(id, s);
+  if (fresh && (s.judged || s.lane == lane_of_programs)) refuse_turned(id, s);
   connection_.run(
       "UPDATE series SET better = iif(judged, better, ?5), is_primary = ?1, exact = ?2, judged = ?3 WHERE id = ?4 AND "
       "(is_primary, exact, judged) <> (?1, ?2, ?3)",
