@@ -28,7 +28,8 @@ END_TO_END, OTHER_PYTHON = "python end-to-end", "python"
 NO_TIME = "no time was left; scripts/test runs all"  # as harness/e2e/conftest.py says it
 SECONDS_OF_CHANGED = 75  # to begin end-to-end tests; what was begun ends within two minutes
 TRIED_AGAIN_MAX = 5  # failed tests of a runner: more of them are no chance
-SECONDS_MAX = 1500  # for one runner, or the modules; what hangs must not hang the pipeline
+MEASURES = "[ MEASURES ]"  # harness/measuring.test.h prints this
+SECONDS_MAX = 3000  # for one runner, or the modules, on a slow machine; what hangs must not hang the pipeline
 # They take longest, so they begin first: otherwise one core waits for the last of them.
 LONGEST = ["packaging/test_install.py", "harness/e2e/test_unchanged.py", "harness/e2e/test_counts.py", "harness/e2e/test_gate.py",
            "harness/e2e/test_init.py", "harness/e2e/test_init_languages.py", "harness/e2e/test_growth.py", "harness/e2e/test_profile.py"]
@@ -42,6 +43,7 @@ class Outcome:
     failed: list[str] = field(default_factory=list)
     skipped: list[str] = field(default_factory=list)
     second_try: list[str] = field(default_factory=list)  # failed first and passed then; they count as passed
+    measuring: list[str] = field(default_factory=list)  # These failed, and are marked as depending on real times.
 
     @property
     def total(self) -> int:
@@ -65,6 +67,8 @@ def read_junit(text: str) -> Outcome:
         skipped = case.find("skipped")
         if case.find("failure") is not None or case.find("error") is not None:
             outcome.failed.append(name)
+            if case.find("properties/property[@name='measures']") is not None or MEASURES in (case.findtext("system-out") or ""):
+                outcome.measuring.append(name)
         elif skipped is not None or case.get("status") in ("disabled", "notrun"):
             # ctest only knows that a test skipped itself; GoogleTest's own line says why.
             why = re.search(r": Skipped\n(.+)", case.findtext("system-out") or "")
@@ -112,10 +116,9 @@ def run(name: str, command: list[str], read, result: Path | None = None) -> Outc
 
 
 def try_again(first: Outcome, start: Callable[[], Outcome]) -> Outcome:
-    """The end-to-end tests measure, and the sessions answer by chance within their error rates; the C++ tests wait for servers
-    and processes that a busy machine may hold up. So a few that fail run once more, alone; the summary names those that pass then."""
-    is_whole = first.passed > 0  # otherwise the runner itself failed, and knows no tests to try again
-    if not is_whole or not 0 < len(first.failed) <= TRIED_AGAIN_MAX:
+    """A test that measures real times fails by chance now and then, so a few of them run once more, alone; the summary names those
+    that pass then. Any other failure may be a race, and stands."""
+    if not first.failed or len(first.failed) > TRIED_AGAIN_MAX or sorted(first.failed) != sorted(first.measuring):
         return first
     second = start()
     passed = [name for name in first.failed if name not in second.failed] if second.passed else []

@@ -72,15 +72,24 @@ def test_a_runner_that_does_not_exist_has_failed():
     assert len(run_tests.run("x", ["/no/such/runner"], run_tests.read_tap).failed) == 1
 
 
-def test_a_few_failed_ones_are_tried_again_and_named():
-    again = run_tests.try_again(Outcome(5, ["a", "b"], ["c"]), lambda: Outcome(1, ["b"]))
+def test_a_few_failed_ones_that_measure_are_tried_again_and_named():
+    again = run_tests.try_again(Outcome(5, ["a", "b"], ["c"], measuring=["a", "b"]), lambda: Outcome(1, ["b"]))
     assert (again.passed, again.failed, again.skipped, again.second_try) == (6, ["b"], ["c"], ["a"])
     assert run_tests.summary([again]) == ("passed at the second try: a\nfailed: b\nskipped: c\n6 passed, 1 failed, 1 skipped", 1)
 
 
+def test_a_failed_one_that_does_not_measure_is_not_tried_again():
+    first = run_tests.read_junit("""<testsuite><testcase name="passes"/><testcase name="races"><failure/></testcase>
+        <testcase name="pytest"><properties><property name="measures" value="True"/></properties><failure/></testcase>
+        <testcase name="ctest"><failure/><system-out>[ MEASURES ] real times</system-out></testcase></testsuite>""")
+    assert (first.failed, first.measuring) == (["races", "pytest", "ctest"], ["pytest", "ctest"])
+    assert run_tests.try_again(first, lambda: Outcome(3)) is first
+    assert run_tests.MEASURES in (run_tests.ROOT / "harness/measuring.test.h").read_text()
+
+
 def test_a_second_try_that_runs_nothing_or_many_that_fail_stay_failed():
-    assert run_tests.try_again(Outcome(5, ["a"]), lambda: Outcome(0, ["x: no test ran (exit code 5)"])).failed == ["a"]
-    many = Outcome(1, ["a"] * 6)
+    assert run_tests.try_again(Outcome(5, ["a"], measuring=["a"]), lambda: Outcome(0, ["x: no test ran (exit code 5)"])).failed == ["a"]
+    many = Outcome(1, ["a"] * 6, measuring=["a"] * 6)
     assert run_tests.try_again(many, lambda: Outcome(6)) is many
     hung = Outcome(0, ["c++: the runner itself failed: timed out"])
     assert run_tests.try_again(hung, lambda: Outcome(1)) is hung

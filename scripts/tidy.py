@@ -20,7 +20,8 @@ SOURCES = {".cpp", ".h", ".py", ".mjs", ".cmake", ".sql", ".sh"}
 
 # Who may include whom, inside the project; a folder may always include itself. The longest prefix counts.
 VOCABULARY = ["harness/changed_file.h", "harness/error.h", "harness/model.h", "harness/words.h", "harness/history.h", "harness/whole_file.h", "harness/hash_text.h",
-              "harness/inflated.h", "harness/lower_case.h", "harness/listener.h", "harness/outcome.h", "harness/notice.h", "harness/notices.h"]
+              "harness/inflated.h", "harness/lower_case.h", "harness/measuring.test.h",
+              "harness/listener.h", "harness/outcome.h", "harness/notice.h", "harness/notices.h"]
 KERNEL_TOOLS = ["kernels/buffers.h", "kernels/testing.h", "kernels/bad_input.test.h"]  # inputs of benchmarks and tests
 # The runtime is what users link: it includes kernels and itself, in this order.
 RUNTIME = {

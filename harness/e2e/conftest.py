@@ -46,6 +46,9 @@ command = "'./the suite'"
 # They draw the order of their launches, and the scripted times are drawn from their seed. A test of made-up times gives
 # the same answer each time.
 DRAWING = {"ab", "backfill", "bisect", "gate", "profile", "run"}
+# These judge what they measure.
+JUDGING = {"ab", "bisect", "gate", "profile", "try"}
+judged_real_times = []  # The running test adds its commands that do.
 
 
 class Result:
@@ -90,6 +93,8 @@ class Project:
     def start(self, *arguments, folder=None, **more):
         verb = arguments[0] if arguments else ""
         lock = self.lock(verb)
+        if verb in JUDGING and not (self.folder / "suite.sh").exists():
+            judged_real_times.append(verb)
         if lock and verb in DRAWING and "--seed" not in arguments:
             arguments = (arguments[0], "--seed", "1", *arguments[1:])
         return subprocess.Popen([self.tool, *arguments], cwd=folder or self.folder, env=self.environment | lock, text=True,
@@ -117,6 +122,16 @@ def made_in(parent, tool=TOOL):
 
 def pytest_configure(config):
     config.addinivalue_line("markers", "weekly: too slow for each push; a quicker test covers what it promises (scripts/weekly)")
+    config.addinivalue_line("markers", "measures: depends on real times, so scripts/run_tests.py repeats it if it fails")
+
+
+@pytest.fixture(autouse=True)
+def mark_if_measuring(request, record_property):
+    """Tells scripts/run_tests.py that a test may fail by chance: it has judged real times, or has the marker."""
+    yield
+    if judged_real_times or request.node.get_closest_marker("measures"):
+        record_property("measures", True)
+    judged_real_times.clear()
 
 
 def pytest_runtest_setup(item):

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <tuple>
 
+#include "harness/measuring.test.h"
 #include "harness/suite/fair_clock/summary.h"
 #include "harness/suite/machine.h"
 #include "harness/suite/temporary.h"
@@ -16,6 +17,7 @@ namespace {
 const std::string binaries = SWARMPERF_BINARIES;
 
 TEST(SharedCore, IsForProgramsThatMeasureOneThreadByTheLibrarysClock) {
+  harness::mark_as_measuring();
   struct Case {
     std::vector<std::string> command;
     TurnsFor why;
@@ -73,6 +75,7 @@ TEST(SharedCore, IsNotForJavaBefore17) {
 }
 
 TEST(SharedCore, AWholeProgramIsOneThreadThatTheLauncherWatches) {
+  harness::mark_as_measuring();
   const auto told = [](const std::vector<std::string>& arguments, std::size_t at_once) {
     const TemporaryFolder folder;
     std::vector<Command> commands(at_once);

@@ -7,6 +7,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "harness/measuring.test.h"
 #include "harness/suite/fair_clock/readings.h"
 #include "harness/suite/fair_clock/self_check.h"
 #include "harness/suite/machine.h"
@@ -46,6 +47,7 @@ class FairClock : public testing::TestWithParam<std::string> {
 };
 
 TEST_P(FairClock, StandsStillWhileAThreadWaitsForItsProcessor) {
+  harness::mark_as_measuring();
   double kernels = 0, ran = 0;
   for (const auto& times : together("compute", environment_)) {
     ASSERT_EQ(times.size(), 3u);
@@ -88,6 +90,7 @@ TEST(TrialsOfTheClock, AreKnownByTheirLengthHoweverOftenTheyAreInterrupted) {
 
 // The clock never passes the kernel's by itself. An interruption during the readings hides what the program does.
 TEST(ReadingsOfTheClock, ThatShowHowExactItIsTakeNoHalfSecond) {
+  harness::mark_as_measuring();
   const TemporaryFolder folder;
   const auto is_set_forward = [&] {
     const auto took_ns = together("resolution", {{fair_clock::readings_variable, folder.path + "/readings"}}, 1).at(0);
