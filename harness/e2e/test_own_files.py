@@ -5,6 +5,7 @@ import sqlite3
 import subprocess
 import sys
 
+import pytest
 import scripted
 
 FEW = ("--filter", "mix/1024", "--launches", "1", "--json")
@@ -107,7 +108,7 @@ def gate_of_two(project, old, new):
 
 
 def test_a_package_that_is_installed_from_the_checkout_is_that_of_each_version(project, tmp_path):
-    """As pip install -e does it, a .pth file names the checkout; without a copy of the package there is no verdict."""
+    """As pip install -e does it, a .pth file names the checkout. Each version has the package, whatever artefacts lists."""
     site = tmp_path / "lib/site-packages"
     site.mkdir(parents=True)
     (site / "project.pth").write_text(str(project.folder / "src"))
@@ -118,23 +119,22 @@ def test_a_package_that_is_installed_from_the_checkout_is_that_of_each_version(p
         return {"src/slug/__init__.py": f"WAIT = {milliseconds}\n", "bench.py": "import slug, time\ntime.sleep(slug.WAIT / 1000)\n",
                 "bench.toml": TIMED.format(commands='"true"', artefacts=artefacts, command=f"{sys.executable} {tmp_path}/start.py bench.py")}
 
-    result = gate_of_two(project, files(10), files(60))
-    assert result.code == 1 and result.json["results"][0]["ratio"] > 1.5, result.err
     result = gate_of_two(project, files(10, '"bench.py"'), files(60, '"bench.py"'))
-    assert result.code == 2 and "it read src/slug/__init__.py from your checkout" in result.err, result.err
-    assert 'add "src/slug/*" to [build] artefacts' in result.err
+    assert result.code == 1 and result.json["results"][0]["ratio"] > 1.5, result.err
 
 
-def test_data_of_the_other_version_are_refused_and_equal_ones_are_not(project):
-    def files(data, milliseconds):
-        return {"data.txt": data, "bench.py": f"import time\ntime.sleep(len(open('place.txt').read()) and {milliseconds} / 1000)\n"
-                "open(open('place.txt').read() + '/data.txt').read()\n",
-                "bench.toml": TIMED.format(commands='"printf %s \\"$PWD\\" > place.txt"', artefacts='"bench.py", "place.txt"',
-                                           command=f"{sys.executable} bench.py")}
+def test_an_absolute_path_into_the_build_folder_leads_to_the_own_version(project):
+    def files(number):
+        return {"data.txt": f"METRIC size={number}\n", "print.sh": 'cat "$(cat place.txt)/data.txt"\n',
+                "bench.toml": 'schema = 1\n[build]\ncommands = ["pwd > place.txt"]\n[[suite]]\nname = "size"\nkind = "metric"\n'
+                              'command = "sh print.sh"\nbetter = "less"\nexact = true\n'}
 
-    assert gate_of_two(project, files("a", 10), files("a", 60)).code == 1
-    result = gate_of_two(project, files("a", 10), files("b", 60))
-    assert result.code == 2 and "it read data.txt from the folder where commits are built" in result.err, result.err
+    project.shares_machine = True
+    result = gate_of_two(project, files(10), files(30))
+    assert result.code == 1 and result.json["results"][0]["ratio"] == pytest.approx(3), result.err
+    project.write(**files(90))
+    result = project.call("gate", "--base", "HEAD", "--json")
+    assert result.code == 1 and result.err.count("building") == 1, "the project is known to need separate folders"
 
 
 LIBTOOL = """#! /bin/sh

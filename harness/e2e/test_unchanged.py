@@ -183,6 +183,22 @@ def test_a_measured_benchmark_names_the_changed_function(linked):
     assert result.code == 1
 
 
+def test_a_pass_says_what_it_covers(linked):
+    linked.write(**{"parse.cpp": PARSE.replace("n + 1", "n + 2"), "README.md": "News.\n"})
+    linked.commit("change what nobody calls")
+    comment = linked.folder.parent / "comment.md"
+    result = linked.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--explain", "--markdown", str(comment))
+    assert ("PASS  none of 3 benchmarks is slower: none runs the changed code\n"
+            "      no benchmark runs the changed function unused\n") in result.out
+    assert "  parse.cpp: no benchmark touches it, or runs built code that differs\n" in result.out
+    assert "no benchmark runs the changed function unused" in comment.read_text().split("<details>")[0]
+    linked.write(**{"parse.cpp": PARSE.replace("h * 31", "h * 33")})
+    linked.commit("change print, too")
+    result, _ = gate(linked)
+    assert result.json["changed_files"] == [{"path": "parse.cpp", "coverage": "built", "benchmarks": ["BM_print"]}]
+    assert [f["text"] for f in result.json["findings"] if f["code"] == "N052"] == ["no benchmark runs 1 of the 2 changed functions: unused"]
+
+
 def test_all_measures_what_runs_unchanged_code(linked):
     linked.write(**{"parse.cpp": PARSE.replace("n + 1", "n + 2")})
     linked.commit("change what nobody calls")
@@ -240,6 +256,7 @@ command = "sh web/suite.sh"
 """})
     (linked.folder / "web").mkdir()
     scripted.write(linked.folder / "web", {"web": 1000})
+    (linked.folder / "web/suite.sh").write_text("cat web/code.wasm > /dev/null\n" + scripted.SUITE)
     (linked.folder / "web/code.wasm").write_text("some code")
     linked.commit("a suite of another kind")
     (linked.folder / "web/code.wasm").write_text("other code")
@@ -314,21 +331,6 @@ def test_a_run_keeps_the_code_that_it_ran(linked, tmp_path):
     assert linked.call("export", "--all", "-o", str(file)).code == 0
     assert linked.call("import", str(file), "--db", str(other)).code == 0
     assert codes(other) == kept
-
-
-def test_a_suite_in_python_is_compared_without_comments_and_docstrings(project):
-    source = "def total(n):\n    return sum(range(n))\n"
-    toml = ('schema = 1\n[build]\ncommands = ["true"]\nartefacts = ["*.py"]\n'
-            '[[suite]]\nname = "work"\nkind = "command"\ncommand = "python3 work.py"\n')
-    project.write(**{"adding.py": source, "work.py": "import adding\n\nadding.total(1000)\n", "bench.toml": toml})
-    project.commit("work")
-    project.shares_machine = True
-    project.write(**{"adding.py": "# Numbers.\n" + source.replace(":\n", ':\n    """Adds them."""\n', 1)})
-    project.commit("explain it")
-    result, rows = gate(project)
-    assert [row["reason"] for row in rows.values()] == ["unchanged code"], (result.err, result.json["findings"])
-    told = [finding["text"] for finding in result.json["findings"] if finding["code"] == "N051"]
-    assert len(told) == 1 and "adding.py" in told[0] and "--all" in told[0]
 
 
 @pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")

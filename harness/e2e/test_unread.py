@@ -1,4 +1,6 @@
 """A changed file only matters to the benchmarks that read it, and in Python to those that run its changed functions."""
+import json
+import subprocess
 import sys
 
 import pytest
@@ -49,10 +51,7 @@ def test_data_matter_to_the_benchmarks_that_open_or_list_them(project):
 
 def test_python_benchmarks_are_measured_if_they_run_a_changed_function(project):
     pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
-    project.write(**{"words.py": WORDS, "unused.py": "", "test_words.py": TESTS, "bench.toml": f"""schema = 1
-[build]
-commands = []
-artefacts = ["*.py"]
+    project.write(**{"words.py": WORDS, "unused.py": "", "README.md": "", "test_words.py": TESTS, "bench.toml": f"""schema = 1
 [[suite]]
 name = "pytest"
 kind = "pytest"
@@ -62,6 +61,73 @@ command = "{sys.executable} -m pytest test_words.py"
     project.shares_machine = True
     words = WORDS.replace("return 1", "return 2")
     assert measured_after(project, {"words.py": words, "unused.py": "LIMIT = 1\n"}) == (set(), [])
+    words = '"""Words."""\n# A comment.\n' + words
+    assert measured_after(project, {"words.py": words, "README.md": "More.\n"}) == (set(), [])
     words = words.replace("' '.join", "'-'.join")
     assert measured_after(project, {"words.py": words}) == ({"test_join"}, [])
     assert measured_after(project, {"words.py": "import re\n" + words})[0] == {"test_join", "test_split"}
+
+
+PROBES = {"exists": "test -e new", "size": "test -s empty", "mode": "test -x tool", "link": "cat link", "listing": "ls folder",
+          "failed_open": "cat absent/file", "child": "sh -c 'cat settings'", "nothing": ":"}
+
+
+def test_a_benchmark_is_measured_for_any_way_of_touching_a_changed_file(project):
+    toml = "schema = 1\n"
+    for name, probe in PROBES.items():
+        toml += f'[[suite]]\nname = "{name}"\nkind = "metric"\ncommand = "sh {name}.sh"\nbetter = "less"\nexact = true\n'
+        project.write(**{f"{name}.sh": f"{probe}\necho METRIC one=1\n"})
+    (project.folder / "folder").mkdir()
+    (project.folder / "link").symlink_to("one")
+    project.write(**{"bench.toml": toml, "empty": "", "tool": "", "one": "1", "two": "2", "folder/a": "", "settings": "1"})
+    project.commit("probes")
+    project.shares_machine = True
+    (project.folder / "absent").mkdir()
+    (project.folder / "tool").chmod(0o755)
+    (project.folder / "link").unlink()
+    (project.folder / "link").symlink_to("two")
+    project.write(**{"new": "", "empty": "full", "folder/b": "", "absent/file": "", "settings": "2", "README.md": ""})
+    project.commit("change each of them")
+    result, rows = gate(project, rules=())
+    assert {name for name, row in rows.items() if row["reason"] is None} == set(PROBES) - {"nothing"}
+    users = {file["path"]: file["benchmarks"] for file in result.json["changed_files"]}
+    assert users == {"new": ["exists"], "empty": ["size"], "tool": ["mode"], "link": ["link"], "folder/b": ["listing"],
+                     "absent/file": ["failed_open"], "settings": ["child"], "README.md": []}
+    assert "trial" not in gate(project, rules=())[0].err, "what the benchmarks touch is kept"
+
+
+# It runs a command in a process that may not use ptrace, as in some containers.
+WITHOUT_PTRACE = """#include <errno.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+int main(int, char** arguments) {
+  sock_filter rules[] = {BPF_STMT(BPF_LD | BPF_W | BPF_ABS, 0), BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_ptrace, 0, 1),
+                         BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS), BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)};
+  sock_fprog program = {4, rules};
+  if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) || prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program)) return 99;
+  execv(arguments[1], arguments + 1);
+}
+"""
+
+
+def test_without_ptrace_everything_is_measured_and_python_gets_no_verdict(project, tmp_path):
+    wrapper = tmp_path / "without_ptrace"
+    subprocess.run(["c++", "-x", "c++", "-", "-o", wrapper], input=WITHOUT_PTRACE, text=True, check=True)
+
+    def call(*arguments):
+        return subprocess.run([wrapper, project.tool, *arguments], cwd=project.folder, env=project.environment | project.lock("run"),
+                              capture_output=True, text=True)
+
+    project.write(**{"bench.toml": 'schema = 1\n[[suite]]\nname = "one"\nkind = "metric"\ncommand = "python3 one.py"\nbetter = "less"\nexact = true\n',
+                     "one.py": "print('METRIC one=1')\n"})
+    project.commit("a number")
+    project.write(README="")
+    answer = json.loads(call("gate", "--base", "HEAD", "--json").stdout)
+    assert answer["exit"] == 0 and answer["results"][0]["reason"] is None and "W115" in {finding["code"] for finding in answer["findings"]}
+    project.write(**{"one.py": "print('METRIC one=1.0')\n"})
+    refused = call("gate", "--base", "HEAD")
+    assert refused.returncode == 3 and "ptrace" in refused.stderr and "one.py" in refused.stderr
+    assert "W115" in call("doctor").stdout
