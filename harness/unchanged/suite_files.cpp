@@ -10,6 +10,7 @@
 #include "harness/code/trapped_copy.h"
 #include "harness/hash_text.h"
 #include "harness/refs/artefacts.h"
+#include "harness/refs/committed_programs.h"
 #include "harness/refs/file_kinds.h"
 #include "harness/refs/git.h"
 #include "harness/refs/layouts.h"
@@ -70,11 +71,16 @@ std::set<std::string> artefacts_of(const InPlace& build, const std::string& star
   return found;
 }
 
-// Without such a list, it's the programs and every file in git, except for sources that only a compiler reads.
+// Without such a list, it's the programs and every file in git, except for sources that only a compiler reads. Those
+// count, too, if a suite starts no machine code: a script may load what was compiled from them.
 std::set<std::string> programs_and_data(const Version& version, const std::string& root) {
+  const bool are_all_compiled = std::ranges::all_of(version.suites, [](const SuiteSpec& suite) {
+    std::error_code none;
+    return is_machine_code(fs::weakly_canonical(fs::path(suite.folder) / program_path(suite.command), none));
+  });
   std::set<std::string> found;
   for (const std::string& file : split_at_nul(git("ls-files -z", root, {}, 60, Command::Keep::whole).output)) {
-    if (!is_compiled_source(file) && !is_document(file)) found.insert(file);
+    if (!(are_all_compiled && is_compiled_source(file)) && !is_document(file)) found.insert(file);
   }
   for (const SuiteSpec& suite : version.suites) {
     for (const std::string& word : suite.command) {

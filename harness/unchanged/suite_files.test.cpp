@@ -8,6 +8,7 @@
 #include <fstream>
 #include <set>
 
+#include "harness/refs/shell.h"
 #include "harness/suite/temporary.h"
 
 namespace harness {
@@ -157,6 +158,19 @@ TEST_F(Files, AreNotKnownWithoutTheFolderOfTheBuild) {
   Version gone;
   gone.suites = {SuiteSpec{.command = {"./bench"}, .folder = folder_ / "gone"}};
   EXPECT_FALSE(SuiteFiles(gone).are_known());
+}
+
+TEST_F(Files, CompiledSourcesCountForAScriptThatRunsInPlace) {
+  write("fast.c", "");
+  ASSERT_EQ(shell("git init --quiet && git add fast.c", folder_).exit, 0);
+  const auto read_by = [&](const std::string& program) {
+    Version version;
+    version.suites = {SuiteSpec{.command = {program}, .folder = folder_}};
+    SuiteFiles files(version, {folder_});
+    return std::vector<std::string>(files.read_by(version.suites[0]));
+  };
+  EXPECT_THAT(read_by("python3"), ElementsAre("fast.c"));
+  EXPECT_THAT(read_by("./bench"), ElementsAre());
 }
 
 }  // namespace
