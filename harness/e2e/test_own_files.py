@@ -1,5 +1,6 @@
 """What swarmperf writes beside a stranger's sources is no change of them, and each version runs its own files."""
 
+import json
 import os
 import sqlite3
 import subprocess
@@ -131,7 +132,7 @@ def test_an_absolute_path_into_the_build_folder_leads_to_the_own_version(project
 
     project.shares_machine = True
     result = gate_of_two(project, files(10), files(30))
-    assert result.code == 1 and result.json["results"][0]["ratio"] == pytest.approx(3), result.err
+    assert result.code == 1 and (result.json["results"][0]["base"], result.json["results"][0]["head"]) == (10, 30), result.err
     project.write(**files(90))
     result = project.call("gate", "--base", "HEAD", "--json")
     assert result.code == 1 and result.err.count("building") == 1, "the project is known to need separate folders"
@@ -169,3 +170,16 @@ def test_both_versions_are_looked_at_before_their_layouts_are_linked(project):
     project.write(**{"data.txt": "changed\n"})
     result = project.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--json", "-q")
     assert result.code == 2 and "it read data.txt from your checkout" in result.err, result.err
+
+
+def test_a_changed_script_of_npm_takes_effect_although_the_suite_starts_node_itself(project):
+    def files(script, options=""):
+        return {"package.json": json.dumps({"scripts": {"bench": script}}), ".npmrc": f"node-options={options}\n",
+                "print.mjs": "console.log(`METRIC n=${Number(process.env.N ?? 1) + Error.stackTraceLimit}`);\n",
+                "bench.toml": 'schema = 1\n[[suite]]\nname = "n"\nkind = "metric"\ncommand = "node print.mjs"\nbetter = "less"\nexact = true\n'}
+
+    project.shares_machine = True
+    result = gate_of_two(project, files("node print.mjs"), files("N=5 node print.mjs", "--stack-trace-limit=20"))
+    assert (result.json["results"][0]["base"], result.json["results"][0]["head"]) == (11, 25), result.err
+    result = gate_of_two(project, files("node print.mjs"), files("export N=5; node print.mjs"))
+    assert result.code == 3 and 'command = "npm run bench"' in result.err

@@ -176,9 +176,7 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
   }
   shown.has_lanes = lanes.size() > 1;
   std::vector<Finding> urgent, others;
-  // N052 says what the verdict doesn't cover, so it stays in sight.
-  for (const Finding& f : page.findings)
-    (f.urgency == Urgency::note && f.code != "N052" ? others : urgent).push_back(f);
+  for (const Finding& f : page.findings) (f.urgency == Urgency::note ? others : urgent).push_back(f);
   const std::string next = commands(page), end = details_end(page);
   const std::size_t limit = limit_bytes - std::min(limit_bytes, next.size() + end.size() + 3 * note_room_bytes);
 

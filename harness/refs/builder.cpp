@@ -20,6 +20,7 @@
 #include "harness/refs/commit_names.h"
 #include "harness/refs/committed_programs.h"
 #include "harness/refs/earlier_objects.h"
+#include "harness/refs/file_kinds.h"
 #include "harness/refs/go_code.h"
 #include "harness/refs/layouts.h"
 #include "harness/refs/libtool.h"
@@ -81,6 +82,7 @@ struct Job {
   const Place source;
   std::optional<LinkWatch> links = {};  // once the build begins, where watches_links()
   Manifest previous = {};               // lists the source folder after the last build, if that one succeeded
+  std::string cgo_flags = {};           // They're known once the commit is checked out.
 
   // The files that the build has to make.
   std::vector<std::string> wanted() const {
@@ -106,6 +108,7 @@ struct Job {
   std::map<std::string, std::string> all_variables(const std::string& command = "") const {
     std::map<std::string, std::string> all = variables;
     if (const std::string flags = has_go(config) ? go_flags(source.folder) : ""; !flags.empty()) all["GOFLAGS"] = flags;
+    if (!cgo_flags.empty()) all["CGO_CPPFLAGS"] = cgo_flags;
     if (links) links->add_to(all, command);
     return all;
   }
@@ -179,9 +182,22 @@ struct Job {
     return files;
   }
 
+  // Go's cache ignores C headers outside of a package's own folder, but it heeds flags. These have a hash of all C
+  // code.
+  std::string flags_for_cgo() const {
+    if (!has_go(config) || !repository.mentions(checkout, {"import \"C\""})) return "";
+    std::string sources;
+    for (const std::string& file : tracked_files()) {
+      if (is_c_source(file)) sources += file + hash_text(whole_file(source.root / file).value_or(""));
+    }
+    const char* const inherited = std::getenv("CGO_CPPFLAGS");
+    return fmt::format("{} -DSWARMPERF_C_SOURCES=x{}", inherited != nullptr ? inherited : "", hash_text(sources));
+  }
+
   // Removes what the last build made, unless the build tools can be trusted to bring it up to date.
   void remove_stale_outputs() const {
     const Manifest now = scan_checkout(source.root, tracked_files(), previous);
+    outdate_hidden_dependents(source.root, previous, now);
     if (previous.empty() || !only_sources_differ(previous, now)) remove_configured_outputs(source.root, now);
   }
 
@@ -241,7 +257,7 @@ struct Job {
     return missing_artefact();
   }
 
-  void build() const {
+  void build() {
     const std::set<std::string> tracked = repository.files_of(checkout);
     const std::string note = source.root.string() + ".rules";
     std::string commands;
@@ -256,6 +272,7 @@ struct Job {
           hash_text((links ? watched_links : "") + commands + rules_of_make({}, committed, source.root));
       if (!afresh && whole_file(note) != rules) continue;
       if (!afresh) remove_stale_outputs();
+      cgo_flags = flags_for_cgo();
       std::ofstream(note) << rules;
       const auto [problem, unbuilt] = make(outdate(committed));
       if (problem.empty()) break;

@@ -5,6 +5,8 @@
 
 #include "harness/code/code_record.h"
 #include "harness/error.h"
+#include "harness/refs/build_cache.h"
+#include "harness/refs/manifest.h"
 #include "harness/refs/testing.h"
 #include "harness/suite/file_lock.h"
 #include "harness/whole_file.h"
@@ -128,6 +130,75 @@ TEST_F(Builds, KeepTheCodeOfSuitesThatTheNextComparisonMayMeasure) {
   config.only_built.emplace_back().command = {"./tool"};
   const Built built = build_ref(repository_, repository_.resolve("HEAD"), config, Layout::as_built, [](const auto&) {});
   EXPECT_TRUE(read_code(built.folder + "/tool"));
+}
+
+TEST_F(Builds, ForgetCachedOptionsAndKeepObjectsWithTheSameCommand) {
+  const auto lists = [](const std::string& text) {
+    return "cmake_minimum_required(VERSION 3.20)\nproject(tool C)\nset(TEXT " + text +
+           " CACHE STRING \"\")\nconfigure_file(same.h.in same.h)\nadd_executable(tool tool.c same.c)\n"
+           "target_include_directories(tool PRIVATE ${CMAKE_BINARY_DIR})\n"
+           "set_source_files_properties(tool.c PROPERTIES COMPILE_DEFINITIONS TEXT=\"${TEXT}\")\n";
+  };
+  commit({{".gitignore", "build\nlog\ntool\n"},
+          {"CMakeLists.txt", lists("old")},
+          {"tool.c", main_of("TEXT")},
+          {"same.h.in", "int same;\n"},
+          {"same.c", "#include \"same.h\"\n"}});
+  commit({{"CMakeLists.txt", lists("new")}});
+  const std::vector<std::string> commands = {"cmake -G Ninja -B build", "ninja -C build > log", "cp build/tool ."};
+  EXPECT_EQ(printed("HEAD~1", commands), "old");
+  Config config;
+  config.build.commands = commands;
+  const Built built = build_ref(repository_, repository_.resolve("HEAD"), config, Layout::as_built, [](const auto&) {});
+  EXPECT_EQ(shell("./tool", built.folder).output, "new");
+  EXPECT_THAT(whole_file(built.folder + "/log").value_or(""),
+              testing::AllOf(HasSubstr("tool.c.o"), testing::Not(HasSubstr("same.c.o"))));
+}
+
+TEST_F(Builds, CompileAgainWhatNoListOfHeadersShows) {
+  commit({{".gitignore", "tool\n*.o\n.ninja*\n"},
+          {"build.ninja",
+           "rule cc\n  command = cc @flags -MD -MF $out.d -c $in -o $out\n  depfile = $out.d\n  deps = gcc\n"
+           "rule link\n  command = cc $in -o $out\nbuild tool.o: cc tool.c\nbuild tool: link tool.o\n"},
+          {"flags", "-DSTART=0"},
+          {"README.md", "old"},
+          {"tool.c", R"(__asm__(".data\ntext: .incbin \"README.md\"\n.byte 0\n.text"); extern char text[];)"
+                     "\n" +
+                         main_of("text + START")}});
+  commit({{"README.md", "new"}});
+  commit({{"flags", "-DSTART=1"}});
+  EXPECT_EQ(printed("HEAD~2", {"ninja"}), "old");
+  EXPECT_EQ(printed("HEAD~1", {"ninja"}), "new");
+  EXPECT_EQ(printed("HEAD", {"ninja"}), "ew");
+}
+
+TEST_F(Builds, HoldTheWholeCheckoutAndNothingOfAnEarlierCommit) {
+  commit({{".gitignore", "out\n"}, {"a.in", "a"}, {"b.in", "b"}});
+  project_.git("rm --quiet b.in");
+  commit({});
+  Config config;
+  config.build.commands = {"mkdir -p out; cp *.in out; ln -sf \"$PWD/a.in\" out/link"};
+  const auto folder_of = [&](const std::string& ref) {
+    return build_ref(repository_, repository_.resolve(ref), config, Layout::as_built, [](const auto&) {}).folder;
+  };
+  const std::string before = folder_of("HEAD~1"), after = folder_of("HEAD");
+  EXPECT_TRUE(fs::exists(before + "/out/b.in"));
+  EXPECT_FALSE(fs::exists(after + "/out/b.in"));
+  EXPECT_EQ(fs::canonical(before + "/out/link"), before + "/a.in");
+}
+
+TEST_F(Builds, ThatNobodyUsesArePrunedOldestFirst) {
+  const auto folder_of = [&](char name) { return repository_.build_folder(std::string(32, name)); };
+  for (const char name : {'a', 'b', 'c', 'd'}) {
+    fs::create_directories(folder_of(name));
+    write_manifest({{"file", {.hash = "f0", .bytes = 100}}}, folder_of(name));
+  }
+  ASSERT_TRUE(claim_build(folder_of('a')));
+  for (const char name : {'a', 'b', 'c', 'd'})
+    fs::last_write_time(manifest_file(folder_of(name)),
+                        fs::file_time_type::clock::now() - std::chrono::hours('e' - name));
+  prune_builds(repository_, {.bytes = 250});
+  for (const char name : {'a', 'b', 'c', 'd'}) EXPECT_EQ(fs::exists(folder_of(name)), name != 'b') << name;
 }
 
 // A default such as -O2 only holds if CFLAGS isn't set.

@@ -4,7 +4,9 @@
 #include <sys/stat.h>
 
 #include <algorithm>
+#include <set>
 #include <string>
+#include <string_view>
 
 #include "harness/hash_text.h"
 #include "harness/refs/file_kinds.h"
@@ -38,13 +40,30 @@ bool is_checked_by_ninja(const fs::path& file, const Manifest& now) {
   }
 }
 
+bool is_tracked_in(const Manifest& manifest, const std::string& path) {
+  const auto found = manifest.find(path);
+  return found != manifest.end() && found->second.is_tracked;
+}
+
+// Ninja's own rules name these files, and their effect shows in the commands.
+bool is_known_to_ninja(const fs::path& file) {
+  static const std::set<std::string> endings = {".build", ".c",  ".cc",    ".cmake",  ".cpp",
+                                                ".cxx",   ".in", ".ninja", ".options"};
+  return endings.contains(file.extension()) || file.filename() == "CMakeLists.txt" ||
+         file.filename() == "meson_options.txt";
+}
+
+// Whether a quote or an angle bracket follows the name, as it does if the text opens or includes that file.
+bool quotes_name(const std::string& text, const std::string& name) {
+  for (std::size_t at = text.find(name); at != std::string::npos; at = text.find(name, at + 1)) {
+    if (std::string_view("\"\\>").find(text[at + name.size()]) != std::string_view::npos) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 bool only_sources_differ(const Manifest& before, const Manifest& now) {
-  const auto is_tracked_in = [](const Manifest& manifest, const std::string& path) {
-    const auto found = manifest.find(path);
-    return found != manifest.end() && found->second.is_tracked;
-  };
   return std::ranges::all_of(differing_paths(before, now), [&](const std::string& path) {
     const bool was_tracked = is_tracked_in(before, path), is_tracked = is_tracked_in(now, path);
     if ((!was_tracked && !is_tracked) || is_document(path)) return true;
@@ -67,6 +86,34 @@ void remove_configured_outputs(const fs::path& root, const Manifest& now) {
     std::error_code not_empty;
     if (!entry.is_tracked && !lies_in_managed(path) && !is_checked_by_ninja(path, now))
       fs::remove(root / path, not_empty);
+  }
+}
+
+void outdate_hidden_dependents(const fs::path& root, const Manifest& before, const Manifest& now) {
+  const std::set<std::string> differing = differing_paths(before, now);
+  std::set<std::string> names;
+  for (const std::string& path : differing) {
+    const bool was_tracked = is_tracked_in(before, path), is_tracked = is_tracked_in(now, path);
+    const bool is_edited_source = was_tracked && is_tracked && is_compiled_source(path);
+    if ((was_tracked || is_tracked) && !is_edited_source && !is_known_to_ninja(path))
+      names.insert(fs::path(path).filename());
+  }
+  if (names.empty()) return;
+  for (const auto& [name, entry] : now) {
+    const fs::path path = name;
+    const bool is_rules = path.extension() == ".ninja";
+    const bool is_source = is_compiled_source(path) || path.extension() == ".S" || path.extension() == ".s";
+    if (entry.type != ManifestEntry::Type::file || !(is_rules || (is_source && entry.is_tracked))) continue;
+    const std::string text = whole_file(root / path).value_or("");
+    const auto is_named = [&](const std::string& changed) {
+      return is_rules ? text.find(changed) != std::string::npos : quotes_name(text, changed);
+    };
+    if (std::ranges::none_of(names, is_named)) continue;
+    if (is_rules) {
+      fs::remove(root / path.parent_path() / ".ninja_log");
+    } else {
+      utimensat(AT_FDCWD, (root / path).c_str(), nullptr, 0);
+    }
   }
 }
 

@@ -16,6 +16,10 @@ bool only_sources_differ(const Manifest& before, const Manifest& now);
 // objects of Ninja, cargo's folder, and installed or downloaded packages.
 void remove_configured_outputs(const std::filesystem::path& root, const Manifest& now);
 
+// Has sources compiled again that name a changed file, because no list of headers shows `.incbin "table.bin"`, a file
+// that a build script reads, or a new header that hides another. Ninja compiles everything if a command names one.
+void outdate_hidden_dependents(const std::filesystem::path& root, const Manifest& before, const Manifest& now);
+
 // Gives sources that were generated again with the same text their old times, so that they aren't compiled again.
 void restore_times_of_generated(const std::filesystem::path& root, const Manifest& before);
 

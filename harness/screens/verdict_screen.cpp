@@ -163,8 +163,12 @@ std::string unchanged_names(const std::vector<Verdict>& verdicts) {
                      count == 1 ? "this one runs" : "these run", names);
 }
 
-// This finding says what a pass doesn't cover, so it's shown right below the answer.
-bool limits_the_answer(const Finding& finding) { return finding.code == "N052"; }
+// The notes on coverage are shown right below the answer instead.
+std::vector<Finding> other_findings(const Compared& screen) {
+  std::vector<Finding> findings = screen.findings;
+  for (const Finding& note : screen.coverage_notes) std::erase(findings, note);
+  return told_once(findings);
+}
 
 // Of benchmarks that weren't measured, all for one reason, only the first has a row, with the number of the others.
 class SharedReasons {
@@ -309,11 +313,8 @@ std::string as_text(const Compared& screen) {
            "\n";
   out += quiet.text(screen.session.id != 0) + unchanged_names(verdicts);
   std::string limits;
-  for (const Finding& f : told_once(screen.findings)) {
-    if (!limits_the_answer(f)) {
-      out += finding_line(f);
-      continue;
-    }
+  for (const Finding& f : other_findings(screen)) out += finding_line(f);
+  for (const Finding& f : screen.coverage_notes) {
     const std::size_t indent = screen.session.kind == SessionKind::gate ? 6 : 0;
     for (const std::string& line : wrapped(visible(f.text), screen_width() - indent))
       limits += std::string(indent, ' ') + line + "\n";
@@ -364,9 +365,12 @@ std::string as_json(const Compared& screen) { return json_text(json_of(screen));
 GatePage as_page(const Compared& screen) {
   GatePage page;
   page.verdicts = worst_first(screen.verdicts);
-  page.findings = told_once(screen.findings);
+  page.findings = other_findings(screen);
   page.headline = screen.session.conclusion.headline;
   page.grounds = screen.session.conclusion.grounds;
+  constexpr std::size_t longest_note = 500;
+  for (const Finding& note : screen.coverage_notes)
+    page.grounds += "\n\nNote: " + markdown_text(note.text, longest_note) + ".";
   for (const NextStep& step : next_steps(screen, page.verdicts, true)) page.next.push_back({step.title, step.command});
   const bool accepts = screen.session.conclusion.self_check != SelfCheck::failed;  // as next_steps() has it
   if (!page.next.empty())

@@ -82,7 +82,15 @@ TEST(VerdictScreen, NamesAFewOfManyThatRunUnchangedCode) {
     v.verdict = VerdictKind::same;
     v.unmeasured = Unmeasured::unchanged_code;
   }
-  EXPECT_THAT(as_text(compared), HasSubstr("b08, b09 and 30 more"));
+  EXPECT_THAT(as_text(compared), Not(HasSubstr("b00"))) << "the number says enough if it's all of them";
+  for (const VerdictKind kind : {VerdictKind::missing, VerdictKind::added}) {
+    Verdict& v = compared.verdicts.emplace_back();
+    v.series.benchmark = text_of(kind);
+    v.verdict = kind;
+  }
+  EXPECT_THAT(as_text(compared), HasSubstr("    b08\n    b09\n    and 30 more\n"));
+  EXPECT_THAT(as_text(compared),
+              HasSubstr("40 of 42 benchmarks run unchanged code; none was measured, 1 is missing, 1 is new"));
 }
 
 TEST(VerdictScreen, TellsOnceWhatHoldsForManyBenchmarks) {

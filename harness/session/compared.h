@@ -18,6 +18,7 @@ struct Compared {
   std::vector<Exit> exits;      // exit codes of a gate, worst first
   std::vector<Compared> since_release = {};     // head compared with the last release, if requested
   std::vector<ChangedFile> changed_files = {};  // of two commits; not stored
+  std::vector<Finding> coverage_notes = {};     // those of the findings that say what the verdict doesn't cover
 };
 
 }  // namespace harness

@@ -94,6 +94,7 @@ struct Found {
   SelfCheck self_check = SelfCheck::none;
   double others_share = 0;
   std::vector<ChangedFile> changed_files = {};
+  std::vector<Finding> coverage_notes = {};
 };
 
 Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen chosen, const PairRule* rule) {
@@ -121,7 +122,8 @@ Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen cho
       untouched.leave_out_unentered(tasks, tools, random, TimeLimit::for_entering_s(policy.budget_s), most_cores));
   if (request.pair.empty() && shard.of == 1) {
     found.changed_files = account_for_changes(sides.base, sides.head, selected, tasks);
-    if (timed && !selected.empty()) found.told.add(unrun_functions(sides.edited, untouched, tasks));
+    if (timed && !selected.empty()) found.coverage_notes = unrun_functions(sides.edited, untouched, tasks);
+    found.told.add(found.coverage_notes);
   }
   // If no benchmark runs changed code, there's no need to wait for other measurements.
   std::unique_ptr<const FileLock> claim;
@@ -217,7 +219,8 @@ Compared judge(const Comparing& with, bool is_part, Found found) {
           .findings = std::move(found.told.findings),
           .doubts = std::move(found.told.doubts),
           .exits = std::move(exits),
-          .changed_files = std::move(found.changed_files)};
+          .changed_files = std::move(found.changed_files),
+          .coverage_notes = std::move(found.coverage_notes)};
 }
 
 // By the rule, or without one by the gate's.

@@ -14,6 +14,7 @@
 #include "harness/gate/policy.h"
 #include "harness/notices.h"
 #include "harness/sides/arms.h"
+#include "harness/sides/changed_npm_scripts.h"
 #include "harness/sides/doubt.h"
 #include "harness/sides/in_place.h"
 #include "harness/sides/needed_suites.h"
@@ -261,6 +262,7 @@ Sides from_refs(const Request& request, Tools& tools) {
     });
     sides.added_benchmarks = added_benchmarks(repository.additions(base, head, files_that_declare()));
     for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
+    follow_changed_npm_scripts(sides.base, sides.head);
     const BuiltCommit commits[] = {{&sides.base, &built}, {&sides.head, &head}};
     const std::string installed = keep_to_own_files(commits, repository, selection_of(request, sides),
                                                     request.measuring, tools.launcher, tools.listener);

@@ -50,6 +50,15 @@ TEST_F(OpenedFiles, ComeWithListedFoldersAndWhetherTheCommandSucceeded) {
   EXPECT_FALSE(watched_run(command, 0.01, {folder_}).has_succeeded);
 }
 
+TEST_F(OpenedFiles, ComeWithThePathsThatWereOnlyProbed) {
+  Command command;
+  command.folder = folder_;
+  command.arguments = {"sh", "-c", "test -e a; cat link; cat missing/file"};
+  EXPECT_THAT(watched_run(command, 60, {folder_}).probed,
+              testing::IsSupersetOf({folder_ + "/a", folder_ + "/link", folder_ + "/missing"}));
+  EXPECT_TRUE(can_trace_files());
+}
+
 // Node 20.3 opened files through io_uring, which hid them from swarmperf.
 TEST_F(OpenedFiles, AreOpenedBySystemCallsOfNode) {
   EXPECT_THAT(of("test \"$UV_USE_IO_URING\" = 0 && cat a", {folder_}), UnorderedElementsAre(folder_ + "/a"));

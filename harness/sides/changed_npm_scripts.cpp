@@ -1,0 +1,105 @@
+#include "harness/sides/changed_npm_scripts.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+#include <regex>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "harness/error.h"
+#include "harness/suite/started_program.h"
+#include "harness/whole_file.h"
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+// Describes how npm would run one script of a version.
+struct NpmRun {
+  std::string script;
+  std::vector<std::string> variables;
+  bool operator==(const NpmRun&) const = default;
+};
+
+nlohmann::json package_part(const fs::path& folder, const char* name) {
+  const auto package = nlohmann::json::parse(whole_file(folder / "package.json").value_or(""), nullptr, false);
+  return package.is_object() && package.contains(name) && package[name].is_object() ? package[name]
+                                                                                    : nlohmann::json::object();
+}
+
+NpmRun npm_run_of(const fs::path& folder, const std::string& name) {
+  const nlohmann::json script = package_part(folder, "scripts").value(name, nlohmann::json());
+  NpmRun run{script.is_string() ? script.get<std::string>() : "", {}};
+  const nlohmann::json settings = package_part(folder, "config");
+  for (const auto& setting : settings.items()) {
+    const nlohmann::json& value = setting.value();
+    run.variables.push_back(fmt::format("npm_package_config_{}={}", setting.key(),
+                                        value.is_string() ? value.get<std::string>() : value.dump()));
+  }
+  static const std::regex option(R"re(\s*node-options\s*=\s*"?(.*?)"?\s*)re");
+  std::istringstream lines(whole_file(folder / ".npmrc").value_or(""));
+  std::smatch match;
+  for (std::string line; std::getline(lines, line);) {
+    if (line.size() < 1000 && std::regex_match(line, match, option))
+      run.variables.push_back("NODE_OPTIONS=" + match.str(1));
+  }
+  return run;
+}
+
+// Returns the name of the first script that starts the same file as the command, or that runs `vitest bench`, too.
+std::string script_behind(const std::vector<std::string>& command, const fs::path& folder) {
+  static const std::regex file(R"(.*\.[cm]?[jt]s)");
+  const auto started = std::find_if(command.rbegin(), command.rend(),
+                                    [](const std::string& word) { return std::regex_match(word, file); });
+  const bool is_vitest = std::ranges::count(command, "vitest") > 0;
+  if (!is_vitest && started == command.rend()) return "";
+  const std::string wanted = is_vitest ? "vitest bench" : fs::path(*started).lexically_normal().string();
+  const nlohmann::json scripts = package_part(folder, "scripts");
+  for (const auto& script : scripts.items()) {
+    if (script.value().is_string() && script.value().get<std::string>().find(wanted) != std::string::npos)
+      return script.key();
+  }
+  return "";
+}
+
+void start_as(SuiteSpec& suite, const NpmRun& run, const std::string& name) {
+  const StartedCommand before = behind_env(suite.command);
+  if (run.script.find_first_of("&|;<>$`*(") != std::string::npos) {
+    throw Error(Exit::no_verdict,
+                fmt::format("this change alters how npm runs the script '{}' of package.json, but suite {} doesn't use "
+                            "that script; write this into the suite in bench.toml: command = \"npm run {}\"",
+                            name, suite.name, name));
+  }
+  std::vector<std::string> words = split_arguments(run.script);
+  const auto program =
+      std::ranges::find_if(words, [](const std::string& word) { return word.find('=') == std::string::npos; });
+  if (program != words.end() && fs::exists(suite.folder / before.entered / "node_modules/.bin" / *program))
+    program->insert(0, "node_modules/.bin/");
+  suite.command = {"env", "-C", before.entered.empty() ? "." : before.entered.string()};
+  suite.command.insert(suite.command.end(), run.variables.begin(), run.variables.end());
+  suite.command.insert(suite.command.end(), words.begin(), words.end());
+}
+
+}  // namespace
+
+void follow_changed_npm_scripts(Version& base, Version& head) {
+  for (SuiteSpec& now : head.suites) {
+    const auto before = std::ranges::find(base.suites, now.name, &SuiteSpec::name);
+    if (before == base.suites.end() || before->command != now.command) continue;
+    const StartedCommand started = behind_env(now.command);
+    const fs::path old_folder = before->folder / started.entered, new_folder = now.folder / started.entered;
+    const std::string name = script_behind(started.arguments, old_folder);
+    if (name.empty()) continue;
+    const NpmRun old_run = npm_run_of(old_folder, name), new_run = npm_run_of(new_folder, name);
+    if (old_run == new_run || new_run.script.empty()) continue;
+    start_as(*before, old_run, name);
+    start_as(now, new_run, name);
+  }
+}
+
+}  // namespace harness

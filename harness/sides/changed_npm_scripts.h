@@ -1,0 +1,12 @@
+// A suite may start a script with Node itself, while people start it with `npm run`. If a change edits what npm would
+// add, such as a flag in package.json, each version has to run as its own script says.
+#pragma once
+
+#include "harness/sides/sides.h"
+
+namespace harness {
+
+// Replaces the commands of such suites. Throws Error(no_verdict) if a changed script is more than one plain command.
+void follow_changed_npm_scripts(Version& base, Version& head);
+
+}  // namespace harness
