@@ -62,6 +62,7 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
 
 void read_gate(TomlReader& reader, Policy& policy) {
   policy.tolerance = reader.unit("tolerance", policy.tolerance, parse_share);
+  policy.is_tolerance_written = reader.find("tolerance") != nullptr;
   policy.tags = reader.texts("tags", policy.tags);
   const std::vector<std::string> metrics = reader.texts("metrics", {policy.metrics.begin(), policy.metrics.end()});
   if (const std::string wrong = unknown_metric(metrics); !wrong.empty()) reader.fail_here(wrong);

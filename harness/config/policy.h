@@ -53,6 +53,7 @@ struct Policy {
   std::string release = {};              // also compare with this release: a ref, or a pattern of tags; "": none
   std::vector<Override> overrides = {};  // for each key, the last match counts
   std::vector<Acknowledgement> acknowledgements = {};  // of baselines/acknowledged.toml
+  bool is_tolerance_written = false;  // in bench.toml: then it also applies to exact numbers that suites print
   bool operator==(const Policy&) const = default;
 };
 

@@ -104,6 +104,18 @@ def test_an_idea_must_not_make_another_number_worse(trained):
                         "also     train/speed is 3.0 % lower, which is within its tolerance\n")
 
 
+def test_the_tolerance_of_bench_toml_counts_for_an_exact_number(trained):
+    exact = BENCH_TOML + 'better = "less"\nexact = true\nunit = "%"\n'
+    for rules, code in ("", 1), ('[gate]\ntolerance = "5%"\n', 0):
+        trained.write(bench_dot_toml=exact + rules, train_dot_sh="echo METRIC errors=93.5\n")
+        trained.commit("the rules")
+        trained.write(train_dot_sh="echo METRIC errors=95\n")
+        gate = trained.call("gate", "--base", "HEAD", "-q", "--markdown", "../comment.md")
+        assert gate.code == code and "93.5 %" in gate.out, gate.out + gate.err
+        comment = (trained.folder.parent / "comment.md").read_text()
+        assert "the number is exact" in comment and "second session" not in comment
+
+
 def test_a_corrected_direction_or_unit_gets_advice_that_works(trained):
     exact = BENCH_TOML + "exact = true\n"
     trained.write(bench_dot_toml=exact + 'better = "less"\n')

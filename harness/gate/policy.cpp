@@ -66,8 +66,11 @@ Tolerance tolerance_of(const Policy& policy, const Series& series, std::span<con
   const Override o = in_force(policy, series);
   const double tolerance = o.tolerance.value_or(policy.tolerance);
   const double typical = base.empty() ? 0 : stats::median(base);
+  // Instructions, allocations and declared sizes keep their stricter defaults, because `init` writes a tolerance for
+  // times into every bench.toml. A suite of the kind `metric` has nothing else that the tolerance could be meant for.
+  const bool is_printed = series.lane == "process" && series.mode == Mode::time && series.primary && series.exact;
   return {o.minimum && typical > 0 ? std::max(tolerance, o.minimum->value / typical) : tolerance,
-          o.tolerance.has_value()};
+          o.tolerance.has_value() || (is_printed && policy.is_tolerance_written)};
 }
 
 std::vector<Finding> apply_policy(const Policy& policy, Date today, std::span<Verdict> verdicts) {
@@ -88,6 +91,9 @@ std::vector<Finding> policy_edits(const Policy& base, const Policy& head) {
   std::vector<std::string> edits;
   if (base.tolerance != head.tolerance) {
     edits.push_back(fmt::format("tolerance {} becomes {}", percent(base.tolerance), percent(head.tolerance)));
+  } else if (base.is_tolerance_written != head.is_tolerance_written) {
+    edits.push_back(
+        fmt::format("{} tolerance {}", head.is_tolerance_written ? "adds" : "drops", percent(head.tolerance)));
   }
   if (base.tags != head.tags) edits.push_back(fmt::format("tags {} become {}", base.tags, head.tags));
   if (base.metrics != head.metrics) {

@@ -232,12 +232,14 @@ std::string grounds(std::span<const Verdict> verdicts) {
   }
   std::set<double> fresh, pairs, limits;
   std::vector<double> detectable;
-  bool is_timed = false, is_confirmed = false;
+  bool is_timed = false, is_confirmed = false, is_exact = true;
   for (const Verdict* v : judged) {
     is_timed = is_timed || v->pairing != Pairing::none;
+    const bool needs_no_interval = v->series.exact && v->error.value_or(0) == 0;
+    is_exact = is_exact && needs_no_interval;
     limits.insert(100 * v->tolerance);
     pairs.insert(double(v->pairs));
-    if (v->verdict == VerdictKind::slower && v->confirmed.value_or(false)) {
+    if (v->verdict == VerdictKind::slower && v->confirmed.value_or(false) && !needs_no_interval) {
       is_confirmed = true;
       if (v->fresh_pairs) fresh.insert(double(*v->fresh_pairs));
     }
@@ -248,7 +250,9 @@ std::string grounds(std::span<const Verdict> verdicts) {
   const bool is_in_headline = counts.size() == 1 || is_only_faster(verdicts);
   std::string text = is_in_headline ? "" : fmt::format("{}. ", fmt::join(counts, ", "));
   text += is_timed ? "Measured side by side" : "Counted, not timed";
-  if (is_confirmed && is_timed) {
+  if (is_exact && is_timed) {
+    text += judged.size() == 1 ? "; the number is exact." : "; the numbers are exact.";
+  } else if (is_confirmed && is_timed) {
     text += fresh.empty() ? ", then confirmed in a second session."
                           : fmt::format(", then confirmed with {} new pairs.", range(fresh, "{:.0f}"));
   } else {

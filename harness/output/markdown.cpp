@@ -27,7 +27,7 @@ constexpr const char* table_head =
     "|---|---|---|--:|--:|--:|--:|--:|---|\n";
 
 // A terminal may lack the µ; a page does not.
-Quantity value_of(double value, const Verdict& v) { return quantity(value, v.series.unit, true); }
+Quantity value_of(double value, const Verdict& v) { return quantity(value, shown_unit(v.series), true); }
 
 std::string value_text(const std::optional<double>& value, const Verdict& v) {
   return value ? value_of(*value, v).text() : "-";

@@ -17,6 +17,7 @@
 #include "harness/output/headline.h"
 #include "harness/output/json.h"
 #include "harness/output/number_of.h"
+#include "harness/output/quantity.h"
 #include "harness/output/rate.h"
 #include "harness/output/text.h"
 #include "harness/output/visible.h"
@@ -291,7 +292,7 @@ std::string as_text(const Compared& screen) {
     const std::optional<std::string> name = reasons.name_in_row(v);
     if (!name) continue;
     const auto value = [&](const std::optional<double>& x) {
-      return x ? with_unit(*x, v.series.unit) : std::string("-");
+      return x ? with_unit(*x, shown_unit(v.series)) : std::string("-");
     };
     const std::string impl = v.series.impl == own_impl ? "" : " (" + v.series.impl + ")";
     rows.push_back({coloured(verdict_word(shown_as(v)), direction(v)), *name + impl, v.series.lane,

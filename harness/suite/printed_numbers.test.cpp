@@ -139,5 +139,25 @@ TEST(PrintedNumbers, BecomeTheMainMetricOfALaunch) {
   EXPECT_TRUE(primary->series.exact);
 }
 
+TEST(PrintedNumbers, OfBothStreamsCountInTheirOrder) {
+  const auto launched = [](const std::string& script) {
+    SuiteSpec spec = suite();
+    spec.command = {"sh", "-c", script};
+    const Listing listing = list_suite(spec);
+    LaunchRequest request;
+    request.benchmarks = listing.benchmarks;
+    const PreparedLaunch prepared(spec, listing, request);
+    return prepared.finish(run(prepared.command(), prepared.limits()));
+  };
+  for (const char* script :
+       {"echo METRIC loss=9; echo METRIC loss=2 >&2", "echo METRIC loss=9 >&2; echo METRIC loss=2",
+        "echo METRIC loss=2 >&2; yes log line | head -n 20000 >&2", "printf '\\r50%%' >&2; echo METRIC loss=2"}) {
+    const Launch launch = launched(script);
+    ASSERT_EQ(launch.failure, "") << script;
+    EXPECT_EQ(launch.samples.back().values, std::vector{2.0}) << script;
+  }
+  EXPECT_EQ(launched("echo begun; echo no data >&2; exit 3").failure, "it ended with exit code 3: no data");
+}
+
 }  // namespace
 }  // namespace harness

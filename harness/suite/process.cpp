@@ -35,6 +35,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 constexpr std::size_t output_limit_bytes = 16 << 20;
+constexpr std::size_t both_streams_limit_bytes = 64 << 20;
 constexpr std::size_t end_limit_bytes = 64 << 10;
 constexpr const char* too_large = "its result file outgrew 64 MiB";
 constexpr int grace_ms = 400;     // for a child to end its own children
@@ -127,6 +128,8 @@ class Child {
     outcome_.elapsed_ns = std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - started_).count();
     kill(-process_, SIGKILL);  // whatever it left behind
     drain_both();
+    const std::string& output = outcome_.output;
+    if (joins_streams()) outcome_.errors = output.substr(output.size() - std::min(output.size(), end_limit_bytes));
     LaunchReport report;
     const bool told = read(report_.read_end(), &report, sizeof report) == sizeof report;
     if (told) status = report.status;
@@ -145,6 +148,7 @@ class Child {
   Outcome take() { return std::move(outcome_); }
 
  private:
+  bool joins_streams() const { return command_.output == Command::Keep::with_errors; }
   bool launched() const { return command_.measured && !launcher().empty(); }
 
   // vfork, because copying the harness's page tables for every launch costs as much as a short benchmark. The child
@@ -162,7 +166,7 @@ class Child {
     const int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
     dup2(nothing, STDIN_FILENO);
     dup2(command_.output != Command::Keep::nothing ? output_.write_end() : nothing, STDOUT_FILENO);
-    dup2(errors_.write_end(), STDERR_FILENO);
+    dup2(joins_streams() ? output_.write_end() : errors_.write_end(), STDERR_FILENO);
     LaunchReport failed{.error = 0, .status = not_started};
     for (const int fd : command_.inherited) fcntl(fd, F_SETFD, 0);
     if (launched()) fcntl(report_.write_end(), F_SETFD, 0);
@@ -187,6 +191,10 @@ class Child {
   }
 
   void drain_both() {
+    if (joins_streams()) {
+      errors_.close_read();
+      return drain(output_, outcome_.output, both_streams_limit_bytes, true);
+    }
     const bool whole = command_.output == Command::Keep::whole;
     drain(output_, outcome_.output, whole ? output_limit_bytes : end_limit_bytes, whole);
     drain(errors_, outcome_.errors, end_limit_bytes, false);
@@ -199,7 +207,7 @@ class Child {
       if (got <= 0) return pipe.close_read();
       into.append(buffer, std::size_t(got));
       if (into.size() <= limit) continue;
-      if (end_when_over) return end("it printed more than 16 MiB");
+      if (end_when_over) return end(fmt::format("it printed more than {} MiB", limit >> 20));
       into.erase(0, into.size() - limit);
       if (!reaped_) return;  // more may follow for ever: let the caller look at its limits in between
     }

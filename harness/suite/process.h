@@ -22,8 +22,9 @@ struct Command {
   std::vector<int> inherited;                // file descriptors that stay open in the child
   bool gives_way = false;                    // runs at low priority
   bool measured = false;                     // started by the launcher, for exact memory and times
-  enum class Keep { nothing, whole, end };
-  Keep output = Keep::nothing;    // what to keep of stdout; `whole` fails beyond 16 MiB
+  // `with_errors` keeps stdout and stderr together, in the order in which they were written, as 2>&1 does.
+  enum class Keep { nothing, whole, end, with_errors };
+  Keep output = Keep::nothing;    // what to keep of stdout; `whole` fails beyond 16 MiB, `with_errors` beyond 64 MiB
   bool without_terminal = false;  // it can't open /dev/tty, where it would wait for an answer that nobody can give
 };
 

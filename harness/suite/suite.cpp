@@ -249,7 +249,7 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
   if (shares_by_clock) load_shared_core_clock(command_, folder_->path);
   if (moves_heap) move_heap(command_, *request_.same_seed, folder_->path);
   if (suite.kind == SuiteKind::metric) {
-    command_.output = Command::Keep::whole;
+    command_.output = Command::Keep::with_errors;
     return;
   }
   if (!listing.declared) keep_freed_memory(command_);  // one that declares itself may compare allocators
