@@ -5,6 +5,7 @@ out whatever it isn't sure about.
 """
 import contextlib
 import gc
+import importlib.util
 import json
 import os
 import resource
@@ -46,6 +47,17 @@ def has_children() -> bool:
     return True
 
 
+def thread_states_so_far() -> int:
+    """Python numbers its thread states, also those in which a thread of a C library calls back. A new thread has the highest number."""
+    import ctypes  # only trials need it
+    python, numbers = ctypes.PyDLL(None), []
+    python.PyThreadState_Get.restype = ctypes.c_void_p
+    thread = threading.Thread(target=lambda: numbers.append(python.PyThreadState_GetID(ctypes.c_void_p(python.PyThreadState_Get()))))
+    thread.start()
+    thread.join()
+    return numbers[0]
+
+
 class Recorder(Idle):
     def __init__(self, file: str, root: str) -> None:
         from swarmperf_sources import Sources  # only trials need it
@@ -55,7 +67,9 @@ class Recorder(Idle):
         self.forget_children()
         # What these ran while they were imported is unknown. pytest itself imports pluggy, for example.
         self.whole = {os.path.realpath(getattr(module, "__file__", None) or "/") for module in list(sys.modules.values())}
+        self.traced_threads: List[None] = []  # Appending is atomic, unlike adding.
         self.tracer = self.trace()
+        self.untraced_at_start = self.untraced_threads()
         sys.addaudithook(self.audit)
 
     def trace(self) -> Callable[..., None]:
@@ -69,11 +83,16 @@ class Recorder(Idle):
         def keep_tracing(function: Any) -> None:
             if threading.current_thread() is not threading.main_thread():
                 settrace(tracer)
+                if function is tracer and sys._getframe(1).f_code.co_name == "_bootstrap_inner":
+                    self.traced_threads.append(None)
 
         settrace(tracer)
         threading.settrace(tracer)
         setattr(sys, "settrace", keep_tracing)
         return tracer
+
+    def untraced_threads(self) -> int:
+        return thread_states_so_far() - len(self.traced_threads)
 
     def audit(self, event: str, arguments: Tuple[Any, ...]) -> None:
         if event == "object.__getattr__":
@@ -103,6 +122,8 @@ class Recorder(Idle):
         # Python turns tracing off after an error, and nothing traces other processes.
         if sys.gettrace() is not self.tracer or has_children() or time_of_children() != self.children_s:
             return
+        if self.untraced_threads() != self.untraced_at_start:
+            return
         paths = {path for _, before, measured in self.benchmarks for path, _, _ in before | measured}
         real = {path: os.path.realpath(path) for path in paths}
         whole = {path for path in self.whole if path.endswith(".py") or path in real.values()}
@@ -122,7 +143,9 @@ def is_import(frame: Optional[FrameType]) -> bool:
 
 def start() -> Idle:
     file = os.environ.pop("SWARMPERF_FUNCTIONS", "")
-    if not file or sys.version_info < (3, 8) or sys.implementation.name != "cpython":  # others have no audit events for this
+    if not file or sys.version_info < (3, 9) or sys.implementation.name != "cpython":  # others have no audit events or thread numbers
+        return Idle()
+    if importlib.util.find_spec("_ctypes") is None:
         return Idle()
     return Recorder(file, os.environ["SWARMPERF_ROOT"])
 

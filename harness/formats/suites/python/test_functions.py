@@ -110,6 +110,8 @@ def test_what_a_benchmark_does_not_run_is_not_noticed(trial, statement, old, new
     "subprocess.run([sys.executable, '-c', 'import numbers_of_ours'])",
     "child = subprocess.Popen(['cat'], stdin=subprocess.PIPE)",
     "child = multiprocessing.get_context('fork').Process(target=ours.unused, args=[1]); child.start(); child.join()",
+    pytest.param("import ctypes as c; libc, thread, call = c.CDLL(None), c.c_ulong(), c.CFUNCTYPE(c.c_long, c.c_long)(ours.unused); "
+                 "libc.pthread_create(c.byref(thread), None, call, None); libc.pthread_join(thread, None)", id="in a thread of a C library"),
 ])
 def test_a_module_counts_as_a_whole_if_it_is_read_as_text_or_may_run_elsewhere(trial, statement):
     assert trial(MODULE, statement) is None
