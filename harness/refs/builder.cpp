@@ -82,7 +82,7 @@ struct Job {
   const Place source;
   std::optional<LinkWatch> links = {};  // once the build begins, where watches_links()
   Manifest previous = {};               // lists the source folder after the last build, if that one succeeded
-  std::string cgo_flags = {};           // They're known once the commit is checked out.
+  std::string go_macro = {};            // It's known once the commit is checked out.
 
   // The files that the build has to make.
   std::vector<std::string> wanted() const {
@@ -108,7 +108,14 @@ struct Job {
   std::map<std::string, std::string> all_variables(const std::string& command = "") const {
     std::map<std::string, std::string> all = variables;
     if (const std::string flags = has_go(config) ? go_flags(source.folder) : ""; !flags.empty()) all["GOFLAGS"] = flags;
-    if (!cgo_flags.empty()) all["CGO_CPPFLAGS"] = cgo_flags;
+    if (!go_macro.empty()) {
+      const auto append = [&](const char* name, const std::string& flag) {
+        const char* const inherited = std::getenv(name);
+        all.try_emplace(name, inherited != nullptr ? inherited : "").first->second += " " + flag;
+      };
+      append("CGO_CPPFLAGS", "-D" + go_macro);
+      append("GOFLAGS", "-asmflags=./...=-D=" + go_macro);
+    }
     if (links) links->add_to(all, command);
     return all;
   }
@@ -182,23 +189,25 @@ struct Job {
     return files;
   }
 
-  // Go's cache ignores C headers outside of a package's own folder, but it heeds flags. These have a hash of all C
-  // code.
-  std::string flags_for_cgo() const {
-    if (!has_go(config) || !repository.mentions(checkout, {"import \"C\""})) return "";
+  // Go's cache ignores headers outside of a package's own folder, but it heeds flags. This macro has a hash of them.
+  std::string macro_for_go() const {
+    if (!has_go(config)) return "";
     std::string sources;
+    bool has_assembly = false;
     for (const std::string& file : tracked_files()) {
       if (is_c_source(file)) sources += file + hash_text(whole_file(source.root / file).value_or(""));
+      has_assembly = has_assembly || file.ends_with(".s");
     }
-    const char* const inherited = std::getenv("CGO_CPPFLAGS");
-    return fmt::format("{} -DSWARMPERF_C_SOURCES=x{}", inherited != nullptr ? inherited : "", hash_text(sources));
+    const bool is_needed = !sources.empty() && (has_assembly || repository.mentions(checkout, {"import \"C\""}));
+    return is_needed ? "SWARMPERF_HEADERS_" + hash_text(sources) : "";
   }
 
   // Removes what the last build made, unless the build tools can be trusted to bring it up to date.
   void remove_stale_outputs() const {
     const Manifest now = scan_checkout(source.root, tracked_files(), previous);
     outdate_hidden_dependents(source.root, previous, now);
-    if (previous.empty() || !only_sources_differ(previous, now)) remove_configured_outputs(source.root, now);
+    if (previous.empty() || !only_sources_differ(source.root, previous, now))
+      remove_configured_outputs(source.root, now);
   }
 
   // Whether a suite starts this file: itself, or by a program of the system, such as env, sh or node.
@@ -272,7 +281,7 @@ struct Job {
           hash_text((links ? watched_links : "") + commands + rules_of_make({}, committed, source.root));
       if (!afresh && whole_file(note) != rules) continue;
       if (!afresh) remove_stale_outputs();
-      cgo_flags = flags_for_cgo();
+      go_macro = macro_for_go();
       std::ofstream(note) << rules;
       const auto [problem, unbuilt] = make(outdate(committed));
       if (problem.empty()) break;

@@ -155,6 +155,20 @@ TEST_F(Builds, ForgetCachedOptionsAndKeepObjectsWithTheSameCommand) {
               testing::AllOf(HasSubstr("tool.c.o"), testing::Not(HasSubstr("same.c.o"))));
 }
 
+TEST_F(Builds, RepeatChecksOfTheConfigurationThatReadAChangedHeader) {
+  commit({{".gitignore", "build\ntool\n"},
+          {"CMakeLists.txt",
+           "cmake_minimum_required(VERSION 3.20)\nproject(tool C)\ninclude(CheckIncludeFile)\n"
+           "check_include_file(${CMAKE_SOURCE_DIR}/simd.h HAVE)\nadd_executable(tool tool.c)\n"
+           "target_compile_definitions(tool PRIVATE TEXT=\"has${HAVE}\")\n"},
+          {"tool.c", main_of("TEXT")},
+          {"simd.h", "\n"}});
+  commit({{"simd.h", "#error\n"}});
+  const std::vector<std::string> commands = {"cmake -G Ninja -B build", "ninja -C build", "cp build/tool ."};
+  EXPECT_EQ(printed("HEAD~1", commands), "has1");
+  EXPECT_EQ(printed("HEAD", commands), "has");
+}
+
 TEST_F(Builds, CompileAgainWhatNoListOfHeadersShows) {
   commit({{".gitignore", "tool\n*.o\n.ninja*\n"},
           {"build.ninja",

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "harness/hash_text.h"
+#include "harness/lower_case.h"
 #include "harness/refs/file_kinds.h"
 #include "harness/whole_file.h"
 
@@ -17,9 +18,27 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// CMake caches the results of the test programs that projects keep in such folders.
-bool may_be_configure_check(const fs::path& file) {
-  return std::any_of(file.begin(), file.end(), [](const fs::path& part) { return part == "cmake" || part == "CMake"; });
+// Returns the calls in the build system's files that read or compile something while the build is configured.
+std::string configure_checks(const fs::path& root, const Manifest& now) {
+  static const std::set<std::string> endings = {".ac", ".build", ".cmake", ".m4"};
+  std::string calls;
+  for (const auto& [name, entry] : now) {
+    const fs::path path = name;
+    if (!entry.is_tracked || !(endings.contains(path.extension()) || path.filename() == "CMakeLists.txt")) continue;
+    const std::string text = lower_case(whole_file(root / path).value_or(""));
+    for (const char* call : {"try_compile", "try_run", "check_", "file(read", "file(strings", "file(sha", "file(md5",
+                             "execute_process", "compiles(", "has_header", "run_command", "fs.read"}) {
+      for (std::size_t at = text.find(call); at != std::string::npos; at = text.find(call, at + 1))
+        calls += text.substr(at, text.find(')', at) - at);
+    }
+  }
+  return calls;
+}
+
+// Projects also keep their test programs in such a folder, and name them by a variable.
+bool may_configure(const fs::path& file, const std::string& checks) {
+  return checks.find(lower_case(file.filename())) != std::string::npos ||
+         std::any_of(file.begin(), file.end(), [](const fs::path& part) { return lower_case(part) == "cmake"; });
 }
 
 bool is_managed_by_its_tool(const std::string& folder, const Manifest& now) {
@@ -63,11 +82,13 @@ bool quotes_name(const std::string& text, const std::string& name) {
 
 }  // namespace
 
-bool only_sources_differ(const Manifest& before, const Manifest& now) {
+bool only_sources_differ(const fs::path& root, const Manifest& before, const Manifest& now) {
+  const std::string checks = configure_checks(root, now);
   return std::ranges::all_of(differing_paths(before, now), [&](const std::string& path) {
     const bool was_tracked = is_tracked_in(before, path), is_tracked = is_tracked_in(now, path);
-    if ((!was_tracked && !is_tracked) || is_document(path)) return true;
-    return was_tracked && is_tracked && is_compiled_source(path) && !may_be_configure_check(path);
+    if (!was_tracked && !is_tracked) return true;
+    return (is_document(path) || (was_tracked && is_tracked && is_compiled_source(path))) &&
+           !may_configure(path, checks);
   });
 }
 

@@ -9,8 +9,8 @@
 namespace harness {
 
 // Whether the commit that's checked out `now` differs from the one that was built `before` only in the text of sources,
-// and in documents. Any other file may configure the build.
-bool only_sources_differ(const Manifest& before, const Manifest& now);
+// and in documents. Any other file may configure the build, and so may one that a check of the configuration names.
+bool only_sources_differ(const std::filesystem::path& root, const Manifest& before, const Manifest& now);
 
 // Removes all that builds made below `root`, except what the tool that made it checks against its command and inputs:
 // objects of Ninja, cargo's folder, and installed or downloaded packages.

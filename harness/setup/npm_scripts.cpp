@@ -9,6 +9,7 @@
 #include "harness/refs/shell.h"
 #include "harness/setup/ecosystems/npm_package.h"
 #include "harness/setup/project_files.h"
+#include "harness/suite/started_program.h"
 #include "harness/whole_file.h"
 
 namespace setup {
@@ -122,6 +123,15 @@ std::vector<Script> measuring_scripts(const std::set<std::string>& files) {
 
 FoundSuite suite_of(const Script& script, bool has_tsx) {
   FoundSuite suite = {fs::path(script.file).stem(), "node " + harness::quoted(script.file), "", script.kind};
+  // The project's own script may add flags or variables, such as --env-file.
+  for (const char* name : {"bench", "benchmark"}) {
+    const std::string command = command_run_by({"npm", "run", name});
+    const std::vector<std::string> words = harness::behind_env(harness::split_arguments(command)).arguments;
+    if (words.size() > 1 && words[0] == "node" && fs::path(words.back()).lexically_normal() == script.file) {
+      suite.command = command;
+      return suite;
+    }
+  }
   if (is_typescript(script.file) && (has_tsx || !runs_typescript())) {
     suite.command = installed_program("tsx", folder_of(script.file)) + " " + harness::quoted(script.file);
     if (!has_tsx)
