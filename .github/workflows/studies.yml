@@ -32,6 +32,37 @@ jobs:
         with:
           name: ${{ matrix.study }}
           path: ${{ matrix.study }}.jsonl
+  planted_slowdowns:
+    runs-on: ubuntu-latest
+    container: debian:12
+    timeout-minutes: 240
+    steps:
+      - name: install git, Java and Rust
+        run: >-
+          apt-get update &&
+          apt-get install --yes --no-install-recommends ca-certificates curl git default-jdk-headless maven python3-dev python3-pip python3-setuptools &&
+          curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal &&
+          echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v6
+        with:
+          go-version: stable
+          cache: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 22
+      - name: build
+        run: git config --global --add safe.directory "$PWD" && scripts/setup && scripts/build release
+      - name: check that each case is slower
+        run: python3 ci/studies/planted/slowdowns.py --out planted_slowdowns.jsonl --by-hand
+      - name: study
+        if: ${{ !cancelled() }}
+        run: python3 ci/studies/planted/slowdowns.py --out planted_slowdowns.jsonl
+      - uses: actions/upload-artifact@v7
+        if: always()
+        with:
+          name: planted_slowdowns
+          path: planted_slowdowns.jsonl
   validation:
     runs-on: ubuntu-latest
     container: debian:12
