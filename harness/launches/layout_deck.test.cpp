@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <filesystem>
+#include <fstream>
 #include <set>
 
 #include "harness/refs/layouts.h"
@@ -54,6 +56,24 @@ TEST(LayoutDeck, KnowsAnotherProgramAtTheSameAddress) {
   arm = arm_with(1);
   arm.suite.command = {"another"};
   for (int launch = 0; launch < 8; ++launch) EXPECT_EQ((*deck.dealt(task, random).held_layouts)[0], 0U);
+}
+
+TEST(LayoutDeck, DealsNoCopyThatListsOtherBenchmarks) {
+  for (const auto& [script, is_fit] : {std::pair("echo a; echo b", true), {"echo a", false}, {"exit 1", false}}) {
+    const TemporaryFolder folder;
+    Arm arm;
+    arm.suite = {.command = {"./bench"}, .folder = folder.path, .layouts = {"./bench.layout-01"}};
+    for (const auto& [name, text] : {std::pair("/bench", "echo b; echo a"), {"/bench.layout-01", script}}) {
+      std::ofstream(folder.path + name) << "#!/bin/sh\n" << text << '\n';
+      std::filesystem::permissions(folder.path + name, std::filesystem::perms::owner_all);
+    }
+    arm.listing = list_suite(arm.suite);
+    Task task;
+    task.base_arm = &arm;
+    Random random(1);
+    EXPECT_EQ(LayoutDeck().dealt(task, random).held_layouts.has_value(), is_fit) << script;
+    EXPECT_EQ(layouts_problem(arm).empty(), is_fit) << script;
+  }
 }
 
 TEST(LayoutDeck, LeavesWhatIsHeldOrHasNone) {

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <filesystem>
-#include <fstream>
 
 #include "harness/error.h"
 #include "harness/refs/libraries.h"
 #include "harness/refs/ninja_folder.h"
+#include "harness/refs/pack_link.h"
 #include "harness/refs/shell.h"
 #include "harness/suite/process.h"
 #include "harness/suite/temporary.h"
@@ -22,7 +22,6 @@ constexpr int layout_count = 48;  // 16 pairs of three parts have layouts of the
 constexpr int links_at_once = 4;  // each reads all of the program into memory
 constexpr const char* inputs_ending = ".link.tar";
 constexpr const char* go_inputs_ending = ".link.go";
-constexpr const char* moved_ending = ".link.moved";
 
 // Whether a response file that the command reads (@FILE) is not there: Ninja deletes them after each command.
 bool lacks_response_file(const std::string& command, const fs::path& folder) {
@@ -66,11 +65,26 @@ constexpr const char* by_lld = R"(exec ld.lld @response.txt "--shuffle-sections=
 constexpr const char* by_go =
     R"(export order="$0" to="$1"; exec xargs -0 -a arguments sh -c 'exec "$0" "$@" "-randlayout=$order" -o "$to" -importcfg importcfg main.a')";
 
-// The paths that the links have to replace by others of the same length, in two lines.
-std::string moved_of(const std::string& kept) { return kept + moved_ending; }
+// lld's tar file has a run path without its first slash, and that of the build folder. The original has the right one.
+std::string with_run_path_of(const std::string& original) {
+  if (!fs::exists(original)) return "";
+  std::string line = " && sed -i -E '/^--?rpath[ =]/d' response.txt";
+  if (const RunPath path = run_path_of(original); !path.folders.empty()) {
+    line += fmt::format(" && printf '%s\\n' --{}-new-dtags {} >> response.txt",
+                        path.is_inherited ? "disable" : "enable", quoted("-rpath \"" + path.folders + '"'));
+  }
+  return line;
+}
 
-// Links the first `count` layouts from what keep_link() left, which is needed until all `most` are there.
-void link_first(const std::string& kept, int count, int most) {
+// The part of a line such as `: && c++ a.o -o bench && strip bench` that writes the program.
+std::string link_step(const std::string& line, std::size_t output_at) {
+  const std::size_t before = line.rfind(" && ", output_at), after = line.find(" && ", output_at);
+  const std::size_t begin = before == std::string::npos ? 0 : before + 4;
+  return line.substr(begin, after == std::string::npos ? after : after - begin);
+}
+
+// Links the first `count` layouts of `original` from what keep_link() left, which is needed until all `most` are there.
+void link_first(const std::string& original, const std::string& kept, int count, int most) {
   const bool is_go = fs::exists(link_inputs_of(kept, Linker::go));
   const std::string inputs = link_inputs_of(kept, is_go ? Linker::go : Linker::lld);
   if (!fs::exists(inputs)) return;
@@ -85,27 +99,19 @@ void link_first(const std::string& kept, int count, int most) {
   std::string numbers;
   for (const int i : missing) numbers += fmt::format(" {} {}", i, quoted(layout_name(kept, i) + own));
   // lld names the folder in its tar file after that file.
-  const ShellResult linked = shell(fmt::format("{} {} && printf '%s\\0'{} | xargs -0 -n 2 -P {} sh -c {}",
-                                               is_go ? "cd" : "tar -x --strip-components=1 -f", quoted(inputs), numbers,
-                                               links_at_once, quoted(is_go ? by_go : by_lld)),
-                                   unpacked.path);
+  const ShellResult linked = shell(
+      fmt::format("{} {}{} && printf '%s\\0'{} | xargs -0 -n 2 -P {} sh -c {}",
+                  is_go ? "cd" : "tar -x --strip-components=1 -f", quoted(inputs),
+                  is_go ? "" : with_run_path_of(original), numbers, links_at_once, quoted(is_go ? by_go : by_lld)),
+      unpacked.path);
   const bool is_done_by_another = !fs::exists(inputs);
   if (linked.exit != 0 && !is_done_by_another) {
-    throw Error(
-        Exit::build,
-        fmt::format("{} cannot be linked with another code layout: {}; to measure it as it is, add --layout as-built",
-                    kept, linked.errors.substr(0, linked.errors.find('\n'))));
+    throw Error(Exit::build,
+                fmt::format("{} cannot be linked with another code layout: {}", fs::path(kept).filename().string(),
+                            linked.errors.substr(0, linked.errors.find('\n'))));
   }
-  std::ifstream moved(moved_of(kept));
-  std::string source, final;
-  std::getline(moved, source);
-  std::getline(moved, final);
-  for (const int i : missing) {
-    if (linked.exit != 0) break;
-    const std::string name = layout_name(kept, i);
-    if (!source.empty()) redirect_libraries(name + own, source, final);
-    fs::rename(name + own, name);
-  }
+  if (linked.exit != 0) return;
+  for (const int i : missing) fs::rename(layout_name(kept, i) + own, layout_name(kept, i));
   if (count >= most) fs::remove_all(inputs);
 }
 
@@ -116,12 +122,12 @@ std::string link_inputs_of(const std::string& kept, Linker linker) {
 }
 
 bool is_for_layouts(const std::string& path) {
-  return path.find(".layout-") != std::string::npos || path.ends_with(inputs_ending) || path.ends_with(moved_ending) ||
+  return path.find(".layout-") != std::string::npos || path.ends_with(inputs_ending) ||
          path.find(go_inputs_ending) != std::string::npos;
 }
 
-std::string keep_link(const std::string& named, const std::string& kept, const std::string& source,
-                      const std::string& final) {
+std::string keep_link(const std::string& named, const std::string& kept, const std::string&, const std::string&) {
+  remove_layouts(kept);
   const std::string executable = linked_file(named);
   const std::string folder = ninja_folder(executable);
   if (folder.empty()) return why_not_by_ninja(executable);
@@ -129,23 +135,35 @@ std::string keep_link(const std::string& named, const std::string& kept, const s
   const ShellResult commands =
       shell(fmt::format("ninja -C {} -t commands {} | tail -n 1", quoted(folder), quoted(target)));
   const std::string output = " -o " + target + " ";
-  std::string link = commands.output + ' ';
+  const std::string link = commands.output + ' ';
   const std::size_t at = link.find(output);
   if (commands.exit != 0 || at == std::string::npos) return "its link command is not known to Ninja";
   if (lacks_response_file(commands.output, folder)) {
     if (const std::string problem = keep_response_files(folder, target); !problem.empty()) return problem;
   }
-  link.replace(
-      at, output.size(),
-      fmt::format(" -fuse-ld=lld -Xlinker --reproduce={} -o /dev/null ", quoted(link_inputs_of(kept, Linker::lld))));
-  if (const ShellResult linked = shell(link, folder); linked.exit != 0) {
+  const std::string line = fmt::format("{}pack_link {} {}", pack_link_function,
+                                       quoted(link_inputs_of(kept, Linker::lld)), link_step(link, at));
+  if (const ShellResult linked = shell(line, folder); linked.exit != 0) {
     fs::remove(link_inputs_of(kept, Linker::lld));
     const char* advice = shell("command -v ld.lld").exit == 0 ? "" : " (apt-get install lld)";
     return fmt::format("lld cannot link it{}: {}", advice, linked.errors.substr(0, linked.errors.find('\n')));
   }
-  std::ofstream(moved_of(kept)) << source << '\n' << final << '\n';
   return "";
 }
+
+void remove_layouts(const std::string& kept) {
+  for (const Linker linker : {Linker::lld, Linker::go}) fs::remove_all(link_inputs_of(kept, linker));
+  for (int i = 1; i <= layout_count; ++i) fs::remove(layout_name(kept, i));
+  fs::remove(layouts_checked_file(kept));
+}
+
+std::string missing_library(const std::string& program) {
+  const std::string listed = shell("ldd " + quoted(program)).output;  // <tab>NAME => not found
+  const std::size_t end = listed.find(" => not found"), begin = listed.rfind('\t', end) + 1;
+  return end == std::string::npos ? "" : listed.substr(begin, end - begin);
+}
+
+std::string layouts_checked_file(const std::string& kept) { return kept + ".layout-checked"; }
 
 std::vector<std::string> layout_names(const std::string& kept) {
   std::vector<std::string> names;
@@ -158,13 +176,12 @@ std::vector<std::string> layout_names(const std::string& kept) {
 }
 
 void link_layouts(const std::string& kept) { link_layouts(kept, layout_count); }
-void link_layouts(const std::string& kept, int count) { link_first(kept, count, layout_count); }
+void link_layouts(const std::string& kept, int count) { link_first(kept, kept, count, layout_count); }
 
 std::string shuffle_layouts(const std::string& executable, const std::string& kept, int count) {
-  const std::string obstacle = keep_link(executable, kept, "", "");
+  const std::string obstacle = keep_link(executable, kept);
   if (!obstacle.empty()) return obstacle;
-  link_first(kept, count, count);
-  fs::remove(moved_of(kept));
+  link_first(executable, kept, count, count);
   return "";
 }
 

@@ -14,10 +14,13 @@ namespace harness {
 // are linked before the first launch.
 
 // Keeps all that lld needs to link the executable `named` (absolute, built by Ninja in one of the folders above it)
-// again, beside `kept`. The link command is the build system's own. `source` is the checkout, `final` the later name of
-// the folder that has taken its place (libraries.h). Returns why it cannot be linked by lld, or "".
-std::string keep_link(const std::string& named, const std::string& kept, const std::string& source,
-                      const std::string& final);
+// again, beside `kept`, which may be the same file. The link command is the build system's own. Returns why it cannot
+// be linked by lld, or "". The last two parameters aren't used: layouts take their run path from `kept`.
+std::string keep_link(const std::string& named, const std::string& kept, const std::string& source = "",
+                      const std::string& final = "");
+
+// Removes the layouts of an earlier program at `kept`, and what they were linked from.
+void remove_layouts(const std::string& kept);
 
 // Where the linker's input is kept for the program at `kept`: a tar file that lld wrote itself, or a folder with what
 // Go's linker read (link_watch.h).
@@ -29,6 +32,12 @@ std::string link_inputs_of(const std::string& kept, Linker linker);
 void link_layouts(const std::string& kept);
 void link_layouts(const std::string& kept, int count);
 inline constexpr std::size_t layouts_in_lot = 8;  // linked at a time: as many as a first look has pairs
+
+// Names a library that the program needs and the loader doesn't find; "" if there's none.
+std::string missing_library(const std::string& program);
+
+// A file with this name says that a layout of `kept` has worked like the program itself.
+std::string layouts_checked_file(const std::string& kept);
 
 // Both at once, for programs that call it: the first `count` layouts. Returns why there are none, or "".
 std::string shuffle_layouts(const std::string& executable, const std::string& kept, int count);

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/refs/libraries.h"
 #include "harness/refs/testing.h"
 
 namespace harness {
@@ -25,6 +26,49 @@ TEST(Layouts, ALinkCommandMayReadAResponseFile) {
   for (const std::string& name : names) EXPECT_EQ(shell(quoted(name)).exit, 0) << name;
   EXPECT_EQ(layout_names(kept), names);
   EXPECT_EQ(shell("./bench", project.root()).exit, 0) << "the build is left whole";
+}
+
+constexpr const char* greets_before_main = "#include <cstdio>\nstatic int unused = std::puts(\"registered\");\n";
+
+// lld alone would link such objects as if they were empty, or without their optimisation.
+TEST(Layouts, HaveTheCodeOfLinkTimeOptimisation) {
+  if (shell("command -v ninja && command -v ld.lld && command -v g++").exit != 0) GTEST_SKIP() << "tools are missing";
+  for (const std::string flags : {"-flto -g", "-flto -ffat-lto-objects"}) {
+    const Project project;
+    project.write("tree/early.cpp", greets_before_main);
+    project.write("tree/build.ninja", "rule compile\n  command = g++ -O1 " + flags + " -c $in -o $out\n" +
+                                          "rule link\n  command = : && g++ -O1 " + flags +
+                                          " $in -o $out && echo >> linked\n"
+                                          "build main.o: compile main.cpp\nbuild early.o: compile early.cpp\n"
+                                          "build bench: link main.o early.o\n");
+    ASSERT_EQ(shell("ninja", project.root()).exit, 0);
+    const std::string kept = project.folder / "bench";
+    ASSERT_EQ(shuffle_layouts(project.root() + "/bench", kept, 1), "") << flags;
+    EXPECT_EQ(shell(quoted(kept + ".layout-01")).output, "registered") << flags;
+    EXPECT_EQ(shell("wc -l < linked; ls | grep temp", project.root()).output, "1") << "the build is left as it was";
+  }
+}
+
+// The version is built in its final folder, and then again.
+TEST(Layouts, LoadTheLibrariesOfTheirOriginal) {
+  if (shell("command -v ninja && command -v ld.lld").exit != 0) GTEST_SKIP() << "ninja or lld is not installed";
+  const Project project;
+  const std::string root = project.root(), program = root + "/bench";
+  project.write("tree/early.cpp", greets_before_main);
+  project.write("tree/build.ninja",
+                "rule run\n  command = c++ $flags -o $out $in\n"
+                "build libearly.so: run early.cpp\n  flags = -shared -fPIC -Wl,-soname,libearly.so\n"
+                "build bench: run main.cpp libearly.so\n  flags = -Wl,--no-as-needed,-rpath," +
+                    root + "\n");
+  ASSERT_EQ(shell("ninja", root).exit, 0);
+  project.write("tree/bench.layout-01", "left by an earlier build");
+  ASSERT_EQ(keep_link(program, program), "");
+  keep_libraries(root, root, root);
+  link_layouts(program, 1);
+  EXPECT_EQ(run_path_of(program + ".layout-01").folders, root);
+  EXPECT_EQ(shell(quoted(program + ".layout-01")).output, "registered");
+  fs::remove(root + "/libearly.so");
+  EXPECT_EQ(missing_library(program + ".layout-01"), "libearly.so");
 }
 
 TEST(Layouts, OnlyCMakeIsToldToUseNinja) {

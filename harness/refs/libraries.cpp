@@ -8,6 +8,7 @@
 #include <fstream>
 #include <vector>
 
+#include "harness/code/elf_file.h"
 #include "harness/error.h"
 #include "harness/refs/artefacts.h"
 #include "harness/refs/linked_code.h"
@@ -41,6 +42,24 @@ std::vector<std::string> loaded_from(const std::string& folder, const std::strin
 
 }  // namespace
 
+RunPath run_path_of(const std::string& program) {
+  const std::string bytes = bytes_of(program);
+  const ElfBytes file(bytes);
+  const auto head = file.head();
+  if (!head) return {};
+  RunPath found;
+  const std::vector<Elf64_Shdr> sections = file.table<Elf64_Shdr>(head->e_shoff, head->e_shnum);
+  for (const Elf64_Shdr& section : sections) {
+    if (section.sh_type != SHT_DYNAMIC || section.sh_link >= sections.size()) continue;
+    for (const Elf64_Dyn& entry : file.table<Elf64_Dyn>(section.sh_offset, section.sh_size / sizeof(Elf64_Dyn))) {
+      if (entry.d_tag != DT_RUNPATH && entry.d_tag != DT_RPATH) continue;
+      found = {file.text(sections[section.sh_link].sh_offset + entry.d_un.d_val), entry.d_tag == DT_RPATH};
+      if (!found.is_inherited) return found;  // the loader ignores the other one then
+    }
+  }
+  return found;
+}
+
 void redirect_libraries(const std::string& program, const std::string& from, const std::string& to) {
   std::fstream file(program, std::ios::in | std::ios::out | std::ios::binary);
   const auto read = [&](void* into, std::size_t size, std::uint64_t at) {
@@ -63,6 +82,7 @@ void redirect_libraries(const std::string& program, const std::string& from, con
 }
 
 void keep_libraries(const std::string& source, const std::string& kept, const std::string& final) {
+  if (source == final) return;
   for (const std::string& program : programs_in(kept)) {
     const fs::path built = fs::path(source) / fs::path(program).lexically_relative(kept);
     for (const std::string& library : loaded_from(source, built)) {

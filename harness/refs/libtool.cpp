@@ -51,6 +51,7 @@ void copy_files(const fs::path& from, const fs::path& to, const std::function<bo
 }  // namespace
 
 void keep_libtool_programs(const std::string& source, const std::string& kept, const std::string& final) {
+  if (source == final) return;  // its scripts name the right folders
   for (const fs::path& script : scripts_in(kept)) {
     const std::string text = whole_file(script.string()).value_or("");
     const fs::path inside = script.lexically_relative(kept).parent_path();  // of the script

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "harness/refs/layouts.h"
+#include "harness/refs/pack_link.h"
 #include "harness/refs/shell.h"
 #include "harness/refs/toolchain.h"
 
@@ -64,8 +65,7 @@ exec "$@"
 
 // Make calls compilers by their names, and so does Rust's compiler to link: these are the first ones in PATH. Parts of
 // the build are no programs to measure: what a configure script tries, and Rust's build scripts.
-constexpr const char* compiler_script = R"(#!/bin/sh
-here=${0%/*} name=${0##*/}
+constexpr const char* compiler_script = R"(here=${0%/*} name=${0##*/}
 PATH=:$PATH  # in which Rust's compiler puts folders of its own before this one
 PATH=${PATH%%":$here:"*}:${PATH#*":$here:"}
 PATH=${PATH#:}
@@ -80,7 +80,7 @@ done
 case $output in *.so | *.o | *conftest* | *build_script* | /dev/null) exit 0 ;; esac
 [ -f "$output" ] && command -v ld.lld > /dev/null || exit 0
 inputs=${here%/*}/programs/$$
-if "$name" "$@" -fuse-ld=lld "-Wl,--reproduce=$inputs" -o /dev/null > /dev/null 2>&1; then
+if pack_link "$inputs" "$name" "$@" > /dev/null 2>&1; then
   sum=$(sha256sum < "$output")
   mv "$inputs" "${here%/*}/programs/${sum%% *}"
 else
@@ -99,7 +99,7 @@ esac
 exec ${SWARMPERF_RUSTC_WRAPPER:+"$SWARMPERF_RUSTC_WRAPPER"} "$@"
 )";
 
-void write_script(const fs::path& file, const char* text) {
+void write_script(const fs::path& file, const std::string& text) {
   fs::create_directories(file.parent_path());
   std::ofstream(file) << text;
   fs::permissions(file, fs::perms::owner_all);
@@ -160,7 +160,8 @@ LinkWatch::LinkWatch(const fs::path& source, const std::vector<std::string>& com
   if (!has_compilers_) return;
   write_script(folder_ / "rustc", rust_script);
   fs::remove_all(folder_ / "bin");
-  for (const std::string& name : installed_compilers()) write_script(folder_ / "bin" / name, compiler_script);
+  const std::string script = std::string("#!/bin/sh") + pack_link_function + compiler_script;
+  for (const std::string& name : installed_compilers()) write_script(folder_ / "bin" / name, script);
 }
 
 void LinkWatch::add_to(std::map<std::string, std::string>& variables, const std::string& command) const {
@@ -183,6 +184,7 @@ bool LinkWatch::keep(const std::string& program, const std::string& kept) const 
     const std::string name = name_of(program, linker);
     const fs::path inputs = folder_ / "programs" / name;
     if (name.empty() || !fs::exists(inputs)) continue;
+    remove_layouts(kept);
     fs::copy(inputs, link_inputs_of(kept, linker), fs::copy_options::create_hard_links | fs::copy_options::recursive);
     fs::last_write_time(inputs, fs::file_time_type::clock::now());
     return true;

@@ -23,6 +23,7 @@
 #include "harness/session/regression_turns.h"
 #include "harness/session/resume.h"
 #include "harness/session/weighing.h"
+#include "harness/suite/started_program.h"
 #include "harness/unchanged/changed_files.h"
 #include "harness/unchanged/kept_code.h"
 #include "harness/unchanged/unrun_functions.h"
@@ -87,6 +88,22 @@ std::size_t cores_for(std::span<const Task> tasks) {
   return fits ? std::numeric_limits<std::size_t>::max() : 1;
 }
 
+// Links the first layouts of what will be measured. A program whose copies don't work like it is measured as built.
+std::vector<Finding> check_layouts(std::span<const Task> tasks, Chosen& chosen) {
+  std::vector<Finding> findings;
+  for (const auto* arms : {&chosen.base_arms, &chosen.head_arms}) {
+    for (const std::unique_ptr<Arm>& arm : *arms) {
+      const auto uses_it = [&](const Task& task) { return task.base_arm == arm.get() || task.head_arm == arm.get(); };
+      const std::string problem = std::ranges::any_of(tasks, uses_it) ? layouts_problem(*arm) : "";
+      if (problem.empty()) continue;
+      arm->suite.layouts.clear();
+      const Finding finding = notices::unshuffled_because(program_path(arm->suite.command), problem);
+      if (std::ranges::find(findings, finding) == findings.end()) findings.push_back(finding);
+    }
+  }
+  return findings;
+}
+
 // All that a comparison is judged by.
 struct Found {
   std::vector<gate::Evidence> evidence = {};
@@ -131,7 +148,7 @@ Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen cho
     claim = tools.launcher.claim_cores(std::min(most_cores, cores_for(tasks)),
                                        [&listener = tools.listener](const std::string& line) { listener.say(line); });
 
-  link_first_layouts(tasks);  // like the builds, this comes before the time limit
+  found.told.add(check_layouts(tasks, chosen));  // like the builds, this comes before the time limit
   const TimeLimit limit(policy.budget_s, tools.launcher);
   Counted counted;
   if (counts) {
