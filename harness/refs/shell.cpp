@@ -1,7 +1,16 @@
 #include "harness/refs/shell.h"
 
+#include <algorithm>
+#include <chrono>
+#include <condition_variable>
 #include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <mutex>
+#include <thread>
 
+#include "harness/refs/build_errors.h"
 #include "harness/suite/machine.h"
 #include "harness/suite/machine_queue.h"
 
@@ -50,6 +59,35 @@ ShellResult result_of(const Command& command, double limit_s) {
   return result;
 }
 
+// CI=true would stop most questions, too, but it makes some builds stricter: warnings become errors, and lock files
+// can't be updated.
+void turn_questions_off(Command& command) {
+  const auto set = [&](const char* name, const char* value) {
+    if (std::getenv(name) == nullptr) command.added.try_emplace(name, value);
+  };
+  set("GIT_TERMINAL_PROMPT", "0");
+  set("COREPACK_ENABLE_DOWNLOAD_PROMPT", "0");
+  set("PIP_NO_INPUT", "1");
+  // pnpm asks before it replaces what another version of pnpm installed. npm would warn of these variables.
+  std::error_code none;
+  const bool has_pnpm =
+      command.arguments.back().find("pnpm") != std::string::npos ||
+      std::filesystem::exists(std::filesystem::path(command.folder) / "node_modules/.modules.yaml", none);
+  if (!has_pnpm) return;
+  set("npm_config_confirm_modules_purge", "false");
+  set("pnpm_config_confirm_modules_purge", "false");  // since pnpm 11
+}
+
+std::string last_line_of_log(const std::string& log) {
+  constexpr std::streamoff most_bytes = 4096;
+  constexpr std::size_t longest = 200;
+  std::ifstream file(log, std::ios::binary | std::ios::ate);
+  file.seekg(std::max<std::streamoff>(0, std::streamoff(file.tellg()) - most_bytes));
+  std::string text(std::istreambuf_iterator<char>(file), {});
+  std::ranges::replace(text, '\r', '\n');  // a progress bar redraws its line
+  return last_lines(text, 1).substr(0, longest);
+}
+
 }  // namespace
 
 ShellResult shell(const std::string& line, const std::string& folder, const std::map<std::string, std::string>& added,
@@ -62,7 +100,27 @@ ShellResult shell_for_build(const std::string& line, const std::string& folder,
   Command command = command_for(line, folder, added, Command::Keep::end);
   command.gives_way = true;
   command.cores = unclaimed(machine_users(), allowed_cores());
+  turn_questions_off(command);
   return result_of(command, limit_s);
+}
+
+ShellResult shell_for_build(const std::string& line, const std::string& folder,
+                            const std::map<std::string, std::string>& added, double limit_s, const std::string& log,
+                            const std::function<void(const std::string&)>& say, double every_s) {
+  const std::jthread reporter([&](const std::stop_token& stop) {
+    std::mutex mutex;
+    std::condition_variable_any ended;
+    std::unique_lock lock(mutex);
+    const std::chrono::duration<double> interval(every_s);
+    while (!ended.wait_for(lock, stop, interval, [&] { return stop.stop_requested(); })) {
+      try {
+        if (const std::string last = last_line_of_log(log); !last.empty()) say("  " + last);
+      } catch (const std::exception&) {
+        return;  // the output is closed, which the caller's next message will show
+      }
+    }
+  });
+  return shell_for_build(line, folder, added, limit_s);
 }
 
 }  // namespace harness

@@ -1,6 +1,7 @@
 // Runs a command line in the shell and returns its output. Used for git and for a project's build commands.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <string>
 
@@ -21,8 +22,15 @@ ShellResult shell(const std::string& line, const std::string& folder = "",
                   const std::map<std::string, std::string>& added = {}, double limit_s = 3600,
                   Command::Keep kept = Command::Keep::end);
 
-// The same for a long build: runs at low priority, if possible on cores where nobody measures.
+// The same for a long build: runs at low priority, if possible on cores where nobody measures, and tells package
+// managers to ask no questions.
 ShellResult shell_for_build(const std::string& line, const std::string& folder,
                             const std::map<std::string, std::string>& added, double limit_s);
+
+// The same for a line that writes its output to the file `log`: `say` gets that file's last line every `every_s`
+// seconds, from another thread.
+ShellResult shell_for_build(const std::string& line, const std::string& folder,
+                            const std::map<std::string, std::string>& added, double limit_s, const std::string& log,
+                            const std::function<void(const std::string&)>& say, double every_s = 15);
 
 }  // namespace harness

@@ -1,0 +1,34 @@
+#include "harness/refs/shell.h"
+
+#include <gtest/gtest.h>
+
+#include <fstream>
+
+#include "harness/suite/temporary.h"
+
+namespace harness {
+namespace {
+
+TEST(Shell, ShowsTheLastLineOfABuildThatWaits) {
+  const TemporaryFolder folder;
+  std::string shown;
+  const auto say = [&](const std::string& line) {
+    if (!shown.empty()) return;
+    shown = line;
+    std::ofstream(folder.path + "/seen").close();
+  };
+  const ShellResult result =
+      shell_for_build(R"(printf 'one\n10 %%\rProceed? ' > log; until [ -e seen ]; do sleep 0.01; done)", folder.path,
+                      {}, 20, folder.path + "/log", say, 0.01);
+  EXPECT_EQ(result.exit, 0);
+  EXPECT_EQ(shown, "  Proceed?");
+}
+
+TEST(Shell, TellsOnlyBuildsWithPnpmNotToAskBeforeItInstallsAgain) {
+  const std::string line = "echo $GIT_TERMINAL_PROMPT $npm_config_confirm_modules_purge";
+  EXPECT_EQ(shell_for_build(line, "/", {}, 20).output, "0");
+  EXPECT_EQ(shell_for_build(line + " # pnpm install", "/", {}, 20).output, "0 false");
+}
+
+}  // namespace
+}  // namespace harness
