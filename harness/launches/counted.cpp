@@ -11,6 +11,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "harness/launches/all_alone.h"
 #include "harness/launches/benchmark_loop.h"
 
 namespace harness {
@@ -113,6 +114,27 @@ CountedLaunch with_counts(Launch launch, const CountingLaunch& counted, const Be
   }
 }
 
+std::vector<CountedLaunch> count_at_once(const std::vector<std::pair<const Arm*, const Benchmark*>>& sides,
+                                         std::int64_t operations, Misses misses, double limit_s) {
+  std::vector<std::unique_ptr<CountingLaunch>> all;
+  std::vector<Command> commands;
+  std::vector<Limits> limits;
+  for (const auto& [arm, benchmark] : sides) {
+    all.push_back(std::make_unique<CountingLaunch>(*arm, *benchmark, operations));
+    commands.push_back(all.back()->launch.command());
+    commands.back().added["LD_BIND_NOW"] = "1";  // else the first call of a library's function looks it up inside
+    commands.back().arguments = counted(commands.back().arguments, extent_of(*arm), all.back()->file, misses);
+    limits.push_back(all.back()->launch.limits());
+    limits.back().seconds = std::min(limits.back().seconds, limit_s);
+    limits.back().watched_file.clear();
+  }
+  const std::vector<Outcome> outcomes = run_all(commands, limits);
+  std::vector<CountedLaunch> launches;
+  for (std::size_t side = 0; side < all.size(); ++side)
+    launches.push_back(with_counts(all[side]->launch.finish(outcomes[side]), *all[side], *sides[side].second));
+  return launches;
+}
+
 }  // namespace
 
 std::string uncountable(const Task& task) {
@@ -137,26 +159,17 @@ std::int64_t counted_operations(const Task& task, const Effort& effort) {
 std::vector<CountedLaunch> launch_counted(const Task& task, std::int64_t round, std::int64_t operations, Misses misses,
                                           double limit_s) {
   const auto sides = sides_of(task);
-  std::vector<std::unique_ptr<CountingLaunch>> all;
-  std::vector<Command> commands;
-  std::vector<Limits> limits;
-  for (const auto& [arm, benchmark] : sides) {
-    all.push_back(std::make_unique<CountingLaunch>(*arm, *benchmark, operations));
-    commands.push_back(all.back()->launch.command());
-    commands.back().added["LD_BIND_NOW"] = "1";  // else the first call of a library's function looks it up inside
-    commands.back().arguments = counted(commands.back().arguments, extent_of(*arm), all.back()->file, misses);
-    limits.push_back(all.back()->launch.limits());
-    limits.back().seconds = std::min(limits.back().seconds, limit_s);
-    limits.back().watched_file.clear();
-  }
-  const std::vector<Outcome> outcomes = run_all(commands, limits);
   std::vector<CountedLaunch> launches;
-  for (std::size_t side = 0; side < all.size(); ++side) {
-    Launch launch = all[side]->launch.finish(outcomes[side]);
+  if (!runs_all_alone(task)) launches = count_at_once(sides, operations, misses, limit_s);
+  if (launches.empty() || std::ranges::any_of(launches, has_collided, &CountedLaunch::launch)) {
+    launches.clear();
+    for (const auto& side : sides) launches.push_back(std::move(count_at_once({side}, operations, misses, limit_s)[0]));
+  }
+  for (std::size_t side = 0; side < launches.size(); ++side) {
+    Launch& launch = launches[side].launch;
     launch.round = round;
-    launch.side = all.size() == 1 ? Side::solo : side == 0 ? Side::base : Side::head;
+    launch.side = sides.size() == 1 ? Side::solo : side == 0 ? Side::base : Side::head;
     launch.slot = int(side);
-    launches.push_back(with_counts(std::move(launch), *all[side], *sides[side].second));
   }
   return launches;
 }

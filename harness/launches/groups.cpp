@@ -21,7 +21,8 @@ bool can_join(const Task& task) {
 
 // Whether one command line can ask for both.
 bool go_together(const Task& a, const Task& b) {
-  const bool on_one_core = (a.base.clock == wall_clock) == (b.base.clock == wall_clock);
+  const bool on_one_core =
+      (a.base.clock == wall_clock) == (b.base.clock == wall_clock) && fits_one_core(a) == fits_one_core(b);
   return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && on_one_core;
 }
 

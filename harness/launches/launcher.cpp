@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "harness/error.h"
+#include "harness/launches/all_alone.h"
 #include "harness/launches/overlap.h"
 #include "harness/launches/pairs.h"
 #include "harness/launches/parts.h"
@@ -107,10 +108,11 @@ Meanwhile with(std::vector<Tap*> taps, const Meanwhile& meanwhile) {
 }  // namespace
 
 bool fits_one_core(const Task& task) {
-  return has_own_core(task, false) && (task.head_arm == nullptr || has_own_core(task, true));
+  return !runs_all_alone(task) && has_own_core(task, false) && (task.head_arm == nullptr || has_own_core(task, true));
 }
 
 bool can_pair(const Task& task, Pairing pairing) {
+  if (runs_all_alone(task)) return pairing == Pairing::alternate;
   if (pairing == Pairing::twin) return task.base.twin && task.head.twin && task.turns_for == TurnsFor::nothing;
   if (pairing == Pairing::lockstep) return task.base_arm->listing.lockstep && task.head_arm->listing.lockstep;
   return pairing == Pairing::alternate;
@@ -361,32 +363,34 @@ class PairOfProcesses {
       : pairing_(tasks[0]->pairing),
         head_first_(random() >> 63),                           // a fair coin: it is what makes the test exact
         same_seed_(std::uint32_t(1 + random() % 0x7ffffffe)),  // a positive int, as V8 wants it
-        base_(tasks[0]->base_arm->suite, tasks[0]->base_arm->listing,
-              request_for(tasks, false, core, random, same_seed_)),
-        head_(tasks[0]->head_arm->suite, tasks[0]->head_arm->listing,
-              request_for(tasks, true, core, random, same_seed_)),
+        arms_{tasks[0]->base_arm, tasks[0]->head_arm},
+        requests_{request_for(tasks, false, core, random, same_seed_),
+                  request_for(tasks, true, core, random, same_seed_)},
         steal_(core) {}
 
   void run(const Meanwhile& meanwhile, std::array<Tap*, 2> taps) {
-    PreparedLaunch &first = head_first_ ? head_ : base_, &second = head_first_ ? base_ : head_;
     Tap *const of_first = taps[head_first_], *const of_second = taps[!head_first_];
+    if (pairing_ != Pairing::twin && pairing_ != Pairing::lockstep) {
+      // Each is prepared right before it runs, because the first one may undo what `prepare` did.
+      const auto alone = [](const PreparedLaunch& launch, Tap* tap, const Meanwhile& then) {
+        return harness::run(watched_by(tap, launch.command()), launch.limits(), with({tap}, then));
+      };
+      outcomes_.push_back(alone(prepare(head_first_), of_first, meanwhile));
+      outcomes_.push_back(alone(prepare(!head_first_), of_second, {}));
+      return;
+    }
+    PreparedLaunch &first = prepare(head_first_), &second = prepare(!head_first_);
     if (pairing_ == Pairing::twin) {
       first.run_beside(second);
       second.run_beside(first);
       outcomes_ = run_all({watched_by(of_first, first.command()), watched_by(of_second, second.command())},
                           {first.limits(), second.limits()}, with({of_first, of_second}, meanwhile));
-    } else if (pairing_ == Pairing::lockstep) {
-      outcomes_ = run_in_turns(first, second, meanwhile);
     } else {
-      const auto alone = [](const PreparedLaunch& launch, Tap* tap, const Meanwhile& then) {
-        return harness::run(watched_by(tap, launch.command()), launch.limits(), with({tap}, then));
-      };
-      outcomes_.push_back(alone(first, of_first, meanwhile));
-      outcomes_.push_back(alone(second, of_second, {}));
+      outcomes_ = run_in_turns(first, second, meanwhile);
     }
   }
 
-  const PreparedLaunch& prepared(bool is_head) const { return is_head ? head_ : base_; }
+  const PreparedLaunch& prepared(bool is_head) const { return *prepared_[is_head]; }
   const Outcome& outcome(bool is_head) const { return outcomes_[is_head != head_first_]; }
 
   // Says how both launches of a benchmark were paired.
@@ -401,10 +405,16 @@ class PairOfProcesses {
   }
 
  private:
+  PreparedLaunch& prepare(bool is_head) {
+    return prepared_[is_head].emplace(arms_[is_head]->suite, arms_[is_head]->listing, requests_[is_head]);
+  }
+
   const Pairing pairing_;
   const bool head_first_;
   const std::uint32_t same_seed_;
-  PreparedLaunch base_, head_;
+  const std::array<const Arm*, 2> arms_;  // base, head
+  const std::array<LaunchRequest, 2> requests_;
+  std::array<std::optional<PreparedLaunch>, 2> prepared_;
   const StealMeter steal_;
   std::vector<Outcome> outcomes_;  // in the order in which they were started
 };

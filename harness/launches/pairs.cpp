@@ -4,6 +4,7 @@
 #include <cmath>
 #include <utility>
 
+#include "harness/launches/all_alone.h"
 #include "harness/launches/common_failure.h"
 #include "harness/launches/deferred.h"
 #include "harness/launches/groups.h"
@@ -66,7 +67,7 @@ struct Taken {
 Taken pair_of(const PairedTask& task, Launcher& launcher, Random& random, const Meanwhile& meanwhile) {
   const Deadline start = launcher.now();
   auto pair = launcher.pair(task.task, 0, random, meanwhile);  // take() numbers it
-  if (both_failed(pair) && pair[0].pairing != Pairing::alternate) {
+  if (both_failed(pair) && pair[0].pairing != Pairing::alternate && std::ranges::none_of(pair, has_collided)) {
     // One may have made the other fail, as when it takes all the memory. So they run again, one after the other.
     Task in_turn = task.task;
     in_turn.pairing = Pairing::alternate;
@@ -92,10 +93,20 @@ Taken pairs_of(const Group& group, Launcher& launcher, Random& random, const Mea
   return taken;
 }
 
-void add(PairedTask& task, std::array<Launch, 2>& pair) {
+void add(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) {
   // Of pairs that ran at once, the first failure is told, and each has a number of its own.
   for (Launch& launch : pair) launch.round = std::int64_t(task.pairs.size());
+  const bool had_company = cores > 1 || pair[0].pairing == Pairing::twin || pair[0].pairing == Pairing::lockstep;
+  if (had_company && task.failure.empty() && separate_if_collided(task.task, pair)) {
+    const std::string why = std::ranges::find_if(pair, has_collided)->failure;
+    for (Launch& launch : pair) set_aside(launch, Aside::repeated, why);
+    return;
+  }
   if (const Launch* const failed = failed_of(pair); failed != nullptr && task.failure.empty()) {
+    // The pilot has launched base alone, and also head if they share a core by the wall clock.
+    const bool has_worked = failed->side == Side::base || !task.pairs.empty() ||
+                            (task.task.pairing == Pairing::twin && task.task.base.clock == wall_clock);
+    task.may_have_collided = had_company && has_worked && failed->exit != 0 && !both_failed(pair);
     task.failure = failed->side + ": " + failed->failure;
     if (failed->side == Side::base) task.base_failure = failed->failure;
     if (pair[0].pairing == Pairing::alternate) task.common_failure = common_failure(task.task, pair[0], pair[1]);
@@ -112,7 +123,7 @@ void take(const Group& group, Taken taken, std::size_t cores, const OnPair& on_p
     task.pair_s = cost_s;
     task.together = group.size();
     task.cores = cores;
-    add(task, taken.pairs[i]);
+    add(task, taken.pairs[i], cores);
   }
   if (!on_pair) return;
   telling.now();  // about those that were launched before

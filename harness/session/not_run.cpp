@@ -42,7 +42,11 @@ gate::Obstacle why_not_run(const Task& task, const Launch& of_base, const Effort
 gate::Obstacle why_no_pairs(const PairedTask& task) {
   if (task.failure.empty()) return not_in_time(task.task);
   if (!task.common_failure.empty()) return fails_in_both(task.common_failure, task.base_failure);
-  return {VerdictKind::failed, task.failure, Unmeasured::none, task.base_failure};
+  const char* const advice =
+      task.may_have_collided
+          ? "; it had worked before, so it may have collided with the other version: swarmperf explain N060"
+          : "";
+  return {VerdictKind::failed, task.failure + advice, Unmeasured::none, task.base_failure};
 }
 
 gate::Obstacle not_in_time() {

@@ -84,7 +84,6 @@ void run_by_rule(std::span<Subject> subjects, Launcher& launcher, Random& random
 Measured compare_by_rule(std::vector<Task> tasks, const Comparing& with, const PairRule& rule, const TimeLimit& limit) {
   Tools& tools = with.tools;
   Measured found = try_benchmarks(std::move(tasks), limit.for_trials_s(), tools, with.random);
-  found.told.add(turns_taken(found.subjects));
   GatheredLaunches gathered(tools.store);
   const PairEvent took = [&](const PairedTask& now, std::span<const Launch> pair, double done, double left_s) {
     gathered.add(with.session.id(), pair);
@@ -96,6 +95,7 @@ Measured compare_by_rule(std::vector<Task> tasks, const Comparing& with, const P
   finishing(storing, [&] {
     run_by_rule(found.subjects, tools.launcher, with.random, rule, after(tools.launcher, limit.left_s()), took);
   });
+  found.told.add(turns_taken(found.subjects));
   return found;
 }
 

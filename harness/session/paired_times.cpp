@@ -101,7 +101,6 @@ Measured compare_times(std::vector<Task> tasks, const Comparing& with, const Tim
   const std::int64_t session = with.session.id();
   Measured found = try_benchmarks(std::move(tasks), limit.for_trials_s(), tools, with.random);
   std::vector<Subject>& subjects = found.subjects;
-  found.told.add(turns_taken(subjects));
   std::vector<Task> controls = control_tasks(with.policy.tolerance, tools.launcher, found.control_arms);
   const bool has_controls = !controls.empty();
   if (!has_controls) found.told.doubt(std::vector{notices::no_self_check("")});
@@ -118,6 +117,7 @@ Measured compare_times(std::vector<Task> tasks, const Comparing& with, const Tim
   const Deadline start = tools.launcher.now();
   const OthersLoad others;
   measure(subjects, with, time);
+  found.told.add(turns_taken(subjects));
   found.others_share = others.share().value_or(0);
   if (has_controls) found.self_check = self_check_of(subjects, found.told);
   found.told.add(remark(subjects, with.sides.is_one_build));

@@ -7,6 +7,7 @@
 #include <memory>
 
 #include "harness/error.h"
+#include "harness/launches/all_alone.h"
 #include "harness/launches/pace.h"
 #include "harness/notices.h"
 #include "harness/profile/call_stacks.h"
@@ -142,7 +143,21 @@ class Profiling {
     if (!launch.failure.empty()) throw Error(Exit::benchmark, launch.side + ": " + launch.failure);
   }
 
-  void take_rounds(const Task& task, std::int64_t session) {
+  std::vector<Launch> take_round(Task& task, std::int64_t round) {
+    try {
+      return runs_scripts(task) ? take_scripts(task, round)
+             : py_spy_.empty()  ? take_programs(task, round)
+                                : take_python(task, round);
+    } catch (const Error& error) {
+      Launch failed;
+      failed.failure = error.what();
+      const bool ran_at_once = task.head_arm != nullptr && task.pairing != Pairing::alternate;
+      if (error.exit != Exit::benchmark || !ran_at_once || !separate_if_collided(task, std::span(&failed, 1))) throw;
+      return take_round(task, round);
+    }
+  }
+
+  void take_rounds(Task task, std::int64_t session) {
     const Deadline start = tools_.launcher.now();
     const double limit_s = request_.measuring.time_limit_s.value_or(std::numeric_limits<double>::infinity());
     for (std::int64_t round = 0; round < request_.launches; ++round) {
@@ -150,9 +165,7 @@ class Profiling {
       if (round > 0 && spent_s / double(round) * double(round + 1) > limit_s) break;
       tools_.listener.show(double(round) / double(request_.launches),
                            left_by_pace(spent_s, std::size_t(round), std::size_t(request_.launches)), task.base.name);
-      std::vector<Launch> taken = runs_scripts(task) ? take_scripts(task, round)
-                                  : py_spy_.empty()  ? take_programs(task, round)
-                                                     : take_python(task, round);
+      const std::vector<Launch> taken = take_round(task, round);
       tools_.store.add(session, taken);
       profiled_.launches.insert(profiled_.launches.end(), taken.begin(), taken.end());
     }
@@ -163,8 +176,8 @@ class Profiling {
     std::vector<Launch> taken = tools_.launcher.watched(task, round, random_, {&samplers[0], &samplers[1]});
     std::array<Watched, 2> both;  // taken in any case, because that removes what runtimes wrote to /tmp
     for (std::size_t side = 0; side < taken.size(); ++side) both[side] = samplers[side].take();
+    std::ranges::for_each(taken, refuse_failed);
     for (std::size_t side = 0; side < taken.size(); ++side) {
-      refuse_failed(taken[side]);
       Watched& watched = both[side];
       if (round == 0 && side == 0) {
         runtime_ = runtime_of(watched);
@@ -184,8 +197,8 @@ class Profiling {
   std::vector<Launch> take_scripts(const Task& task, std::int64_t round) {
     std::array<ScriptProfile, 2> profiles;
     std::vector<Launch> taken = tools_.launcher.watched(task, round, random_, {&profiles[0], &profiles[1]});
+    std::for_each(taken.rbegin(), taken.rend(), refuse_failed);
     for (std::size_t side = taken.size(); side-- > 0;) {  // the lines are those of the new version
-      refuse_failed(taken[side]);
       const ScriptTime found = profiles[side].take(script_names_);
       if (found.own.hits == 0)
         refuse_unsampled(taken[side], "V8's profiler reported none; see whether 'node --cpu-prof' does");
@@ -201,7 +214,7 @@ class Profiling {
     for (std::size_t side = taken.size(); side-- > 0;) {
       found[side] = profiles[side].take(script_names_);
       if (found[side].own.hits > 0 && taken[side].failure.empty()) continue;
-      if (round > 0) refuse_failed(taken[side]);
+      if (round > 0 || has_collided(taken[side])) refuse_failed(taken[side]);
       has_failed_ = true;  // it may not be allowed to read other processes
       py_spy_.clear();
       return take_programs(task, round);

@@ -13,6 +13,7 @@
 #include <tuple>
 #include <utility>
 
+#include "harness/launches/all_alone.h"
 #include "harness/launches/deferred.h"
 #include "harness/launches/groups.h"
 #include "harness/launches/overlap.h"
@@ -278,29 +279,39 @@ class Timing {
       return with_.limit_s == 0 || done == 0 || builds_.size() > 1 ||
              seconds_since(with_.tools.launcher, start_) + round_s <= with_.limit_s;
     };
-    for_each<std::vector<Launch>>(
-        groups(tried), [&](const TimedTask& t) { return cores_.size() > 1 && fits_one_core(t.task); }, may_begin,
-        [&](const Group& group, Launcher& launcher, Random& random) {
-          std::vector<Task*> tasks;
-          for (TimedTask* t : group) tasks.push_back(&t->task);
-          return pilot_together(tasks, with_.effort, launcher, random);
-        },
-        [&](const Group& group, std::vector<Launch> pilots) {
-          for (std::size_t i = 0; i < group.size(); ++i) {
-            TimedTask& t = *group[i];
-            t.together = std::int64_t(group.size());
-            take_up(t, pilots[i]);
-            const double cores = may_go_beside(t) ? double(cores_.size()) : 1;
-            const double later_s = t.launch_s * double(launches_planned(t));
-            pace.tried(t.task, double(pilots[i].elapsed_ns) * 1e-9 / cores, later_s / (t.together > 1 ? 1 : cores));
-            round_s = round_s + t.launch_s;
-            launches[group[i]] = std::move(pilots[i]);
-          }
-          done += group.size();
-          const double spare_s = with_.limit_s - seconds_since(with_.tools.launcher, start_);
-          look_ahead(with_.limit_s > 0 ? std::clamp(spare_s, 0.0, pace.left_s()) : pace.left_s());
-          show(group);
-        });
+    Group collided;
+    const auto goes_with_others = [&](const TimedTask& t) { return cores_.size() > 1 && fits_one_core(t.task); };
+    const auto try_some = [&](const Group& some) {
+      for_each<std::vector<Launch>>(
+          groups(some), goes_with_others, may_begin,
+          [&](const Group& group, Launcher& launcher, Random& random) {
+            std::vector<Task*> tasks;
+            for (TimedTask* t : group) tasks.push_back(&t->task);
+            return pilot_together(tasks, with_.effort, launcher, random);
+          },
+          [&](const Group& group, std::vector<Launch> pilots) {
+            for (std::size_t i = 0; i < group.size(); ++i) {
+              TimedTask& t = *group[i];
+              if (goes_with_others(t) && separate_if_collided(t.task, std::span(&pilots[i], 1))) {
+                collided.push_back(&t);
+                continue;
+              }
+              t.together = std::int64_t(group.size());
+              take_up(t, pilots[i]);
+              const double cores = may_go_beside(t) ? double(cores_.size()) : 1;
+              const double later_s = t.launch_s * double(launches_planned(t));
+              pace.tried(t.task, double(pilots[i].elapsed_ns) * 1e-9 / cores, later_s / (t.together > 1 ? 1 : cores));
+              round_s = round_s + t.launch_s;
+              launches[group[i]] = std::move(pilots[i]);
+            }
+            done += group.size();
+            const double spare_s = with_.limit_s - seconds_since(with_.tools.launcher, start_);
+            look_ahead(with_.limit_s > 0 ? std::clamp(spare_s, 0.0, pace.left_s()) : pace.left_s());
+            show(group);
+          });
+    };
+    try_some(tried);
+    if (!collided.empty()) try_some(std::exchange(collided, {}));
     for (const TimedTask* t : tried) {
       if (!launches.contains(t)) left_out_.push_back(t->task.base.name);
     }
@@ -380,6 +391,10 @@ class Timing {
 
   // Notes what a launch says. One that something disturbed is set aside, and will be taken again.
   void take(TimedTask& t, Launch& launch, bool was_beside) {
+    if (was_beside && separate_if_collided(t.task, std::span(&launch, 1))) {
+      set_aside(launch, Aside::repeated, std::string(launch.failure));
+      return;
+    }
     if (!launch.failure.empty()) {
       failures_.push_back(failed(t.session, t.task, launch));
       return;

@@ -31,7 +31,8 @@ const char* reason(TurnsFor why) {
 std::vector<Finding> turns_taken(std::span<const Subject> subjects) {
   std::map<TurnsFor, std::vector<std::string>> names;
   for (const Subject& subject : subjects) {
-    const Task& task = subject.measured.task;
+    // The first collision may come with the pairs that confirm a change.
+    const Task& task = subject.fresh.task.turns_for == TurnsFor::collision ? subject.fresh.task : subject.measured.task;
     if (task.turns_for != TurnsFor::nothing) names[task.turns_for].push_back(task.base.name);
   }
   std::vector<Finding> findings;

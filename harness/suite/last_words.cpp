@@ -31,7 +31,23 @@ std::string without_escapes(const std::string& line) {
   return out.substr(0, std::min(end == std::string::npos ? 0 : end + 1, line_bytes_max));
 }
 
+std::string panic_in(const std::string& text) {
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    line = without_escapes(line);
+    const bool is_go = line.starts_with("panic: ") || line.starts_with("fatal error: ");
+    if (is_go && text.find("\ngoroutine ") != std::string::npos) return line;
+    const std::size_t at = line.find(" panicked at ");
+    if (at == std::string::npos || line.find("thread '") > at) continue;
+    std::string message;  // since Rust 1.73, it has a line of its own
+    if (line.ends_with(':') && std::getline(lines, message)) line += " " + without_escapes(message);
+    return line.substr(at + 1);
+  }
+  return "";
+}
+
 std::string last_words(const std::string& errors) {
+  if (std::string panic = panic_in(errors); !panic.empty()) return panic;
   std::vector<std::string> said;
   bool by_node = false;
   std::istringstream lines(errors);

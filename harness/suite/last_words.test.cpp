@@ -28,6 +28,12 @@ TEST(LastWords, SayWhyAProgramEnded) {
       {"2026-11-29T23:00:00+00:00\nRunning ./a\nRun on (2 X 2000 MHz CPU s)\nLoad Average: 1.00, 2.00, 3.00\n"
        "***WARNING*** Library was built as DEBUG. Timings may be affected.\n",
        ""},
+      {"\nthread 'main' (7) panicked at benches/a.rs:4:5:\nno data: NotPresent\nstack backtrace:\n   0: f\n"
+       "note: Some details are omitted\n",
+       "panicked at benches/a.rs:4:5: no data: NotPresent"},
+      {"thread 'main' panicked at 'no data', a.rs:4:5\nnote: run with RUST_BACKTRACE=1\n",
+       "panicked at 'no data', a.rs:4:5"},
+      {"panic: no data\n\ngoroutine 1 [running]:\nmain.f()\n\ta.go:3 +0x1\n", "panic: no data"},
       {"Load Average: 1.00\n***WARNING*** Library was built as DEBUG.\nfree(): invalid pointer\n",
        "free(): invalid pointer"},
   };

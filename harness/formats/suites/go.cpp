@@ -12,6 +12,7 @@
 #include "harness/formats/suites/answer.h"
 #include "harness/suite/adapter.h"
 #include "harness/suite/go_clock.h"
+#include "harness/suite/last_words.h"
 #include "harness/suite/machine.h"
 #include "harness/suite/runtime_habits.h"
 #include "harness/whole_file.h"
@@ -101,6 +102,23 @@ std::vector<Sample> read(const Question& question, const Outcome& outcome) {
   return samples_in(whole_file(question.answer).value_or("") + outcome.output, "go");
 }
 
+// Go prints FAIL last. What the benchmark logged is indented below its name, and ends with the error.
+std::string why_failed(const Outcome& outcome) {
+  if (std::string panic = panic_in(outcome.errors + outcome.output); !panic.empty()) return panic;
+  const std::string_view failed = "--- FAIL: ";
+  const std::size_t at = outcome.output.find(failed);
+  if (at == std::string::npos) return "";
+  static const std::regex place(R"(^\s+\S+\.go:\d+: )");
+  std::istringstream lines(outcome.output.substr(at));
+  std::string line, error;
+  std::getline(lines, line);
+  while (std::getline(lines, line) && (line.starts_with(' ') || line.starts_with('\t'))) {
+    line = without_escapes(line);
+    if (std::regex_search(line, place)) error = line.substr(line.find_first_not_of(" \t"));
+  }
+  return error;
+}
+
 std::string version(const Command& command) { return told_by({"go", "env", "GOVERSION"}, command, R"(go([\d.]+))"); }
 
 ADAPTER({.kind = SuiteKind::go,
@@ -108,6 +126,7 @@ ADAPTER({.kind = SuiteKind::go,
          .takes_several = false,
          .ask = ask,
          .read = read,
+         .reason = why_failed,
          .tested = {{"Go", "1.15", "1.27", version}}});
 RUNTIME_HABITS({.kind = SuiteKind::go, .least_repetition_s = least_s, .let_spread = give_all_processors});
 

@@ -1,0 +1,29 @@
+// Benchmarks beside which no other process may run: neither the other version, nor anything on another core.
+#pragma once
+
+#include <algorithm>
+#include <span>
+
+#include "harness/launches/launcher.h"
+#include "harness/suite/collision.h"
+
+namespace harness {
+
+// A suite's `prepare` counts, too, because it may reset something that all its processes use.
+inline bool runs_all_alone(const Task& task) {
+  const auto prepares = [](const Arm* arm) { return arm != nullptr && !arm->suite.prepare.empty(); };
+  return task.turns_for == TurnsFor::collision || prepares(task.base_arm) || prepares(task.head_arm);
+}
+
+inline bool has_collided(const Launch& launch) { return !collision_in(launch.failure).empty(); }
+
+// Call this with launches that ran beside other processes. If one of them collided, the task runs all alone from now
+// on, and the result is true.
+inline bool separate_if_collided(Task& task, std::span<const Launch> launches) {
+  if (std::ranges::none_of(launches, has_collided)) return false;
+  task.turns_for = TurnsFor::collision;
+  if (task.head_arm != nullptr) task.pairing = Pairing::alternate;
+  return true;
+}
+
+}  // namespace harness
