@@ -61,6 +61,9 @@ void Common::add_kind(App app) {
          "--better", better,
          "with --kind metric, which numbers are better: less or more; if there are several: loss=less,speed=more")
       .list();
+  app.add_option("--prepare", prepare,
+                 "shell command that runs before each process of the commands that you give, untimed, such as 'rm -rf "
+                 "out'; the processes then run one after the other");
 }
 
 harness::Measuring Common::measuring() const {
@@ -77,7 +80,8 @@ harness::Measuring Common::measuring() const {
           .launch_limit_s = seconds(limit, "--limit"),
           .seed = seed,
           .suite_kind = harness::Word<harness::SuiteKind>(kind),
-          .numbers = {.all = harness::numbers_of(better)}};
+          .numbers = {.all = harness::numbers_of(better)},
+          .prepare = prepare};
 }
 
 namespace {

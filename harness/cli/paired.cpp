@@ -115,6 +115,10 @@ Request PairedOptions::request() const {
     throw Error(Exit::usage, "--release works only if commits are compared (--base, --head)");
   if (!head_files.empty() && of_both != Source::Kind::ref)
     throw Error(Exit::usage, "--head-files works only if commits are compared (--base, --head)");
+  if (!common.prepare.empty() && of_both != Source::Kind::command)
+    throw Error(
+        Exit::usage,
+        "--prepare works only if commands are compared. For a suite of bench.toml, write prepare = \"COMMAND\" there");
   if (cores && *cores == 0) throw Error(Exit::usage, "--cores 0 measures nothing; give 1 or more");
   const auto share = [](const std::string& text, const char* option) {
     return text.empty() ? std::nullopt : std::optional(parse_share(text, option));

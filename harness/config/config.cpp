@@ -43,6 +43,7 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
   suite.clock = reader.text("clock", "wall");
   suite.tags = reader.texts("tags", {});
   suite.prefix = reader.text("prefix", "");
+  suite.prepare = reader.text("prepare", "");
   if (reader.find("limit") != nullptr) suite.limit_from = "limit in bench.toml";
   suite.limit_s = reader.unit("limit", 60, parse_seconds);
   suite.folder = folder;

@@ -7,9 +7,16 @@
 #include "harness/notices.h"
 #include "harness/session/steadiness.h"
 #include "harness/stats/summary.h"
+#include "harness/suite/own_folders.h"
 
 namespace harness {
 namespace {
+
+constexpr Notice<std::string, std::string> keeps_files{
+    "W128",
+    "it left {} for its later runs, so work that it caches there wasn't measured; to start each run without it, add to "
+    "its [[suite]]: prepare = 'rm -rf \"{}\"'",
+    {"file", "removed"}};
 
 std::vector<std::vector<double>> batches_of(const PairedTask& task, std::size_t side) {
   std::vector<std::vector<double>> batches;
@@ -41,6 +48,10 @@ std::vector<Finding> findings_of(const PairedTask& task) {
   const bool is_program = task.task.base_arm != nullptr && is_whole_program(task.task.base_arm->suite.kind);
   if (const double ratio = unequal_batches(task); task.task.iterations == 0 && !is_program && ratio > 2)
     findings.push_back(notices::unequal_iterations(name, ratio));
+  if (is_program && task.task.head_arm != nullptr && task.task.head_arm->suite.prepare.empty()) {
+    if (const std::string file = left_in_own_folders(task.task.head_arm->suite, true); !file.empty())
+      findings.push_back(keeps_files(name, file, file));
+  }
   return findings;
 }
 

@@ -46,6 +46,7 @@ SuiteSpec suite_of(const std::string& command, const char* whose, const Measurin
   suite.kind = measuring.suite_kind;
   suite.name = is_whole_program(suite.kind) ? command : "suite";  // which is what the one benchmark is called
   suite.numbers = measuring.numbers;
+  suite.prepare = measuring.prepare;
   suite.command = split_arguments(command);
   if (suite.command.empty())
     throw Error(Exit::usage, fmt::format("the {} command is empty; give one, such as './my_bench'", whose),
@@ -61,12 +62,19 @@ std::vector<SuiteSpec> suites_here(const std::string& command, const Measuring& 
     Config config = *read_config(project, WithoutSuites::accepted);
     std::erase_if(config.suites, [&](const SuiteSpec& s) { return s.name != command && !is_command_of(s, typed); });
     refuse_unbuilt(config);
+    for (SuiteSpec& suite : config.suites) {
+      if (!typed.prepare.empty()) suite.prepare = typed.prepare;
+    }
     return config.suites.empty() ? std::vector{typed} : config.suites;
   }
   if (project.empty()) {
     throw Error(Exit::usage,
                 "nothing to measure: no bench.toml was found here or in a parent folder; write one: swarmperf init; or "
                 "name a benchmark executable",
+                Setting::suite);
+  }
+  if (!measuring.prepare.empty()) {
+    throw Error(Exit::usage, "the suites of bench.toml have prepare = \"COMMAND\" there; or name the one to prepare",
                 Setting::suite);
   }
   Config config = *read_config(project);

@@ -11,6 +11,7 @@
 
 #include "harness/error.h"
 #include "harness/suite/last_words.h"
+#include "harness/suite/own_folders.h"
 #include "harness/suite/shared_core.h"
 #include "harness/suite/temporary.h"
 
@@ -107,6 +108,7 @@ Listing list_adapted(const SuiteSpec& suite) {
   command.arguments = suite.command;
   command.folder = suite.folder;
   command.output = Command::Keep::whole;
+  use_own_folders(command, suite);
   const Command given = command;
   adapter.ask(question, command);
   Limits limits;

@@ -11,12 +11,14 @@
 
 #include "harness/error.h"
 #include "harness/suite/adapter.h"
+#include "harness/suite/collision.h"
 #include "harness/suite/declaration.h"
 #include "harness/suite/doubled.h"
 #include "harness/suite/freed_memory.h"
 #include "harness/suite/google_benchmark.h"
 #include "harness/suite/heap_offset.h"
 #include "harness/suite/last_words.h"
+#include "harness/suite/own_folders.h"
 #include "harness/suite/printed_numbers.h"
 #include "harness/suite/same_seed.h"
 #include "harness/suite/samples.h"
@@ -96,12 +98,13 @@ void add_names(const std::vector<std::string>& names, const SuiteSpec& suite, Li
   }
 }
 
-Command start_of(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
+Command start_of(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments, bool is_head = false) {
   Command command;
   command.arguments = suite.command;
   command.arguments.insert(command.arguments.end(), lane_arguments.begin(), lane_arguments.end());
   command.folder = suite.folder;
   if (suite.kind == SuiteKind::benchmark) command.removed = flags_in_environment();
+  use_own_folders(command, suite, is_head);
   return command;
 }
 
@@ -109,6 +112,13 @@ Command start_of(const SuiteSpec& suite, const std::vector<std::string>& lane_ar
 bool shares_core_by_clock(const LaunchRequest& request) {
   const Benchmark& b = request.benchmarks.at(0);
   return b.twin && b.clock == wall_clock && request.core.has_value();
+}
+
+// A tool's last words are often a summary. If the process collided with another, the failure has to say so.
+void add_collision(const Outcome& outcome, Launch& launch) {
+  if (launch.failure.empty() || launch.skipped || !collision_in(launch.failure).empty()) return;
+  const std::string line = collision_in(outcome.errors + "\n" + outcome.output);
+  if (!line.empty()) launch.failure += "; it also printed: " + line;
 }
 
 // Leaves each name once, and notes how often it was there.
@@ -153,6 +163,9 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
     listing.takes_several = listing.measures_all = true;
     return listing;
   }
+  // Many tools run their benchmarks to list them.
+  if (const std::string failure = run_prepare(suite, start_of(suite, {})); !failure.empty())
+    throw Error(Exit::benchmark, fmt::format("suite {}: {}", suite.name, failure));
   if (suite.kind != SuiteKind::benchmark) return list_adapted(suite);
   const RemovedFile out;
   Command command = start_of(suite, lane_arguments);
@@ -232,7 +245,12 @@ bool takes_iterations(const SuiteSpec& suite, const std::vector<std::string>& la
 
 PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, LaunchRequest request)
     : suite_(suite), listing_(listing), request_(std::move(request)) {
-  command_ = start_of(suite, request_.lane_arguments);
+  command_ = start_of(suite, request_.lane_arguments, request_.is_head);
+  prepare_failure_ = run_prepare(suite, command_);
+  if (!prepare_failure_.empty()) {
+    command_.arguments = {"false"};  // the program isn't started in a state that it doesn't expect
+    return;
+  }
   if (request_.layout) command_.arguments[program_word(suite.command)] = suite.layouts.at(*request_.layout);
   if (request_.core) command_.cores = {*request_.core};
   command_.measured = true;
@@ -322,6 +340,7 @@ Launch PreparedLaunch::finish(const Outcome& outcome) const {
   Launch launch = without_results(outcome);
   for (const Benchmark& b : request_.benchmarks) launch.benchmarks.push_back(b.name);
   read_all(outcome, request_.benchmarks, launch);
+  add_collision(outcome, launch);
   if (!launch.failure.empty()) refuse_full_disk(launch.benchmarks[0] + ": " + launch.failure);
   return launch;
 }
@@ -336,12 +355,17 @@ std::vector<Launch> PreparedLaunch::finish_each(const Outcome& outcome) const {
     launch.impl = b.impl;
     launch.benchmarks = {b.name};
     read_all(outcome, std::span(&b, 1), launch);
+    add_collision(outcome, launch);
     if (!launch.failure.empty()) refuse_full_disk(b.name + ": " + launch.failure);
   }
   return launches;
 }
 
 void PreparedLaunch::read_all(const Outcome& outcome, std::span<const Benchmark> benchmarks, Launch& launch) const {
+  if (!prepare_failure_.empty()) {
+    launch.failure = prepare_failure_;
+    return;
+  }
   const std::string ended = how_it_ended(outcome);
   if (is_whole_program(suite_.kind)) {
     launch.failure = ended;

@@ -41,13 +41,9 @@ class Script {
 
 }  // namespace
 
-void add_node_options(Command& command, std::optional<std::uint32_t> seed, bool is_head) {
+void add_node_options(Command& command, std::optional<std::uint32_t> seed, bool /*is_head*/) {
   std::vector<std::string> options = {"--min-semi-space-size=16", "--no-concurrent-recompilation"};
-  if (seed) {
-    static const TemporaryFolder of_base, of_head;  // for the whole session: some tools keep compiled code there
-    options.push_back("--random-seed=" + std::to_string(*seed));
-    command.added["TMPDIR"] = (is_head ? of_head : of_base).path;
-  }
+  if (seed) options.push_back("--random-seed=" + std::to_string(*seed));
   command.added["SWARMPERF_NODE_OPTIONS"] = fmt::format("{}", fmt::join(options, " "));
   auto& arguments = command.arguments;
   if (std::filesystem::path(arguments[0]).filename() == "node")

@@ -8,7 +8,7 @@
 // collects them less often: fast-uri serializes a long path in 13 µs or in 17 µs. Here it has 16 MB from the start.
 //
 // The third option is the seed of suite/same_seed.h for V8, which also draws Math.random() from it. Vitest names its
-// temporary folder by that, and removes it in the end, so each version has a place of its own for such files.
+// temporary folder by that, and removes it in the end, so each version needs its own TMPDIR (suite/own_folders.h).
 //
 // Node refuses them in NODE_OPTIONS. Suites are started by npm and by scripts, which look for `node` in PATH, so a
 // script of that name stands first there.

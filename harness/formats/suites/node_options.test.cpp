@@ -7,11 +7,11 @@ namespace harness {
 namespace {
 
 // The command line of the Node that a suite's command ends up with.
-std::string started_by(const std::vector<std::string>& arguments, bool is_head = false) {
+std::string started_by(const std::vector<std::string>& arguments) {
   Command command;
   command.arguments = arguments;
   command.output = Command::Keep::whole;
-  add_node_options(command, 7, is_head);
+  add_node_options(command, 7, false);
   const Outcome outcome = run(command, {});
   EXPECT_EQ(outcome.exit, 0) << outcome.failure << outcome.errors;
   return outcome.output;
@@ -25,12 +25,6 @@ TEST(NodeOptions, ReachTheNodeOfACommandAndOfAScript) {
   EXPECT_THAT(started_by({"node", "-e", tell}), has_both);
   EXPECT_THAT(started_by({"sh", "-c", "node -e \"" + tell + "\""}), has_both);
   EXPECT_THAT(started_by({"env", "A=b", "node", "-e", tell}), has_both);
-}
-
-TEST(NodeOptions, GiveEachVersionAFolderForFilesThatItNamesAtRandom) {
-  const std::vector<std::string> name = {"node", "-p", "require('os').tmpdir() + Math.random()"};
-  EXPECT_EQ(started_by(name), started_by(name));
-  EXPECT_NE(started_by(name), started_by(name, true));
 }
 
 }  // namespace

@@ -1,0 +1,121 @@
+#include "harness/suite/own_folders.h"
+
+#include <cstdlib>
+#include <filesystem>
+#include <map>
+#include <mutex>
+#include <tuple>
+#include <vector>
+
+#include "harness/suite/last_words.h"
+#include "harness/suite/started_program.h"
+#include "harness/suite/temporary.h"
+
+namespace harness {
+namespace {
+
+namespace fs = std::filesystem;
+
+// These tools keep what they downloaded or compiled below XDG_CACHE_HOME, and most can't work offline without it.
+struct ToolCache {
+  const char *tool, *variable, *folder;
+};
+constexpr ToolCache tool_caches[] = {{"bazelisk", "BAZELISK_HOME", "bazelisk"},
+                                     {"ccache", "CCACHE_DIR", "ccache"},
+                                     {"corepack", "COREPACK_HOME", "node/corepack"},
+                                     {"cs", "COURSIER_CACHE", "coursier/v1"},
+                                     {"deno", "DENO_DIR", "deno"},
+                                     {"go", "GOCACHE", "go-build"},
+                                     {"hf", "HF_HOME", "huggingface"},
+                                     {"pdm", "PDM_CACHE_DIR", "pdm"},
+                                     {"pip", "PIP_CACHE_DIR", "pip"},
+                                     {"playwright", "PLAYWRIGHT_BROWSERS_PATH", "ms-playwright"},
+                                     {"poetry", "POETRY_CACHE_DIR", "pypoetry"},
+                                     {"torch", "TORCH_HOME", "torch"},
+                                     {"uv", "UV_CACHE_DIR", "uv"},
+                                     {"zig", "ZIG_GLOBAL_CACHE_DIR", "zig"}};
+
+fs::path users_cache_folder() {
+  const char *const given = std::getenv("XDG_CACHE_HOME"), *const home = std::getenv("HOME");
+  if (given != nullptr && *given == '/') return given;
+  return home == nullptr ? fs::path() : fs::path(home) / ".cache";
+}
+
+void keep_tool_caches(Command& command, const SuiteSpec& suite) {
+  const fs::path cache = users_cache_folder(), program = program_path(suite.command);
+  if (cache.empty()) return;
+  for (const auto& [tool, variable, folder] : tool_caches) {
+    const bool is_measured = program.filename() == tool && program.has_parent_path() && program.is_relative();
+    std::error_code none;
+    if (!is_measured && std::getenv(variable) == nullptr && fs::is_directory(cache / folder, none))
+      command.added[variable] = cache / folder;
+  }
+}
+
+class VersionFolders {
+ public:
+  VersionFolders() {
+    const fs::path folder = temporary.path, link = "/tmp" / folder.filename();
+    std::error_code failed;
+    fs::permissions(folder, fs::status(folder.parent_path(), failed).permissions(),
+                    failed);  // a server may change user
+    // A socket's path has at most 107 characters, so one that fits the user's TMPDIR has to fit this one.
+    if (folder.parent_path().native().size() <= link.native().size()) return;
+    fs::create_directory_symlink(folder, link, failed);
+    if (!failed) link_ = link;
+  }
+  VersionFolders(const VersionFolders&) = delete;
+  VersionFolders& operator=(const VersionFolders&) = delete;
+  ~VersionFolders() {
+    std::error_code none;
+    if (!link_.empty()) fs::remove(link_, none);
+  }
+  const std::string& short_temporary_path() const { return link_.empty() ? temporary.path : link_; }
+
+  const TemporaryFolder temporary, cache;
+
+ private:
+  std::string link_;
+};
+
+const VersionFolders& folders_of_version(const SuiteSpec& suite, bool is_head) {
+  static std::mutex one_thread;
+  static std::map<std::tuple<std::string, std::vector<std::string>, bool>, VersionFolders> all;
+  const std::lock_guard lock(one_thread);
+  // A build is known by its folder. Commands that the user typed have none.
+  return all[{suite.folder, suite.folder.empty() ? suite.command : std::vector<std::string>(), is_head}];
+}
+
+}  // namespace
+
+void use_own_folders(Command& command, const SuiteSpec& suite, bool is_head) {
+  const VersionFolders& folders = folders_of_version(suite, is_head);
+  std::error_code none;
+  for (const TemporaryFolder* folder : {&folders.temporary, &folders.cache})
+    fs::create_directory(folder->path, none);  // the suite may have removed it
+  command.added["TMPDIR"] = folders.short_temporary_path();
+  command.added["XDG_CACHE_HOME"] = folders.cache.path;
+  keep_tool_caches(command, suite);
+}
+
+std::string left_in_own_folders(const SuiteSpec& suite, bool is_head) {
+  const VersionFolders& folders = folders_of_version(suite, is_head);
+  for (const auto& [name, folder] : {std::pair("$XDG_CACHE_HOME/", &folders.cache), {"$TMPDIR/", &folders.temporary}}) {
+    std::error_code none;
+    const fs::directory_iterator first(folder->path, none);
+    if (first != fs::directory_iterator()) return name + first->path().filename().string();
+  }
+  return "";
+}
+
+std::string run_prepare(const SuiteSpec& suite, const Command& command) {
+  if (suite.prepare.empty()) return "";
+  Command prepare;
+  prepare.arguments = {"/bin/sh", "-c", suite.prepare};
+  prepare.folder = command.folder;
+  prepare.added = command.added;
+  const std::string ended = how_it_ended(run(prepare, {suite.limit_s, "", 0, {}, suite.limit_from}));
+  return ended.empty() ? "" : "its prepare command failed: " + ended;
+}
+
+}  // namespace harness

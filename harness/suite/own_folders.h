@@ -1,0 +1,23 @@
+// Each version of a suite has its own TMPDIR and XDG_CACHE_HOME, so that it never finds what the other one computed.
+// They're empty at first, and last until swarmperf ends.
+#pragma once
+
+#include <string>
+
+#include "harness/suite/process.h"
+#include "harness/suite/suite.h"
+
+namespace harness {
+
+// Sets both variables. Tools that start suites, such as go and uv, keep the caches that they have in the user's folder.
+// `is_head` keeps the two sides apart if a build is compared with itself.
+void use_own_folders(Command& command, const SuiteSpec& suite, bool is_head = false);
+
+// Names something that the suite has left in one of them, such as "$XDG_CACHE_HOME/lint"; "" if both are empty.
+std::string left_in_own_folders(const SuiteSpec& suite, bool is_head);
+
+// Runs the suite's `prepare` command, if it has one, with the folder and the variables of `command`. Returns why it
+// failed, or "".
+std::string run_prepare(const SuiteSpec& suite, const Command& command);
+
+}  // namespace harness
