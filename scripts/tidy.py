@@ -55,8 +55,9 @@ MAY_INCLUDE = {
     "harness/store": [*VOCABULARY, "harness/suite/temporary.h"],
     "harness/store/shared": [*VOCABULARY, "harness/store", "harness/output/utf8.h"],  # a server takes no other text
     "harness/output": VOCABULARY,
-    "harness/formats": [*VOCABULARY, "harness/output", "harness/stats", "harness/store/fields.h", "harness/suite"],  # our JSON has what is stored
-    "harness/sides": [*VOCABULARY, "harness/config", "harness/gate", "harness/launches", "harness/refs", "harness/store", "harness/suite"],
+    "harness/formats": [*VOCABULARY, "harness/config/cargo_variables.h", "harness/output", "harness/stats", "harness/store/fields.h", "harness/suite"],  # our JSON has what is stored
+    "harness/sides": [*VOCABULARY, "harness/config", "harness/formats/suites/python/sources.h", "harness/gate", "harness/launches", "harness/refs",
+                      "harness/store", "harness/suite"],
     "harness/unchanged": [*VOCABULARY, "harness/code", "harness/config", "harness/gate", "harness/launches", "harness/refs", "harness/sides",
                           "harness/store", "harness/suite"],
     "harness/runs": [*VOCABULARY, "harness/config", "harness/formats", "harness/gate", "harness/output", "harness/refs/commits.h",

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cctype>
 
+#include "harness/config/cargo_variables.h"
 #include "harness/whole_file.h"
 
 namespace harness {
@@ -42,7 +43,9 @@ CargoProgram cargo_program(const Command& command) { return {started_program(com
 
 void begin_options(Command& command) {
   auto& arguments = command.arguments;
-  const char* const first = cargo_program(command).is_cargo() ? "--" : "--bench";
+  const CargoProgram program = cargo_program(command);
+  if (!program.is_cargo()) command.added.merge(cargo_variables(program.folder));
+  const char* const first = program.is_cargo() ? "--" : "--bench";
   if (std::find(arguments.begin(), arguments.end(), first) == arguments.end()) arguments.emplace_back(first);
 }
 

@@ -21,7 +21,8 @@ struct CargoProgram : StartedProgram {
 CargoProgram cargo_program(const Command& command);
 
 // Makes room for options of the benchmarks, which cargo keeps for itself unless they stand behind "--". Executables get
-// the option that cargo gives them: without it, they only test that their benchmarks run.
+// the option that cargo gives them: without it, they only test that their benchmarks run. They also get cargo's
+// variables.
 void begin_options(Command& command);
 
 }  // namespace harness
