@@ -1,0 +1,17 @@
+// Dependencies belong to the version: if two commits declare different Python packages, each gets an environment of its
+// own. formats/suites/python/swarmperf_environment.py reads the declarations and installs them.
+#pragma once
+
+#include "harness/listener.h"
+#include "harness/refs/repository.h"
+#include "harness/sides/sides.h"
+
+namespace harness {
+
+// Puts each version's environment into the commands of its Python suites, so that they differ. Does nothing if both
+// would have the same packages. The user's environment is only read. Throws Error(no_verdict), with the name of the
+// changed file, if an environment can't be made.
+void use_own_python_packages(Sides& sides, Repository& repository, const Checkout& base, const Checkout& head,
+                             Listener& listener);
+
+}  // namespace harness
