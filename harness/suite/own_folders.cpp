@@ -52,9 +52,9 @@ void keep_tool_caches(Command& command, const SuiteSpec& suite) {
   }
 }
 
-class VersionFolders {
+class OwnFolders {
  public:
-  VersionFolders() {
+  OwnFolders() {
     const fs::path folder = temporary.path, link = "/tmp" / folder.filename();
     std::error_code failed;
     fs::permissions(folder, fs::status(folder.parent_path(), failed).permissions(),
@@ -64,9 +64,9 @@ class VersionFolders {
     fs::create_directory_symlink(folder, link, failed);
     if (!failed) link_ = link;
   }
-  VersionFolders(const VersionFolders&) = delete;
-  VersionFolders& operator=(const VersionFolders&) = delete;
-  ~VersionFolders() {
+  OwnFolders(const OwnFolders&) = delete;
+  OwnFolders& operator=(const OwnFolders&) = delete;
+  ~OwnFolders() {
     std::error_code none;
     if (!link_.empty()) fs::remove(link_, none);
   }
@@ -78,9 +78,9 @@ class VersionFolders {
   std::string link_;
 };
 
-const VersionFolders& folders_of_version(const SuiteSpec& suite, bool is_head) {
+const OwnFolders& folders_of_version(const SuiteSpec& suite, bool is_head) {
   static std::mutex one_thread;
-  static std::map<std::tuple<std::string, std::vector<std::string>, bool>, VersionFolders> all;
+  static std::map<std::tuple<std::string, std::vector<std::string>, bool>, OwnFolders> all;
   const std::lock_guard lock(one_thread);
   // A build is known by its folder. Commands that the user typed have none.
   return all[{suite.folder, suite.folder.empty() ? suite.command : std::vector<std::string>(), is_head}];
@@ -89,7 +89,7 @@ const VersionFolders& folders_of_version(const SuiteSpec& suite, bool is_head) {
 }  // namespace
 
 void use_own_folders(Command& command, const SuiteSpec& suite, bool is_head) {
-  const VersionFolders& folders = folders_of_version(suite, is_head);
+  const OwnFolders& folders = folders_of_version(suite, is_head);
   std::error_code none;
   for (const TemporaryFolder* folder : {&folders.temporary, &folders.cache})
     fs::create_directory(folder->path, none);  // the suite may have removed it
@@ -99,7 +99,7 @@ void use_own_folders(Command& command, const SuiteSpec& suite, bool is_head) {
 }
 
 std::string left_in_own_folders(const SuiteSpec& suite, bool is_head) {
-  const VersionFolders& folders = folders_of_version(suite, is_head);
+  const OwnFolders& folders = folders_of_version(suite, is_head);
   for (const auto& [name, folder] : {std::pair("$XDG_CACHE_HOME/", &folders.cache), {"$TMPDIR/", &folders.temporary}}) {
     std::error_code none;
     const fs::directory_iterator first(folder->path, none);
