@@ -68,14 +68,16 @@ void turn_questions_off(Command& command) {
   set("GIT_TERMINAL_PROMPT", "0");
   set("COREPACK_ENABLE_DOWNLOAD_PROMPT", "0");
   set("PIP_NO_INPUT", "1");
-  // pnpm asks before it replaces what another version of pnpm installed. npm would warn of these variables.
+  // pnpm asks before it replaces what another version of pnpm installed, and no variable of its own stops
+  // that. It doesn't ask in CI, which it also recognises by a variable that builds ignore.
   std::error_code none;
   const bool has_pnpm =
       command.arguments.back().find("pnpm") != std::string::npos ||
       std::filesystem::exists(std::filesystem::path(command.folder) / "node_modules/.modules.yaml", none);
-  if (!has_pnpm) return;
-  set("npm_config_confirm_modules_purge", "false");
-  set("pnpm_config_confirm_modules_purge", "false");  // since pnpm 11
+  if (!has_pnpm || std::getenv("CI") != nullptr) return;
+  set("CONTINUOUS_INTEGRATION", "true");
+  for (const char* name : {"npm_config_frozen_lockfile", "pnpm_config_frozen_lockfile"})
+    set(name, "false");  // as outside of CI
 }
 
 std::string last_line_of_log(const std::string& log) {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <cstdlib>
 #include <fstream>
 
 #include "harness/suite/temporary.h"
@@ -25,9 +26,10 @@ TEST(Shell, ShowsTheLastLineOfABuildThatWaits) {
 }
 
 TEST(Shell, TellsOnlyBuildsWithPnpmNotToAskBeforeItInstallsAgain) {
-  const std::string line = "echo $GIT_TERMINAL_PROMPT $npm_config_confirm_modules_purge";
+  if (std::getenv("CI") != nullptr) GTEST_SKIP() << "pnpm asks nothing in CI";
+  const std::string line = "echo $GIT_TERMINAL_PROMPT $CI $CONTINUOUS_INTEGRATION $npm_config_frozen_lockfile";
   EXPECT_EQ(shell_for_build(line, "/", {}, 20).output, "0");
-  EXPECT_EQ(shell_for_build(line + " # pnpm install", "/", {}, 20).output, "0 false");
+  EXPECT_EQ(shell_for_build(line + " # pnpm install", "/", {}, 20).output, "0 true false");
 }
 
 }  // namespace
