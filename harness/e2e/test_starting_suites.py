@@ -139,6 +139,15 @@ def test_own_folders_leave_room_for_sockets_and_keep_the_caches_of_tools(theirs)
     assert not os.path.lexists(temporary) and not list(long.iterdir())
 
 
+def test_a_program_that_is_compared_with_itself_has_two_temporary_folders(theirs):
+    theirs.shares_machine = True
+    theirs.write(work_dot_sh='echo "$TMPDIR" >> seen; for a; do case $a in --benchmark_list*) echo a; exit ;; esac; done\n'
+                             """for a; do case $a in --benchmark_out=*) echo '{"benchmarks": [{"name": "a", "iterations": 100000000, "cpu_time": 1,
+                             "real_time": 1}]}' > "${a#*=}" ;; esac; done""")
+    assert theirs.call("ab", "--base-suite", "sh work.sh", "--head-suite", "sh work.sh").code == 0
+    assert len(set((theirs.folder / "seen").read_text().split())) == 2
+
+
 def test_an_executable_of_cargo_gets_its_variables_and_its_panic_is_quoted(theirs):
     (theirs.folder / ".cargo").mkdir()
     theirs.write(**{".cargo/config.toml": 'env.SIZE = "large"\n'},

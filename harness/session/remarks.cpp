@@ -49,7 +49,7 @@ std::vector<Finding> findings_of(const PairedTask& task) {
   if (const double ratio = unequal_batches(task); task.task.iterations == 0 && !is_program && ratio > 2)
     findings.push_back(notices::unequal_iterations(name, ratio));
   if (is_program && task.task.head_arm != nullptr && task.task.head_arm->suite.prepare.empty()) {
-    if (const std::string file = left_in_own_folders(task.task.head_arm->suite, true); !file.empty())
+    if (const std::string file = left_in_own_folders(task.task.head_arm->suite); !file.empty())
       findings.push_back(keeps_files(name, file, file));
   }
   return findings;

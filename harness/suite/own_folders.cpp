@@ -78,18 +78,18 @@ class OwnFolders {
   std::string link_;
 };
 
-const OwnFolders& folders_of_version(const SuiteSpec& suite, bool is_head) {
+const OwnFolders& folders_of_version(const SuiteSpec& suite, bool is_second = false) {
   static std::mutex one_thread;
   static std::map<std::tuple<std::string, std::vector<std::string>, bool>, OwnFolders> all;
   const std::lock_guard lock(one_thread);
   // A build is known by its folder. Commands that the user typed have none.
-  return all[{suite.folder, suite.folder.empty() ? suite.command : std::vector<std::string>(), is_head}];
+  return all[{suite.folder, suite.folder.empty() ? suite.command : std::vector<std::string>(), is_second}];
 }
 
 }  // namespace
 
-void use_own_folders(Command& command, const SuiteSpec& suite, bool is_head) {
-  const OwnFolders& folders = folders_of_version(suite, is_head);
+void use_own_folders(Command& command, const SuiteSpec& suite) {
+  const OwnFolders& folders = folders_of_version(suite);
   std::error_code none;
   for (const TemporaryFolder* folder : {&folders.temporary, &folders.cache})
     fs::create_directory(folder->path, none);  // the suite may have removed it
@@ -98,8 +98,12 @@ void use_own_folders(Command& command, const SuiteSpec& suite, bool is_head) {
   keep_tool_caches(command, suite);
 }
 
-std::string left_in_own_folders(const SuiteSpec& suite, bool is_head) {
-  const OwnFolders& folders = folders_of_version(suite, is_head);
+std::string second_temporary_folder(const SuiteSpec& suite) {
+  return folders_of_version(suite, true).short_temporary_path();
+}
+
+std::string left_in_own_folders(const SuiteSpec& suite) {
+  const OwnFolders& folders = folders_of_version(suite);
   for (const auto& [name, folder] : {std::pair("$XDG_CACHE_HOME/", &folders.cache), {"$TMPDIR/", &folders.temporary}}) {
     std::error_code none;
     const fs::directory_iterator first(folder->path, none);

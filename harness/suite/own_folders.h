@@ -10,11 +10,14 @@
 namespace harness {
 
 // Sets both variables. Tools that start suites, such as go and uv, keep the caches that they have in the user's folder.
-// `is_head` keeps the two sides apart if a build is compared with itself.
-void use_own_folders(Command& command, const SuiteSpec& suite, bool is_head = false);
+void use_own_folders(Command& command, const SuiteSpec& suite);
+
+// Returns another TMPDIR, for the second of two processes that run at once if a build is compared with itself. Both get
+// the same seed, so they'd choose the same names.
+std::string second_temporary_folder(const SuiteSpec& suite);
 
 // Names something that the suite has left in one of them, such as "$XDG_CACHE_HOME/lint"; "" if both are empty.
-std::string left_in_own_folders(const SuiteSpec& suite, bool is_head);
+std::string left_in_own_folders(const SuiteSpec& suite);
 
 // Runs the suite's `prepare` command, if it has one, with the folder and the variables of `command`. Returns why it
 // failed, or "".

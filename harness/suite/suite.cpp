@@ -98,13 +98,13 @@ void add_names(const std::vector<std::string>& names, const SuiteSpec& suite, Li
   }
 }
 
-Command start_of(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments, bool is_head = false) {
+Command start_of(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
   Command command;
   command.arguments = suite.command;
   command.arguments.insert(command.arguments.end(), lane_arguments.begin(), lane_arguments.end());
   command.folder = suite.folder;
   if (suite.kind == SuiteKind::benchmark) command.removed = flags_in_environment();
-  use_own_folders(command, suite, is_head);
+  use_own_folders(command, suite);
   return command;
 }
 
@@ -245,7 +245,7 @@ bool takes_iterations(const SuiteSpec& suite, const std::vector<std::string>& la
 
 PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, LaunchRequest request)
     : suite_(suite), listing_(listing), request_(std::move(request)) {
-  command_ = start_of(suite, request_.lane_arguments, request_.is_head);
+  command_ = start_of(suite, request_.lane_arguments);
   prepare_failure_ = run_prepare(suite, command_);
   if (!prepare_failure_.empty()) {
     command_.arguments = {"false"};  // the program isn't started in a state that it doesn't expect
@@ -314,6 +314,8 @@ void PreparedLaunch::take_turns(int in, int out) {
 
 void PreparedLaunch::run_beside(const PreparedLaunch& other) {
   if (folder_ && other.folder_) command_.added["SWARMPERF_BESIDE"] = other.folder_->path;
+  if (request_.is_head && command_.added["TMPDIR"] == other.command_.added.at("TMPDIR"))
+    command_.added["TMPDIR"] = second_temporary_folder(suite_);
 }
 
 Limits PreparedLaunch::limits() const { return {suite_.limit_s, out_file_, max_result_bytes, {}, suite_.limit_from}; }

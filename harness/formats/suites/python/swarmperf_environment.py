@@ -66,7 +66,6 @@ def call(command: list[str], environment: Path, folder: Path, output: Path | Non
     variables = {name: value for name, value in os.environ.items() if name not in unset}
     variables.update(VIRTUAL_ENV=str(environment), UV_PROJECT_ENVIRONMENT=str(environment), PIP_USER="0", PIP_DISABLE_PIP_VERSION_CHECK="1",
                      POETRY_VIRTUALENVS_CREATE="true", POETRY_NO_INTERACTION="1")
-    print("$", *command, flush=True)
     with open(output or os.devnull, "w") as file:
         if subprocess.run(command, cwd=folder, env=variables, stdout=file if output else None).returncode != 0:
             raise Impossible("")  # the log has the installer's error
