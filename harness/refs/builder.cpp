@@ -80,6 +80,7 @@ struct Job {
   const std::map<std::string, std::string> variables;
   const std::string variant;
   const Place source;
+  std::function<void(const std::string&)> say = {};
   std::optional<LinkWatch> links = {};  // once the build begins, where watches_links()
   Manifest previous = {};               // lists the source folder after the last build, if that one succeeded
   std::string go_macro = {};            // It's known once the commit is checked out.
@@ -130,7 +131,7 @@ struct Job {
       std::ofstream(log, std::ios::app) << "$ " << command << "\n";
       const std::uintmax_t begin = fs::file_size(log);
       const std::string line = "{ " + install.left() + "\n} >> " + quoted(log) + " 2>&1";
-      const ShellResult result = shell_for_build(line, source.folder, all_variables(command), build_limit_s);
+      const ShellResult result = shell_for_build(line, source.folder, all_variables(command), build_limit_s, log, say);
       if (result.exit == 0) {
         install.note();
         restore_times_of_generated(source.root, previous);
@@ -392,6 +393,7 @@ void build_and_keep(Job& job, Layout layout, const std::string& folder,
   if (watches_links(layout, job.config.build)) job.links.emplace(job.source.root, job.config.build.commands);
   job.previous = read_manifest(job.source.root).value_or(Manifest());
   fs::remove(manifest_file(job.source.root));  // It's untrue as soon as the build begins.
+  job.say = say;
   job.build();
   const std::string parts = folder + ".part";
   for (const std::string& left_over : {parts, folder}) fs::remove_all(left_over);

@@ -18,6 +18,8 @@
 #include "harness/refs/artefacts.h"
 #include "harness/suite/adapter.h"
 #include "harness/suite/opened_files.h"
+#include "harness/suite/own_folders.h"
+#include "harness/suite/started_program.h"
 #include "harness/suite/temporary.h"
 #include "harness/whole_file.h"
 
@@ -56,6 +58,8 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
   if (adapter != nullptr) {
     command.arguments = arm.suite.command;
     command.folder = arm.suite.folder;
+    use_own_folders(command, arm.suite);
+    run_prepare(arm.suite, command);  // If it fails, the measurement will say so.
     adapter->ask({.benchmarks = benchmarks, .answer = answer}, command);
   } else {
     LaunchRequest request;
@@ -181,6 +185,14 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
   for (const std::string& file : run.files) sort_in(source_of(file), footprint.read);
   for (const std::string& folder : run.folders) sort_in(folder, footprint.listed);
   for (const std::string& path : run.probed) sort_in(source_of(path), footprint.probed);
+  if (arm.suite.kind == SuiteKind::criterion || arm.suite.kind == SuiteKind::divan) {
+    // We read these in cargo's place, for their table [env] (config/cargo_variables.h).
+    fs::path folder = (arm.suite.folder / behind_env(arm.suite.command).entered).lexically_normal();
+    for (; lies_in(folders.root, folder / ".cargo"); folder = folder.parent_path()) {
+      for (const char* name : {".cargo/config.toml", ".cargo/config"})
+        sort_in(folder / name, fs::exists(folder / name) ? footprint.read : footprint.probed);
+    }
+  }
   footprint.has_timed_out = run.has_timed_out;
   footprint.has_failed = !run.has_succeeded && !run.has_timed_out;
   if (footprint.has_timed_out) {

@@ -19,6 +19,7 @@
 #include "harness/sides/in_place.h"
 #include "harness/sides/needed_suites.h"
 #include "harness/sides/own_files.h"
+#include "harness/sides/python_environments.h"
 #include "harness/sides/ref_side.h"
 #include "harness/sides/this_build.h"
 #include "harness/sides/unrun.h"
@@ -257,6 +258,7 @@ Sides from_refs(const Request& request, Tools& tools) {
   const bool is_here = request.head.text.empty() || request.head.text == "HEAD";
   sides.commits = judged_commits(repository.root(), base.commit, head.commit, is_here);
   if (!sides.is_one_build) {
+    use_own_python_packages(sides, repository, built, head, tools.listener);
     sides.edited = EditedFunctions(repository.source_changes(built, head), [&](const std::vector<std::string>& words) {
       return repository.sources_with(head, words);
     });
