@@ -353,7 +353,9 @@ def test_a_program_of_go_is_compared_by_its_functions(project):
                 "\t\tif p := (&Pair{1, key.B}); p.Total() != total {\n\t\t\tt.Error(key.Name)\n\t\t}\n\t}\n}\n")
     for subject, files, measured in (("change Count", {"words.go": words.replace("n % 10", "n % 12")}, {"BenchmarkCount"}),
                                      ("change Fail", {"words.go": words.replace("n - 10", "n - 12")}, set()),
-                                     ("add Total", {"words.go": words + total, "words_test.go": tests + its_test}, set())):
+                                     ("add Total", {"words.go": words + total, "words_test.go": tests + its_test}, set()),
+                                     ("add TestMain", {"words_test.go": tests + "\nfunc TestMain(m *testing.M) { last = nil; m.Run() }\n"},
+                                      {"BenchmarkCount", "BenchmarkSum"})):
         project.write(**files)
         project.commit(subject)
         result, rows = gate(project, rules=WIDE)

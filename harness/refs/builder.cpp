@@ -203,6 +203,17 @@ struct Job {
     return is_needed ? "SWARMPERF_HEADERS_" + hash_text(sources) : "";
   }
 
+  // Build tools only see the time of a link's target, which may be old although the link has changed.
+  std::string targets_of_links(const std::set<std::string>& tracked) const {
+    std::string targets;
+    for (const std::string& file : tracked) {
+      std::error_code no_link;
+      const fs::path target = fs::read_symlink(source.root / file, no_link);
+      if (!no_link) targets += file + '\0' + target.string() + '\0';
+    }
+    return targets;
+  }
+
   // Removes what the last build made, unless the build tools can be trusted to bring it up to date.
   void remove_stale_outputs() const {
     const Manifest now = scan_checkout(source.root, tracked_files(), previous);
@@ -278,8 +289,8 @@ struct Job {
       repository.check_out(checkout, variant, afresh);
       std::vector<fs::path> committed;
       if (!commands.empty()) committed = committed_programs(tracked, wanted(), source);
-      const std::string rules =
-          hash_text((links ? watched_links : "") + commands + rules_of_make({}, committed, source.root));
+      const std::string rules = hash_text((links ? watched_links : "") + commands +
+                                          rules_of_make({}, committed, source.root) + targets_of_links(tracked));
       if (!afresh && whole_file(note) != rules) continue;
       if (!afresh) remove_stale_outputs();
       go_macro = macro_for_go();

@@ -186,7 +186,8 @@ CodeRecord go_code_of(const std::string& executable, const GoListing& listing) {
       } else {
         packages.insert(package_of(one.name));
       }
-      if (!linked.contains(one.name)) continue;  // it was inlined, or nobody calls it
+      // Any other function was inlined into a listed one, or nobody calls it. TestMain's caller isn't listed.
+      if (!linked.contains(one.name) && !one.name.ends_with(".TestMain")) continue;
       listed.insert(one.name);
     }
     there.push_back(&one);
