@@ -26,7 +26,8 @@ constexpr ExitText exit_texts[] = {
      "missed; try: the idea was dropped"},
     {Exit::usage, "wrong option, argument or configuration"},
     {Exit::no_verdict,
-     "no verdict: too much is unsure, bisect found no single commit, or the self-check failed; the message says which"},
+     "no verdict: too much is unsure, bisect found no single commit, dependencies can't be installed, or the "
+     "self-check failed; the message says which"},
     {Exit::incomparable,
      "not comparable: a benchmark is missing, its version, clock or metric changed, the old commit has no benchmarks, "
      "or the machines differ"},
