@@ -154,3 +154,11 @@ def test_an_executable_of_cargo_gets_its_variables_and_its_panic_is_quoted(their
                  bench="""printf "thread 'main' panicked at a.rs:1:1:\\n$SIZE $CARGO_MANIFEST_DIR\\nnote: a backtrace\\n" >&2; exit 101\n""")
     result = theirs.call("list", "--kind", "criterion", "--suite", f"{shutil.which('sh')} bench")
     assert f"panicked at a.rs:1:1: large {theirs.folder}" in result.err, result.err
+
+
+def test_a_change_of_cargos_variables_is_measured(theirs):
+    """The made-up bench only lists itself, so measuring it fails."""
+    (theirs.folder / ".cargo").mkdir()
+    theirs.write(bench="echo 'a: benchmark'", bench_dot_toml='schema = 1\n[[suite]]\nname = "a"\nkind = "criterion"\ncommand = "sh bench"\n')
+    commit_both(theirs, ".cargo/config.toml", 'env.SIZE = "1"\n', 'env.SIZE = "2"\n')
+    assert "criterion wrote no results" in gate(theirs).out
