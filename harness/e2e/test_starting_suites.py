@@ -162,3 +162,6 @@ def test_a_change_of_cargos_variables_is_measured(theirs):
     theirs.write(bench="echo 'a: benchmark'", bench_dot_toml='schema = 1\n[[suite]]\nname = "a"\nkind = "criterion"\ncommand = "sh bench"\n')
     commit_both(theirs, ".cargo/config.toml", 'env.SIZE = "1"\n', 'env.SIZE = "2"\n')
     assert "criterion wrote no results" in gate(theirs).out
+    commit_both(theirs, ".cargo/config.toml", 'env.SIZE = "3"\n', "[target.'cfg(unix)']\nrunner = \"nice\"\n")
+    refused = gate(theirs)
+    assert refused.code == 3 and "alters the runner in .cargo/config.toml" in refused.out + refused.err

@@ -9,6 +9,7 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include <sstream>
 #include <utility>
 
 #include "harness/gate/policy.h"
@@ -183,6 +184,31 @@ Version built_without_new_suites(Repository& repository, const Checkout& base, C
   }
 }
 
+// `cargo bench` starts a benchmark through the runner that its settings name. A suite that starts the executable
+// doesn't.
+void refuse_changed_cargo_runner(const Version& version, Repository& repository, const Checkout& base,
+                                 const Checkout& head) {
+  const auto suite = std::ranges::find_if(version.suites, [](const SuiteSpec& one) {
+    return (one.kind == SuiteKind::criterion || one.kind == SuiteKind::divan) && program_path(one.command) != "cargo";
+  });
+  if (suite == version.suites.end()) return;
+  for (const char* file : {".cargo/config.toml", ".cargo/config"}) {
+    const auto runners_of = [&](const Checkout& checkout) {
+      std::istringstream lines(repository.file_of(checkout, file).value_or(""));
+      std::string runners;
+      for (std::string line; std::getline(lines, line);) {
+        if (line.substr(0, line.find_first_of("=#")).find("runner") != std::string::npos) runners += line;
+      }
+      return runners;
+    };
+    if (runners_of(base) == runners_of(head)) continue;
+    throw Error(Exit::no_verdict,
+                fmt::format("this change alters the runner in {}, but suite {} starts its executable without cargo; "
+                            "write this into the suite in bench.toml: command = \"cargo bench --bench NAME\"",
+                            file, suite->name));
+  }
+}
+
 Sides from_refs(const Request& request, Tools& tools) {
   const auto say = [&](const std::string& line) { tools.listener.say(line); };
   const std::string project = find_project(".");
@@ -264,6 +290,7 @@ Sides from_refs(const Request& request, Tools& tools) {
     });
     sides.added_benchmarks = added_benchmarks(repository.additions(base, head, files_that_declare()));
     for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
+    refuse_changed_cargo_runner(sides.head, repository, built, head);
     follow_changed_npm_scripts(sides.base, sides.head);
     const BuiltCommit commits[] = {{&sides.base, &built}, {&sides.head, &head}};
     const std::string installed = keep_to_own_files(commits, repository, selection_of(request, sides),
