@@ -60,18 +60,6 @@ file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp CONTENT
 "#include \"harness/suite/fair_clock/go/sources.h\"\nnamespace harness {\nconst std::array<std::pair<std::string, std::string_view>, 3> go_clock_sources = {{\n@go_texts@}};\n}\n" @ONLY)
 target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp)
 
-installed_library(harness harness)
-if(NOT with_tool)
-  return()
-endif()
-
-find_package(CLI11 REQUIRED)
-find_package(pugixml REQUIRED)
-# Formats and commands announce themselves, so their objects go into the executables whole.
-role_sources(formats lib ${CMAKE_CURRENT_SOURCE_DIR}/formats)
-add_library(formats OBJECT ${formats})
-target_link_libraries(formats PUBLIC harness pugixml::static)
-
 # And the modules that are loaded into suites of JavaScript and Python, as node_hook_sources and python_hook_sources.
 foreach(language node python)
   file(GLOB hooks CONFIGURE_DEPENDS formats/suites/${language}/*.mjs formats/suites/${language}/swarmperf_*.py)
@@ -85,8 +73,21 @@ foreach(language node python)
   endforeach()
   file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/${language}_hook_sources.cpp CONTENT
 "#include \"harness/formats/suites/@language@/sources.h\"\nnamespace harness {\nnamespace {\nconstexpr std::pair<const char*, std::string_view> @language@_texts[] = {\n@hook_texts@};\n}\nconst std::span<const std::pair<const char*, std::string_view>> @language@_hook_sources = @language@_texts;\n}\n" @ONLY)
-  target_sources(formats PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${language}_hook_sources.cpp)
+  target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${language}_hook_sources.cpp)
 endforeach()
+
+installed_library(harness harness)
+if(NOT with_tool)
+  return()
+endif()
+
+find_package(CLI11 REQUIRED)
+find_package(pugixml REQUIRED)
+# Formats and commands announce themselves, so their objects go into the executables whole.
+role_sources(formats lib ${CMAKE_CURRENT_SOURCE_DIR}/formats)
+add_library(formats OBJECT ${formats})
+target_link_libraries(formats PUBLIC harness pugixml::static)
+
 if(read_by_most)
   target_precompile_headers(formats REUSE_FROM harness)  # its options are the same
 endif()
