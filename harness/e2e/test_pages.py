@@ -98,6 +98,7 @@ def manual(tmp_path_factory, quick_tool):
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
 def test_every_example_of_a_page_can_be_typed(page, manual):
+    (manual.folder / "baselines/acknowledged.toml").unlink(missing_ok=True)  # try would refuse what another page has accepted
     for example in dict.fromkeys(examples(page)):
         if any(re.match(f"swarmperf ({pattern})", example) for pattern in ELSEWHERE):
             continue
