@@ -192,6 +192,7 @@ def test_a_pass_says_what_it_covers(linked):
             "      no benchmark runs the changed function unused\n") in result.out
     assert "  parse.cpp: no benchmark touches it, or runs built code that differs\n" in result.out
     assert "no benchmark runs the changed function unused" in comment.read_text().split("<details>")[0]
+    assert "no benchmark runs" not in linked.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--filter", "BM_print").out
     linked.write(**{"parse.cpp": PARSE.replace("h * 31", "h * 33")})
     linked.commit("change print, too")
     result, _ = gate(linked)

@@ -139,7 +139,9 @@ Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen cho
       untouched.leave_out_unentered(tasks, tools, random, TimeLimit::for_entering_s(policy.budget_s), most_cores));
   if (request.pair.empty() && shard.of == 1) {
     found.changed_files = account_for_changes(sides.base, sides.head, selected, tasks);
-    if (timed && !selected.empty()) found.coverage_notes = unrun_functions(sides.edited, untouched, tasks);
+    // A benchmark that is new, or that a filter leaves out, may well run the other functions.
+    const bool has_all = found.evidence.empty() && request.measuring.filter.patterns().empty();
+    if (timed && has_all && !selected.empty()) found.coverage_notes = unrun_functions(sides.edited, untouched, tasks);
     found.told.add(found.coverage_notes);
   }
   // If no benchmark runs changed code, there's no need to wait for other measurements.
