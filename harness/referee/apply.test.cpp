@@ -1,4 +1,4 @@
-// What `try --apply` does to the user's files and branch. The comparisons are made up.
+// Tests what `try --apply` does to the user's files and branch. The comparisons are made up.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -212,7 +212,7 @@ class OwnFiles {
     return repository_.has_content(checkout_, inside + file.substr(at + folder.size()), file) == false;
   }
 
-  // Where the project has the file of a package: in one of the usual layouts, in a member of a workspace, or in a
+  // Finds the project's own copy of an installed file: in one of the usual layouts, in a member of a workspace, or in a
   // folder that its build installed it into.
   std::string project_place_of(const std::string& package) {
     if (by_name_.empty()) {

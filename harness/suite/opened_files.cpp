@@ -70,6 +70,10 @@ constexpr PathCall path_calls[] = {
     {SYS_connect, -1, 1, -1},
 };
 
+// pytest asks for the status of every file next to the tests, to see whether it's a folder. Our plugin probes these two
+// paths before and after that, because the answers only decide which tests there are.
+constexpr std::string_view ignore_probes = "/swarmperf/ignore-probes", heed_probes = "/swarmperf/heed-probes";
+
 // The tracer sends each path with one of these in front, and a NUL behind.
 constexpr char read_mark = 'r', listed_mark = 'l', probed_mark = 'p', connected_mark = 'c';
 
@@ -129,6 +133,9 @@ class Watcher {
     if (call->number == SYS_connect) return note_connection(process, arguments[call->path]);
     std::string path = text_at(process, arguments[call->path]);
     if (path.empty()) return;
+    if (path == ignore_probes) return void(ignoring_probes_.insert(process));
+    if (path == heed_probes) return void(ignoring_probes_.erase(process));
+    if (!call->reads && ignoring_probes_.contains(process)) return;
     const std::string self = "/proc/self/", own = "/proc/" + std::to_string(process) + "/";
     if (path.starts_with(self)) path.replace(0, self.size(), own);
     if (path[0] != '/') {
@@ -181,6 +188,7 @@ class Watcher {
     [[maybe_unused]] const auto written = write(list_, record.c_str(), record.size() + 1);
   }
 
+  std::set<pid_t> ignoring_probes_;  // by thread
   std::set<std::pair<std::string, bool>> asked_;
   const std::vector<std::string>& folders_;
   const int list_;

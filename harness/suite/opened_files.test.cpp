@@ -57,6 +57,10 @@ TEST_F(OpenedFiles, ComeWithThePathsThatWereOnlyProbed) {
   EXPECT_THAT(watched_run(command, 60, {folder_}).probed,
               testing::IsSupersetOf({folder_ + "/a", folder_ + "/link", folder_ + "/missing"}));
   EXPECT_TRUE(can_trace_files());
+  command.arguments = {"sh", "-c",
+                       "test -e /swarmperf/ignore-probes; test -e a; test -e /swarmperf/heed-probes; test -e b"};
+  EXPECT_THAT(watched_run(command, 60, {folder_}).probed,
+              testing::AllOf(testing::Contains(folder_ + "/b"), testing::Not(testing::Contains(folder_ + "/a"))));
 }
 
 // Node 20.3 opened files through io_uring, which hid them from swarmperf.

@@ -67,6 +67,14 @@ def pytest_sessionstart() -> None:
 
 
 @pytest.hookimpl(hookwrapper=True)
+def pytest_ignore_collect() -> Iterator[None]:
+    """Tells swarmperf's tracer (harness/suite/opened_files.cpp) that pytest looks at a file only to find tests."""
+    os.access("/swarmperf/ignore-probes", os.F_OK)
+    yield
+    os.access("/swarmperf/heed-probes", os.F_OK)
+
+
+@pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_call(item: Any) -> Iterator[None]:
     wait_for_other()
     with recorder.benchmark(item.nodeid):
