@@ -377,6 +377,8 @@ def owners(tree: Tree) -> list[str]:
             continue
         if TEST.search(path) or FOR_TESTS_OR_BY_HAND.fullmatch(path) or re.search(r"\.(bench|peer)\.", file.name) or file.name.startswith("__"):
             continue
+        if within(path, "compat") and f" {path}" in tree.text.get("compat/headers.txt", ""):
+            continue  # CMake writes a header at the old path, which includes it.
         wanted = re.compile(rf'"{re.escape(path)}\\?"' if file.suffix == ".h" else
                             rf"\b{re.escape(file.stem)}\b" if file.suffix == ".py" else rf"{re.escape(file.name)}")
         if not any(wanted.search(text) for other, text in everything.items() if other != path):
