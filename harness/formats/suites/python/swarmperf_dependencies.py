@@ -68,9 +68,11 @@ class Declared:
                 self.read_requirements(target, self.constraints if included[1] in ("-c", "--constraint") else table)
             elif local:
                 # A folder holds the project's own code, which each version has in its tree.
-                archive = (self.root / file).parent / local[1].strip()
-                if archive.is_file():
-                    self.archives[str(Path(file).parent / local[1].strip())] = hashlib.sha256(archive.read_bytes()).hexdigest()
+                # pip looks for an archive in the folder where it runs, which may lie above this file.
+                places = [folder / local[1].strip() for folder in [Path(next(iter(table))).parent, *Path(file).parents]]
+                archive = next((place for place in places if (self.root / place).is_file()), None)
+                if archive:
+                    self.archives[str(archive)] = hashlib.sha256((self.root / archive).read_bytes()).hexdigest()
                     lines.append(line)
             elif line:
                 lines.append(line)
