@@ -43,7 +43,9 @@ class Declared:
 
     def by_file(self) -> dict[str, list[Any]]:
         found: dict[str, list[Any]] = {}
-        for table in self.locks, self.pinned, self.required, self.optional, self.constraints, self.tool_settings, self.computed, self.archives:
+        tables: list[dict[str, Any]] = [self.locks, self.pinned, self.required, self.optional, self.constraints, self.tool_settings, self.computed,
+                                        self.archives]
+        for table in tables:
             for file, content in table.items():
                 if content:
                     found.setdefault(file, []).append(content if isinstance(content, str) else sorted(content))
