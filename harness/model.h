@@ -162,6 +162,12 @@ struct Launch {
   bool only_waited = false;
   // Whether the suite wrote only medians, so that the number of operations is unknown. Not stored.
   bool has_medians = false;
+  // Whether a plain run on a shared core gave work to other threads or processes. Not stored.
+  bool used_several_threads = false;
+  // The last lines that the process printed on its standard error. Not stored.
+  std::string printed_errors = {};
+  // If several processes with different code alignments make up the launch, the typical value of each. Not stored.
+  std::vector<double> values_by_alignment = {};
 };
 
 // Whether the launch succeeded and is stored, but doesn't count.

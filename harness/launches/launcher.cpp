@@ -52,6 +52,7 @@ LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int 
   request.seed = random() >> 1;
   request.same_seed = same_seed;
   request.is_head = is_head;
+  request.is_plain = request.compares_clocks = task.is_plain;
   // A layout that nobody has dealt may not be linked yet.
   if (task.held_layouts && !arm.suite.layouts.empty()) request.layout = (*task.held_layouts)[is_head];
   return request;
@@ -207,6 +208,7 @@ void conclude_pilot(Task& task, Launch& launch, const Effort& effort, Launcher& 
   }
   const Sample& first = launch.samples.at(0);
   const double per_op_s = first.series.kind == MetricKind::time ? first.values.back() : 0;
+  task.operation_s = per_op_s;
   task.measured_s = std::max(task.min_time_s, per_op_s) * double(task.batches);
   if (!task.base_arm->listing.fixed_iterations) return call_rarely(task, launch, per_op_s, launcher, random);
   const double wanted_batch_s = task.pairing == Pairing::lockstep ? effort.lockstep_batch_s : effort.batch_s;

@@ -38,6 +38,9 @@ struct Effort {
   std::int64_t batches = 12;
 };
 
+// When a benchmark shares its processes with others of its suite (groups.h).
+enum class Grouping { if_start_is_slow, always, never };
+
 // A benchmark, and what the pilot found out about it. If there's nothing to compare, head is unused.
 struct Task {
   Benchmark base, head;
@@ -56,6 +59,12 @@ struct Task {
   std::optional<std::array<std::size_t, 2>> held_layouts;
   // The time of head divided by that of base, if the pilot launched both. It's too rough for a verdict.
   double pilot_ratio = 1;
+  double operation_s = 0;  // how long one operation took in the pilot; 0 if unknown
+  Grouping grouping = Grouping::if_start_is_slow;
+  bool is_plain = false;  // each launch is one unbroken run, judged by its mean (batch_length.h)
+  // Google Benchmark's clock is the main thread's CPU time, but the benchmark is judged by real time instead. The CPU
+  // time of base and head is this share of their real time.
+  std::optional<std::array<double, 2>> cpu_shares = {};
 };
 
 using Random = std::mt19937_64;

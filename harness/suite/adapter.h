@@ -29,6 +29,8 @@ struct Question {
   bool is_head = false;                    // of these two versions
   std::string answer = {};                 // a path that is free, for the file or folder that the tool writes
   std::span<const Benchmark> all = {};     // that the suite has listed
+  // Asks for one unbroken run of `seconds` and a single value, its mean, without settings that could hide a cost.
+  bool is_plain = false;
 };
 
 // The versions of a tool that are known to work (docs/formats.md), so that a failure can say that another one is there.

@@ -26,6 +26,11 @@ double least_repetition_s(SuiteKind kind) {
   return habits == nullptr ? 0 : habits->least_repetition_s;
 }
 
+double first_share(SuiteKind kind) {
+  const RuntimeHabits* habits = habits_of(kind);
+  return habits == nullptr ? default_first_share : habits->first_share;
+}
+
 void let_spread(SuiteKind kind, Command& command) {
   const RuntimeHabits* habits = habits_of(kind);
   if (habits != nullptr && habits->let_spread) habits->let_spread(command);

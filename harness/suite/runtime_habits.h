@@ -9,6 +9,8 @@
 
 namespace harness {
 
+inline constexpr double default_first_share = 0.125;
+
 struct RuntimeHabits {
   SuiteKind kind;
   // How long one repetition measures at least, until the times of a process are steady.
@@ -16,10 +18,13 @@ struct RuntimeHabits {
   // Gives a command that was prepared for a shared core as many threads as it would have alone, to see whether it wants
   // them.
   std::function<void(Command&)> let_spread = {};
+  // The first pairs of a benchmark measure for this share of the usual time. It's 1 if shorter ones are useless.
+  double first_share = default_first_share;
 };
 
 // Those of a kind; where it has none, nothing is asked for.
 double least_repetition_s(SuiteKind kind);
+double first_share(SuiteKind kind);
 void let_spread(SuiteKind kind, Command& command);
 
 struct RuntimeHabitsRegistration {

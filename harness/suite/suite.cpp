@@ -270,7 +270,8 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
     command_.output = Command::Keep::with_errors;
     return;
   }
-  if (!listing.declared) keep_freed_memory(command_);  // one that declares itself may compare allocators
+  // A suite that declares itself may compare allocators.
+  if (!listing.declared && !request_.is_plain) keep_freed_memory(command_);
   if (suite.kind != SuiteKind::benchmark) {
     question_ = std::make_unique<const Question>(Question{.benchmarks = request_.benchmarks,
                                                           .seconds = request_.min_time_s * double(request_.batches),
@@ -279,7 +280,8 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
                                                           .seed = request_.same_seed,
                                                           .is_head = request_.is_head,
                                                           .answer = folder_->path + "/answer",
-                                                          .all = listing.benchmarks});
+                                                          .all = listing.benchmarks,
+                                                          .is_plain = request_.is_plain});
     command_.output = Command::Keep::whole;
     adapter_of(suite.kind).ask(*question_, command_);
     return;

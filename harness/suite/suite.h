@@ -66,6 +66,7 @@ struct SuiteSpec {
   PrintedNumbers numbers = {};
   std::string prefix = {};   // added to the stored names of its benchmarks
   std::string prepare = {};  // a shell command that runs before each process, untimed
+  double long_run_s = 0.5;   // how long a plain run of a benchmark lasts, so that it includes rare costs
 
   void limit_to(double seconds) {
     limit_s = seconds;
@@ -130,6 +131,9 @@ struct LaunchRequest {
   std::optional<std::uint32_t> same_seed;  // for both versions of a pair: same_seed.h
   bool is_head = false;                    // whether this is the new one of these two
   std::optional<std::size_t> layout;       // which of the suite's layouts; nothing: the build's own
+  // Asks for one unbroken run and its mean, without the settings that make times quieter and could hide a cost.
+  bool is_plain = false;
+  bool compares_clocks = false;  // loads the clock for a shared core even if the benchmark is judged by CPU time
 };
 
 struct Question;
