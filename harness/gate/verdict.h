@@ -47,6 +47,7 @@ struct Evidence {
   bool runs_unchanged_code = false;                 // the same machine code on the same data: nothing was measured
   std::vector<std::string> changed_functions = {};  // that it reaches
   bool does_same_work = false;                      // according to counted instructions, which decide if times can't
+  bool lacks_long_run = false;                      // time ran out before long runs could rule out a rare cost
 };
 
 // Whether counted instructions can decide: times show no change, but could hide a slowdown. If they point to a critical

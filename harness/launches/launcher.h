@@ -65,6 +65,8 @@ struct Task {
   // Google Benchmark's clock is the main thread's CPU time, but the benchmark is judged by real time instead. The CPU
   // time of base and head is this share of their real time.
   std::optional<std::array<double, 2>> cpu_shares = {};
+  // The pilot and plain runs check whether real time differs from CPU time. The pilot turns this off if they can't.
+  bool compares_clocks = false;
 };
 
 using Random = std::mt19937_64;
