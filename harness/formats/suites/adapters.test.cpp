@@ -294,6 +294,28 @@ TEST(AsvSuites, MaySkipABenchmarkWhileItRuns) {
   EXPECT_EQ(launch.failure, "it needs a file");
 }
 
+TEST(AsvSuites, MeasureSeveralBenchmarksWithOneStart) {
+  SuiteSpec spec;
+  spec.kind = SuiteKind::asv;
+  spec.command = {"env", "PYTHONPATH=" SWARMPERF_SOURCES "/harness/formats/suites/fixture", "python3", "benchmarks"};
+  const Listing listing = list_suite(spec);
+  ASSERT_TRUE(listing.takes_several);
+  LaunchRequest request;
+  request.benchmarks = {listing.benchmarks[2], listing.benchmarks[1]};
+  request.min_time_s = 0.02;
+  const PreparedLaunch prepared(spec, listing, request);
+  const std::vector<Launch> launches = prepared.finish_each(run(prepared.command(), prepared.limits()));
+  EXPECT_DOUBLE_EQ(launches.at(0).samples.at(0).values.at(0), 900e-9);
+  EXPECT_DOUBLE_EQ(launches.at(1).samples.at(0).values.at(0), 40e-6);
+}
+
+TEST(PytestSuites, GiveTheMeanOfAllRoundsOfAPlainRun) {
+  const TemporaryFolder folder;
+  const Question question = {.answer = folder.path + "/answer", .is_plain = true};
+  std::ofstream(question.answer) << R"({"benchmarks": [{"fullname": "a", "stats": {"data": [1, 1, 1, 9]}}]})";
+  EXPECT_THAT(adapter_of(SuiteKind::pytest).read(question, {}).at(0).values, testing::ElementsAre(3));
+}
+
 TEST(PytestSuites, SelectByTheNameOfTheTest) {
   const TemporaryFolder folder;
   Benchmark one;

@@ -3,11 +3,11 @@
 // python/swarmperf_asv.py.
 
 #include <filesystem>
-#include <fstream>
 #include <sstream>
 
 #include "harness/formats/convert.h"
 #include "harness/formats/json_records.h"
+#include "harness/formats/suites/hook_question.h"
 #include "harness/formats/suites/python/sources.h"
 #include "harness/suite/adapter.h"
 #include "harness/whole_file.h"
@@ -20,22 +20,24 @@ constexpr const char* mark = "asv benchmark: ";  // before each name, as modules
 void ask(const Question& question, Command& command) {
   const std::filesystem::path folder = std::filesystem::absolute(question.answer).parent_path();
   write_python_hooks(folder);
-  std::ofstream(folder / "question") << json{
-      {"name", question.benchmarks.empty() ? "" : question.benchmarks[0].suite_name},
-      {"seconds", question.seconds},
-      {"answer", (folder / "answer").string()}};
   command.arguments.insert(command.arguments.end() - 1, folder / "swarmperf_asv.py");
-  command.arguments.push_back(folder / "question");
+  command.arguments.push_back(write_question(question));
 }
 
 std::vector<Sample> read(const Question& question, const Outcome&) {
-  const json told = parse_json(whole_file(question.answer).value_or(""));
-  if (told.contains("skipped")) throw SkippedBenchmark(told["skipped"].get<std::string>());
-  const std::string& name = question.benchmarks.at(0).suite_name;
-  const ForeignUnit unit = foreign_unit(told.at("unit").get<std::string>());
-  return {foreign_sample(foreign_series(name, told.at("metric"), unit, "python"),
-                         told.at("values").get<std::vector<double>>(), unit, name + ": ",
-                         told.at("operations").get<std::int64_t>())};
+  std::vector<Sample> samples;
+  std::istringstream lines(whole_file(question.answer).value_or(""));
+  for (std::string line; std::getline(lines, line);) {
+    const json told = parse_json(line);
+    const std::string name = told.at("name");
+    if (!is_asked(question, name)) continue;
+    if (told.contains("skipped")) throw SkippedBenchmark(told["skipped"].get<std::string>());
+    const ForeignUnit unit = foreign_unit(told.at("unit").get<std::string>());
+    samples.push_back(foreign_sample(foreign_series(name, told.at("metric"), unit, "python"),
+                                     told.at("values").get<std::vector<double>>(), unit, name + ": ",
+                                     told.at("operations").get<std::int64_t>()));
+  }
+  return samples;
 }
 
 std::vector<std::string> names(const std::string& output) {
@@ -56,7 +58,7 @@ std::string version(const Command& command) {
 
 ADAPTER({.kind = SuiteKind::asv,
          .lane = "python",
-         .takes_several = false,
+         .takes_several = true,
          .ask = ask,
          .read = read,
          .names = names,

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cctype>
 #include <cstdlib>
 #include <filesystem>
@@ -11,6 +10,7 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/json_records.h"
+#include "harness/formats/suites/hook_question.h"
 #include "harness/formats/suites/node/sources.h"
 #include "harness/formats/suites/node_options.h"
 #include "harness/suite/started_program.h"
@@ -37,24 +37,14 @@ std::string address_of(const std::string& path) {
 void observe_node(const Question& question, Command& command) {
   const std::filesystem::path folder = std::filesystem::absolute(question.answer).parent_path();
   for (const auto& [name, text] : node_hook_sources) std::ofstream(folder / name) << text;
-  nlohmann::json wanted = nlohmann::json::array();
-  for (const Benchmark& b : question.benchmarks) wanted.push_back(b.suite_name);
-  std::ofstream(folder / "question") << nlohmann::json{
-      {"wanted", std::move(wanted)}, {"seconds", question.seconds}, {"answer", question.answer}};
-  add_node_options(command, question.seed, question.is_head);
-  command.added["SWARMPERF_QUESTION"] = folder / "question";
+  command.added["SWARMPERF_QUESTION"] = write_question(question);
+  add_node_options(command, question);
   const std::string import = "--import=" + address_of(folder / "preload.mjs");
   const char* const before = std::getenv(options);
   command.added[options] = before == nullptr || *before == 0 ? import : std::string(before) + " " + import;
   for (std::string& argument : command.arguments) {  // of env, which goes before it
     if (argument.starts_with(std::string(options) + "=")) argument += " " + import;
   }
-}
-
-bool is_asked(const Question& question, const std::string& name) {
-  const auto& asked = question.benchmarks;
-  return asked.empty() ||
-         std::any_of(asked.begin(), asked.end(), [&](const Benchmark& b) { return b.suite_name == name; });
 }
 
 void add_node_samples(const std::string& name, const nlohmann::json& told, std::vector<Sample>& samples) {

@@ -13,9 +13,6 @@ namespace harness {
 // Writes node/ beside the answer, has each Node that the command starts load it, and asks for these benchmarks.
 void observe_node(const Question& question, Command& command);
 
-// One that fails does not hide those that were measured in the same process. Of a question for all, each is asked for.
-bool is_asked(const Question& question, const std::string& name);
-
 // Adds what node/ tells of one benchmark: values, operations and steady, or an error. Throws std::runtime_error for
 // that. Where its times never were steady, the metric unsteady_times says so.
 void add_node_samples(const std::string& name, const nlohmann::json& told, std::vector<Sample>& samples);

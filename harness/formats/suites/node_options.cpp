@@ -17,7 +17,7 @@ namespace {
 // Where `node` is itself a script that looks for the next one in PATH, as version managers have it, that is this one
 // again, and the options are there already.
 constexpr const char* script = R"(#!/bin/sh
-case $SWARMPERF_NODE_OPTIONS in
+case "$SWARMPERF_NODE_OPTIONS " in
 "$1 "*) PATH=$SWARMPERF_PATH exec node "$@" ;;
 esac
 exec "$SWARMPERF_NODE" $SWARMPERF_NODE_OPTIONS "$@"
@@ -41,9 +41,12 @@ class Script {
 
 }  // namespace
 
-void add_node_options(Command& command, std::optional<std::uint32_t> seed, bool /*is_head*/) {
+void add_node_options(Command& command, const Question& question) {
   std::vector<std::string> options = {"--min-semi-space-size=16", "--no-concurrent-recompilation"};
-  if (seed) options.push_back("--random-seed=" + std::to_string(*seed));
+  if (question.is_plain) options.clear();
+  if (question.is_plain && question.shares_core) options.emplace_back("--single-threaded-gc");
+  if (question.seed) options.push_back("--random-seed=" + std::to_string(*question.seed));
+  if (options.empty()) return;
   command.added["SWARMPERF_NODE_OPTIONS"] = fmt::format("{}", fmt::join(options, " "));
   auto& arguments = command.arguments;
   if (std::filesystem::path(arguments[0]).filename() == "node")

@@ -5,18 +5,23 @@
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
+#include <numeric>
 #include <sstream>
 
+#include "harness/formats/convert.h"
+#include "harness/formats/json_records.h"
 #include "harness/formats/suites/answer.h"
+#include "harness/formats/suites/hook_question.h"
 #include "harness/formats/suites/python/sources.h"
 #include "harness/suite/adapter.h"
+#include "harness/whole_file.h"
 
 namespace harness::pytest_suite {
 namespace {
 
 constexpr double warm_up_share = 0.3;  // of the time to measure for
 
-// An expression for -k takes no other characters: up to them the name selects a few tests more, which do no harm.
+// An expression for -k takes no other characters: up to them the name selects a few tests more, which the plugin drops.
 std::string expression_of(const std::string& full_name) {
   const std::size_t colons = full_name.rfind("::", full_name.find('['));  // a parameter may have them, too
   const std::string name = colons == std::string::npos ? full_name : full_name.substr(colons + 2);
@@ -43,7 +48,6 @@ void load_plugin(const std::string& folder, Command& command) {
 
 void ask_codspeed(const Question& question, Command& command) {
   const bool lists = question.benchmarks.empty();
-  command.added["SWARMPERF_ANSWER"] = question.answer;
   command.added["CODSPEED_PROFILE_FOLDER"] = std::filesystem::path(question.answer).parent_path();  // for its own file
   add_option(command, "--codspeed-mode", "walltime");
   add_option(command, "--codspeed-warmup-time", fmt::format("{:.6f}", lists ? 0 : warm_up_share * question.seconds));
@@ -53,7 +57,9 @@ void ask_codspeed(const Question& question, Command& command) {
 void ask(const Question& question, Command& command) {
   load_plugin(std::filesystem::path(question.answer).parent_path().string(), command);
   command.removed.emplace_back("PYTEST_XDIST_WORKER");  // pytest-benchmark measures nothing in a worker of pytest-xdist
-  if (question.seed) command.added["SWARMPERF_IN_PAIR"] = "1";
+  command.added["SWARMPERF_QUESTION"] = write_question(question);
+  // Without cached bytecode, rewriting assertions takes a fifth of pytest's start. The pilot has shown what fails.
+  if (question.seed && is_short_run(question)) add_option(command, "--assert", "plain");
   const bool lists = question.benchmarks.empty();
   std::string selected;
   for (const Benchmark& b : question.benchmarks)
@@ -64,10 +70,28 @@ void ask(const Question& question, Command& command) {
   command.arguments.insert(command.arguments.end(),
                            {"--benchmark-enable", "--benchmark-only", "--benchmark-json=" + question.answer});
   add_option(command, "--benchmark-max-time", fmt::format("{:.6f}", lists ? 1e-6 : question.seconds));
-  add_option(command, "--benchmark-min-rounds", lists ? "1" : "3");
+  add_option(command, "--benchmark-min-rounds", lists || question.is_plain ? "1" : "3");
+}
+
+// The importer would take medians of the rounds, which drop rare costs.
+std::vector<Sample> mean_samples(const Question& question) {
+  std::vector<Sample> samples;
+  const json document = parse_json(whole_file(question.answer).value_or(""));
+  for (const json& benchmark : member(document, "benchmarks", "")) {
+    const std::string name = name_of(benchmark, "fullname", ""), where = name + ": ";
+    const json& stats = member(benchmark, "stats", where);
+    const auto rounds = stats.value("data", std::vector<double>());
+    if (rounds.empty()) continue;
+    const double mean = std::accumulate(rounds.begin(), rounds.end(), 0.0) / double(rounds.size());
+    const ForeignUnit unit = foreign_unit("s");
+    samples.push_back(foreign_sample(foreign_series(name, "time", unit, "python"), {mean}, unit, where,
+                                     stats.value("iterations", std::int64_t{1}) * std::int64_t(rounds.size())));
+  }
+  return samples;
 }
 
 std::vector<Sample> read(const Question& question, const Outcome&) {
+  if (question.is_plain) return mean_samples(question);
   return samples_at(question.answer, "pytest-benchmark");
 }
 

@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "harness/formats/json_records.h"
+#include "harness/formats/suites/hook_question.h"
 #include "harness/formats/suites/node_hook.h"
 #include "harness/formats/suites/node_options.h"
 #include "harness/suite/last_words.h"

@@ -3,20 +3,20 @@
 import {performance} from "node:perf_hooks";
 import {startBeside} from "./beside.mjs";
 import {startFunctions, trialSeconds} from "./functions.mjs";
+import {PlainRun} from "./plain_run.mjs";
 import {startProfile} from "./profile.mjs";
-import {isQuick, seconds} from "./question.mjs";
+import {isPlain, isQuick, isShort, seconds} from "./question.mjs";
 import {startSummary} from "./shared_core.mjs";
+import {WarmUp, median} from "./warm_up.mjs";
 
 const most = 20;         // batches that count
 const longest = 1.5;     // seconds, after which a function that still changes is taken as it is
 const tolerance = 0.03;  // between the medians of both halves: twice what a busy machine does to them
 // Seconds of the batches that count. In less than a tenth, some would have a collection of garbage and others none.
-const window = Math.max(0.1, seconds);
-
-function median(values) {
-  const sorted = [...values].sort((a, b) => a - b), middle = sorted.length >> 1;
-  return sorted.length % 2 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
-}
+const usualWindow = Math.max(0.1, seconds);
+// A short run leaves the cost of garbage to the plain run. It lasts for three windows at least: code that spends most of
+// its time in V8's built-in functions may be steady for 30 ms before anything is compiled.
+const window = isShort ? Math.max(0.02, seconds) : usualWindow;
 
 export function isSteady(values) {
   const half = values.length >> 1;
@@ -26,13 +26,21 @@ export function isSteady(values) {
 // In seconds, by the clock that swarmperf gives to programs that share a core.
 export const now = () => performance.now() / 1000;
 
-export class Batches {
+// V8 has two spaces of 16 MB for new objects, and the first use of each page costs a page fault. A short run would be over
+// before it had used them all.
+let hasTouchedHeap = false;
+function touchHeap() {
+  if (hasTouchedHeap) return;
+  hasTouchedHeap = true;
+  const kept = [];
+  for (let i = 0; i < 600; ++i) kept[0] = new Array(8192).fill(0);  // 64 KB each
+}
+
+class SteadyBatches {
   #newest = [];  // seconds of a batch, and operations in it
   #operations = 1;
   #total = 0;
-  #endFunctions = startFunctions();
-  #endProfile = startProfile();
-  #endSummary = startSummary(now);
+  #warmUp = new WarmUp();
   #isReady = false;
   #isOtherBusy = startBeside(now);
 
@@ -45,6 +53,7 @@ export class Batches {
   add(elapsed) {
     elapsed = Math.max(elapsed, 1e-9);  // a first call may end within a step of the clock
     this.#total += elapsed;
+    this.#warmUp.add(elapsed, this.#operations);
     this.#newest.push([elapsed, this.#operations]);
     if (this.#newest.length > most) this.#newest.shift();
     // The first calls take longer than all others, so their number grows step by step.
@@ -53,9 +62,6 @@ export class Batches {
   }
 
   result() {
-    this.#endSummary();
-    this.#endProfile();
-    this.#endFunctions();
     const values = this.#values();
     return {values, operations: Math.round(median(this.#newest.map(([, count]) => count))), steady: isQuick || isSteady(values)};
   }
@@ -70,19 +76,36 @@ export class Batches {
     const spanned = this.#newest.reduce((sum, [elapsed]) => sum + elapsed, 0);
     // An operation that takes as long as several batches has loops of its own, which are compiled in its first call.
     const isFull = this.#newest.length === most || (this.#operations === 1 && this.#newest.length >= 4);
-    return isFull && spanned >= 0.8 * window && this.#total >= 3 * window && isSteady(this.#values());
+    const isWarm = this.#total >= 3 * usualWindow || (this.#total >= 3 * window && this.#warmUp.isDone());
+    return isFull && spanned >= 0.8 * window && isWarm && isSteady(this.#values());
   }
+}
+
+// Measures one benchmark. next() returns the number of operations of the next batch, or 0 at the end, and add() takes
+// the seconds of that batch.
+export function startBatches() {
+  if (isShort) touchHeap();
+  const batches = isPlain ? new PlainRun(seconds, now) : new SteadyBatches();
+  const ends = [startFunctions(), startProfile(), startSummary(now)].reverse();
+  return {
+    next: () => batches.next(),
+    add: (elapsed) => batches.add(elapsed),
+    result() {
+      for (const end of ends) end();
+      return batches.result();
+    },
+  };
 }
 
 // Measures what `take` does with a number of operations. It returns seconds; for measured(), also a promise of them.
 export function measuredAtOnce(take) {
-  const batches = new Batches();
+  const batches = startBatches();
   for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(take(operations));
   return batches.result();
 }
 
 export async function measured(take) {
-  const batches = new Batches();
+  const batches = startBatches();
   for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(await take(operations));
   return batches.result();
 }

@@ -1,6 +1,6 @@
 // benchmark.js, version 2. It compiles a function's text together with that of its setup, so its own loop is what runs.
-import {isSteady, measuredAtOnce} from "./batches.mjs";
-import {failure, isQuick, nameOf, seconds, tell, wants} from "./question.mjs";
+import {measuredAtOnce, now, startBatches} from "./batches.mjs";
+import {failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
 
 const brief = {minTime: 1e-9, maxTime: 0, minSamples: 1, initCount: 1};
 const names = new WeakMap();
@@ -28,17 +28,32 @@ export function observeBenchmarkJs(Benchmark) {
     for (const bench of all) names.set(bench, nameOf(this.name, bench.name ?? `#${bench.id}`));
     // An empty suite never completes, and the next one may wait for that.
     const kept = all.some((bench) => wants(names.get(bench))) ? undefined : all[0];
-    for (let i = this.length - 1; i >= 0; --i) if (!wants(names.get(this[i])) && this[i] !== kept) this.splice(i, 1);
+    const chosen = all.filter((bench) => wants(names.get(bench)) || bench === kept);
+    this.splice(0, this.length, ...inAskedOrder(chosen, (bench) => names.get(bench)));
     return runSuite.apply(this, given);
   };
 
-  // It ends when somebody calls resolve(), and the tool knows when.
-  function measureDeferred(bench, name) {
-    const copy = silent(bench, {minTime: seconds / 10, maxTime: 10 * seconds, minSamples: 10, ...(isQuick ? brief : {})});
+  // A deferred call ends with resolve(), which starts the next one until the count is reached. Raising the count there keeps
+  // the tool's loop going for as many batches as are needed.
+  function measureDeferred(bench, name, options) {
+    const copy = silent(bench, brief), {resolve} = Benchmark.Deferred.prototype;
+    let batches, result, start = 0;
+    Benchmark.Deferred.prototype.resolve = function () {
+      const running = this.benchmark;
+      if (!result && running._original === copy && this.cycles + 1 === running.count) {
+        batches?.add(now() - start);
+        batches ??= startBatches();
+        const operations = batches.next();
+        if (operations === 0) result = batches.result();
+        running.count += operations;
+        start = now();
+      }
+      return resolve.call(this);
+    };
     copy.on("complete", () => {
-      const values = copy.stats.sample.slice(-20);
-      tell(name, copy.error ? failure(copy.error) : {values, operations: copy.count, steady: isQuick || isSteady(values)});
-      if (isQuick) run.call(having(brief, bench), {async: true});
+      Benchmark.Deferred.prototype.resolve = resolve;
+      tell(name, copy.error || !result ? failure(copy.error ?? "it was aborted") : result);
+      run.call(having(brief, bench), {...options, async: true});
     });
     run.call(copy, {async: true});
     return bench;
@@ -48,7 +63,7 @@ export function observeBenchmarkJs(Benchmark) {
     if (this._original) return run.call(this, options);  // the tool's own copy
     const name = names.get(this) ?? nameOf(this.name ?? `#${this.id}`);
     if (!wants(name)) return run.call(having(brief, this), options);
-    if (this.defer) return measureDeferred(this, name);
+    if (this.defer) return measureDeferred(this, name, options);
     const copy = run.call(silent(this, brief), {async: false});
     tell(name, copy.error ? failure(copy.error) : measuredAtOnce(loopOf(copy)));
     return run.call(having(brief, this), options);

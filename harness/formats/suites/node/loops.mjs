@@ -1,13 +1,17 @@
 // Loops around what is measured. Each is compiled for one function: V8 remembers what a loop has called, and one that had
 // called others would be slower. What the function returns is kept, so that its work can't be left out.
 import {now} from "./batches.mjs";
+import {isInPair} from "./question.mjs";
 
 const AsyncFunction = (async () => {}).constructor;
 const most = 4096;  // sets of arguments that are made at a time
 
+let loops = 0;
+
 function compiled(isAsync, names, body) {
   const Kind = /** @type {FunctionConstructor} */ (isAsync ? AsyncFunction : Function);
-  return new Kind(...names, body);
+  // Functions with the same text share what V8 remembers. Outside a pair, times have to stay comparable with earlier ones.
+  return new Kind(...names, isInPair ? `${body} // ${++loops}` : body);
 }
 const kept = {last: undefined};
 const keep = ([elapsed, last]) => ((kept.last = last), elapsed);

@@ -1,7 +1,7 @@
 // mitata, from version 1 on. Its run() is replaced, and returns what people read from it.
-import {Batches, measured, now} from "./batches.mjs";
+import {measured, now, startBatches} from "./batches.mjs";
 import {isPromise, loopAround, loopWithArguments} from "./loops.mjs";
-import {failure, nameOf, tell, wants} from "./question.mjs";
+import {failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
 
 // All ways to choose one value for each argument, the first one changing fastest.
 function* choices(lists) {
@@ -27,7 +27,7 @@ const isGenerator = (fn) => /Generator/.test(fn.constructor.name);
 
 // (state) => { for (const _ of state) work(); }: the state decides how often.
 async function measuredIterations(fn, get) {
-  const batches = new Batches(), goesOn = {done: false, value: undefined};
+  const batches = startBatches(), goesOn = {done: false, value: undefined};
   let left = 0, start = 0;
   const iterator = {
     next() {
@@ -113,24 +113,26 @@ export function observeMitata(tool) {
   };
 
   const run = async (options = {}) => {
-    const benchmarks = [], declared = trials;
+    const benchmarks = [], cases = [], declared = trials;
     trials = [];
     for (const {trial, group: of} of declared) {
       if (options.filter && !options.filter.test(trial._name)) continue;
       const runs = [];
       for (const args of choices(trial._args)) {
         const label = labelOf(trial._name, args), name = nameOf(of, label);
-        if (!wants(name)) continue;
-        try {
-          const result = await measuredTrial(trial.f, args);
-          tell(name, result);
-          runs.push({name: label, args, stats: statisticsOf(result)});
-        } catch (error) {
-          tell(name, failure(error));
-          runs.push({name: label, args, error});
-        }
+        if (wants(name)) cases.push({name, label, args, fn: trial.f, runs});
       }
       benchmarks.push({alias: trial._name, group: trial._group, args: trial._args, baseline: false, kind: "static", runs});
+    }
+    for (const {name, label, args, fn, runs} of inAskedOrder(cases, (one) => one.name)) {
+      try {
+        const result = await measuredTrial(fn, args);
+        tell(name, result);
+        runs.push({name: label, args, stats: statisticsOf(result)});
+      } catch (error) {
+        tell(name, failure(error));
+        runs.push({name: label, args, error});
+      }
     }
     return {layout: [], context: {}, benchmarks};
   };

@@ -2,6 +2,7 @@
 // benchmarking tool is imported or required, it is observed: it measures what it was asked for, as batches.mjs has it,
 // and nothing of the project changes.
 import Module from "node:module";
+import {isMainThread} from "node:worker_threads";
 import {observeBenchmarkJs} from "./benchmarkjs.mjs";
 import {load} from "./loader.mjs";
 import {passOnOptions} from "./options.mjs";
@@ -24,8 +25,12 @@ internal._load = function (request, ...others) {
   return loaded;
 };
 
+// These programs only start the process or thread that measures. In older versions of Node, a hook needs a thread of its
+// own, and slows down every import.
+const onlyStarts = isMainThread && /\/(bin\/(npm|npx)(-cli\.js)?|node_modules\/(\.bin\/vitest|vitest\/vitest\.mjs))$/.test(process.argv[1] ?? "");
+
 if (internal.registerHooks) {
   internal.registerHooks({load});
-} else {
+} else if (!onlyStarts) {
   internal.register("./loader.mjs", import.meta.url);
 }

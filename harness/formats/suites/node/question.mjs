@@ -3,12 +3,13 @@
 import {appendFileSync, existsSync, readFileSync} from "node:fs";
 import {tellFunctions} from "./functions.mjs";
 
-const {wanted, seconds, answer} = JSON.parse(readFileSync(process.env.SWARMPERF_QUESTION, "utf8"));
+const question = JSON.parse(readFileSync(process.env.SWARMPERF_QUESTION, "utf8"));
+const {wanted, seconds, answer, is_plain: isPlain, is_short: isShort, is_in_pair: isInPair} = question;
 const left = new Set(wanted), seen = new Map();
 
 // Whether each benchmark runs only once, to show that it is there.
 export const isQuick = seconds === 0;
-export {seconds};
+export {isInPair, isPlain, isShort, seconds};
 
 // The name of a benchmark that the suite declares now. Those of one name stay apart, as in files that are imported.
 export function nameOf(...parts) {
@@ -18,6 +19,12 @@ export function nameOf(...parts) {
 }
 
 export const wants = (name) => wanted.length === 0 || left.has(name);
+
+// Sorts benchmarks into the order that both versions of a pair were given. Outside a pair, the suite's own order stays.
+export function inAskedOrder(benchmarks, nameOfOne) {
+  if (!isInPair) return benchmarks;
+  return [...benchmarks].sort((a, b) => wanted.indexOf(nameOfOne(a)) - wanted.indexOf(nameOfOne(b)));
+}
 
 // The process ends with the last answer: what a suite does with its results is for people. Vitest forbids it, and ends
 // soon.

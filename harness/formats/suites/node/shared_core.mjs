@@ -1,7 +1,7 @@
 // Whether a benchmark's time is right beside another version on the same core: the clock of harness/suite/fair_clock/
 // leaves out what this thread waits for the core, and not what it waits for other threads. That clock sums up the whole
 // process; here it's done for the batches alone, without the loading of modules.
-import {appendFileSync, readFileSync} from "node:fs";
+import {appendFileSync, readFileSync, readdirSync} from "node:fs";
 import {setFlagsFromString} from "node:v8";
 
 const summary = process.env.SWARMPERF_CLOCK_SUMMARY;
@@ -9,21 +9,55 @@ const summary = process.env.SWARMPERF_CLOCK_SUMMARY;
 // Several threads would collect young objects, on one core, while this one waits for them. The medians stay as they are.
 if (summary) setFlagsFromString("--no-parallel-scavenge");
 
-// Nanoseconds that this thread computed.
-const ran = () => Number(readFileSync("/proc/thread-self/schedstat", "utf8").split(" ")[0]);
-
-function all() {
-  const {user, system} = process.cpuUsage();
-  return 1000 * (user + system);
+// A thread or process may end at any moment.
+function unlessGone(read, otherwise) {
+  try {
+    return read();
+  } catch {
+    return otherwise;
+  }
 }
 
-// Returns what ends it. `now` is the clock that the batches are timed by, in seconds.
+const wordsOf = (file) => unlessGone(() => readFileSync(file, "utf8"), "").split(" ").filter(Boolean);
+const threadsOf = (pid) => unlessGone(() => readdirSync(`/proc/${pid}/task`), []).map((thread) => `/proc/${pid}/task/${thread}`);
+const ranOf = (thread) => Number(wordsOf(`${thread}/schedstat`)[0] ?? 0);  // nanoseconds
+
+// Returns the threads of all living processes that these threads have started, directly or not.
+function descendantsOf(threads) {
+  const started = threads.flatMap((thread) => wordsOf(`${thread}/children`)).flatMap(threadsOf);
+  return started.length === 0 ? [] : [...started, ...descendantsOf(started)];
+}
+
+// Linux counts the time of ended children in steps of 10 ms, but their page faults show every one of them.
+const faultsOfEndedChildren = () => readFileSync("/proc/self/stat", "utf8").split(") ").at(-1).split(" ")[8];
+
+const childrenNow = () => ({
+  living: descendantsOf(threadsOf("self")).reduce((sum, thread) => sum + ranOf(thread), 0), faults: faultsOfEndedChildren()});
+
+// V8 compiles and collects garbage on these threads. Before they had names, Node started them right after the one for timers.
+function threadsOfV8() {
+  const age = (thread) => (Number(thread.split("/").at(-1)) - process.pid) >>> 0;
+  const threads = threadsOf("self").sort((a, b) => age(a) - age(b));
+  const named = threads.filter((thread) => wordsOf(`${thread}/comm`).join().includes("V8Worker"));
+  return named.length > 0 ? named : threads.slice(2, 6);
+}
+let engineThreads;
+
+function timesNow(now) {
+  const ofEngine = (engineThreads ??= threadsOfV8()).reduce((sum, thread) => sum + ranOf(thread), 0);
+  const {user, system} = process.cpuUsage();  // This brings the thread's own count up to date, which may be a tick old.
+  return {all: 1000 * (user + system) - ofEngine, at: 1e9 * now(), ran: ranOf("/proc/thread-self")};
+}
+
+// Returns a function that ends the summary. `now` is the clock that the batches are timed by, in seconds.
 export function startSummary(now) {
   if (!summary) return () => {};
-  const before = {ran: ran(), all: all(), at: now()};
+  const childrenBefore = childrenNow(), before = timesNow(now);
   return () => {
-    const own = ran() - before.ran, others = Math.max(0, all() - before.all - own);
-    const slept = Math.max(0, 1e9 * (now() - before.at) - own);
+    const after = timesNow(now), children = childrenNow();
+    const own = after.ran - before.ran, slept = Math.max(0, after.at - before.at - own);
+    const ofEnded = children.faults === childrenBefore.faults ? 0 : slept;
+    const others = Math.max(0, after.all - before.all - own) + Math.max(0, children.living - childrenBefore.living) + ofEnded;
     appendFileSync(`${summary}.measured`, `${own} ${Math.round(Math.min(slept, others))} ${Math.round(others)}\n`);
   };
 }

@@ -2,11 +2,12 @@
 // has all results that a suite may read.
 import {measured, measuredAtOnce} from "./batches.mjs";
 import {isPromise, loopAround, loopWithBreaks} from "./loops.mjs";
-import {failure, nameOf, tell, wants} from "./question.mjs";
+import {failure, inAskedOrder, isInPair, nameOf, tell, wants} from "./question.mjs";
 import {acceptAnySpeed, isInVitest, nameInVitest} from "./vitest.mjs";
 
 const added = new WeakMap();  // tasks of a Bench, with their names
 const results = new WeakMap();  // of tasks that Vitest made before version 5, which knows their names
+const waiting = new WeakMap();  // the tasks of each running Bench that haven't had their turn yet
 
 const settingsOf = (bench) => bench.opts ?? bench;  // versions 3 to 5 have them in an object
 
@@ -48,8 +49,25 @@ function makeBrief(bench) {
   Object.assign(settingsOf(bench), {time: 0, iterations: 1});
 }
 
+// Returns the tasks to run when the tool comes to this one. If a whole Bench runs in a pair, its first task stands for all
+// of them, so that they run in the order that was asked for.
+const tasksInTurn = (task) => waiting.get(added.get(task)?.bench)?.splice(0) ?? [task];
+
+function reorderTasks(Bench, method) {
+  const run = Bench.prototype[method];
+  if (!run || !isInPair) return;
+  Bench.prototype[method] = function (...given) {
+    if (this.tasks.every((task) => added.has(task))) waiting.set(this, inAskedOrder(this.tasks, (task) => added.get(task).name));
+    const returned = run.apply(this, given), end = () => waiting.delete(this);
+    if (isPromise(returned)) return returned.finally(end);
+    end();
+    return returned;
+  };
+}
+
 export function observeTinybench({Bench, Task}) {
   const {add} = Bench.prototype, {run, runSync, setResult} = Task.prototype;
+  for (const method of ["run", "runSync"]) reorderTasks(Bench, method);
 
   Bench.prototype.add = function (name, fn, options) {
     if (isInVitest()) acceptAnySpeed();
@@ -64,7 +82,7 @@ export function observeTinybench({Bench, Task}) {
   Task.prototype.warmup = async function () {};
   Task.prototype.warmupSync = function () {};
 
-  Task.prototype.run = async function () {
+  async function runTask() {
     const known = added.get(this), isWanted = !known || wants(known.name);
     if (!isWanted && !isInVitest()) return this;  // a test fails without all of its results
     const own = known ?? {bench: this.bench, fn: this.fn, options: this.opts ?? {}};
@@ -77,9 +95,9 @@ export function observeTinybench({Bench, Task}) {
     }
     makeBrief(own.bench);
     return run.call(this);
-  };
+  }
 
-  Task.prototype.runSync = function () {
+  function runTaskAtOnce() {
     const known = added.get(this);
     if (!wants(known.name)) return this;
     try {
@@ -89,6 +107,16 @@ export function observeTinybench({Bench, Task}) {
     }
     makeBrief(known.bench);
     return runSync.call(this);
+  }
+
+  Task.prototype.run = async function () {
+    for (const task of tasksInTurn(this)) await runTask.call(task);
+    return this;
+  };
+
+  Task.prototype.runSync = function () {
+    for (const task of tasksInTurn(this)) runTaskAtOnce.call(task);
+    return this;
   };
 
   // Vitest writes into its file whatever a result has.

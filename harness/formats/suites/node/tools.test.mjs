@@ -19,11 +19,11 @@ function skipped(tool) {
   }
 }
 
-function ask(suite, wanted, seconds, environment = {}) {
+function ask(suite, wanted, seconds, environment = {}, asked = {}) {
   const folder = mkdtempSync(join(tmpdir(), "observed-"));
   try {
     const [question, answer] = ["question", "answer"].map((name) => join(folder, name));
-    writeFileSync(question, JSON.stringify({wanted, seconds, answer}));
+    writeFileSync(question, JSON.stringify({wanted, seconds, answer, ...asked}));
     writeFileSync(answer, "");
     const run = spawnSync(process.execPath, [fileURLToPath(new URL(suite, new URL("fixture/", import.meta.url)))], {
       encoding: "utf8", env: {...process.env, ...environment, SWARMPERF_QUESTION: question,
@@ -48,6 +48,12 @@ for (const [suite, names] of Object.entries(suites)) {
 
   test(`${suite}: lists what it has`, options, () => {
     assert.deepEqual(ask(suite, [], 0).map(({name}) => name).sort(), [...names].sort());
+  });
+
+  test(`${suite}: a plain pair has one value for each, in the order that was asked for`, options, () => {
+    const wanted = names.filter((name) => !/broken|next/.test(name)).reverse();
+    const told = ask(suite, wanted, 0.01, {}, {is_plain: true, is_in_pair: true});
+    assert.deepEqual(told.map(({name, values}) => [name, values?.length]), wanted.map((name) => [name, 1]));
   });
 
   for (const name of names) {

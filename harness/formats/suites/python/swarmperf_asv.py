@@ -1,16 +1,25 @@
 """Lists or measures benchmarks with asv's runner. It works with Python 3.6 and newer.
 
-Arguments: the folder of the benchmarks, and a file with the benchmark, the seconds for it and where to write.
+Arguments: the folder of the benchmarks, and a file with the benchmarks, the seconds for each and where to write.
 """
+import gc
 import itertools
 import json
 import os
 import statistics
+import subprocess
 import sys
-from typing import Any, Dict, List
+import timeit
+import traceback
+import types
+from typing import Any, Dict, List, Tuple
 
-from swarmperf_beside import wait_for_other
-from swarmperf_functions import recorder
+given_environment = dict(os.environ)  # the modules below remove their variables
+
+from swarmperf_beside import wait_for_other  # noqa: E402
+from swarmperf_functions import recorder  # noqa: E402
+from swarmperf_threads import descendants_of, let_threads_rest, threads_of, watching_threads  # noqa: E402
+from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, plain_run, with_waiting  # noqa: E402
 
 try:
     from asv_runner._aux import update_sys_path
@@ -31,7 +40,7 @@ def names_of(benchmark: Any) -> List[str]:
     return ["%s(%s)" % (benchmark.name, ", ".join(values)) for values in itertools.product(*benchmark.params)]
 
 
-def list_all(root: str) -> None:
+def list_all() -> None:
     update_sys_path(root)
     for benchmark in disc_benchmarks(root):
         if benchmark.type in ("time", "track", "peakmemory", "memory"):
@@ -39,8 +48,26 @@ def list_all(root: str) -> None:
                 print("asv benchmark: " + name, flush=True)
 
 
-def measure(root: str, name: str, seconds: float) -> Dict[str, Any]:
-    benchmark: Any = get_benchmark_from_name(root, name.split("(")[0])
+def time_plainly(benchmark: Any, seconds: float) -> None:
+    """Replaces asv's loop by a plain run. The garbage collector stays on, although timeit and asv would turn it off."""
+    for module in timeit, sys.modules[type(benchmark).__module__]:
+        setattr(module, "gc", types.SimpleNamespace(**{**vars(gc), "disable": lambda: None}))
+
+    def benchmark_timing(timer: Any, *limits: Any, number: int, **others: Any) -> Tuple[List[float], int]:
+        total, calls = plain_run(seconds, timer.timeit, fixed_calls=number)
+        return [total], calls
+
+    benchmark.benchmark_timing = benchmark_timing
+
+
+def find(name: str) -> Any:
+    return get_benchmark_from_name(root, name.split("(")[0])
+
+
+def measure(name: str) -> Dict[str, Any]:
+    benchmark, seconds = find(name), question["seconds"]
+    if question["is_short"] and HAS_JIT:
+        seconds = SHORTEST_JIT_RUN_S
     if benchmark.params:
         benchmark.set_param_idx(names_of(benchmark).index(name))
 
@@ -58,9 +85,14 @@ def measure(root: str, name: str, seconds: float) -> Dict[str, Any]:
         benchmark.insert_param(cache)
     if benchmark.do_setup():
         return {"skipped": "its setup skips it"}
+    if benchmark.type == "time" and (question["is_in_pair"] or question["is_plain"]):
+        benchmark.timer = with_waiting(benchmark.timer)
+        if question["is_plain"]:
+            time_plainly(benchmark, seconds)
+    let_threads_rest()
     wait_for_other()
     try:
-        with recorder.benchmark(name):
+        with recorder.benchmark(name), watching_threads():
             result = benchmark.do_run()
     except SkipNotImplemented as error:
         return {"skipped": str(error) or "it skips itself"}
@@ -76,15 +108,71 @@ def measure(root: str, name: str, seconds: float) -> Dict[str, Any]:
     return {"metric": "time", "unit": "s", "values": values, "operations": result["number"] * len(samples) // count}
 
 
+def answer(name: str) -> None:
+    told = measure(name)
+    recorder.report()
+    with open(question["answer"], "a") as file:
+        file.write(json.dumps({"name": name, **told}) + "\n")
+
+
+def answer_in_new_python(name: str) -> None:
+    subprocess.call([*command, name], env=given_environment, cwd=given_folder)
+
+
+def answer_in_fork(name: str) -> None:
+    sys.stdout.flush()
+    child = os.fork()
+    if child != 0:
+        os.waitpid(child, 0)
+        return
+    try:
+        enter_new_folder()
+        answer(name)
+    except BaseException:
+        traceback.print_exc()
+    finally:
+        for process in getattr(sys.modules.get("multiprocessing"), "active_children", list)():
+            process.terminate()  # a pool would outlive this process, which skips the exit handlers
+        os._exit(0)
+
+
+def answer_all(names: List[str]) -> None:
+    """Like asv, imports the benchmarks once, and forks a process for each, so that none finds what another has left behind.
+
+    Peak memory would include the imports of other benchmarks, a trial can't follow a fork, and threads and children don't survive one.
+    If a benchmark fails, it gets no answer, and swarmperf asks for it alone.
+    """
+    is_trial = "SWARMPERF_FUNCTIONS" in given_environment
+    apart = [name for name in names if is_trial or name.split("(")[0].split(".")[-1].startswith(("peakmem_", "PeakMem"))]
+    others = [name for name in names if name not in apart]
+    for name in apart:
+        answer_in_new_python(name)
+    for name in others:
+        find(name)
+    threads = threads_of("self")
+    can_fork = len(threads) == 1 and not descendants_of(threads)
+    for name in others:
+        (answer_in_fork if can_fork else answer_in_new_python)(name)
+
+
+def enter_new_folder() -> None:
+    """asv's benchmarks have an empty folder to write to."""
+    folder = os.path.join(os.path.dirname(question["answer"]), "asv-%d" % os.getpid())
+    os.makedirs(folder, exist_ok=True)
+    os.chdir(folder)
+
+
+given_folder = os.getcwd()
+command = [sys.executable, *getattr(subprocess, "_args_from_interpreter_flags")(), *sys.argv[:3]]
 sys.path[:] = [os.path.abspath(path) for path in sys.path[1:]]
-folder = os.path.abspath(sys.argv[1])
+root = os.path.abspath(sys.argv[1])
 with open(sys.argv[2]) as file:
     question = json.load(file)
-os.chdir(os.path.dirname(question["answer"]))  # asv's have a folder to write to, too
-if question["name"]:
-    told = measure(folder, question["name"], question["seconds"])
-    recorder.report()
-    with open(question["answer"], "w") as file:
-        json.dump(told, file)
+enter_new_folder()
+wanted = sys.argv[3:] or question["wanted"]
+if not wanted:
+    list_all()
+elif len(wanted) == 1:
+    answer(wanted[0])
 else:
-    list_all(folder)
+    answer_all(wanted)

@@ -44,6 +44,7 @@ def wait_for_other(agrees: bool = False) -> bool:
     waiting.register(other, select.POLLIN)
     if waiting.poll(1000 * PATIENCE_S):
         return os.read(other, 1) == b"y" and agrees
-    os.write(own, b"x" * 4096)  # from now on, neither version waits
+    for pipe in pipes:  # from now on, neither version waits, not even in another process
+        os.write(pipe, b"x" * 4096)
     pipes.clear()
     return False

@@ -1,4 +1,10 @@
-"""The plugin that swarmperf loads into pytest. It works with Python 3.6 and newer."""
+"""The plugin that swarmperf loads into pytest. It works with Python 3.6 and newer.
+
+It has no assertions, so pytest needn't spend time on rewriting it: PYTEST_DONT_REWRITE
+"""
+import contextlib
+import gc
+import inspect
 import json
 import os
 import statistics
@@ -6,42 +12,115 @@ import time
 from typing import Any, Callable, Dict, Iterator, List, Tuple
 
 import pytest
+from _pytest.reports import CollectReport
 from _pytest.runner import runtestprotocol
 from swarmperf_beside import wait_for_other
 from swarmperf_functions import recorder
+from swarmperf_threads import let_threads_rest, watching_threads
+from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, Timer, plain_run, with_waiting
 
 SHORTEST_ROUND_S = 1e-4  # reading the clock is then less than a per cent of it
 WARM_UP_SHARE = 0.15  # of the time to measure for
 MOST_RUNS, MOST_RUNS_S = 20, 1.0  # of a test with too few rounds, and the processor time for them
 
+with open(os.environ["SWARMPERF_QUESTION"]) as file:
+    question = json.load(file)
+positions = {name: position for position, name in enumerate(question["wanted"])}
 measured: List[Dict[str, Any]] = []
+collects_garbage = True  # whether Python did when the current test began
 
 
-def keep_rounds_of_codspeed() -> None:
+@contextlib.contextmanager
+def measuring() -> Iterator[None]:
+    """Surrounds the calls of the benchmark itself, without its test's preparations and checks."""
+    let_threads_rest()
+    wait_for_other()
+    with watching_threads():
+        yield
+
+
+def run_plainly(timer: Timer, function: Callable[..., Any], args: Any, kwargs: Any) -> Tuple[float, int, Any]:
+    """Returns the time and the number of calls, and the result of the last one."""
+    result = None
+
+    def take(calls: int) -> float:
+        nonlocal result
+        others = range(calls - 1)
+        start = timer()
+        result = None  # a result that stayed alive would change how the next call's memory is allocated
+        for _ in others:
+            function(*args, **kwargs)
+        result = function(*args, **kwargs)
+        return timer() - start
+
+    total, calls = plain_run(question["seconds"], take)
+    return total, calls, result
+
+
+def add_measured(operations: int, data: List[float]) -> None:
+    test = os.environ["PYTEST_CURRENT_TEST"].rsplit(" (", 1)[0]
+    measured.append({"fullname": test, "name": test, "stats": {"iterations": operations, "data": data}})
+
+
+def observe_codspeed() -> None:
     """pytest-codspeed's own file has no single rounds, and its name isn't known before."""
     try:
-        from pytest_codspeed.instruments.walltime import BenchmarkStats
+        from pytest_codspeed.instruments.walltime import BenchmarkStats, WallTimeInstrument
     except ImportError:
         return
     summarize = BenchmarkStats.from_list.__func__
 
     def from_list(cls: type, times: List[float], **others: Any) -> Any:
-        test, operations = os.environ["PYTEST_CURRENT_TEST"].rsplit(" (", 1)[0], others["iter_per_round"]
-        data = [each / operations * 1e-9 for each in times]
-        measured.append({"fullname": test, "name": test, "stats": {"iterations": operations, "data": data}})
+        add_measured(others["iter_per_round"], [each / others["iter_per_round"] * 1e-9 for each in times])
         return summarize(cls, times, **others)
 
+    def observed(measure: Callable[..., Any]) -> Callable[..., Any]:
+        parameters = list(inspect.signature(measure).parameters)
+
+        def observed_measure(*args: Any, **kwargs: Any) -> Any:
+            if question["is_plain"] and collects_garbage:
+                gc.enable()  # the tool has turned it off
+            with measuring():
+                if not question["is_plain"] or "fn" not in parameters:
+                    return measure(*args, **kwargs)
+                function, *arguments = args[parameters.index("fn"):]
+                total, calls, result = run_plainly(time.perf_counter, function, arguments, kwargs)
+            add_measured(calls, [total / calls])
+            return result
+        return observed_measure
+
     BenchmarkStats.from_list = classmethod(from_list)
+    for name in {"measure", "measure_pedantic"} & set(vars(WallTimeInstrument)):
+        setattr(WallTimeInstrument, name, observed(getattr(WallTimeInstrument, name)))
 
 
-def calibrate_warm() -> None:
+def observe_fixture(fixture_class: Any) -> None:
+    """Marks and options of pytest-benchmark may hide costs, by a clock of processor time or by turning off the garbage collector."""
+    def observed(measure: Callable[..., Any], has_fixed_rounds: bool) -> Callable[..., Any]:
+        def observed_measure(*args: Any, **kwargs: Any) -> Any:
+            fixture = args[0]
+            if question["is_in_pair"] or question["is_plain"]:
+                fixture._timer = with_waiting(fixture._timer)
+            if question["is_plain"]:
+                fixture._disable_gc, fixture._max_time = False, question["seconds"]
+            elif question["is_short"]:
+                fixture._max_time = SHORTEST_JIT_RUN_S if HAS_JIT else question["seconds"]
+            with measuring():
+                if not question["is_plain"] or has_fixed_rounds or fixture.disabled:
+                    return measure(*args, **kwargs)
+                total, calls, result = run_plainly(fixture._timer, args[1], args[2:], kwargs)
+            fixture._make_stats(calls).update(total)
+            return result
+        return observed_measure
+
+    fixture_class._raw = observed(fixture_class._raw, False)
+    fixture_class._raw_pedantic = observed(fixture_class._raw_pedantic, True)
+
+
+def calibrate_warm(fixture_class: Any) -> None:
     """pytest-benchmark chooses the length and the number of its rounds by the first call, which may take ten times as long as
     later ones. One version could then measure single calls for 10 ms, and the other one loops for 60 ms."""
-    try:
-        from pytest_benchmark.fixture import BenchmarkFixture
-        calibrate = BenchmarkFixture._calibrate_timer
-    except (ImportError, AttributeError):
-        return
+    calibrate = fixture_class._calibrate_timer
 
     def calibrate_again(self: Any, runner: Callable[[range], float]) -> Tuple[float, int, range]:
         self._min_time = max(self._min_time, SHORTEST_ROUND_S)
@@ -54,16 +133,48 @@ def calibrate_warm() -> None:
             duration = statistics.median(rounds)
         return duration, count, loop
 
-    BenchmarkFixture._calibrate_timer = calibrate_again
+    fixture_class._calibrate_timer = calibrate_again
 
 
-keep_rounds_of_codspeed()
-
-
-def pytest_sessionstart() -> None:
+def pytest_sessionstart(session: Any) -> None:
     recorder.forget_children()  # pytest-benchmark has asked git
-    if os.environ.get("SWARMPERF_IN_PAIR"):  # the times of single runs stay comparable with earlier ones
-        calibrate_warm()
+    if session.config.getoption("codspeed", False):
+        return observe_codspeed()
+    from pytest_benchmark.fixture import BenchmarkFixture
+    observe_fixture(BenchmarkFixture)
+    if question["is_in_pair"]:  # the times of single runs stay comparable with earlier ones
+        calibrate_warm(BenchmarkFixture)
+
+
+@pytest.hookimpl(tryfirst=True)
+def pytest_make_collect_report(collector: Any) -> Any:
+    """A short run doesn't import test files without a wanted benchmark, as if the user had named the others."""
+    if not question["is_short"] or type(collector) is not pytest.Module or any("::" in path for path in collector.config.args):
+        return None
+    return None if any(name.startswith(collector.nodeid) for name in positions) else CollectReport(collector.nodeid, "passed", None, [])
+
+
+def shares_parameters(item: Any) -> bool:
+    """Whether a fixture that outlives the test has parameters. pytest then chooses an order in which it's rarely set up."""
+    definitions = getattr(getattr(item, "_fixtureinfo", None), "name2fixturedefs", {})
+    return any(each.scope != "function" for name in getattr(getattr(item, "callspec", None), "params", ()) for each in definitions.get(name, ()))
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_collection_modifyitems(items: List[Any]) -> Iterator[None]:
+    """Leaves only the wanted tests, since `-k test_1` also selects test_10. In a pair, they run in the order that was asked for,
+    but those of one module or class stay together, because they share fixtures."""
+    yield
+    if positions:
+        items[:] = [item for item in items if item.nodeid in positions]
+    if not question["is_in_pair"] or any(shares_parameters(item) for item in items):
+        return
+    items.sort(key=lambda item: positions[item.nodeid])
+    first: Dict[str, int] = {}
+    for item in items:
+        for node in item.listchain():
+            first.setdefault(node.nodeid, positions[item.nodeid])
+    items.sort(key=lambda item: [first[node.nodeid] for node in item.listchain()])
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -76,7 +187,8 @@ def pytest_ignore_collect() -> Iterator[None]:
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_call(item: Any) -> Iterator[None]:
-    wait_for_other()
+    global collects_garbage
+    collects_garbage = gc.isenabled()
     with recorder.benchmark(item.nodeid):
         yield
 
@@ -88,7 +200,7 @@ def pytest_runtest_protocol(item: Any, nextitem: Any) -> Iterator[None]:
     results = getattr(getattr(item.config, "_benchmarksession", None), "benchmarks", [])
     before, started_s = len(results), time.process_time()
     yield
-    if not os.environ.get("SWARMPERF_IN_PAIR") or len(results) != before + 1:
+    if not question["is_in_pair"] or len(results) != before + 1:
         return
     first = results[-1]
     rounds = first.stats.data
@@ -108,7 +220,7 @@ def pytest_runtest_protocol(item: Any, nextitem: Any) -> Iterator[None]:
 def pytest_sessionfinish(session: Any) -> None:
     recorder.report()
     if session.config.getoption("codspeed", False):
-        with open(os.environ["SWARMPERF_ANSWER"], "w") as file:
+        with open(question["answer"], "w") as file:
             json.dump({"machine_info": {}, "benchmarks": measured}, file)
 
 

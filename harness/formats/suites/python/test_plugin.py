@@ -26,20 +26,28 @@ def work():
 """
 
 
-def measured(folder, test="def test_work(benchmark):\n    benchmark(clock.work)\n", **variables):
+def run_pytest(folder, test, *options, **asked):
+    """Returns the benchmarks in pytest-benchmark's file."""
     (folder / "clock.py").write_text(CLOCK)
-    (folder / "test_work.py").write_text("import clock\nimport pytest\n" + test)
+    (folder / "test_work.py").write_text("import clock\nimport gc\nimport time\nimport pytest\n" + test)
+    question = {"wanted": ["test_work.py::test_work"], "seconds": 0.06, "answer": "answer", "is_plain": False, "is_short": False, "is_in_pair": False, **asked}
+    (folder / "question").write_text(json.dumps(question))
     environment = {name: value for name, value in os.environ.items() if not name.startswith("PYTEST_")}
-    environment |= {"PYTHONPATH": f"{pathlib.Path(__file__).parent}:{folder}", "PYTHONDONTWRITEBYTECODE": "1", **variables}
-    subprocess.run([sys.executable, "-m", "pytest", "-p", "swarmperf_pytest", "--benchmark-timer=clock.read", "--benchmark-max-time=0.06",
-                    "--benchmark-json=answer"], cwd=folder, env=environment, check=True, capture_output=True)
-    (result,) = json.loads((folder / "answer").read_text())["benchmarks"]
+    environment |= {"PYTHONPATH": f"{pathlib.Path(__file__).parent}:{folder}", "PYTHONDONTWRITEBYTECODE": "1", "SWARMPERF_QUESTION": "question"}
+    run = subprocess.run([sys.executable, "-m", "pytest", "-p", "swarmperf_pytest", "--benchmark-timer=clock.read", "--benchmark-max-time=0.06",
+                          "--benchmark-json=answer", *options], cwd=folder, env=environment, capture_output=True, text=True)
+    assert run.returncode == 0, run.stdout + run.stderr
+    return json.loads((folder / "answer").read_text())["benchmarks"]
+
+
+def measured(folder, test="def test_work(benchmark):\n    benchmark(clock.work)\n", **asked):
+    (result,) = run_pytest(folder, test, **asked)
     stats = result["stats"]
     return stats["iterations"], stats["total"] * stats["iterations"]
 
 
 def test_a_slow_first_call_does_not_shorten_the_measurement_of_a_pair(tmp_path):
-    calls_in_round, seconds = measured(tmp_path, SWARMPERF_IN_PAIR="1")
+    calls_in_round, seconds = measured(tmp_path, is_in_pair=True)
     assert calls_in_round >= 100 and seconds == pytest.approx(0.06, rel=0.05)
 
 
@@ -64,8 +72,42 @@ def test_work(benchmark, inputs):
 """
 
 
-@pytest.mark.parametrize(("rounds", "runs", "in_pair", "calls"), [(10, 99, "1", 200), (10, 3, "1", 30), (1, 99, "1", 1), (10, 99, "", 10)],
+@pytest.mark.parametrize(("rounds", "runs", "in_pair", "calls"), [(10, 99, True, 200), (10, 3, True, 30), (1, 99, True, 1), (10, 99, False, 10)],
                          ids=["repeated", "until it fails", "a single round", "not in a pair"])
 def test_a_test_with_few_fixed_rounds_runs_again_with_new_fixtures(tmp_path, rounds, runs, in_pair, calls):
     test = "import swarmperf_pytest\nswarmperf_pytest.MOST_RUNS_S = 1e9\n" + PEDANTIC.format(rounds=rounds, runs=runs)
-    assert measured(tmp_path, test, SWARMPERF_IN_PAIR=in_pair) == (1, pytest.approx(calls * 1e-6, rel=0.01))
+    assert measured(tmp_path, test, is_in_pair=in_pair) == (1, pytest.approx(calls * 1e-6, rel=0.01))
+
+
+RARE_COST = """
+def work():
+    assert gc.isenabled()
+    clock.calls += 1
+    clock.now += 0.01 + (1 if clock.calls % 100 == 0 else 0)
+    return clock.calls
+
+
+@pytest.mark.benchmark(max_time=0.001, disable_gc=True)
+def test_work(benchmark):
+    assert benchmark(work) == clock.calls
+"""
+
+
+def test_a_plain_run_has_one_value_with_rare_costs_and_garbage_collection(tmp_path):
+    (result,) = run_pytest(tmp_path, RARE_COST, is_plain=True, seconds=50)
+    assert result["stats"]["data"] == [pytest.approx(0.02, rel=0.03)]
+
+
+def test_a_pair_counts_a_sleep_even_if_the_test_chose_processor_time(tmp_path):
+    test = "@pytest.mark.benchmark(timer=time.process_time)\ndef test_work(benchmark):\n    benchmark(time.sleep, 0.01)\n"
+    (result,) = run_pytest(tmp_path, test, is_in_pair=True)
+    assert result["stats"]["min"] >= 0.01
+
+
+def test_a_pair_runs_only_the_wanted_tests_in_their_order_and_keeps_modules_together(tmp_path):
+    tests = "".join(f"def test_{number}(benchmark):\n    benchmark(clock.work)\n" for number in (1, 2, 10))
+    (tmp_path / "test_more.py").write_text("import clock\n" + tests)
+    (tmp_path / "test_unwanted.py").write_text("raise ImportError")
+    wanted = ["test_work.py::test_2", "test_more.py::test_1", "test_work.py::test_1"]
+    results = run_pytest(tmp_path, tests, wanted=wanted, seconds=0.001, is_in_pair=True, is_short=True)
+    assert [result["fullname"] for result in results] == [wanted[0], wanted[2], wanted[1]]

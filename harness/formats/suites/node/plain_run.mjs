@@ -1,0 +1,48 @@
+// One unbroken run of a function, whose result is the mean of all calls. Unlike the median of batches, it includes costs
+// that come rarely, such as a flush or a collection of garbage.
+import {waitForOther} from "./beside.mjs";
+
+const batchSeconds = 0.005;
+const warmUpSeconds = 0.1;  // as in Vitest; any cost that comes later is part of the result
+const longestShare = 2;  // of the time to measure for, if most of it goes into preparing the calls
+
+export class PlainRun {
+  #seconds;
+  #now;
+  #isWarm = false;
+  #operations = 1;
+  #calls = 0;
+  #total = 0;
+  #started;
+  #batchStarted = 0;
+
+  constructor(seconds, now) {
+    this.#seconds = seconds;
+    this.#now = now;
+    waitForOther(now);
+    this.#started = now();
+  }
+
+  // Returns the number of operations of the next batch, or 0 at the end.
+  next() {
+    this.#batchStarted = this.#now();
+    const isOver = this.#total >= this.#seconds || this.#batchStarted - this.#started >= longestShare * this.#seconds;
+    return this.#isWarm && this.#calls > 0 && isOver ? 0 : this.#operations;
+  }
+
+  add(elapsed) {
+    const ended = this.#now();
+    this.#total += elapsed;
+    this.#calls += this.#operations;
+    const wanted = Math.round(this.#operations * batchSeconds / Math.max(elapsed, ended - this.#batchStarted, 1e-9));
+    this.#operations = Math.min(Math.max(wanted, 1), 10 * this.#operations);
+    if (this.#isWarm || Math.max(this.#total, ended - this.#started) < warmUpSeconds) return;
+    this.#isWarm = true;
+    this.#total = this.#calls = 0;
+    this.#started = ended;
+  }
+
+  result() {
+    return {values: [Math.max(this.#total, 1e-9) / this.#calls], operations: this.#calls, steady: true};
+  }
+}

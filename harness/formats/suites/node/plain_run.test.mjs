@@ -1,0 +1,40 @@
+// What a plain run includes, on a scripted clock.
+import assert from "node:assert/strict";
+import test from "node:test";
+import {PlainRun} from "./plain_run.mjs";
+
+// `costOf` gets the number of the call and the time so far. `preparation` is the time before each call that doesn't count.
+function measure(costOf, preparation = 0) {
+  let time = 0, calls = 0;
+  const run = new PlainRun(0.5, () => time);
+  for (let operations = run.next(); operations > 0; operations = run.next()) {
+    let elapsed = 0;
+    for (let i = 0; i < operations; ++i) elapsed += costOf(++calls, time + elapsed);
+    time += elapsed + operations * preparation;
+    run.add(elapsed);
+  }
+  const {values: [mean, ...others]} = run.result();
+  assert.deepEqual(others, []);
+  return {mean, time};
+}
+
+const assertNear = (value, expected) => assert.ok(Math.abs(value / expected - 1) < 0.05, `${value} isn't near ${expected}`);
+
+test("a rare cost is part of the mean", () => {
+  const {mean, time} = measure((call) => 1e-5 + (call % 2000 === 0 ? 0.006 : 0));
+  assertNear(mean, 1.3e-5);
+  assertNear(time, 0.6);
+});
+
+test("so is one that comes once, after 0.2 s", () => {
+  assertNear(measure((call) => 1e-5 + (call === 20_000 ? 0.25 : 0)).mean, 2e-5);
+});
+
+test("the warm-up isn't", () => {
+  assertNear(measure((call, time) => (time < 0.08 ? 1e-4 : 1e-5)).mean, 1e-5);
+});
+
+test("a long call runs twice, and a long preparation doesn't make the run much longer", () => {
+  assert.deepEqual(measure(() => 3), {mean: 3, time: 6});
+  assert.ok(measure(() => 1e-7, 1e-3).time < 1.2);
+});

@@ -1,0 +1,27 @@
+// Tells whether a benchmark is small enough for V8 to be done with it early. Steady times alone don't, because they're also
+// steady between two compilations, which may be 30 ms apart. But the more code a benchmark has, the more time it loses in its
+// first calls and in each compilation. It counts as warm when all that it has lost is a small share of its time.
+
+const mostLost = 0.1;
+const latest = 20;  // batches that give the current speed; each of the first few may include a compilation
+
+export function median(values) {
+  const sorted = [...values].sort((a, b) => a - b), middle = sorted.length >> 1;
+  return sorted.length % 2 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
+}
+
+export class WarmUp {
+  #seconds = 0;
+  #calls = 0;
+  #values = [];
+
+  add(elapsed, operations) {
+    this.#seconds += elapsed;
+    this.#calls += operations;
+    this.#values.push(elapsed / operations);
+  }
+
+  isDone() {
+    return this.#values.length >= 2 * latest && this.#calls * median(this.#values.slice(-latest)) >= (1 - mostLost) * this.#seconds;
+  }
+}

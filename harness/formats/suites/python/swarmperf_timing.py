@@ -1,0 +1,54 @@
+"""Times plain runs, and chooses their clock, for pytest and asv. It works with Python 3.6 and newer."""
+import functools
+import sys
+import time
+from typing import Callable, Tuple
+
+Timer = Callable[[], float]
+
+BATCH_S = 0.005
+LONGEST_SHARE = 2  # of the time to measure for, if most of it goes into preparing the calls
+HAS_JIT = sys.implementation.name != "cpython"
+JIT_WARM_UP_S = 0.15  # any cost that comes later is part of the result
+SHORTEST_JIT_RUN_S = 0.06
+
+
+def run_for(seconds: float, take: Callable[[int], float], fixed_calls: int) -> Tuple[float, int]:
+    total, calls, batch = 0.0, 0, fixed_calls or 1
+    started = ended = time.perf_counter()
+    while calls == 0 or (total < seconds and ended - started < LONGEST_SHARE * seconds):
+        elapsed = take(batch)
+        total += elapsed
+        calls += batch
+        began, ended = ended, time.perf_counter()
+        batch = fixed_calls or min(max(round(batch * BATCH_S / max(elapsed, ended - began, 1e-9)), 1), 10 * batch)
+    return total, calls
+
+
+def plain_run(seconds: float, take: Callable[[int], float], fixed_calls: int = 0) -> Tuple[float, int]:
+    """Returns the time and the number of all calls of one unbroken run. `take` times a number of calls.
+
+    As in the tools themselves, the first call doesn't count: it may import, compile or fill a cache.
+    """
+    run_for(JIT_WARM_UP_S if HAS_JIT else 0, take, fixed_calls)
+    return run_for(seconds, take, fixed_calls)
+
+
+@functools.lru_cache(maxsize=None)
+def is_processor_clock(timer: Timer) -> bool:
+    if timer is time.perf_counter:
+        return False
+    if timer is time.process_time:
+        return True
+    trial_s = 0.002
+    start, until = timer(), time.clock_gettime(time.CLOCK_THREAD_CPUTIME_ID) + trial_s
+    while time.clock_gettime(time.CLOCK_THREAD_CPUTIME_ID) < until:
+        pass
+    computed = timer()
+    time.sleep(trial_s)
+    return computed - start > trial_s / 2 > timer() - computed
+
+
+def with_waiting(timer: Timer) -> Timer:
+    """Replaces a clock of processor time, which would miss sleeps and child processes. Other clocks stay."""
+    return time.perf_counter if is_processor_clock(timer) else timer
