@@ -4,8 +4,9 @@
 // file to the package "testing" while it builds: benchmarks are timed without the time in which their program waited for a processor.
 //
 // A goroutine wanders between threads, so the program counts as one: it waited as long as its threads did (the second number of
-// their schedstat), but no longer than none of them ran. That is exact as long as it has something to do. Nothing here allocates,
-// for benchmarks count allocations.
+// their schedstat), but no longer than none of them ran. That is exact as long as it has something to do. If it also sleeps, it's
+// only exact with GOMAXPROCS=1: threads that wait at the same time are each counted, and the surplus is taken from the sleep.
+// Nothing here allocates, for benchmarks count allocations.
 package testing
 
 import (
@@ -15,6 +16,7 @@ import (
 )
 
 const longestLook = int64(time.Millisecond) // longer ones were interrupted
+const summaryStep = int64(time.Millisecond) // the summary is never further behind
 
 // What a thread did so far, or between two looks, in nanoseconds.
 type threadTime struct{ id, ran, waited int64 }
@@ -24,6 +26,7 @@ type ownTime struct {
 	behind            int64 // how far it is behind the kernel's clock
 	looked, ran       int64 // when the last look was, and the processor time of all threads up to it
 	toldAt            int64
+	childrenRan       int64 // processor time of the processes that this one started, and that have ended
 	idle, beside      int64 // how long no thread had anything to do; processor time of others than the busiest one
 	threads           [256]threadTime
 	count             int
@@ -102,7 +105,7 @@ func (o *ownTime) sinceAll() (waited, beside int64) {
 	if file == ^uintptr(0) {
 		return
 	}
-	busiest := int64(0)
+	busiest, number := int64(0), 0
 	for {
 		size := transfer(syscall.SYS_GETDENTS64, file, o.entries[:])
 		if size <= 0 {
@@ -119,7 +122,11 @@ func (o *ownTime) sinceAll() (waited, beside int64) {
 				continue
 			}
 			thread := o.since(entry[19:end])
-			waited += thread.waited
+			// The runtime's monitor is the second thread. It never runs a goroutine, but wakes up every few milliseconds
+			// and then waits at the same time as the thread that does.
+			if number++; number != 2 {
+				waited += thread.waited
+			}
 			beside += thread.ran
 			if thread.ran > busiest {
 				busiest = thread.ran
@@ -130,27 +137,35 @@ func (o *ownTime) sinceAll() (waited, beside int64) {
 	return waited, beside - busiest
 }
 
+func processorTime(whose int) int64 {
+	var used syscall.Rusage
+	syscall.Getrusage(whose, &used)
+	return used.Utime.Nano() + used.Stime.Nano()
+}
+
 func (o *ownTime) look(now int64) {
 	waited, beside := o.sinceAll()
-	var used syscall.Rusage
-	syscall.Getrusage(syscall.RUSAGE_SELF, &used)
-	ran := used.Utime.Nano() + used.Stime.Nano()
+	ran, childrenRan := processorTime(syscall.RUSAGE_SELF), processorTime(syscall.RUSAGE_CHILDREN)
 	if o.isKnown {
-		if off := now - o.looked - (ran - o.ran); off < 0 {
+		// The work of a child process is never waiting, even if a thread waited for the processor meanwhile.
+		off, byChildren := now-o.looked-(ran-o.ran), childrenRan-o.childrenRan
+		if waited > off-byChildren {
+			waited = off - byChildren
+		}
+		if waited < 0 {
 			waited = 0
-		} else if waited > off {
-			waited = off
-		} else {
+		}
+		if off > waited {
 			o.idle += off - waited
 		}
 		o.behind += waited
 		o.beside += beside
 	}
 	o.isKnown = true
-	o.looked, o.ran = now, ran
+	o.looked, o.ran, o.childrenRan = now, ran, childrenRan
 }
 
-// tell adds a line as fair_clock/summary.h has it. The last one counts, so there is one for each time that it has run twice as long.
+// tell adds a line as fair_clock/summary.h has it. The last one counts, and nothing is called when the program ends, so there are many.
 func (o *ownTime) tell() {
 	file := open(&o.summary[0], syscall.O_WRONLY|syscall.O_APPEND)
 	if file == ^uintptr(0) {
@@ -170,7 +185,7 @@ func (o *ownTime) tell() {
 	line[len(line)-1] = '\n'
 	transfer(syscall.SYS_WRITE, file, line)
 	syscall.Syscall(syscall.SYS_CLOSE, file, 0, 0)
-	o.toldAt = o.ran
+	o.toldAt = o.ran + o.idle
 }
 
 var began = time.Now()
@@ -182,7 +197,7 @@ func ownNow() time.Time {
 		return now
 	}
 	own.look(int64(now.Sub(began)))
-	if own.ran >= 2*own.toldAt {
+	if own.ran+own.idle >= own.toldAt+summaryStep {
 		own.tell()
 	}
 	behind := own.behind
