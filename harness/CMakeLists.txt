@@ -49,7 +49,7 @@ cmake_language(DEFER CALL unity harness)
 
 # So are the files that are added to Go's package "testing".
 set(go_texts)
-foreach(go_place fair_clock/go/own_time fair_clock/go/own_time_elsewhere heap_offset/own_heap)
+foreach(go_place fair_clock/go/own_time fair_clock/go/own_time_elsewhere fair_clock/go/own_order heap_offset/own_heap)
   set(go_path ${CMAKE_CURRENT_SOURCE_DIR}/suite/${go_place}.go)
   get_filename_component(go_file ${go_place} NAME)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${go_path})
@@ -310,7 +310,7 @@ target_link_options(scripted_times PRIVATE -static -fno-sanitize=all)  # it star
 # Of the files that read them alone, for the same reason as above.
 set_source_files_properties(unchanged/reach.test.cpp code/trapped_copy.test.cpp code/symbols.test.cpp
                             suite/conformance.test.cpp suite/shared_core.test.cpp suite/fair_clock/clock.test.cpp
-                            formats/suites/adapters.test.cpp PROPERTIES
+                            formats/suites/adapters.test.cpp formats/suites/questions.test.cpp PROPERTIES
   COMPILE_DEFINITIONS "SWARMPERF_BINARIES=\"${CMAKE_BINARY_DIR}\";SWARMPERF_SOURCES=\"${CMAKE_SOURCE_DIR}\"")
 add_dependencies(harness_tests stranger odd_names habits odd_suite swarmperf-control clock_probe
                  waits_first old_versions cannot_wait libjvm)

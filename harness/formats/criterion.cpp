@@ -13,6 +13,7 @@
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
 #include "harness/formats/left_out.h"
+#include "harness/formats/means.h"
 #include "harness/notices.h"
 #include "harness/output/text.h"
 #include "harness/whole_file.h"
@@ -104,6 +105,23 @@ std::vector<double> sample_of(const json& sample, const std::string& where) {
   return per_iteration(member(sample, "times", where), member(sample, "iters", where), where);
 }
 
+// Samples differ in their number of iterations, so each counts by that number.
+double mean_of(const json& sample, const std::string& where) {
+  const std::vector<double> values = sample_of(sample, where);
+  const json& counts = sample.is_array() ? sample[0] : member(sample, "iters", where);
+  double total = 0, iterations = 0;
+  for (std::size_t i = 0; i < values.size(); ++i) {
+    const double count = number_of(counts[i], where);
+    total += values[i] * count;
+    iterations += count;
+  }
+  return total / iterations;
+}
+
+struct FolderOptions {
+  bool by_titles = false, as_means = false;
+};
+
 std::string age_text(double seconds) {
   constexpr double day_s = 86400;
   return seconds < 2 * day_s ? duration_text(seconds) : fmt::format("{:.0f} days", seconds / day_s);
@@ -112,7 +130,8 @@ std::string age_text(double seconds) {
 // criterion never deletes a result. Those of `cargo bench` are minutes apart, and rarely hours.
 constexpr std::chrono::hours of_one_run(2), of_another_run(24);
 
-void read_folder(const std::string& folder, Processes& processes, LeftOut& left_out, std::vector<Finding>& findings) {
+void read_folder(const std::string& folder, FolderOptions options, Processes& processes, LeftOut& left_out,
+                 std::vector<Finding>& findings) {
   std::vector<fs::path> samples;
   std::error_code failed;
   for (fs::recursive_directory_iterator at(folder, failed), end; !failed && at != end; at.increment(failed)) {
@@ -133,7 +152,7 @@ void read_folder(const std::string& folder, Processes& processes, LeftOut& left_
       const std::chrono::duration<double> age = newest - fs::last_write_time(path);
       // criterion numbers the titles of benchmarks that share a name, and cuts long ones.
       const std::string id = name_of(benchmark, "full_id", where), title = benchmark.value("title", id),
-                        name = title.starts_with(id) ? title : id;
+                        name = options.by_titles || title.starts_with(id) ? title : id;
       if (age > of_another_run) {
         throw BadFormat(
             fmt::format("{} is {} older than the newest result; criterion keeps the results of benchmarks "
@@ -143,7 +162,8 @@ void read_folder(const std::string& folder, Processes& processes, LeftOut& left_
       if (age > of_one_run) {
         findings.push_back(notices::measured_earlier(name, age_text(age.count())));
       }
-      processes.add(name, "ns", sample_of(sample, where), throughput_in(benchmark), where);
+      processes.add(name, "ns", options.as_means ? std::vector{mean_of(sample, where)} : sample_of(sample, where),
+                    throughput_in(benchmark), where);
     });
   }
 }
@@ -175,12 +195,12 @@ void read_lines(const std::string& text, Processes& processes, LeftOut& left_out
   }
 }
 
-std::vector<Record> read(const Input& input) {
+std::vector<Record> read_results(const Input& input, FolderOptions options) {
   Record record = import_record(input.path, "unknown machine (criterion)");
   Processes processes;
   LeftOut left_out;
   if (input.text.empty()) {
-    read_folder(input.path, processes, left_out, record.findings);
+    read_folder(input.path, options, processes, left_out, record.findings);
   } else {
     read_lines(input.text, processes, left_out);
   }
@@ -195,7 +215,11 @@ IMPORT({"criterion", "criterion.rs: the folder target/criterion, or cargo-criter
           return in.text.empty() ||
                  (looks_like(in.text, '{', {"\"reason\""}) && !looks_like(in.text, '{', {"\"sessions\""}));
         },
-        read});
+        [](const Input& in) { return read_results(in, {}); }});
 
 }  // namespace
 }  // namespace harness::criterion_format
+
+std::vector<harness::Record> harness::read_criterion_by_titles(const std::string& folder, bool as_means) {
+  return criterion_format::read_results({folder, ""}, {.by_titles = true, .as_means = as_means});
+}

@@ -10,6 +10,7 @@
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
 #include "harness/formats/left_out.h"
+#include "harness/formats/means.h"
 #include "harness/formats/repeated.h"
 #include "harness/suite/terminal_text.h"
 
@@ -19,7 +20,7 @@ namespace {
 constexpr const char* lane = "native";
 constexpr std::string_view column = "│";
 constexpr std::size_t columns = 6;  // fastest, slowest, median, mean, samples, iters
-constexpr std::size_t median = 2;
+constexpr std::size_t median = 2, mean = 3;
 constexpr std::size_t longest_row = 12'000;  // bytes; std::regex recurses over every character
 
 // The cells of a line; the first one begins with the branches of the tree and the name. A name may have the character
@@ -37,17 +38,19 @@ std::vector<std::string> cells_of(std::string line) {
 }
 
 // "12.5 µs" in base units.
-Sample time_of(const std::string& name, const std::string& cell) {
-  const std::string where = fmt::format("'{}': ", name.substr(0, 60));
+Sample time_of(const std::string& name, const std::vector<std::string>& cells, std::size_t wanted) {
+  const std::string &cell = cells[wanted], where = fmt::format("'{}': ", name.substr(0, 60));
+  const std::string no_time =
+      fmt::format("{}the {} is not a time: {}", where, wanted == mean ? "mean" : "median", cell);
   char* end = nullptr;
   const double value = std::strtod(cell.c_str(), &end);
   std::string unit = end;
   std::erase(unit, ' ');
-  if (end == cell.c_str() || unit.empty()) throw BadFormat(where + "the median is not a time: " + cell);
+  if (end == cell.c_str() || unit.empty()) throw BadFormat(no_time);
   // foreign_unit() takes "m" for metres, as it may be in other files, and "d" and "h" are rare.
   const double longer = unit == "m" ? 60 : unit == "h" ? 3600 : unit == "d" ? 86400 : 1;
   const ForeignUnit known = foreign_unit(longer > 1 ? "s" : unit);
-  if (known.kind != MetricKind::time) throw BadFormat(where + "the median is not a time: " + cell);
+  if (known.kind != MetricKind::time) throw BadFormat(no_time);
   return foreign_sample(foreign_series(name, "time", known, lane), {value * longer}, known, where);
 }
 
@@ -55,6 +58,7 @@ class Tree {
  public:
   Launch launch = foreign_launch(0, lane);
   RepeatedNames names = {};
+  std::size_t wanted_column = median;
 
   // Throws BadFormat, beginning with `where`, if the line is a benchmark's row whose time can't be read.
   void take(const std::string& where, std::string line) {
@@ -84,7 +88,7 @@ class Tree {
     const std::string full = names.next(path);
     if (!is_leaf)
       throw BadFormat(fmt::format("{}'{}': the row is cut off, or other output is in it", where, path.substr(0, 60)));
-    launch.samples.push_back(time_of(full, cells[median]));
+    launch.samples.push_back(time_of(full, cells, wanted_column));
     launch.benchmarks.push_back(full);
   }
 
@@ -92,9 +96,10 @@ class Tree {
   std::vector<std::string> path_;
 };
 
-std::vector<Record> read(const Input& input) {
+std::vector<Record> read_column(const Input& input, std::size_t wanted) {
   Record record = import_record(input.path, "unknown machine (divan)");
   Tree tree;
+  tree.wanted_column = wanted;
   LeftOut left_out;
   std::istringstream lines(final_text(input.text));
   std::size_t number = 0;
@@ -114,7 +119,11 @@ IMPORT({"divan", "the table that divan prints",
           const std::string head = final_text(std::string_view(in.text).substr(0, 4096));
           return head.find(" fastest ") != std::string::npos && head.find("│ slowest ") != std::string::npos;
         },
-        read});
+        [](const Input& in) { return read_column(in, median); }});
 
 }  // namespace
 }  // namespace harness::divan_format
+
+std::vector<harness::Record> harness::read_divan_means(const Input& input) {
+  return divan_format::read_column(input, divan_format::mean);
+}

@@ -11,6 +11,7 @@
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
 #include "harness/formats/left_out.h"
+#include "harness/formats/means.h"
 #include "harness/formats/repeated.h"
 #include "harness/suite/terminal_text.h"
 
@@ -32,7 +33,7 @@ void add(Launch& launch, const std::string& name, std::vector<double> values, co
 }
 
 // Times are seconds of an iteration, which does `batch` operations.
-void read_result(std::size_t number, const json& from, Launch& launch, RepeatedNames& names) {
+void read_result(std::size_t number, const json& from, Launch& launch, RepeatedNames& names, bool as_mean) {
   const std::string title = from.value("title", std::string());
   const double size = from.contains("complexityN") ? number_of(from["complexityN"], at_record(number, "")) : -1;
   const std::string name = names.next(
@@ -42,9 +43,17 @@ void read_result(std::size_t number, const json& from, Launch& launch, RepeatedN
   if (batch <= 0) throw BadFormat(where + "\"batch\" must be above 0");
   std::vector<double> values;
   std::int64_t iterations = 1;
+  double total_s = 0, operations = 0;
   for (const json& one : from.value("measurements", json::array())) {
     values.push_back(number_of(member(one, "elapsed", where), where) / batch);
-    iterations = std::int64_t(number_of(member(one, "iterations", where), where) * batch);
+    const double count = number_of(member(one, "iterations", where), where) * batch;
+    iterations = std::int64_t(count);
+    total_s += values.back() * count;
+    operations += count;
+  }
+  if (as_mean && operations > 0) {
+    values = {total_s / operations};
+    iterations = std::int64_t(operations);
   }
   if (values.empty()) values = {number_of(member(from, "median(elapsed)", where), where) / batch};
   add(launch, name, std::move(values), foreign_unit("s"), where, iterations);
@@ -137,14 +146,15 @@ class Table {
   std::vector<std::string> header_;
 };
 
-std::vector<Record> read(const Input& input) {
+std::vector<Record> read_results(const Input& input, bool as_means) {
   Record record = import_record(input.path, "unknown machine (nanobench)");
   Launch launch = foreign_launch(0, lane);
   LeftOut left_out;
   RepeatedNames names;
   if (looks_like(input.text, '{', {})) {
     parse_records(input.text, "results", [&](std::size_t number, json& result) {
-      left_out.attempt(fmt::format("record {}: ", number), [&] { read_result(number, result, launch, names); });
+      left_out.attempt(fmt::format("record {}: ", number),
+                       [&] { read_result(number, result, launch, names, as_means); });
     });
   } else {
     Table table(launch, names);
@@ -164,7 +174,11 @@ IMPORT({"nanobench", "nanobench's JSON, or the table that it prints",
           return looks_like(in.text, '{', {"\"results\"", "\"median(elapsed)\""}) ||
                  (looks_like(final_text(std::string_view(in.text).substr(0, sniffed_bytes)), '|', {"/s |", "err%"}));
         },
-        read});
+        [](const Input& in) { return read_results(in, false); }});
 
 }  // namespace
 }  // namespace harness::nanobench_format
+
+std::vector<harness::Record> harness::read_nanobench_means(const Input& input) {
+  return nanobench_format::read_results(input, true);
+}

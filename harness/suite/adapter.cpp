@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <iterator>
 #include <regex>
 #include <set>
 #include <sstream>
@@ -47,6 +48,37 @@ std::vector<int> numbers_of(const std::string& version) {
   std::istringstream parts(version);
   for (std::string part; std::getline(parts, part, '.');) numbers.push_back(std::atoi(part.c_str()));
   return numbers;
+}
+
+// The benchmarks of a process are finished one by one, and reading all of its results for each would take quadratic
+// time. Returns none if one of them failed, because only a question for that one alone tells which.
+const std::vector<Sample>& all_results(const Adapter& adapter, const Question& question, const Outcome& outcome) {
+  thread_local std::pair<std::string, std::int64_t> last_process;
+  thread_local std::vector<Sample> results;
+  const std::pair<std::string, std::int64_t> process(question.answer, outcome.started_ns);
+  if (process == last_process) return results;
+  last_process = {};
+  try {
+    results = adapter.read(question, outcome);
+  } catch (const std::runtime_error&) {
+    results.clear();
+  }
+  last_process = process;
+  return results;
+}
+
+// Returns results that include those of `benchmarks`, which may be only some of those in the question.
+std::vector<Sample> results_for(const Adapter& adapter, const Question& question, std::span<const Benchmark> benchmarks,
+                                const Outcome& outcome) {
+  if (benchmarks.size() == 1 && question.benchmarks.size() > 1) {
+    std::vector<Sample> own;
+    std::ranges::copy_if(all_results(adapter, question, outcome), std::back_inserter(own),
+                         [&](const Sample& sample) { return sample.series.benchmark == benchmarks[0].suite_name; });
+    if (!own.empty()) return own;
+  }
+  Question asked = question;
+  asked.benchmarks = {benchmarks.begin(), benchmarks.end()};
+  return adapter.read(asked, outcome);
 }
 
 }  // namespace
@@ -153,15 +185,15 @@ Listing list_adapted(const SuiteSpec& suite) {
     fail(error.what());
   }
   if (listing.benchmarks.empty()) fail("it has none");
+  if (adapter.can_select_several && listing.benchmarks.size() > 1)
+    listing.takes_several = adapter.can_select_several(command, limits);
   return listing;
 }
 
 std::vector<Sample> adapted_samples(const Adapter& adapter, const Question& question,
                                     std::span<const Benchmark> benchmarks, const Outcome& outcome) {
   if (const std::string ended = why_ended(adapter, outcome); !ended.empty()) throw std::runtime_error(ended);
-  Question asked = question;  // of a process that measured others, too
-  asked.benchmarks = {benchmarks.begin(), benchmarks.end()};
-  const std::vector<Sample> found = adapter.read(asked, outcome);
+  const std::vector<Sample> found = results_for(adapter, question, benchmarks, outcome);
   std::vector<Sample> samples;
   for (const Benchmark& b : benchmarks) {
     bool is_first = true;  // of the benchmark: the one that is judged

@@ -67,6 +67,8 @@ struct Adapter {
   // Why it failed, for a tool whose last words are about something else; "" if it doesn't say.
   std::function<std::string(const Outcome&)> reason = {};
   std::vector<Tested> tested = {};
+  // Checks `takes_several` for a tool whose older versions can't. It gets the command that listed the benchmarks.
+  std::function<bool(Command, const Limits&)> can_select_several = {};
 };
 
 // Throws Error(usage) where the kind has none in this program.

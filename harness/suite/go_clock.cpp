@@ -17,6 +17,12 @@ namespace {
 // Newer versions have the clock in the second one, in functions that the first one calls.
 constexpr const char* timed_in[] = {"benchmark.go", "testing_other.go"};
 
+// Go multiplies b.N by 100 until the next run can be the last, so the run before that may take nearly as long, and is
+// thrown away. A twentieth is enough to predict from.
+constexpr std::pair<std::string_view, std::string_view> schedule_changes[] = {
+    {"n = min(n, 100*last)\n", "if n > 100*last { n = min(n/20, 100*last) }\n"},
+    {"var bs []InternalBenchmark\n", "benchmarks = ownOrder(benchmarks); var bs []InternalBenchmark\n"}};
+
 std::string replaced(std::string text, std::string_view from, std::string_view to) {
   for (std::size_t at = text.find(from); at != text.npos; at = text.find(from, at + to.size()))
     text.replace(at, from.size(), to);
@@ -29,13 +35,16 @@ void write_file(const std::string& path, std::string_view text) { std::ofstream(
 // "".
 std::string overlay_for(const std::string& testing, const std::string& folder) {
   nlohmann::json replace;
+  bool has_clock = false;
   for (const char* name : timed_in) {
-    const std::string text = with_own_time(whole_file(testing + name).value_or(""));
-    if (text.empty()) continue;
+    const std::string source = whole_file(testing + name).value_or(""), timed = with_own_time(source);
+    has_clock = has_clock || !timed.empty();
+    const std::string text = with_own_schedule(timed.empty() ? source : timed);
+    if (text == source) continue;
     write_file(folder + "/" + name, text);
     replace[testing + name] = folder + "/" + name;
   }
-  if (replace.empty()) return "";
+  if (!has_clock) return "";
   for (const auto& [name, text] : go_clock_sources) {
     write_file(folder + "/" + name, text);
     replace[testing + name] = folder + "/" + name;
@@ -51,8 +60,14 @@ std::string with_own_time(const std::string& source) {
   return changed == source ? "" : changed;
 }
 
+std::string with_own_schedule(std::string source) {
+  for (const auto& [from, to] : schedule_changes) source = replaced(std::move(source), from, to);
+  return source;
+}
+
 std::string go_additions() {
   std::string all;
+  for (const auto& [from, to] : schedule_changes) all += to;
   for (const auto& [name, text] : go_clock_sources) all += text;
   return all;
 }

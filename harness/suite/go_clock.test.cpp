@@ -21,6 +21,13 @@ TEST(GoClock, TakesThePlaceOfWhatTimesBenchmarks) {
   EXPECT_EQ(with_own_time(""), "");
 }
 
+TEST(GoClock, ChangesTheOrderAndTheSearchForN) {
+  EXPECT_EQ(with_own_schedule("\tn = min(n, 100*last)\n\tvar bs []InternalBenchmark\n"),
+            "\tif n > 100*last { n = min(n/20, 100*last) }\n"
+            "\tbenchmarks = ownOrder(benchmarks); var bs []InternalBenchmark\n");
+  EXPECT_EQ(with_own_schedule("n = min(n, 100*last+1)\n"), "n = min(n, 100*last+1)\n");
+}
+
 // If go.mod names a newer version than is installed, the go tool fetches it as a module, whose files nobody may
 // replace.
 TEST(GoClock, IsNotForAGoThatWasFetched) {

@@ -1,13 +1,13 @@
 #include "harness/formats/suites/answer.h"
 
 #include <algorithm>
+#include <numeric>
 
 #include "harness/formats/format.h"
 
 namespace harness {
-namespace {
 
-std::vector<Sample> samples_of(std::vector<Record> records) {
+std::vector<Sample> joined_samples(std::vector<Record> records) {
   std::vector<Sample> samples;
   for (Record& record : records) {
     for (Launch& launch : record.launches) {
@@ -25,17 +25,23 @@ std::vector<Sample> samples_of(std::vector<Record> records) {
   return samples;
 }
 
-}  // namespace
+std::vector<Sample> with_mean_values(std::vector<Sample> samples) {
+  for (Sample& sample : samples) {
+    std::vector<double>& values = sample.values;
+    if (values.size() > 1) values = {std::accumulate(values.begin(), values.end(), 0.0) / double(values.size())};
+  }
+  return samples;
+}
 
 std::vector<Sample> samples_at(const std::string& path, const std::string& format) {
-  return samples_of(read_records(path, format));
+  return joined_samples(read_records(path, format));
 }
 
 std::vector<Sample> samples_in(const std::string& text, const std::string& format) {
   const auto& formats = import_formats();
   const auto reader =
       std::find_if(formats.begin(), formats.end(), [&](const ImportFormat& one) { return one.name == format; });
-  return samples_of(reader->read({"what it printed", text}));
+  return joined_samples(reader->read({"what it printed", text}));
 }
 
 }  // namespace harness

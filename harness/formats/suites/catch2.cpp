@@ -7,6 +7,8 @@
 #include <cstdlib>
 #include <cstring>
 #include <numeric>
+#include <set>
+#include <span>
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
@@ -57,25 +59,48 @@ bool has_other_tags(const Command& command) {
   return !told_by(arguments, command, R"(\b(0 tags))").empty();
 }
 
-// Of a benchmark that the launch measures, asked for or not: all of a test case get the same number of samples.
-double slowest_sample_s(const Question& question) {
-  double slowest_s = least_sample_s;
-  for (const Benchmark& asked : question.benchmarks) {
-    const std::string test = asked.suite_name.substr(0, asked.suite_name.find('/') + 1);
-    slowest_s = std::max(slowest_s, asked.about_s);
-    for (const Benchmark& b : question.all) {
-      if (b.suite_name.starts_with(test)) slowest_s = std::max(slowest_s, b.about_s);
-    }
+// How long a sample takes for each benchmark that the launch measures, asked for or not.
+std::vector<double> sample_lengths_s(const Question& question) {
+  std::set<std::string> tests;
+  const auto test_of = [](const Benchmark& b) { return b.suite_name.substr(0, b.suite_name.find('/')); };
+  for (const Benchmark& b : question.benchmarks) tests.insert(test_of(b));
+  std::vector<double> lengths_s;
+  for (const Benchmark& b : question.all.empty() ? std::span(question.benchmarks) : question.all) {
+    if (tests.contains(test_of(b))) lengths_s.push_back(std::max(least_sample_s, b.about_s));
   }
-  return slowest_s;
+  if (lengths_s.empty()) lengths_s.push_back(least_sample_s);
+  return lengths_s;
+}
+
+struct SampleOptions {
+  std::int64_t samples = 1;
+  // Catch2 spends about six times this on each benchmark: it doubles the number of calls until one run takes as long,
+  // first for the benchmark, and then for the clock.
+  std::int64_t warm_up_ms = 1;
+};
+
+// All benchmarks of a process get the same number of samples. A plain run has to be long for quick ones, too, so they
+// take its time on average. Otherwise the slowest one does, or less if most of them only run because they share a test
+// case with one that was asked for.
+SampleOptions sample_options(const Question& question) {
+  constexpr std::int64_t plain_warm_up_ms = 3, most_warm_up_ms = 10;
+  constexpr double least_share = 0.25;
+  const std::vector<double> lengths_s = sample_lengths_s(question);
+  const double count = double(lengths_s.size());
+  if (question.is_plain) {
+    const double mean_s = std::accumulate(lengths_s.begin(), lengths_s.end(), 0.0) / count;
+    return {std::max<std::int64_t>(fewest_samples, std::llround(question.seconds / mean_s)), plain_warm_up_ms};
+  }
+  const double seconds = question.seconds * std::clamp(double(question.benchmarks.size()) / count, least_share, 1.0);
+  return {std::clamp<std::int64_t>(std::llround(seconds / std::ranges::max(lengths_s)), fewest_samples, most_samples),
+          std::min<std::int64_t>(most_warm_up_ms, std::llround(1000 * seconds) / 6)};
 }
 
 // Catch2 reports only the mean of its samples, which one interruption spoils. On a shared core, the clock that it reads
 // has the samples. Elsewhere the mean has to do, so it's taken over all of the time that there is.
 void ask(const Question& question, Command& command) {
-  const auto samples = std::clamp<std::int64_t>(std::llround(question.seconds / slowest_sample_s(question)),
-                                                fewest_samples, most_samples);
   const bool lists = question.benchmarks.empty();
+  const SampleOptions options = lists ? SampleOptions() : sample_options(question);
   auto& arguments = command.arguments;
   const auto is_tag = [](const std::string& argument) { return argument.starts_with('['); };
   if (!lists) {
@@ -85,8 +110,9 @@ void ask(const Question& question, Command& command) {
     arguments.emplace_back(usual_tags);
   }
   add_option(command, "--reporter", "xml", ' ');
-  add_option(command, "--benchmark-samples", std::to_string(lists ? 1 : samples), ' ');
-  add_option(command, "--benchmark-warmup-time", lists ? "1" : "10", ' ');
+  add_option(command, "--benchmark-samples", std::to_string(options.samples), ' ');
+  add_option(command, "--benchmark-warmup-time", std::to_string(options.warm_up_ms), ' ');
+  add_option(command, "--order", "decl", ' ');  // newer versions shuffle test cases, differently in each process
   arguments.emplace_back("--benchmark-no-analysis");
   if (question.shares_core) command.added[fair_clock::readings_variable] = question.answer;
 }
@@ -144,7 +170,7 @@ void replace_means(std::vector<Sample>& means, const std::string& xml, const std
 std::vector<Sample> read(const Question& question, const Outcome& outcome) {
   std::vector<Sample> samples = samples_in(outcome.output, "catch2");
   if (samples.empty() && question.benchmarks.empty()) throw std::runtime_error(no_benchmark);
-  replace_means(samples, outcome.output, question.answer);
+  if (!question.is_plain) replace_means(samples, outcome.output, question.answer);
   return samples;
 }
 

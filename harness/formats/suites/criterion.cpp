@@ -4,14 +4,13 @@
 #include <algorithm>
 #include <cmath>
 #include <filesystem>
-#include <fstream>
 #include <map>
 #include <mutex>
 #include <optional>
 #include <regex>
 #include <sstream>
 
-#include "harness/formats/json_records.h"
+#include "harness/formats/means.h"
 #include "harness/formats/suites/answer.h"
 #include "harness/formats/suites/cargo_program.h"
 #include "harness/suite/adapter.h"
@@ -22,6 +21,8 @@ namespace harness::criterion_suite {
 namespace {
 
 constexpr double warm_up_share = 0.3;  // of the time to measure for
+// Quick mode doubles its iterations until its time is over, so it runs for one to two times as long as it's asked to.
+constexpr double quick_mode_share = 0.8;
 
 // criterion 0.3 takes no fractions of a second. Its executables hold other words than those since 0.5; cargo's lock
 // file has the number.
@@ -60,11 +61,21 @@ void ask(const Question& question, Command& command) {
     return takes_whole_seconds(command) ? fmt::format("{:.0f}", std::max(1.0, std::ceil(seconds)))
                                         : fmt::format("{:.4f}", seconds);
   };
-  // Quick mode chooses the number of samples itself, and refuses this option.
-  if (std::find(arguments.begin(), arguments.end(), "--quick") == arguments.end())
-    add_option(command, "--sample-size", "10", ' ');
-  add_option(command, "--warm-up-time", time(warm_up_share * question.seconds), ' ');
-  add_option(command, "--measurement-time", time(question.seconds), ' ');
+  const auto has_option = [&](const char* name) {
+    return std::ranges::any_of(arguments, [&](const std::string& argument) { return argument.starts_with(name); });
+  };
+  // Normally, criterion fixes the number of iterations by its warm-up. If one rare cost fills a short warm-up, the run
+  // has ten iterations and never meets that cost again. Quick mode needs no warm-up, and goes on until its time is over
+  // if it's asked for a precision that it can't reach. It refuses --sample-size.
+  if (question.is_plain && !takes_whole_seconds(command) && !has_option("--sample-size")) {
+    if (!has_option("--quick")) arguments.emplace_back("--quick");
+    add_option(command, "--significance-level", "1e-12", ' ');
+    add_option(command, "--measurement-time", time(quick_mode_share * question.seconds), ' ');
+  } else {
+    if (!has_option("--quick")) add_option(command, "--sample-size", "10", ' ');
+    add_option(command, "--warm-up-time", time(warm_up_share * question.seconds), ' ');
+    add_option(command, "--measurement-time", time(question.seconds), ' ');
+  }
   // Nobody reads its analysis, which has threads of its own: a long one looks like work that several threads share.
   add_option(command, "--nresamples", "10", ' ');
   std::string names;
@@ -85,24 +96,12 @@ std::vector<std::string> names(const std::string& output) {
   return found;
 }
 
-// Gives the results the names that the list has.
-void name_by_titles(const std::string& folder) {
-  std::error_code none;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder, none)) {
-    if (entry.path().filename() != "benchmark.json") continue;
-    json benchmark = parse_json(whole_file(entry.path().string()).value_or(""));
-    if (const auto title = benchmark.find("title"); title != benchmark.end()) benchmark["full_id"] = *title;
-    std::ofstream(entry.path()) << benchmark;
-  }
-}
-
 std::vector<Sample> read(const Question& question, const Outcome& outcome) {
   if (!std::filesystem::exists(question.answer)) {  // criterion only prints its errors, and exits with 0
     const std::string said = last_words(outcome.output + "\n" + outcome.errors);
     throw std::runtime_error("criterion wrote no results" + (said.empty() ? "" : "; its last message: " + said));
   }
-  name_by_titles(question.answer);
-  return samples_at(question.answer, "criterion");
+  return joined_samples(read_criterion_by_titles(question.answer, question.is_plain));
 }
 
 // CodSpeed's crate is a copy of criterion 0.5 with numbers of its own.

@@ -12,6 +12,7 @@
 #include "harness/formats/suites/answer.h"
 #include "harness/suite/adapter.h"
 #include "harness/suite/fair_clock/summary.h"
+#include "harness/suite/runtime_habits.h"
 
 namespace harness::jmh_suite {
 namespace {
@@ -52,11 +53,13 @@ void ask(const Question& question, Command& command) {
          {std::pair("-f", ends_on_error ? "0" : "1"), {"-wi", "0"}, {"-i", "1"}, {"-r", "1ms"}})
       add_option(command, option, value, ' ');
   } else {
-    const double iteration_s = std::max(least_iteration_s, question.seconds / iterations);
+    // JMH ends an iteration by the real clock, so on a shared core the benchmark only runs for half of it.
+    const double iteration_s = question.is_plain ? question.seconds * (question.shares_core ? 2 : 1)
+                                                 : std::max(least_iteration_s, question.seconds / iterations);
     add_option(command, "-f", "1", ' ');
     add_option(command, "-wi", "5", ' ');
     add_option(command, "-w", question.shares_core ? "400ms" : "200ms", ' ');
-    add_option(command, "-i", std::to_string(iterations), ' ');
+    add_option(command, "-i", std::to_string(question.is_plain ? 1 : iterations), ' ');
     add_option(command, "-r", fmt::format("{:.0f}ms", 1000 * iteration_s), ' ');
   }
   add_option(command, "-bm", "avgt", ' ');
@@ -110,7 +113,7 @@ std::vector<Sample> read(const Question& question, const Outcome& outcome) {
   };
   if (!question.benchmarks.empty()) {
     if (!failure.empty() && !is_there(question.benchmarks[0].suite_name)) throw std::runtime_error(failure);
-    return samples;
+    return question.is_plain ? with_mean_values(samples) : samples;
   }
   const ForeignUnit unit = foreign_unit("s");
   for (const std::string& name : names_in(outcome.output)) {
@@ -129,6 +132,8 @@ ADAPTER({.kind = SuiteKind::jmh,
          .ask = ask,
          .read = read,
          .tested = {{"Java", "8", "25", version}}});
+// Starting and warming up Java takes far longer than measuring, so shorter pairs would save nothing.
+RUNTIME_HABITS({.kind = SuiteKind::jmh, .first_share = 1});
 
 }  // namespace
 }  // namespace harness::jmh_suite

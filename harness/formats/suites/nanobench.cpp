@@ -1,17 +1,21 @@
 // Programs that use nanobench. They take no arguments that all of them share, so each launch runs the whole program;
 // what it prints is read, JSON rather than the table.
+#include "harness/formats/means.h"
 #include "harness/formats/suites/answer.h"
 #include "harness/suite/adapter.h"
+#include "harness/suite/runtime_habits.h"
 
 namespace harness::nanobench_suite {
 namespace {
 
-std::vector<Sample> read(const Question&, const Outcome& outcome) {
+std::vector<Sample> read(const Question& question, const Outcome& outcome) {
   const std::string& text = outcome.output;
   const std::size_t begin = text.starts_with('{') ? 0 : text.find("\n{"), end = text.rfind('}');
   const bool has_json = begin != std::string::npos && end != std::string::npos && begin < end &&
                         text.find("\"median(elapsed)\"", begin) != std::string::npos;
-  return samples_in(has_json ? text.substr(begin, end + 1 - begin) : text, "nanobench");
+  const std::string results = has_json ? text.substr(begin, end + 1 - begin) : text;
+  if (question.is_plain) return joined_samples(read_nanobench_means({"what it printed", results}));
+  return samples_in(results, "nanobench");
 }
 
 ADAPTER({.kind = SuiteKind::nanobench,
@@ -20,6 +24,7 @@ ADAPTER({.kind = SuiteKind::nanobench,
          .measures_all = true,
          .ask = [](const Question&, Command&) {},
          .read = read});
+RUNTIME_HABITS({.kind = SuiteKind::nanobench, .first_share = 1});  // the program decides how long it measures
 
 }  // namespace
 }  // namespace harness::nanobench_suite
