@@ -5,7 +5,11 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <regex>
 
+#include "harness/suite/fair_clock/summary.h"
+#include "harness/suite/machine.h"
+#include "harness/suite/process.h"
 #include "harness/suite/temporary.h"
 
 namespace harness {
@@ -26,6 +30,58 @@ TEST(GoClock, ChangesTheOrderAndTheSearchForN) {
             "\tif n > 100*last { n = min(n/20, 100*last) }\n"
             "\tbenchmarks = ownOrder(benchmarks); var bs []InternalBenchmark\n");
   EXPECT_EQ(with_own_schedule("n = min(n, 100*last+1)\n"), "n = min(n, 100*last+1)\n");
+}
+
+// Each operation computes for 30 ms of processor time, and then sleeps for 10 ms.
+constexpr const char* sleeping_benchmarks = R"go(package work
+
+import (
+	"syscall"
+	"testing"
+	"time"
+)
+
+func used() time.Duration {
+	var usage syscall.Rusage
+	syscall.Getrusage(syscall.RUSAGE_SELF, &usage)
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
+
+func BenchmarkEmpty(b *testing.B) {}
+
+func BenchmarkSleep(b *testing.B) {
+	for i := 0; i < b.N; i++ {
+		for began := used(); used()-began < 30*time.Millisecond; {
+		}
+		time.Sleep(10 * time.Millisecond)
+	}
+}
+)go";
+
+// A busy machine can only make these times longer.
+TEST(GoClock, CountsASleepOnASharedCoreAndFollowsThePattern) {
+  const TemporaryFolder folder;
+  std::ofstream(folder.path + "/go.mod") << "module example.org/work\n\ngo 1.16\n";
+  std::ofstream(folder.path + "/work_test.go") << sleeping_benchmarks;
+  Command command;
+  command.folder = folder.path;
+  command.output = Command::Keep::whole;
+  command.added["GOFLAGS"] = go_flags(folder.path);
+  if (command.added["GOFLAGS"].empty()) GTEST_SKIP() << "not installed: go";
+  command.arguments = {"go", "test", "-c", "-o", "bench", "."};
+  Limits limits;
+  limits.seconds = 600;
+  const Outcome built = run(command, limits);
+  ASSERT_EQ(built.exit, 0) << built.errors;
+  command.arguments = {"./bench", "-test.bench=^BenchmarkSleep$|^BenchmarkEmpty$", "-test.benchtime=4x"};
+  command.added = {{"GOMAXPROCS", "1"}, {fair_clock::summary_variable, folder.path + "/summary"}};
+  command.cores = {allowed_cores().at(0)};
+  for (const Outcome& outcome : run_all(std::vector(3, command), std::vector(3, limits))) {
+    std::smatch found;
+    ASSERT_TRUE(std::regex_search(outcome.output, found, std::regex(R"(Sleep\s+4\s+(\d+) ns/op)"))) << outcome.output;
+    EXPECT_GT(std::stod(found[1]), 37e6);
+    EXPECT_LT(outcome.output.find("BenchmarkSleep"), outcome.output.find("BenchmarkEmpty"));
+  }
 }
 
 // If go.mod names a newer version than is installed, the go tool fetches it as a module, whose files nobody may

@@ -85,11 +85,13 @@ struct SampleOptions {
 SampleOptions sample_options(const Question& question) {
   constexpr std::int64_t plain_warm_up_ms = 3, most_warm_up_ms = 10;
   constexpr double least_share = 0.25;
+  constexpr double most_plain_runs = 20;  // a test case can't be divided, and its process has a time limit
   const std::vector<double> lengths_s = sample_lengths_s(question);
   const double count = double(lengths_s.size());
   if (question.is_plain) {
     const double mean_s = std::accumulate(lengths_s.begin(), lengths_s.end(), 0.0) / count;
-    return {std::max<std::int64_t>(fewest_samples, std::llround(question.seconds / mean_s)), plain_warm_up_ms};
+    const double seconds = question.seconds * std::min(1.0, most_plain_runs / count);
+    return {std::max<std::int64_t>(fewest_samples, std::llround(seconds / mean_s)), plain_warm_up_ms};
   }
   const double seconds = question.seconds * std::clamp(double(question.benchmarks.size()) / count, least_share, 1.0);
   return {std::clamp<std::int64_t>(std::llround(seconds / std::ranges::max(lengths_s)), fewest_samples, most_samples),

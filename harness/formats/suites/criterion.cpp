@@ -68,8 +68,11 @@ void ask(const Question& question, Command& command) {
   // has ten iterations and never meets that cost again. Quick mode needs no warm-up, and goes on until its time is over
   // if it's asked for a precision that it can't reach. It refuses --sample-size.
   if (question.is_plain && !takes_whole_seconds(command) && !has_option("--sample-size")) {
-    if (!has_option("--quick")) arguments.emplace_back("--quick");
-    add_option(command, "--significance-level", "1e-12", ' ');
+    // `init` adds --quick if groups set their own times. These override ours, so such a run has to end early.
+    if (!has_option("--quick")) {
+      arguments.emplace_back("--quick");
+      add_option(command, "--significance-level", "1e-12", ' ');
+    }
     add_option(command, "--measurement-time", time(quick_mode_share * question.seconds), ' ');
   } else {
     if (!has_option("--quick")) add_option(command, "--sample-size", "10", ' ');

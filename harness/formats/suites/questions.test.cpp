@@ -70,7 +70,12 @@ TEST(PlainRuns, LastAsLongAsTheyAreAskedTo) {
               HasSubstr("--quick --significance-level 1e-12 --measurement-time 0.4800 "));
   EXPECT_THAT(arguments_for(SuiteKind::criterion, question, {"./absent", "--sample-size=20"}),
               testing::Not(HasSubstr("--quick")));
+  EXPECT_THAT(arguments_for(SuiteKind::criterion, question, {"./absent", "--quick"}),
+              testing::Not(HasSubstr("--significance-level")));
   EXPECT_THAT(arguments_for(SuiteKind::catch2, question), HasSubstr("--benchmark-samples 12000 "));
+  const std::vector<Benchmark> large_test_case = benchmarks_named(std::vector<std::string>(200, "a/b"));
+  question.all = large_test_case;
+  EXPECT_THAT(arguments_for(SuiteKind::catch2, question), HasSubstr("--benchmark-samples 1200 "));
   EXPECT_THAT(arguments_for(SuiteKind::jmh, question), HasSubstr("-i 1 -r 600ms "));
   question.shares_core = true;
   EXPECT_THAT(arguments_for(SuiteKind::jmh, question), HasSubstr("-i 1 -r 1200ms "));
