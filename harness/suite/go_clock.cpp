@@ -17,10 +17,14 @@ namespace {
 // Newer versions have the clock in the second one, in functions that the first one calls.
 constexpr const char* timed_in[] = {"benchmark.go", "testing_other.go"};
 
-// Go multiplies b.N by 100 until the next run can be the last, so the run before that may take nearly as long, and is
-// thrown away. A twentieth is enough to predict from.
 constexpr std::pair<std::string_view, std::string_view> schedule_changes[] = {
+    // Go multiplies b.N by 100 until the next run can be the last, so the run before that may take nearly as long, and
+    // is thrown away. A twentieth is enough to predict from.
     {"n = min(n, 100*last)\n", "if n > 100*last { n = min(n/20, 100*last) }\n"},
+    // If the first call fills a short -benchtime because it initialises something, Go would report that call alone.
+    {"b.signal <- true\n\t}()\n",
+     "b.signal <- true\n\t}(); if b.N == 1 && b.benchTime.n == 0 && b.duration >= b.benchTime.d && "
+     "b.duration < 60*time.Millisecond { b.runN(1) }\n"},
     {"var bs []InternalBenchmark\n", "benchmarks = ownOrder(benchmarks); var bs []InternalBenchmark\n"}};
 
 std::string replaced(std::string text, std::string_view from, std::string_view to) {

@@ -49,6 +49,16 @@ func used() time.Duration {
 
 func BenchmarkEmpty(b *testing.B) {}
 
+var isReady bool
+
+func BenchmarkLazy(b *testing.B) {
+	for i := 0; i < b.N; i++ {
+		for began := used(); !isReady; {
+			isReady = used()-began > 5*time.Millisecond
+		}
+	}
+}
+
 func BenchmarkSleep(b *testing.B) {
 	for i := 0; i < b.N; i++ {
 		for began := used(); used()-began < 30*time.Millisecond; {
@@ -82,6 +92,9 @@ TEST(GoClock, CountsASleepOnASharedCoreAndFollowsThePattern) {
     EXPECT_GT(std::stod(found[1]), 37e6);
     EXPECT_LT(outcome.output.find("BenchmarkSleep"), outcome.output.find("BenchmarkEmpty"));
   }
+  command.arguments = {"./bench", "-test.bench=Lazy", "-test.benchtime=2ms"};
+  const std::string lazy = run(command, limits).output;
+  EXPECT_TRUE(std::regex_search(lazy, std::regex(R"(Lazy\s+\d\d)"))) << "the first call isn't the result: " << lazy;
 }
 
 // If go.mod names a newer version than is installed, the go tool fetches it as a module, whose files nobody may
