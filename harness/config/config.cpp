@@ -25,6 +25,9 @@ std::string misplaced_key(TomlReader& reader, SuiteKind kind) {
   return "";
 }
 
+// Both versions share a core, and tools run a benchmark for longer than they measure it.
+constexpr double long_runs_in_limit = 6;
+
 SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& build) {
   build = {reader.texts("build", {}), reader.texts("artefacts", {})};
   SuiteSpec suite;
@@ -46,6 +49,11 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
   suite.prepare = reader.text("prepare", "");
   if (reader.find("limit") != nullptr) suite.limit_from = "limit in bench.toml";
   suite.limit_s = reader.unit("limit", 60, parse_seconds);
+  suite.long_run_s = reader.unit("long_run", suite.long_run_s, parse_seconds);
+  if (reader.find("long_run") != nullptr && long_runs_in_limit * suite.long_run_s > suite.limit_s) {
+    reader.fail_here(fmt::format("suite {}: a long_run of {:g} s doesn't fit into its limit; add limit = \"{:g}s\"",
+                                 suite.name, suite.long_run_s, long_runs_in_limit * suite.long_run_s));
+  }
   suite.folder = folder;
   reader.refuse_unknown_keys();
   if (suite.name.empty()) reader.fail_here("a [[suite]] needs a name");

@@ -172,7 +172,7 @@ bool shows_no_change(const Evidence& e, const Verdict& v) {
 
 bool is_open_to_counts(const Evidence& e, const Policy& policy, Date today) {
   const Verdict v = decide(e, policy, today);
-  return v.series.kind == MetricKind::time && v.verdict == VerdictKind::unsure &&
+  return v.series.kind == MetricKind::time && v.verdict == VerdictKind::unsure && !e.lacks_long_run &&
          v.pairs >= std::int64_t(looks.front().pairs) && may_be_slower(v) && shows_no_change(e, v);
 }
 
@@ -287,6 +287,15 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     v.verdict = VerdictKind::same;
     v.note = "its times vary too much, but both versions execute the same instructions";
   }
+  if (e.lacks_long_run && (v.verdict == VerdictKind::same || v.verdict == VerdictKind::faster)) {
+    v.note = fmt::format(
+        "short batches show {}, but time ran out before a long run could rule out rare costs; allow more time",
+        change_text(v.change.value_or(0), v));
+    v.verdict = VerdictKind::unsure;
+    v.lacks_pairs = true;
+    v.confirmed.reset();
+  }
+  if (e.lacks_long_run && v.verdict == VerdictKind::unsure) v.hi.reset();
   apply_policy(policy, today, v);
   v.changed_functions = e.changed_functions;
   v.note = joined(v.note, cause_of(v));

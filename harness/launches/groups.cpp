@@ -9,21 +9,32 @@ constexpr double limit_share = 0.3;      // of a launch, which its measuring may
 constexpr double assumed_s = 0.1;        // of a benchmark that no pilot has seen
 constexpr std::size_t most_in_one = 50;  // so that arms that run as twins stay near to each other
 
-double measured_s(const Task& task) { return task.measured_s > 0 ? task.measured_s : assumed_s; }
+double measured_s(const Task& task) {
+  // Plain runs of twins really fill that time, and each has only half of the core.
+  return (task.measured_s > 0 ? task.measured_s : assumed_s) * (task.is_plain ? 2 : 1);
+}
+
+bool is_worth_joining(const Task& task) {
+  if (task.base_arm->listing.measures_all || task.grouping == Grouping::always) return true;
+  return task.grouping == Grouping::if_start_is_slow && start_s(task) >= slow_start_s;
+}
 
 bool can_join(const Task& task) {
   const bool takes_several =
       task.base_arm->listing.takes_several && (task.head_arm == nullptr || task.head_arm->listing.takes_several);
-  const bool saves = task.base_arm->listing.measures_all || start_s(task) >= slow_start_s;
-  return takes_several && saves && task.pairing != Pairing::lockstep && task.parts == 1 && !task.held_layouts &&
-         task.iterations == 0;
+  return takes_several && is_worth_joining(task) && task.pairing != Pairing::lockstep && !task.held_layouts &&
+         task.iterations == 0 && !task.cpu_shares;
 }
 
 // Whether one command line can ask for both.
 bool go_together(const Task& a, const Task& b) {
   const bool on_one_core =
       (a.base.clock == wall_clock) == (b.base.clock == wall_clock) && fits_one_core(a) == fits_one_core(b);
-  return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && on_one_core;
+  // All of a group get the first one's batches. That's better than another slow start.
+  const bool has_equal_batches = a.batches == b.batches && a.min_time_s == b.min_time_s;
+  const bool fits_batches = a.parts == b.parts && a.is_plain == b.is_plain && a.compares_clocks == b.compares_clocks &&
+                            (has_equal_batches || start_s(a) >= slow_start_s || a.base_arm->listing.measures_all);
+  return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && on_one_core && fits_batches;
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// If a suite is slow to start, one launch measures several of its benchmarks. Otherwise, most of the time would go into
-// starts, such as a second of setup for a tenth of a second of measuring.
+// Lets one launch measure several benchmarks of a suite, if it would otherwise spend most of its time on starting:
+// because the suite is slow to start, or because the batches are short.
 #pragma once
 
 #include <functional>
@@ -16,7 +16,7 @@ inline constexpr double slow_start_s = 0.3;  // several times as long as a launc
 double start_s(const Task& task);
 
 // Splits tasks into groups that share a launch or pair, in order, and returns their positions. A task stays alone if
-// its suite starts quickly, or can't measure several benchmarks at once.
+// its `grouping` says so, or if its suite can't measure several benchmarks at once.
 std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tasks);
 // The same for anything that has a task, which `task_of` returns.
 template <class All, class TaskOf>

@@ -14,6 +14,7 @@
 #include "harness/launches/overlap.h"
 #include "harness/launches/pairs.h"
 #include "harness/launches/parts.h"
+#include "harness/launches/real_time.h"
 #include "harness/stats/summary.h"
 #include "harness/suite/machine.h"
 #include "harness/suite/others_load.h"
@@ -47,12 +48,14 @@ LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int 
   request.iterations = task.iterations;
   request.told_by_time = task.iterations > 0 && !arm.listing.fixed_iterations;
   request.batches = task.batches;
-  request.min_time_s = task.min_time_s;
+  // Google Benchmark measures until its own clock has reached this time.
+  request.min_time_s = task.min_time_s * (task.cpu_shares ? (*task.cpu_shares)[is_head] : 1);
   if (has_own_core(task, is_head)) request.core = core;
   request.seed = random() >> 1;
   request.same_seed = same_seed;
   request.is_head = is_head;
-  request.is_plain = request.compares_clocks = task.is_plain;
+  request.is_plain = task.is_plain;
+  request.compares_clocks = task.compares_clocks && task.is_plain;
   // A layout that nobody has dealt may not be linked yet.
   if (task.held_layouts && !arm.suite.layouts.empty()) request.layout = (*task.held_layouts)[is_head];
   return request;
@@ -219,18 +222,11 @@ void conclude_pilot(Task& task, Launch& launch, const Effort& effort, Launcher& 
   task.measured_s = batch_s * double(task.batches);
 }
 
-// Head's time divided by base's; 1 if either has none.
-double ratio_of(const Launch& base, const Launch& head) {
-  if (!base.failure.empty() || !head.failure.empty()) return 1;
-  const Sample &of_base = primary_sample(base), &of_head = primary_sample(head);
-  const double base_s = stats::median(of_base.values), head_s = stats::median(of_head.values);
-  return of_base.series.kind == MetricKind::time && base_s > 0 && head_s > 0 ? head_s / base_s : 1;
-}
-
 // Benchmarks that read the wall clock share a core only if nothing speaks against it. To find out, each version is
 // launched alone. Returns the launches of base if they can serve as the pilot's.
 std::vector<Launch> settle_sharing(std::span<Task* const> tasks, Launcher& launcher, Random& random) {
   const Task& first = *tasks[0];
+  if (first.compares_clocks) return choose_clocks(tasks, launcher, random);
   if (first.pairing != Pairing::twin || first.base.clock != wall_clock) return {};
   const std::vector<const Task*> asked(tasks.begin(), tasks.end());
   Sharing sharing = launcher.try_sharing(asked, random);
@@ -242,7 +238,7 @@ std::vector<Launch> settle_sharing(std::span<Task* const> tasks, Launcher& launc
     return {};
   }
   for (std::size_t i = 0; i < sharing.head.size(); ++i)
-    tasks[i]->pilot_ratio = ratio_of(sharing.base[i], sharing.head[i]);
+    tasks[i]->pilot_ratio = ratio_of_times(sharing.base[i], sharing.head[i]);
   return std::move(sharing.base);
 }
 
@@ -258,22 +254,47 @@ Launch pilot(Task& task, const Effort& effort, Launcher& launcher, Random& rando
   return launch;
 }
 
-std::vector<Launch> pilot_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
-                                   Random& random) {
+namespace {
+
+// One benchmark with threads would make all of its group take turns, so the group is halved up to `splits` times.
+std::vector<Launch> pilot_group(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher, Random& random,
+                                int splits) {
   if (tasks.size() == 1) return {pilot(*tasks[0], effort, launcher, random)};
   for (Task* task : tasks) prepare_pilot(*task);
+  const bool could_share = tasks[0]->pairing == Pairing::twin && tasks[0]->base.clock == wall_clock;
   std::vector<Launch> launches = settle_sharing(tasks, launcher, random);
+  const bool has_threads = could_share && tasks[0]->turns_for == TurnsFor::several_threads;
+  if (has_threads && splits > 0 && !tasks[0]->base_arm->listing.measures_all) {
+    for (Task* task : tasks) {
+      task->turns_for = TurnsFor::nothing;
+      task->pairing = Pairing::twin;
+    }
+    const std::size_t half = tasks.size() / 2;
+    launches = pilot_group(tasks.first(half), effort, launcher, random, splits - 1);
+    for (Launch& launch : pilot_group(tasks.subspan(half), effort, launcher, random, splits - 1))
+      launches.push_back(std::move(launch));
+    return launches;
+  }
   const std::vector<const Task*> asked(tasks.begin(), tasks.end());
   if (launches.empty()) launches = launcher.alone_together(asked, random);
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     // One that crashes takes the others with it.
     if (launches[i].failure.empty()) {
       conclude_pilot(*tasks[i], launches[i], effort, launcher, random);
+      split(*tasks[i], launches[i]);
     } else {
       launches[i] = pilot(*tasks[i], effort, launcher, random);
     }
   }
   return launches;
+}
+
+}  // namespace
+
+std::vector<Launch> pilot_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
+                                   Random& random) {
+  constexpr int most_splits = 3;
+  return pilot_group(tasks, effort, launcher, random, most_splits);
 }
 
 double longer_than_pilot_s(const Task& task, double measured_s) {
@@ -325,19 +346,24 @@ std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, in
 
 namespace {
 
-// Returns why this version can't share a core. If it can, `launches` gets its results.
+// Returns why this version can't share a core. `launches` gets its results, unless it failed.
 TurnsFor look_for_sharing(std::span<const Task* const> tasks, bool is_head, int core, Random& random,
                           std::vector<Launch>& launches) {
   const Arm& arm = is_head ? *tasks[0]->head_arm : *tasks[0]->base_arm;
-  const PreparedLaunch prepared(arm.suite, arm.listing, request_for(tasks, is_head, core, random));
+  LaunchRequest request = request_for(tasks, is_head, core, random);
+  request.compares_clocks = tasks[0]->compares_clocks;
+  const PreparedLaunch prepared(arm.suite, arm.listing, std::move(request));
   Command command = prepared.command();
+  // Many programs only start threads if they see several cores.
+  command.cores.clear();
   let_spread(arm.suite.kind, command);
   const Outcome outcome = run(command, prepared.limits());
   if (!outcome.failure.empty() || outcome.exit != 0)
     return TurnsFor::not_loaded;  // the clock may be what it can't bear
-  const TurnsFor why = turns_for(prepared.command());
-  if (why == TurnsFor::nothing) launches = prepared.finish_each(outcome);
-  return why;
+  launches = prepared.finish_each(outcome);
+  // Without the clock, a script that starts the program would look like a program with helpers.
+  const bool is_unknown = tasks[0]->compares_clocks && !loads_shared_core_clock(command);
+  return is_unknown ? TurnsFor::other_clock : turns_for(prepared.command());
 }
 
 }  // namespace
@@ -352,8 +378,13 @@ Sharing launch_each_alone(std::span<const Task* const> tasks, int core, Random& 
   };
   sharing.why = look(false);
   const bool has_another = tasks[0]->head_arm != nullptr && tasks[0]->head_arm != tasks[0]->base_arm;
+  if (tasks[0]->compares_clocks) {
+    const TurnsFor of_head = has_another && !sharing.base.empty() ? look(true) : TurnsFor::nothing;
+    if (sharing.why == TurnsFor::nothing || of_head == TurnsFor::several_threads) sharing.why = of_head;
+    return sharing;
+  }
   if (sharing.why == TurnsFor::nothing && has_another) sharing.why = look(true);
-  return sharing;
+  return sharing.why == TurnsFor::nothing ? sharing : Sharing{sharing.why};
 }
 
 namespace {

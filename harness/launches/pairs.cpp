@@ -30,8 +30,8 @@ bool both_failed(const std::array<Launch, 2>& pair) { return !pair[0].failure.em
 
 // Whether Google Benchmark itself finds out how many iterations fill the time.
 bool chooses_iterations(const Task& task) {
-  return task.iterations == 0 && task.base_arm != nullptr && task.base_arm->suite.kind == SuiteKind::benchmark &&
-         !task.base_arm->listing.declared;
+  return task.iterations == 0 && !task.is_plain && !task.cpu_shares && task.base_arm != nullptr &&
+         task.base_arm->suite.kind == SuiteKind::benchmark && !task.base_arm->listing.declared;
 }
 
 // True where the pair does not count because it will be taken again.
@@ -39,7 +39,9 @@ bool disturbed_and_repeated(PairedTask& task, std::array<Launch, 2>& pair) {
   if (primary_sample(pair[0]).series.exact) return false;  // a size does not care
   std::string why = disturbance(pair[0], pair[1]);
   if (chooses_iterations(task.task)) {
-    const double least_s = task.task.min_time_s;
+    // The other version interrupts a short search all the time. That only matters if next to nothing is measured.
+    constexpr double short_s = 0.004, short_share = 0.1;
+    const double least_s = task.task.min_time_s * (task.task.min_time_s < short_s ? short_share : 1);
     task.fills_time |= std::max(batch_s(pair[0]), batch_s(pair[1])) >= least_s;
     // One that never fills its time, because it sets its own number of iterations or waits, is tried again only once.
     const bool can_fill = task.fills_time || task.repeated == 0;
@@ -133,17 +135,33 @@ void take(const Group& group, Taken taken, std::size_t cores, const OnPair& on_p
   });
 }
 
-// So that no core is idle, where there are fewer groups than cores each comes again, as long as all of it wants more.
-std::vector<Group> for_all_cores(std::vector<Group> groups, std::size_t cores) {
-  const std::size_t different = groups.size();
-  for (std::size_t times = 1; groups.size() < cores; ++times) {
-    const std::size_t before = groups.size();
-    for (std::size_t i = 0; i < different && groups.size() < cores; ++i) {
-      const bool wants_more = std::ranges::all_of(
-          groups[i], [&](const PairedTask* task) { return task->pairs.size() + times < task->wanted; });
-      if (wants_more) groups.push_back(groups[i]);
+// Keeps all cores busy until the round ends. If there are few groups, those that want several more pairs come several
+// times. A large group that wants only one is divided.
+std::vector<Group> for_all_cores(const std::vector<Group>& different, std::size_t cores) {
+  constexpr std::size_t enough_per_core = 4;
+  std::vector<Group> groups;
+  const auto wants_more_than = [](const Group& group, std::size_t times) {
+    return std::ranges::all_of(group,
+                               [&](const PairedTask* task) { return task->pairs.size() + times < task->wanted; });
+  };
+  const bool are_few = different.size() < enough_per_core * cores;
+  for (const Group& group : different) {
+    double own_s = 0;
+    for (const PairedTask* task : group) own_s += own_cost_s(*task);
+    const bool is_divided = are_few && !wants_more_than(group, 1) && own_s > 2 * start_cost_s(*group[0]) &&
+                            !group[0]->task.base_arm->listing.measures_all;
+    const std::size_t parts = is_divided ? std::min(cores, group.size()) : 1;
+    for (std::size_t part = 0; part < parts; ++part) {
+      groups.emplace_back(group.begin() + std::ptrdiff_t(part * group.size() / parts),
+                          group.begin() + std::ptrdiff_t((part + 1) * group.size() / parts));
     }
-    if (groups.size() == before) break;
+  }
+  for (std::size_t times = 1; are_few && times < cores; ++times) {
+    for (const Group& group : different) {
+      // Twins have shown that two processes of the benchmark can run at once.
+      const bool may_overlap = groups.size() < cores || group[0]->task.pairing == Pairing::twin;
+      if (may_overlap && wants_more_than(group, times)) groups.push_back(group);
+    }
   }
   return groups;
 }
@@ -175,7 +193,7 @@ bool take_round(const Group& round, Launcher& launcher, Random& random, Deadline
     const bool fits = cores.size() > 1 && fits_one_core(group[0]->task);
     (fits ? beside_others : alone).push_back(std::move(group));
   }
-  beside_others = for_all_cores(std::move(beside_others), cores.size());
+  beside_others = for_all_cores(beside_others, cores.size());
   if (!beside_others.empty() && !take_on_cores(beside_others, cores, random, in_time, on_pair, telling)) return false;
   for (const Group& group : alone) {
     if (!in_time()) return false;
@@ -276,27 +294,6 @@ PairedValues primary_values(const PairedTask& task) {
   }
   values.repeats = !values.base.empty() && task.task.seen == values.base[0];
   return values;
-}
-
-double comparable(const Sample& sample) {
-  // Of 22 benchmarks of three public projects, on two cores beside builds, it left 0.77 of the scatter between pairs
-  // that the median leaves; the least of the batches did no better, and one lucky batch would decide it.
-  constexpr double undisturbed = 0.25;
-  const bool only_grows = sample.series.kind == MetricKind::time && sample.series.clock == cpu_clock;
-  return only_grows ? stats::quantile(sample.values, undisturbed) : stats::median(sample.values);
-}
-
-std::array<double, 2> comparable(const Sample& base, const Sample& head) {
-  const bool is_by_batch = base.series.kind == MetricKind::time && base.values.size() == head.values.size() &&
-                           std::min(std::ranges::min(base.values), std::ranges::min(head.values)) > 0;
-  if (!is_by_batch) return {comparable(base), comparable(head)};
-  // Of 121 comparisons of equal programs, on two cores that the host shared, it left this part of the standard
-  // deviation between pairs that the launches' own medians or quartiles leave: 0.71 with Go, 0.78 with a suite of this
-  // project, and 0.95 with Google Benchmark.
-  std::vector<double> ratios;
-  for (std::size_t i = 0; i < base.values.size(); ++i) ratios.push_back(std::log(head.values[i] / base.values[i]));
-  const double typical = comparable(base);
-  return {typical, typical * std::exp(stats::median(ratios))};
 }
 
 }  // namespace harness

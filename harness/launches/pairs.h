@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "harness/launches/launcher.h"
+#include "harness/stats/comparable.h"
 #include "harness/stats/contrast.h"
 
 namespace harness {
@@ -67,13 +68,7 @@ bool take_pairs(PairedTask& task, Launcher& launcher, Random& random, Deadline d
 // comparable() makes of them.
 using PairedValues = stats::Contrast;
 PairedValues primary_values(const PairedTask& task);
-// What a launch is compared by if the other one ran at another time. What disturbs a thread, as a neighbour that
-// empties its caches does, adds to its CPU time and never takes from it: so that is compared by the lower quartile of
-// its batches, and all else by their median.
-double comparable(const Sample& sample);
-// What two launches that ran together are compared by: the median of the ratios of their batches, of which each pair
-// was measured at the same time. A core that is slow for a second, because the host shares it, slows down both.
-std::array<double, 2> comparable(const Sample& base, const Sample& head);
+using stats::comparable;
 // The sample of a launch's primary series.
 const Sample& primary_sample(const Launch& launch);
 

@@ -87,12 +87,19 @@ std::vector<CountedLaunch> ProcessLauncher::counted(const Task& task, std::int64
 }
 
 Sharing ProcessLauncher::try_sharing(std::span<const Task* const> tasks, Random& random) {
-  // Whole programs are timed from outside, by the kernel's clock.
-  if (tasks[0]->base_arm->suite.kind != SuiteKind::command) {
+  const Task& first = *tasks[0];
+  // Whole programs are timed from outside, by the kernel's clock, and so are those that can't load ours.
+  const bool loads_clock = first.compares_clocks ? first.base_arm->listing.loads_libraries
+                                                 : first.base_arm->suite.kind != SuiteKind::command;
+  const bool is_clock_wrong = loads_clock && [&] {
+    const std::lock_guard lock(asking_);
     if (!has_right_clock_) has_right_clock_ = has_right_clock(core_);
-    if (!*has_right_clock_) return {TurnsFor::wrong_clock};
-  }
-  return launch_each_alone(tasks, core_, random);
+    return !*has_right_clock_;
+  }();
+  if (is_clock_wrong && !first.compares_clocks) return {TurnsFor::wrong_clock};
+  Sharing sharing = launch_each_alone(tasks, core_, random);
+  if (is_clock_wrong) sharing.why = TurnsFor::wrong_clock;
+  return sharing;
 }
 
 bool ProcessLauncher::takes_iterations(const Arm& arm) {

@@ -147,7 +147,7 @@ void add_method(const Subject& subject, json& page) {
     add(fmt::format("{} because something disturbed {}.",
                     number_of(repeated, "run") + (repeated == 1 ? " was repeated" : " were repeated"),
                     repeated == 1 ? "it" : "them"));
-  if (apart > 0) add(number_of(apart, "extra run") + " tested for effects of code layout.");
+  if (apart > 0) add(number_of(apart, "extra run") + " looked for rare costs or effects of code layout.");
   page["method"] = std::move(method);
   if (!failures.empty()) page["failures"] = std::move(failures);
   for (const Finding& f : subject.findings)

@@ -6,27 +6,43 @@
 #include <iterator>
 #include <optional>
 
+#include "harness/launches/batch_length.h"
 #include "harness/launches/deferred.h"
 #include "harness/notices.h"
 #include "harness/session/control_session.h"
 #include "harness/session/gathered_launches.h"
 #include "harness/session/layout_probe.h"
+#include "harness/session/long_runs.h"
 #include "harness/session/plan_text.h"
 #include "harness/session/remarks.h"
 #include "harness/session/remembered.h"
 #include "harness/session/resume.h"
+#include "harness/session/sequential_test.h"
 #include "harness/session/settled_by_counts.h"
 #include "harness/session/turns_taken.h"
 #include "harness/stats/summary.h"
 #include "harness/suite/others_load.h"
+#include "harness/suite/runtime_habits.h"
 
 namespace harness {
 namespace {
+
+// Most benchmarks are decided by short batches, for which it pays to share a process. The long pair checks them.
+void plan_rounds(Subject& subject) {
+  Task& task = subject.measured.task;
+  if (can_shorten(task) && first_share(task.base_arm->suite.kind) < 1) {
+    task.grouping = Grouping::always;
+    subject.usual_task = task;
+    grow_batches(subject);
+  }
+  plan_long_run(subject);
+}
 
 TimeForPairs time_for(std::span<const Subject> subjects, const TimeLimit& limit) {
   double first_look_s = 0, rechecks_s = 0;
   for (const Subject& subject : subjects) {
     first_look_s += subject.measured.pair_s * double(subject.measured.wanted);
+    if (subject.needs_long_run) first_look_s += subject.long_pairs.pair_s;
     if (!subject.is_control) rechecks_s += subject.measured.pair_s * double(gate::confirmation_pairs(0));
   }
   return limit.for_pairs(first_look_s, rechecks_s);
@@ -101,6 +117,7 @@ Measured compare_times(std::vector<Task> tasks, const Comparing& with, const Tim
   const std::int64_t session = with.session.id();
   Measured found = try_benchmarks(std::move(tasks), limit.for_trials_s(), tools, with.random);
   std::vector<Subject>& subjects = found.subjects;
+  for (Subject& subject : subjects) plan_rounds(subject);
   std::vector<Task> controls = control_tasks(with.policy.tolerance, tools.launcher, found.control_arms);
   const bool has_controls = !controls.empty();
   if (!has_controls) found.told.doubt(std::vector{notices::no_self_check("")});

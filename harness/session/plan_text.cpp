@@ -53,6 +53,7 @@ std::string plan_text(std::span<const Subject> subjects, const TimeForPairs& tim
     const double in_all = std::max(subject.usual_pairs, double(first_look_of(measured.task)));
     const double more = std::max(0.0, in_all - double(measured.pairs.size()));
     pairs.push_back(to_come(measured, more));
+    if (subject.needs_long_run) pairs.push_back(to_come(subject.long_pairs, 1));
     all_s += more * measured.pair_s;
     preparing_s += more * 2 * measured.task.prepared_s / double(measured.cores);
   }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 
 #include "harness/error.h"
@@ -29,17 +30,24 @@ Session reopen_newest(Store& store, SessionKind kind, const Build& base, const B
 void take_back_pairs(Store& store, std::int64_t session, std::span<Subject> subjects) {
   using Key = std::tuple<std::string, std::string, std::string>;  // lane, impl, benchmark
   std::map<Key, std::map<std::int64_t, std::array<std::optional<Launch>, 2>>> rounds;
+  // Plain runs that replaced short batches can't be mixed with new short ones, so these benchmarks begin again.
+  std::set<Key> had_long_run, restarted;
   for (Launch& launch : store.launches(session)) {
     const bool is_pair = launch.mode == Mode::time && launch.side != Side::solo;  // and no count of instructions
-    if (!launch.failure.empty() || !is_pair || launch.benchmarks.size() != 1) continue;
+    if (!is_pair || launch.benchmarks.size() != 1) continue;
     const Key key{launch.lane, launch.impl, launch.benchmarks[0]};
+    if (launch.aside == Aside::apart) had_long_run.insert(key);
+    if (!launch.failure.empty()) continue;
+    if (launch.round == 0 && had_long_run.contains(key)) restarted.insert(key);
     const bool is_head = launch.side == Side::head;
     rounds[key][launch.round][is_head] = std::move(launch);
   }
+  for (const Key& key : restarted) rounds.erase(key);
   for (Subject& subject : subjects) {
     Task& task = subject.measured.task;
     for (auto& [round, pair] : rounds[{task.base_arm->listing.lane, task.base.impl, task.base.name}]) {
       if (!pair[0] || !pair[1] || pair[0]->pairing != task.pairing) continue;
+      if (pair[0]->samples.at(0).series.clock != task.base.clock) continue;
       if (task.iterations > 0) task.iterations = pair[0]->samples.at(0).iterations;
       subject.measured.pairs.push_back({std::move(*pair[0]), std::move(*pair[1])});
     }

@@ -1,6 +1,7 @@
 // Runs a session: it measures pairs until each benchmark is decided or time is over, and then measures new pairs of
 // those that look slower or faster. gate, ab, bisect, comparisons of files and the simulations of validate all use this
-// code, each with its own launcher. docs/judging.md explains the rule.
+// code, each with its own launcher. docs/judging.md explains the rule, and sequential_test.h, long_runs.h and
+// confirmation.h have its parts. time_budget.h rations the time, and progress_forecast.h says how much is left.
 #pragma once
 
 #include <functional>
@@ -17,7 +18,7 @@
 
 namespace harness {
 
-// A benchmark and its results so far. The caller fills in `measured`, with the number of pairs for the first look.
+// A benchmark and its results so far. The caller fills in `measured`.
 struct Subject {
   PairedTask measured;
   bool is_control = false;  // a self-check of the session: judged, never confirmed
@@ -27,8 +28,12 @@ struct Subject {
   std::optional<gate::Recheck> recheck = {};  // their result
   std::string remark = {};                    // a note for people
   std::optional<double> layout_spread = {};
-  bool does_same_work = false;  // according to counted instructions
-  double usual_pairs = 0;       // how many pairs decided it in earlier sessions; 0 if there were none
+  bool does_same_work = false;          // according to counted instructions
+  double usual_pairs = 0;               // how many pairs decided it in earlier sessions; 0 if there were none
+  std::optional<Task> usual_task = {};  // if its first pairs are shorter than usual
+  PairedTask long_pairs = {};
+  bool needs_long_run = false;  // long pairs haven't yet agreed with the others, or replaced them
+  std::string long_run_note = {};
 };
 
 struct SessionRule {

@@ -21,6 +21,8 @@ bool prepares_within(const Task& task, double limit_s) {
 std::vector<Subject*> open_ones(std::span<Subject> subjects, double limit_s, const Policy& policy, Date today) {
   std::vector<Subject*> open;
   for (Subject& subject : subjects) {
+    // A few operations under the counter show neither waiting nor rare costs.
+    if (subject.measured.task.is_plain || subject.measured.task.cpu_shares) continue;
     if (!subject.is_control && gate::is_open_to_counts(evidence_of(subject), policy, today) &&
         uncountable(subject.measured.task).empty() && prepares_within(subject.measured.task, limit_s)) {
       open.push_back(&subject);

@@ -45,7 +45,8 @@ TEST_F(Sessions, SettleSomeWhereTheLimitIsTooShortForAll) {
   const Compared compared = compare(request);
   const auto settled = std::count_if(compared.verdicts.begin(), compared.verdicts.end(),
                                      [](const Verdict& v) { return v.verdict == VerdictKind::same; });
-  EXPECT_GE(settled, 8);
+  EXPECT_GE(settled, 7);
+  for (const Verdict& v : compared.verdicts) EXPECT_GE(v.pairs, 1) << "every benchmark gets a pair first";
   EXPECT_LE(launcher_.pairs, 95u);
 }
 

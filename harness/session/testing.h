@@ -30,9 +30,11 @@ class Scripted final : public Launcher {
 
   // A suite of two versions, "old" and "new", which have these benchmarks. Those of "tool/a" are of the suite "tool".
   std::map<std::string, Times> benchmarks;
-  std::set<std::string> skipped, unlisted;    // "a old": a benchmark, or a suite, of that version
-  std::map<std::string, std::string> broken;  // the same of benchmarks that fail, with their messages
-  std::set<std::string> absent;               // the same of benchmarks that it lacks
+  std::map<std::string, Times> plain;              // of benchmarks whose long runs have other times
+  std::map<std::string, std::size_t> plain_pairs;  // that each benchmark has had
+  std::set<std::string> skipped, unlisted;         // "a old": a benchmark, or a suite, of that version
+  std::map<std::string, std::string> broken;       // the same of benchmarks that fail, with their messages
+  std::set<std::string> absent;                    // the same of benchmarks that it lacks
   // The same of the self-check: "compute", where head is slowed on purpose in one of its two pairs of arms.
   Times unchanged = [](std::size_t) { return std::pair(1e-6, 1e-6); };
   // Instructions of one operation of base and head; where none are given, nothing can be counted.
@@ -123,6 +125,7 @@ class Scripted final : public Launcher {
   }
 
   Sharing try_sharing(std::span<const Task* const> tasks, Random& random) override {
+    if (tasks[0]->compares_clocks) return {};  // its launches have only one clock
     Sharing sharing;
     for (const Task* task : tasks) {
       sharing.base.push_back(alone(*task, 0, random, {}));
@@ -178,6 +181,7 @@ class Scripted final : public Launcher {
   }
 
   std::array<Launch, 2> measured(const Task& task, std::int64_t round) {
+    if (task.is_plain) return plain_pair(task);
     if (++pairs == interrupt_at) throw Error(Exit::interrupted, "interrupted");
     const auto found = longer.find(task.base.name);
     const double saved_s = 2 * std::max(0.0, usual_s - task.measured_s);
@@ -187,6 +191,18 @@ class Scripted final : public Launcher {
     const double base_s = (is_control ? unchanged : benchmarks.at(task.base.suite_name))(taken).first;
     double head_s = (is_control ? unchanged : benchmarks.at(task.head.suite_name))(taken).second;
     if (task.base.name == "control/planted") head_s *= planted;
+    return pair_of(task, round, base_s, head_s);
+  }
+
+  std::array<Launch, 2> plain_pair(const Task& task) {
+    pass(takes_s + 2 * task.measured_s);
+    const auto own = plain.find(task.base.name);
+    const auto [base_s, head_s] =
+        (own == plain.end() ? benchmarks.at(task.base.suite_name) : own->second)(plain_pairs[task.base.name]++);
+    return pair_of(task, 0, base_s, head_s);
+  }
+
+  std::array<Launch, 2> pair_of(const Task& task, std::int64_t round, double base_s, double head_s) const {
     std::array<Launch, 2> launches = {launch(task, base_s), launch(task, head_s)};
     for (std::size_t side = 0; side < 2; ++side) {
       launches[side].side = side == 0 ? Side::base : Side::head;
@@ -232,12 +248,14 @@ class Sessions : public testing::Test {
     Tools tools{*store_, launcher_, listener_};
     return harness::compare(request, sides, tools);
   }
+  // Its suites have no long runs, so that tests can count pairs and seconds.
   static Sides sides_of(const std::string& suite, const std::string& another) {
     Sides sides;
     for (Version* version : {&sides.base, &sides.head}) {
       version->build.key = version == &sides.base ? "old" : "new";
-      version->suites = {{.name = suite, .command = {version->build.key}}};
-      if (!another.empty()) version->suites.push_back({.name = another, .command = {version->build.key}});
+      version->suites = {{.name = suite, .command = {version->build.key}, .long_run_s = 0}};
+      if (!another.empty())
+        version->suites.push_back({.name = another, .command = {version->build.key}, .long_run_s = 0});
     }
     sides.policy.tags.clear();
     return sides;

@@ -9,6 +9,7 @@
 #include "harness/store/connection.h"
 #include "harness/store/ids.h"
 #include "harness/store/liveness.h"
+#include "harness/store/replaced_pairs.h"
 #include "harness/store/sqlite_history.h"
 #include "harness/store/sqlite_read.h"
 #include "harness/store/sqlite_write.h"
@@ -108,7 +109,7 @@ class SqliteStore final : public Store {
     return connection_.guarded([&] { return read_sessions(connection_); });
   }
   std::vector<Launch> launches(std::int64_t session) override {
-    return connection_.guarded([&] { return read_launches(connection_, session); });
+    return with_replaced_set_aside(connection_.guarded([&] { return read_launches(connection_, session); }));
   }
   std::vector<Verdict> verdicts(std::int64_t session) override {
     return connection_.guarded([&] { return read_verdicts(connection_, session); });

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <iterator>
 #include <map>
+#include <numeric>
 #include <set>
 #include <sstream>
 
@@ -119,6 +120,28 @@ void add_collision(const Outcome& outcome, Launch& launch) {
   if (launch.failure.empty() || launch.skipped || !collision_in(launch.failure).empty()) return;
   const std::string line = collision_in(outcome.errors + "\n" + outcome.output);
   if (!line.empty()) launch.failure += "; it also printed: " + line;
+}
+
+// A program without our clock also counts as real time how long it waited for the core. Only the total is known, so all
+// of it is taken from each batch.
+void subtract_waiting(std::int64_t waited_ns, Launch& launch) {
+  if (waited_ns <= 0 || launch.samples.size() < 2 || launch.samples[1].series.clock != wall_clock) return;
+  const Sample& cpu = launch.samples[0];
+  Sample& real = launch.samples[1];
+  const double operations = double(real.iterations) * double(real.values.size());
+  for (std::size_t i = 0; i < real.values.size(); ++i)
+    real.values[i] = std::max(cpu.values[i], real.values[i] - 1e-9 * double(waited_ns) / operations);
+}
+
+// A median of batches would drop the few that hold a rare cost.
+void keep_means(Launch& launch) {
+  launch.batches.clear();
+  for (Sample& sample : launch.samples) {
+    if (sample.values.size() < 2 || sample.series.exact) continue;
+    const double count = double(sample.values.size());
+    sample.iterations *= std::int64_t(count);
+    sample.values = {std::accumulate(sample.values.begin(), sample.values.end(), 0.0) / count};
+  }
 }
 
 // Leaves each name once, and notes how often it was there.
@@ -256,15 +279,16 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
   command_.measured = true;
   command_.added["SWARMPERF_PADDING"] = std::string(request_.seed % max_padding_bytes, 'x');
   if (request_.same_seed) seed_tables(command_, *request_.same_seed);
-  const bool shares_by_clock = shares_core_by_clock(request_);
+  const bool shares_by_clock = shares_core_by_clock(request_) || (request_.compares_clocks && listing.loads_libraries);
   const bool moves_heap = request_.same_seed && listing.loads_libraries;
-  if (shares_by_clock || moves_heap || suite.kind != SuiteKind::benchmark)
+  if (shares_by_clock || request_.compares_clocks || moves_heap || suite.kind != SuiteKind::benchmark)
     folder_ = std::make_unique<const TemporaryFolder>();
   if (suite.kind == SuiteKind::command) {  // a whole program is measured as its users have it
     if (shares_by_clock) ask_for_waiting(command_, folder_->path);
     return;
   }
   if (shares_by_clock) load_shared_core_clock(command_, folder_->path);
+  if (!shares_by_clock && request_.compares_clocks) ask_for_waiting(command_, folder_->path);
   if (moves_heap) move_heap(command_, *request_.same_seed, folder_->path);
   if (suite.kind == SuiteKind::metric) {
     command_.output = Command::Keep::with_errors;
@@ -359,6 +383,13 @@ std::vector<Launch> PreparedLaunch::finish_each(const Outcome& outcome) const {
     launch.impl = b.impl;
     launch.benchmarks = {b.name};
     read_all(outcome, std::span(&b, 1), launch);
+    if (request_.compares_clocks)
+      subtract_waiting(outcome.elapsed_ns - elapsed_without_waiting_ns(command_, outcome), launch);
+    if (request_.is_plain) {
+      keep_means(launch);
+      launch.used_several_threads =
+          loads_shared_core_clock(command_) && turns_for(command_) == TurnsFor::several_threads;
+    }
     add_collision(outcome, launch);
     if (!launch.failure.empty()) refuse_full_disk(b.name + ": " + launch.failure);
   }

@@ -1,0 +1,69 @@
+"""Costs that short batches or Google Benchmark's CPU time leave out. The suite makes its times up, from what it's asked for."""
+import pytest
+
+SUITE = r"""#!/bin/sh
+cost=$1
+for argument; do
+  case $argument in
+    --benchmark_list_tests*) list=yes ;;
+    --benchmark_filter=*) filter=${argument#*=} ;;
+    --benchmark_out=*) out=${argument#*=} ;;
+    --benchmark_min_time=*) seconds=${argument#*=} ;;
+  esac
+done
+if [ "$list" ]; then
+  [ "$filter" ] || printf 'BM_a\nBM_b\n'
+  exit
+fi
+echo "$filter $seconds" >> "${0%/*}/asked"
+comma=
+{
+  echo '{"benchmarks": ['
+  for name in BM_a BM_b; do
+    case $filter in *$name*) ;; *) continue ;; esac
+    cpu=1000 real=1000
+    case $name/$cost/$seconds in
+      BM_a/rare/0.0*) ;;
+      BM_a/rare/*) cpu=2700 real=2700 ;;
+      BM_a/late_sleep/0.0*) ;;
+      BM_a/late_sleep/* | BM_a/sleep/*) real=2700 ;;
+      BM_a/worker/*) cpu=100 real=2700 ;;
+      BM_a/page_faults/*) [ "$MALLOC_TRIM_THRESHOLD_" ] || cpu=2700 real=2700 ;;
+    esac
+    noise=$((${#SWARMPERF_PADDING} % 10))
+    echo "$comma{\"name\": \"$name\", \"iterations\": 1000000, \"real_time\": $real.$noise, \"cpu_time\": $cpu.$noise, \"time_unit\": \"ns\"}"
+    comma=,
+  done
+  echo ']}'
+} > "$out"
+"""
+
+
+def compare(project, cost):
+    project.write(**{"suite.sh": SUITE})
+    suite = "sh ./suite.sh"
+    result = project.call("ab", "--base-suite", f"{suite} none", "--head-suite", f"{suite} {cost}", "--json")
+    return result.code, {row["benchmark"]: row for row in result.json["results"]}
+
+
+@pytest.mark.parametrize("cost, note", [("rare", "means of long runs"), ("page_faults", "means of long runs"), ("sleep", "by real time"),
+                                        ("worker", "by real time"), ("late_sleep", "by real time")])
+def test_a_cost_that_short_batches_or_cpu_time_hide_is_found(project, cost, note):
+    code, rows = compare(project, cost)
+    assert (code, rows["BM_a"]["verdict"], rows["BM_b"]["verdict"]) == (0, "slower", "same")
+    assert rows["BM_a"]["head"] / rows["BM_a"]["base"] == pytest.approx(2.7, rel=0.01)
+    assert note in rows["BM_a"]["note"]
+
+
+def test_short_pairs_share_a_process_and_long_ones_do_not(project):
+    assert compare(project, "none")[0] == 0
+    asked = [line.split() for line in (project.folder / "asked").read_text().splitlines()]
+    assert sum("|" in names and float(seconds) < 0.005 for names, seconds in asked) >= 2 * 8
+    assert sorted(names for names, seconds in asked if float(seconds) > 0.3) == ["^(BM_a)$"] * 2 + ["^(BM_b)$"] * 2
+
+
+def test_a_long_run_has_to_fit_into_the_limit(project):
+    project.write(**{"bench.toml": 'schema = 1\n[[suite]]\nname = "s"\ncommand = "true"\nlong_run = "20s"\n'})
+    result = project.call("list")
+    assert result.code == 2
+    assert 'add limit = "120s"' in " ".join(result.err.split())

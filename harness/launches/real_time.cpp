@@ -1,0 +1,80 @@
+#include "harness/launches/real_time.h"
+
+#include <algorithm>
+
+#include "harness/launches/pairs.h"
+#include "harness/stats/summary.h"
+
+namespace harness {
+namespace {
+
+// A pilot lasts for milliseconds, so it only shows much waiting. The long pair finds the rest.
+constexpr double least_pilot_cpu_share = 0.85;
+// The host of a virtual machine may take the core away for as long, but hardly so often in a row.
+constexpr int clock_tries = 3;
+
+std::array<double, 2> cpu_shares_in(const Sharing& sharing, std::size_t i) {
+  return {cpu_share(sharing.base[i]), sharing.head.empty() ? 1 : cpu_share(sharing.head[i])};
+}
+
+bool shows_waiting(std::array<double, 2> shares) { return std::min(shares[0], shares[1]) < least_pilot_cpu_share; }
+
+}  // namespace
+
+bool may_need_real_time(const Task& task) {
+  return task.head_arm != nullptr && task.base_arm->suite.kind == SuiteKind::benchmark &&
+         task.base.clock == cpu_clock && std::ranges::none_of(task.base.metrics, &MetricInfo::primary);
+}
+
+double cpu_share(const Launch& launch) {
+  if (!launch.failure.empty() || launch.samples.size() < 2) return 1;
+  const Sample &cpu = launch.samples[0], &real = launch.samples[1];
+  if (cpu.series.clock != cpu_clock || real.series.clock != wall_clock) return 1;
+  return std::min(1.0, stats::median(cpu.values) / stats::median(real.values));
+}
+
+double ratio_of_times(const Launch& base, const Launch& head) {
+  if (!base.failure.empty() || !head.failure.empty()) return 1;
+  const Sample &of_base = primary_sample(base), &of_head = primary_sample(head);
+  const double base_s = stats::median(of_base.values), head_s = stats::median(of_head.values);
+  return of_base.series.kind == MetricKind::time && base_s > 0 && head_s > 0 ? head_s / base_s : 1;
+}
+
+void judge_by_real_time(Task& task, std::array<double, 2> shares, TurnsFor reason) {
+  task.base.clock = task.head.clock = wall_clock;
+  task.cpu_shares = shares;
+  task.compares_clocks = false;
+  if (reason == TurnsFor::nothing && !task.base_arm->listing.loads_libraries) reason = TurnsFor::not_loaded;
+  if (task.turns_for == TurnsFor::nothing) task.turns_for = reason;
+  if (task.turns_for == TurnsFor::several_threads) task.base.single_threaded = task.head.single_threaded = false;
+  if (task.pairing == Pairing::twin) task.pairing = best_pairing(task);
+}
+
+std::vector<Launch> choose_clocks(std::span<Task* const> tasks, Launcher& launcher, Random& random) {
+  const std::vector<const Task*> asked(tasks.begin(), tasks.end());
+  std::vector<bool> waits(tasks.size(), true);
+  Sharing sharing;
+  for (int i = 0; i < clock_tries && std::ranges::count(waits, true) > 0; ++i) {
+    sharing = launcher.try_sharing(asked, random);
+    for (std::size_t j = 0; j < tasks.size(); ++j)
+      waits[j] = waits[j] && !sharing.base.empty() && shows_waiting(cpu_shares_in(sharing, j));
+  }
+  // Only the whole process is known to use threads. If no benchmark waits for them, it may be any of them.
+  const bool all_may_use_threads = sharing.why == TurnsFor::several_threads && std::ranges::count(waits, true) == 0;
+  for (std::size_t i = 0; i < tasks.size(); ++i) {
+    Task& task = *tasks[i];
+    // Twins without a working clock would count each other's time.
+    task.compares_clocks = sharing.why != TurnsFor::wrong_clock && !sharing.base.empty();
+    if (sharing.base.empty()) continue;
+    const std::array<double, 2> shares = cpu_shares_in(sharing, i);
+    if (!sharing.head.empty())
+      task.pilot_ratio = ratio_of_times(sharing.base[i], sharing.head[i]) * shares[0] / shares[1];
+    if (!waits[i] && !all_may_use_threads) continue;
+    judge_by_real_time(task, shares, sharing.why);
+    // The pilot chooses the batches by the first value.
+    if (sharing.base[i].failure.empty()) sharing.base[i].samples[0].values.back() /= shares[0];
+  }
+  return std::move(sharing.base);
+}
+
+}  // namespace harness

@@ -1,0 +1,153 @@
+#include "harness/session/confirmation.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "harness/gate/settle.h"
+#include "harness/launches/batch_length.h"
+#include "harness/launches/groups.h"
+#include "harness/stats/multiple.h"
+#include "harness/stats/summary.h"
+#include "harness/suite/runtime_habits.h"
+
+namespace harness {
+namespace {
+
+// Pairs of a file that can stand in for new ones: fewer could not confirm at an error of 1 %.
+constexpr std::size_t fewest_left_over = 8;
+
+// Of pairs that were all measured before: those after the first look at which a session would have stopped to measure
+// anew.
+std::vector<std::array<Launch, 2>> left_over(const Subject& subject) {
+  const gate::Judged& whole = subject.judged;
+  const double slack = gate::slack(contrast_of(subject.measured));
+  const auto& pairs = subject.measured.pairs;
+  for (const gate::Look& look : gate::looks) {
+    if (look.pairs + fewest_left_over > pairs.size()) break;
+    const std::span<const double> first = std::span(whole.differences).first(look.pairs);
+    if (gate::judge(first, whole.tolerance, false, slack).call != whole.judgement.call) continue;
+    const std::size_t most = gate::confirmation_pairs(whole.judgement.spread);
+    const auto begin = pairs.begin() + std::ptrdiff_t(look.pairs);
+    return {begin, begin + std::ptrdiff_t(std::min(most, pairs.size() - look.pairs))};
+  }
+  return {};
+}
+
+// Another benchmark in the same process may leave state behind, so new pairs run nothing else. Only if the starts would
+// take long, they're shared.
+Grouping grouping_of_new_pairs(std::span<Subject* const> suspects, std::size_t pairs, double left_s) {
+  constexpr double longest_s = 60;
+  double alone_s = 0;
+  for (const Subject* suspect : suspects) alone_s += pair_cost_s(suspect->measured, 1) * double(pairs);
+  return alone_s <= std::min(left_s / 2, longest_s) ? Grouping::never : Grouping::if_start_is_slow;
+}
+
+// A change of many times the scatter shows in short launches, too. New pairs are most of the work if a change reaches
+// many benchmarks.
+void choose_length_of_new_pairs(Subject& suspect) {
+  constexpr double obvious = 8;
+  const gate::Judgement& j = suspect.judged.judgement;
+  const bool is_obvious = std::abs(j.estimate) >= obvious * j.spread;
+  const Task& task = suspect.fresh.task;
+  if (const std::optional<Task>& usual = suspect.usual_task) {
+    set_length(suspect.fresh, is_obvious ? shortened(*usual, first_share(task.base_arm->suite.kind)) : *usual);
+  } else if (is_obvious && !task.is_plain && task.parts == 1) {
+    set_length(suspect.fresh, briefly(task));
+  }
+}
+
+std::vector<gate::Settled> settled_by_new_pairs(std::span<Subject* const> suspects) {
+  std::vector<gate::Suspect> known;
+  for (const Subject* suspect : suspects) {
+    known.push_back({suspect->judged, {}, 0});
+    const gate::Contrast contrast = contrast_of(suspect->fresh);
+    if (contrast.base.empty()) continue;
+    known.back().fresh = gate::judge(contrast, suspect->tolerance, true).differences;
+    known.back().slack = gate::slack(contrast);
+  }
+  return gate::settle(known);
+}
+
+void keep_recheck(Subject& suspect, const gate::Settled& settled, const SessionRule& rule, bool is_recorded) {
+  const PairedTask& fresh = suspect.fresh;
+  gate::Recheck& recheck =
+      suspect.recheck.emplace(gate::Recheck{.confirmation = settled.confirmation,
+                                            .adjusted_p = std::min(1.0, double(rule.versions) * settled.adjusted_p),
+                                            .pairs = fresh.pairs.size(),
+                                            .failure = fresh.failure,
+                                            .base_failure = fresh.base_failure,
+                                            .recorded = is_recorded});
+  if (fresh.pairs.empty()) return;
+  const gate::Contrast contrast = contrast_of(fresh);
+  recheck.base_median = stats::median(contrast.base);
+  recheck.head_median = stats::median(contrast.head);
+}
+
+}  // namespace
+
+std::vector<Subject*> suspects_among(std::span<Subject> subjects) {
+  std::vector<Subject*> found;
+  for (Subject& subject : subjects) {
+    const bool is_measured = subject.measured.failure.empty() && !subject.measured.pairs.empty();
+    if (!subject.is_control && is_measured && gate::needs_confirmation(subject.judged)) found.push_back(&subject);
+  }
+  return found;
+}
+
+std::vector<std::size_t> plan_confirmation(std::span<Subject* const> suspects, const SessionRule& rule, double left_s) {
+  const Grouping grouping = grouping_of_new_pairs(suspects, gate::clear_pairs(rule.versions * suspects.size()), left_s);
+  std::vector<gate::Judged> judged;
+  for (Subject* suspect : suspects) {
+    const PairedTask& measured = suspect->measured;
+    judged.push_back(suspect->judged);
+    suspect->fresh = {.task = measured.task, .cores = measured.cores, .pace = measured.pace};
+    suspect->fresh.task.grouping = grouping;
+  }
+  std::vector<double> pair_s(suspects.size());
+  for (const auto& group : groups_of(suspects, [](const Subject* each) -> const Task& { return each->fresh.task; })) {
+    for (const std::size_t i : group) {
+      PairedTask& fresh = suspects[i]->fresh;
+      fresh.together = group.size();
+      fresh.pair_s = pair_cost_s(suspects[i]->measured, group.size());
+      choose_length_of_new_pairs(*suspects[i]);
+      pair_s[i] = fresh.pair_s;
+    }
+  }
+  return gate::fresh_pairs(judged, pair_s, left_s, rule.versions);
+}
+
+bool is_clearly_confirmed(const Subject& suspect) {
+  const gate::Judged now = gate::judge(contrast_of(suspect.fresh), suspect.tolerance, true);
+  return gate::is_clear(suspect.judged, now.differences);
+}
+
+void settle_suspects(std::span<Subject* const> suspects, const SessionRule& rule) {
+  const std::vector<gate::Settled> settled = settled_by_new_pairs(suspects);
+  for (std::size_t i = 0; i < suspects.size(); ++i) keep_recheck(*suspects[i], settled[i], rule, false);
+}
+
+// A file can't be given more rounds because it has more benchmarks. But nobody chose when to stop looking at it, so all
+// of its rounds can answer for the number of benchmarks, and the later ones only have to repeat the answer: 8 of them
+// suffice, however many benchmarks there are.
+void settle_recorded_suspects(std::span<Subject> subjects, const SessionRule& rule) {
+  std::vector<Subject*> suspects = suspects_among(subjects);
+  for (Subject* suspect : suspects) suspect->fresh.pairs = left_over(*suspect);
+  std::erase_if(suspects, [](const Subject* suspect) { return suspect->fresh.pairs.empty(); });
+  if (suspects.empty()) return;
+  std::vector<double> p;
+  std::map<const Subject*, std::size_t> position;
+  for (const Subject& subject : subjects) {
+    if (subject.is_control || subject.judged.differences.empty()) continue;
+    position[&subject] = p.size();
+    p.push_back(gate::confirm(subject.judged.differences, subject.judged.judgement.estimate > 0).p);
+  }
+  const std::vector<double> adjusted = stats::holm(p);
+  std::vector<gate::Settled> settled = settled_by_new_pairs(suspects);
+  for (std::size_t i = 0; i < suspects.size(); ++i) {
+    settled[i].adjusted_p = std::max(settled[i].confirmation.p, adjusted[position.at(suspects[i])]);
+    keep_recheck(*suspects[i], settled[i], rule, true);
+  }
+}
+
+}  // namespace harness

@@ -1,0 +1,26 @@
+// A benchmark that looks slower or faster is measured again with new pairs, and only what they confirm is reported.
+#pragma once
+
+#include <cstddef>
+#include <span>
+#include <vector>
+
+#include "harness/session/runner.h"
+
+namespace harness {
+
+std::vector<Subject*> suspects_among(std::span<Subject> subjects);
+
+// Prepares each suspect's new pairs. Returns how many each may get within `left_s`; fewer suffice if all of them agree.
+std::vector<std::size_t> plan_confirmation(std::span<Subject* const> suspects, const SessionRule& rule, double left_s);
+
+// Whether all of the suspect's new pairs so far agree with its first ones.
+bool is_clearly_confirmed(const Subject& suspect);
+
+// Judges the suspects by their new pairs. They share the error.
+void settle_suspects(std::span<Subject* const> suspects, const SessionRule& rule);
+
+// The same for pairs from a file, where later rounds stand in for new ones.
+void settle_recorded_suspects(std::span<Subject> subjects, const SessionRule& rule);
+
+}  // namespace harness

@@ -1,0 +1,194 @@
+#include "harness/session/long_runs.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <numeric>
+#include <vector>
+
+#include "harness/launches/batch_length.h"
+#include "harness/launches/groups.h"
+#include "harness/launches/parts.h"
+#include "harness/launches/real_time.h"
+#include "harness/stats/summary.h"
+
+namespace harness {
+namespace {
+
+// A single process may be unlucky, so a disagreement has to last. Four pairs also have all code alignments.
+constexpr std::size_t most_long_pairs = 4, disagreeing_long_pairs = 3;
+// Single pairs differ by this much for no reason, however small the tolerance is.
+constexpr double least_long_run_margin = 0.02;
+// A large change is rarely of exactly the same size in both kinds of runs.
+constexpr double margin_share_of_change = 0.15;
+// Below this share of real time, CPU time no longer stands for it.
+constexpr double least_long_run_cpu_share = 0.97;
+// Pairs that replace the short ones hold a rare cost more often, so that its size is right.
+constexpr double replacing_length = 1.4;
+
+using LongPair = std::array<Launch, 2>;
+
+// A process has to end within the suite's limit, on half a core, even if it spends most of its time untimed.
+double long_run_seconds(const Subject& subject) {
+  constexpr double runs_in_limit = 6;
+  const PairedTask& measured = subject.measured;
+  const SuiteSpec& suite = measured.task.base_arm->suite;
+  double slowdown = 1;
+  if (measures_as_long_as_asked(suite.kind) && measured.task.measured_s > 0) {
+    const double launch_s = measured.pair_s * double(measured.cores) / 2;
+    const double starts_s = start_s(measured.task) * double(measured.task.parts) / double(measured.together);
+    slowdown = std::max(1.0, (launch_s - starts_s) / measured.task.measured_s);
+  }
+  // Less may only be the effect of short batches, or of a busy machine.
+  constexpr double telling_slowdown = 20;
+  if (slowdown < telling_slowdown) slowdown = 1;
+  return std::min(suite.long_run_s, suite.limit_s / runs_in_limit / slowdown);
+}
+
+PairedTask plain_pairs(const Subject& subject, double seconds) {
+  const PairedTask& measured = subject.measured;
+  Task task = measured.task;
+  if (subject.usual_task) {
+    task.batches = subject.usual_task->batches;
+    task.min_time_s = subject.usual_task->min_time_s;
+  }
+  if (!measured.pairs.empty() && std::isfinite(subject.judged.judgement.estimate))
+    task.pilot_ratio = std::exp(subject.judged.judgement.estimate);
+  PairedTask plain{.task = as_plain_run(std::move(task), seconds), .cores = measured.cores};
+  const bool stays_in_group = start_s(plain.task) >= slow_start_s;
+  plain.together = stays_in_group ? measured.together : 1;
+  plain.pair_s = pair_cost_s(measured, plain.together) +
+                 2 * std::max(0.0, plain.task.measured_s - measured.task.measured_s) / double(measured.cores);
+  return plain;
+}
+
+std::array<double, 2> cpu_shares_of(const LongPair& pair) { return {cpu_share(pair[0]), cpu_share(pair[1])}; }
+
+bool has_waited(const Task& task, const LongPair& pair) {
+  return task.compares_clocks && std::ranges::min(cpu_shares_of(pair)) < least_long_run_cpu_share;
+}
+
+// Returns the log ratio of each long pair, by real time if a version waited.
+std::vector<double> long_differences(const PairedTask& task) {
+  const gate::Contrast contrast = contrast_of(task);
+  std::vector<double> differences;
+  for (std::size_t i = 0; i < task.pairs.size(); ++i) {
+    const auto [base_share, head_share] =
+        has_waited(task.task, task.pairs[i]) ? cpu_shares_of(task.pairs[i]) : std::array{1.0, 1.0};
+    differences.push_back(std::log((contrast.head[i] / head_share) / (contrast.base[i] / base_share)));
+  }
+  return differences;
+}
+
+double margin_of(const gate::Judged& judged) {
+  const gate::Judgement& j = judged.judgement;
+  const double margin =
+      std::max({judged.tolerance, least_long_run_margin, margin_share_of_change * std::abs(j.estimate)});
+  // `same` claims that the change is small, however wide its interval is.
+  return j.call == gate::Call::same ? margin : margin + 0.5 * (j.hi - j.lo);
+}
+
+std::string percent_text(double difference) { return fmt::format("{:+.1f} %", 100 * std::expm1(difference)); }
+
+void replace_short_pairs(Subject& subject) {
+  const PairedTask& tried = subject.long_pairs;
+  PairedTask plain = plain_pairs(subject, replacing_length * long_run_seconds(subject));
+  plain.pair_s = replacing_length * tried.pair_s;
+  plain.together = tried.together;
+  plain.task.pairing = tried.task.pairing;
+  plain.task.turns_for = tried.task.turns_for;
+  const auto in_most = [&](const auto& holds) {
+    return 2 * std::size_t(std::ranges::count_if(tried.pairs, holds)) > tried.pairs.size();
+  };
+  const bool uses_threads =
+      in_most([](const LongPair& pair) { return pair[0].used_several_threads || pair[1].used_several_threads; });
+  if (in_most([&](const LongPair& pair) { return has_waited(tried.task, pair); })) {
+    std::array<std::vector<double>, 2> shares;
+    for (const LongPair& pair : tried.pairs) {
+      for (const std::size_t side : {0u, 1u}) shares[side].push_back(cpu_share(pair[side]));
+    }
+    judge_by_real_time(plain.task, {stats::median(shares[0]), stats::median(shares[1])},
+                       uses_threads ? TurnsFor::several_threads : TurnsFor::nothing);
+  } else if (uses_threads && plain.task.base.clock == wall_clock && plain.task.pairing == Pairing::twin) {
+    plain.task.turns_for = TurnsFor::several_threads;
+    plain.task.pairing = best_pairing(plain.task);
+  }
+  subject.long_run_note = fmt::format(
+      "judged by the means of long runs: short batches showed {}, because a cost comes rarely, or only in a plain run",
+      percent_text(subject.judged.judgement.estimate));
+  subject.measured = std::move(plain);
+  subject.judged = {};
+  subject.recheck.reset();
+  subject.usual_task.reset();
+  subject.usual_pairs = 0;
+}
+
+}  // namespace
+
+void plan_long_run(Subject& subject) {
+  const Task& task = subject.measured.task;
+  subject.needs_long_run = has_plain_run(task) && task.base_arm->suite.long_run_s > 0;
+  if (subject.needs_long_run) subject.long_pairs = plain_pairs(subject, long_run_seconds(subject));
+}
+
+std::size_t check_long_runs(Subject& subject) {
+  PairedTask &measured = subject.measured, &tried = subject.long_pairs;
+  if (!subject.needs_long_run || !measured.failure.empty() || measured.pairs.empty()) return 0;
+  if (!tried.failure.empty()) {
+    measured.failure = tried.failure + " (in a long run)";
+    measured.base_failure = tried.base_failure;
+    measured.common_failure = tried.common_failure;
+    return 0;
+  }
+  if (tried.pairs.empty()) {
+    // By now, more is known about how long each version takes.
+    const double seconds = long_run_seconds(subject), asked_s = measured.task.base_arm->suite.long_run_s;
+    if (tried.task.turns_for != TurnsFor::collision) tried = plain_pairs(subject, seconds);
+    if (seconds < 0.8 * asked_s)
+      subject.long_run_note =
+          fmt::format("its long run was cut to {:.2g} s to fit into the suite's limit; raise that", seconds);
+    return 1;
+  }
+  const double estimate = subject.judged.judgement.estimate, margin = margin_of(subject.judged);
+  const std::vector<double> differences = long_differences(tried);
+  const double excess =
+      std::accumulate(differences.begin(), differences.end(), 0.0) / double(differences.size()) - estimate;
+  if (std::abs(excess) > margin && differences.size() < most_long_pairs)
+    return std::min(differences.size(), most_long_pairs - differences.size());
+  subject.needs_long_run = false;
+  if (!(std::abs(excess) > margin)) return 0;
+  const auto disagreeing = std::size_t(std::ranges::count_if(
+      differences, [&](double difference) { return std::copysign(1.0, excess) * (difference - estimate) > margin; }));
+  if (disagreeing >= disagreeing_long_pairs) {
+    replace_short_pairs(subject);
+  } else {
+    subject.long_run_note = fmt::format(
+        "{} of {} long runs showed up to {}; if that's a rare cost, a larger long_run in its [[suite]] measures it",
+        disagreeing, differences.size(),
+        percent_text(excess > 0 ? std::ranges::max(differences) : std::ranges::min(differences)));
+  }
+  return 0;
+}
+
+std::array<Launch, 2> stored_long_pair(std::span<const Launch> pair) {
+  std::array<Launch, 2> stored = {pair[0], pair[1]};
+  for (Launch& launch : stored) {
+    if (launch.failure.empty()) set_aside(launch, Aside::apart, "a long run, to look for rare costs");
+  }
+  return stored;
+}
+
+std::string method_note(const Subject& subject) {
+  const auto& shares = subject.measured.task.cpu_shares;
+  if (!shares) return subject.long_run_note;
+  const auto waits = [](double share) { return share < least_long_run_cpu_share; };
+  const char* const why = waits((*shares)[0]) && waits((*shares)[1]) ? "both versions wait"
+                          : waits((*shares)[1])                      ? "the new version waits"
+                          : waits((*shares)[0])                      ? "the old version waits"
+                                                                     : "other threads do a part of the work";
+  return fmt::format("judged by real time instead of CPU time, because {}{}{}", why,
+                     subject.long_run_note.empty() ? "" : "; ", subject.long_run_note);
+}
+
+}  // namespace harness

@@ -1,0 +1,102 @@
+// Comparisons whose long pairs show something else than their short batches.
+#include <gmock/gmock.h>
+
+#include <algorithm>
+#include <cmath>
+
+#include "harness/session/pair_rule.h"
+#include "harness/session/testing.h"
+
+namespace harness {
+namespace {
+
+using testing::HasSubstr;
+
+class LongRuns : public Sessions {
+ protected:
+  LongRuns() {
+    launcher_.takes_s = 0.2;
+    for (Version* version : {&sides_.base, &sides_.head}) version->suites[0].long_run_s = SuiteSpec().long_run_s;
+  }
+  Compared gate(std::optional<double> limit_s = {}) {
+    Request request{.kind = SessionKind::gate};
+    request.measuring.time_limit_s = limit_s;
+    return compare(request, sides_);
+  }
+  Sides sides_ = sides_of("suite", "");
+};
+
+TEST_F(LongRuns, OneSufficesIfItAgrees) {
+  launcher_.benchmarks = {{"same", scattered(1e-3, 1)}, {"slow", scattered(1e-3, 1.3)}};
+  const Compared compared = gate();
+  EXPECT_EQ(verdict(compared, "same").verdict, "same");
+  EXPECT_EQ(verdict(compared, "slow").note, "confirmed by 12 more pairs");
+  EXPECT_THAT(launcher_.plain_pairs, testing::ElementsAre(testing::Pair("same", 1), testing::Pair("slow", 1)));
+}
+
+TEST_F(LongRuns, DecideIfTheyKeepDisagreeing) {
+  launcher_.benchmarks = {{"added", scattered(1e-3, 1)},
+                          {"removed", scattered(1e-3, 1)},
+                          {"put off", scattered(1e-3, 0.4)},
+                          {"cold", scattered(1e-3, 1.5)}};
+  launcher_.plain = {{"added", scattered(1e-3, 1.3)},
+                     {"removed", scattered(1.3e-3, 1 / 1.3)},
+                     {"put off", scattered(1e-3, 2)},
+                     {"cold", scattered(1e-3, 1)}};
+  const Compared compared = gate();
+  EXPECT_EQ(verdict(compared, "added").verdict, "slower");
+  EXPECT_NEAR(*verdict(compared, "added").change, std::log(1.3), 0.01);
+  EXPECT_THAT(verdict(compared, "added").note, HasSubstr("judged by the means of long runs"));
+  EXPECT_EQ(verdict(compared, "removed").verdict, "faster");
+  EXPECT_EQ(verdict(compared, "put off").verdict, "slower");
+  EXPECT_EQ(verdict(compared, "cold").verdict, "same");
+}
+
+TEST_F(LongRuns, AreAllThatReadersOfTheDatabaseCountAfterwards) {
+  launcher_.benchmarks = {{"a", scattered(1e-3, 1, 0.05)}};
+  launcher_.plain = {{"a", scattered(1e-3, 2)}};
+  std::vector<Launch> launches = store_->launches(gate().session.id);
+  std::erase_if(launches,
+                [](const Launch& l) { return l.benchmarks[0] != "a" || l.side != Side::head || set_aside(l); });
+  ASSERT_EQ(launches.size(), 8u);
+  for (const Launch& launch : launches) EXPECT_NEAR(launch.samples[0].values[0], 2e-3, 1e-5);
+}
+
+TEST_F(LongRuns, AnOddOneIsOnlyMentioned) {
+  launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
+  launcher_.plain = {{"a", [](std::size_t pair) { return std::pair(1e-3, pair == 0 ? 3e-3 : 1e-3); }},
+                     {"b", [](std::size_t pair) { return std::pair(1e-3, pair == 0 ? 1.07e-3 : 1e-3); }}};
+  const Compared compared = gate();
+  EXPECT_EQ(compared.exits, std::vector{Exit::ok});
+  EXPECT_THAT(verdict(compared, "a").note, HasSubstr("1 of 4 long runs showed up to +200.0 %"));
+  EXPECT_EQ(launcher_.plain_pairs["b"], 2u);
+}
+
+TEST_F(LongRuns, NothingIsTheSameWithoutOne) {
+  for (int i = 0; i < 10; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
+  const Compared compared = gate(28);
+  EXPECT_EQ(compared.exits, std::vector{Exit::no_verdict});
+  for (const Verdict& v : compared.verdicts) {
+    EXPECT_EQ(v.pairs, 8) << "first looks come before long runs";
+    EXPECT_EQ(v.verdict, launcher_.plain_pairs.contains(v.series.benchmark) ? "same" : "unsure");
+    if (v.verdict == VerdictKind::unsure) {
+      EXPECT_THAT(v.note, HasSubstr("before a long run could rule out rare costs"));
+    }
+  }
+}
+
+TEST_F(LongRuns, AlsoCheckTheAnswerOfAnotherRule) {
+  launcher_.benchmarks = {{"a", scattered(1e-3, 0.4)}};
+  launcher_.plain = {{"a", scattered(1e-3, 2)}};
+  const PairRule rule{.judge = [](std::span<const double> differences, std::size_t, bool) {
+    const double d = differences.back();
+    return gate::Judgement{d < 0 ? gate::Call::faster : gate::Call::suspect, d, d, d, 0.01, 0, 0, ""};
+  }};
+  Tools tools{*store_, launcher_, listener_};
+  const Compared compared = harness::compare({}, sides_, tools, rule);
+  EXPECT_NE(compared.verdicts[0].verdict, "faster");
+  EXPECT_NEAR(*compared.verdicts[0].change, std::log(2), 0.01);
+}
+
+}  // namespace
+}  // namespace harness

@@ -1,0 +1,55 @@
+// Predicts how long a session will still take. It only watches: nothing that it says changes what is measured.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "harness/launches/time_left.h"
+#include "harness/session/runner.h"
+#include "harness/session/time_budget.h"
+
+namespace harness {
+
+class ProgressForecast {
+ public:
+  struct Estimate {
+    double done = 0;  // a share, which never goes down
+    double left_s = 0;
+  };
+
+  // The arguments must outlive the forecast.
+  ProgressForecast(std::span<const Subject> subjects, const Launcher& launcher, const SessionRule& rule,
+                   const TimeBudget& budget)
+      : subjects_(subjects), launcher_(launcher), rule_(rule), budget_(budget) {}
+
+  // From now on, only the suspects get pairs: `most` of them each, until `end`.
+  void expect_confirmation(std::span<Subject* const> suspects, std::span<const std::size_t> most, Deadline end);
+
+  Estimate after_pair_of(const PairedTask& task);
+
+ private:
+  // How many pairs a benchmark will probably have in the end, predicted when it had `from` of them.
+  struct ExpectedPairs {
+    std::size_t from = 0, of_looks = 0;
+    bool seems_changed = false;
+  };
+  const ExpectedPairs& expected_pairs(const Subject& subject);
+  double seconds_of_looks();
+  double seconds_of_confirmation() const;
+
+  const std::span<const Subject> subjects_;
+  const Launcher& launcher_;
+  const SessionRule& rule_;
+  const TimeBudget& budget_;
+  const Deadline start_ = launcher_.now();
+  std::map<const Subject*, ExpectedPairs> expected_;
+  std::map<const Subject*, std::size_t> most_new_pairs_;
+  Deadline end_ = {};
+  std::optional<Deadline> estimated_at_;
+  Estimate estimate_;
+};
+
+}  // namespace harness

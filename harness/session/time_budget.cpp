@@ -1,0 +1,194 @@
+#include "harness/session/time_budget.h"
+
+#include <algorithm>
+#include <cmath>
+#include <functional>
+#include <iterator>
+#include <limits>
+
+#include "harness/gate/pairs_to_decide.h"
+#include "harness/gate/settle.h"
+#include "harness/launches/afford.h"
+#include "harness/launches/groups.h"
+#include "harness/launches/time_left.h"
+#include "harness/session/sequential_test.h"
+
+namespace harness {
+namespace {
+
+using PairRequests = std::vector<PairRequest>;
+
+const Task& requested_task(const PairRequest& request) { return request.task->task; }
+
+bool is_for_long_pairs(const PairRequest& request) { return request.task == &request.subject->long_pairs; }
+
+// Without a first look and a long pair, a benchmark has no verdict at all.
+bool is_essential(const PairRequest& request) {
+  return is_for_long_pairs(request) || request.task->pairs.size() < first_look_of(request.task->task);
+}
+
+template <class Condition>
+PairRequests requests_where(const PairRequests& requests, const Condition& holds) {
+  PairRequests found;
+  std::ranges::copy_if(requests, std::back_inserter(found), holds);
+  return found;
+}
+
+double cost_of_requests_s(const PairRequests& requests) {
+  std::vector<ToCome> all;
+  for (const PairRequest& request : requests) all.push_back(to_come(*request.task, double(request.pairs)));
+  return time_left(all, true);
+}
+
+// Returns infinity if all looks together wouldn't decide it.
+double pairs_until_decided(const PairRequest& request) {
+  const std::size_t have = request.task->pairs.size();
+  if (is_for_long_pairs(request) || have < gate::looks.front().pairs) return double(request.pairs);
+  const gate::Judged& judged = request.subject->judged;
+  const gate::Judgement& j = judged.judgement;
+  const std::size_t needed = gate::pairs_to_decide({j.lo, j.estimate, j.hi, j.error, j.spread}, have, judged.tolerance);
+  if (needed > 0) return double(std::max(next_look(needed - 1), have + request.pairs) - have);
+  // Longer batches may be much quieter.
+  const bool is_short = request.subject->usual_task && have < gate::looks[2].pairs;
+  return is_short ? double(gate::looks[3].pairs - have) : std::numeric_limits<double>::infinity();
+}
+
+double urgency_of_request(const PairRequest& request) {
+  const gate::Judged& judged = request.subject->judged;
+  if (is_for_long_pairs(request) && gate::needs_confirmation(judged)) return std::abs(judged.judgement.estimate);
+  return urgency_of(*request.subject, judged);
+}
+
+// Adds the others that the same processes can measure, because these cost little more if a start takes seconds.
+void fill_processes(const PairRequests& open, const std::vector<std::vector<std::size_t>>& groups, double left_s,
+                    std::vector<bool>& chosen) {
+  const auto own_s = [&](std::size_t i) { return own_cost_s(*open[i].task) * double(open[i].pairs); };
+  std::vector<double> starts_s;
+  for (const std::vector<std::size_t>& group : groups) {
+    double& most_s = starts_s.emplace_back(0.0);
+    for (const std::size_t i : group) {
+      if (!chosen[i]) continue;
+      most_s = std::max(most_s, start_cost_s(*open[i].task) * double(open[i].pairs));
+      left_s -= own_s(i);
+    }
+    left_s -= most_s;
+  }
+  for (std::size_t launch = 0; launch < groups.size(); ++launch) {
+    const std::vector<std::size_t>& group = groups[launch];
+    if (std::ranges::none_of(group, [&](std::size_t i) { return chosen[i]; })) continue;
+    // If there's too little time even for the chosen ones, the others may take as long as the starts do.
+    double& spare_s = left_s < 0 ? starts_s[launch] : left_s;
+    for (const std::size_t i : group) {
+      if (chosen[i] || own_s(i) > spare_s) continue;
+      chosen[i] = true;
+      spare_s -= own_s(i);
+    }
+  }
+}
+
+// Chooses the self-checks, without which nothing can be believed, and the benchmarks that can be decided in time. If
+// none can and `begins_one` is set, it chooses the most urgent or else the cheapest one.
+PairRequests affordable_requests(const PairRequests& requests, double left_s, bool begins_one) {
+  const auto is_self_check = [](const PairRequest& r) { return r.subject->is_control && is_essential(r); };
+  PairRequests granted = requests_where(requests, is_self_check);
+  const PairRequests open = requests_where(requests, std::not_fn(is_self_check));
+  left_s -= cost_of_requests_s(granted);
+  const std::vector<std::vector<std::size_t>> groups = groups_of(open, requested_task);
+  std::vector<Cost> costs(open.size());
+  for (std::size_t launch = 0; launch < groups.size(); ++launch) {
+    for (const std::size_t i : groups[launch]) {
+      const double pairs = pairs_until_decided(open[i]), start_s = start_cost_s(*open[i].task);
+      costs[i] = {.own_s = own_cost_s(*open[i].task) * pairs,
+                  .start_s = start_s > 0 ? start_s * pairs : 0,
+                  .launch = launch,
+                  .urgent = urgency_of_request(open[i])};
+    }
+  }
+  std::vector<bool> chosen = affordable_together(costs, left_s, begins_one);
+  fill_processes(open, groups, left_s, chosen);
+  for (std::size_t i = 0; i < open.size(); ++i) {
+    if (chosen[i]) granted.push_back(open[i]);
+  }
+  return granted;
+}
+
+}  // namespace
+
+double urgency_of(const Subject& subject, const gate::Judged& judged) {
+  if (subject.measured.pairs.empty()) {
+    constexpr double least_ratio = 1.5;  // between launches at different times, less is often noise
+    const double size = std::abs(std::log(subject.measured.task.pilot_ratio));
+    return size >= std::log(least_ratio) ? size : 0;
+  }
+  const double size = std::abs(judged.judgement.estimate);
+  return judged.judgement.call == gate::Call::open && size >= 2 * judged.tolerance ? size : 0;
+}
+
+TimeBudget::TimeBudget(const Launcher& launcher, const SessionRule& rule)
+    : launcher_(launcher),
+      usual_s_(rule.time_limit_s),
+      planned_s_(std::max(usual_s_, rule.planned_s)),
+      longest_s_(std::max(planned_s_, rule.longest_s)),
+      start_(launcher.now()),
+      first_looks_end_(after(launcher, longest_s_ * looks_share)),
+      looks_end_(after(launcher, usual_s_ * looks_share)) {}
+
+// If time may be short, every benchmark gets one pair before any gets its second. That shows which of them changed
+// much, and what pairs really cost. Only those whose pilots differed much go first, and may use half of the time.
+PairRequests TimeBudget::first_pairs(const PairRequests& requests, double left_s) const {
+  constexpr double busy = 3;  // Pairs take this many times as long as their pilots promised on a busy machine.
+  const auto is_unseen = [](const PairRequest& r) {
+    return !r.subject->is_control && r.subject->measured.pairs.empty();
+  };
+  PairRequests unseen = requests_where(requests, is_unseen);
+  if (unseen.empty() || busy * cost_of_requests_s(requests) <= left_s) return {};
+  const PairRequests urgent = requests_where(unseen, [](const PairRequest& r) { return urgency_of_request(r) > 0; });
+  for (PairRequest& request : unseen) request.pairs = 1;
+  if (urgent.empty() || 2 * cost_of_requests_s(unseen) <= left_s) return unseen;
+  if (PairRequests decidable = affordable_requests(urgent, left_s / 2, false); !decidable.empty()) return decidable;
+  if (cost_of_requests_s(unseen) <= left_s) return unseen;
+  return requests_where(unseen, [](const PairRequest& r) { return urgency_of_request(r) > 0; });
+}
+
+// As long as nothing has to be confirmed, looks get half of the remaining time again and again, so that what looks
+// slower by then can still be confirmed. They get none if that would decide nothing.
+double TimeBudget::spare_confirmation_s(std::span<const PairRequest> requests) const {
+  double cheapest_s = std::numeric_limits<double>::infinity(), whole_s = usual_s_;
+  for (const PairRequest& request : requests) {
+    cheapest_s = std::min(cheapest_s, request.task->pair_s * pairs_until_decided(request));
+    if (is_essential(request)) whole_s = longest_s_;
+  }
+  const double half_s = (whole_s * (1 - layout_share) - seconds_since(launcher_, start_)) / 2;
+  return cheapest_s < half_s ? half_s : 0;
+}
+
+std::optional<TimeGrant> TimeBudget::grant(const PairRequests& requests, bool are_suspects) {
+  if (requests.empty()) return std::nullopt;
+  const PairRequests essential = requests_where(requests, is_essential);
+  if (const double left_s = seconds_until(launcher_, first_looks_end_); !essential.empty() && left_s > 0) {
+    PairRequests granted = first_pairs(essential, left_s);
+    if (granted.empty()) {
+      const bool fits = cost_of_requests_s(requests) <= seconds_until(launcher_, looks_end_);
+      granted = fits ? requests : affordable_requests(essential, left_s, false);
+    }
+    if (!granted.empty()) return TimeGrant{std::move(granted), first_looks_end_};
+  }
+  if (seconds_until(launcher_, looks_end_) <= 0) {
+    const double more_s = are_suspects ? 0 : spare_confirmation_s(requests);
+    if (more_s <= 0) return std::nullopt;
+    looks_end_ = after(launcher_, more_s);
+  }
+  return TimeGrant{affordable_requests(requests, seconds_until(launcher_, looks_end_), true), looks_end_};
+}
+
+Deadline TimeBudget::likely_end(double needed_s) const {
+  const double spent_s = seconds_since(launcher_, start_);
+  const auto end_of = [&](double whole_s) {
+    return after(launcher_, std::isinf(whole_s) ? whole_s : whole_s - usual_s_ * layout_share - spent_s);
+  };
+  if (planned_s_ == longest_s_) return end_of(longest_s_);
+  const Deadline needed = after(launcher_, needed_s + recheck_share * usual_s_);
+  return std::min(end_of(longest_s_), std::max(end_of(planned_s_), needed));
+}
+
+}  // namespace harness

@@ -1,0 +1,52 @@
+// Rations a session's time: which benchmarks get the pairs that they want, and until when.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "harness/session/runner.h"
+
+namespace harness {
+
+// The pairs that a benchmark needs before it can be judged again.
+struct PairRequest {
+  Subject* subject;
+  PairedTask* task;  // its short pairs, or its long ones
+  std::size_t pairs;
+};
+
+struct TimeGrant {
+  std::vector<PairRequest> requests;
+  Deadline until;
+};
+
+// How much a benchmark seems to have changed, if that's twice the tolerance or more; else 0. Such a benchmark comes
+// before all others, because a large change is what people want to know of. Until it has a pair, its pilot decides.
+double urgency_of(const Subject& subject, const gate::Judged& judged);
+
+class TimeBudget {
+ public:
+  // The time begins now.
+  TimeBudget(const Launcher& launcher, const SessionRule& rule);
+
+  // Returns nothing once the time for looks is over. The rest is kept for confirmations if there `are_suspects`.
+  std::optional<TimeGrant> grant(const std::vector<PairRequest>& requests, bool are_suspects);
+
+  // When the last pair will have to be done, if first looks take `needed_s` more. Only a first look that turns out to
+  // be slow gets more time than planned.
+  Deadline likely_end(double needed_s) const;
+
+ private:
+  std::vector<PairRequest> first_pairs(const std::vector<PairRequest>& requests, double left_s) const;
+  double spare_confirmation_s(std::span<const PairRequest> requests) const;
+
+  const Launcher& launcher_;
+  const double usual_s_, planned_s_, longest_s_;
+  const Deadline start_;
+  const Deadline first_looks_end_;
+  Deadline looks_end_;
+};
+
+}  // namespace harness
