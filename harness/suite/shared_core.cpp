@@ -88,11 +88,14 @@ TurnsFor turns_for(const Command& command) {
     // Whoever it starts would wait uncounted.
     return of_program[0][1] <= most_blocked * of_program[0][0] ? TurnsFor::nothing : TurnsFor::several_threads;
   }
-  auto of_processes = lines_of(command, fair_clock::summary_variable, 3);
+  const auto of_processes = lines_of(command, fair_clock::summary_variable, 3);
   if (of_processes.empty()) return TurnsFor::not_loaded;
-  // A suite may say the same of the time that it measured, and leave out how it started.
-  if (auto measured = lines_of(command, fair_clock::summary_variable, 3, ".measured"); !measured.empty())
-    of_processes = std::move(measured);
+  // A suite may say the same of each benchmark that it measured, and leave out how it started. One that only waits for
+  // other threads computes least, so every line counts.
+  if (const auto measured = lines_of(command, fair_clock::summary_variable, 3, ".measured"); !measured.empty()) {
+    const auto is_alone = [](const std::vector<double>& line) { return is_of_one_thread(line[0], line[1], line[2]); };
+    return std::all_of(measured.begin(), measured.end(), is_alone) ? TurnsFor::nothing : TurnsFor::several_threads;
+  }
   // The process whose clock-reading thread computed most is the one that measured.
   const auto& most = *std::max_element(of_processes.begin(), of_processes.end());
   if (most[0] == 0) return TurnsFor::other_clock;

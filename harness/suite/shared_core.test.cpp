@@ -4,6 +4,7 @@
 
 #include <cstdlib>
 #include <filesystem>
+#include <fstream>
 #include <tuple>
 
 #include "harness/measuring.test.h"
@@ -55,6 +56,16 @@ TEST(SharedCore, GoesByTheThreadThatTheToolNames) {
   EXPECT_EQ(why({"org.x.Sort.run-"}), TurnsFor::nothing);
   EXPECT_EQ(why({"org.x.S..rker-1"}), TurnsFor::nothing);
   EXPECT_EQ(why({"org.x.Sort.run-", "pool-1-thread-1"}), TurnsFor::several_threads);
+}
+
+TEST(SharedCore, IsNotForAProcessInWhichAnyBenchmarkWaitsForOtherThreads) {
+  Command command;
+  const TemporaryFolder folder;
+  load_shared_core_clock(command, folder.path);
+  const std::string summary = command.added.at(fair_clock::summary_variable);
+  std::ofstream(summary) << "2000 0 0\n";
+  std::ofstream(summary + ".measured") << "1000 0 0\n10 990 990\n";
+  EXPECT_EQ(turns_for(command), TurnsFor::several_threads);
 }
 
 TEST(SharedCore, IsNotForWhoPreloadsALibraryOfHisOwn) {
