@@ -138,6 +138,17 @@ TEST(VitestSuites, From5OnAreSelectedByTheTest) {
 }
 
 // pnpm installs it beside the package of a workspace, where init has it started.
+TEST(VitestSuites, RunTheirFilesInTheSameOrderInBothVersions) {
+  const TemporaryFolder folder;
+  std::vector<Benchmark> two(2);
+  two[0].suite_name = "a.bench.ts > sort";
+  two[1].suite_name = "b.bench.ts > parse";
+  Command command;
+  command.arguments = {"npx", "vitest", "bench"};
+  adapter_of(SuiteKind::vitest).ask({.benchmarks = two, .seed = 7, .answer = folder.path + "/answer"}, command);
+  EXPECT_THAT(command.arguments, testing::IsSupersetOf({"--sequence.shuffle.files", "--sequence.seed=7"}));
+}
+
 TEST(VitestSuites, HaveTheVersionOfTheFolderInWhichTheyStart) {
   const TemporaryFolder folder;
   std::filesystem::create_directories(folder.path + "/packages/one/node_modules/vitest");

@@ -39,6 +39,11 @@ void ask(const Question& question, Command& command) {
     arguments.push_back("--");
   const bool is_new = is_part_of_test(started.folder);
   arguments.insert(arguments.end(), {"--run", is_new ? "--no-file-parallelism" : "--outputJson=" + question.answer});
+  // Vitest orders files by how long they took the last time, so the versions of a pair wouldn't be in step.
+  if (question.seed && question.benchmarks.size() > 1) {
+    arguments.emplace_back("--sequence.shuffle.files");
+    add_option(command, "--sequence.seed", std::to_string(*question.seed));
+  }
   std::string names;
   for (const Benchmark& b : question.benchmarks) {
     const std::string named = is_new ? b.suite_name.substr(0, b.suite_name.rfind(joint)) : b.suite_name;
