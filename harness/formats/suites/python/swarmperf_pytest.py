@@ -12,7 +12,6 @@ import time
 from typing import Any, Callable, Dict, Iterator, List, Tuple
 
 import pytest
-from _pytest.reports import CollectReport
 from _pytest.runner import runtestprotocol
 from swarmperf_beside import wait_for_other
 from swarmperf_functions import recorder
@@ -144,14 +143,6 @@ def pytest_sessionstart(session: Any) -> None:
     observe_fixture(BenchmarkFixture)
     if question["is_in_pair"]:  # the times of single runs stay comparable with earlier ones
         calibrate_warm(BenchmarkFixture)
-
-
-@pytest.hookimpl(tryfirst=True)
-def pytest_make_collect_report(collector: Any) -> Any:
-    """A short run doesn't import test files without a wanted benchmark, as if the user had named the others."""
-    if not question["is_short"] or type(collector) is not pytest.Module or any("::" in path for path in collector.config.args):
-        return None
-    return None if any(name.startswith(collector.nodeid) for name in positions) else CollectReport(collector.nodeid, "passed", None, [])
 
 
 def shares_parameters(item: Any) -> bool:

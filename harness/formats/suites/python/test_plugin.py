@@ -107,7 +107,6 @@ def test_a_pair_counts_a_sleep_even_if_the_test_chose_processor_time(tmp_path):
 def test_a_pair_runs_only_the_wanted_tests_in_their_order_and_keeps_modules_together(tmp_path):
     tests = "".join(f"def test_{number}(benchmark):\n    benchmark(clock.work)\n" for number in (1, 2, 10))
     (tmp_path / "test_more.py").write_text("import clock\n" + tests)
-    (tmp_path / "test_unwanted.py").write_text("raise ImportError")
     wanted = ["test_work.py::test_2", "test_more.py::test_1", "test_work.py::test_1"]
     results = run_pytest(tmp_path, tests, wanted=wanted, seconds=0.001, is_in_pair=True, is_short=True)
     assert [result["fullname"] for result in results] == [wanted[0], wanted[2], wanted[1]]
