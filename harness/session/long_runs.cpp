@@ -115,7 +115,8 @@ void replace_short_pairs(Subject& subject) {
     plain.task.pairing = best_pairing(plain.task);
   }
   subject.long_run_note = fmt::format(
-      "judged by the means of long runs: short batches showed {}, because a cost comes rarely, or only in a plain run",
+      "judged by the means of long runs; short batches showed {}, and missed a cost that comes rarely or only in a "
+      "plain run",
       percent_text(subject.judged.judgement.estimate));
   subject.measured = std::move(plain);
   subject.judged = {};
@@ -187,8 +188,8 @@ std::string method_note(const Subject& subject) {
                           : waits((*shares)[1])                      ? "the new version waits"
                           : waits((*shares)[0])                      ? "the old version waits"
                                                                      : "other threads do a part of the work";
-  return fmt::format("judged by real time instead of CPU time, because {}{}{}", why,
-                     subject.long_run_note.empty() ? "" : "; ", subject.long_run_note);
+  return fmt::format("judged by real time, because {}{}{}", why, subject.long_run_note.empty() ? "" : "; ",
+                     subject.long_run_note);
 }
 
 }  // namespace harness

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "harness/gate/policy.h"
 #include "harness/gate/settle.h"
@@ -41,7 +42,7 @@ double seconds_of_growth(const Subject& subject, std::size_t in_all) {
 
 void ProgressForecast::expect_confirmation(std::span<Subject* const> suspects, std::span<const std::size_t> most,
                                            Deadline end) {
-  for (std::size_t i = 0; i < suspects.size(); ++i) most_new_pairs_[suspects[i]] = most[i];
+  for (std::size_t i = 0; i < suspects.size(); ++i) new_pairs_[suspects[i]].most = most[i];
   end_ = end;
   estimated_at_.reset();
 }
@@ -83,12 +84,13 @@ double ProgressForecast::seconds_of_looks() {
   return time_left(all, true) + growth_s;
 }
 
-double ProgressForecast::seconds_of_confirmation() const {
+double ProgressForecast::seconds_of_confirmation() {
   std::vector<ToCome> all;
-  for (const auto& [suspect, most] : most_new_pairs_) {
+  for (auto& [suspect, known] : new_pairs_) {
     const PairedTask& fresh = suspect->fresh;
-    const std::size_t have = fresh.pairs.size(),
-                      in_all = have == 0 || is_clearly_confirmed(*suspect) ? fresh.wanted : most;
+    const std::size_t have = fresh.pairs.size();
+    if (std::exchange(known.judged, have) != have) known.are_clear = is_clearly_confirmed(*suspect);
+    const std::size_t in_all = known.are_clear ? fresh.wanted : known.most;
     if (fresh.failure.empty() && in_all > have) all.push_back(to_come(fresh, double(in_all - have)));
   }
   return time_left(all, true);
@@ -98,7 +100,7 @@ ProgressForecast::Estimate ProgressForecast::after_pair_of(const PairedTask& tas
   // One process reports the pairs of many benchmarks at once, and each estimate looks at all of them.
   constexpr double least_interval_s = 0.05;
   if (estimated_at_ && seconds_since(launcher_, *estimated_at_) < least_interval_s) return estimate_;
-  const double needed_s = most_new_pairs_.empty() ? seconds_of_looks() : seconds_of_confirmation();
+  const double needed_s = new_pairs_.empty() ? seconds_of_looks() : seconds_of_confirmation();
   const double launch_s =
       task.pair_s * double(task.together * task.cores);  // A launch that has begun comes to its end.
   estimate_.left_s = std::min(needed_s, std::max(seconds_until(launcher_, end_), launch_s));

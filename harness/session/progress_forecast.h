@@ -36,9 +36,13 @@ class ProgressForecast {
     std::size_t from = 0, of_looks = 0;
     bool seems_changed = false;
   };
+  struct NewPairs {
+    std::size_t most = 0, judged = 0;
+    bool are_clear = true;  // the `judged` first ones all agree
+  };
   const ExpectedPairs& expected_pairs(const Subject& subject);
   double seconds_of_looks();
-  double seconds_of_confirmation() const;
+  double seconds_of_confirmation();
 
   const std::span<const Subject> subjects_;
   const Launcher& launcher_;
@@ -46,7 +50,7 @@ class ProgressForecast {
   const TimeBudget& budget_;
   const Deadline start_ = launcher_.now();
   std::map<const Subject*, ExpectedPairs> expected_;
-  std::map<const Subject*, std::size_t> most_new_pairs_;
+  std::map<const Subject*, NewPairs> new_pairs_;
   Deadline end_ = {};
   std::optional<Deadline> estimated_at_;
   Estimate estimate_;

@@ -46,7 +46,9 @@ std::vector<Finding> findings_of(const PairedTask& task) {
   }
   if (const std::optional<Finding> changing = never_steady(task)) findings.push_back(*changing);
   const bool is_program = task.task.base_arm != nullptr && is_whole_program(task.task.base_arm->suite.kind);
-  if (const double ratio = unequal_batches(task); task.task.iterations == 0 && !is_program && ratio > 2)
+  // Plain runs are long enough for warm caches, and a version that waits measures less on purpose.
+  const bool should_be_equal = task.task.iterations == 0 && !is_program && !task.task.is_plain && !task.task.cpu_shares;
+  if (const double ratio = unequal_batches(task); should_be_equal && ratio > 2)
     findings.push_back(notices::unequal_iterations(name, ratio));
   if (is_program && task.task.head_arm != nullptr && task.task.head_arm->suite.prepare.empty()) {
     if (const std::string file = left_in_own_folders(task.task.head_arm->suite); !file.empty())
