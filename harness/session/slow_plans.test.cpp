@@ -67,7 +67,7 @@ TEST_F(SlowPlans, LeaveTheTimeForASlowFirstLookToIt) {
   for (int i = 0; i < 55; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1.2);
   const Deadline start = launcher_.now();  // the first look takes 456 s, and new pairs of all would take 990 s
   const Compared found = compared();
-  EXPECT_THAT(told_.line("plan"), HasSubstr(", at most 15 m 00 s, or 21 m "));
+  EXPECT_THAT(told_.line("plan"), HasSubstr(", at most 15 m 00 s, or 19 m "));
   EXPECT_LE(seconds_since(launcher_, start), 900);
   const auto slower = std::count_if(found.verdicts.begin(), found.verdicts.end(),
                                     [](const Verdict& v) { return v.verdict == VerdictKind::slower; });
