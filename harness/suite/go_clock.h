@@ -18,8 +18,9 @@ std::string go_additions();
 // What times benchmarks in a file of "testing", by the new clock; "" where nothing does.
 std::string with_own_time(const std::string& source);
 
-// Changes benchmark.go so that benchmarks run in the order of -test.bench, less time goes into finding b.N, and a slow
-// first call isn't taken for the result. Leaves out each change whose place isn't written as expected.
+// Changes benchmark.go so that benchmarks run in the order of -test.bench, less time goes into finding b.N, a slow
+// first call isn't taken for the result, and the clock sums up each benchmark. Leaves out each change whose place isn't
+// written as expected.
 std::string with_own_schedule(std::string source);
 
 }  // namespace harness

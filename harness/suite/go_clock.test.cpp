@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
@@ -11,6 +12,7 @@
 #include "harness/suite/machine.h"
 #include "harness/suite/process.h"
 #include "harness/suite/temporary.h"
+#include "harness/whole_file.h"
 
 namespace harness {
 namespace {
@@ -92,6 +94,8 @@ TEST(GoClock, CountsASleepOnASharedCoreAndFollowsThePattern) {
     EXPECT_GT(std::stod(found[1]), 37e6);
     EXPECT_LT(outcome.output.find("BenchmarkSleep"), outcome.output.find("BenchmarkEmpty"));
   }
+  EXPECT_EQ(std::ranges::count(whole_file(folder.path + "/summary.measured").value_or(""), '\n'), 3 * 2)
+      << "a line for each process and benchmark";
   command.arguments = {"./bench", "-test.bench=Lazy", "-test.benchtime=2ms"};
   const std::string lazy = run(command, limits).output;
   EXPECT_TRUE(std::regex_search(lazy, std::regex(R"(Lazy\s+\d\d)"))) << "the first call isn't the result: " << lazy;

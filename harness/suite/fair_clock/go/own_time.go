@@ -10,6 +10,7 @@
 package testing
 
 import (
+	"fmt"
 	"syscall"
 	"time"
 	"unsafe"
@@ -186,6 +187,25 @@ func (o *ownTime) tell() {
 	transfer(syscall.SYS_WRITE, file, line)
 	syscall.Syscall(syscall.SYS_CLOSE, file, 0, 0)
 	o.toldAt = o.ran + o.idle
+}
+
+// The summary's numbers when the last benchmark ended.
+var ownBefore struct{ ran, idle, beside int64 }
+
+// ownBenchmarkEnded adds a line for one benchmark. In the summary of a process with many, one that uses threads would go unnoticed.
+func ownBenchmarkEnded() {
+	if !own.isLoaded {
+		return
+	}
+	summary, _ := syscall.Getenv("SWARMPERF_CLOCK_SUMMARY")
+	file, failed := syscall.Open(summary+".measured", syscall.O_WRONLY|syscall.O_APPEND|syscall.O_CREAT|syscall.O_CLOEXEC, 0600)
+	if failed != nil {
+		return
+	}
+	beside := own.beside - ownBefore.beside
+	syscall.Write(file, []byte(fmt.Sprintln(own.ran-ownBefore.ran-beside, own.idle-ownBefore.idle, beside)))
+	syscall.Close(file)
+	ownBefore.ran, ownBefore.idle, ownBefore.beside = own.ran, own.idle, own.beside
 }
 
 var began = time.Now()
