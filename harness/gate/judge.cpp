@@ -131,7 +131,11 @@ Judgement judge(std::span<const double> differences, double tolerance, bool fina
   } else if (final || look == &looks.back()) {
     j.call = Call::unsure;
     const std::size_t needed = pairs_to_decide({j.lo, j.estimate, j.hi, j.error, j.spread}, seen.pairs, tolerance);
-    j.note = needed > 0 ? fmt::format("about {} pairs would settle it", needed) : close_note(j, measure);
+    // Pairs are only judged at a look, and those since the last one may not have counted.
+    const auto next = std::ranges::find_if(
+        looks, [&](const Look& later) { return later.pairs >= needed && later.pairs > differences.size(); });
+    j.note = needed > 0 && next != looks.end() ? fmt::format("about {} pairs would settle it", next->pairs)
+                                               : close_note(j, measure);
   }
   return j;
 }

@@ -378,5 +378,20 @@ TEST(Verdicts, SkipWhatFailsInBothVersionsOnlyIfSomethingElseWasMeasured) {
   EXPECT_TRUE(alone[0].verdict == harness::VerdictKind::failed);
 }
 
+TEST(Judge, AsksForMorePairsThanThereAre) {
+  std::mt19937 random(1);
+  std::normal_distribution<double> noise(0.01, 0.02);
+  int asked = 0;
+  for (std::size_t i = 0; i < 400; ++i) {
+    std::vector<double> differences(8 + i % 10);
+    for (double& d : differences) d = noise(random);
+    const std::string note = judge(differences, five, true).note;
+    if (!note.starts_with("about ")) continue;
+    ++asked;
+    EXPECT_GT(std::stoul(note.substr(6)), differences.size()) << note;
+  }
+  EXPECT_GT(asked, 0);
+}
+
 }  // namespace
 }  // namespace gate

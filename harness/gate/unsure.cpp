@@ -161,11 +161,14 @@ std::string text_for_all(Remedy remedy, std::span<const Verdict* const> same) {
 }
 
 // A short time limit or a busy machine leaves dozens of benchmarks open for one reason: they are told in one line.
-std::string told_together(std::span<const Verdict* const> same, Remedy remedy) {
+std::string told_together(std::span<const Verdict* const> same, Remedy remedy, std::size_t all_unsure) {
   std::string named;
   for (const Verdict* v : same.first(most_alone)) named += (named.empty() ? "" : ", ") + v->series.benchmark;
-  return fmt::format("{} benchmarks are unsure; {}: {} and {} more", same.size(), text_for_all(remedy, same), named,
-                     same.size() - most_alone);
+  const std::string how_many =
+      same.size() == all_unsure
+          ? fmt::format("{} benchmarks are unsure", all_unsure)
+          : fmt::format("{} benchmarks are unsure, {} of them for one reason", all_unsure, same.size());
+  return fmt::format("{}; {}: {} and {} more", how_many, text_for_all(remedy, same), named, same.size() - most_alone);
 }
 
 }  // namespace
@@ -193,8 +196,10 @@ std::vector<harness::Finding> withheld_by(std::span<const Verdict> verdicts, boo
         v.hi && *v.hi > 0 ? "it may be " + share_text(*v.hi, v) + " slower" : std::string("it is unsure");
     tell(v.series.benchmark, open + "; " + text_of(remedy, v), remedy);
   }
+  const auto all_unsure =
+      std::ranges::count_if(verdicts, [](const Verdict& v) { return v.verdict == harness::VerdictKind::unsure; });
   for (const auto& [remedy, same] : by_remedy) {
-    if (same.size() > most_alone) tell("", told_together(same, remedy), remedy);
+    if (same.size() > most_alone) tell("", told_together(same, remedy, std::size_t(all_unsure)), remedy);
   }
   return findings;
 }

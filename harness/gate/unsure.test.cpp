@@ -65,8 +65,8 @@ TEST(Unsure, ManyThatWantTheSameAreToldAsOne) {
   ASSERT_EQ(findings.size(), 2u);
   EXPECT_THAT(findings[0].text, HasSubstr("its results vary by")) << "it wants something else";
   EXPECT_EQ(findings[1].text,
-            "the gate can neither pass nor fail: 24 benchmarks are unsure; more time would settle them: b0, b1, b2 and "
-            "21 more");
+            "the gate can neither pass nor fail: 25 benchmarks are unsure, 24 of them for one reason; more time would "
+            "settle them: b0, b1, b2 and 21 more");
 }
 
 TEST(Unsure, ManyThatVaryTooMuchAreToldAsOne) {

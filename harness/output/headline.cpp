@@ -166,11 +166,10 @@ Answer answer_of(Result result, std::span<const Verdict> verdicts, std::span<con
       return {failed, all == 0 ? "the two versions cannot be compared"
                                : fmt::format("{} of {} benchmarks cannot be compared",
                                              count(verdicts, Shown::missing, Shown::incomparable), all)};
-    case Result::unsure: {
-      const std::size_t open = names_of(verdicts, [](const Verdict& v) { return v.withholds; }).size();
-      if (open == 0) return {none, "the comparison with the last release is unsure"};
-      return {none, (open_change.empty() ? "" : open_change + ", ") + some_are(open, all) + " unsure"};
-    }
+    case Result::unsure:
+      if (std::ranges::none_of(verdicts, &Verdict::withholds))
+        return {none, "the comparison with the last release is unsure"};
+      return {none, (open_change.empty() ? "" : open_change + ", ") + some(Shown::unsure) + " unsure"};
     case Result::unchecked:
       return {none, "the self-check of this session failed"};
     case Result::unmeasured:

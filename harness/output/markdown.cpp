@@ -9,6 +9,7 @@
 #include "harness/output/effect.h"
 #include "harness/output/quantity.h"
 #include "harness/output/rate.h"
+#include "harness/output/same_cause.h"
 #include "harness/output/text.h"
 #include "harness/output/utf8.h"
 
@@ -83,8 +84,9 @@ std::string row(const Verdict& v) {
                      markdown_text(v.note, note_characters));
 }
 
-std::string obstacle_line(const Verdict& v) {
-  return fmt::format("- {}: {}{}\n", name_of(v), shown_as(v).text(),
+std::string obstacle_line(const VerdictGroup& group) {
+  const Verdict& v = *group.first;
+  return fmt::format("- {}{}: {}{}\n", name_of(v), others_text(group), shown_as(v).text(),
                      v.note.empty() ? "" : ". " + markdown_text(v.note, note_characters));
 }
 
@@ -188,7 +190,7 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
     add_lines(text, changed, limit - limit / 2, "changed rows", [&](const Verdict& v) { return shown.row(v); });
     text += "\n";
   }
-  add_lines(text, obstacles, limit - limit / 3, "benchmarks", obstacle_line);
+  add_lines(text, grouped_by_cause(obstacles), limit - limit / 3, "benchmarks", obstacle_line);
   add_lines(text, urgent, limit - limit / 4, "findings", line);
   text += next + fmt::format("\n{}\n\n<details><summary>{}, method and machine</summary>\n\n", report_marker,
                              page.verdicts.size() == 1 ? "The result in full"

@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <numeric>
 
+#include "harness/output/log_output.h"
 #include "harness/output/text.h"
 
 namespace harness {
@@ -155,11 +156,12 @@ class TableLayout {
 }  // namespace
 
 std::size_t screen_width() {
-  constexpr std::size_t usual = 80, least = 60;
-  winsize size = {};
-  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) return std::max<std::size_t>(size.ws_col, least);
+  constexpr std::size_t usual = 80, least = 60, in_log = 160;
   const char* const columns = std::getenv("COLUMNS");
   const long given = columns == nullptr ? 0 : std::strtol(columns, nullptr, 10);
+  if (given <= 0 && is_output_a_log()) return in_log;
+  winsize size = {};
+  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) return std::max<std::size_t>(size.ws_col, least);
   return given > 0 ? std::max(std::size_t(given), least) : usual;
 }
 

@@ -7,7 +7,6 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <tuple>
 #include <utility>
 
 #include "harness/gate/decide.h"
@@ -16,9 +15,11 @@
 #include "harness/output/effect.h"
 #include "harness/output/headline.h"
 #include "harness/output/json.h"
+#include "harness/output/log_output.h"
 #include "harness/output/number_of.h"
 #include "harness/output/quantity.h"
 #include "harness/output/rate.h"
+#include "harness/output/same_cause.h"
 #include "harness/output/text.h"
 #include "harness/output/visible.h"
 #include "harness/screens/next_steps.h"
@@ -74,11 +75,8 @@ std::string tolerance_text(const std::vector<Verdict>& verdicts) {
   return found.size() == 1 ? least : fmt::format("{} to {:.3g} %", least, 100 * *found.rbegin());
 }
 
-std::string exits_text(const std::vector<Exit>& exits) {
-  std::string text;
-  for (const Exit exit : exits) text += (text.empty() ? "" : ", ") + std::to_string(int(exit));
-  return text;
-}
+// A process has one exit code, that of its worst result.
+std::string exit_text(const std::vector<Exit>& exits) { return std::to_string(int(exits.front())); }
 
 Direction direction(const Verdict& v) {
   const Shown word = shown_as(v);
@@ -123,9 +121,9 @@ std::string numbers_text(const Compared& screen) {
   std::string text = gate::counts(screen.verdicts) + tolerance_text(screen.verdicts);
   // What was not measured here has no session.
   if (screen.session.id != 0) text += fmt::format("; session #{}", screen.session.id);
-  if (screen.session.kind == SessionKind::gate) return text + "; exit " + exits_text(screen.exits) + "\n";
+  if (screen.session.kind == SessionKind::gate) return text + "; exit " + exit_text(screen.exits) + "\n";
   if (screen.session.id != 0 && exits_of(screen).front() != screen.exits.front())
-    text += "; a gate would exit with " + exits_text(screen.exits);
+    text += "; a gate would exit with " + exit_text(screen.exits);
   return text + "\n";
 }
 
@@ -171,38 +169,6 @@ std::vector<Finding> other_findings(const Compared& screen) {
   return told_once(findings);
 }
 
-// Of benchmarks that weren't measured, all for one reason, only the first has a row, with the number of the others.
-class SharedReasons {
- public:
-  explicit SharedReasons(const std::vector<Verdict>& verdicts) {
-    for (const Verdict& v : verdicts) {
-      if (has_only_a_reason(v)) ++times_[key_of(v)];
-    }
-  }
-
-  // What the row says instead of the name alone; nothing if it has none.
-  std::optional<std::string> name_in_row(const Verdict& v) {
-    constexpr std::size_t most_alone = 3;
-    const auto found = times_.find(key_of(v));
-    if (!has_only_a_reason(v) || found->second <= most_alone) return v.series.benchmark;
-    if (!told_.insert(found->first).second) return std::nullopt;
-    return fmt::format("{} and {} more", v.series.benchmark, found->second - 1);
-  }
-
- private:
-  using Key = std::tuple<Shown, std::string, std::string>;
-  static Key key_of(const Verdict& v) { return {shown_as(v), v.series.lane, v.note}; }
-  // What is missing has to be named.
-  static bool has_only_a_reason(const Verdict& v) {
-    const Shown word = shown_as(v);
-    const bool is_named = word == Shown::missing || word == Shown::incomparable;
-    return !is_named && !v.base_median && !v.head_median && v.pairs == 0;
-  }
-
-  std::map<Key, std::size_t> times_;
-  std::set<Key> told_;
-};
-
 // Dozens of measured benchmarks that show no change, or nothing yet, would bury the others, so they share a line. Those
 // with a note keep their rows.
 class QuietRows {
@@ -211,7 +177,7 @@ class QuietRows {
     for (const Verdict& v : verdicts) {
       if (is_quiet(v)) ++times_[shown_as(v)];
     }
-    std::erase_if(times_, [](const auto& one) { return one.second <= most_rows; });
+    std::erase_if(times_, [](const auto& one) { return one.second <= most_rows(one.first); });
   }
 
   bool have(const Verdict& v) const {
@@ -230,7 +196,8 @@ class QuietRows {
   }
 
  private:
-  static constexpr std::size_t most_rows = 20;  // of one verdict
+  // People read a log to find what went wrong.
+  static std::size_t most_rows(Shown word) { return word == Shown::same && is_output_a_log() ? 5 : 20; }
 
   static bool is_quiet(const Verdict& v) {
     if (!v.base_median || runs_unchanged_code(v)) return false;
@@ -285,18 +252,16 @@ std::string as_text(const Compared& screen) {
   const std::vector<Verdict> verdicts = worst_first(screen.verdicts);
   out += unchanged_text(verdicts);
   std::vector<std::vector<std::string>> rows;
-  SharedReasons reasons(verdicts);
   const QuietRows quiet(verdicts);
-  for (const Verdict& v : verdicts) {
+  for (const VerdictGroup& group : grouped_by_cause(verdicts)) {
+    const Verdict& v = *group.first;
     if (runs_unchanged_code(v) || quiet.have(v)) continue;
-    const std::optional<std::string> name = reasons.name_in_row(v);
-    if (!name) continue;
     const auto value = [&](const std::optional<double>& x) {
       return x ? with_unit(*x, shown_unit(v.series)) : std::string("-");
     };
     const std::string impl = v.series.impl == own_impl ? "" : " (" + v.series.impl + ")";
-    rows.push_back({coloured(verdict_word(shown_as(v)), direction(v)), *name + impl, v.series.lane,
-                    value(v.base_median), value(v.head_median),
+    rows.push_back({coloured(verdict_word(shown_as(v)), direction(v)), v.series.benchmark + impl + others_text(group),
+                    v.series.lane, value(v.base_median), value(v.head_median),
                     v.change ? coloured(change_text(*v.change, v), direction(v)) : "-", interval_text(v), pairs_text(v),
                     v.note});
   }
@@ -378,8 +343,8 @@ GatePage as_page(const Compared& screen) {
     page.next_title = !accepts               ? page.next.back().first
                       : page.next.size() > 2 ? "Find the commit, or accept the slowdown"
                                              : "Accept the slowdown";
-  page.summary = fmt::format("{}{}; exit {}", gate::counts(page.verdicts), tolerance_text(page.verdicts),
-                             exits_text(screen.exits));
+  page.summary =
+      fmt::format("{}{}; exit {}", gate::counts(page.verdicts), tolerance_text(page.verdicts), exit_text(screen.exits));
   page.base = build_text(screen.base);
   page.head = build_text(screen.head);
   page.environment = {{"machine", screen.session.machine.machine_class},

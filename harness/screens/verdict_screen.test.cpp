@@ -5,7 +5,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cstdlib>
+
 #include "harness/notices.h"
+#include "harness/output/headline.h"
+#include "harness/output/log_output.h"
 #include "harness/screens/versions_screen.h"
 
 namespace screens {
@@ -44,7 +48,7 @@ TEST(VerdictScreen, HasOneRowForOneReason) {
 }
 
 TEST(VerdictScreen, HasOneLineForDozensThatSayNothing) {
-  for (const int count : {20, 40}) {
+  for (const int count : {5, 40}) {
     Compared compared = passed_gate();
     compared.session.id = 1;
     const auto add = [&](const std::string& name, VerdictKind verdict, double lo, double hi) -> Verdict& {
@@ -66,9 +70,9 @@ TEST(VerdictScreen, HasOneLineForDozensThatSayNothing) {
     add("suspicious", VerdictKind::unsure, 0.1, 0.2);
     const std::string text = as_text(compared);
     for (const char* name : {"steep", "remarkable", "suspicious"}) EXPECT_THAT(text, HasSubstr(name));
-    const bool has_rows = count == 20;
-    EXPECT_EQ(text.find("equal7") != std::string::npos, has_rows) << text;
-    EXPECT_EQ(text.find("open7") != std::string::npos, has_rows) << text;
+    const bool has_rows = count == 5;
+    EXPECT_EQ(text.find("equal4") != std::string::npos, has_rows) << text;
+    EXPECT_EQ(text.find("open4") != std::string::npos, has_rows) << text;
     EXPECT_EQ(text.find("same  40 benchmarks, within") == std::string::npos, has_rows) << text;
     EXPECT_EQ(text.find("unsure  40 benchmarks, which need more time") == std::string::npos, has_rows) << text;
   }
@@ -108,6 +112,50 @@ TEST(VerdictScreen, TellsOnceWhatHoldsForManyBenchmarks) {
   const std::string versions = versions_as_text(std::vector{compared, compared}, {"one", "other"});
   EXPECT_THAT(versions, HasSubstr("one: W121  b0 (and 8 more like it)"));
   EXPECT_THAT(versions, Not(HasSubstr("W121  b1")));
+}
+
+TEST(VerdictScreen, HasOneEntryForFailuresThatDifferOnlyInNamesAndNumbers) {
+  Compared compared = passed_gate();
+  compared.exits = {Exit::benchmark, Exit::incomparable};
+  for (int i = 0; i < 43; ++i) {
+    Verdict& v = compared.verdicts.emplace_back();
+    v.series.benchmark = fmt::format("test_parse[case{:02}]", i);
+    v.verdict = VerdictKind::failed;
+    v.note = fmt::format("head: it ended with exit code {}: no file case{:02}.txt at 0x7f{}", i < 42 ? 1 : 2, i, i);
+  }
+  for (const std::string& text : {as_text(compared), markdown(as_page(compared), 60000)}) {
+    const std::string shown = text.substr(0, text.find("All 43 results"));
+    EXPECT_THAT(shown, HasSubstr(" and 41 more"));
+    EXPECT_THAT(shown, Not(HasSubstr("case01")));
+    EXPECT_THAT(shown, HasSubstr("exit code 2"));
+    EXPECT_THAT(text, HasSubstr("; exit 5\n"));
+  }
+}
+
+TEST(VerdictScreen, FoldsSameRowsAndKeepsTheOthersWholeInALog) {
+  if (!is_output_a_log() || std::getenv("COLUMNS") != nullptr) GTEST_SKIP() << "the output has a width";
+  Compared compared = passed_gate();
+  const std::string long_name(70, 'x');
+  for (int i = 0; i < 7; ++i) {
+    Verdict& v = compared.verdicts.emplace_back();
+    v.series.benchmark = long_name + std::to_string(i);
+    v.series.kind = MetricKind::time;
+    v.verdict = i == 0 ? VerdictKind::slower : VerdictKind::same;
+    v.base_median = v.head_median = 1e-6;
+    v.change = 0;
+  }
+  EXPECT_THAT(as_text(compared), HasSubstr(long_name + "0  native    1.000 "));
+  EXPECT_THAT(as_text(compared), HasSubstr("same  6 benchmarks, within their tolerance"));
+}
+
+TEST(VerdictScreen, CountsUnsureBenchmarksInOneWay) {
+  std::vector<Verdict> verdicts(28);
+  for (std::size_t i = 0; i < verdicts.size(); ++i) {
+    verdicts[i].series.benchmark = std::to_string(i);
+    verdicts[i].verdict = VerdictKind::unsure;
+    verdicts[i].withholds = i > 0;
+  }
+  EXPECT_EQ(reason(Result::unsure, verdicts, {}), "all 28 benchmarks are unsure");
 }
 
 }  // namespace

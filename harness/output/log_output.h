@@ -1,0 +1,18 @@
+// Tells a log from a terminal.
+#pragma once
+
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <cstdlib>
+
+namespace harness {
+
+// Whether stdout goes to a pipe, a file, or the pseudo-terminal of a CI job, which has a default size or none.
+inline bool is_output_a_log() {
+  winsize size = {};
+  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0) return true;
+  return std::getenv("CI") != nullptr && (size.ws_col == 0 || size.ws_col == 80);
+}
+
+}  // namespace harness
