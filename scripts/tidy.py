@@ -45,7 +45,8 @@ MAY_INCLUDE = {
     "harness/suite": VOCABULARY,
     "harness/config": [*VOCABULARY, "harness/suite/suite.h"],  # what a suite is
     "harness/code": VOCABULARY,
-    "harness/refs": [*VOCABULARY, "harness/code", "harness/config/config.h", "harness/output/command_line.h", "harness/suite/file_lock.h", "harness/suite/go_clock.h",
+    "harness/refs": [*VOCABULARY, "harness/code", "harness/config/config.h", "harness/output/build_display.h", "harness/output/command_line.h",
+                     "harness/suite/file_lock.h", "harness/suite/go_clock.h",
                      "harness/suite/last_words.h", "harness/suite/machine.h", "harness/suite/machine_queue.h", "harness/suite/process.h",
                      "harness/suite/opened_files.h", "harness/suite/started_program.h",
                      "harness/suite/temporary.h"],  # how to build, start, wait, and where
@@ -80,7 +81,7 @@ MAY_INCLUDE = {
                      "harness/session/regression_turns.h", "harness/session/runner.h", "harness/stats", "harness/store", "harness/suite/temporary.h",
                      "harness/trend"],
     "harness/screens/live": [*VOCABULARY, "harness/store/liveness.h", "harness/suite/interrupt.h"],
-    "harness/setup": [*VOCABULARY, "harness/output/written_file.h", "harness/refs", "harness/suite"],
+    "harness/setup": [*VOCABULARY, "harness/output/build_display.h", "harness/output/written_file.h", "harness/refs", "harness/suite"],
     # A command parses, asks the engine and prints: what measures lies behind engine.h.
     "harness/cli": [*VOCABULARY, "harness/engine.h", "harness/budget", "harness/code", "harness/config", "harness/formats", "harness/gate/decide.h",
                     "harness/launches", "harness/output", "harness/page", "harness/profile", "harness/referee", "harness/refs", "harness/runs", "harness/screens",

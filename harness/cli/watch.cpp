@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <tuple>
 
@@ -15,6 +16,7 @@
 #include "harness/config/policy.h"
 #include "harness/output/json.h"
 #include "harness/output/number_of.h"
+#include "harness/output/progress.h"
 #include "harness/output/quantity.h"
 #include "harness/output/rate.h"
 #include "harness/output/text.h"
@@ -277,6 +279,10 @@ class NewestPage {
         state_ = state;
       }
       facts_["live"] = progress_of(seen, has_agents);
+      if (nlohmann::json& share = facts_["live"]["share"]; share.is_number()) {
+        const std::optional<double> shown = shares_[seen.session.id].next(share.get<double>());
+        share = shown ? nlohmann::json(*shown) : nlohmann::json();
+      }
       return {"text/html", page::as_html(facts_)};
     } catch (const Error& error) {
       if (error.is_interrupt()) throw;
@@ -300,6 +306,7 @@ class NewestPage {
   }
 
   const WatchOptions& options_;
+  std::map<std::int64_t, RisingShare> shares_;  // by session
   nlohmann::json facts_;
   std::tuple<std::filesystem::file_time_type, std::uintmax_t, bool> state_;  // that the facts were made from
 };

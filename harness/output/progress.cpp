@@ -8,6 +8,7 @@
 #include <cmath>
 #include <cstdio>
 
+#include "harness/output/build_display.h"
 #include "harness/output/text.h"
 #include "harness/output/visible.h"
 
@@ -34,12 +35,28 @@ std::string progress_text(double share, double left_s, const std::string& now) {
   return fmt::format("{:3.0f} %  {}{}", 100 * std::clamp(share, 0.0, 1.0), left, now);
 }
 
+std::optional<double> RisingShare::next(double share) {
+  constexpr double nearly_full = 0.95;
+  share = std::clamp(share, 0.0, 1.0);
+  if (share > last_) shown_ += (1 - shown_) * (share - last_) / (1 - last_);
+  // Small falls are noise of the estimate, and following them would make the bar run ahead.
+  constexpr double least_fall = 0.1;
+  const bool has_fallen = share < last_ - least_fall;
+  has_run_out_ = has_run_out_ || (has_fallen && shown_ >= nearly_full);
+  if (has_fallen || share > last_) last_ = share;
+  return has_run_out_ ? std::nullopt : std::optional(shown_);
+}
+
 Progress::Progress(bool quiet)
     : quiet_(quiet), terminal_(isatty(STDERR_FILENO) == 1), last_(Clock::now() - redraw_interval) {
   if (!terminal_) last_ = Clock::now();
+  build_display() = [this](const std::string& line) { show_with_time(line); };
 }
 
-Progress::~Progress() { clear(); }
+Progress::~Progress() {
+  build_display() = {};
+  clear();
+}
 
 void Progress::say(const std::string& line) {
   if (!quiet_) remark(line);
@@ -47,21 +64,35 @@ void Progress::say(const std::string& line) {
 
 void Progress::remark(const std::string& line) {
   clear();
+  step_began_ = Clock::now();
   put(visible_lines(line) + "\n");
 }
 
 void Progress::show(double share, double left_s, const std::string& now) {
-  const int filled = int(std::lround(std::clamp(share, 0.0, 1.0) * bar_width));
+  if (!std::isfinite(left_s)) return show_with_time(now);
+  if (!is_due()) return;
+  const std::optional<double> shown = share_.next(share);
+  if (!shown) return draw(duration_text(left_s) + " left  " + now);
+  const int filled = int(std::lround(*shown * bar_width));
   const std::string bar =
       fmt::format("[{}{}] ", std::string(std::size_t(filled), '#'), std::string(std::size_t(bar_width - filled), '-'));
-  draw((terminal_ ? bar : "") + progress_text(share, left_s, now));
+  draw((terminal_ ? bar : "") + progress_text(*shown, left_s, now));
 }
 
 void Progress::show(const std::string& now) { draw(now); }
 
+void Progress::show_with_time(const std::string& now) {
+  const std::chrono::duration<double> taken = Clock::now() - step_began_;
+  draw(fmt::format("  {} so far  {}", duration_text(taken.count()), now));
+}
+
+bool Progress::is_due() const {
+  return !quiet_ &&
+         Clock::now() - last_ >= (terminal_ ? Clock::duration(redraw_interval) : Clock::duration(line_interval));
+}
+
 void Progress::draw(std::string line) {
-  if (quiet_ || Clock::now() - last_ < (terminal_ ? Clock::duration(redraw_interval) : Clock::duration(line_interval)))
-    return;
+  if (!is_due()) return;
   last_ = Clock::now();
   line = visible(line);
   if (!terminal_) {

@@ -15,5 +15,17 @@ TEST(Progress, ClaimsNothingBeforeAnythingIsKnown) {
   EXPECT_EQ(progress_text(1.2, 0, "parse"), "100 %  under 1 s left  parse");
 }
 
+TEST(Progress, TheShareNeverFalls) {
+  RisingShare share;
+  EXPECT_DOUBLE_EQ(*share.next(0.72), 0.72);
+  EXPECT_DOUBLE_EQ(*share.next(0.66), 0.72);
+  EXPECT_DOUBLE_EQ(*share.next(0.93), 0.93);
+  EXPECT_DOUBLE_EQ(*share.next(0.62), 0.93);
+  EXPECT_DOUBLE_EQ(*share.next(0.81), 0.965) << "it moves on before the estimate has caught up";
+  EXPECT_DOUBLE_EQ(*share.next(1), 1);
+  EXPECT_EQ(share.next(0.1), std::nullopt) << "bisect measures the next commit";
+  EXPECT_EQ(share.next(0.5), std::nullopt);
+}
+
 }  // namespace
 }  // namespace harness

@@ -10,6 +10,7 @@
 #include <mutex>
 #include <thread>
 
+#include "harness/output/build_display.h"
 #include "harness/refs/build_errors.h"
 #include "harness/suite/machine.h"
 #include "harness/suite/machine_queue.h"
@@ -113,10 +114,17 @@ ShellResult shell_for_build(const std::string& line, const std::string& folder,
     std::mutex mutex;
     std::condition_variable_any ended;
     std::unique_lock lock(mutex);
-    const std::chrono::duration<double> interval(every_s);
+    constexpr double display_every_s = 0.25;
+    const auto& display = build_display();
+    const std::chrono::duration<double> interval(display ? display_every_s : every_s);
     while (!ended.wait_for(lock, stop, interval, [&] { return stop.stop_requested(); })) {
       try {
-        if (const std::string last = last_line_of_log(log); !last.empty()) say("  " + last);
+        const std::string last = last_line_of_log(log);
+        if (display) {
+          display(last.empty() ? "building" : last);
+        } else if (!last.empty()) {
+          say("  " + last);
+        }
       } catch (const std::exception&) {
         return;  // the output is closed, which the caller's next message will show
       }

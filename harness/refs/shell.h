@@ -27,8 +27,8 @@ ShellResult shell(const std::string& line, const std::string& folder = "",
 ShellResult shell_for_build(const std::string& line, const std::string& folder,
                             const std::map<std::string, std::string>& added, double limit_s);
 
-// The same for a line that writes its output to the file `log`: `say` gets that file's last line every `every_s`
-// seconds, from another thread.
+// The same for a line that writes its output to the file `log`, whose last line goes to the progress display. If this
+// process has none, `say` gets it every `every_s` seconds, from another thread.
 ShellResult shell_for_build(const std::string& line, const std::string& folder,
                             const std::map<std::string, std::string>& added, double limit_s, const std::string& log,
                             const std::function<void(const std::string&)>& say, double every_s = 15);

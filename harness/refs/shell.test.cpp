@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "harness/output/build_display.h"
 #include "harness/suite/temporary.h"
 
 namespace harness {
@@ -30,6 +31,18 @@ TEST(Shell, TellsOnlyBuildsWithPnpmNotToAskBeforeItInstallsAgain) {
   const std::string line = "echo $GIT_TERMINAL_PROMPT $CI $CONTINUOUS_INTEGRATION $npm_config_frozen_lockfile";
   EXPECT_EQ(shell_for_build(line, "/", {}, 20).output, "0");
   EXPECT_EQ(shell_for_build(line + " # pnpm install", "/", {}, 20).output, "0 true false");
+}
+
+TEST(Shell, ShowsEvenASilentBuildInTheProgressDisplay) {
+  const TemporaryFolder folder;
+  std::string shown;
+  build_display() = [&](const std::string& line) {
+    shown = line;
+    std::ofstream(folder.path + "/seen").close();
+  };
+  shell_for_build("until [ -e seen ]; do sleep 0.01; done", folder.path, {}, 10, folder.path + "/log", {});
+  build_display() = {};
+  EXPECT_EQ(shown, "building");
 }
 
 }  // namespace
