@@ -20,7 +20,7 @@
 #include "harness/setup/own_tests.h"
 #include "harness/setup/project_files.h"
 #include "harness/setup/releases.h"
-#include "harness/setup/trial_build.h"
+#include "harness/setup/shared_build.h"
 #include "harness/setup/workflow.h"
 #include "harness/suite/started_program.h"
 #include "harness/whole_file.h"
@@ -126,13 +126,17 @@ void keep_name(FoundSuite& suite, const std::string& typed) {
 // The project as its folder and the options say it.
 Recipe recipe_of(const Options& options) {
   Progress progress(options.quiet);
-  const ShownBuilds shown([&](const std::string& line) { progress.show(line); });
-  const Search search = {.may_build = options.build.empty(),
-                         .cmake_arguments = options.cmake_arguments,
-                         .say = [&](const std::string& line) { progress.say(line); }};
+  Search search = {.may_build = options.build.empty(),
+                   .cmake_arguments = options.cmake_arguments,
+                   .say = [&](const std::string& line) { progress.say(line); }};
+  SharedBuild shared(search.say);
+  // Otherwise, bench.toml has other commands than those that init tries.
+  if (options.build.empty() && !options.only_ci)
+    search.build_shared = [&](const auto& commands, const auto& products) { return shared.run(commands, products); };
   Recipe recipe = options.suite.empty() ? recipe_here(search) : recipe_with(options.suite, options.build, search);
   if (!options.suite.empty() && recipe.suites.size() == 1) keep_name(recipe.suites[0], options.suite);
   if (!options.build.empty()) recipe.commands = options.build;
+  if (recipe.problem().empty()) shared.keep_for(recipe.commands);
   recipe.artefacts = options.artefacts;
   if (!options.only_ci && recipe.problem().empty()) recipe.tests = own_tests(options.cmake_arguments, search.say);
   return recipe;

@@ -6,12 +6,14 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
 #include <functional>
 #include <utility>
 #include <vector>
 
+#include "harness/refs/builder.h"
 #include "harness/refs/manifest.h"
 #include "harness/suite/opened_files.h"
 
@@ -37,6 +39,19 @@ void remove_build(const Repository& repository, const std::string& key) {
 }
 
 }  // namespace
+
+std::string cache_folder() {
+  const auto from = [](const char* name) { return std::string(std::getenv(name) ? std::getenv(name) : ""); };
+  if (!from("SWARMPERF_CACHE").empty()) return fs::absolute(from("SWARMPERF_CACHE")).string();
+  if (!from("XDG_CACHE_HOME").empty()) return from("XDG_CACHE_HOME") + "/swarmperf";
+  if (!from("HOME").empty()) return from("HOME") + "/.cache/swarmperf";
+  throw Error(Exit::usage, "no folder for builds: HOME is not set; set SWARMPERF_CACHE to a folder");
+}
+
+Repository repository_here(const std::string& store) {
+  const std::string project = find_project(".");
+  return {project.empty() ? "." : project, cache_folder(), store};
+}
 
 bool claim_build(const std::string& folder) {
   const int file = open(manifest_file(folder).c_str(), O_RDONLY | O_CLOEXEC);

@@ -8,8 +8,10 @@
 #include <filesystem>
 #include <fstream>
 #include <map>
+#include <memory>
 #include <nlohmann/json.hpp>
 #include <set>
+#include <utility>
 
 #include "harness/error.h"
 #include "harness/hash_text.h"
@@ -21,11 +23,13 @@
 #include "harness/refs/committed_programs.h"
 #include "harness/refs/earlier_objects.h"
 #include "harness/refs/file_kinds.h"
+#include "harness/refs/first_build.h"
 #include "harness/refs/go_code.h"
 #include "harness/refs/layouts.h"
 #include "harness/refs/libtool.h"
 #include "harness/refs/link_watch.h"
 #include "harness/refs/linked_code.h"
+#include "harness/refs/moved_outputs.h"
 #include "harness/refs/npm_install.h"
 #include "harness/refs/shell.h"
 #include "harness/refs/stale_outputs.h"
@@ -71,6 +75,14 @@ struct BuildProblem {
 Place place_in(const std::string& root, const Repository& repository) {
   return {root, repository.inside().empty() ? fs::path(root) : fs::path(root) / repository.inside()};
 }
+
+std::string settings_text(const std::map<std::string, std::string>& variables, const Repository& repository) {
+  std::string text;
+  for (const auto& [name, value] : variables) text += name + "=" + value + "\n";
+  return text + repository.conversions();
+}
+
+std::string rules_file(const fs::path& source) { return source.string() + ".rules"; }
 
 // One ref that is being built.
 struct Job {
@@ -278,21 +290,41 @@ struct Job {
     return missing_artefact();
   }
 
-  void build() {
-    const std::set<std::string> tracked = repository.files_of(checkout);
-    const std::string note = source.root.string() + ".rules";
+  // Nothing of the last build survives if this hash differs from that build's.
+  std::string hash_of_rules(const std::set<std::string>& tracked, const std::vector<fs::path>& committed) const {
     std::string commands;
     for (const std::string& command : config.build.commands) commands += command + '\n';
+    return hash_text((links ? watched_links : "") + commands + rules_of_make({}, committed, source.root) +
+                     targets_of_links(tracked));
+  }
+
+  // A version with a folder of its own starts with the crates that were compiled in the common one. Returns whether
+  // it got any.
+  bool take_compiled_crates(const std::string& rules) const {
+    const fs::path common = repository.source_folder(hash_text(settings_text(variables, repository)));
+    if (common == source.root || whole_file(rules_file(common)) != rules) return false;
+    return copy_cargo_folders(common, read_manifest(common).value_or(Manifest()), source.root);
+  }
+
+  void build() {
+    const std::set<std::string> tracked = repository.files_of(checkout);
+    const std::string note = rules_file(source.root);
+    const std::vector<std::string>& commands = config.build.commands;
+    bool is_new = !fs::exists(source.root);
     // If files of an earlier ref are in the way, the build starts again from nothing.
-    for (bool afresh = !fs::exists(source.root);; afresh = true) {
+    for (bool afresh = is_new;; afresh = true) {
       if (!afresh) remove_earlier();
       repository.check_out(checkout, variant, afresh);
       std::vector<fs::path> committed;
       if (!commands.empty()) committed = committed_programs(tracked, wanted(), source);
-      const std::string rules = hash_text((links ? watched_links : "") + commands +
-                                          rules_of_make({}, committed, source.root) + targets_of_links(tracked));
+      const std::string rules = hash_of_rules(tracked, committed);
       if (!afresh && whole_file(note) != rules) continue;
       if (!afresh) remove_stale_outputs();
+      if (std::exchange(is_new, false) && take_compiled_crates(rules)) {
+        remove_earlier();
+        afresh = false;
+        repository.check_out(checkout, variant, afresh);
+      }
       go_macro = macro_for_go();
       std::ofstream(note) << rules;
       const auto [problem, unbuilt] = make(outdate(committed));
@@ -419,7 +451,65 @@ void build_and_keep(Job& job, Layout layout, const std::string& folder,
   prune_builds(job.repository);
 }
 
+class WorkTreeBuild final : public FirstBuild {
+ public:
+  WorkTreeBuild(Repository repository, const std::function<void(const std::string&)>& say)
+      : repository_(std::move(repository)),
+        lock_(repository_.lock_file(), "is building commits of this project", say) {}
+
+  bool begin() {
+    if (fs::exists(rules_file(source_.root)) || needs_separate_folders(repository_)) return false;
+    checkout_ = repository_.resolve("");
+    repository_.check_out(checkout_, variant_, true);
+    return true;
+  }
+
+  bool run(const std::vector<std::string>& commands) override {
+    const Job job = job_for(commands);
+    const bool has_built = job.run_commands().text.empty();
+    has_failed_ = has_failed_ || !has_built;
+    if (!has_built) return false;
+    ran_.insert(ran_.end(), commands.begin(), commands.end());
+    manifest_ = scan_checkout(source_.root, job.tracked_files(), manifest_);
+    return copy_products(source_.root, manifest_, repository_.root());
+  }
+
+  void keep_for(const std::vector<std::string>& commands) override {
+    const Job job = job_for(commands);
+    for (const std::string& command : ran_) NpmInstall(command, source_.folder, commands).note();
+    const auto scan = [&] { return manifest_ = scan_checkout(source_.root, job.tracked_files(), manifest_); };
+    if (has_failed_ || ran_ != commands) remove_configured_outputs(source_.root, scan());
+    write_manifest(scan(), source_.root);
+    std::ofstream(rules_file(source_.root)) << job.hash_of_rules(repository_.files_of(checkout_), {});
+  }
+
+ private:
+  Job job_for(const std::vector<std::string>& commands) {
+    config_.build.commands = commands;
+    Job job{repository_, checkout_, config_, variables_, variant_, source_, [](const std::string&) {}};
+    if (watches_links(Layout::shuffled, config_.build)) job.links.emplace(source_.root, commands);
+    return job;
+  }
+
+  Repository repository_;
+  const FileLock lock_;
+  const std::map<std::string, std::string> variables_ = build_variables(Layout::shuffled);
+  const std::string variant_ = hash_text(settings_text(variables_, repository_));
+  const Place source_ = place_in(repository_.source_folder(variant_), repository_);
+  Checkout checkout_;
+  Config config_;
+  Manifest manifest_;
+  std::vector<std::string> ran_;
+  bool has_failed_ = false;
+};
+
 }  // namespace
+
+std::unique_ptr<FirstBuild> begin_first_build(Repository repository,
+                                              const std::function<void(const std::string&)>& say) {
+  auto build = std::make_unique<WorkTreeBuild>(std::move(repository), say);
+  return build->begin() ? std::move(build) : nullptr;
+}
 
 std::vector<std::string> layouts_of(const std::string& folder, const std::string& executable) {
   std::vector<std::string> layouts;
@@ -436,27 +526,12 @@ std::string layouts_obstacle(const std::string& folder, const std::string& execu
   return whole_file(folder + "/" + executable + obstacle_ending).value_or("");
 }
 
-std::string cache_folder() {
-  const auto from = [](const char* name) { return std::string(std::getenv(name) ? std::getenv(name) : ""); };
-  if (!from("SWARMPERF_CACHE").empty()) return fs::absolute(from("SWARMPERF_CACHE")).string();
-  if (!from("XDG_CACHE_HOME").empty()) return from("XDG_CACHE_HOME") + "/swarmperf";
-  if (!from("HOME").empty()) return from("HOME") + "/.cache/swarmperf";
-  throw Error(Exit::usage, "no folder for builds: HOME is not set; set SWARMPERF_CACHE to a folder");
-}
-
-Repository repository_here(const std::string& store) {
-  const std::string project = find_project(".");
-  return {project.empty() ? "." : project, cache_folder(), store};
-}
-
 Built build_ref(Repository& repository, const Checkout& checkout, const Config& config, Layout layout,
                 const std::function<void(const std::string&)>& say) {
   const BuildRecipe& recipe = config.build;
   refuse_work_tree(config.suites, repository.root());
   const std::map<std::string, std::string> variables = build_variables(layout);
-  std::string variant;
-  for (const auto& [name, value] : variables) variant += name + "=" + value + "\n";
-  variant += repository.conversions();
+  std::string variant = settings_text(variables, repository);
   std::string identity = checkout.tree + toolchain() + versions_for(recipe.commands) + repository.inside() + variant;
   for (const std::string& part : recipe.commands) identity += "\n" + part;
   for (const std::string& part : recipe.artefacts) identity += "\n" + part;

@@ -46,7 +46,9 @@ std::string store_pathspecs(const std::string& root, const std::string& store) {
 // cache that was made elsewhere.
 std::vector<std::string> built(const std::string& root, const Environment& environment) {
   std::vector<std::string> found;
-  const std::string marks = "':(top,glob)**/CMakeCache.txt' ':(top,glob)**/meson-private/coredata.dat'";
+  const std::string marks =
+      "':(top,glob)**/CMakeCache.txt' ':(top,glob)**/meson-private/coredata.dat' "
+      "':(top,glob)**/.rustc_info.json'";
   for (const std::string& mark : listed(root, environment, "--others -- " + marks)) {
     fs::path folder = fs::path(mark).parent_path();
     if (folder.filename() == "meson-private") folder = folder.parent_path();

@@ -41,6 +41,12 @@ bool may_configure(const fs::path& file, const std::string& checks) {
          std::any_of(file.begin(), file.end(), [](const fs::path& part) { return lower_case(part) == "cmake"; });
 }
 
+// The first gate compares commits with and without these files.
+bool is_written_by_init(const fs::path& file) {
+  return file.filename() == "bench.toml" || file.filename() == ".gitignore" || file == ".gitlab-ci.yml" ||
+         (file.extension() == ".yml" && (*file.begin() == ".github" || *file.begin() == ".gitlab"));
+}
+
 bool is_managed_by_its_tool(const std::string& folder, const Manifest& now) {
   const fs::path path = folder;
   const std::string name = path.filename();
@@ -87,7 +93,7 @@ bool only_sources_differ(const fs::path& root, const Manifest& before, const Man
   return std::ranges::all_of(differing_paths(before, now), [&](const std::string& path) {
     const bool was_tracked = is_tracked_in(before, path), is_tracked = is_tracked_in(now, path);
     if (!was_tracked && !is_tracked) return true;
-    return (is_document(path) || (was_tracked && is_tracked && is_compiled_source(path))) &&
+    return (is_document(path) || is_written_by_init(path) || (was_tracked && is_tracked && is_compiled_source(path))) &&
            !may_configure(path, checks);
   });
 }

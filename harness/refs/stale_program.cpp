@@ -32,6 +32,8 @@ struct Unit {
 std::string with_blanks(std::string text) {
   std::replace_if(
       text.begin(), text.end(), [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
+  // A build that init has moved here has paths with many slashes in a row.
+  text.erase(std::unique(text.begin(), text.end(), [](char a, char b) { return a == '/' && b == '/'; }), text.end());
   return text + ' ';
 }
 

@@ -269,7 +269,8 @@ CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
   found.packages = packages_of(project);
   search.say(fmt::format("building {}, once, to ask {} what can be measured", fmt::join(targets, ", "),
                          targets.size() == 1 ? "it" : "them"));
-  build_once(request, found.suites, paths);
+  if (!search.build_shared({configure_command(request), build_command(request, targets)}, paths))
+    build_once(request, found.suites, paths);
   ask_each(found.suites, paths, search);
   remove_included(found.suites, project.executables);
   take_names(found.suites, search.taken);

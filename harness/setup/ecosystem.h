@@ -17,6 +17,10 @@ struct Search {
   std::function<void(const std::string&)> say = [](const std::string&) {};
   TakenNames taken = {};     // by the benchmarks that were found before
   std::string program = {};  // that somebody named as a suite, if the project has to build it
+  // Tries to run build commands where the gate can use the result, and returns whether the project's folder has the
+  // products now. If not, the caller builds them there.
+  std::function<bool(const std::vector<std::string>& commands, const std::vector<std::string>& products)> build_shared =
+      [](const std::vector<std::string>&, const std::vector<std::string>&) { return false; };
 };
 
 struct Ecosystem {

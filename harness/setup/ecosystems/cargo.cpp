@@ -188,10 +188,11 @@ Recipe find(Search& search) {
     std::string build = build_command(bench, program, Named::by_name);
     if (suite[0].problem.empty()) {
       search.say("building " + suite[0].name);
-      std::string error = error_of({build});
+      const auto try_build = [&] { return search.build_shared({build}, {program}) ? "" : error_of({build}); };
+      std::string error = try_build();
       if (error.find("ambiguous") != std::string::npos) {
         build = build_command(bench, program, Named::by_place);
-        error = error_of({build});
+        error = try_build();
       }
       if (!error.empty()) suite[0].problem = "it does not build: " + error;
     }

@@ -124,10 +124,15 @@ Recipe find(Search& search) {
     return " " + harness::quoted(fs::path(program.path).lexically_relative(build));
   };
   std::string files, needed;
-  for (const Program& program : programs) files += in_build(program);
+  std::vector<std::string> paths;
+  for (const Program& program : programs) {
+    files += in_build(program);
+    paths.push_back(program.path);
+  }
   search.say("building" + files + ", once, to ask what can be measured");
   const std::string compile = "ninja -C " + build;
-  const std::string error = error_of({compile + " -k 0" + files});
+  const bool is_built = search.build_shared({configured.command, compile + files}, paths);
+  const std::string error = is_built ? "" : error_of({compile + " -k 0" + files});
   std::vector<Program> built;
   for (const Program& program : programs) {
     if (fs::exists(program.path)) {

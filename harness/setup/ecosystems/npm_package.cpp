@@ -149,7 +149,9 @@ std::string install_packages(const std::string& folder, const std::set<std::stri
   }
   if (!fs::exists(place / "node_modules")) {  // what is installed here is somebody's own
     search.say("running " + before + command);
-    const std::string error = install_by(command, before, change.empty());
+    const bool is_installed_now =
+        (before + command).starts_with("npm ci") && search.build_shared({command}, {"node_modules"});
+    const std::string error = is_installed_now ? "" : install_by(command, before, change.empty());
     if (!error.empty()) return before + command + " fails: " + error;
   }
   if (fs::exists(place / ".pnp.cjs") && !fs::exists(place / "node_modules"))
