@@ -2,10 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
+#include <fstream>
+#include <regex>
 
 #include "harness/error.h"
+#include "harness/refs/function_order.h"
 #include "harness/refs/libraries.h"
+#include "harness/refs/linked_code.h"
 #include "harness/refs/ninja_folder.h"
 #include "harness/refs/pack_link.h"
 #include "harness/refs/shell.h"
@@ -18,7 +23,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr int layout_count = 48;  // 16 pairs of three parts have layouts of their own on either side
+constexpr int layout_count = 48;  // 12 pairs of four parts have layouts of their own on either side
 constexpr int links_at_once = 4;  // each reads all of the program into memory
 constexpr const char* inputs_ending = ".link.tar";
 constexpr const char* go_inputs_ending = ".link.go";
@@ -61,19 +66,98 @@ std::string why_not_by_ninja(const fs::path& executable) {
 std::string layout_name(const std::string& kept, int number) { return fmt::format("{}.layout-{:02}", kept, number); }
 
 // The shell's commands that link once more, where the inputs lie. $0 is the number of the order, and $1 the new file.
-constexpr const char* by_lld = R"(exec ld.lld @response.txt "--shuffle-sections=.text*=$0" -o "$1")";
+constexpr const char* by_lld = R"(exec ld.lld @response.txt "@layout-$0" -o "$1")";
 constexpr const char* by_go =
     R"(export order="$0" to="$1"; exec xargs -0 -a arguments sh -c 'exec "$0" "$@" "-randlayout=$order" -o "$to" -importcfg importcfg main.a')";
 
-// lld's tar file has a run path without its first slash, and that of the build folder. The original has the right one.
-std::string with_run_path_of(const std::string& original) {
-  if (!fs::exists(original)) return "";
-  std::string line = " && sed -i -E '/^--?rpath[ =]/d' response.txt";
-  if (const RunPath path = run_path_of(original); !path.folders.empty()) {
-    line += fmt::format(" && printf '%s\\n' --{}-new-dtags {} >> response.txt",
-                        path.is_inherited ? "disable" : "enable", quoted("-rpath \"" + path.folders + '"'));
+// A layout has its own copies of the project's shared libraries in this folder.
+std::string libraries_of_layout(const std::string& layout) { return layout + ".libraries"; }
+
+// Returns lld's options for the run path of a copy of `original` that looks in `first` before anywhere else.
+std::string run_path_options(const fs::path& original, const std::string& first) {
+  RunPath path = fs::exists(original) ? run_path_of(original) : RunPath();
+  if (!first.empty()) {
+    // The copy of a library lies in another folder than the original.
+    static const std::regex origin(R"(\$ORIGIN|\$\{ORIGIN\})");
+    const std::string theirs = std::regex_replace(path.folders, origin, original.parent_path().string());
+    path.folders = theirs.empty() ? first : first + ':' + theirs;
   }
-  return line;
+  if (path.folders.empty()) return "";
+  return fmt::format("--{}-new-dtags\n-rpath \"{}\"\n", path.is_inherited ? "disable" : "enable", path.folders);
+}
+
+// One file of a layout: the program, or one of its libraries.
+struct LayoutFile {
+  int number;
+  std::string path;
+  std::string libraries = {};  // the folder in which it looks for libraries first
+};
+
+// Unpacks lld's tar file into `folder`, and adds the options of each layout.
+ShellResult prepare_for_lld(const std::string& inputs, const std::string& original,
+                            const std::vector<LayoutFile>& files, const fs::path& folder) {
+  // lld names the folder in its tar file after that file. Its run path lacks the first slash, and is that of the build
+  // folder; the original has the right one.
+  ShellResult result = shell(
+      fmt::format("tar -x --strip-components=1 -f {} && sed -i -E '/^--?rpath[ =]/d' response.txt", quoted(inputs)),
+      folder);
+  if (result.exit != 0) return result;
+  LinkedFunctions functions = linked_functions(whole_file(original).value_or(""));
+  if (functions.names.empty()) {
+    result =
+        shell("grep -v -x -E -e '-s|--?strip-all' response.txt > unstripped.txt; ld.lld @unstripped.txt -o unstripped",
+              folder);
+    if (result.exit != 0) return result;
+    functions = linked_functions(whole_file(folder / "unstripped").value_or(""));
+  }
+  for (const LayoutFile& file : files) {
+    const std::string options = fmt::format("layout-{}", file.number);
+    write_function_order(functions, std::size_t(file.number - 1), folder, options);
+    std::ofstream(folder / options, std::ios::app) << run_path_options(original, file.libraries);
+  }
+  return result;
+}
+
+// Links copies of `original`. Each appears under its name only when it's complete.
+ShellResult link_copies(const std::string& inputs, Linker linker, const std::string& original,
+                        const std::vector<LayoutFile>& files) {
+  const TemporaryFolder unpacked;
+  const bool is_go = linker == Linker::go;
+  if (!is_go) {
+    if (ShellResult prepared = prepare_for_lld(inputs, original, files, unpacked.path); prepared.exit != 0)
+      return prepared;
+  }
+  // Containers that share a cache may link at once: each under names of its own.
+  const std::string own = "." + fs::path(unpacked.path).filename().string();
+  std::string numbers;
+  for (const LayoutFile& file : files) {
+    fs::create_directories(fs::path(file.path).parent_path());
+    numbers += fmt::format(" {} {}", file.number, quoted(file.path + own));
+  }
+  ShellResult linked =
+      shell(fmt::format("cd {} && printf '%s\\0'{} | xargs -0 -n 2 -P {} sh -c {}",
+                        quoted(is_go ? inputs : unpacked.path), numbers, links_at_once, quoted(is_go ? by_go : by_lld)),
+            unpacked.path);
+  if (linked.exit != 0) return linked;
+  for (const LayoutFile& file : files) fs::rename(file.path + own, file.path);
+  return linked;
+}
+
+// Links the project's shared libraries for these layouts of the program, and makes the layouts look for them.
+ShellResult link_libraries(const std::string& original, const std::string& kept, std::vector<LayoutFile>& programs) {
+  if (!fs::exists(library_inputs_of(kept))) return {};
+  for (const fs::path& library : loaded_by(original)) {
+    const fs::path inputs = library_inputs_of(kept) / library.filename();
+    if (!fs::exists(inputs)) continue;
+    std::vector<LayoutFile> copies;
+    for (LayoutFile& program : programs) {
+      const fs::path folder = libraries_of_layout(program.path);
+      program.libraries = "$ORIGIN" / folder.filename();
+      copies.push_back({program.number, folder / library.filename(), "$ORIGIN"});
+    }
+    if (ShellResult linked = link_copies(inputs, Linker::lld, library, copies); linked.exit != 0) return linked;
+  }
+  return {};
 }
 
 // The part of a line such as `: && c++ a.o -o bench && strip bench` that writes the program.
@@ -85,34 +169,46 @@ std::string link_step(const std::string& line, std::size_t output_at) {
 
 // Links the first `count` layouts of `original` from what keep_link() left, which is needed until all `most` are there.
 void link_first(const std::string& original, const std::string& kept, int count, int most) {
-  const bool is_go = fs::exists(link_inputs_of(kept, Linker::go));
-  const std::string inputs = link_inputs_of(kept, is_go ? Linker::go : Linker::lld);
+  const Linker linker = fs::exists(link_inputs_of(kept, Linker::go)) ? Linker::go : Linker::lld;
+  const std::string inputs = link_inputs_of(kept, linker);
   if (!fs::exists(inputs)) return;
-  std::vector<int> missing;
+  std::vector<LayoutFile> missing;
   for (int i = 1; i <= std::min(count, most); ++i) {
-    if (!fs::exists(layout_name(kept, i))) missing.push_back(i);
+    if (!fs::exists(layout_name(kept, i))) missing.push_back({i, layout_name(kept, i)});
   }
   if (missing.empty()) return;
-  const TemporaryFolder unpacked;
-  // Containers that share a cache may link at once: each under names of its own.
-  const std::string own = "." + fs::path(unpacked.path).filename().string();
-  std::string numbers;
-  for (const int i : missing) numbers += fmt::format(" {} {}", i, quoted(layout_name(kept, i) + own));
-  // lld names the folder in its tar file after that file.
-  const ShellResult linked = shell(
-      fmt::format("{} {}{} && printf '%s\\0'{} | xargs -0 -n 2 -P {} sh -c {}",
-                  is_go ? "cd" : "tar -x --strip-components=1 -f", quoted(inputs),
-                  is_go ? "" : with_run_path_of(original), numbers, links_at_once, quoted(is_go ? by_go : by_lld)),
-      unpacked.path);
+  ShellResult linked = link_libraries(original, kept, missing);
+  if (linked.exit == 0) linked = link_copies(inputs, linker, original, missing);
   const bool is_done_by_another = !fs::exists(inputs);
   if (linked.exit != 0 && !is_done_by_another) {
     throw Error(Exit::build,
                 fmt::format("{} cannot be linked with another code layout: {}", fs::path(kept).filename().string(),
                             linked.errors.substr(0, linked.errors.find('\n'))));
   }
-  if (linked.exit != 0) return;
-  for (const int i : missing) fs::rename(layout_name(kept, i) + own, layout_name(kept, i));
-  if (count >= most) fs::remove_all(inputs);
+  if (linked.exit != 0 || count < most) return;
+  fs::remove_all(inputs);
+  fs::remove_all(library_inputs_of(kept));
+}
+
+// Packs the inputs of a file that Ninja linked in `folder` into `tar`. Returns why that didn't work, or "".
+std::string pack_ninja_link(const std::string& folder, const std::string& file, const std::string& tar) {
+  const std::string target = fs::path(file).lexically_relative(folder).string();
+  const ShellResult commands =
+      shell(fmt::format("ninja -C {} -t commands {} | tail -n 1", quoted(folder), quoted(target)));
+  const std::string output = " -o " + target + " ";
+  const std::string link = commands.output + ' ';
+  const std::size_t at = link.find(output);
+  if (commands.exit != 0 || at == std::string::npos) return "its link command is not known to Ninja";
+  if (lacks_response_file(commands.output, folder)) {
+    if (const std::string problem = keep_response_files(folder, target); !problem.empty()) return problem;
+  }
+  const std::string line = fmt::format("{}pack_link {} {}", pack_link_function, quoted(tar), link_step(link, at));
+  if (const ShellResult linked = shell(line, folder); linked.exit != 0) {
+    fs::remove(tar);
+    const char* advice = shell("command -v ld.lld").exit == 0 ? "" : " (apt-get install lld)";
+    return fmt::format("lld cannot link it{}: {}", advice, linked.errors.substr(0, linked.errors.find('\n')));
+  }
+  return "";
 }
 
 }  // namespace
@@ -120,6 +216,8 @@ void link_first(const std::string& original, const std::string& kept, int count,
 std::string link_inputs_of(const std::string& kept, Linker linker) {
   return kept + (linker == Linker::go ? go_inputs_ending : inputs_ending);
 }
+
+std::string library_inputs_of(const std::string& kept) { return kept + ".layout-libraries"; }
 
 bool is_for_layouts(const std::string& path) {
   return path.find(".layout-") != std::string::npos || path.ends_with(inputs_ending) ||
@@ -131,29 +229,26 @@ std::string keep_link(const std::string& named, const std::string& kept, const s
   const std::string executable = linked_file(named);
   const std::string folder = ninja_folder(executable);
   if (folder.empty()) return why_not_by_ninja(executable);
-  const std::string target = fs::path(executable).lexically_relative(folder).string();
-  const ShellResult commands =
-      shell(fmt::format("ninja -C {} -t commands {} | tail -n 1", quoted(folder), quoted(target)));
-  const std::string output = " -o " + target + " ";
-  const std::string link = commands.output + ' ';
-  const std::size_t at = link.find(output);
-  if (commands.exit != 0 || at == std::string::npos) return "its link command is not known to Ninja";
-  if (lacks_response_file(commands.output, folder)) {
-    if (const std::string problem = keep_response_files(folder, target); !problem.empty()) return problem;
-  }
-  const std::string line = fmt::format("{}pack_link {} {}", pack_link_function,
-                                       quoted(link_inputs_of(kept, Linker::lld)), link_step(link, at));
-  if (const ShellResult linked = shell(line, folder); linked.exit != 0) {
-    fs::remove(link_inputs_of(kept, Linker::lld));
-    const char* advice = shell("command -v ld.lld").exit == 0 ? "" : " (apt-get install lld)";
-    return fmt::format("lld cannot link it{}: {}", advice, linked.errors.substr(0, linked.errors.find('\n')));
+  std::string problem = pack_ninja_link(folder, executable, link_inputs_of(kept, Linker::lld));
+  if (!problem.empty()) return problem;
+  for (const fs::path& library : loaded_by(executable)) {
+    std::error_code none;
+    const fs::path file = fs::weakly_canonical(library, none);
+    if (ninja_folder(file) != folder) continue;
+    // A library that Ninja didn't link, such as a downloaded one, keeps its only layout.
+    fs::create_directories(library_inputs_of(kept));
+    pack_ninja_link(folder, file, library_inputs_of(kept) / library.filename());
   }
   return "";
 }
 
 void remove_layouts(const std::string& kept) {
   for (const Linker linker : {Linker::lld, Linker::go}) fs::remove_all(link_inputs_of(kept, linker));
-  for (int i = 1; i <= layout_count; ++i) fs::remove(layout_name(kept, i));
+  fs::remove_all(library_inputs_of(kept));
+  for (int i = 1; i <= layout_count; ++i) {
+    fs::remove(layout_name(kept, i));
+    fs::remove_all(libraries_of_layout(layout_name(kept, i)));
+  }
   fs::remove(layouts_checked_file(kept));
 }
 

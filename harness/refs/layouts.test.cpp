@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <set>
+
+#include "harness/refs/function_order.h"
 #include "harness/refs/libraries.h"
 #include "harness/refs/testing.h"
 
@@ -26,6 +29,49 @@ TEST(Layouts, ALinkCommandMayReadAResponseFile) {
   for (const std::string& name : names) EXPECT_EQ(shell(quoted(name)).exit, 0) << name;
   EXPECT_EQ(layout_names(kept), names);
   EXPECT_EQ(shell("./bench", project.root()).exit, 0) << "the build is left whole";
+}
+
+// Builds a program that prints the offsets of two functions in their cache lines, and returns its output in the first
+// four layouts. `library` is "libplaces.so" or "places.o".
+std::string offsets_in_layouts(const std::string& flags, const std::string& library) {
+  const Project project;
+  project.write("tree/places.c",
+                "static int hidden(int x) { return x * 3; }\nlong place(void) { return (long)hidden; }\n");
+  project.write("tree/main.c",
+                "#include <stdio.h>\nlong place(void);\nstatic int own(int x) { return x + 1; }\n"
+                "int main(void) { printf(\"%ld %ld,\", (long)own % 64, place() % 64); }\n");
+  project.write("tree/build.ninja",
+                "rule run\n  command = cc -O2 -ffunction-sections " + flags +
+                    " $flags $in -o $out \n"
+                    "build libplaces.so: run places.c\n  flags = -shared -fPIC -Wl,-soname,libplaces.so\n"
+                    "build places.o: run places.c\n  flags = -c\nbuild main.o: run main.c\n  flags = -c\n"
+                    "build bench: run main.o " +
+                    library + "\n  flags = '-Wl,-rpath,$$ORIGIN'\n");
+  EXPECT_EQ(shell("ninja bench", project.root()).exit, 0);
+  const std::string program = project.root() + "/bench";
+  EXPECT_EQ(shuffle_layouts(program, program, 4), "");
+  return shell("for i in 1 2 3 4; do ./bench.layout-0$i; done", project.root()).output;
+}
+
+TEST(Layouts, PutFunctionsAtEachOffsetThatTheirFlagsAllow) {
+  if (shell("command -v ninja && command -v ld.lld").exit != 0) GTEST_SKIP() << "ninja or lld is not installed";
+  const std::string all = "0 0,16 16,32 32,48 48,";
+  EXPECT_EQ(offsets_in_layouts("", "places.o"), all);
+  EXPECT_EQ(offsets_in_layouts("-Os -s -Wl,--gc-sections", "places.o"), all);
+  EXPECT_EQ(offsets_in_layouts("-flto", "places.o"), all);
+  EXPECT_EQ(offsets_in_layouts("", "libplaces.so"), all);
+  EXPECT_EQ(offsets_in_layouts("-falign-functions=32", "places.o"), "0 0,32 32,32 32,0 0,");
+  EXPECT_EQ(offsets_in_layouts("-falign-functions=64", "places.o"), "0 0,0 0,0 0,0 0,");
+}
+
+TEST(Layouts, GiveEachPlaceAnEqualShare) {
+  for (const std::size_t alignment : {4U, 8U, 16U, 32U}) {
+    std::multiset<std::size_t> places;
+    for (std::size_t layout = 0; layout < 48; ++layout)
+      places.insert((padding_bytes(layout) + alignment - 1) / alignment * alignment % 64);
+    for (std::size_t place = 0; place < 64; place += alignment)
+      EXPECT_EQ(places.count(place), 48 * alignment / 64) << alignment << " " << place;
+  }
 }
 
 constexpr const char* greets_before_main = "#include <cstdio>\nstatic int unused = std::puts(\"registered\");\n";
@@ -65,9 +111,10 @@ TEST(Layouts, LoadTheLibrariesOfTheirOriginal) {
   ASSERT_EQ(keep_link(program, program), "");
   keep_libraries(root, root, root);
   link_layouts(program, 1);
-  EXPECT_EQ(run_path_of(program + ".layout-01").folders, root);
+  EXPECT_EQ(run_path_of(program + ".layout-01").folders, "$ORIGIN/bench.layout-01.libraries:" + root);
   EXPECT_EQ(shell(quoted(program + ".layout-01")).output, "registered");
   fs::remove(root + "/libearly.so");
+  fs::remove_all(program + ".layout-01.libraries");
   EXPECT_EQ(missing_library(program + ".layout-01"), "libearly.so");
 }
 

@@ -6,10 +6,13 @@
 #include <set>
 #include <sstream>
 
+#include "harness/config/config.h"
+#include "harness/refs/layout_flags.h"
 #include "harness/refs/layouts.h"
+#include "harness/refs/linked_code.h"
 #include "harness/refs/pack_link.h"
 #include "harness/refs/shell.h"
-#include "harness/refs/toolchain.h"
+#include "harness/suite/started_program.h"
 
 namespace harness {
 namespace {
@@ -20,6 +23,9 @@ namespace fs = std::filesystem;
 // lie in the cache or in a folder that is about to go. A build id names the program: its first part stays as it is when
 // the go tool writes the final one into the file. The linker's settings come with the variables that it reads them
 // from.
+//
+// Go's linker can't put functions at an offset in their cache lines. So layouts keep the project's own alignment, and
+// each order gives each function a random one of its places. Only the program as built is aligned to 64 bytes.
 constexpr const char* go_script = R"(#!/bin/sh
 keep() {
   id= packages= left=$#
@@ -56,28 +62,29 @@ case $1 in
   */link)
     linker=$1
     shift
+    (keep "$linker" "$@") 2> /dev/null
     if "$linker" -help 2>&1 | grep -q -e -funcalign; then set -- -funcalign=64 "$@"; fi  # since Go 1.25
-    set -- "$linker" "$@"
-    (keep "$@") 2> /dev/null ;;
+    set -- "$linker" "$@" ;;
 esac
 exec "$@"
 )";
 
 // Make calls compilers by their names, and so does Rust's compiler to link: these are the first ones in PATH. Parts of
-// the build are no programs to measure: what a configure script tries, and Rust's build scripts.
+// the build are no programs to measure: what a configure script tries, and Rust's build scripts and macros.
 constexpr const char* compiler_script = R"(here=${0%/*} name=${0##*/}
 PATH=:$PATH  # in which Rust's compiler puts folders of its own before this one
 PATH=${PATH%%":$here:"*}:${PATH#*":$here:"}
 PATH=${PATH#:}
+case " $* " in *" -DPIC "*) set -- -falign-functions=64 "$@" ;; esac  # libtool's libraries get no layouts
 set -- $SWARMPERF_CFLAGS "$@"
 "$name" "$@" || exit
 output=a.out previous=
 for argument; do
   [ "$previous" = -o ] && output=$argument
-  case $argument in -c | -E | -S | -M | -MM | -shared | -r | --version | -v | -print* | -dump*) exit 0 ;; esac
+  case $argument in -c | -E | -S | -M | -MM | -r | --version | -v | -print* | -dump*) exit 0 ;; esac
   previous=$argument
 done
-case $output in *.so | *.o | *conftest* | *build_script* | /dev/null) exit 0 ;; esac
+case $output in */deps/*.so | *.o | *conftest* | *build_script* | /dev/null) exit 0 ;; esac
 [ -f "$output" ] && command -v ld.lld > /dev/null || exit 0
 inputs=${here%/*}/programs/$$
 if pack_link "$inputs" "$name" "$@" > /dev/null 2>&1; then
@@ -92,9 +99,9 @@ exit 0
 // Cargo calls Rust's compiler through this script, and through the user's own wrapper, such as sccache. RUSTFLAGS would
 // replace the flags in a project's .cargo/config.toml.
 constexpr const char* rust_script = R"(#!/bin/sh
-case $* in
+case $SWARMPERF_CFLAGS:$* in
   *align-all-functions*) ;;
-  *) set -- "$@" -C llvm-args=-align-all-functions=6 ;;  # 64 bytes
+  *-falign-functions=64:*) set -- "$@" -C llvm-args=-align-all-functions=6 ;;  # 64 bytes
 esac
 exec ${SWARMPERF_RUSTC_WRAPPER:+"$SWARMPERF_RUSTC_WRAPPER"} "$@"
 )";
@@ -143,7 +150,37 @@ std::string name_of(const std::string& program, Linker linker) {
   return said.substr(0, said.find(is_go ? '/' : ' '));
 }
 
+// Whether layouts.h will know how the build links. A preset of CMake usually chooses Ninja.
+bool tells_its_links(const std::vector<std::string>& commands, const std::string& cmake_generator) {
+  static const std::regex by_ninja(R"(\b([Nn]inja|meson|preset)\b|-GNinja)");
+  return std::ranges::any_of(commands, [&](const std::string& command) {
+    return calls_compilers(command) || std::regex_search(command, by_ninja) ||
+           (calls_program(command, "cmake") && cmake_generator.starts_with("Ninja"));
+  });
+}
+
+// Whether the suite starts an interpreter or a script, which have no layouts.
+bool starts_interpreter(const SuiteSpec& suite) {
+  constexpr SuiteKind interpreted[] = {SuiteKind::asv,    SuiteKind::benchmarkjs, SuiteKind::jmh,   SuiteKind::mitata,
+                                       SuiteKind::pytest, SuiteKind::tinybench,   SuiteKind::vitest};
+  static const std::regex script(R"([^/]*|/.*|.*\.(sh|py|m?js))");
+  return std::count(std::begin(interpreted), std::end(interpreted), suite.kind) > 0 ||
+         std::regex_match(program_path(suite.command), script);
+}
+
 }  // namespace
+
+void align_unless_relinked(std::map<std::string, std::string>& variables, const Config& config) {
+  const auto generator = variables.find("CMAKE_GENERATOR");
+  // `init` builds before it knows the suites.
+  const bool starts_programs = config.suites.empty() || !std::ranges::all_of(config.suites, starts_interpreter);
+  if (starts_programs && tells_its_links(config.build.commands, generator == variables.end() ? "" : generator->second))
+    return;
+  for (auto& [name, flags] : variables) {
+    if ((name == "CFLAGS" || name == "CXXFLAGS") && flags.ends_with(section_flags))
+      flags.replace(flags.rfind(section_flags), std::string::npos, fixed_alignment_flags);
+  }
+}
 
 bool LinkWatch::serves(const std::vector<std::string>& commands) {
   return std::ranges::any_of(commands, calls_go) || std::ranges::any_of(commands, calls_compilers);
@@ -172,7 +209,8 @@ void LinkWatch::add_to(std::map<std::string, std::string>& variables, const std:
   }
   if (!has_compilers_ || calls_cmake_or_meson(command)) return;
   variables["PATH"] = (folder_ / "bin").string() + ":" + std::getenv("PATH");
-  variables["SWARMPERF_CFLAGS"] = alignment_flags;
+  variables["SWARMPERF_CFLAGS"] =
+      variables["CFLAGS"].ends_with(fixed_alignment_flags) ? fixed_alignment_flags : section_flags;
   if (const char* const theirs = std::getenv("RUSTC_WRAPPER")) variables["SWARMPERF_RUSTC_WRAPPER"] = theirs;
   variables["RUSTC_WRAPPER"] = folder_ / "rustc";
   for (const char* name : {"CFLAGS", "CXXFLAGS"}) variables.erase(name);
@@ -181,12 +219,25 @@ void LinkWatch::add_to(std::map<std::string, std::string>& variables, const std:
 bool LinkWatch::keep(const std::string& program, const std::string& kept) const {
   for (const Linker linker : {Linker::go, Linker::lld}) {
     if (linker == Linker::go ? !has_go_ : !has_compilers_) continue;
-    const std::string name = name_of(program, linker);
-    const fs::path inputs = folder_ / "programs" / name;
-    if (name.empty() || !fs::exists(inputs)) continue;
+    const auto inputs_of = [&](const std::string& file) {
+      const std::string name = name_of(file, linker);
+      const fs::path inputs = folder_ / "programs" / name;
+      return !name.empty() && fs::exists(inputs) ? inputs : fs::path();
+    };
+    const auto keep_as = [](const fs::path& inputs, const fs::path& copy) {
+      fs::create_directories(copy.parent_path());
+      fs::copy(inputs, copy, fs::copy_options::create_hard_links | fs::copy_options::recursive);
+      fs::last_write_time(inputs, fs::file_time_type::clock::now());
+    };
+    const fs::path inputs = inputs_of(program);
+    if (inputs.empty()) continue;
     remove_layouts(kept);
-    fs::copy(inputs, link_inputs_of(kept, linker), fs::copy_options::create_hard_links | fs::copy_options::recursive);
-    fs::last_write_time(inputs, fs::file_time_type::clock::now());
+    keep_as(inputs, link_inputs_of(kept, linker));
+    if (linker == Linker::go) return true;
+    for (const fs::path& library : loaded_by(program)) {
+      if (const fs::path its = inputs_of(library); !its.empty())
+        keep_as(its, library_inputs_of(kept) / library.filename());
+    }
     return true;
   }
   return false;

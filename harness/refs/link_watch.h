@@ -2,8 +2,8 @@
 // cargo and the go tool don't, and some remove what their linker read. While they build, they call it through scripts
 // that keep that.
 //
-// The scripts for compilers also add the alignment_flags. Many Makefiles and configure scripts have a default such as
-// -O2 that only holds if CFLAGS isn't set. Rust's and Go's functions are aligned, too.
+// The scripts for compilers also add the flags of layout_flags.h. Many Makefiles and configure scripts have a default
+// such as -O2 that only holds if CFLAGS isn't set.
 #pragma once
 
 #include <filesystem>
@@ -12,6 +12,12 @@
 #include <vector>
 
 namespace harness {
+
+struct Config;
+
+// Replaces the section_flags in these variables by the fixed_alignment_flags, unless the build's code will get layouts.
+// It won't if an interpreter loads it, or if its build system doesn't tell how it links.
+void align_unless_relinked(std::map<std::string, std::string>& variables, const Config& config);
 
 class LinkWatch {
  public:

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "harness/config/config.h"
+#include "harness/refs/layout_flags.h"
 #include "harness/refs/layouts.h"
 #include "harness/refs/testing.h"
 #include "harness/whole_file.h"
@@ -40,7 +42,7 @@ TEST(LinkWatch, ProgramsOfGoAreLinkedAgain) {
   EXPECT_NE(whole_file(layout_names(kept)[0]), whole_file(layout_names(kept)[1]));
 }
 
-TEST(LinkWatch, AlignsFunctionsOfGo) {
+TEST(LinkWatch, FunctionsOfGoKeepTheirOwnAlignmentInLayouts) {
   if (shell("go tool link -help 2>&1 | grep -q -e -funcalign").exit != 0) GTEST_SKIP() << "Go 1.25 is not installed";
   const Project project;
   project.write("tree/go.mod", "module example.org/program\n\ngo 1.21\n");
@@ -56,7 +58,8 @@ func main() {
   fmt.Println(places % 64)
 }
 )");
-  EXPECT_EQ(said_by(project, "go build -o program main.go", "program"), std::vector<std::string>(2, "0"));
+  EXPECT_NE(said_by(project, "go build -o program main.go", "program"), std::vector<std::string>(2, "0"));
+  EXPECT_EQ(shell("./program", project.root()).output, "0") << "a program without layouts is aligned";
 }
 
 TEST(LinkWatch, ProgramsOfCargoAreLinkedAgain) {
@@ -70,7 +73,7 @@ TEST(LinkWatch, ProgramsOfCargoAreLinkedAgain) {
   EXPECT_NE(whole_file(layout_names(kept)[0]), whole_file(layout_names(kept)[1]));
 }
 
-TEST(LinkWatch, AlignsFunctionsOfRustAndKeepsTheFlagsAndTheWrapperOfTheUser) {
+TEST(LinkWatch, MovesFunctionsOfRustAndKeepsTheFlagsAndTheWrapperOfTheUser) {
   if (!has_cargo()) GTEST_SKIP() << "cargo or lld is not installed";
   const Project project;
   project.write("tree/Cargo.toml", "[package]\nname = \"program\"\nversion = \"1.0.0\"\nedition = \"2021\"\n");
@@ -84,7 +87,7 @@ TEST(LinkWatch, AlignsFunctionsOfRustAndKeepsTheFlagsAndTheWrapperOfTheUser) {
   setenv("RUSTC_WRAPPER", (project.folder / "their wrapper").c_str(), 1);
   const std::vector<std::string> said = said_by(project, "cargo build --release --offline", "target/release/program");
   unsetenv("RUSTC_WRAPPER");
-  EXPECT_EQ(said, std::vector<std::string>(2, "0 true wrapped"));
+  EXPECT_EQ(said, (std::vector<std::string>{"0 true wrapped", "16 true wrapped"}));
 }
 
 TEST(LinkWatch, ProgramsOfMakeAreLinkedAgain) {
@@ -93,6 +96,34 @@ TEST(LinkWatch, ProgramsOfMakeAreLinkedAgain) {
   project.write("tree/main.cpp", "#include <cstdio>\nint main() { std::puts(NAME); }\n");
   project.write("tree/Makefile", "program: main.cpp\n\t$(CXX) '-DNAME=\"hello\"' -ffunction-sections -o $@ $<\n");
   EXPECT_EQ(said_by(project, "make", "program"), (std::vector<std::string>{"hello", "hello"}));
+}
+
+TEST(LinkWatch, LibrariesOfMakeGetLayoutsToo) {
+  if (shell("command -v make && command -v ld.lld").exit != 0) GTEST_SKIP() << "make or lld is not installed";
+  const Project project;
+  project.write("tree/place.c", "static int one(void) { return 1; }\nlong place(void) { return (long)one % 64; }\n");
+  project.write("tree/main.c", "#include <stdio.h>\nlong place(void);\nint main(void) { printf(\"%ld\", place()); }\n");
+  project.write("tree/Makefile",
+                "program:\n\tcc -O2 -fPIC -c place.c main.c\n\tcc -shared -o libplace.so place.o\n"
+                "\tcc -o $@ main.o -L. -lplace -Wl,-rpath,$(CURDIR) && cp $@ ../kept\n");
+  EXPECT_EQ(said_by(project, "make", "program"), (std::vector<std::string>{"0", "16"}));
+}
+
+TEST(LinkWatch, AlignsCodeThatGetsNoLayouts) {
+  const auto is_aligned = [](const std::string& build, const std::string& program, SuiteKind kind) {
+    Config config;
+    config.build.commands = {build};
+    config.suites.emplace_back().command = {program};
+    config.suites[0].kind = kind;
+    std::map<std::string, std::string> variables = {{"CFLAGS", std::string("-g ") + section_flags}};
+    align_unless_relinked(variables, config);
+    return variables["CFLAGS"] == std::string("-g ") + fixed_alignment_flags;
+  };
+  EXPECT_FALSE(is_aligned("cmake -B build -GNinja", "build/bench", SuiteKind::benchmark));
+  EXPECT_FALSE(is_aligned("make bench", "./bench", SuiteKind::catch2));
+  EXPECT_TRUE(is_aligned("cmake -B build", "build/bench", SuiteKind::benchmark));
+  EXPECT_TRUE(is_aligned("make bench", "./run.sh", SuiteKind::benchmark));
+  EXPECT_TRUE(is_aligned("make extension", ".venv/bin/pytest", SuiteKind::pytest));
 }
 
 // cargo does not link again what is up to date.

@@ -5,6 +5,7 @@
 #include <regex>
 #include <string_view>
 
+#include "harness/refs/layout_flags.h"
 #include "harness/refs/shell.h"
 
 extern char** environ;
@@ -58,9 +59,10 @@ std::map<std::string, std::string> build_variables(Layout layout) {
     if (text.starts_with(of_profile)) variables.emplace(text.substr(0, end), text.substr(end + 1));
   }
   if (layout == Layout::as_built) return variables;
+  static const bool has_lld = shell("command -v ld.lld").exit == 0;
   for (const char* name : {"CFLAGS", "CXXFLAGS"}) {
     std::string& flags = variables[name];
-    flags += (flags.empty() ? "" : " ") + std::string(alignment_flags);
+    flags += (flags.empty() ? "" : " ") + std::string(has_lld ? section_flags : fixed_alignment_flags);
   }
   return variables;
 }

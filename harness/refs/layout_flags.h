@@ -1,0 +1,13 @@
+// The compiler flags that Layout::shuffled adds to those of the project.
+#pragma once
+
+namespace harness {
+
+// These let the linker move each function, and leave its alignment to the project.
+inline constexpr const char* section_flags = "-ffunction-sections -fdata-sections";
+
+// Code that won't be linked again gets these instead, so that an edit at least doesn't move other functions within
+// their cache lines.
+inline constexpr const char* fixed_alignment_flags = "-ffunction-sections -fdata-sections -falign-functions=64";
+
+}  // namespace harness
