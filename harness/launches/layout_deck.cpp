@@ -65,21 +65,36 @@ void link_first_layouts(std::span<const Task> tasks) {
   }
 }
 
-const LayoutDeck::Order& LayoutDeck::linked(const Arm& arm, std::size_t count, Random& random) {
+void LayoutDeck::link(const Arm& arm, std::size_t layout) {
   const std::string executable = executable_of(arm);
-  Order& order = orders_[{&arm, executable}];
-  while (order.size() < std::min(count, arm.suite.layouts.size())) {
-    const std::size_t before = order.size(), after = std::min(before + layouts_in_lot, arm.suite.layouts.size());
-    link_layouts(executable, int(after));
-    for (std::size_t i = before; i < after; ++i) order.push_back(i);
-    std::shuffle(order.begin() + std::ptrdiff_t(before), order.end(), random);
-  }
-  return order;
+  std::size_t& linked = linked_[{&arm, executable}];
+  if (layout < linked) return;
+  const std::size_t count = std::min((layout / layouts_in_lot + 1) * layouts_in_lot, arm.suite.layouts.size());
+  link_layouts(executable, int(count));
+  linked = count;
 }
 
-std::size_t LayoutDeck::next(const Arm& arm, const Benchmark& benchmark, Random& random) {
-  const std::size_t launch = had_[{&arm, benchmark.name}]++ % arm.suite.layouts.size();
-  return linked(arm, launch + 1, random)[launch];
+// Returns the first of `parts` layouts in a row, and counts them as used. The alignment that the benchmarks lack most
+// comes first, and then the layout that they had least often.
+std::size_t LayoutDeck::least_used(std::span<const Task* const> tasks, std::size_t layouts, std::size_t parts) {
+  std::vector<std::vector<std::size_t>*> all_uses;
+  std::vector<std::size_t> of_layout(layouts), of_alignment(alignment_count);
+  for (const Task* task : tasks) {
+    std::vector<std::size_t>& uses = uses_[{task->base_arm, task->base.name, task->is_plain, parts}];
+    uses.resize(layouts);
+    all_uses.push_back(&uses);
+    for (std::size_t i = 0; i < layouts; ++i) {
+      of_layout[i] += uses[i];
+      of_alignment[i % alignment_count] += uses[i];
+    }
+  }
+  const auto cost = [&](std::size_t i) { return std::pair(of_alignment[i % alignment_count], of_layout[i]); };
+  std::size_t best = 0;
+  for (std::size_t i = parts; i + parts <= layouts; i += parts) {
+    if (cost(i) < cost(best)) best = i;
+  }
+  for (std::vector<std::size_t>* uses : all_uses) ++(*uses)[best];
+  return best;
 }
 
 bool LayoutDeck::has_problem(const Arm* arm) {
@@ -89,26 +104,37 @@ bool LayoutDeck::has_problem(const Arm* arm) {
   return known->second;
 }
 
-Task LayoutDeck::dealt(const Task& task, Random& random) {
-  Task next_one = task;
-  if (has_problem(task.base_arm) || has_problem(task.head_arm)) {
-    next_one.held_layouts.reset();
-    return next_one;
+std::vector<Task> LayoutDeck::deal(std::span<const Task* const> tasks, std::size_t parts) {
+  const Task& first = *tasks[0];
+  std::vector<Task> dealt_parts(parts, first);
+  if (has_problem(first.base_arm) || has_problem(first.head_arm)) {
+    for (Task& part : dealt_parts) part.held_layouts.reset();
+    return dealt_parts;
   }
-  std::array<std::size_t, 2> layouts = task.held_layouts.value_or(std::array<std::size_t, 2>{});
-  bool has_any = false;
-  for (const auto& [arm, benchmark, layout] :
-       {std::tuple(task.base_arm, &task.base, &layouts[0]), std::tuple(task.head_arm, &task.head, &layouts[1])}) {
-    if (arm == nullptr || arm->suite.layouts.empty()) continue;
-    has_any = true;
-    if (task.held_layouts) {
-      linked(*arm, *layout + 1, random);
-    } else {
-      *layout = next(*arm, *benchmark, random);
+  const std::array<const Arm*, 2> arms = {first.base_arm, first.head_arm};
+  const auto count_of = [](const Arm* arm) { return arm == nullptr ? 0 : arm->suite.layouts.size(); };
+  const std::size_t layouts = std::max(count_of(arms[0]), count_of(arms[1]));
+  if (layouts == 0) return dealt_parts;
+  std::size_t next = first.held_layouts ? 0 : least_used(tasks, layouts, parts);
+  for (Task& part : dealt_parts) {
+    std::array<std::size_t, 2> chosen = first.held_layouts.value_or(std::array{next, next});
+    for (std::size_t side = 0; side < arms.size(); ++side) {
+      if (count_of(arms[side]) == 0) continue;
+      chosen[side] %= count_of(arms[side]);
+      link(*arms[side], chosen[side]);
     }
+    part.held_layouts = chosen;
+    ++next;
   }
-  if (has_any) next_one.held_layouts = layouts;
-  return next_one;
+  return dealt_parts;
+}
+
+Task LayoutDeck::dealt(const Task& task, Random&) { return dealt_together(std::array{&task}); }
+
+Task LayoutDeck::dealt_together(std::span<const Task* const> tasks) { return std::move(deal(tasks, 1)[0]); }
+
+std::vector<Task> LayoutDeck::dealt_in_parts(std::span<const Task* const> tasks) {
+  return deal(tasks, std::size_t(tasks[0]->parts));
 }
 
 }  // namespace harness

@@ -1,11 +1,13 @@
-// Which code layout each launch has. Each launch of a benchmark gets one that it did not have yet, as long as there are
-// any, so that a few pairs show as much of what layout does as they can. A layout is linked when it is first needed.
+// Chooses the code layout of each launch. A benchmark gets one that it didn't have yet, as long as there are any, and
+// each alignment equally often. Both versions get the layout with the same number, so that the code that they have in
+// common lies alike. A layout is linked when it's first needed.
 #pragma once
 
 #include <cstddef>
 #include <map>
 #include <span>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -25,18 +27,23 @@ class LayoutDeck {
   // The task with the layouts of its next launch. Those that it holds already are linked, and stay. It gets none if
   // those of an arm have a problem.
   Task dealt(const Task& task, Random& random);
+  // Returns the first task with the layouts for one launch of the whole group.
+  Task dealt_together(std::span<const Task* const> tasks);
+  // Like dealt_together(), but once for each part of a pair (parts.h), in the order of their alignments.
+  std::vector<Task> dealt_in_parts(std::span<const Task* const> tasks);
 
  private:
-  using Order = std::vector<std::size_t>;  // of the layouts that are linked: each new lot is shuffled
+  std::vector<Task> deal(std::span<const Task* const> tasks, std::size_t parts);
+  std::size_t least_used(std::span<const Task* const> tasks, std::size_t layouts, std::size_t parts);
   bool has_problem(const Arm* arm);
-  std::size_t next(const Arm& arm, const Benchmark& benchmark, Random& random);
-  // Has so many layouts linked, or all that there are.
-  const Order& linked(const Arm& arm, std::size_t count, Random& random);
+  void link(const Arm& arm, std::size_t layout);
 
-  // Of each arm, for both may start the same executable; and of its executable, for an address is used again.
-  std::map<std::pair<const Arm*, std::string>, Order> orders_;
+  // The key has the arm, because both may start the same executable, and the executable, because an address is used
+  // again.
+  std::map<std::pair<const Arm*, std::string>, std::size_t> linked_;
   std::map<std::pair<const Arm*, std::string>, bool> problems_;
-  std::map<std::pair<const Arm*, std::string>, std::size_t> had_;  // launches of each benchmark
+  // Counts how often a benchmark had each layout. Plain runs, and pairs of several parts, are counted separately.
+  std::map<std::tuple<const Arm*, std::string, bool, std::size_t>, std::vector<std::size_t>> uses_;
 };
 
 }  // namespace harness

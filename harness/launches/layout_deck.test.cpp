@@ -41,8 +41,50 @@ TEST(LayoutDeck, GivesEachLaunchALayoutThatItDidNotHave) {
       EXPECT_LT(*of_base.rbegin(), layouts_in_lot) << "no more are linked than needed";
     }
   }
-  EXPECT_LT(alike, 12U) << "each side draws for itself";
+  EXPECT_EQ(alike, 24U) << "unchanged code lies alike in both versions";
   EXPECT_LT((*deck.dealt(task, random).held_layouts)[0], 24U) << "then they come again";
+}
+
+TEST(LayoutDeck, GivesEachBenchmarkOfAGroupEachAlignmentInFourLaunches) {
+  const Arm arm = arm_with(48);
+  Task a, b;
+  a.base_arm = b.base_arm = &arm;
+  a.base.name = "a";
+  b.base.name = "b";
+  LayoutDeck deck;
+  const auto alignment = [&](std::vector<const Task*> group) {
+    return (*deck.dealt_together(group).held_layouts)[0] % alignment_count;
+  };
+  std::set<std::size_t> of_a, of_b = {alignment({&b})};
+  for (int launch = 0; launch < 3; ++launch) {
+    const std::size_t shared = alignment({&a, &b});
+    of_a.insert(shared);
+    of_b.insert(shared);
+    Task plain = a;
+    plain.is_plain = true;
+    EXPECT_EQ(alignment({&plain}), std::size_t(launch)) << "plain runs have their own turns";
+  }
+  of_a.insert(alignment({&a}));
+  EXPECT_EQ(of_a.size(), 4U);
+  EXPECT_EQ(of_b.size(), 4U);
+}
+
+TEST(LayoutDeck, GivesThePartsOfAPairOneAlignmentEach) {
+  const Arm arm = arm_with(48);
+  Task task;
+  task.base_arm = task.head_arm = &arm;
+  LayoutDeck deck;
+  Random random(1);
+  deck.dealt(task, random);  // the pilot
+  task.parts = 4;
+  for (std::size_t pair = 0; pair < 14; ++pair) {
+    const std::vector<Task> parts = deck.dealt_in_parts(std::array<const Task*, 1>{&task});
+    ASSERT_EQ(parts.size(), 4U);
+    for (std::size_t i = 0; i < parts.size(); ++i) {
+      const std::size_t layout = (4 * pair + i) % 48;
+      EXPECT_EQ(parts[i].held_layouts, (std::array{layout, layout}));
+    }
+  }
 }
 
 TEST(LayoutDeck, KnowsAnotherProgramAtTheSameAddress) {

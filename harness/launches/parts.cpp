@@ -2,14 +2,20 @@
 
 #include <algorithm>
 #include <iterator>
+#include <numeric>
 #include <utility>
 #include <vector>
+
+#include "harness/launches/groups.h"
+#include "harness/refs/layouts.h"
+#include "harness/stats/summary.h"
+#include "harness/suite/runtime_habits.h"
 
 namespace harness {
 namespace {
 
-constexpr std::int64_t parts_of_launch = 3;  // as many as the repetitions of suites that choose their own iterations
-constexpr double quick_s = 0.05;             // of a pilot, which measures for a fifth of that
+constexpr auto parts_of_pair = std::int64_t(alignment_count);
+constexpr std::int64_t batches_for_median = 3;  // so that one may be disturbed
 
 template <typename Value>
 std::optional<Value> mean(std::span<const Launch> parts, std::optional<Value> Launch::*value) {
@@ -21,21 +27,103 @@ std::optional<Value> mean(std::span<const Launch> parts, std::optional<Value> La
   return sum / Value(parts.size());
 }
 
+// Whether more processes would cost little apart from the time for which they measure.
+bool starts_quickly(const Task& task, const Launch& pilot) {
+  // Other tools take a fixed number of samples in each process, however slow an operation is.
+  constexpr double operations_of_pilot = 2;
+  const bool can_divide = measures_as_long_as_asked(task.base_arm->suite.kind);
+  const double own_s = double(pilot.elapsed_ns) * 1e-9 - (can_divide ? operations_of_pilot * task.operation_s : 0);
+  return std::max(start_s(task), own_s) < slow_start_s && task.prepared_s == 0;
+}
+
+void divide_iterations(Task& task) {
+  if (task.batches >= batches_for_median * parts_of_pair) {
+    task.batches /= parts_of_pair;
+    return;
+  }
+  const std::int64_t operations = (task.iterations * task.batches + parts_of_pair - 1) / parts_of_pair;
+  task.batches = operations >= batches_for_median ? batches_for_median : 1;
+  task.iterations = operations / task.batches;
+}
+
+void divide_time(Task& task) {
+  const double part_s = task.min_time_s * double(task.batches) / double(parts_of_pair);
+  const double shortest_batch_s = std::max(task.operation_s, least_repetition_s(task.base_arm->suite.kind));
+  task.batches = part_s >= shortest_batch_s * double(batches_for_median) ? batches_for_median : 1;
+  task.min_time_s = part_s / double(task.batches);
+}
+
+// Returns the sample's values from the quickest batch to the slowest. All series of a launch get the same order, so
+// that a rate stays beside its time.
+std::vector<double> in_order_of_time(const Sample& sample, const Launch& launch) {
+  const std::vector<double>& times = launch.samples.front().values;
+  const bool follows_time = !sample.series.primary && times.size() == sample.values.size();
+  const std::vector<double>& keys = follows_time ? times : sample.values;
+  std::vector<std::size_t> order(keys.size());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::stable_sort(order, {}, [&](std::size_t i) { return keys[i]; });
+  std::vector<double> values;
+  for (const std::size_t i : order) values.push_back(sample.values[i]);
+  return values;
+}
+
+// Rates are averaged by the time that they stand for. Equal values stay exactly as they are.
+double average_of_parts(const std::vector<double>& values, const Series& series) {
+  const auto [least, most] = std::ranges::minmax(values);
+  if (least == most) return least;
+  const bool is_rate = series.unit.ends_with("/s") && least > 0;
+  double sum = 0;
+  for (const double value : values) sum += is_rate ? 1 / value : value;
+  return is_rate ? double(values.size()) / sum : sum / double(values.size());
+}
+
+void join_sample(Sample& sample, std::span<const Launch> parts, std::vector<double>& medians) {
+  std::vector<std::vector<double>> of_parts;
+  std::size_t count = 0;
+  for (const Launch& part : parts) {
+    const auto same = std::ranges::find(part.samples, sample.series, &Sample::series);
+    if (same == part.samples.end() || same->values.empty()) continue;
+    of_parts.push_back(in_order_of_time(*same, part));
+    count = std::max(count, same->values.size());
+    sample.iterations = std::min(sample.iterations, same->iterations);  // so that a part that was cut short shows
+    if (sample.series.primary) medians.push_back(stats::median(same->values));
+  }
+  sample.values.clear();
+  for (std::size_t i = 0; i < count; ++i) {
+    std::vector<double> values;
+    // A part with fewer batches gives its value at the same quantile.
+    for (const std::vector<double>& part : of_parts) values.push_back(part[(2 * i + 1) * part.size() / (2 * count)]);
+    sample.values.push_back(average_of_parts(values, sample.series));
+  }
+}
+
 }  // namespace
 
 bool measures_as_long_as_asked(SuiteKind kind) { return kind == SuiteKind::benchmark || kind == SuiteKind::go; }
 
 void split(Task& task, const Launch& pilot) {
-  const bool has_layouts = task.head_arm != nullptr && !task.base_arm->suite.layouts.empty();
-  const bool starts_quickly = double(pilot.elapsed_ns) * 1e-9 < quick_s && task.prepared_s == 0;
-  if (!has_layouts || !starts_quickly || !measures_as_long_as_asked(task.base_arm->suite.kind)) return;
-  if (task.batches < parts_of_launch) return;
-  task.parts = parts_of_launch;
-  task.batches /= parts_of_launch;
+  if (task.head_arm == nullptr || task.parts > 1 || task.seen) return;
+  const bool has_layouts = !task.base_arm->suite.layouts.empty() || !task.head_arm->suite.layouts.empty();
+  if (!has_layouts || !starts_quickly(task, pilot)) return;
+  task.parts = parts_of_pair;
+  if (is_whole_program(task.base_arm->suite.kind)) return;
+  if (task.iterations > 0) {
+    divide_iterations(task);
+  } else {
+    divide_time(task);
+  }
+  if (task.operation_s > 0)
+    task.measured_s = std::max(task.measured_s, task.operation_s * double(task.batches * task.parts));
 }
 
 Task whole(Task task) {
-  task.batches *= std::exchange(task.parts, 1);
+  const std::int64_t parts = std::exchange(task.parts, 1);
+  if (parts == 1 || is_whole_program(task.base_arm->suite.kind)) return task;
+  if (task.iterations > 0 || task.batches == 1) {
+    task.batches *= parts;
+  } else {
+    task.min_time_s *= double(parts);
+  }
   return task;
 }
 
@@ -60,11 +148,11 @@ Launch joined(std::span<const Launch> parts) {
     all.switches += part.switches;
     all.peak_rss_bytes = std::max(all.peak_rss_bytes, part.peak_rss_bytes);
     std::ranges::copy(part.batches, std::back_inserter(all.batches));
-    for (Sample& sample : all.samples) {
-      const auto same = std::ranges::find(part.samples, sample.series, &Sample::series);
-      if (same != part.samples.end()) std::ranges::copy(same->values, std::back_inserter(sample.values));
-    }
+    all.has_medians = all.has_medians || part.has_medians;
+    all.used_several_threads = all.used_several_threads || part.used_several_threads;
   }
+  if (parts.size() == 1) return all;
+  for (Sample& sample : all.samples) join_sample(sample, parts, all.values_by_alignment);
   all.overlap = mean(parts, &Launch::overlap);
   all.steal = mean(parts, &Launch::steal);
   return all;

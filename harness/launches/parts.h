@@ -1,6 +1,7 @@
-// Much of the difference between two processes comes from where their code and data lie, and stays as long as they run.
-// So a launch whose program starts quickly is made of several processes, each with a layout of its own: they take no
-// longer than a single one that measures as much, and their median scatters less.
+// The speed of a loop can depend on its offset in a cache line, which any edit above it changes. So if a program starts
+// quickly, a pair is made of several pairs of processes, one for each offset, and its value is their average. The
+// offset then adds nothing to the scatter between pairs. The parts take no longer than one process that measures as
+// much.
 #pragma once
 
 #include <functional>
@@ -14,7 +15,7 @@ namespace harness {
 // themselves in each process.
 bool measures_as_long_as_asked(SuiteKind kind);
 
-// Has the versions of this task measured in parts where that costs little, as the pilot shows.
+// Divides the measuring time among parts if that costs little, as the pilot shows. `measured_s` stays the total.
 void split(Task& task, const Launch& pilot);
 
 // The task as a single process would measure all of it.
@@ -23,7 +24,8 @@ Task whole(Task task);
 // Both versions, each part after the other, as one pair. The first part that fails ends it.
 std::array<Launch, 2> pair_in_parts(const Task& task, const std::function<std::array<Launch, 2>()>& part);
 
-// What several processes measured, as if it had been one.
+// Makes one launch of several. Its first value is the average of the parts' least values, its second one that of their
+// next values, and so on. Its median is therefore the average of their medians, and still ignores a disturbed batch.
 Launch joined(std::span<const Launch> parts);
 
 }  // namespace harness

@@ -1,5 +1,8 @@
 #include "harness/launches/shuffled_launcher.h"
 
+#include <algorithm>
+#include <utility>
+
 namespace harness {
 namespace {
 
@@ -28,13 +31,11 @@ class ShuffledLauncher::Place final : public Launcher {
     return all_.pair_on(processes_, task, round, random, meanwhile);
   }
   std::vector<Launch> alone_together(std::span<const Task* const> tasks, Random& random) override {
-    const Task first = all_.dealt(*tasks[0], random);
-    return processes_.alone_together(led_by(first, tasks), random);
+    return all_.alone_together_on(processes_, tasks, random);
   }
   std::vector<std::array<Launch, 2>> pair_together(std::span<const Task* const> tasks, Random& random,
                                                    const Meanwhile& meanwhile) override {
-    const Task first = all_.dealt(*tasks[0], random);
-    return processes_.pair_together(led_by(first, tasks), random, meanwhile);
+    return all_.pair_together_on(processes_, tasks, random, meanwhile);
   }
   bool takes_iterations(const Arm& arm) override { return processes_.takes_iterations(arm); }
   int core() const override { return processes_.core(); }
@@ -60,14 +61,46 @@ std::vector<Launcher*> ShuffledLauncher::places() {
 }
 
 std::vector<Launch> ShuffledLauncher::alone_together(std::span<const Task* const> tasks, Random& random) {
-  const Task first = dealt(*tasks[0], random);
-  return processes_.alone_together(led_by(first, tasks), random);
+  return alone_together_on(processes_, tasks, random);
 }
 
 std::vector<std::array<Launch, 2>> ShuffledLauncher::pair_together(std::span<const Task* const> tasks, Random& random,
                                                                    const Meanwhile& meanwhile) {
-  const Task first = dealt(*tasks[0], random);
-  return processes_.pair_together(led_by(first, tasks), random, meanwhile);
+  return pair_together_on(processes_, tasks, random, meanwhile);
+}
+
+std::vector<Launch> ShuffledLauncher::alone_together_on(Launcher& processes, std::span<const Task* const> tasks,
+                                                        Random& random) {
+  std::unique_lock lock(deck_mutex_);
+  const Task first = deck_.dealt_together(tasks);
+  lock.unlock();
+  return processes.alone_together(led_by(first, tasks), random);
+}
+
+std::array<Launch, 2> ShuffledLauncher::pair_on(Launcher& processes, const Task& task, std::int64_t round,
+                                                Random& random, const Meanwhile& meanwhile) {
+  const std::vector<Task> parts = dealt_in_parts(std::array{&task});
+  std::size_t next = 0;
+  return pair_in_parts(task, [&] { return processes.pair(parts[next++], round, random, meanwhile); });
+}
+
+std::vector<std::array<Launch, 2>> ShuffledLauncher::pair_together_on(Launcher& processes,
+                                                                      std::span<const Task* const> tasks,
+                                                                      Random& random, const Meanwhile& meanwhile) {
+  const auto has_failed = [](const std::array<Launch, 2>& pair) {
+    return !pair[0].failure.empty() || !pair[1].failure.empty();
+  };
+  std::vector<std::vector<std::array<Launch, 2>>> parts;
+  for (const Task& first : dealt_in_parts(tasks)) {
+    parts.push_back(processes.pair_together(led_by(first, tasks), random, meanwhile));
+    if (std::ranges::all_of(parts.back(), has_failed)) break;  // as after a timeout, which would come again
+  }
+  std::vector<std::array<Launch, 2>> pairs;
+  for (std::size_t i = 0; i < tasks.size(); ++i) {
+    std::size_t next = 0;
+    pairs.push_back(pair_in_parts(*tasks[0], [&] { return std::move(parts[next++][i]); }));
+  }
+  return pairs;
 }
 
 }  // namespace harness

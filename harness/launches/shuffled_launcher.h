@@ -61,10 +61,15 @@ class ShuffledLauncher final : public Launcher {
 
  private:
   class Place;
-  // Each part of it has layouts of its own.
+  // Each part of a pair has layouts of its own.
   std::array<Launch, 2> pair_on(Launcher& processes, const Task& task, std::int64_t round, Random& random,
-                                const Meanwhile& meanwhile) {
-    return pair_in_parts(task, [&] { return processes.pair(dealt(task, random), round, random, meanwhile); });
+                                const Meanwhile& meanwhile);
+  std::vector<std::array<Launch, 2>> pair_together_on(Launcher& processes, std::span<const Task* const> tasks,
+                                                      Random& random, const Meanwhile& meanwhile);
+  std::vector<Launch> alone_together_on(Launcher& processes, std::span<const Task* const> tasks, Random& random);
+  std::vector<Task> dealt_in_parts(std::span<const Task* const> tasks) {
+    const std::lock_guard lock(deck_mutex_);
+    return deck_.dealt_in_parts(tasks);
   }
   Task dealt(const Task& task, Random& random) {
     const std::lock_guard lock(deck_mutex_);
