@@ -1,0 +1,63 @@
+#include "harness/session/alignment_note.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+
+#include "harness/notices.h"
+#include "harness/refs/layouts.h"
+#include "harness/stats/summary.h"
+
+namespace harness {
+namespace {
+
+constexpr Notice<std::string, double> depends_on_alignment{
+    "N131",
+    "the speed depends on the alignment of {}: the worst place in a cache line is {:.0f} % slower than the best; the "
+    "verdict covers all places",
+    {"function", "spread_percent"}};
+
+using ValuesByAlignment = std::array<std::vector<double>, alignment_count>;
+
+void add_by_alignment(const Launch& launch, const Task& task, ValuesByAlignment& values) {
+  const double typical = stats::median(primary_sample(launch).values);
+  if (launch.values_by_alignment.size() == alignment_count) {
+    // The parts ran one right after the other, so their ratios hold even if the machine's speed drifts.
+    for (std::size_t i = 0; i < alignment_count && typical > 0; ++i)
+      values[i].push_back(launch.values_by_alignment[i] / typical);
+  } else if (task.parts == 1 && launch.layout_seed) {
+    values[std::size_t(*launch.layout_seed - 1) % alignment_count].push_back(typical);
+  }
+}
+
+// Returns by which share the slowest alignment exceeds the quickest, or 0 if that's little or could be noise.
+double spread_of_alignments(const PairedTask& task, bool is_head) {
+  constexpr std::size_t fewest_values = 4;
+  constexpr double clear_ratio = 1.1;
+  ValuesByAlignment values;
+  for (const auto& pair : task.pairs) add_by_alignment(pair[is_head], task.task, values);
+  if (std::ranges::any_of(values, [](const auto& some) { return some.size() < fewest_values; })) return 0;
+  const auto [least, most] = std::ranges::minmax(values, {}, [](const auto& some) { return stats::median(some); });
+  const bool is_clear =
+      stats::median(least) > 0 && stats::quantile(most, 0.25) >= clear_ratio * stats::quantile(least, 0.75);
+  return is_clear ? stats::median(most) / stats::median(least) - 1 : 0;
+}
+
+}  // namespace
+
+std::optional<Finding> alignment_note(const Subject& subject, const std::vector<std::string>& changed_functions) {
+  const Task& task = subject.measured.task;
+  // The number of one of Go's layouts says nothing about its alignment.
+  if (task.base_arm->suite.kind == SuiteKind::go) return std::nullopt;
+  const PairedTask& pairs =
+      subject.fresh.pairs.size() > subject.measured.pairs.size() ? subject.fresh : subject.measured;
+  const double spread = std::max(spread_of_alignments(pairs, false), spread_of_alignments(pairs, true));
+  if (spread == 0) return std::nullopt;
+  const std::string function =
+      changed_functions.empty() ? "its code" : changed_functions[0] + " or of other code that it runs";
+  return depends_on_alignment(task.head.name, function, 100 * spread);
+}
+
+}  // namespace harness

@@ -1,0 +1,18 @@
+// Tells people if a benchmark's speed depends on where its functions begin in their cache lines. The verdict is on the
+// average over those places, but a single build of theirs has only one of them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/model.h"
+#include "harness/session/runner.h"
+
+namespace harness {
+
+// Returns N131 if one alignment is clearly slower than another in either version. `changed_functions` are those that
+// the benchmark reaches, the likeliest cause first.
+std::optional<Finding> alignment_note(const Subject& subject, const std::vector<std::string>& changed_functions);
+
+}  // namespace harness
