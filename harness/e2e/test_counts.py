@@ -314,8 +314,8 @@ def test_refs_that_are_only_counted_are_built_as_the_project_builds_them(project
         return last
 
     seen = set()
-    assert "-falign" not in flags_of()
-    assert "-falign-functions=64" in flags_of("--layout", "shuffled")
+    assert "-ffunction-sections" not in flags_of()
+    assert "-ffunction-sections" in flags_of("--layout", "shuffled")
 
 
 @pytest.mark.weekly
