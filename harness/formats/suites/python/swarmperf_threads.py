@@ -60,7 +60,7 @@ def watching_threads() -> Iterator[None]:
         return
     children, before = time_of_children(), times_now()
     yield
-    own, process, elapsed = (now - then for now, then in zip(times_now(), before))
+    own, process, elapsed = (end - start for end, start in zip(times_now(), before))
     others = max(0.0, process - own) + max(0.0, time_of_children() - children)
     if others < 1e-4:  # the clocks aren't read at quite the same moment
         others = 0
