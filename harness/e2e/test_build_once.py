@@ -68,21 +68,22 @@ RUST_BENCHMARK = """// It only imitates criterion::Criterion, which takes long t
 fn main() {
     assert!(std::fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/data")).unwrap() == b"VERSION");
     println!("b: benchmark");
-    std::hint::black_box(dependency::value());
+    dependency::value!();
 }
 """
 
 
 def add_crate_with_dependency(project: Any) -> pathlib.Path:
-    """The dependency comes from a folder that replaces the registry, and logs each time that it's built."""
+    """The dependency comes from a folder that replaces the registry. It's a macro, which cargo builds as a shared library."""
     home, log = project.folder.parent / "cargo", project.folder.parent / "log"
     crate = home / "crates/dependency"
     (crate / "src").mkdir(parents=True)
     (home / "config.toml").write_text(f'[source.crates-io]\nreplace-with = "own"\n[source.own]\ndirectory = "{crate.parent}"\n')
     (crate / ".cargo-checksum.json").write_text('{"files": {}}')
-    (crate / "Cargo.toml").write_text('[package]\nname = "dependency"\nversion = "1.0.0"\n')
+    (crate / "Cargo.toml").write_text('[package]\nname = "dependency"\nversion = "1.0.0"\n[lib]\nproc-macro = true\n')
     (crate / "src/lib.rs").write_text('include!(concat!(env!("OUT_DIR"), "/value.rs"));\n')
-    (crate / "build.rs").write_text('fn main() { std::fs::write(std::env::var("OUT_DIR").unwrap() + "/value.rs", "pub fn value() {}").unwrap(); }\n')
+    macro = "extern crate proc_macro; use proc_macro::TokenStream; #[proc_macro] pub fn value(all: TokenStream) -> TokenStream { all }"
+    (crate / "build.rs").write_text(f'fn main() {{ std::fs::write(std::env::var("OUT_DIR").unwrap() + "/value.rs", "{macro}").unwrap(); }}\n')
     wrapper = home / "wrapper"
     wrapper.write_text(f'#!/bin/sh\necho "$*" >> {log}\nexec "$@"\n')
     wrapper.chmod(0o755)

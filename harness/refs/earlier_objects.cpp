@@ -14,7 +14,8 @@ bool looks_after_itself(const fs::path& folder) {
   static const std::set<std::string> names = {".git", ".libs", "node_modules", "site-packages"};
   if (names.contains(folder.filename())) return true;  // libtool makes .libs anew with the .lo beside it
   std::error_code none;
-  for (const char* mark : {"CMakeCache.txt", "build.ninja", "CACHEDIR.TAG", "pyvenv.cfg"}) {
+  // Cargo writes no CACHEDIR.TAG if its folder was there before.
+  for (const char* mark : {"CMakeCache.txt", "build.ninja", "CACHEDIR.TAG", ".rustc_info.json", "pyvenv.cfg"}) {
     if (fs::exists(folder / mark, none)) return true;
   }
   // A folder into which pip installed packages.
