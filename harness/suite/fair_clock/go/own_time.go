@@ -17,6 +17,8 @@ import (
 )
 
 const longestLook = int64(time.Millisecond) // longer ones were interrupted
+const shortestWait = int64(50 * time.Microsecond)
+const mostLooks = 10
 const summaryStep = int64(time.Millisecond) // the summary is never further behind
 
 // What a thread did so far, or between two looks, in nanoseconds.
@@ -144,9 +146,24 @@ func processorTime(whose int) int64 {
 	return used.Utime.Nano() + used.Stime.Nano()
 }
 
-func (o *ownTime) look(now int64) {
-	waited, beside := o.sinceAll()
-	ran, childrenRan := processorTime(syscall.RUSAGE_SELF), processorTime(syscall.RUSAGE_CHILDREN)
+// look returns the time that its numbers belong to. If the thread has to wait between reading the clock and the counts, that wait
+// would be missing from the next interval, and pass for a sleep. So it reads both again.
+func (o *ownTime) look() time.Time {
+	var at time.Time
+	var waited, beside, ran int64
+	for tries := 0; tries < mostLooks; tries++ {
+		before := ran
+		at, ran = time.Now(), processorTime(syscall.RUSAGE_SELF)
+		if tries > 0 {
+			o.behind += ran - before // the try before this one is no part of the benchmark
+		}
+		moreWaited, moreBeside := o.sinceAll()
+		waited, beside = waited+moreWaited, beside+moreBeside
+		if used := processorTime(syscall.RUSAGE_SELF) - ran; int64(time.Since(at))-used < shortestWait {
+			break
+		}
+	}
+	now, childrenRan := int64(at.Sub(began)), processorTime(syscall.RUSAGE_CHILDREN)
 	if o.isKnown {
 		// The work of a child process is never waiting, even if a thread waited for the processor meanwhile.
 		off, byChildren := now-o.looked-(ran-o.ran), childrenRan-o.childrenRan
@@ -164,6 +181,7 @@ func (o *ownTime) look(now int64) {
 	}
 	o.isKnown = true
 	o.looked, o.ran, o.childrenRan = now, ran, childrenRan
+	return at
 }
 
 // tell adds a line as fair_clock/summary.h has it. The last one counts, and nothing is called when the program ends, so there are many.
@@ -212,11 +230,10 @@ var began = time.Now()
 
 // ownNow takes the place of time.Now in what times benchmarks, and ownSince that of time.Since.
 func ownNow() time.Time {
-	now := time.Now()
 	if !own.isLoaded {
-		return now
+		return time.Now()
 	}
-	own.look(int64(now.Sub(began)))
+	now := own.look()
 	if own.ran+own.idle >= own.toldAt+summaryStep {
 		own.tell()
 	}
