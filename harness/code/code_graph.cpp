@@ -265,8 +265,13 @@ std::string CodeGraph::add_object(std::string_view bytes) {
     const std::string_view part = object.data(object.sections()[at]).substr(begin, end - begin);
     const bool is_code = (object.sections()[at].sh_flags & SHF_EXECINSTR) != 0;
     std::vector<PathReference> paths;
+    std::vector<std::uint64_t> calls;
     for (const Elf64_Rela& relocation : object.relocations(at)) {
       if (relocation.r_offset < begin || relocation.r_offset >= end) continue;
+      if (const Elf64_Sym* callee = object.symbol_of(relocation); is_code && !paths.empty() && callee != nullptr &&
+                                                                  part[relocation.r_offset - begin - 1] == '\xe8' &&
+                                                                  takes_line_number(object.name(*callee)))
+        calls.push_back(relocation.r_offset - begin - 1);
       const auto constant = constant_of(relocation, at);
       const std::string_view path = constant && is_source_path(*constant) ? *constant
                                     : is_code                             ? std::string_view()
@@ -274,7 +279,7 @@ std::string CodeGraph::add_object(std::string_view bytes) {
       if (!path.empty()) paths.push_back({relocation.r_offset - begin, std::string(path)});
     }
     if (paths.empty()) return std::string(part);
-    return is_code ? code_without_lines(part, paths, lines_) : data_without_lines(part, paths, lines_);
+    return is_code ? code_without_lines(part, paths, lines_, calls) : data_without_lines(part, paths, lines_);
   };
   // Adds the bytes from `begin` to `end` of a section, and where they point, to a part.
   const auto feed = [&](Hasher& hasher, std::uint32_t into, std::size_t at, std::uint64_t begin, std::uint64_t end) {

@@ -47,6 +47,33 @@ std::uint32_t number_at(std::string_view bytes, std::size_t at) {
   return number;
 }
 
+// Returns the length of the instruction at the start, if it only loads a register other than %rdx, and doesn't read
+// that one. Otherwise, it returns 0.
+std::size_t length_of_other_argument(std::string_view code) {
+  constexpr unsigned rdx = 2, rsp = 4, rbp = 5;
+  if (code.size() < 3) return 0;
+  const auto byte = [&](std::size_t at) { return unsigned(static_cast<unsigned char>(code[at])); };
+  if (byte(0) >= 0xb8 && byte(0) <= 0xbf) return byte(0) == 0xb8 + rdx ? 0 : 5;  // mov $number, %register
+  const unsigned mode = byte(2) >> 6, first = byte(2) >> 3 & 7, second = byte(2) & 7;
+  const bool uses_rdx = (first == rdx && (byte(0) & 4) == 0) || (second == rdx && (byte(0) & 1) == 0);
+  if ((byte(0) & 0xfa) != 0x48 || uses_rdx) return 0;
+  if (byte(1) == 0x89) return mode == 3 ? 3 : 0;  // mov %register, %register
+  if (byte(1) != 0x8d || mode == 3) return 0;     // The rest is lea.
+  if (second == rsp && (code.size() < 4 || byte(3) != 0x24)) return 0;
+  return (second == rsp ? 4U : 3U) + (mode == 1 ? 1U : mode == 2 || second == rbp ? 4U : 0U);
+}
+
+// Whether the instruction at `at` sets the third argument of the call, and nothing else uses that number.
+bool sets_third_argument(std::string_view code, std::size_t at, std::size_t call) {
+  if (code[at] != '\xba') return false;  // mov $number, %edx
+  for (at += 5; at < call;) {
+    const std::size_t length = length_of_other_argument(code.substr(at));
+    if (length == 0) return false;
+    at += length;
+  }
+  return at == call;
+}
+
 void put_text(std::string& bytes, std::size_t at, std::string_view text) {
   const auto hash = std::uint32_t(XXH3_64bits(text.data(), text.size()));
   std::memcpy(bytes.data() + at, &hash, sizeof hash);
@@ -87,16 +114,24 @@ bool SourceLines::has_place(const std::string& path, std::uint32_t line, std::ui
   return std::isspace(static_cast<unsigned char>(all[line - 1][column - 1])) == 0;
 }
 
-std::string code_without_lines(std::string_view code, const std::vector<PathReference>& paths, SourceLines& lines) {
+bool takes_line_number(std::string_view symbol) {
+  const bool is_of_logger = symbol.starts_with("_ZN6google") || symbol.starts_with("_ZN4absl");
+  const bool makes_message = symbol.find("LogMessage") != std::string_view::npos &&
+                             (symbol.find("C1EPKci") != std::string_view::npos);  // (const char* file, int line, ...)
+  return symbol == "__assert_fail" || (is_of_logger && makes_message);
+}
+
+std::string code_without_lines(std::string_view code, const std::vector<PathReference>& paths, SourceLines& lines,
+                               const std::vector<std::uint64_t>& calls) {
   std::string without(code);
-  for (const PathReference& reference : paths) {
-    const std::size_t begin = reference.offset > reach ? reference.offset - reach : 0;
-    const std::size_t end = std::min<std::size_t>(reference.offset + reach, code.size());
-    for (std::size_t at = begin; at + 5 <= end; ++at) {
-      const auto opcode = static_cast<unsigned char>(code[at]);
-      if (opcode < 0xb8 || opcode > 0xbf) continue;  // mov $number, %register
-      const std::string_view text = lines.asking_by_macro(reference.path, number_at(code, at + 1));
-      if (!text.empty()) put_text(without, at + 1, text);
+  for (const std::uint64_t call : calls) {
+    for (const PathReference& reference : paths) {
+      if (reference.offset > call || reference.offset + reach < call) continue;
+      for (std::size_t at = call > reach ? call - reach : 0; at + 5 <= call; ++at) {
+        if (!sets_third_argument(code, at, call)) continue;
+        const std::string_view text = lines.asking_by_macro(reference.path, number_at(code, at + 1));
+        if (!text.empty()) put_text(without, at + 1, text);
+      }
     }
   }
   return without;
@@ -113,7 +148,9 @@ std::string data_without_lines(std::string_view data, const std::vector<PathRefe
       continue;
     }
     const std::string_view text = lines.asking_by_call(reference.path, number_at(data, at));
-    if (!text.empty()) put_text(without, at, text);
+    // A table of the project's own has no column that fits the line.
+    if (!text.empty() && lines.has_place(reference.path, number_at(data, at), number_at(data, at + 4)))
+      put_text(without, at, text);
   }
   return without;
 }

@@ -39,8 +39,14 @@ struct PathReference {
   std::string path;
 };
 
-// Machine code of x86-64: a line number is loaded into a register next to the path of its file.
-std::string code_without_lines(std::string_view code, const std::vector<PathReference>& paths, SourceLines& lines);
+// Whether the third argument of this function is a line number that it only prints: assert(), and LOG() and CHECK() of
+// glog and Abseil.
+bool takes_line_number(std::string_view symbol);
+
+// Machine code of x86-64. `calls` are the offsets of calls of such functions. Any other number may be a constant that
+// matters, even next to a path.
+std::string code_without_lines(std::string_view code, const std::vector<PathReference>& paths, SourceLines& lines,
+                               const std::vector<std::uint64_t>& calls = {});
 // Data: std::source_location is a path, the name of a function, a line and a column; Rust's core::panic::Location has
 // the length of the path instead of the name.
 std::string data_without_lines(std::string_view data, const std::vector<PathReference>& paths, SourceLines& lines);

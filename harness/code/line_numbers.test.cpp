@@ -13,26 +13,28 @@ class LineNumbers : public testing::Test {
  protected:
   ~LineNumbers() override { std::filesystem::remove(file_); }
   void write(const std::string& text) const { std::ofstream(file_) << text; }
-  // mov $line, %edx; lea path(%rip), %rsi, whose path is at byte 8; mov $line, %eax far from it.
-  std::string compared(char line) const {
-    std::string code(77, '\x90');
-    code.replace(0, 12, {'\xba', line, 0, 0, 0, '\x48', '\x8d', '\x35', 0, 0, 0, 0});
-    code.replace(72, 5, {'\xb8', line, 0, 0, 0});
+  // mov $line, %edx; lea path(%rip), %rsi, whose path is at byte 8; call __assert_fail; and mov $line, %eax.
+  std::string compared(char line, const std::vector<std::uint64_t>& calls = {12}) const {
+    std::string code(22, '\x90');
+    code.replace(0, 13, {'\xba', line, 0, 0, 0, '\x48', '\x8d', '\x35', 0, 0, 0, 0, '\xe8'});
+    code.replace(17, 5, {'\xb8', line, 0, 0, 0});
     SourceLines lines(file_.parent_path());
-    return code_without_lines(code, {{8, file_.filename()}}, lines);
+    return code_without_lines(code, {{8, file_.filename()}}, lines, calls);
   }
   const std::filesystem::path file_ =
       std::filesystem::temp_directory_path() / ("lines-" + std::to_string(getpid()) + ".cpp");
 };
 
-TEST_F(LineNumbers, CountAsTheTextOfTheirLineBesideAPath) {
+TEST_F(LineNumbers, CountAsTheTextOfTheirLineOnlyInTheCallOfAnAssertion) {
   write("int a;\n\n\n\n\n  CHECK(a > 1);\n");
   const std::string before = compared(6);
   write("int a;\n\n\n\n\n\n  CHECK(a > 1);\n");
   const std::string after = compared(7);
-  EXPECT_EQ(before.substr(0, 60), after.substr(0, 60));
-  EXPECT_NE(before, after) << "a number far from the path is a number";
-  EXPECT_NE(before.substr(0, 60), compared(6).substr(0, 60)) << "another line";
+  EXPECT_EQ(before.substr(0, 17), after.substr(0, 17));
+  EXPECT_NE(before, after) << "a constant next to the call stays a number";
+  EXPECT_NE(before.substr(0, 17), compared(6).substr(0, 17)) << "another line";
+  EXPECT_EQ(compared(7, {})[1], 7) << "another function may take the number for a size";
+  EXPECT_EQ(compared(7, {14})[1], 7) << "unknown instructions before the call may use the number";
 }
 
 TEST_F(LineNumbers, AreNumbersWhereTheLineAsksForNone) {
