@@ -122,14 +122,13 @@ def test_what_enters_no_changed_function_is_not_measured(linked, edits, measured
     assert not list(linked.folder.parent.glob("cache/**/*.trapped-*"))
 
 
-# What tells its place: a macro of its own, assert, and a default argument.
+# Both assert and a default argument tell their place.
 PLACED = """#include <cassert>
 #include <cstdio>
 #include <source_location>
-#define CHECK(condition) if (!(condition)) std::printf("%s:%d\\n", __FILE__, __LINE__)
 void note(int n, std::source_location at = std::source_location::current()) { if (n < 0) std::printf("%u", at.line()); }
 int parse(int n) {
-  CHECK(n > 0);
+  assert(n > 0);
   assert(n < 5000);
   int sum = 0; for (int i = 0; i < n; ++i) sum += i % 9;
   note(sum);

@@ -8,8 +8,8 @@ from test_unchanged import BENCH, NINJA, PARSE, TOML, gate
 
 READING = """#include <dirent.h>
 #include <fstream>
-static void BM_read(benchmark::State& s) { for (auto _ : s) benchmark::DoNotOptimize(std::ifstream("data.txt").get()); }
-static void BM_list(benchmark::State& s) { for (auto _ : s) closedir(opendir("texts")); }
+static void BM_read(benchmark::State& s) { for (auto _ : s) benchmark::DoNotOptimize(parse(400000) + std::ifstream("data.txt").get()); }
+static void BM_list(benchmark::State& s) { for (auto _ : s) closedir(opendir("texts")), parse(400000); }
 BENCHMARK(BM_read);
 BENCHMARK(BM_list);
 """
@@ -61,6 +61,7 @@ command = "{sys.executable} -m pytest test_words.py"
     project.shares_machine = True
     words = WORDS.replace("return 1", "return 2")
     assert measured_after(project, {"words.py": words, "unused.py": "LIMIT = 1\n"}) == (set(), [])
+    assert "no benchmark runs the changed function other (words.py)" in gate(project)[0].out
     words = '"""Words."""\n# A comment.\n' + words
     assert measured_after(project, {"words.py": words, "README.md": "More.\n"}) == (set(), [])
     words = words.replace("' '.join", "'-'.join")

@@ -17,8 +17,11 @@
 #include "harness/launches/side_by_side.h"
 #include "harness/refs/artefacts.h"
 #include "harness/suite/adapter.h"
+#include "harness/suite/machine.h"
+#include "harness/suite/machine_queue.h"
 #include "harness/suite/opened_files.h"
 #include "harness/suite/own_folders.h"
+#include "harness/suite/shared_core.h"
 #include "harness/suite/started_program.h"
 #include "harness/suite/temporary.h"
 #include "harness/whole_file.h"
@@ -28,7 +31,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr double traced_s = 0.06;             // A process of a pair measures for as long.
+constexpr double brief_trial_s = 0.01;
 constexpr double whole_program_limit_s = 10;  // Tracing a longer run would cost more than it can save.
 
 // Returns the adapter of a tool that runs each benchmark of a file, or of the whole suite, once if it's given no time.
@@ -48,11 +51,27 @@ bool has_all_results(const Adapter& adapter, const std::string& answer, std::set
   return names.empty();
 }
 
+// A process that exits with 0 may still not have run a benchmark.
+bool has_run_all(const PreparedLaunch& prepared, const WatchedRun& run) {
+  Outcome outcome;
+  outcome.output = run.output;
+  return std::ranges::all_of(prepared.finish_each(outcome),
+                             [](const Launch& launch) { return launch.failure.empty() || launch.skipped; });
+}
+
+// Trials claim no core, so they keep out of the way of those who have.
+void avoid_measurements(Command& command) {
+  const auto users = machine_users();
+  command.gives_way = !users.empty();
+  if (command.gives_way) command.cores = cores_for_untimed(users, measuring_cores(), allowed_cores());
+}
+
 WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
                       Footprint& footprint) {
   const TemporaryFolder temporary;
   const std::string functions = temporary.path + "/functions", answer = temporary.path + "/answer";
   const Adapter* const adapter = adapter_with_parts(arm.suite);
+  const bool is_whole = is_whole_program(arm.suite.kind), is_long = footprint.is_full && !is_whole;
   std::optional<PreparedLaunch> prepared;
   Command command;
   if (adapter != nullptr) {
@@ -60,27 +79,45 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
     command.folder = arm.suite.folder;
     use_own_folders(command, arm.suite);
     run_prepare(arm.suite, command);  // If it fails, the measurement will say so.
-    adapter->ask({.benchmarks = benchmarks, .answer = answer}, command);
+    adapter->ask({.benchmarks = benchmarks,
+                  .seconds = is_long ? arm.suite.long_run_s : 0,
+                  .repetitions = 1,
+                  .answer = answer,
+                  .is_plain = is_long},
+                 command);
   } else {
     LaunchRequest request;
     request.benchmarks = benchmarks;
     request.lane_arguments = arm.lane_arguments;
-    request.min_time_s = traced_s;
+    request.min_time_s = is_long ? arm.suite.long_run_s : brief_trial_s;
+    request.is_plain = is_long;
     command = prepared.emplace(arm.suite, arm.listing, std::move(request)).command();
   }
   record_functions(command, functions, folders.root);
+  avoid_measurements(command);
+  double limit_s = is_whole ? std::min(whole_program_limit_s, arm.suite.limit_s) : arm.suite.limit_s;
+  if (is_long) {
+    command.added["SWARMPERF_FULL_TRIAL"] = "1";
+    limit_s += 3 * arm.suite.long_run_s * double(benchmarks.size());
+    // By the usual clock, it would do fewer operations on a busy machine. Even Google Benchmark limits the real time.
+    if (arm.listing.loads_libraries || (benchmarks[0].twin && benchmarks[0].clock == wall_clock))
+      load_shared_core_clock(command, temporary.path);
+  } else {
+    command.output = Command::Keep::nothing;
+  }
   std::vector<std::string> watched = {folders.root, folders.cache, folders.checkout};
   std::erase(watched, "");
-  const bool is_whole = is_whole_program(arm.suite.kind);
-  WatchedRun run =
-      watched_run(command, is_whole ? std::min(whole_program_limit_s, arm.suite.limit_s) : arm.suite.limit_s, watched);
+  WatchedRun run = watched_run(command, limit_s, watched);
   if (adapter != nullptr && !has_all_results(*adapter, answer, footprint.benchmarks)) run.has_succeeded = false;
+  if (run.has_succeeded && is_long && prepared) run.has_succeeded = has_run_all(*prepared, run);
   footprint.functions = whole_file(functions).value_or("");
+  footprint.keeps_files = is_whole && !left_in_own_folders(arm.suite).empty();
   return run;
 }
 
 // Splits benchmarks into the groups that share a process.
-std::vector<std::vector<Benchmark>> traced_together(const Arm& arm, const std::vector<Benchmark>& benchmarks) {
+std::vector<std::vector<Benchmark>> traced_together(const Arm& arm, const std::vector<Benchmark>& benchmarks,
+                                                    TrialLength length) {
   std::vector<std::vector<Benchmark>> groups;
   if (const Adapter* const adapter = adapter_with_parts(arm.suite)) {
     std::map<std::string, std::vector<Benchmark>> parts;
@@ -92,12 +129,28 @@ std::vector<std::vector<Benchmark>> traced_together(const Arm& arm, const std::v
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     tasks[i].base = benchmarks[i];
     tasks[i].base_arm = &arm;
+    if (length == TrialLength::full) tasks[i].measured_s = arm.suite.long_run_s;
   }
   for (const std::vector<std::size_t>& members : groups_of(tasks, std::identity())) {
     groups.emplace_back();
     for (const std::size_t i : members) groups.back().push_back(benchmarks[i]);
   }
   return groups;
+}
+
+// Halves the largest runs until each core has one, as long as that saves more than another start costs.
+void spread_over_cores(std::vector<Footprints::Wanted>& runs, std::size_t cores) {
+  while (!runs.empty() && runs.size() < cores) {
+    Footprints::Wanted& largest =
+        *std::ranges::max_element(runs, {}, [](const Footprints::Wanted& run) { return run.benchmarks.size(); });
+    const Arm& arm = *largest.arm;
+    const std::size_t half = largest.benchmarks.size() / 2;
+    if (arm.listing.measures_all || double(half) * arm.suite.long_run_s <= arm.listing.start_s) return;
+    Footprints::Wanted second = largest;
+    second.benchmarks.erase(second.benchmarks.begin(), second.benchmarks.begin() + std::ptrdiff_t(half));
+    largest.benchmarks.resize(half);
+    runs.push_back(std::move(second));
+  }
 }
 
 // Any variable may decide what a benchmark reads. These only describe the shell or the job, and differ each time.
@@ -137,6 +190,8 @@ void store_footprint(const Footprint& footprint, const fs::path& file) {
                                  {"probed", footprint.probed},
                                  {"outside", footprint.outside},
                                  {"functions", footprint.functions},
+                                 {"is_full", footprint.is_full},
+                                 {"keeps_files", footprint.keeps_files},
                                  {"packages", state_of_installed_packages(footprint)}};
   std::error_code none;
   fs::create_directories(file.parent_path(), none);
@@ -154,14 +209,18 @@ std::optional<Footprint> load_footprint(const fs::path& file) {
   stored.at("probed").get_to(footprint.probed);
   stored.at("outside").get_to(footprint.outside);
   stored.at("functions").get_to(footprint.functions);
+  stored.at("is_full").get_to(footprint.is_full);
+  stored.at("keeps_files").get_to(footprint.keeps_files);
   if (stored.at("packages") != state_of_installed_packages(footprint)) return std::nullopt;
   return footprint;
 }
 
 }  // namespace
 
-Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders) {
+Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
+                           TrialLength length) {
   Footprint footprint;
+  footprint.is_full = length == TrialLength::full || is_whole_program(arm.suite.kind);
   for (const Benchmark& benchmark : benchmarks) footprint.benchmarks.insert(benchmark.suite_name);
   if (!can_trace_files()) {
     footprint.blind_spot = "this system doesn't allow ptrace, so the files that benchmarks read are unknown";
@@ -199,18 +258,21 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
     footprint.blind_spot = "it runs too long for a trial that shows which files it reads";
   } else if (footprint.has_failed) {
     footprint.blind_spot = "the trial that shows which files it reads failed";
-  } else if (!arm.suite.prepare.empty()) {
+  } else if (!arm.suite.prepare.empty() && arm.suite.prepare != empty_own_folders) {
     footprint.blind_spot = "the suite's prepare command may read changed files";
   } else if (run.has_connected && is_whole_program(arm.suite.kind)) {
     footprint.blind_spot = "it connects to a server, which may read changed files";
+  } else if (run.was_slowed && footprint.is_full && !is_whole_program(arm.suite.kind)) {
+    footprint.blind_spot = "it opens files or starts threads so often that a trial would end too early";
   }
   return footprint;
 }
 
 std::string Footprints::key_of(const Arm& arm) const {
   static const std::string variables = lasting_variables();
-  return hash_text(fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}", SWARMPERF_VERSION, int(SuiteKind(arm.suite.kind)),
-                               arm.suite.folder, arm.suite.command, arm.suite.prepare, arm.lane_arguments, variables));
+  return hash_text(fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}", SWARMPERF_VERSION, int(SuiteKind(arm.suite.kind)),
+                               arm.suite.folder, arm.suite.command, arm.suite.prepare, arm.lane_arguments,
+                               arm.suite.long_run_s, variables));
 }
 
 Footprints::Known& Footprints::known_for(const Arm& arm) {
@@ -219,21 +281,25 @@ Footprints::Known& Footprints::known_for(const Arm& arm) {
   std::error_code none;
   for (const fs::directory_entry& file : fs::directory_iterator(folders_.root + ".traces/" + found->first, none)) {
     std::optional<Footprint> loaded = load_footprint(file.path());
-    if (!loaded) continue;
-    const auto footprint = std::make_shared<const Footprint>(std::move(*loaded));
-    for (const std::string& name : footprint->benchmarks) found->second.try_emplace(name, footprint);
+    if (loaded) remember(found->second, std::make_shared<const Footprint>(std::move(*loaded)));
   }
   return found->second;
+}
+
+void Footprints::remember(Known& known, const std::shared_ptr<const Footprint>& footprint) {
+  for (const std::string& name : footprint->benchmarks) {
+    const auto [found, is_new] = known.try_emplace(name, footprint);
+    if (!is_new && footprint->is_full) replaced_.push_back(std::exchange(found->second, footprint));
+  }
 }
 
 void Footprints::add(const Arm& arm, Footprint footprint) {
   Known& known = known_for(arm);
   if (footprint.blind_spot.empty() && !footprint.reaches_build_folder) {
-    const std::string name = hash_text(fmt::format("{}", footprint.benchmarks));
+    const std::string name = hash_text(fmt::format("{} {}", footprint.benchmarks, footprint.is_full));
     store_footprint(footprint, folders_.root + ".traces/" + key_of(arm) + "/" + name);
   }
-  const auto shared = std::make_shared<const Footprint>(std::move(footprint));
-  for (const std::string& name : shared->benchmarks) known.try_emplace(name, shared);
+  remember(known, std::make_shared<const Footprint>(std::move(footprint)));
 }
 
 const Footprint& Footprints::of(const Arm& arm, const Benchmark& benchmark) {
@@ -242,36 +308,85 @@ const Footprint& Footprints::of(const Arm& arm, const Benchmark& benchmark) {
   return *known.at(benchmark.suite_name);
 }
 
-void Footprints::trace_all(std::span<const Wanted> wanted, std::size_t cores, Listener& listener) {
+std::vector<const Footprint*> Footprints::all_of(const Arm& arm) {
+  std::set<const Footprint*> all;
+  for (const auto& [name, footprint] : known_for(arm)) all.insert(footprint.get());
+  return {all.begin(), all.end()};
+}
+
+void Footprints::adopt(const Arm& arm, Footprints& other, const Arm& others_arm) {
+  const SuiteSpec &ours = arm.suite, &theirs = others_arm.suite;
+  const bool starts_alike =
+      ours.kind == theirs.kind && ours.command == theirs.command && ours.prepare == theirs.prepare &&
+      ours.long_run_s <= theirs.long_run_s && arm.lane_arguments == others_arm.lane_arguments &&
+      ours.folder.substr(folders_.root.size()) == theirs.folder.substr(other.folders_.root.size());
+  if (!starts_alike) return;
+  const std::set<std::string> differing = differing_paths(other.manifest_, manifest_);
+  std::set<const Footprint*> seen;
+  for (const auto& entry : other.known_for(others_arm)) {
+    const Footprint& footprint = *entry.second;
+    const auto is_touched = [&](const std::string& path) {
+      const bool is_in_one = manifest_.contains(path) != other.manifest_.contains(path);
+      return footprint.read.contains(path) || footprint.probed.contains(path) || footprint.listed.contains(path) ||
+             (is_in_one && footprint.listed.contains(fs::path(path).parent_path()));
+    };
+    if (seen.insert(&footprint).second && footprint.blind_spot.empty() && std::ranges::none_of(differing, is_touched))
+      remember(known_for(arm), entry.second);
+  }
+}
+
+Footprints::Traced Footprints::trace_all(std::span<const Wanted> wanted, TrialLength length, std::size_t cores,
+                                         Listener& listener,
+                                         const std::function<void(const std::set<std::string>&)>& say,
+                                         const std::function<bool()>& may_begin) {
   std::vector<Wanted> runs;
   std::set<std::string> names;
+  Traced traced;
   for (Wanted one : wanted) {
     const Known& known = one.footprints->known_for(*one.arm);
-    std::erase_if(one.benchmarks, [&](const Benchmark& benchmark) { return known.contains(benchmark.suite_name); });
+    std::erase_if(one.benchmarks, [&](const Benchmark& benchmark) {
+      const auto found = known.find(benchmark.suite_name);
+      return one.trapped == nullptr && found != known.end() && (found->second->is_full || length == TrialLength::brief);
+    });
     for (const Benchmark& benchmark : one.benchmarks) names.insert(benchmark.name);
-    for (std::vector<Benchmark>& group : traced_together(*one.arm, one.benchmarks))
-      runs.push_back({one.footprints, one.arm, std::move(group)});
+    traced.untried += one.benchmarks.size();
+    for (std::vector<Benchmark>& group : traced_together(*one.arm, one.benchmarks, length))
+      runs.push_back({one.footprints, one.arm, std::move(group), one.trapped});
   }
-  if (runs.empty() || !can_trace_files()) return;
-  listener.say(names.size() == 1
-                   ? fmt::format("trial  running {} once, to see which files it uses", *names.begin())
-                   : fmt::format("trial  running {} benchmarks once, to see which files they use", names.size()));
+  if (runs.empty() || !can_trace_files()) return {};
+  say(names);
+  if (length == TrialLength::full) spread_over_cores(runs, cores);
   const auto trace = [&](std::size_t run, std::size_t /*core*/) {
-    return trace_benchmarks(*runs[run].arm, runs[run].benchmarks, runs[run].footprints->folders_);
+    const Wanted& one = runs[run];
+    return trace_benchmarks(one.trapped != nullptr ? *one.trapped : *one.arm, one.benchmarks, one.footprints->folders_,
+                            length);
+  };
+  const auto keep = [&](const Wanted& one, Footprint footprint) {
+    if (!footprint.has_failed && !footprint.has_timed_out) {
+      for (const std::string& name : footprint.benchmarks) traced.succeeded.emplace(one.arm, name);
+    }
+    if (one.trapped != nullptr) {  // The copy stood for this file.
+      const fs::path program =
+          (fs::path(one.arm->suite.folder) / program_path(one.arm->suite.command)).lexically_normal();
+      for (const fs::path& path : {program, fs::weakly_canonical(program)})
+        footprint.read.insert(path.lexically_relative(one.footprints->folders_.root));
+    }
+    one.footprints->add(*one.arm, std::move(footprint));
   };
   cores = std::clamp<std::size_t>(cores, 1, runs.size());
   std::vector<std::size_t> failed;
   std::size_t done = 0;
-  side_by_side<Footprint>(
-      runs.size(), cores, [] { return true; }, trace,
-      [&](std::size_t run, Footprint footprint) {
-        listener.show(double(++done) / double(runs.size()), std::numeric_limits<double>::infinity(),
-                      "trying " + runs[run].benchmarks[0].name);
-        if (footprint.has_failed && cores > 1) return failed.push_back(run);
-        runs[run].footprints->add(*runs[run].arm, std::move(footprint));
-      });
+  side_by_side<Footprint>(runs.size(), cores, may_begin, trace, [&](std::size_t run, Footprint footprint) {
+    listener.show(double(++done) / double(runs.size()), std::numeric_limits<double>::infinity(),
+                  "trying " + runs[run].benchmarks[0].name);
+    traced.untried -= runs[run].benchmarks.size();
+    if (footprint.has_failed && runs[run].trapped != nullptr) return;  // It entered changed code.
+    if (footprint.has_failed && cores > 1) return failed.push_back(run);
+    keep(runs[run], std::move(footprint));
+  });
   // Two processes may have wanted the same port or file.
-  for (const std::size_t run : failed) runs[run].footprints->add(*runs[run].arm, trace(run, 0));
+  for (const std::size_t run : failed) keep(runs[run], trace(run, 0));
+  return traced;
 }
 
 }  // namespace harness

@@ -1,12 +1,14 @@
-// Records which files of its version each benchmark touches, in a short traced run. That shows which changed files can
-// affect it, and whether it stays within its own version.
+// Records which files of its version each benchmark touches, in a traced run. That shows which changed files can affect
+// it, and whether it stays within its own version.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <set>
 #include <span>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "harness/launches/launcher.h"
@@ -15,6 +17,10 @@
 
 namespace harness {
 
+// A brief trial shows whether a benchmark stays within its version, and whether it surely has to be measured. Only a
+// full one, which lasts as long as the long pair, can excuse it from that.
+enum class TrialLength { brief, full };
+
 // Describes one process of a suite, with all its children. Relative paths begin at the root of the version's tree.
 struct Footprint {
   std::set<std::string> benchmarks = {};  // These ran, by the names that the suite gives them.
@@ -22,6 +28,8 @@ struct Footprint {
   std::set<std::string> outside =
       {};                             // These were read in the user's checkout, in the cache, or in installed packages.
   bool reaches_build_folder = false;  // It touched the folder in which all commits are built.
+  bool is_full = false;
+  bool keeps_files = false;  // It left something in its TMPDIR or XDG_CACHE_HOME.
   bool has_failed = false, has_timed_out = false;
   std::string blind_spot = {};  // If there is one, it says why the benchmarks may depend on any other file, too.
   std::string functions = {};   // A suite in JavaScript or Python reports these (unchanged/ran_functions.h).
@@ -35,7 +43,8 @@ struct VersionFolders {
 };
 
 // Runs the benchmarks in one process. The result isn't cached.
-Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders);
+Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
+                           TrialLength length = TrialLength::brief);
 
 class Footprints {
  public:
@@ -45,26 +54,48 @@ class Footprints {
   const VersionFolders& folders() const { return folders_; }
   const Manifest& manifest() const { return manifest_; }
 
-  // Traces the benchmark, unless this or an earlier command did. The result lives as long as this object.
+  // If it's set, this has later commands build each version in a folder of its own.
+  std::function<void()> separate_folders = {};
+
+  // Returns the longest known trial of the benchmark, and traces it briefly if there's none. The result lives as long
+  // as this object.
   const Footprint& of(const Arm& arm, const Benchmark& benchmark);
+  // Returns all known trials of the suite.
+  std::vector<const Footprint*> all_of(const Arm& arm);
+
+  // Takes over the known trials of another version that touched nothing that differs here. This version would do the
+  // same: two runs can only part where they touch something that differs.
+  void adopt(const Arm& arm, Footprints& other, const Arm& others_arm);
 
   struct Wanted {
     Footprints* footprints;
     const Arm* arm;
     std::vector<Benchmark> benchmarks;
+    // If there is one, it runs instead of `arm`, even if a trial is known. Only runs that succeed are kept.
+    const Arm* trapped = nullptr;
   };
-  // Traces many benchmarks on several cores at once, so that of() only has to look them up.
-  static void trace_all(std::span<const Wanted> wanted, std::size_t cores, Listener& listener);
+  struct Traced {
+    std::set<std::pair<const Arm*, std::string>> succeeded = {};  // These benchmarks ran to their end just now.
+    std::size_t untried = 0;                                      // No time was left for so many.
+  };
+  // Traces many benchmarks on several cores at once, so that of() only has to look them up. `say` gets the names of
+  // those that have to run, if there are any.
+  static Traced trace_all(
+      std::span<const Wanted> wanted, TrialLength length, std::size_t cores, Listener& listener,
+      const std::function<void(const std::set<std::string>&)>& say,
+      const std::function<bool()>& may_begin = [] { return true; });
 
  private:
   using Known = std::map<std::string, std::shared_ptr<const Footprint>>;  // by benchmark
   Known& known_for(const Arm& arm);
+  void remember(Known& known, const std::shared_ptr<const Footprint>& footprint);
   void add(const Arm& arm, Footprint footprint);
   std::string key_of(const Arm& arm) const;
 
   const VersionFolders folders_;
   const Manifest manifest_;
-  std::map<std::string, Known> known_;  // by key_of()
+  std::map<std::string, Known> known_;                      // by key_of()
+  std::vector<std::shared_ptr<const Footprint>> replaced_;  // Callers may still refer to them.
 };
 
 }  // namespace harness

@@ -8,13 +8,16 @@
 #include <cstdlib>
 #include <deque>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <set>
+#include <utility>
 
 #include "harness/refs/artefacts.h"
 #include "harness/refs/build_cache.h"
+#include "harness/refs/file_kinds.h"
 #include "harness/sides/footprints.h"
 #include "harness/suite/opened_files.h"
 #include "harness/whole_file.h"
@@ -83,7 +86,10 @@ class OwnFiles {
         checkout_(*commit.checkout),
         manifest_(version_.footprints->manifest()),
         copies_(fs::path(repository.build_folder("")).parent_path()),
-        own_(version_.footprints->folders().root) {}
+        own_(version_.footprints->folders().root) {
+    if (version_.footprints->folders().own_build.empty())
+      version_.footprints->separate_folders = [repository] { remember_separate_folders(repository); };
+  }
 
   // Which installed files a suite of npm read instead of the version's own; "" for none.
   std::string installed_self;
@@ -288,10 +294,44 @@ void refuse_untraced_python(std::span<const BuiltCommit> commits) {
   }
 }
 
+// Then hardly any benchmark will be measured, and a brief trial before the full one would be wasted.
+bool differ_only_in_documents(std::span<const BuiltCommit> commits) {
+  const Footprints &first = *commits.front().version->footprints, &last = *commits.back().version->footprints;
+  return commits.size() > 1 &&
+         std::ranges::all_of(differing_paths(first.manifest(), last.manifest()), [&](const std::string& path) {
+           const Manifest& manifest = (last.manifest().contains(path) ? last : first).manifest();
+           if (!manifest.at(path).is_tracked) return true;  // Each build writes other logs.
+           return is_document(path) || path.starts_with(".github") || path == "docs" || path.starts_with("docs/");
+         });
+}
+
+// The other versions take over the trials of the first one where they can, and only need their own for the rest.
+void trace_versions(std::span<const Footprints::Wanted> wanted, const Footprints* first, bool is_first_full,
+                    std::size_t cores, Listener& listener) {
+  bool has_said = false;
+  const auto say = [&](const std::set<std::string>& names) {
+    if (std::exchange(has_said, true)) return;
+    listener.say(names.size() == 1
+                     ? fmt::format("trial  running {} once, to see which files it uses", *names.begin())
+                     : fmt::format("trial  running {} benchmarks once, to see which files they use", names.size()));
+  };
+  std::vector<Footprints::Wanted> of_first;
+  std::ranges::copy_if(wanted, std::back_inserter(of_first),
+                       [&](const Footprints::Wanted& one) { return one.footprints == first; });
+  if (is_first_full) Footprints::trace_all(of_first, TrialLength::full, cores, listener, say);
+  for (const Footprints::Wanted& one : wanted) {
+    for (const Footprints::Wanted& other : of_first) {
+      if (one.footprints != first) one.footprints->adopt(*one.arm, *other.footprints, *other.arm);
+    }
+  }
+  Footprints::trace_all(wanted, TrialLength::brief, cores, listener, say);
+}
+
 }  // namespace
 
 std::string keep_to_own_files(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
-                              const Measuring& measuring, Launcher& launcher, Listener& listener) {
+                              const Measuring& measuring, Launcher& launcher, Listener& listener,
+                              bool skips_unchanged) {
   if (!can_trace_files()) {
     refuse_untraced_python(commits);
     return "";
@@ -304,7 +344,8 @@ std::string keep_to_own_files(std::span<const BuiltCommit> commits, Repository& 
   for (int round = 1, redirected = 1; redirected > 0; ++round) {
     std::vector<Footprints::Wanted> wanted;
     for (OwnFiles& version : versions) version.list(selection, measuring.lanes, launcher, wanted);
-    Footprints::trace_all(wanted, cores, listener);
+    trace_versions(wanted, commits.front().version->footprints.get(),
+                   skips_unchanged && differ_only_in_documents(commits), cores, listener);
     redirected = 0;
     for (OwnFiles& version : versions) redirected += version.check(wanted, round < most_rounds) ? 1 : 0;
   }

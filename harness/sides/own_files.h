@@ -25,9 +25,10 @@ struct BuiltCommit {
 // Traces each selected benchmark of these versions. Python is told to look for packages in the version first, if it
 // found those of another one. Throws NeedsSeparateFolders, or Error(usage) for any other file whose content isn't that
 // of the version. Returns a file of this very project that npm installed from elsewhere and the last version read, or
-// "": it may be there to be compared with.
+// "": it may be there to be compared with. If `skips_unchanged`, the trials may also serve to leave benchmarks out.
 std::string keep_to_own_files(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
-                              const Measuring& measuring, Launcher& launcher, Listener& listener);
+                              const Measuring& measuring, Launcher& launcher, Listener& listener,
+                              bool skips_unchanged = false);
 
 // The same for all benchmarks of one version.
 std::string keep_to_own_files(Version& version, Repository& repository, const Checkout& checkout, Launcher& launcher);

@@ -17,6 +17,7 @@
 #include "harness/sides/arms.h"
 #include "harness/sides/changed_npm_scripts.h"
 #include "harness/sides/doubt.h"
+#include "harness/sides/first_runs.h"
 #include "harness/sides/in_place.h"
 #include "harness/sides/needed_suites.h"
 #include "harness/sides/own_files.h"
@@ -294,7 +295,8 @@ Sides from_refs(const Request& request, Tools& tools) {
     follow_changed_npm_scripts(sides.base, sides.head);
     const BuiltCommit commits[] = {{&sides.base, &built}, {&sides.head, &head}};
     const std::string installed = keep_to_own_files(commits, repository, selection_of(request, sides),
-                                                    request.measuring, tools.launcher, tools.listener);
+                                                    request.measuring, tools.launcher, tools.listener, !request.all);
+    add_first_runs(sides.base, sides.head, tools.listener);
     if (!can_trace_files()) sides.findings.push_back(untraced_versions(""));
     if (!installed.empty()) {
       tools.listener.remark(

@@ -7,13 +7,16 @@
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <poll.h>
+#include <sched.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/ptrace.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
+#include <sys/user.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -25,10 +28,13 @@
 #include <csignal>
 #include <cstddef>
 #include <cstdint>
+#include <cstdio>
 #include <cstdlib>
 #include <deque>
 #include <filesystem>
+#include <fstream>
 #include <functional>
+#include <map>
 #include <set>
 #include <string_view>
 
@@ -75,7 +81,12 @@ constexpr PathCall path_calls[] = {
 constexpr std::string_view ignore_probes = "/swarmperf/ignore-probes", heed_probes = "/swarmperf/heed-probes";
 
 // The tracer sends each path with one of these in front, and a NUL behind.
-constexpr char read_mark = 'r', listed_mark = 'l', probed_mark = 'p', connected_mark = 'c';
+constexpr char read_mark = 'r', listed_mark = 'l', probed_mark = 'p', connected_mark = 'c', slowed_mark = 's',
+               breakpoint_mark = 'b';
+
+// A stop takes some tens of microseconds. No interpreter asks for the files of one folder this often while it starts,
+// but a benchmark that opens a file in its loop does.
+constexpr int most_stops = 5000;
 
 bool ask_to_be_stopped() {
   std::vector<sock_filter> rules = {
@@ -143,9 +154,38 @@ class Watcher {
       std::error_code none;
       path = fs::read_symlink(own + (folder == AT_FDCWD ? "cwd" : "fd/" + std::to_string(folder)), none) / path;
     }
+    count_stop(path.substr(0, path.rfind('/')));
     const bool only_writes = call->flags >= 0 && (arguments[call->flags] & O_ACCMODE) == O_WRONLY;
     const bool reads = call->reads && !only_writes;
     if (asked_.insert({path, reads}).second) follow(path, reads);
+  }
+
+  // Returns whether the process has hit one of the breakpoints, and can go on.
+  bool remove_breakpoint([[maybe_unused]] pid_t process, [[maybe_unused]] const Breakpoints& breakpoints) {
+#ifdef __x86_64__
+    user_regs_struct registers{};
+    if (breakpoints.originals.empty() || ptrace(PTRACE_GETREGS, process, 0, &registers) != 0) return false;
+    const unsigned long long address = --registers.rip;
+    const std::string own = "/proc/" + std::to_string(process);
+    std::ifstream maps(own + "/maps");
+    for (std::string line; std::getline(maps, line);) {
+      unsigned long long begin = 0, end = 0, offset = 0;
+      if (std::sscanf(line.c_str(), "%llx-%llx %*s %llx", &begin, &end, &offset) != 3) continue;
+      if (address < begin || address >= end || !line.ends_with(breakpoints.file)) continue;
+      const auto original = breakpoints.originals.find(address - begin + offset);
+      if (original == breakpoints.originals.end()) return false;
+      send(breakpoint_mark, std::to_string(original->first));
+      const int memory = open((own + "/mem").c_str(), O_WRONLY | O_CLOEXEC);
+      const bool is_restored = pwrite(memory, &original->second, 1, off_t(address)) == 1;
+      close(memory);
+      return is_restored && ptrace(PTRACE_SETREGS, process, 0, &registers) == 0;
+    }
+#endif
+    return false;
+  }
+
+  void count_stop(const std::string& cause) {
+    if (++stops_[cause] == most_stops) send(slowed_mark, "");
   }
 
  private:
@@ -188,7 +228,8 @@ class Watcher {
     [[maybe_unused]] const auto written = write(list_, record.c_str(), record.size() + 1);
   }
 
-  std::set<pid_t> ignoring_probes_;  // by thread
+  std::set<pid_t> ignoring_probes_;   // by thread
+  std::map<std::string, int> stops_;  // by folder
   std::set<std::pair<std::string, bool>> asked_;
   const std::vector<std::string>& folders_;
   const int list_;
@@ -197,7 +238,8 @@ class Watcher {
 
 // In a process of its own: starts another one that becomes the command, and ends when that one does, with 0
 // if it succeeded.
-[[noreturn]] void look_on(const std::vector<std::string>& folders, int list, const std::function<void()>& become) {
+[[noreturn]] void look_on(const std::vector<std::string>& folders, const Breakpoints& breakpoints, int list,
+                          const std::function<void()>& become) {
   int ready[2] = {-1, -1};
   char is_watched = 0;
   if (pipe2(ready, O_CLOEXEC) != 0) _exit(127);
@@ -223,15 +265,24 @@ class Watcher {
     }
     const int event = status >> 16, signal = WSTOPSIG(status);
     if (event == PTRACE_EVENT_SECCOMP) watcher.note_call(one);
+    if (event == PTRACE_EVENT_CLONE || event == PTRACE_EVENT_FORK || event == PTRACE_EVENT_VFORK)
+      watcher.count_stop("new threads and processes");
     const bool is_stopped = event == PTRACE_EVENT_STOP && signal != SIGTRAP;  // by job control, until it is woken
-    ptrace(is_stopped ? PTRACE_LISTEN : PTRACE_CONT, one, 0, event == 0 ? signal : 0);
+    const bool is_for_process = event == 0 && !(signal == SIGTRAP && watcher.remove_breakpoint(one, breakpoints));
+    ptrace(is_stopped ? PTRACE_LISTEN : PTRACE_CONT, one, 0, is_for_process ? signal : 0);
   }
 }
 
-void become(const Command& command) {
+void become(const Command& command, int output) {
   const int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
   for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) dup2(nothing, fd);
+  if (command.output != Command::Keep::nothing) dup2(output, STDOUT_FILENO);
   std::signal(SIGPIPE, SIG_DFL);
+  if (command.gives_way) setpriority(PRIO_PROCESS, 0, 10);
+  cpu_set_t cores;
+  CPU_ZERO(&cores);
+  for (const int core : command.cores) CPU_SET(std::size_t(core), &cores);
+  if (!command.cores.empty()) sched_setaffinity(0, sizeof cores, &cores);
   if (!command.folder.empty() && chdir(command.folder.c_str()) != 0) _exit(127);
   for (const std::string& name : command.removed) unsetenv(name.c_str());
   for (const auto& [name, value] : command.added) setenv(name.c_str(), value.c_str(), 1);
@@ -273,11 +324,20 @@ class Process {
   int status_ = -1;
 };
 
-std::vector<std::string> records_in(int file) {
-  std::string text;
-  std::array<char, 65536> part;
-  for (ssize_t got = 0; (got = pread(file, part.data(), part.size(), off_t(text.size()))) > 0;)
-    text.append(part.data(), std::size_t(got));
+struct MemoryFile {
+  const int file = memfd_create("traced", MFD_CLOEXEC);
+  ~MemoryFile() { close(file); }
+
+  std::string text() const {
+    std::string all;
+    std::array<char, 65536> part;
+    for (ssize_t got = 0; (got = pread(file, part.data(), part.size(), off_t(all.size()))) > 0;)
+      all.append(part.data(), std::size_t(got));
+    return all;
+  }
+};
+
+std::vector<std::string> records_in(const std::string& text) {
   std::vector<std::string> lines;
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t end = std::min(text.find('\0', at), text.size());
@@ -290,13 +350,14 @@ std::vector<std::string> records_in(int file) {
 }  // namespace
 
 WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders) {
+  return watched_run(command, limit_s, folders, {});
+}
+
+WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders,
+                       const Breakpoints& breakpoints) {
   constexpr int tick_ms = 5;
-  const int list = memfd_create("opened", MFD_CLOEXEC);
-  const struct Closed {
-    int file;
-    ~Closed() { close(file); }
-  } closed{list};
-  Process process([&] { look_on(folders, list, [&] { become(command); }); });
+  const MemoryFile list, output;
+  Process process([&] { look_on(folders, breakpoints, list.file, [&] { become(command, output.file); }); });
   const auto end = std::chrono::steady_clock::now() + std::chrono::duration<double>(limit_s);
   while (!process.is_over() && std::chrono::steady_clock::now() < end) {
     pollfd interrupt = {interrupt_fd(), POLLIN, 0};
@@ -305,9 +366,14 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
   }
   WatchedRun run{.files = {}, .folders = {}, .has_succeeded = process.has_succeeded()};
   run.has_timed_out = !process.is_over();
-  for (const std::string& record : records_in(list)) {
+  run.output = output.text();
+  for (const std::string& record : records_in(list.text())) {
     if (record[0] == connected_mark) {
       run.has_connected = true;
+    } else if (record[0] == slowed_mark) {
+      run.was_slowed = true;
+    } else if (record[0] == breakpoint_mark) {
+      run.hit_breakpoints.push_back(std::stoull(record.substr(1)));
     } else {
       (record[0] == read_mark     ? run.files
        : record[0] == listed_mark ? run.folders

@@ -2,6 +2,8 @@
 // path in the environment, in a script or in a package can lead to another one.
 #pragma once
 
+#include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -24,8 +26,20 @@ struct WatchedRun {
   std::vector<std::string> probed = {};
   bool has_timed_out = false;
   bool has_connected = false;  // to a server, which may read files on its behalf
+  bool was_slowed = false;     // It opened files or started threads so often that tracing slowed it down.
+  std::vector<std::uint64_t> hit_breakpoints = {};
+  std::string output = {};  // This is stdout, if the command asks to keep it.
 };
 WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders);
+
+// An executable of x86-64 in which some bytes were replaced by int3.
+struct Breakpoints {
+  std::string file = {};                         // without links
+  std::map<std::uint64_t, char> originals = {};  // by offset in the file
+};
+// The same, but a process that hits a breakpoint gets the original byte back, and goes on.
+WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders,
+                       const Breakpoints& breakpoints);
 
 // Whether the system lets us trace a process. Some containers and emulators don't, and then no file seems to be read.
 bool can_trace_files();

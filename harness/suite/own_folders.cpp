@@ -78,12 +78,33 @@ class OwnFolders {
   std::string link_;
 };
 
-const OwnFolders& folders_of_version(const SuiteSpec& suite, bool is_second = false) {
-  static std::mutex one_thread;
-  static std::map<std::tuple<std::string, std::vector<std::string>, bool>, OwnFolders> all;
-  const std::lock_guard lock(one_thread);
-  // A build is known by its folder. Commands that the user typed have none.
-  return all[{suite.folder, suite.folder.empty() ? suite.command : std::vector<std::string>(), is_second}];
+enum class FolderUse { usual, second_process, first_run };
+
+struct FoldersInUse {
+  std::mutex one_thread;
+  std::map<std::tuple<std::string, std::vector<std::string>, FolderUse>, OwnFolders> all;
+
+  // A build is known by its folder. Commands that the user typed have none. First runs are known by their command.
+  static auto key_of(const SuiteSpec& suite, FolderUse use) {
+    const bool by_command = suite.folder.empty() || use == FolderUse::first_run;
+    return std::tuple(suite.folder, by_command ? suite.command : std::vector<std::string>(), use);
+  }
+};
+
+FoldersInUse& folders_in_use() {
+  static FoldersInUse folders;
+  return folders;
+}
+
+const OwnFolders& folders_of_version(const SuiteSpec& suite, FolderUse use = FolderUse::usual) {
+  const std::lock_guard lock(folders_in_use().one_thread);
+  return folders_in_use()
+      .all[FoldersInUse::key_of(suite, suite.prepare == empty_own_folders ? FolderUse::first_run : use)];
+}
+
+bool measures_first_runs(const SuiteSpec& suite) {
+  const std::lock_guard lock(folders_in_use().one_thread);
+  return folders_in_use().all.contains(FoldersInUse::key_of(suite, FolderUse::first_run));
 }
 
 }  // namespace
@@ -99,10 +120,11 @@ void use_own_folders(Command& command, const SuiteSpec& suite) {
 }
 
 std::string second_temporary_folder(const SuiteSpec& suite) {
-  return folders_of_version(suite, true).short_temporary_path();
+  return folders_of_version(suite, FolderUse::second_process).short_temporary_path();
 }
 
 std::string left_in_own_folders(const SuiteSpec& suite) {
+  if (measures_first_runs(suite)) return "";
   const OwnFolders& folders = folders_of_version(suite);
   for (const auto& [name, folder] : {std::pair("$XDG_CACHE_HOME/", &folders.cache), {"$TMPDIR/", &folders.temporary}}) {
     std::error_code none;
@@ -114,6 +136,17 @@ std::string left_in_own_folders(const SuiteSpec& suite) {
 
 std::string run_prepare(const SuiteSpec& suite, const Command& command) {
   if (suite.prepare.empty()) return "";
+  if (suite.prepare == empty_own_folders) {
+    const OwnFolders& folders = folders_of_version(suite);
+    for (const TemporaryFolder* folder : {&folders.temporary, &folders.cache}) {
+      std::error_code failed;
+      for (const fs::directory_entry& entry : fs::directory_iterator(folder->path, failed)) {
+        fs::remove_all(entry.path(), failed);
+        if (failed) return "what it left in " + entry.path().string() + " can't be removed: " + failed.message();
+      }
+    }
+    return "";
+  }
   Command prepare;
   prepare.arguments = {"/bin/sh", "-c", suite.prepare};
   prepare.folder = command.folder;

@@ -1,6 +1,7 @@
 #include "harness/unchanged/build_code.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 
@@ -35,13 +36,14 @@ std::string text_of(const CodeHash& hash) { return fmt::format("{:016x}{:016x}",
 BuildCode::BuildCode(const Version& version, const InPlace& place)
     : files_(version, place), footprints_(version.footprints), root_(place.root) {}
 
-BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark) {
+BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark, const Footprint* other) {
   BenchmarkCode code;
   const std::string& root = files_.folder();
   code.inputs.push_back({"the command of suite " + arm.suite.name + " changed",
                          hash_text(joined(arm.suite.command, root) + '\n' + joined(arm.lane_arguments, root))});
   if (footprints_) {
-    add_touched(arm, benchmark, code);
+    const Footprint& own = footprints_->of(arm, benchmark);
+    add_touched(arm, own, other != nullptr ? *other : own, benchmark, code);
   } else {
     add_listed(arm, benchmark, code);
   }
@@ -54,19 +56,34 @@ bool BuildCode::has_same_file(const BuildCode& other, const std::string& path) c
   return ours.contains(path) && theirs.contains(path) && ours.at(path).hash == theirs.at(path).hash;
 }
 
-void BuildCode::add_touched(const Arm& arm, const Benchmark& benchmark, BenchmarkCode& code) {
+const RanFunctions& BuildCode::functions_of(const Footprint& footprint) {
+  const auto [found, is_new] = functions_.try_emplace(&footprint);
+  if (is_new) found->second = parse_ran_functions(footprint.functions);
+  return found->second;
+}
+
+RanFunctions BuildCode::known_functions(const Arm& arm) {
+  RanFunctions all;
+  for (const Footprint* footprint : footprints_->all_of(arm)) all.learn_from(functions_of(*footprint));
+  return all;
+}
+
+void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Footprint& other,
+                            const Benchmark& benchmark, BenchmarkCode& code) {
   const SuiteSpec& suite = arm.suite;
-  const Footprint& footprint = footprints_->of(arm, benchmark);
   const Manifest& manifest = footprints_->manifest();
   const std::string started = files_.program_of(suite);
   const bool is_native = !started.empty() && files_.is_machine_code(started);
-  if (!footprint.blind_spot.empty()) code.inputs.push_back({footprint.blind_spot, hash_of_all(manifest)});
-  if (!footprint.functions.empty()) {
-    const auto [found, is_new] = functions_.try_emplace(&footprint);
-    if (is_new) found->second = parse_ran_functions(footprint.functions);
-    code.functions = &found->second;
+  if (const std::string& why = std::max(footprint.blind_spot, other.blind_spot); !why.empty())
+    code.inputs.push_back({why, hash_of_all(manifest)});
+  if (!footprint.functions.empty()) code.functions = &functions_of(footprint);
+  const std::string start = suite.folder.substr(files_.folder().size());
+  std::set<std::string> listed = footprint.listed, touched = touched_files(footprint, manifest, start);
+  if (&other != &footprint) {
+    listed.insert(other.listed.begin(), other.listed.end());
+    touched.merge(touched_files(other, manifest, start));
   }
-  for (const std::string& folder : footprint.listed) {
+  for (const std::string& folder : listed) {
     if (!folder.empty() && !manifest.contains(folder)) continue;  // The benchmark made it.
     code.inputs.push_back(
         {fmt::format("{}/ has other files, and the benchmark lists it", folder.empty() ? "." : folder),
@@ -75,10 +92,14 @@ void BuildCode::add_touched(const Arm& arm, const Benchmark& benchmark, Benchmar
   // The program is compared by its code, and its libraries as they were built. The start may lead through a link.
   const std::string linked = is_native ? target_in(files_.folder(), started) : "";
   std::vector<std::string> scripts;
-  for (const std::string& file : touched_files(footprint, manifest, suite.folder.substr(files_.folder().size()))) {
+  for (const std::string& file : touched) {
     if (is_native && (file == linked || program(started).libraries.contains(file))) continue;
     const ManifestEntry& entry = manifest.at(file);
     const bool is_file = entry.type == ManifestEntry::Type::file;
+    // Scripts are compared by their text or their functions below, which leave out the right to execute.
+    const bool is_interpreted = is_file && (runs_javascript(suite) || file.ends_with(".py"));
+    if (is_interpreted && access((files_.folder() + "/" + file).c_str(), X_OK) == 0)
+      code.inputs.push_back({file + " is only executable in one version, and the benchmark uses it", file});
     if (is_file && runs_javascript(suite)) {
       scripts.push_back(file);
     } else if (is_file && code.functions != nullptr && file.ends_with(".py")) {

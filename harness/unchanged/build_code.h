@@ -19,6 +19,8 @@
 
 namespace harness {
 
+struct Footprint;
+
 struct CodeInput {
   std::string doubt;  // what is to be said where it differs; "" of the code itself, whose functions say it
   std::string hash;
@@ -47,7 +49,14 @@ class BuildCode {
   // Whether the folder of the build is there, without which nothing is known.
   bool is_known() const { return files_.are_known(); }
   const std::string& folder() const { return files_.folder(); }
-  BenchmarkCode of(const Arm& arm, const Benchmark& benchmark);
+  BenchmarkCode of(const Arm& arm, const Benchmark& benchmark) { return of(arm, benchmark, nullptr); }
+  // The same, as if the benchmark had also touched what it did in a trial of another version.
+  BenchmarkCode of(const Arm& arm, const Benchmark& benchmark, const Footprint* other);
+  // Only a commit that swarmperf built has them.
+  Footprints* footprints() const { return footprints_.get(); }
+  const RanFunctions& functions_of(const Footprint& footprint);
+  // Returns the code of all functions that any trial of the suite has reported. It needs footprints().
+  RanFunctions known_functions(const Arm& arm);
   // One hash of all, also over what is installed here; "" where nothing is known.
   std::string identity(const Arm& arm, const Benchmark& benchmark);
   // Whether both are builds of commits, and have the same content at this path.
@@ -62,7 +71,8 @@ class BuildCode {
     std::map<std::vector<std::uint32_t>, std::string> identities;  // by what a benchmark begins with
   };
   Program& program(const std::string& file);
-  void add_touched(const Arm& arm, const Benchmark& benchmark, BenchmarkCode& code);
+  void add_touched(const Arm& arm, const Footprint& footprint, const Footprint& other, const Benchmark& benchmark,
+                   BenchmarkCode& code);
   void add_listed(const Arm& arm, const Benchmark& benchmark, BenchmarkCode& code);
   void add_scripts(const SuiteSpec& suite, const std::vector<std::string>& files, BenchmarkCode& code);
   bool add_module(const std::string& file, const Benchmark& benchmark, BenchmarkCode& code);

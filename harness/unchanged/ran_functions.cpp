@@ -16,15 +16,20 @@ using nlohmann::json;
 
 constexpr int most_runs = 8;  // of a suite, to see which of its benchmarks enter changed code
 
-// Returns whether this function of `now` is new or changed since `before`.
-bool is_altered(const std::string& function, const RanFunctions& before, const RanFunctions& now) {
-  const auto code = now.code.find(function), known = before.code.find(function);
-  if (code == now.code.end()) return false;
-  return known == before.code.end() ||
-         !std::includes(known->second.begin(), known->second.end(), code->second.begin(), code->second.end());
+}  // namespace
+
+void RanFunctions::learn_from(const RanFunctions& other) {
+  for (const auto* functions : {&other.code, &other.idle}) {
+    for (const auto& [function, hashes] : *functions) code[function].insert(hashes.begin(), hashes.end());
+  }
+  names.insert(other.names.begin(), other.names.end());
 }
 
-}  // namespace
+bool RanFunctions::is_altered(const std::string& function, const RanFunctions& before) const {
+  const auto own = code.find(function), known = before.code.find(function);
+  if (own == code.end()) return false;
+  return known == before.code.end() || !std::ranges::includes(known->second, own->second);
+}
 
 bool RanFunctions::has_file(const std::string& file) const {
   const auto first = code.lower_bound(file + ' ');
@@ -49,7 +54,7 @@ RanFunctions ran_functions(const std::string& file) { return parse_ran_functions
 // as "1f0c... ".
 RanFunctions parse_ran_functions(const std::string& text) {
   RanFunctions ran;
-  std::set<std::string> silent, seen;  // threads, benchmarks
+  std::set<std::string> silent, seen, read_as_text;  // threads, benchmarks, files
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
     const json told = json::parse(line, nullptr, false);
@@ -67,13 +72,21 @@ RanFunctions parse_ran_functions(const std::string& text) {
     } else {
       for (std::string& function : functions("beside")) ran.beside.push_back(std::move(function));
     }
-    for (const auto& [function, texts] : told.at("texts").items()) {
-      for (std::size_t i = 0; i + 1 < texts.size(); i += 2) {
-        ran.names[function] = texts[i];
-        ran.code[function].insert(hash_text(without_comment_lines(texts[i + 1])));
+    for (const auto& [key, code] : {std::pair("texts", &ran.code), std::pair("idle", &ran.idle)}) {
+      if (!told.contains(key)) continue;
+      for (const auto& [function, texts] : told.at(key).items()) {
+        for (std::size_t i = 0; i + 1 < texts.size(); i += 2) {
+          ran.names[function] = texts[i];
+          (*code)[function].insert(hash_text(without_comment_lines(texts[i + 1])));
+        }
       }
     }
+    if (told.contains("read")) read_as_text.merge(told.at("read").get<std::set<std::string>>());
   }
+  // A file whose functions are unknown counts as a whole.
+  std::erase_if(ran.code, [&](const auto& function) {
+    return read_as_text.contains(function.first.substr(0, function.first.rfind(' ')));
+  });
   return silent.empty() ? ran : RanFunctions();
 }
 
@@ -83,7 +96,7 @@ std::set<std::string> altered_functions_of(const std::string& benchmark, const R
   for (const RanFunctions::Ran& one : now.benchmarks) {
     if (one.benchmark != benchmark) continue;
     for (const std::string& function : one.measured) {
-      if (is_altered(function, before, now)) found.insert(function);
+      if (now.is_altered(function, before)) found.insert(function);
     }
   }
   return found;
@@ -97,7 +110,7 @@ std::set<std::string> entering_nothing_altered(
   for (int runs = 1, vain = 0; !now.benchmarks.empty(); ++runs) {
     const auto enters = [&](const std::vector<std::string>& functions) {
       return std::any_of(functions.begin(), functions.end(),
-                         [&](const std::string& one) { return is_altered(one, before, now); });
+                         [&](const std::string& one) { return now.is_altered(one, before); });
     };
     if (enters(now.beside)) return {};
     std::map<std::string, bool> are_clean;  // threads, so far

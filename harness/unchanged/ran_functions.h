@@ -23,7 +23,12 @@ struct RanFunctions {
   std::vector<std::string> beside;                    // in threads that measure nothing, such as one that starts others
   std::map<std::string, std::set<std::string>> code;  // hashes of a function's text, by its file and place there
   std::map<std::string, std::string> names;
+  std::map<std::string, std::set<std::string>> idle = {};  // These functions of loaded modules hadn't run.
 
+  // Adds the code and the names of all functions that another trial of the same version knows, also idle ones.
+  void learn_from(const RanFunctions& other);
+  // Returns whether this function, by its place, is new or changed since `before`.
+  bool is_altered(const std::string& function, const RanFunctions& before) const;
   bool has_file(const std::string& file) const;
   // Returns readable names for functions that are given by their places, such as "parse (lib/index.js)".
   std::vector<std::string> names_of(const std::set<std::string>& functions) const;

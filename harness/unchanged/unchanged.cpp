@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/sides/footprints.h"
+
 namespace harness {
 
 CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) {
@@ -11,7 +13,16 @@ CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) 
   if (base_.folder() == head_.folder() && task.base_arm->suite.command == task.head_arm->suite.command &&
       task.base.suite_name == task.head.suite_name)
     return {.is_unchanged = true};
-  const BenchmarkCode base = base_.of(*task.base_arm, task.base), head = head_.of(*task.head_arm, task.head);
+  const bool is_traced = base_.footprints() != nullptr && head_.footprints() != nullptr;
+  const Footprint* const old_trial = is_traced ? &base_.footprints()->of(*task.base_arm, task.base) : nullptr;
+  const Footprint* const new_trial = is_traced ? &head_.footprints()->of(*task.head_arm, task.head) : nullptr;
+  const BenchmarkCode base = base_.of(*task.base_arm, task.base, new_trial),
+                      head = head_.of(*task.head_arm, task.head, old_trial);
+  const auto missing_trial = [&](bool has_changed_module) {
+    if (!is_traced || new_trial->is_full) return MissingTrial::none;
+    if (has_changed_module) return MissingTrial::of_new_version;
+    return old_trial->is_full ? MissingTrial::none : MissingTrial::of_either_version;
+  };
   const bool is_same_program = !base.program.empty() && base.program == head.program;
   // The inputs that only one side has, or has otherwise; head's first.
   std::vector<CodeInput> differing;
@@ -22,14 +33,15 @@ CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) 
         return other.doubt == input.doubt && other.hash == input.hash;
       });
       if (same != others->end()) {
-        if (same->text != input.text) commented.insert(input.file);
+        if (same->text != input.text && !base_.has_same_file(head_, input.file)) commented.insert(input.file);
       } else if (!(input.is_in_program && is_same_program) && !unread.contains(input.file) &&
                  !base_.has_same_file(head_, input.file)) {
         differing.push_back(input);
       }
     }
   }
-  if (differing.empty()) return {.is_unchanged = true, .commented = std::move(commented)};
+  if (differing.empty())
+    return {.is_unchanged = true, .commented = commented, .missing_trial = missing_trial(!commented.empty())};
   CodeOf found;
   for (const CodeInput& input : differing) {
     if (found.doubt.empty()) found.doubt = input.doubt;
@@ -37,7 +49,10 @@ CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) 
   }
   if (!found.doubt.empty()) return found;
   if (auto functions = differing_functions(differing, task, base, head))
-    return {.is_unchanged = functions->empty(), .commented = std::move(commented), .changed = std::move(*functions)};
+    return {.is_unchanged = functions->empty(),
+            .commented = std::move(commented),
+            .changed = std::move(*functions),
+            .missing_trial = missing_trial(true)};
   for (const CodeInput& input : differing) {  // of an interpreted language, files are what is known
     if (!input.file.empty() && std::find(found.changed.begin(), found.changed.end(), input.file) == found.changed.end())
       found.changed.push_back(input.file);
@@ -59,16 +74,19 @@ std::optional<std::vector<std::string>> UnchangedCode::differing_functions(const
                                                                            const Task& task, const BenchmarkCode& base,
                                                                            const BenchmarkCode& head) {
   if (base.functions == nullptr || head.functions == nullptr) return std::nullopt;
-  const RanFunctions &before = *base.functions, &now = *head.functions;
+  const bool is_traced = base_.footprints() != nullptr && head_.footprints() != nullptr;
+  const RanFunctions &before = is_traced ? old_functions(*task.base_arm) : *base.functions, &now = *head.functions;
   for (const CodeInput& input : differing) {
     const bool is_read_as_text = input.text.empty();
     // If a file was added or removed, the same functions may do something else.
-    if (is_read_as_text || !before.has_file(input.file) || !now.has_file(input.file)) return std::nullopt;
+    if (is_read_as_text || !base.functions->has_file(input.file) || !now.has_file(input.file)) return std::nullopt;
   }
   const auto [found, is_new] = entering_nothing_altered_.try_emplace(&now);
   if (is_new) {
+    // Full trials aren't repeated without some of their benchmarks: that could take longer than measuring them.
+    const bool is_full = is_traced && head_.footprints()->of(*task.head_arm, task.head).is_full;
     found->second = entering_nothing_altered(before, now, [&](const std::set<std::string>& names) {
-      const RanFunctions again = ReadFiles::run_by(*task.head_arm, names, head_.folder());
+      const RanFunctions again = is_full ? RanFunctions() : ReadFiles::run_by(*task.head_arm, names, head_.folder());
       // If a file was read as text this time, its functions are missing, and would look unchanged.
       const bool has_all =
           std::ranges::all_of(differing, [&](const CodeInput& input) { return again.has_file(input.file); });
@@ -78,6 +96,35 @@ std::optional<std::vector<std::string>> UnchangedCode::differing_functions(const
   if (found->second.contains(task.head.suite_name)) return std::vector<std::string>();
   std::vector<std::string> changed = now.names_of(altered_functions_of(task.head.suite_name, before, now));
   if (changed.empty()) return std::nullopt;
+  return changed;
+}
+
+const RanFunctions& UnchangedCode::old_functions(const Arm& arm) {
+  const auto [found, is_new] = old_functions_.try_emplace(&arm);
+  if (is_new) found->second = base_.known_functions(arm);
+  return found->second;
+}
+
+std::map<std::string, bool> UnchangedCode::changed_script_functions(const Task& task) {
+  const RanFunctions& before = old_functions(*task.base_arm);
+  const auto file_of = [](const std::string& function) { return function.substr(0, function.rfind(' ')); };
+  // A function's place doesn't matter here: in JavaScript, it changes if another one is added above.
+  std::map<std::string, std::set<std::string>> old_hashes;  // by file
+  for (const auto& [function, hashes] : before.code) old_hashes[file_of(function)].insert(hashes.begin(), hashes.end());
+  std::map<std::string, bool> changed;
+  for (const Footprint* footprint : head_.footprints()->all_of(*task.head_arm)) {
+    const RanFunctions& now = head_.functions_of(*footprint);
+    for (const auto* functions : {&now.code, &now.idle}) {
+      for (const auto& [function, hashes] : *functions) {
+        const bool has_run = now.code.contains(function);
+        if ((functions == &now.idle && has_run) || now.names.at(function).empty()) continue;
+        const auto known = old_hashes.find(file_of(function));
+        if (known == old_hashes.end() || base_.has_same_file(head_, known->first)) continue;
+        if (std::ranges::includes(known->second, hashes)) continue;
+        for (const std::string& name : now.names_of({function})) changed[name] = changed[name] || has_run;
+      }
+    }
+  }
   return changed;
 }
 

@@ -17,6 +17,10 @@
 
 namespace harness {
 
+// A brief trial may end before a benchmark first opens a changed file, or first calls a changed function. A full trial
+// of either version shows the files. Changed functions can only be seen in the new one.
+enum class MissingTrial { none, of_either_version, of_new_version };
+
 struct CodeOf {
   bool is_unchanged = false;
   std::set<std::string> commented = {};   // if so: files that differ, but only in comments or docstrings
@@ -24,8 +28,9 @@ struct CodeOf {
   // Mangled names of the functions that do something else than before. If the benchmark enters none of them, it runs
   // unchanged code. Nothing where that cannot be told.
   std::optional<std::set<std::string>> altered = {};
-  std::string doubt = {};               // why it is measured although nothing shows that it changed, or ""
-  std::set<std::string> may_read = {};  // files that differ, and that it touches
+  std::string doubt = {};                           // why it is measured although nothing shows that it changed, or ""
+  std::set<std::string> may_read = {};              // files that differ, and that it touches
+  MissingTrial missing_trial = MissingTrial::none;  // `is_unchanged` only holds if this trial agrees.
 };
 
 class UnchangedCode {
@@ -40,8 +45,15 @@ class UnchangedCode {
 
   // The folders of the old and the new build.
   std::array<std::string, 2> folders() const { return {base_.folder(), head_.folder()}; }
+  // Those of the old and the new version, if both are commits.
+  std::array<Footprints*, 2> footprints() const { return {base_.footprints(), head_.footprints()}; }
+
+  // For JavaScript and Python, returns the changed functions of the modules that this suite loads, such as "parse
+  // (lib/index.js)", and whether a trial has run each. It needs footprints().
+  std::map<std::string, bool> changed_script_functions(const Task& task);
 
  private:
+  const RanFunctions& old_functions(const Arm& arm);
   // For JavaScript and Python, returns the changed functions that the benchmark runs, which may be none. Returns
   // nothing if they're unknown.
   std::optional<std::vector<std::string>> differing_functions(const std::vector<CodeInput>& differing, const Task& task,
@@ -51,6 +63,7 @@ class UnchangedCode {
   BuildCode base_, head_;
   std::map<const Reach*, Altered> altered_;                                        // by the new version of a program
   std::map<const RanFunctions*, std::set<std::string>> entering_nothing_altered_;  // benchmarks, by the new version
+  std::map<const Arm*, RanFunctions> old_functions_;
 };
 
 }  // namespace harness

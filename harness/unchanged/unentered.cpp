@@ -19,7 +19,8 @@ Task task_of(const Task& task, const Arm& arm) {
   run.base = task.head;
   run.base_arm = &arm;
   run.head_arm = nullptr;
-  run.min_time_s = trial_s;
+  run.min_time_s = run.measured_s = arm.suite.long_run_s;
+  run.is_plain = true;
   return run;
 }
 

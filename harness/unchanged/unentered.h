@@ -9,7 +9,7 @@
 
 namespace harness {
 
-inline constexpr double trial_s = 0.06;  // as long as a launch of a pair measures
+inline constexpr double trial_s = 0.5;  // This is the default of SuiteSpec::long_run_s, for which a trial runs.
 
 struct Candidate {
   const Task* task;
@@ -22,7 +22,7 @@ struct Unentered {
 };
 
 // Runs each benchmark of the new version once, on `most_cores` at most. Nothing is timed, so no core has to be
-// claimed. After `limit_s`, no further run begins.
+// claimed. Commits are tried by full_trials.h instead, which also traces files. After `limit_s`, no further run begins.
 Unentered enter_nothing_altered(const std::vector<Candidate>& candidates, Tools& tools, Random& random, double limit_s,
                                 std::size_t most_cores);
 

@@ -2,9 +2,11 @@
 
 #include <fmt/format.h>
 
+#include <array>
 #include <utility>
 
 #include "harness/notices.h"
+#include "harness/unchanged/full_trials.h"
 #include "harness/unchanged/unentered.h"
 
 namespace harness {
@@ -18,12 +20,14 @@ Finding may_be_unchanged(std::size_t benchmarks, const std::string& why) {
   return (benchmarks == 1 ? notices::one_may_be_unchanged : notices::some_may_be_unchanged)("", benchmarks, why);
 }
 
+bool is_proven_unchanged(const CodeOf& code) { return code.is_unchanged && code.missing_trial == MissingTrial::none; }
+
 // Collects why benchmarks are measured although they may be unchanged, and why others aren't although files changed.
 class Reasons {
  public:
   void add(const CodeOf& found) {
     if (!found.doubt.empty()) ++doubts_[found.doubt];
-    if (found.is_unchanged) commented_.insert(found.commented.begin(), found.commented.end());
+    if (is_proven_unchanged(found)) commented_.insert(found.commented.begin(), found.commented.end());
   }
 
   std::vector<Finding> findings() const {
@@ -52,38 +56,81 @@ void Untouched::take(const Task& task) {
 }
 
 std::vector<Finding> Untouched::leave_out(std::vector<Task>& tasks, UnchangedCode code) {
+  code_ = std::make_shared<UnchangedCode>(std::move(code));
+  const bool has_two_commits = code_->footprints()[0] != nullptr && code_->folders()[0] != code_->folders()[1];
   Reasons reasons;
   std::erase_if(tasks, [&](const Task& task) {
-    CodeOf found = code.of(task);
+    one_task_of_.try_emplace(task.head_arm, task);
+    const CodeOf& found = reached_[key_of(task)] = code_->of(task);
     reasons.add(found);
-    if (found.is_unchanged) take(task);
-    return (reached_[key_of(task)] = std::move(found)).is_unchanged;
+    // A comparison in parts divides the remaining tasks, so they mustn't depend on which trials this machine has kept.
+    const bool may_need_trial = has_two_commits && !is_whole_program(task.head_arm->suite.kind);
+    const bool is_left_out = is_proven_unchanged(found) && !may_need_trial;
+    if (is_left_out) take(task);
+    return is_left_out;
   });
   return reasons.findings();
 }
 
 std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random,
                                                     double limit_s, std::size_t most_cores) {
-  std::vector<Finding> findings;
-  std::vector<Candidate> candidates;
+  std::set<std::pair<const Listing*, std::string>> left_out;
+  std::vector<TrialCandidate> candidates;
   for (const Task& task : tasks) {
     const auto found = reached_.find(key_of(task));
+    if (found == reached_.end()) continue;
+    if (is_proven_unchanged(found->second)) {
+      left_out.insert(key_of(task));
+      continue;
+    }
     // A command may start processes, whose end it need not tell.
-    if (found != reached_.end() && found->second.altered && !is_whole_program(task.head_arm->suite.kind))
-      candidates.push_back({&task, *found->second.altered});
+    if (found->second.is_unchanged || (found->second.altered && !is_whole_program(task.head_arm->suite.kind)))
+      candidates.push_back({&task, &found->second});
   }
-  if (candidates.empty()) return findings;
-  const Unentered unentered = enter_nothing_altered(candidates, tools, random, limit_s, most_cores);
-  std::set<std::pair<const Listing*, std::string>> left_out;
-  for (std::size_t i = 0; i < candidates.size(); ++i) {
-    if (!unentered.found[i]) continue;
-    take(*candidates[i].task);
-    left_out.insert(key_of(*candidates[i].task));
+  Reasons reasons;
+  std::size_t untried = 0;
+  const auto footprints = code_ ? code_->footprints() : std::array<Footprints*, 2>();
+  if (const auto [base, head] = footprints; !candidates.empty() && base != nullptr && head != nullptr) {
+    const Footprints::Traced traced = run_full_trials(candidates, *base, *head, tools, limit_s, most_cores);
+    untried = traced.untried;
+    for (const TrialCandidate& candidate : candidates) {
+      const Task& task = *candidate.task;
+      const bool avoids_traps =
+          candidate.code->altered && traced.succeeded.contains({task.head_arm, task.head.suite_name});
+      const CodeOf& found = reached_[key_of(task)] = code_->of(task);
+      reasons.add(found);
+      if (is_proven_unchanged(found) || (avoids_traps && found.altered)) left_out.insert(key_of(task));
+    }
+  } else if (!candidates.empty()) {
+    std::vector<Candidate> trapped;
+    trapped.reserve(candidates.size());
+    for (const TrialCandidate& candidate : candidates) trapped.push_back({candidate.task, *candidate.code->altered});
+    const Unentered unentered = enter_nothing_altered(trapped, tools, random, limit_s, most_cores);
+    untried = unentered.untried;
+    for (std::size_t i = 0; i < trapped.size(); ++i) {
+      if (unentered.found[i]) left_out.insert(key_of(*trapped[i].task));
+    }
   }
-  std::erase_if(tasks, [&](const Task& task) { return left_out.contains(key_of(task)); });
-  if (unentered.untried > 0)
-    findings.push_back(may_be_unchanged(unentered.untried, "time ran out before a trial could show it"));
+  std::erase_if(tasks, [&](const Task& task) {
+    if (left_out.contains(key_of(task))) take(task);
+    return left_out.contains(key_of(task));
+  });
+  std::vector<Finding> findings = reasons.findings();
+  if (untried > 0) findings.push_back(may_be_unchanged(untried, "time ran out before a trial could show it"));
   return findings;
+}
+
+std::map<std::string, bool> Untouched::changed_script_functions(std::span<const Task> measured) const {
+  if (!code_ || code_->footprints()[0] == nullptr || code_->footprints()[1] == nullptr) return {};
+  for (const Task& task : measured) {
+    const Footprint& footprint = code_->footprints()[1]->of(*task.head_arm, task.head);
+    if (footprint.functions.empty() || !knows_cause(task)) return {};
+  }
+  std::map<std::string, bool> changed;
+  for (const auto& [arm, task] : one_task_of_) {
+    for (const auto& [name, has_run] : code_->changed_script_functions(task)) changed[name] = changed[name] || has_run;
+  }
+  return changed;
 }
 
 bool Untouched::knows_cause(const Task& task) const {

@@ -3,8 +3,10 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -18,9 +20,11 @@ class Untouched {
  public:
   explicit Untouched(double tolerance) : tolerance_(tolerance) {}
 
-  // Removes the tasks that can reach no change. Of the rest it says what changed, or why nobody can tell.
+  // Removes the tasks that can reach no change, and need no full trial to show it. For the others, it says what
+  // changed, or why nobody can tell.
   std::vector<Finding> leave_out(std::vector<Task>& tasks, UnchangedCode code);
-  // Then removes those that could enter a changed function, and do not (unentered.h). Says how many it didn't try.
+  // Then runs the missing trials (full_trials.h), and removes the tasks that met no change. Says how many it didn't
+  // try.
   std::vector<Finding> leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random, double limit_s,
                                            std::size_t most_cores);
 
@@ -30,11 +34,16 @@ class Untouched {
   std::vector<std::string> changed_functions(const Task& task) const;
   // Whether those functions are the only reason to measure it.
   bool knows_cause(const Task& task) const;
+  // For JavaScript and Python, returns the changed functions of loaded modules, and whether a trial has run each. It
+  // returns none if that's unknown for one of the `measured` tasks.
+  std::map<std::string, bool> changed_script_functions(std::span<const Task> measured) const;
 
  private:
   void take(const Task& task);
 
   const double tolerance_;
+  std::shared_ptr<UnchangedCode> code_;
+  std::map<const Arm*, Task> one_task_of_;  // by suite of the new version
   std::vector<gate::Evidence> evidence_;
   std::map<std::pair<const Listing*, std::string>, CodeOf> reached_;  // by the new version's suite, and its name there
 };

@@ -5,12 +5,15 @@ import {appendFileSync} from "node:fs";
 import {createRequire} from "node:module";
 import {fileURLToPath} from "node:url";
 import {threadId} from "node:worker_threads";
+import {watchTextReads} from "./text_reads.mjs";
 
 const file = process.env.SWARMPERF_FUNCTIONS;
 const ownFolder = new URL(".", import.meta.url).href;
 const thread = `${process.pid}/${threadId}`;
 
-// Each benchmark runs for this long, because later calls may take other paths through the code than the first one.
+const isFullTrial = "SWARMPERF_FULL_TRIAL" in process.env;
+
+// In a brief trial, each benchmark runs for this long, because later calls may take other paths than the first one.
 export const trialSeconds = file ? 0.02 : 0;
 
 const write = (told) => appendFileSync(file, JSON.stringify({thread, ...told}) + "\n");
@@ -49,6 +52,10 @@ class Script {
     return functions.filter(({ranges: [{count}]}) => count > 0).map((one) => this.#known.get(keyOf(one)));
   }
 
+  get all() {
+    return this.#known.values();
+  }
+
   // Returns the function's source, in which each inner function is cut to its head: if the head changes, a call may go
   // elsewhere. V8 treats the code that sets a class's fields as a function, which may span the whole class, so that
   // isn't cut.
@@ -82,7 +89,10 @@ class Functions {
   #texts = {};
   #before = new Set();
   #measured = new Set();
+  #announced = new Set();  // These have been reported, whether they ran or not.
+  #isUntold = false;
   #hasMeasured = false;
+  #reads = watchTextReads();
   #session;
 
   constructor() {
@@ -98,7 +108,9 @@ class Functions {
     this.#ask("Debugger.enable");
     if (hasRun) throw new Error("part of the project ran before, as with node --require");
     this.#ask("Profiler.enable");
-    this.#ask("Profiler.startPreciseCoverage", {callCount: true, detailed: false});
+    // Counting calls turns V8's optimiser off. In a full trial, a benchmark has to do as many operations as if nothing were
+    // recorded, so a function only reports its first call.
+    this.#ask("Profiler.startPreciseCoverage", {callCount: !isFullTrial, detailed: false});
   }
 
   #ask(method, parameters) {
@@ -131,10 +143,25 @@ class Functions {
 
   #add(ran, id, name, text) {
     ran.add(id);
+    this.#announced.add(id);
     if (this.#told.has(id + text)) return;
     this.#told.add(id + text);
     // Inline source maps change with any function in the file.
     (this.#texts[id] ??= []).push(name, fromRoot(text.replace(/^\/\/# source.*$/gm, "")));
+  }
+
+  // Returns what each report has besides the functions that ran.
+  #details() {
+    const idle = {};
+    for (const script of this.#scripts.values()) {
+      for (const one of script.all) {
+        const id = `${fromRoot(script.path)} ${one.place}`;
+        if (this.#announced.has(id)) continue;
+        this.#announced.add(id);
+        idle[id] = [one.name, fromRoot(script.textOf(one))];
+      }
+    }
+    return {texts: this.#texts, idle, read: [...this.#reads.files].map(fromRoot)};
   }
 
   startMeasuring() {
@@ -143,13 +170,16 @@ class Functions {
 
   endMeasuring() {
     this.#take(this.#measured);
+    this.#isUntold = true;
   }
 
   // If a benchmark failed, the functions that it ran count for the next one.
   tell(benchmark) {
-    if (this.#measured.size === 0) return;
+    if (!this.#isUntold) return;
+    if (this.#reads.hasUnseenReader) throw new Error("an addon or another process may have read any module as text");
+    this.#isUntold = false;
     this.#hasMeasured = true;
-    write({benchmark, before: [...this.#before], measured: [...this.#measured], texts: this.#texts});
+    write({benchmark, before: [...this.#before], measured: [...this.#measured], ...this.#details()});
     this.#before.clear();
     this.#measured.clear();
     this.#texts = {};
@@ -159,7 +189,7 @@ class Functions {
   end() {
     if (this.#hasMeasured) return;
     this.#take(this.#before);
-    write({beside: [...this.#before], texts: this.#texts});
+    write({beside: [...this.#before], ...this.#details()});
   }
 }
 

@@ -12,7 +12,7 @@ import resource
 import sys
 import threading
 from types import CodeType, FrameType
-from typing import Any, Callable, Iterator, List, Optional, Set, Tuple
+from typing import Any, Callable, Dict, Iterator, List, Optional, Set, Tuple
 
 Codes = Set[Tuple[str, int, str]]  # the file, first line and name of each
 
@@ -58,19 +58,94 @@ def thread_states_so_far() -> int:
     return numbers[0]
 
 
-class Recorder(Idle):
-    def __init__(self, file: str, root: str) -> None:
-        from swarmperf_sources import Sources  # only trials need it
-        self.file, self.root, self.read = file, root + "/", Sources
-        self.ran: Codes = set()
-        self.benchmarks: List[Tuple[str, Codes, Codes]] = []  # with what ran before each, and in it
-        self.forget_children()
-        # What these ran while they were imported is unknown. pytest itself imports pluggy, for example.
-        self.whole = {os.path.realpath(getattr(module, "__file__", None) or "/") for module in list(sys.modules.values())}
+def place_of(code: CodeType) -> Tuple[str, int, str]:
+    return code.co_filename, code.co_firstlineno, code.co_name
+
+
+class Calls:
+    """Adds the functions that are called to `ran`."""
+
+    def __init__(self, ran: Codes) -> None:
+        self.ran = ran
+
+    def load(self, code: CodeType) -> None:
+        """Announces code that is about to run for the first time."""
+
+    def update(self) -> None:
+        """Brings `ran` up to date."""
+
+    def is_complete(self) -> bool:
+        return True
+
+
+class FirstCallsByMonitoring(Calls):
+    """From Python 3.12 on, a function can report its first call, and then run at full speed."""
+
+    TOOL = 4  # Python reserves other numbers for debuggers and profilers.
+
+    def __init__(self, ran: Codes) -> None:
+        super().__init__(ran)
+        self.monitoring = monitoring = getattr(sys, "monitoring")
+
+        def started(code: CodeType, offset: int) -> Any:
+            ran.add(place_of(code))
+            return monitoring.DISABLE
+
+        monitoring.use_tool_id(self.TOOL, "swarmperf")
+        monitoring.register_callback(self.TOOL, monitoring.events.PY_START, started)
+        monitoring.set_events(self.TOOL, monitoring.events.PY_START)
+
+    def is_complete(self) -> bool:
+        return bool(self.monitoring.get_events(self.TOOL) == self.monitoring.events.PY_START)
+
+
+class FirstCallsByCounters(Calls):
+    """Python 3.9 to 3.11 count the first calls of a function in its code object, to decide when to optimise it. So the
+    object's bytes change when it first runs, in any thread, and looking at them afterwards costs the function nothing."""
+
+    def __init__(self, ran: Codes, root: str) -> None:
+        import ctypes  # only trials need it
+        super().__init__(ran)
+        self.root, self.string_at = root, ctypes.string_at
+        self.idle: Dict[int, Tuple[CodeType, bytes]] = {}
+        probe = eval("lambda: None")
+        unused = self.state_of(probe.__code__)
+        probe()
+        self.has_counters = self.state_of(probe.__code__) != unused
+
+    def state_of(self, code: CodeType) -> bytes:
+        header = object.__basicsize__  # It has the number of references.
+        return self.string_at(id(code) + header, CodeType.__basicsize__ - header)
+
+    def load(self, code: CodeType) -> None:
+        if not os.path.realpath(code.co_filename).startswith(self.root):
+            return
+        self.ran.add(place_of(code))
+        left = [code]
+        while left:
+            inner = [constant for constant in left.pop().co_consts if isinstance(constant, CodeType)]
+            for one in inner:
+                self.idle.setdefault(id(one), (one, self.state_of(one)))
+            left += inner
+
+    def update(self) -> None:
+        for address, (code, unused) in list(self.idle.items()):
+            if self.state_of(code) != unused:
+                self.ran.add(place_of(code))
+                del self.idle[address]
+
+    def is_complete(self) -> bool:
+        return self.has_counters
+
+
+class AllCalls(Calls):
+    """Sees each call, so it can tell all benchmarks that run a function. That makes them several times as slow."""
+
+    def __init__(self, ran: Codes) -> None:
+        super().__init__(ran)
         self.traced_threads: List[None] = []  # Appending is atomic, unlike adding.
         self.tracer = self.trace()
         self.untraced_at_start = self.untraced_threads()
-        sys.addaudithook(self.audit)
 
     def trace(self) -> Callable[..., None]:
         ran, settrace = self.ran, sys.settrace
@@ -94,12 +169,34 @@ class Recorder(Idle):
     def untraced_threads(self) -> int:
         return thread_states_so_far() - len(self.traced_threads)
 
+    def is_complete(self) -> bool:
+        # Python turns tracing off after an error.
+        return sys.gettrace() is self.tracer and self.untraced_threads() == self.untraced_at_start
+
+
+class Recorder(Idle):
+    def __init__(self, file: str, root: str, is_full_trial: bool) -> None:
+        from swarmperf_sources import Sources  # only trials need it
+        self.file, self.root, self.read = file, root + "/", Sources
+        self.ran: Codes = set()
+        self.benchmarks: List[Tuple[str, Codes, Codes]] = []  # with what ran before each, and in it
+        self.forget_children()
+        # What these ran while they were imported is unknown. pytest itself imports pluggy, for example.
+        self.whole = {os.path.realpath(getattr(module, "__file__", None) or "/") for module in list(sys.modules.values())}
+        # In a full trial, a benchmark has to do as many operations as if nothing were recorded.
+        self.calls = (AllCalls(self.ran) if not is_full_trial else
+                      FirstCallsByMonitoring(self.ran) if hasattr(sys, "monitoring") else FirstCallsByCounters(self.ran, self.root))
+        sys.addaudithook(self.audit)
+
     def audit(self, event: str, arguments: Tuple[Any, ...]) -> None:
         if event == "object.__getattr__":
             # Compilers such as Numba run a function without calling it. Asking for the code again would come back here.
             if arguments[1] == "__code__":
                 codes = [part for part in gc.get_referents(arguments[0]) if isinstance(part, CodeType)]
-                self.ran.update((code.co_filename, code.co_firstlineno, code.co_name) for code in codes)
+                self.ran.update(map(place_of, codes))
+        elif event == "exec" or event == "function.__new__":
+            if isinstance(arguments[0], CodeType):
+                self.calls.load(arguments[0])
         elif event == "open" and not isinstance(arguments[0], int):
             if not is_import(sys._getframe().f_back):
                 self.whole.add(os.path.realpath(os.fsdecode(arguments[0])))
@@ -108,8 +205,9 @@ class Recorder(Idle):
         self.children_s = time_of_children()
 
     def take(self) -> Codes:
+        self.calls.update()
         ran = self.ran.copy()
-        self.ran.clear()
+        self.ran.difference_update(ran)  # Another thread may have added one since.
         return ran
 
     @contextlib.contextmanager
@@ -119,20 +217,20 @@ class Recorder(Idle):
         self.benchmarks.append((name, before, self.take()))
 
     def report(self) -> None:
-        # Python turns tracing off after an error, and nothing traces other processes.
-        if sys.gettrace() is not self.tracer or has_children() or time_of_children() != self.children_s:
-            return
-        if self.untraced_threads() != self.untraced_at_start:
+        # Nothing traces other processes.
+        if has_children() or time_of_children() != self.children_s or not self.calls.is_complete():
             return
         paths = {path for _, before, measured in self.benchmarks for path, _, _ in before | measured}
         real = {path: os.path.realpath(path) for path in paths}
         whole = {path for path in self.whole if path.endswith(".py") or path in real.values()}
         sources = self.read(self.root, {path for path in (*real.values(), *whole) if path.startswith(self.root)}, whole)
+        idle = sources.all_texts()
         with open(self.file, "a") as file:
             for benchmark, before, measured in self.benchmarks:
                 texts = [sources.texts_of((real[path], line, name) for path, line, name in codes) for codes in (before, measured)]
                 told = {"thread": "all", "benchmark": benchmark, "before": list(texts[0]), "measured": list(texts[1]), "texts": {**texts[0], **texts[1]}}
-                file.write(json.dumps(told) + "\n")
+                file.write(json.dumps({**told, "idle": idle}) + "\n")
+                idle = {}
 
 
 def is_import(frame: Optional[FrameType]) -> bool:
@@ -147,7 +245,7 @@ def start() -> Idle:
         return Idle()
     if importlib.util.find_spec("_ctypes") is None:
         return Idle()
-    return Recorder(file, os.environ["SWARMPERF_ROOT"])
+    return Recorder(file, os.environ["SWARMPERF_ROOT"], "SWARMPERF_FULL_TRIAL" in os.environ)
 
 
 recorder = start()

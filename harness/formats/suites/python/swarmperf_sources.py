@@ -97,6 +97,14 @@ class Sources:
                 continue
             # A lambda or a comprehension is a part of the innermost function around it.
             one = functions[-1] if name == "<module>" else next(one for one in functions if line in one.lines)
-            number = [other for other in functions if other.name == one.name].index(one)  # a property has two of the same name
-            found[f"{path[len(self.root):]} {one.name}#{number}"] = one.name, one.hash
+            found[self.place_of(path, one)] = one.name, one.hash
         return found
+
+    def all_texts(self) -> Dict[str, Tuple[str, str]]:
+        """Returns the same for all functions of the files, except those of installed packages."""
+        return {self.place_of(path, one): (one.name, one.hash)
+                for path, functions in self.functions.items() if "/site-packages/" not in path for one in functions}
+
+    def place_of(self, path: str, function: Function) -> str:
+        number = [other for other in self.functions[path] if other.name == function.name].index(function)  # a property has two of the same name
+        return f"{path[len(self.root):]} {function.name}#{number}"

@@ -53,18 +53,19 @@ recorder.report()
 """
 
 
-@pytest.fixture
-def trial(tmp_path):
+@pytest.fixture(params=[{}, {"SWARMPERF_FULL_TRIAL": "1"}], ids=["brief", "full"])
+def trial(tmp_path, request):
     def hashes(module, statement):
         """Returns the hashes of the module's functions that ran, or None if the trial says nothing about the module."""
         (tmp_path / "numbers_of_ours.py").write_text(module)
         (tmp_path / "suite.py").write_text(SUITE.format(statement))
         told = tmp_path / "functions"
         told.write_text("")
-        subprocess.run([sys.executable, "-B", "suite.py"], cwd=tmp_path, check=True, env=os.environ | {
+        subprocess.run([sys.executable, "-B", "suite.py"], cwd=tmp_path, check=True, env=os.environ | request.param | {
             "PYTHONPATH": str(pathlib.Path(__file__).parent), "SWARMPERF_FUNCTIONS": str(told), "SWARMPERF_ROOT": str(tmp_path.resolve())})
         texts = [text for line in told.read_text().splitlines() for text in json.loads(line)["texts"].items()]
         return {place: text for place, text in texts if place.startswith("numbers_of_ours.py ")} or None
+    hashes.is_full = bool(request.param)
     return hashes
 
 
@@ -110,8 +111,16 @@ def test_what_a_benchmark_does_not_run_is_not_noticed(trial, statement, old, new
     "subprocess.run([sys.executable, '-c', 'import numbers_of_ours'])",
     "child = subprocess.Popen(['cat'], stdin=subprocess.PIPE)",
     "child = multiprocessing.get_context('fork').Process(target=ours.unused, args=[1]); child.start(); child.join()",
-    pytest.param("import ctypes as c; libc, thread, call = c.CDLL(None), c.c_ulong(), c.CFUNCTYPE(c.c_long, c.c_long)(ours.unused); "
-                 "libc.pthread_create(c.byref(thread), None, call, None); libc.pthread_join(thread, None)", id="in a thread of a C library"),
 ])
 def test_a_module_counts_as_a_whole_if_it_is_read_as_text_or_may_run_elsewhere(trial, statement):
     assert trial(MODULE, statement) is None
+
+
+def test_a_call_in_a_thread_of_a_c_library_is_not_missed(trial):
+    ran = trial(MODULE, "import ctypes as c; libc, thread, call = c.CDLL(None), c.c_ulong(), c.CFUNCTYPE(c.c_long, c.c_long)(ours.unused); "
+                        "libc.pthread_create(c.byref(thread), None, call, None); libc.pthread_join(thread, None)")
+    assert "numbers_of_ours.py unused#0" in ran if trial.is_full else ran is None
+
+
+def test_only_a_brief_trial_slows_calls_down(trial):
+    assert trial(MODULE, f"assert (sys.gettrace() is None) == {trial.is_full}")

@@ -1,0 +1,150 @@
+"""A benchmark is only left out if a trial as long as its long pair meets no change."""
+import json
+import shutil
+import sys
+
+import pytest
+from conftest import ROOT, TOOL
+from test_unchanged import NINJA, TOML, WIDE, gate
+
+TINYBENCH = ROOT / "node_modules/tinybench"
+needs_node = pytest.mark.skipif(not (TINYBENCH.is_dir() and shutil.which("node")), reason="not installed: node, tinybench")
+
+# In each language, put() first calls flush() after 0.25 s of processor time, and idle() never does.
+BENCH_CPP = """#include <benchmark/benchmark.h>
+int put();
+int idle();
+static void BM_put(benchmark::State& s) { for (auto _ : s) benchmark::DoNotOptimize(put()); }
+static void BM_idle(benchmark::State& s) { for (auto _ : s) benchmark::DoNotOptimize(idle()); }
+BENCHMARK(BM_put);
+BENCHMARK(BM_idle);
+BENCHMARK_MAIN();
+"""
+SHOP_CPP = """#include <ctime>
+#include <fstream>
+__attribute__((noinline)) int flush() { static const int size = std::ifstream("data.txt").get(); return size + 11; }
+volatile bool is_full;
+int put() { return std::clock() > CLOCKS_PER_SEC / 4 ? flush() : 0; }
+int idle() { return is_full ? flush() : 0; }
+"""
+SHOP_PY = """import time
+first = []
+
+
+def flush():
+    return 11
+
+
+def put():
+    if not first:
+        first.append(time.process_time())
+    return time.process_time() > first[0] + 0.25 and flush()
+"""
+TEST_PY = "import shop\n\n\ndef test_idle(benchmark):\n    benchmark(len, '')\n\n\ndef test_put(benchmark):\n    benchmark(shop.put)\n"
+PYTEST = f'schema = 1\n[[suite]]\nname = "pytest"\nkind = "pytest"\ncommand = "{sys.executable} -m pytest test_shop.py"\n'
+SHOP_MJS = """let first;
+function flush() { return 11; }
+export function put() { const now = process.cpuUsage().user; return now > (first ??= now) + 150000 && flush(); }
+export function unused() { return 22; }
+"""
+BENCH_MJS = """import {Bench} from "tinybench";
+import {put} from "./shop.mjs";
+await new Bench().add("idle", () => 1).add("put", put).run();
+"""
+NODE = f"""schema = 1
+[build]
+commands = ["mkdir -p node_modules && cp -r '{TINYBENCH}' node_modules", "cp reader.cjs node_modules"]
+[[suite]]
+name = "bench"
+kind = "tinybench"
+command = "node bench.mjs"
+"""
+READER = 'exports.read = (path) => require("fs").promises.open(path).then((file) => file.close());\n'
+NATIVE = {"build.ninja": NINJA, "bench.toml": TOML, "bench.cpp": BENCH_CPP, "parse.cpp": SHOP_CPP, "data.txt": "1", ".gitignore": "bench\n*.o\n.ninja*\n"}
+SCRIPT = {"bench.toml": NODE, "bench.mjs": BENCH_MJS, "shop.mjs": SHOP_MJS, "reader.cjs": READER, ".gitignore": "node_modules\n"}
+
+
+@pytest.fixture
+def clocked(project, tmp_path):
+    """The tool has its clock beside it, so a trial does as much work on a busy machine as on a quiet one."""
+    folder = shutil.copytree(project.tool.parent, tmp_path / "tool", symlinks=True)
+    for library in TOOL.parent.glob("*clock*.so"):
+        shutil.copy(library, folder)
+    project.tool = folder / "swarmperf"
+    return project
+
+
+def commit(project, files):
+    project.shares_machine = True
+    project.write(**files)
+    project.commit("a state")
+
+
+def measured(project, files):
+    commit(project, files)
+    result, rows = gate(project)
+    return {name.split("::")[-1] for name, row in rows.items() if row["reason"] != "unchanged code"}, result
+
+
+def findings(result):
+    return {finding["code"]: finding["text"] for finding in result.json["findings"]}
+
+
+@pytest.mark.parametrize("edit", [{"parse.cpp": SHOP_CPP.replace("11", "12")}, {"data.txt": "2"}], ids=["function", "file"])
+def test_what_machine_code_reaches_late_is_measured(clocked, edit):
+    commit(clocked, NATIVE)
+    assert measured(clocked, edit)[0] == {"BM_put"}
+
+
+def test_a_python_function_that_is_called_late_is_measured(clocked):
+    pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
+    commit(clocked, {"bench.toml": PYTEST, "shop.py": SHOP_PY, "test_shop.py": TEST_PY})
+    assert measured(clocked, {"shop.py": SHOP_PY.replace("11", "12")})[0] == {"test_put"}
+
+
+@needs_node
+def test_a_javascript_function_that_is_called_late_is_measured(clocked):
+    commit(clocked, SCRIPT)
+    names, result = measured(clocked, {"shop.mjs": SHOP_MJS.replace("11", "12").replace("22", "23")})
+    assert names == {"put"}
+    assert findings(result)["N052"] == "no benchmark runs 1 of the 2 changed functions: unused (shop.mjs)"
+
+
+@needs_node
+def test_comments_count_in_a_module_that_a_package_reads(project):
+    commit(project, SCRIPT | {"bench.mjs": 'import {read} from "./node_modules/reader.cjs";\nawait read("shop.mjs");\n' + BENCH_MJS})
+    assert measured(project, {"shop.mjs": "// A comment.\n" + SHOP_MJS})[0] == {"idle", "put"}
+
+
+@needs_node
+def test_the_mode_of_a_file_counts_in_javascript(project):
+    commit(project, SCRIPT | {"bench.mjs": 'import {statSync} from "node:fs";\nstatSync("hook");\n' + BENCH_MJS, "hook": ""})
+    (project.folder / "hook").chmod(0o755)
+    assert measured(project, {})[0] == {"idle", "put"}
+
+
+def test_a_change_of_the_readme_needs_one_trial_of_the_old_version(project, tmp_path):
+    log = tmp_path / "runs"
+    counting = BENCH_CPP.replace("BENCHMARK_MAIN();", f"""#include <fstream>
+static void BM_count(benchmark::State& s) {{ static auto& once = *new std::ofstream("{log}", std::ios::app) << "run" << std::endl; for (auto _ : s) put(); }}
+BENCHMARK(BM_count);
+BENCHMARK_MAIN();""").replace("BENCHMARK(BM_put);\nBENCHMARK(BM_idle);", "")
+    commit(project, NATIVE | {"bench.cpp": counting})
+    for text in "News.\n", "More news.\n":
+        project.write(**{"README.md": text})
+        assert project.call("gate", "--base", "HEAD").code == 0
+        assert log.read_text() == "run\n"
+
+
+def test_a_benchmark_that_tracing_slows_down_is_measured(project):
+    commit(project, NATIVE | {"parse.cpp": '#include <unistd.h>\nint put() { return access("data.txt", 0); }\nint idle() { return 0; }\n'})
+    names, result = measured(project, {"README.md": "News.\n"})
+    assert names == {"BM_put"} and "so often" in findings(result)["N050"]
+
+
+def test_the_first_run_of_a_program_with_a_cache_is_compared_too(project):
+    script = 'test -e "$XDG_CACHE_HOME/memo" || {{ sleep {}; : > "$XDG_CACHE_HOME/memo"; }}\n'
+    commit(project, {"bench.toml": 'schema = 1\n[[suite]]\nname = "lint"\nkind = "command"\ncommand = "sh lint.sh"\n', "lint.sh": script.format(0.01)})
+    commit(project, {"lint.sh": script.format(0.1)})
+    result, rows = gate(project, rules=WIDE)
+    assert result.code == 1 and rows["lint (first run)"]["verdict"] == "slower" and "W128" not in findings(result), json.dumps(rows)

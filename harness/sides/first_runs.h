@@ -1,0 +1,13 @@
+// A program that keeps its results in TMPDIR or XDG_CACHE_HOME only does the work in its first run. Users pay for both
+// kinds of run, so both are compared.
+#pragma once
+
+#include "harness/listener.h"
+#include "harness/sides/sides.h"
+
+namespace harness {
+
+// Adds a suite "NAME (first run)" to two commits for each command without `prepare` whose trial left files there.
+void add_first_runs(Version& base, Version& head, Listener& listener);
+
+}  // namespace harness
