@@ -31,7 +31,7 @@ using namespace harness;
 struct TryOptions {
   Common common;
   std::string words, least;
-  bool apply = false, anew = false, allow_edits = false, total = false;
+  bool apply = false, anew = false, allow_edits = false, trust_gain = false, total = false;
 };
 
 referee::Asked asked_by(const TryOptions& options, const std::string& project) {
@@ -40,7 +40,8 @@ referee::Asked asked_by(const TryOptions& options, const std::string& project) {
                        .project = project,
                        .apply = options.apply,
                        .anew = options.anew,
-                       .allow_edits = options.allow_edits};
+                       .allow_edits = options.allow_edits,
+                       .trust_gain = options.trust_gain};
   read_config(project);  // which tells what is wrong anywhere in the file
   const std::string path = project + "/bench.toml";
   asked.rules = parse_loop_rules(whole_file(path).value_or(""), path);
@@ -158,6 +159,7 @@ VERB("try", "Say whether a change is worth keeping", [](App app) {
   app.add_flag("--total", options->total, "try nothing, but measure the best version against the start");
   app.add_flag("--new", options->anew, "begin a new loop: the last commit is the best version so far");
   app.add_flag("--allow-edits", options->allow_edits, "let the idea change bench.toml, benchmarks and checks");
+  app.add_flag("--trust-gain", options->trust_gain, "keep a gain that seems too good to be true");
   options->common.add_selection(app);
   options->common.add_measuring(app);
   options->common.add_store(app);

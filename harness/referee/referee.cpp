@@ -89,6 +89,20 @@ void tell_left_out(const Files& files, Answered& answered) {
       first_and_count(files.left_out[0], files.left_out.size()), files.left_out.size() == 1 ? "it" : "them"));
 }
 
+// An idea that makes a benchmark skip its work is the fastest of all, so a person has to decide.
+void hold_back_suspicious_gain(const Asked& asked, const Compared& compared, Answered& answered) {
+  for (const Finding& finding : compared.findings) {
+    if (answered.idea.answer != Answer::kept || (finding.code != "W132" && finding.code != "W133")) continue;
+    const std::string doubt = finding.subject + ": " + finding.text;
+    if (asked.trust_gain) {
+      answered.remarks.push_back(doubt);
+    } else {
+      answered.idea.answer = Answer::undecided;
+      answered.idea.reason = doubt + "; if the gain is real, try the idea again with --trust-gain";
+    }
+  }
+}
+
 // After --apply, only a check can have written them.
 void tell_files_left(const Versions& versions, const LoopVersions& loop, Answered& answered) {
   const std::vector<std::string> left = versions.new_files(loop);
@@ -406,6 +420,7 @@ void Referee::compare(const Asked& asked, Answered& answered) {
   const Verdict& v = decision.verdict;
   idea.change = share_of(v.change, v), idea.lo = share_of(v.lo, v), idea.hi = share_of(v.hi, v);
   if (compared.session.id != 0) idea.session = compared.session.id;
+  hold_back_suspicious_gain(asked, compared, answered);
   if (idea.answer == Answer::kept) look_at_others(asked, compared, answered);
 }
 
@@ -421,7 +436,9 @@ void Referee::look_at_others(const Asked& asked, const Compared& compared, Answe
   std::vector<Verdict> others;
   listener_.say("others  checking that no other benchmark became slower");
   try {
-    others = compare_(request, nullptr).verdicts;
+    const Compared of_others = compare_(request, nullptr);
+    hold_back_suspicious_gain(asked, of_others, answered);
+    others = of_others.verdicts;
   } catch (const Error& error) {
     if (error.exit != Exit::usage) throw;
     const bool are_none = error.setting == Setting::filter || error.setting == Setting::several_filters;

@@ -28,6 +28,7 @@ struct Asked {
   bool apply = false;                 // commit what is kept, and restore the best version otherwise
   bool anew = false;                  // begin another loop, at the commit that is checked out
   bool allow_edits = false;           // of the rules, the benchmarks and the checks (protected_files.h)
+  bool trust_gain = false;            // keep a gain that seems too good to be true (session/second_look.h)
 };
 
 struct Answered {

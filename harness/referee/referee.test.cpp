@@ -50,6 +50,8 @@ class Loops : public testing::Test {
     }
     Compared compared;
     compared.verdicts = {v};
+    if (after.find(v.series.benchmark + " skips") != std::string::npos)
+      compared.findings = {{"W132", v.series.benchmark, "it no longer enters check"}};
     return compared;
   }
   std::string text_of(const std::string& commit) { return project_.git("show " + commit + ":main.cpp"); }
@@ -105,6 +107,13 @@ TEST_F(Loops, KeepWhatIsFasterThanTheBestSoFar) {
   EXPECT_EQ(third.tried, 3u);
   EXPECT_EQ(third.kept, 2u);
   EXPECT_EQ(ideas()[0].words, "use a table");
+}
+
+TEST_F(Loops, KeepASuspiciousGainOnlyIfToldTo) {
+  const Answered held = tried("takes 10, parse skips");
+  EXPECT_EQ(held.idea.answer, Answer::undecided);
+  EXPECT_THAT(held.idea.reason, HasSubstr("parse: it no longer enters check"));
+  EXPECT_EQ(tried("takes 10, parse skips", {.trust_gain = true}).idea.answer, Answer::kept);
 }
 
 TEST_F(Loops, NoteTheTotalThatWasMeasuredLast) {

@@ -1,0 +1,22 @@
+// A benchmark that has become five times as fast may no longer do its work. A second look says if it leaves out
+// functions of the project that it entered before (W132), and shows warnings that only the new version prints (W133).
+#pragma once
+
+#include <array>
+#include <span>
+#include <vector>
+
+#include "harness/config/policy.h"
+#include "harness/gate/verdict.h"
+#include "harness/launches/launcher.h"
+#include "harness/sides/sides.h"
+
+namespace harness {
+
+// If the new version is faster and leaves coroutines that never run, the evidence becomes `incomparable`. `pairs` are
+// those that were measured.
+std::vector<Finding> take_second_look(gate::Evidence& evidence, const Task& task,
+                                      std::span<const std::array<Launch, 2>> pairs, const Sides& sides,
+                                      const Policy& policy, Launcher& launcher);
+
+}  // namespace harness

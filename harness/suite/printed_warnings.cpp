@@ -1,0 +1,25 @@
+#include "harness/suite/printed_warnings.h"
+
+#include <algorithm>
+#include <sstream>
+
+#include "harness/suite/last_words.h"
+
+namespace harness {
+
+std::string printed_warnings(const Outcome& outcome) {
+  constexpr std::size_t most_bytes = 4000;
+  std::string warnings;
+  for (const std::string* text : {&outcome.errors, &outcome.output}) {
+    std::istringstream lines(*text);
+    for (std::string line; warnings.size() < most_bytes && std::getline(lines, line);) {
+      const std::size_t word = std::min({line.find("arning:"), line.find("WARN"), line.find("warn:")});
+      if (word == std::string::npos) continue;
+      const std::string warning = without_escapes(line.substr(line.rfind(' ', word) + 1)) + "\n";
+      if (warnings.find(warning) == std::string::npos) warnings += warning;
+    }
+  }
+  return warnings;
+}
+
+}  // namespace harness
