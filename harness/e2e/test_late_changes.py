@@ -42,9 +42,12 @@ def put():
 """
 TEST_PY = "import shop\n\n\ndef test_idle(benchmark):\n    benchmark(len, '')\n\n\ndef test_put(benchmark):\n    benchmark(shop.put)\n"
 PYTEST = f'schema = 1\n[[suite]]\nname = "pytest"\nkind = "pytest"\ncommand = "{sys.executable} -m pytest test_shop.py"\n'
-SHOP_MJS = """let first;
+SHOP_MJS = """let first, calls = 0;  // tinybench calls it once when it is added
 function flush() { return 11; }
-export function put() { const now = process.cpuUsage().user; return now > (first ??= now) + 150000 && flush(); }
+export function put() {
+  const {user, system} = process.cpuUsage();
+  return ++calls > 1 && user + system > (first ??= user + system) + 250000 && flush();
+}
 export function unused() { return 22; }
 """
 BENCH_MJS = """import {Bench} from "tinybench";
