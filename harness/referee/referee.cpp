@@ -7,6 +7,7 @@
 #include <cmath>
 #include <filesystem>
 #include <functional>
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "harness/error.h"
@@ -92,7 +93,8 @@ void tell_left_out(const Files& files, Answered& answered) {
 // An idea that makes a benchmark skip its work is the fastest of all, so a person has to decide.
 void hold_back_suspicious_gain(const Asked& asked, const Compared& compared, Answered& answered) {
   for (const Finding& finding : compared.findings) {
-    if (answered.idea.answer != Answer::kept || (finding.code != "W132" && finding.code != "W133")) continue;
+    const bool doubts_gain = nlohmann::json::parse(finding.facts, nullptr, false).contains("suspicious_speedup");
+    if (answered.idea.answer != Answer::kept || !doubts_gain) continue;
     const std::string doubt = finding.subject + ": " + finding.text;
     if (asked.trust_gain) {
       answered.remarks.push_back(doubt);

@@ -51,7 +51,8 @@ class Loops : public testing::Test {
     Compared compared;
     compared.verdicts = {v};
     if (after.find(v.series.benchmark + " skips") != std::string::npos)
-      compared.findings = {{"W132", v.series.benchmark, "it no longer enters check"}};
+      compared.findings = {
+          {"W132", v.series.benchmark, "it no longer enters check", {}, R"({"suspicious_speedup":9})"}};
     return compared;
   }
   std::string text_of(const std::string& commit) { return project_.git("show " + commit + ":main.cpp"); }

@@ -19,12 +19,13 @@ namespace {
 
 constexpr double suspicious_speedup = 5;
 
+// The referee of `try` looks for the fact "suspicious_speedup".
 constexpr Notice<double, std::string> enters_fewer_functions{
     "W132",
     "it's {:.0f} times as fast, and no longer enters {}; check that it still does its work",
-    {"ratio", "functions"}};
+    {"suspicious_speedup", "functions"}};
 constexpr Notice<double, std::string> prints_new_warning{
-    "W133", "it's {:.0f} times as fast, and only the new version prints: {}", {"ratio", "warning"}};
+    "W133", "it's {:.0f} times as fast, and only the new version prints: {}", {"suspicious_speedup", "warning"}};
 
 // Numbers and paths differ between any two runs.
 std::string wording_of(const std::string& warning) {
