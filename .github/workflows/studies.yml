@@ -32,15 +32,28 @@ jobs:
         with:
           name: ${{ matrix.study }}
           path: ${{ matrix.study }}.jsonl
-  planted_slowdowns:
+  all_languages:
     runs-on: ubuntu-latest
     container: debian:12
-    timeout-minutes: 240
+    timeout-minutes: 350
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - {name: planted_by_hand, command: planted/slowdowns.py --by-hand}
+          - {name: planted_slowdowns, command: planted/slowdowns.py}
+          - {name: public_slowdowns, command: "planted/public_slowdowns.py --sources https://github.com"}
+          - {name: costs, command: generated/costs.py}
+          - {name: gate_time, command: generated/gate_time.py}
+          - {name: kept_builds, command: "kept_builds.py --sources https://github.com"}
+          - name: plain_sizes
+            command: plain_sizes.py --sources https://github.com --commits b9fd30b c6faf07 6921e4f d261d27 811835f 421cf02 7411357
     steps:
-      - name: install git, Java and Rust
+      - name: install git, Catch2, Java and Rust
         run: >-
           apt-get update &&
-          apt-get install --yes --no-install-recommends ca-certificates curl git default-jdk-headless maven python3-dev python3-pip python3-setuptools &&
+          apt-get install --yes --no-install-recommends ca-certificates catch2 curl git default-jdk-headless maven
+          python3-dev python3-pip python3-setuptools &&
           curl --fail --silent --show-error https://sh.rustup.rs | sh -s -- -y --profile minimal &&
           echo "$HOME/.cargo/bin" >> "$GITHUB_PATH"
       - uses: actions/checkout@v7
@@ -53,16 +66,13 @@ jobs:
           node-version: 22
       - name: build
         run: git config --global --add safe.directory "$PWD" && scripts/setup && scripts/build release
-      - name: check that each case is slower
-        run: python3 ci/studies/planted/slowdowns.py --out planted_slowdowns.jsonl --by-hand
       - name: study
-        if: ${{ !cancelled() }}
-        run: python3 ci/studies/planted/slowdowns.py --out planted_slowdowns.jsonl
+        run: python3 ci/studies/${{ matrix.command }} --out ${{ matrix.name }}.jsonl
       - uses: actions/upload-artifact@v7
         if: always()
         with:
-          name: planted_slowdowns
-          path: planted_slowdowns.jsonl
+          name: ${{ matrix.name }}
+          path: ${{ matrix.name }}.jsonl
   validation:
     runs-on: ubuntu-latest
     container: debian:12

@@ -35,10 +35,10 @@ PROJECTS = [
              "4bc025f6": "ToArray", "77e42806": "Contains", "98509153": "Contains"},
             cmake=("-DROARING_USE_CPM=OFF", "-DENABLE_ROARING_TESTS=OFF", "-DENABLE_ROARING_MICROBENCHMARKS=ON")),
     Project("ArthurSonzogni/FTXUI", ("01bcb681", "80de99b8", "cf81680c"), {"98c650d2": "", "b121a59e": "", "e2a205ed": ""}),
-    Project("google/cctz", ("12321e9", "b62e6ec", "dfe77f2"), {"6921e4f": ""}),
-    Project("google/snappy", ("58d911b", "41a3ade", "27f34a5"), {"766d24c": "", "37f375d": "", "92f18e6": "", "7b82423": ""}),
+    Project("google/cctz", ("6b9d0e0", "be60d62", "e8bc24a", "12321e9", "b62e6ec", "dfe77f2"), {"6921e4f": ""}),
+    Project("google/snappy", ("58d911b", "41a3ade", "27f34a5"), {"766d24c": "", "37f375d": "", "92f18e6": "", "7b82423": "", "d261d27": ""}),
     Project("gabime/spdlog", ("73e2e02b", "ae525b75", "a45c9390", "47b7e7c7"), {"6d587f51": "", "2838c2c8": "", "76389e05": ""}),
-    Project("serge-sans-paille/frozen", ("b1b06e8", "45ddf65", "83a5604", "765b0e7", "c8c8461")),
+    Project("serge-sans-paille/frozen", ("61dce5a", "4141322", "b1b06e8", "45ddf65", "83a5604", "765b0e7", "c8c8461")),
     Project("google/re2", ("6598a8ec", "826ad10e", "2c25a64a")),
     Project("jupp0r/prometheus-cpp", ("8de5a69", "d647b6f"), {},
             cmake=("-DUSE_THIRDPARTY_LIBRARIES=OFF", "-DENABLE_PULL=OFF", "-DENABLE_PUSH=OFF")),
@@ -60,6 +60,10 @@ def git(folder: Path, *command: str) -> str:
 def cloned(project: Project, sources: str, folder: Path) -> None:
     subprocess.run(["git", "clone", "--quiet", f"{sources}/{project.repository}", str(folder)], check=True)
     git(folder, "checkout", "--quiet", "-B", "studied", newest(project, folder))
+    add_submodules(sources, folder)
+
+
+def add_submodules(sources: str, folder: Path) -> None:
     known = {line.split()[1] for line in git(folder, "submodule", "status").splitlines()} & set(SUBMODULES)
     for path in sorted(known):  # the others are replaced by packages
         git(folder, "submodule", "init", path)
@@ -72,11 +76,14 @@ def newest(project: Project, folder: Path) -> str:
     return max(commits, key=lambda commit: int(git(folder, "log", "-1", "--format=%ct", commit)))
 
 
+def gate_options(project: Project, commit: str) -> list[str]:
+    values = {"filter": project.described.get(commit, ""), "head-files": project.head_files}
+    return [f"--{option}={value}" for option, value in values.items() if value]
+
+
 def gated(options, folder: Path, cache: Path, commit: str, project: Project) -> dict:
     """What the gate of one commit says."""
-    chosen = project.described.get(commit, "")
-    more = [f"--filter={chosen}"] if chosen else []
-    more += [f"--head-files={project.head_files}"] if project.head_files else []
+    more = gate_options(project, commit)
     code, out, err, seconds = called(options, folder, "gate", "--base", f"{commit}~1", "--head", commit, "--json", *more, SWARMPERF_CACHE=str(cache))
     result = {"exit": code, "seconds": round(seconds), "subject": git(folder, "log", "-1", "--format=%s", commit)}
     try:

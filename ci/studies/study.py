@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-TOOL = ROOT / "build/release/swarmperf"
+TOOL = Path(os.environ.get("STUDIED_PROGRAM", ROOT / "build/release/swarmperf")).absolute()
 
 
 def arguments(description: str, runs: int) -> argparse.ArgumentParser:

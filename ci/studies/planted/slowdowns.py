@@ -6,16 +6,9 @@ Target: no case passes, and 95 % of the others are found rather than refused.
 from __future__ import annotations
 
 import argparse
-import os
-import re
 import shutil
-import site
-import subprocess
 import sys
-import sysconfig
-import tempfile
 import time
-import venv
 from collections import Counter
 from pathlib import Path
 
@@ -29,44 +22,24 @@ from planted_rust import RUST
 
 sys.path.append(str(Path(__file__).resolve().parents[1]))
 import study  # noqa: E402
+from repository import BrokenCase, Repository, times_in, work_folder  # noqa: E402
 
 LANGUAGES = {"cpp": CPP, "go": GO, "python": PYTHON, "javascript": JAVASCRIPT, "rust": RUST, "java": JAVA}
 NAMES = [f"{language}/{case}" for language in LANGUAGES for case in LANGUAGES[language].cases]
-NANOSECONDS = {"ns": 1, "us": 1e3, "µs": 1e3, "ms": 1e6, "s": 1e9}
 LEAST_RATIO = 3
-GIT = "git -c user.name=study -c user.email=study@example.org -c commit.gpgsign=false"
 
 
-class BrokenCase(Exception):
-    """The study couldn't set up or run a case, so the case says nothing about swarmperf."""
-
-
-class Project:
-    """The repository of one case, with its own cache and database beside it."""
+class Project(Repository):
+    """The repository of one case."""
 
     def __init__(self, name: str, work: Path) -> None:
         language, case = name.split("/")
         self.language = LANGUAGES[language]
         self.case = self.language.cases[case]
-        self.work = work
-        self.folder = work / "shop"
-        self.folder.mkdir(parents=True)
-        self.environment = {"SWARMPERF_CACHE": str(work / "cache"), "SWARMPERF_DB": str(work / "results.db"), "COLUMNS": "130", "NO_COLOR": "1"}
-        if self.language is PYTHON:
-            self.environment["PATH"] = f"{python_environment(work / 'venv')}:{os.environ['PATH']}"
-
-    def shell(self, command: str, folder: Path | None = None) -> str:
-        done = subprocess.run(command, shell=True, cwd=folder or self.folder, env=os.environ | self.environment, text=True,
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        if done.returncode != 0:
-            raise BrokenCase(f"`{command}` ended with {done.returncode}:\n{done.stdout[-3000:]}")
-        return done.stdout
+        super().__init__(work, needs_python=self.language is PYTHON)
 
     def prepare(self, folder: Path | None = None) -> None:
         self.shell(self.case.prepare or self.language.prepare, folder)
-
-    def commit(self, subject: str) -> None:
-        self.shell(f"git add --all && {GIT} commit --quiet -m '{subject}'")
 
     def commit_base(self) -> None:
         self.shell("git init --quiet -b main")
@@ -82,22 +55,9 @@ class Project:
         self.commit("Slow it down")
 
     def time_by_hand(self, branch: str) -> float:
-        clone = self.work / f"by_hand_{branch}"
-        self.shell(f"git clone --quiet --branch {branch} . ../{clone.name}")
+        clone = self.fresh_clone(branch, f"by_hand_{branch}")
         self.prepare(clone)
-        output = self.shell(self.case.by_hand or self.language.by_hand, clone)
-        times = [match.groupdict() for match in re.finditer(self.language.time_pattern, output)]
-        if not times:
-            raise BrokenCase(f"the plain run printed no time:\n{output[-3000:]}")
-        return float(times[-1]["number"].replace(",", "")) * NANOSECONDS[times[-1].get("unit", "ns")]
-
-
-def python_environment(folder: Path) -> Path:
-    """Makes a virtual environment that sees this Python's packages, so that a case can install more. Returns its folder of programs."""
-    venv.create(folder, symlinks=True)
-    packages = Path(sysconfig.get_path("purelib", "venv", {"base": str(folder)}))
-    (packages / "study.pth").write_text("\n".join([*site.getsitepackages(), site.getusersitepackages()]))
-    return folder / "bin"
+        return times_in(self.shell(self.case.by_hand or self.language.by_hand, clone), self.language.time_pattern)[-1][1]
 
 
 def run_gate(options: argparse.Namespace, project: Project) -> dict[str, object]:
@@ -171,8 +131,7 @@ def main() -> int:
         if outcomes.get(name, "broken") != "broken":
             continue
         started_s = time.monotonic()
-        with tempfile.TemporaryDirectory() as temporary:
-            work = (options.work or Path(temporary)).resolve() / kind.replace(" ", "_") / name
+        with work_folder(options, f"{kind.replace(' ', '_')}/{name}") as work:
             shutil.rmtree(work, ignore_errors=True)
             result = run_case(options, name, work)
         study.keep(options, kind=kind, case=name, seconds=round(time.monotonic() - started_s, 1), **result)

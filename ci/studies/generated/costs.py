@@ -1,0 +1,75 @@
+#!/usr/bin/env python3
+"""Does the gate see the costs that a quiet measurement is apt to drop: rare work, waiting, other threads and processes, page faults and garbage?
+
+Each language has one project, with one benchmark for each cost. The gate judges the commit that adds the costs, and then its revert.
+Target: each is `slower` when it's added and `faster` when it's removed, and the size is within a quarter of that by the plain tool's means.
+"""
+from __future__ import annotations
+
+import argparse
+import sys
+
+from generated_project import TOOLS, Project, arguments
+
+import study
+from repository import work_folder
+
+LANGUAGES = {"cpp": "google", "go": "go", "python": "pytest", "javascript": "tinybench", "rust": "divan", "java": "jmh"}
+CALL_NS = 20_000
+
+
+def rare_cost(slot: int, every_ms: int) -> tuple[int, str]:
+    """The cost comes after a number of calls, so it adds 30 % on any machine, but the time between two of them is only roughly `every_ms`."""
+    work_ns = every_ms * 1_000_000
+    return CALL_NS, f"rare({slot}, {work_ns // CALL_NS}, {work_ns * 3 // 10})"
+
+
+# Each benchmark computes for so many nanoseconds, and the commit adds the expression.
+COSTS = {"every_2ms": rare_cost(0, 2), "every_20ms": rare_cost(1, 20), "every_200ms": rare_cost(2, 200), "a_sleep": (1_000_000, "nap()"),
+         "a_thread": (1_000_000, "in_thread(400000)"), "a_child": (1_000_000, "child()"), "page_faults": (300_000, "fault_pages()"),
+         "more_garbage": (50_000, "make_garbage()")}
+
+
+def measure(options: argparse.Namespace, language: str, project: Project) -> None:
+    before, after = project.plain_means("main"), project.plain_means("change")
+    added, removed = (project.gate(options, *versions) for versions in (("main", "change"), ("change", "main")))
+
+    def judged(answer: dict, name: str) -> tuple[str, float | None]:
+        row = project.by_name(answer)[name]
+        return row["verdict"], row["ratio"]
+
+    costs = {name: {"plain": round(after[name] / before[name], 3), "call_ns": round(before[name]), "added": judged(added, name),
+                    "removed": judged(removed, name)} for name in COSTS}
+    study.keep(options, kind=language, costs=costs, seconds=[added["seconds"], removed["seconds"]], error=added.get("error") or removed.get("error"))
+
+
+def print_table(runs: list[dict]) -> bool:
+    """Returns whether the target is met."""
+    print("\n| language | cost | plain run | added | removed, as the size of adding it | found | size right |\n|---|---|--:|--:|--:|---|---|")
+    is_met = True
+    for run in runs:
+        for name, cost in run["costs"].items():
+            (added, added_ratio), (removed, removed_ratio), plain = cost["added"], cost["removed"], cost["plain"] - 1
+            sizes = [(added_ratio or 1) - 1, 1 / (removed_ratio or 1) - 1]
+            is_found, is_close = (added, removed) == ("slower", "faster"), all(abs(size - plain) <= abs(plain) / 4 for size in sizes)
+            is_met &= is_found and is_close
+            print(f"| {run['kind']} | {name} | {100 * plain:+.0f} % | {added}, {100 * sizes[0]:+.0f} % | {removed}, {100 * sizes[1]:+.0f} % | "
+                  f"{'yes' if is_found else 'no'} | {'yes' if is_close else 'no'} |")
+    return is_met
+
+
+def main() -> int:
+    options = arguments(__doc__, LANGUAGES).parse_args()
+    versions = {name: (f"spin({ns})", f"spin({ns}) + {cost}") for name, (ns, cost) in COSTS.items()}
+    for language in options.only:
+        for _ in study.runs_left(options, language):
+            with work_folder(options, f"costs/{language}") as work:
+                project = Project(work, TOOLS[LANGUAGES[language]], versions)
+                project.prepare(options, "main", "change")
+                if not options.prepare:
+                    measure(options, language, project)
+    return 0 if options.prepare or print_table(study.read(options)) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())

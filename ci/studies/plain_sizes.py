@@ -1,0 +1,118 @@
+#!/usr/bin/env python3
+"""Does Google Benchmark alone confirm the size of each `slower` and `faster` that the gate finds in the commits of commits.py?
+
+Both versions are built again in fresh clones, with the project's own flags. Each is linked in eight orders, and they run in turns with the tool's
+defaults. Target: 95 % of the results have the same sign, and are within a third of the plain size or 3 percentage points.
+"""
+from __future__ import annotations
+
+import argparse
+import json
+import re
+import shlex
+import shutil
+import statistics
+import sys
+import tomllib
+from pathlib import Path
+
+import commits
+import study
+from repository import NANOSECONDS, BrokenCase, Repository, work_folder
+
+
+def build(repository: Repository, clone: Path, config: dict, programs: list[str], orders: int) -> None:
+    """Leaves PROGRAM.1 to PROGRAM.N beside each program. lld shuffles the sections that the compiler made, and keeps their alignment."""
+    for order in range(1, orders + 1):
+        flags = shlex.quote(f"-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld -Wl,--shuffle-sections=.text*={order}")
+        for command in config["build"]["commands"]:
+            repository.shell(f"{command} {flags}" if re.match(r"cmake (?!--build)", command) else command, clone)
+        for program in programs:
+            shutil.copy(clone / program, clone / f"{program}.{order}")
+
+
+def plain_times(repository: Repository, clone: Path, suite: dict, order: int, rows: list[dict]) -> dict[str, float]:
+    """Returns the nanoseconds of those of the gate's results that are in this suite, by the clock that the gate judged."""
+    prefix = suite.get("prefix", "")
+    clocks = {row["benchmark"]: "cpu_time" if row["metric"] == "cpu_time" else "real_time" for row in rows}
+    pattern = "|".join(re.sub(r"[][\\.^$*+?(){}|]", r"\\\g<0>", name.removeprefix(prefix)) for name in clocks)
+    program, *arguments = shlex.split(suite["command"])
+    report = repository.work / "report.json"
+    report.write_text("")  # It stays empty if no benchmark matches.
+    repository.shell(shlex.join([f"./{program}.{order}", *arguments, f"--benchmark_filter=^({pattern})$", f"--benchmark_out={report}"]), clone)
+    runs = {prefix + run["name"]: run for run in json.loads(report.read_text() or "{}").get("benchmarks", [])}
+    return {name: runs[name][clock] * NANOSECONDS[runs[name]["time_unit"]] for name, clock in clocks.items() if name in runs}
+
+
+def measure_again(options: argparse.Namespace, repository: Repository, project: commits.Project, commit: str, rows: list[dict]) -> list[dict]:
+    config = tomllib.loads((repository.folder / "bench.toml").read_text())
+    clones = [repository.fresh_clone(f"{commit}~1", "base"), repository.fresh_clone(commit, "head")]
+    if project.head_files:
+        repository.shell(f"git checkout {commit} -- {project.head_files}", clones[0])
+    for clone in clones:
+        commits.add_submodules(options.sources, clone)
+        build(repository, clone, config, [shlex.split(suite["command"])[0] for suite in config["suite"]], options.orders)
+    times: list[dict[str, list[float]]] = [{row["benchmark"]: [] for row in rows} for _ in clones]
+    for order in range(1, options.orders + 1):
+        for suite in config["suite"]:
+            for side in (order % 2, 1 - order % 2):
+                for name, ns in plain_times(repository, clones[side], suite, order, rows).items():
+                    times[side][name].append(round(ns, 3))
+    return [{"benchmark": row["benchmark"], "gate": row["ratio"], "base": times[0][row["benchmark"]], "head": times[1][row["benchmark"]]} for row in rows]
+
+
+def run_commit(options: argparse.Namespace, project: commits.Project, commit: str, work: Path) -> None:
+    shutil.rmtree(work, ignore_errors=True)
+    repository = Repository(work, "clone")
+    commits.cloned(project, options.sources, repository.folder)
+    repository.shell(f"git checkout --quiet {commit}")
+    commits.add_submodules(options.sources, repository.folder)
+    repository.init(options, *(f"--cmake={each}" for each in (*project.cmake, *options.cmake)))
+    answer = repository.gate(options, f"{commit}~1", commit, "--quiet", *commits.gate_options(project, commit))
+    if not answer["results"]:
+        raise BrokenCase(f"the gate ended with {answer['code']}: {answer['said'][-1500:]}")
+    rows = [row for row in answer["results"] if row["verdict"] in ("slower", "faster") and row["ratio"]]
+    study.keep(options, project=project.repository, commit=commit, counts=answer["counts"], seconds=answer["seconds"],
+               sizes=measure_again(options, repository, project, commit, rows) if rows else [])
+
+
+def print_table(runs: list[dict]) -> bool:
+    """Returns whether the target is met."""
+    print("\n| project | commit | benchmark | gate | plain runs | single link orders | agree |\n|---|---|---|--:|--:|--:|---|")
+    agreements = []
+    for run in runs:
+        for size in run["sizes"]:
+            gate = size["gate"] - 1
+            ratios = [head / base for base, head in zip(size["base"], size["head"])] or [float("nan")]
+            plain = statistics.geometric_mean(ratios) - 1
+            agreements.append(gate * plain > 0 and abs(gate - plain) <= max(abs(plain) / 3, 0.03))
+            print(f"| {run['project']} | {run['commit']} | {size['benchmark']} | {100 * gate:+.1f} % | {100 * plain:+.1f} % | "
+                  f"{100 * (min(ratios) - 1):+.0f} to {100 * (max(ratios) - 1):+.0f} % | {'yes' if agreements[-1] else 'no'} |")
+    print(f"\n{sum(agreements)} of {len(agreements)} results agree.")
+    return bool(agreements) and sum(agreements) >= 0.95 * len(agreements)
+
+
+def main() -> int:
+    parser = study.arguments(__doc__, 1)
+    parser.add_argument("--sources", required=True, help="a folder or an address with the repositories as OWNER/NAME")
+    parser.add_argument("--commits", nargs="+", help="these alone, instead of all that describe a change of speed")
+    parser.add_argument("--cmake", action="append", default=[], help="one more argument for CMake")
+    parser.add_argument("--orders", type=int, default=8, help="link orders of each version")
+    parser.add_argument("--work", type=Path, help="keep the clones in this folder")
+    options = parser.parse_args()
+    done, is_complete = {run["commit"] for run in study.read(options)}, True
+    for project in commits.PROJECTS:
+        for commit in project.described:
+            if commit in done or commit not in (options.commits or [commit]):
+                continue
+            try:
+                with work_folder(options, f"sizes/{commit}") as work:
+                    run_commit(options, project, commit, work)
+            except BrokenCase as error:
+                print(f"left out: {project.repository} {commit}: {error}")
+                is_complete = False
+    return 0 if print_table(study.read(options)) and is_complete else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
