@@ -151,3 +151,26 @@ def test_the_first_run_of_a_program_with_a_cache_is_compared_too(project):
     commit(project, {"lint.sh": script.format(0.1)})
     result, rows = gate(project, rules=WIDE)
     assert result.code == 1 and rows["lint (first run)"]["verdict"] == "slower" and "W128" not in findings(result), json.dumps(rows)
+
+
+def test_a_large_gain_names_the_functions_that_are_left_out(project):
+    checking = """#include <cstdio>
+__attribute__((noinline)) int validate() { volatile int sum = 0; for (int i = 0; i < 9000; ++i) sum = sum + i; return sum; }
+int put() { return validate() + 1; }
+int idle() { return 0; }
+"""
+    commit(project, NATIVE | {"parse.cpp": checking})
+    commit(project, {"parse.cpp": checking.replace("return validate() + 1;", 'static int once = fputs("warning: no schema\\n", stderr); return once;')})
+    result, rows = gate(project, "--filter", "BM_put", rules=WIDE)
+    assert result.code == 0 and rows["BM_put"]["verdict"] == "faster"
+    assert "no longer enters validate;" in findings(result)["W132"] and findings(result)["W133"].endswith("warning: no schema")
+
+
+def test_a_function_that_became_a_coroutine_is_incomparable(project):
+    pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
+    commit(project, {"bench.toml": PYTEST, "shop.py": "def put():\n    return sum(range(9000))\n", "test_shop.py": TEST_PY})
+    commit(project, {"shop.py": "async def put():\n    return sum(range(9000))\n"})
+    result, rows = gate(project, "--filter", "test_put", rules=WIDE)
+    (row,) = rows.values()
+    assert result.code != 0 and row["verdict"] == "incomparable" and "coroutine 'put' was never awaited" in row["note"]
+    assert "put (shop.py)" in findings(result)["W132"]

@@ -22,6 +22,7 @@
 #include "harness/session/paired_times.h"
 #include "harness/session/regression_turns.h"
 #include "harness/session/resume.h"
+#include "harness/session/second_look.h"
 #include "harness/session/weighing.h"
 #include "harness/suite/started_program.h"
 #include "harness/unchanged/changed_files.h"
@@ -180,6 +181,8 @@ Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen cho
     found.evidence.push_back(evidence_of(subject));
     found.evidence.back().changed_functions =
         sides.edited.likeliest_first(untouched.changed_functions(subject.measured.task));
+    found.told.add(take_second_look(found.evidence.back(), subject.measured.task, subject.measured.pairs, sides, policy,
+                                    tools.launcher));
   }
   if (weighs) add(judge_memory(measured.subjects, policy));
   add(untouched.evidence());

@@ -21,6 +21,7 @@
 #include "harness/suite/last_words.h"
 #include "harness/suite/own_folders.h"
 #include "harness/suite/printed_numbers.h"
+#include "harness/suite/printed_warnings.h"
 #include "harness/suite/same_seed.h"
 #include "harness/suite/samples.h"
 #include "harness/suite/shared_core.h"
@@ -361,6 +362,7 @@ Launch PreparedLaunch::without_results(const Outcome& outcome) const {
   launch.switches = outcome.switches;
   launch.exit = outcome.exit;
   launch.only_waited = outcome.only_waited;
+  launch.printed_errors = printed_warnings(outcome);
   return launch;
 }
 
