@@ -164,7 +164,7 @@ struct Launch {
   bool has_medians = false;
   // Whether a plain run on a shared core gave work to other threads or processes. Not stored.
   bool used_several_threads = false;
-  // The last lines that the process printed on its standard error. Not stored.
+  // The warnings that the process printed, a line each. Not stored.
   std::string printed_errors = {};
   // If several processes with different code alignments make up the launch, the typical value of each. Not stored.
   std::vector<double> values_by_alignment = {};

@@ -114,10 +114,7 @@ inline constexpr Notice<Count, string> one_may_be_unchanged{
 inline constexpr Notice<Count, string> some_may_be_unchanged{
     "N050", "{} benchmarks are measured although the code may be unchanged: {}", {"benchmarks", "why"}};
 inline constexpr Notice<string> only_comments_changed{
-    "N051",
-    "only comments or docstrings changed in {}, so benchmarks that run this code weren't measured; if they read it as "
-    "text, too, use --all",
-    {"files"}};
+    "N051", "only comments or docstrings changed in {}, so benchmarks that run this code weren't measured", {"files"}};
 
 // --- how it was measured ---
 
