@@ -120,6 +120,7 @@ struct Job {
   // The variables for this command, with the clock for a shared core, which is built into Go programs.
   std::map<std::string, std::string> all_variables(const std::string& command = "") const {
     std::map<std::string, std::string> all = variables;
+    align_unless_relinked(all, config);
     if (const std::string flags = has_go(config) ? go_flags(source.folder) : ""; !flags.empty()) all["GOFLAGS"] = flags;
     if (!go_macro.empty()) {
       const auto append = [&](const char* name, const std::string& flag) {

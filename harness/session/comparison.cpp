@@ -15,6 +15,7 @@
 #include "harness/launches/layout_deck.h"
 #include "harness/notices.h"
 #include "harness/refs/declaration.h"
+#include "harness/session/alignment_note.h"
 #include "harness/session/chosen.h"
 #include "harness/session/conclusion.h"
 #include "harness/session/counting.h"
@@ -183,6 +184,7 @@ Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen cho
         sides.edited.likeliest_first(untouched.changed_functions(subject.measured.task));
     found.told.add(take_second_look(found.evidence.back(), subject.measured.task, subject.measured.pairs, sides, policy,
                                     tools.launcher));
+    if (const auto note = alignment_note(subject, found.evidence.back().changed_functions)) found.told.add(*note);
   }
   if (weighs) add(judge_memory(measured.subjects, policy));
   add(untouched.evidence());
