@@ -61,8 +61,7 @@ if(with_tests AND NOT EMSCRIPTEN)
   find_package(GTest REQUIRED)
   include(GoogleTest)
 endif()
-# What is measured is compiled here as `swarmperf ab` compiles commits (harness/refs/toolchain.cpp), so that a comparison
-# finds in ccache what scripts/bench has built.
+# Measured code is aligned, so that an edit doesn't move other functions within their cache lines.
 set(flags_of_measured)
 if(PROJECT_IS_TOP_LEVEL AND NOT EMSCRIPTEN)
   set(flags_of_measured -falign-functions=64 -ffunction-sections -fdata-sections)

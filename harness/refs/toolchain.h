@@ -8,11 +8,11 @@
 
 namespace harness {
 
-// shuffled: functions aligned, and the suites' executables linked in many random orders; as_built: the project's own
+// shuffled: the suites' executables are linked in many random orders and alignments; as_built: the project's own
 // flags and order.
 enum class Layout { shuffled, as_built };
 
-// Layout::shuffled adds these flags for the compiler.
+// These flags make a program that has only one layout steadier. layout_flags.h has those that Layout::shuffled adds.
 inline constexpr const char* alignment_flags = "-falign-functions=64 -ffunction-sections -fdata-sections";
 
 // Those of the variables that are set, with the flags that the layout adds.
