@@ -14,8 +14,14 @@ double measured_s(const Task& task) {
   return (task.measured_s > 0 ? task.measured_s : assumed_s) * (task.is_plain ? 2 : 1);
 }
 
+// Catch2 runs whole test cases, and gives all benchmarks of a process the same number of samples. A long run therefore
+// has a process for each test case: beside slower benchmarks of others, a quick one would hardly run.
+bool runs_by_test_case(const Task& task) { return task.is_plain && task.base_arm->suite.kind == SuiteKind::catch2; }
+
+std::string test_case_of(const Task& task) { return task.base.suite_name.substr(0, task.base.suite_name.find('/')); }
+
 bool is_worth_joining(const Task& task) {
-  if (task.base_arm->listing.measures_all || task.grouping == Grouping::always) return true;
+  if (is_indivisible(task) || task.grouping == Grouping::always) return true;
   return task.grouping == Grouping::if_start_is_slow && start_s(task) >= slow_start_s;
 }
 
@@ -28,6 +34,7 @@ bool can_join(const Task& task) {
 
 // Whether one command line can ask for both.
 bool go_together(const Task& a, const Task& b) {
+  if (runs_by_test_case(a) && test_case_of(a) != test_case_of(b)) return false;
   const bool on_one_core =
       (a.base.clock == wall_clock) == (b.base.clock == wall_clock) && fits_one_core(a) == fits_one_core(b);
   // All of a group get the first one's batches. That's better than another slow start.
@@ -38,6 +45,8 @@ bool go_together(const Task& a, const Task& b) {
 }
 
 }  // namespace
+
+bool is_indivisible(const Task& task) { return task.base_arm->listing.measures_all || runs_by_test_case(task); }
 
 double start_s(const Task& task) {
   return std::max(task.base_arm->listing.start_s, task.head_arm == nullptr ? 0 : task.head_arm->listing.start_s);
@@ -53,7 +62,7 @@ std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tas
       const double most_s = limit_share * task.base_arm->suite.limit_s;
       for (group = 0; group < groups.size(); ++group) {
         const Task& first = *tasks[groups[group][0]];
-        const bool has_time = task.base_arm->listing.measures_all || lengths_s[group] + measured_s(task) <= most_s;
+        const bool has_time = is_indivisible(task) || lengths_s[group] + measured_s(task) <= most_s;
         if (can_join(first) && go_together(first, task) && groups[group].size() < most_in_one && has_time) break;
       }
     }

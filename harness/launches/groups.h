@@ -15,6 +15,10 @@ inline constexpr double slow_start_s = 0.3;  // several times as long as a launc
 // How long a process of the suite takes before it measures, in the slower version.
 double start_s(const Task& task);
 
+// Whether a process that measures the task also measures the rest of its group, so that dividing the group only costs
+// time. That holds for suites that can't select, and for the long runs of a Catch2 test case.
+bool is_indivisible(const Task& task);
+
 // Splits tasks into groups that share a launch or pair, in order, and returns their positions. A task stays alone if
 // its `grouping` says so, or if its suite can't measure several benchmarks at once.
 std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tasks);

@@ -21,5 +21,21 @@ TEST(Groups, StayWithinTheTimeLimitOfAProcess) {
   EXPECT_EQ(groups(), 1u);
 }
 
+TEST(Groups, OfLongRunsAreTheTestCasesOfCatch2) {
+  Arm arm;
+  arm.suite.kind = SuiteKind::catch2;
+  arm.listing.takes_several = true;
+  std::vector<Task> tasks;
+  for (const char* name : {"Parse/small", "Sort/all", "Parse/large"}) {
+    Task& task = tasks.emplace_back();
+    task.base_arm = task.head_arm = &arm;
+    task.base.suite_name = name;
+    task.is_plain = true;
+    task.measured_s = 9;
+  }
+  EXPECT_EQ(groups_of(tasks, [](const Task& task) -> const Task& { return task; }),
+            (std::vector<std::vector<std::size_t>>{{0, 2}, {1}}));
+}
+
 }  // namespace
 }  // namespace harness

@@ -148,8 +148,8 @@ std::vector<Group> for_all_cores(const std::vector<Group>& different, std::size_
   for (const Group& group : different) {
     double own_s = 0;
     for (const PairedTask* task : group) own_s += own_cost_s(*task);
-    const bool is_divided = are_few && !wants_more_than(group, 1) && own_s > 2 * start_cost_s(*group[0]) &&
-                            !group[0]->task.base_arm->listing.measures_all;
+    const bool is_divided =
+        are_few && !wants_more_than(group, 1) && own_s > 2 * start_cost_s(*group[0]) && !is_indivisible(group[0]->task);
     const std::size_t parts = is_divided ? std::min(cores, group.size()) : 1;
     for (std::size_t part = 0; part < parts; ++part) {
       groups.emplace_back(group.begin() + std::ptrdiff_t(part * group.size() / parts),
