@@ -100,7 +100,7 @@ def test_pairing_can_be_chosen_and_is_recorded(project):
 @pytest.mark.weekly  # VersionsShareACore in launches/pilot.test.cpp, and launches/overlap.test.cpp
 def test_twins_overlap_and_share_core_group_and_priority(project, stranger):
     assert project.call(*twins(stranger)).code in (0, 3)
-    launches = rows_of(project.db, "SELECT session || benchmarks || round, side, core, overlap FROM launch WHERE benchmarks LIKE 'mix/%'")
+    launches = rows_of(project.db, "SELECT session || benchmarks || round, side, core, overlap FROM launch WHERE benchmarks LIKE 'mix/%' AND aside = ''")
     cores = {}
     for number, _, core, _ in launches:
         cores.setdefault(number, set()).add(core)

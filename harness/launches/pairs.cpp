@@ -144,12 +144,17 @@ std::vector<Group> for_all_cores(const std::vector<Group>& different, std::size_
     return std::ranges::all_of(group,
                                [&](const PairedTask* task) { return task->pairs.size() + times < task->wanted; });
   };
+  // Twins that have had a pair show that two processes of the benchmark can run at once.
+  const auto can_overlap = [](const Group& group) {
+    return group[0]->task.pairing == Pairing::twin && !group[0]->pairs.empty();
+  };
   const bool are_few = different.size() < enough_per_core * cores;
   for (const Group& group : different) {
     double own_s = 0;
     for (const PairedTask* task : group) own_s += own_cost_s(*task);
-    const bool is_divided =
-        are_few && !wants_more_than(group, 1) && own_s > 2 * start_cost_s(*group[0]) && !is_indivisible(group[0]->task);
+    const bool comes_again = wants_more_than(group, 1) && (can_overlap(group) || different.size() < cores);
+    const bool is_divided = are_few && !comes_again && own_s > 2 * start_cost_s(*group[0]) &&
+                            !group[0]->task.base_arm->listing.measures_all;
     const std::size_t parts = is_divided ? std::min(cores, group.size()) : 1;
     for (std::size_t part = 0; part < parts; ++part) {
       groups.emplace_back(group.begin() + std::ptrdiff_t(part * group.size() / parts),
@@ -158,8 +163,7 @@ std::vector<Group> for_all_cores(const std::vector<Group>& different, std::size_
   }
   for (std::size_t times = 1; are_few && times < cores; ++times) {
     for (const Group& group : different) {
-      // Twins have shown that two processes of the benchmark can run at once.
-      const bool may_overlap = groups.size() < cores || group[0]->task.pairing == Pairing::twin;
+      const bool may_overlap = groups.size() < cores || can_overlap(group);
       if (may_overlap && wants_more_than(group, times)) groups.push_back(group);
     }
   }
