@@ -57,7 +57,7 @@ foreach(go_place fair_clock/go/own_time fair_clock/go/own_time_elsewhere fair_cl
   string(APPEND go_texts "{\"${go_file}.go\", R\"go(${go_text})go\"},\n")
 endforeach()
 file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp CONTENT
-"#include \"harness/suite/fair_clock/go/sources.h\"\nnamespace harness {\nconst std::array<std::pair<std::string, std::string_view>, 3> go_clock_sources = {{\n@go_texts@}};\n}\n" @ONLY)
+"#include \"harness/suite/fair_clock/go/sources.h\"\nnamespace harness {\nconst std::array<std::pair<std::string, std::string_view>, 4> go_clock_sources = {{\n@go_texts@}};\n}\n" @ONLY)
 target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp)
 
 # And the modules that are loaded into suites of JavaScript and Python, as node_hook_sources and python_hook_sources.
