@@ -7,6 +7,10 @@
 #include "harness/error.h"
 #include "harness/suite/temporary.h"
 
+// GCC 12 wrongly warns of an overflow if it inlines the joining of long strings.
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Warray-bounds"
+
 namespace harness {
 namespace {
 
@@ -161,3 +165,5 @@ TEST(PrintedNumbers, OfBothStreamsCountInTheirOrder) {
 
 }  // namespace
 }  // namespace harness
+
+#pragma GCC diagnostic pop
