@@ -7,10 +7,6 @@
 #include "harness/error.h"
 #include "harness/suite/temporary.h"
 
-// GCC 12 wrongly warns of an overflow if it inlines the joining of long strings.
-#pragma GCC diagnostic push
-#pragma GCC diagnostic ignored "-Warray-bounds"
-
 namespace harness {
 namespace {
 
@@ -82,7 +78,8 @@ TEST(PrintedNumbers, AreFoundAnywhereInALongLine) {
   const SuiteSpec spec = suite({.pattern = R"(([0-9.]+) tokens/s)"});
   for (const std::size_t edge : {2000U, 3000U}) {
     for (std::size_t after = edge - 17; after < edge + 2; ++after) {
-      const std::string line = std::string(1500, '#') + " 1520.5 tokens/s" + std::string(after, '#');
+      std::string line(1500, '#');
+      line.append(" 1520.5 tokens/s").append(after, '#');
       EXPECT_EQ(number(spec, printed("11 tokens/s\n" + line)), 1520.5) << after;
     }
   }
@@ -165,5 +162,3 @@ TEST(PrintedNumbers, OfBothStreamsCountInTheirOrder) {
 
 }  // namespace
 }  // namespace harness
-
-#pragma GCC diagnostic pop
