@@ -133,7 +133,7 @@ DOORS = {
 # What nothing but tests names, and is there for them or to be run by hand.
 FOR_TESTS_OR_BY_HAND = re.compile(r"(kernels|harness/refs|harness/session|harness/unchanged|workloads/runtime(/llm)?)/testing\.h|harness/e2e/(history_store|json_page|manual_project)\.py|harness/suite/example_suite\.py"
                                   r"|workloads/runtime/js/fixture/package\.mjs|workloads/wasm/page_times\.mjs"
-                                  r"|reports/demo\.py|ci/studies/(all_cores|drift_bound|loop|more_cores|needless|npm_commits|other_tools|trend_few|trend_kinds)\.py"
+                                  r"|reports/demo\.py|ci/studies/(all_cores|dead_branches|drift_bound|loop|more_cores|needless|npm_commits|other_tools|trend_few|trend_kinds)\.py"
                                   r"|docs/examples/words/words\.h|workloads/runtime/signatures/shifted_signer\.h"
                                   r"|ci/studies/reach/\w+\.h")  # found by their folder
 TEST = re.compile(r"(^|/)(test_[^/]*|conftest\.py|[^/]*\.test\.[^/]*)$")

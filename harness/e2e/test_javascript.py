@@ -21,7 +21,8 @@ await new Bench().add("first", () => steady(3000) + changing(3000)).add("second"
 OTHER = """#!/usr/bin/env node
 import {Bench} from "tinybench";
 import {readFileSync} from "node:fs";
-await new Bench().add("third", () => readFileSync("data.txt", "utf8").length).run();
+let text;
+await new Bench().add("third", () => (text ??= readFileSync("data.txt", "utf8")).length).run();
 """
 BENCH_TOML = f"""schema = 1
 [build]

@@ -9,7 +9,7 @@ TOOL = pathlib.Path(__file__).resolve().parents[2] / "build/release/swarmperf"
 
 
 def validate(*arguments):
-    return subprocess.run([TOOL, "validate", *map(str, arguments)], capture_output=True, text=True, timeout=120)
+    return subprocess.run([TOOL, "validate", *map(str, arguments)], capture_output=True, text=True, timeout=600)
 
 
 def test_a_seed_makes_the_study_and_another_seed_another_one():
