@@ -17,8 +17,7 @@ namespace {
 // Pairs of a file that can stand in for new ones: fewer could not confirm at an error of 1 %.
 constexpr std::size_t fewest_left_over = 8;
 
-// Of pairs that were all measured before: those after the first look at which a session would have stopped to measure
-// anew.
+// Returns the recorded pairs that follow the first look at which a session would have stopped to confirm a change.
 std::vector<std::array<Launch, 2>> left_over(const Subject& subject) {
   const gate::Judged& whole = subject.judged;
   const double slack = gate::slack(contrast_of(subject.measured));

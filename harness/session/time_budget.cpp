@@ -150,8 +150,8 @@ PairRequests TimeBudget::first_pairs(const PairRequests& requests, double left_s
   return requests_where(unseen, [](const PairRequest& r) { return urgency_of_request(r) > 0; });
 }
 
-// As long as nothing has to be confirmed, looks get half of the remaining time again and again, so that what looks
-// slower by then can still be confirmed. They get none if that would decide nothing.
+// Looks may borrow the time for confirmations while there are no suspects. They get half of it each time, so that a
+// later suspect can still be confirmed, and none if that would decide nothing.
 double TimeBudget::spare_confirmation_s(std::span<const PairRequest> requests) const {
   double cheapest_s = std::numeric_limits<double>::infinity(), whole_s = usual_s_;
   for (const PairRequest& request : requests) {

@@ -1,4 +1,4 @@
-// What a plain run includes, on a scripted clock.
+// These tests use a scripted clock to check what a plain run includes.
 import assert from "node:assert/strict";
 import test from "node:test";
 import {PlainRun} from "./plain_run.mjs";

@@ -181,7 +181,7 @@ class Recorder(Idle):
         self.ran: Codes = set()
         self.benchmarks: List[Tuple[str, Codes, Codes]] = []  # with what ran before each, and in it
         self.forget_children()
-        # What these ran while they were imported is unknown. pytest itself imports pluggy, for example.
+        # We don't know what these ran while they were imported. pytest itself imports pluggy, for example.
         self.whole = {os.path.realpath(getattr(module, "__file__", None) or "/") for module in list(sys.modules.values())}
         # In a full trial, a benchmark has to do as many operations as if nothing were recorded.
         self.calls = (AllCalls(self.ran) if not is_full_trial else
