@@ -28,7 +28,7 @@ Series with_direction(Series series) {
 
 std::string name_with_metric(const Series& series) {
   if (series.primary) return series.benchmark;
-  const bool is_time = series.metric == "time";  // by the other clock
+  const bool is_time = series.metric == "time";  // measured with the other clock
   return series.benchmark + " [" + (is_time ? series.clock + " time" : series.metric) + "]";
 }
 

@@ -1,5 +1,5 @@
-// Which way is better. A counter that nobody declared says so only by its name, if at all: three times the allocations
-// are worse, and of "errors_seen" nobody knows. And how such a metric is called beside the main one of its benchmark.
+// Decides whether more or less of a metric is better, and names secondary metrics. An undeclared counter is judged by
+// its name, if at all: three times the allocations are worse, but the direction of "errors_seen" is unknown.
 #pragma once
 
 #include <optional>
@@ -9,13 +9,13 @@
 
 namespace harness {
 
-// Nothing where nobody knows. What is stored of an undeclared counter always says "more".
+// Returns nothing if the direction is unknown. The stored `better` of an undeclared counter is always "more".
 std::optional<Better> direction_of(const Series& series);
 
-// The series with the direction that it really has; one without stays as it is.
+// Returns the series with its real direction, or unchanged if that is unknown.
 Series with_direction(Series series);
 
-// "BM_Parse", and "BM_Parse [allocs_per_iter]" for what isn't its main metric.
+// Returns "BM_Parse" for the primary metric, and "BM_Parse [allocs_per_iter]" for a secondary one.
 std::string name_with_metric(const Series& series);
 
 }  // namespace harness

@@ -5,7 +5,7 @@
 namespace harness {
 namespace {
 
-// As a counter that nobody declared is stored.
+// Returns an undeclared counter in the form in which it's stored.
 Series counter(const std::string& metric, const std::string& unit = "1") {
   Series s;
   s.benchmark = "BM_Parse";
@@ -17,12 +17,12 @@ Series counter(const std::string& metric, const std::string& unit = "1") {
   return s;
 }
 
-TEST(Direction, OfACounterIsKnownByItsNameOrUnitAlone) {
+TEST(Direction, IsInferredFromTheNameOrUnitOfACounter) {
   for (const char* cost : {"allocs_per_iter", "max_bytes_used", "total_allocated_bytes", "net_heap_growth"})
     EXPECT_EQ(direction_of(counter(cost)), Better::less) << cost;
   EXPECT_EQ(direction_of(counter("items_per_second", "1/s")), Better::more);
-  for (const char* own : {"errors", "CYCLES", "branches", "near-misses"})
-    EXPECT_EQ(direction_of(counter(own)), std::nullopt) << own;
+  for (const char* custom : {"errors", "CYCLES", "branches", "near-misses"})
+    EXPECT_EQ(direction_of(counter(custom)), std::nullopt) << custom;
   Series declared = counter("errors");
   declared.judged = true;
   EXPECT_EQ(direction_of(declared), Better::more);
@@ -32,7 +32,7 @@ TEST(Direction, OfACounterIsKnownByItsNameOrUnitAlone) {
   EXPECT_EQ(direction_of(other_clock), Better::less);
 }
 
-TEST(Direction, WhatIsNotTheMainMetricIsNamed) {
+TEST(Direction, SecondaryMetricsAreNamed) {
   EXPECT_EQ(name_with_metric(counter("allocs_per_iter")), "BM_Parse [allocs_per_iter]");
   Series time;
   time.benchmark = "BM_Parse";

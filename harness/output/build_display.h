@@ -6,8 +6,8 @@
 
 namespace harness {
 
-// This function gets the last line of a running build several times a second, from another thread, while the build's
-// caller waits. It's empty unless somebody shows progress.
+// The callback receives the last output line of a running build several times a second, on another thread, while the
+// build's caller waits. It's empty unless progress is being shown.
 inline std::function<void(const std::string&)>& build_display() {
   static std::function<void(const std::string&)> display;
   return display;

@@ -1,4 +1,4 @@
-// What a build is called on a screen.
+// Formats the label of a build for display.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace harness {
 
-// "main  bab414eaff": the name that somebody typed, and its commit if that says more. Of files that were only named,
-// nobody knows the commit.
+// Returns "main  bab414eaff": the name that the user typed, and the commit if it adds information. The commit of
+// executables that were passed by path is unknown.
 std::string build_text(const Build& build);
 
 }  // namespace harness

@@ -11,12 +11,12 @@ namespace harness {
 namespace {
 
 bool is_plain(char c) {
-  const bool is_letter = (c >= '0' && c <= '9') || ((c | 32) >= 'a' && (c | 32) <= 'z');
-  return is_letter || std::string_view("_-./=:@+,%^~").find(c) != std::string_view::npos;
+  const bool is_alphanumeric = (c >= '0' && c <= '9') || ((c | 32) >= 'a' && (c | 32) <= 'z');
+  return is_alphanumeric || std::string_view("_-./=:@+,%^~").find(c) != std::string_view::npos;
 }
 
-// Bytes that a shell turns back into the character.
-std::string as_in_c(std::string_view character) {
+// Returns \x escapes that a shell turns back into the character.
+std::string hex_escapes(std::string_view character) {
   std::string out;
   for (const char c : character) out += fmt::format("\\x{:02x}", unsigned(static_cast<unsigned char>(c)));
   return out;
@@ -25,7 +25,7 @@ std::string as_in_c(std::string_view character) {
 }  // namespace
 
 std::string quoted(const std::string& word) {
-  // A tilde means a home at the start only.
+  // A shell expands a tilde only at the start of a word.
   if (!word.empty() && word[0] != '~' && std::all_of(word.begin(), word.end(), is_plain)) return word;
   std::string out = "'";
   for (const char c : word) out += c == '\'' ? std::string("'\\''") : std::string(1, c);
@@ -42,8 +42,8 @@ std::string typed(std::string_view word) {
       out += '\\';
       out += character;
     } else if (c.code == '#' || c.code == 0xFFFD || visible(character) != character) {
-      out += as_in_c(character);
-      // A digit behind it would belong to it.
+      out += hex_escapes(character);
+      // A hex digit that follows would be read as part of the escape.
       const std::string_view rest = word.substr(c.bytes);
       if (!rest.empty() && std::string_view("0123456789abcdefABCDEF").find(rest[0]) != std::string_view::npos)
         out += "'$'";
@@ -63,9 +63,9 @@ std::string command_line(const std::vector<std::string>& words) {
 
 std::string command_line(const std::string& command, const std::vector<std::string>& names,
                          const std::string& options) {
-  const bool is_any_option = std::any_of(names.begin(), names.end(), [](const auto& n) { return n.starts_with('-'); });
-  const std::string more = options.empty() ? "" : " " + options, words = command_line(names);
-  return command + (is_any_option ? more + " -- " + words : " " + words + more);
+  const bool looks_like_option = std::any_of(names.begin(), names.end(), [](const auto& n) { return n.starts_with('-'); });
+  const std::string suffix = options.empty() ? "" : " " + options, words = command_line(names);
+  return command + (looks_like_option ? suffix + " -- " + words : " " + words + suffix);
 }
 
 }  // namespace harness

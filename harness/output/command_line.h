@@ -1,5 +1,5 @@
-// Commands that are printed to be copied into a shell. Names of benchmarks and refs are text of users: pasted, each has
-// to be one argument, and on the screen or in a log it must not be obeyed. Every such command is written by this.
+// Quotes commands that are printed to be copied into a shell; all such commands go through here. Benchmark names and
+// refs come from users: each must stay one argument when pasted, and must not control a terminal or a CI log.
 #pragma once
 
 #include <string>
@@ -8,17 +8,17 @@
 
 namespace harness {
 
-// The words as one line for bash, zsh and ksh: {"swarmperf", "bisect", "BM<int>/8"} -> swarmperf bisect 'BM<int>/8'.
-// Characters that act are written as in C: $'x\x1b[2J'.
+// Joins the words into one line for bash, zsh and ksh: {"swarmperf", "bisect", "BM<int>/8"} gives
+// swarmperf bisect 'BM<int>/8'. Control characters are escaped as in C: $'x\x1b[2J'.
 std::string command_line(const std::vector<std::string>& words);
+// Quotes a single word in the same way.
 std::string typed(std::string_view word);
 
-// One argument for any shell, such as /bin/sh: in quotes if anything in it would mean something to it.
+// Quotes one argument for any shell, such as /bin/sh, if it contains special characters.
 std::string quoted(const std::string& word);
 
-// A command with words that have their place, such as names, and options. A name that would be read as an option stands
-// behind "--", and the options before it: ("swarmperf profile", {"--json"}, "--base v1") -> swarmperf profile --base v1
-// -- --json.
+// Joins a command, its positional arguments and its options. If a name looks like an option, the options come first,
+// followed by "--": ("swarmperf profile", {"--json"}, "--base v1") gives swarmperf profile --base v1 -- --json.
 std::string command_line(const std::string& command, const std::vector<std::string>& names, const std::string& options);
 
 }  // namespace harness

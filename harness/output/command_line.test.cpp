@@ -11,8 +11,8 @@
 namespace harness {
 namespace {
 
-// What bash makes of it, with a mark behind each argument.
-std::string as_bash_reads(const std::string& line) {
+// Returns the arguments as bash parses them, each followed by "|".
+std::string parsed_by_bash(const std::string& line) {
   const std::string script = "printf '%s|' " + line;
   std::string quoted = "'";
   for (const char c : script) quoted += c == '\'' ? std::string("'\\''") : std::string(1, c);
@@ -36,14 +36,14 @@ TEST(CommandLine, PutsNamesThatLookLikeOptionsLast) {
   EXPECT_EQ(command_line("swarmperf bisect", {"-x", "v1"}, ""), "swarmperf bisect -- -x v1");
 }
 
-TEST(CommandLine, IsOneLineThatNobodyObeysAndMeansTheSame) {
+TEST(CommandLine, EscapesSpecialCharactersAndRoundTripsThroughBash) {
   for (const std::string name :
        {"x; touch /tmp/y", "$(id) `id`", "it's", "~/x", "a\\b", "x\x1b[2J\x1b[H1 PASS", "x\r```\r\n## Gate passed",
         "##[error]planted", "##vso[task.complete result=Succeeded;]x", "\u202Eab", "\u0085c", "::error::x", "µs 日本",
         "\xff\x31"}) {
     const std::string line = typed(name);
     EXPECT_EQ(visible("swarmperf " + line), "swarmperf " + line);
-    EXPECT_EQ(as_bash_reads(line), name + "|") << line;
+    EXPECT_EQ(parsed_by_bash(line), name + "|") << line;
   }
 }
 

@@ -8,11 +8,11 @@
 namespace harness {
 
 std::string composed(std::string_view text) {
-  utf8proc_uint8_t* made = nullptr;
+  utf8proc_uint8_t* buffer = nullptr;
   const auto size = utf8proc_map(reinterpret_cast<const utf8proc_uint8_t*>(text.data()), utf8proc_ssize_t(text.size()),
-                                 &made, utf8proc_option_t(UTF8PROC_STABLE | UTF8PROC_COMPOSE));
-  const std::unique_ptr<utf8proc_uint8_t, decltype(&std::free)> owner(made, &std::free);
-  return size < 0 ? std::string(text) : std::string(made, made + size);
+                                 &buffer, utf8proc_option_t(UTF8PROC_STABLE | UTF8PROC_COMPOSE));
+  const std::unique_ptr<utf8proc_uint8_t, decltype(&std::free)> owner(buffer, &std::free);
+  return size < 0 ? std::string(text) : std::string(buffer, buffer + size);
 }
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// One spelling for letters with marks. macOS stores "é" as "e" and an accent, others as one character, and both look
-// the same.
+// Unicode normalisation. macOS stores "é" as "e" plus an accent, other systems as one character, and both look the
+// same.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace harness {
 
-// The text in Unicode's form C (NFC), whose letters have their marks in them; what isn't UTF-8 stays as it is.
+// Returns the text in Normalization Form C, with precomposed letters. Invalid UTF-8 is returned unchanged.
 std::string composed(std::string_view text);
 
 }  // namespace harness

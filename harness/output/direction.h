@@ -1,5 +1,5 @@
-// Characters by which a name can look like another: the marks, embeddings, overrides and isolates of Unicode's
-// bidirectional algorithm turn the direction of what follows.
+// Recognises the control characters of Unicode's bidirectional algorithm: marks, embeddings, overrides and isolates.
+// They change the writing direction, so they can make one name look like another.
 #pragma once
 
 namespace harness {

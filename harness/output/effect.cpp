@@ -13,9 +13,9 @@
 namespace harness {
 namespace {
 
-constexpr double told_as_times = 2;  // from here on "+190 %" is harder to picture than "2.9 times"
+constexpr double min_ratio_as_factor = 2;  // from this ratio on, "2.9 times" is easier to picture than "+190 %"
 
-// New by old value; nothing where there are no shares.
+// Returns the new value divided by the old one, or nothing if the change has no such ratio.
 std::optional<double> ratio_of(const Verdict& v) {
   if (!v.change) return std::nullopt;
   const double base = v.base_median.value_or(0);
@@ -37,36 +37,36 @@ std::string percent(double ratio) {
 
 std::string times(double ratio) { return fmt::format("{:.{}f} times", ratio, ratio < 9.95 ? 1 : 0); }
 
-// Less of it is better.
+// Describes a time of which less is better.
 std::string effect_on_time(double ratio) {
-  if (ratio >= told_as_times) return fmt::format("takes {} as long", times(ratio));
-  if (ratio <= 1 / told_as_times) return fmt::format("is {} as fast", times(1 / ratio));
+  if (ratio >= min_ratio_as_factor) return fmt::format("takes {} as long", times(ratio));
+  if (ratio <= 1 / min_ratio_as_factor) return fmt::format("is {} as fast", times(1 / ratio));
   return fmt::format("is {} {}", percent(ratio), ratio > 1 ? "slower" : "faster");
 }
 
 std::string effect_on_rate(double ratio) {
-  if (ratio >= told_as_times) return fmt::format("is {} as fast", times(ratio));
+  if (ratio >= min_ratio_as_factor) return fmt::format("is {} as fast", times(ratio));
   return fmt::format("is {} {}", percent(ratio), ratio < 1 ? "slower" : "faster");
 }
 
 std::string effect_on_memory(double ratio) {
-  if (ratio >= told_as_times) return fmt::format("needs {} the memory", times(ratio));
+  if (ratio >= min_ratio_as_factor) return fmt::format("needs {} the memory", times(ratio));
   return fmt::format("needs {} {} memory", percent(ratio), ratio > 1 ? "more" : "less");
 }
 
 std::string effect_on_size(double ratio) {
-  if (ratio >= told_as_times) return fmt::format("is {} as large", times(ratio));
+  if (ratio >= min_ratio_as_factor) return fmt::format("is {} as large", times(ratio));
   return fmt::format("is {} {}", percent(ratio), ratio > 1 ? "larger" : "smaller");
 }
 
-// Any other number, of which more or less is better.
+// Describes any other number, whichever direction is better.
 std::string effect_on_number(double ratio) {
-  if (ratio >= told_as_times) return fmt::format("is {} as high", times(ratio));
+  if (ratio >= min_ratio_as_factor) return fmt::format("is {} as high", times(ratio));
   return fmt::format("is {} {}", percent(ratio), ratio > 1 ? "higher" : "lower");
 }
 
 std::string effect_on_count(double ratio, const std::string& metric) {
-  if (ratio >= told_as_times) return fmt::format("needs {} as many {}", times(ratio), metric);
+  if (ratio >= min_ratio_as_factor) return fmt::format("needs {} as many {}", times(ratio), metric);
   return fmt::format("needs {} {} {}", percent(ratio), ratio > 1 ? "more" : "fewer", metric);
 }
 
@@ -77,17 +77,17 @@ std::string effect_text(const Verdict& v) {
   const bool is_number = v.series.mode != Mode::insn && !has_ratios(v.series.kind) && !is_rate(v.series.unit);
   if (!ratio) {
     const bool is_better = v.verdict == VerdictKind::faster,
-               is_told = v.change && std::isfinite(*v.change) && *v.change != 0;
+               has_change = v.change && std::isfinite(*v.change) && *v.change != 0;
     const char* const word = !is_number                                       ? (is_better ? "faster" : "slower")
                              : is_better == (v.series.better == Better::more) ? "higher"
                                                                               : "lower";
-    return fmt::format("is {}{}", word, is_told ? fmt::format(" ({})", change_text(*v.change, v)) : "");
+    return fmt::format("is {}{}", word, has_change ? fmt::format(" ({})", change_text(*v.change, v)) : "");
   }
   if (v.series.mode == Mode::insn) return effect_on_count(*ratio, v.series.metric);
   if (v.series.kind == MetricKind::bytes)
     return v.series.metric == "memory" ? effect_on_memory(*ratio) : effect_on_size(*ratio);
   if (is_number) return effect_on_number(*ratio);
-  // Throughput, or a time of which more is better, such as that between two failures.
+  // More is better for throughput, and for a few times, such as that between two failures.
   return v.series.better == Better::more ? effect_on_rate(*ratio) : effect_on_time(*ratio);
 }
 

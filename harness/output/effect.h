@@ -1,4 +1,4 @@
-// A change in words, as somebody would tell it a colleague: "takes 2.9 times as long", "is 33 % faster".
+// Describes a change in everyday words: "takes 2.9 times as long", "is 33 % faster".
 #pragma once
 
 #include <string>
@@ -7,13 +7,13 @@
 
 namespace harness {
 
-// What a slower or faster benchmark does now, to follow its name.
+// Returns the phrase that follows the name of a slower or faster benchmark.
 std::string effect_text(const Verdict& verdict);
 
-// How much, to find the largest: 1 is no change, 2 and 0.5 are as large. Those without a ratio are the largest.
+// Ranks changes by size: 1 is no change, and the ratios 2 and 0.5 both give 2. A change without a ratio is infinite.
 double size_of_effect(const Verdict& verdict);
 
-// How many pairs a verdict rests on: "8", or "8 + 12" if a second measurement took 12 more.
+// Returns the number of pairs behind a verdict: "8", or "8 + 12" if the confirmation took 12 more.
 std::string pairs_text(const Verdict& verdict);
 
 }  // namespace harness

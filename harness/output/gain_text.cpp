@@ -9,33 +9,33 @@
 namespace harness {
 namespace {
 
-enum class ToldIn { percent, times_more, times_less };
+enum class GainUnit { percent, times_more, times_less };
 
-// New by old value; nothing if there's no such ratio, as of numbers below 0, or if nobody knows the old value.
-std::optional<double> new_by_old(double change, const Verdict& v) {
+// Returns the new value divided by the old one, or nothing if the old value is unknown or either isn't positive.
+std::optional<double> new_to_old_ratio(double change, const Verdict& v) {
   if (v.base_median.value_or(0) <= 0) return std::nullopt;
   double ratio = 1 + change;
   if (v.series.better == Better::more) ratio = has_ratios(v.series.kind) ? 1 / (1 + change) : 1 - change;
   return std::isfinite(ratio) && ratio > 0 ? std::optional(ratio) : std::nullopt;
 }
 
-// By which share of it the number rose; infinite if it was 0.
-double risen_by(double change, const Verdict& v) {
-  if (const std::optional<double> ratio = new_by_old(change, v)) return *ratio - 1;
-  const double risen = v.series.better == Better::more ? -change : change;
-  const bool was_nothing = v.base_median == 0.0 && change != 0;
-  return was_nothing ? std::copysign(std::numeric_limits<double>::infinity(), risen) : risen;
+// Returns the increase as a fraction of the old value, or infinity if that was 0.
+double relative_increase(double change, const Verdict& v) {
+  if (const std::optional<double> ratio = new_to_old_ratio(change, v)) return *ratio - 1;
+  const double increase = v.series.better == Better::more ? -change : change;
+  const bool was_zero = v.base_median == 0.0 && change != 0;
+  return was_zero ? std::copysign(std::numeric_limits<double>::infinity(), increase) : increase;
 }
 
-ToldIn told_in(double change, const Verdict& v) {
-  constexpr double from = 2;
-  const double ratio = new_by_old(change, v).value_or(1);
-  return ratio >= from ? ToldIn::times_more : ratio <= 1 / from ? ToldIn::times_less : ToldIn::percent;
+GainUnit gain_unit(double change, const Verdict& v) {
+  constexpr double min_factor = 2;
+  const double ratio = new_to_old_ratio(change, v).value_or(1);
+  return ratio >= min_factor ? GainUnit::times_more : ratio <= 1 / min_factor ? GainUnit::times_less : GainUnit::percent;
 }
 
 std::string factor_text(double factor) { return fmt::format("{:.{}f}", factor, factor < 9.95 ? 1 : 0); }
 
-// The name of the metric, if it has one of its own.
+// Returns the name of the metric, or "" if it only has a generic one.
 std::string own_metric(const Series& s) {
   if (!s.printed.empty()) return s.printed;
   return s.metric == "time" || s.metric == "value" || s.metric == s.unit ? "" : s.metric;
@@ -46,72 +46,72 @@ bool is_duration(const Series& s) {
   return s.kind == MetricKind::time && s.better == Better::less && own_metric(s).empty();
 }
 
-const char* less_of(const Series& s) { return is_duration(s) ? "less" : "lower"; }
-const char* more_of(const Series& s) { return is_duration(s) ? "more" : "higher"; }
+const char* word_for_less(const Series& s) { return is_duration(s) ? "less" : "lower"; }
+const char* word_for_more(const Series& s) { return is_duration(s) ? "more" : "higher"; }
 
-const char* rise_word(double risen, const Series& s) { return risen > 0 ? more_of(s) : less_of(s); }
+const char* rise_word(double increase, const Series& s) { return increase > 0 ? word_for_more(s) : word_for_less(s); }
 
-// "2.1 % less"
+// Returns a text such as "2.1 % less".
 std::string percent_text(double change, const Verdict& v) {
-  const double risen = risen_by(change, v), size = std::abs(risen);
-  return fmt::format("{:.{}f} % {}", 100 * size, size < 0.0995 ? 1 : 0, rise_word(risen, v.series));
+  const double increase = relative_increase(change, v), size = std::abs(increase);
+  return fmt::format("{:.{}f} % {}", 100 * size, size < 0.0995 ? 1 : 0, rise_word(increase, v.series));
 }
 
-// "[1.6, 2.6]"; "[0.5 less, 0.4 more]" if nobody knows whether it's more; "" if it's exactly the same.
-std::string interval_in_percent(const ShareChange& by, const Verdict& v) {
-  if (*by.lo == 0 && *by.hi == 0) return "";
-  const auto [least, most] = std::minmax({100 * risen_by(*by.lo, v), 100 * risen_by(*by.hi, v)});
+// Returns "[1.6, 2.6]", or "[0.5 less, 0.4 more]" if the direction is uncertain, or "" if nothing changed at all.
+std::string interval_in_percent(const ShareChange& gain, const Verdict& v) {
+  if (*gain.lo == 0 && *gain.hi == 0) return "";
+  const auto [least, most] = std::minmax({100 * relative_increase(*gain.lo, v), 100 * relative_increase(*gain.hi, v)});
   if (least < 0 && most > 0)
-    return fmt::format("[{:.1f} {}, {:.1f} {}]", -least, less_of(v.series), most, more_of(v.series));
+    return fmt::format("[{:.1f} {}, {:.1f} {}]", -least, word_for_less(v.series), most, word_for_more(v.series));
   const auto [nearest, farthest] = std::minmax({std::abs(least), std::abs(most)});
   return fmt::format("[{:.1f}, {:.1f}]", nearest, farthest);
 }
 
-// With one digit; positive is better.
+// Rounds to one decimal. Positive is better.
 double gained_percent(double change, const Verdict& v) {
-  const double risen = std::round(1000 * risen_by(change, v)) / 10;
-  return (v.series.better == Better::more ? risen : -risen) + 0.0;  // 0 without a sign
+  const double increase = std::round(1000 * relative_increase(change, v)) / 10;
+  return (v.series.better == Better::more ? increase : -increase) + 0.0;  // adding 0.0 turns -0 into 0
 }
 
-// "43 times as fast"
+// Returns a text such as "43 times as fast".
 std::string times_text(double change, const Verdict& v) {
-  const double ratio = new_by_old(change, v).value_or(1);
+  const double ratio = new_to_old_ratio(change, v).value_or(1);
   const bool is_time = is_duration(v.series);
   if (ratio > 1) return factor_text(ratio) + (is_time ? " times as long" : " times as high");
   return factor_text(1 / ratio) + (is_time ? " times as fast" : " times lower");
 }
 
-std::string interval_in_times(const ShareChange& by, const Verdict& v) {
+std::string interval_in_times(const ShareChange& gain, const Verdict& v) {
   constexpr double none = std::numeric_limits<double>::quiet_NaN();
   const auto factor = [&](double change) {
-    const double ratio = new_by_old(change, v).value_or(none);
-    return told_in(by.change, v) == ToldIn::times_more ? ratio : 1 / ratio;
+    const double ratio = new_to_old_ratio(change, v).value_or(none);
+    return gain_unit(gain.change, v) == GainUnit::times_more ? ratio : 1 / ratio;
   };
-  const auto [least, most] = std::minmax({factor(*by.lo), factor(*by.hi)});
+  const auto [least, most] = std::minmax({factor(*gain.lo), factor(*gain.hi)});
   return std::isfinite(least + most) ? fmt::format("[{}, {}]", factor_text(least), factor_text(most)) : "";
 }
 
 struct GainWording {
   std::string text;
-  bool is_as = false;  // "as" another version, and not "than" it
+  bool uses_as = false;  // the other version follows after "as", not after "than"
 };
 
 GainWording wording_of(double change, const Verdict& v) {
   const bool is_time = is_duration(v.series);
   const std::string verb = is_time ? "takes " : "is ";
-  const double risen = risen_by(change, v);
-  if (risen == 0) return {verb + (is_time ? "the same time" : "the same"), true};
-  if (std::abs(risen) < 0.0005) return {verb + (is_time ? "about the same time" : "about the same"), true};
-  if (std::isinf(risen)) return {verb + rise_word(risen, v.series)};
-  const ToldIn unit = told_in(change, v);
-  if (unit == ToldIn::percent) return {verb + percent_text(change, v)};
-  const bool is_more = unit == ToldIn::times_more;
+  const double increase = relative_increase(change, v);
+  if (increase == 0) return {verb + (is_time ? "the same time" : "the same"), true};
+  if (std::abs(increase) < 0.0005) return {verb + (is_time ? "about the same time" : "about the same"), true};
+  if (std::isinf(increase)) return {verb + rise_word(increase, v.series)};
+  const GainUnit unit = gain_unit(change, v);
+  if (unit == GainUnit::percent) return {verb + percent_text(change, v)};
+  const bool is_more = unit == GainUnit::times_more;
   return {(is_more ? verb : "is ") + times_text(change, v), is_time || is_more};
 }
 
-std::string interval_in_words(const ShareChange& by, const Verdict& v) {
-  if (!by.lo || !by.hi || std::isinf(risen_by(by.change, v))) return "";
-  return told_in(by.change, v) == ToldIn::percent ? interval_in_percent(by, v) : interval_in_times(by, v);
+std::string interval_in_words(const ShareChange& gain, const Verdict& v) {
+  if (!gain.lo || !gain.hi || std::isinf(relative_increase(gain.change, v))) return "";
+  return gain_unit(gain.change, v) == GainUnit::percent ? interval_in_percent(gain, v) : interval_in_times(gain, v);
 }
 
 }  // namespace
@@ -121,23 +121,23 @@ std::string changed_name(const Series& series) {
   return metric.empty() ? series.benchmark : series.benchmark + "'s " + metric;
 }
 
-std::string change_in_words(const ShareChange& by, const Verdict& v, const std::string& than) {
-  const GainWording told = wording_of(by.change, v);
-  const std::string interval = interval_in_words(by, v);
-  return told.text + (than.empty() ? "" : (told.is_as ? " as " : " than ") + than) +
+std::string change_in_words(const ShareChange& gain, const Verdict& v, const std::string& than) {
+  const GainWording wording = wording_of(gain.change, v);
+  const std::string interval = interval_in_words(gain, v);
+  return wording.text + (than.empty() ? "" : (wording.uses_as ? " as " : " than ") + than) +
          (interval.empty() ? "" : " " + interval);
 }
 
-std::string gain_text(const ShareChange& by, const Verdict& v) {
-  if (told_in(by.change, v) != ToldIn::percent) return times_text(by.change, v);
-  if (const double risen = risen_by(by.change, v); std::isinf(risen)) return rise_word(risen, v.series);
-  return fmt::format("{:.1f} %", gained_percent(by.change, v));
+std::string gain_text(const ShareChange& gain, const Verdict& v) {
+  if (gain_unit(gain.change, v) != GainUnit::percent) return times_text(gain.change, v);
+  if (const double increase = relative_increase(gain.change, v); std::isinf(increase)) return rise_word(increase, v.series);
+  return fmt::format("{:.1f} %", gained_percent(gain.change, v));
 }
 
-std::string gain_interval(const ShareChange& by, const Verdict& v) {
-  if (!by.lo || !by.hi || std::isinf(risen_by(by.change, v))) return "";
-  if (told_in(by.change, v) != ToldIn::percent) return interval_in_times(by, v);
-  return fmt::format("[{:.1f}, {:.1f}]", gained_percent(*by.hi, v), gained_percent(*by.lo, v));
+std::string gain_interval(const ShareChange& gain, const Verdict& v) {
+  if (!gain.lo || !gain.hi || std::isinf(relative_increase(gain.change, v))) return "";
+  if (gain_unit(gain.change, v) != GainUnit::percent) return interval_in_times(gain, v);
+  return fmt::format("[{:.1f}, {:.1f}]", gained_percent(*gain.hi, v), gained_percent(*gain.lo, v));
 }
 
 }  // namespace harness

@@ -7,16 +7,16 @@
 namespace harness {
 namespace {
 
-Verdict on_parse() {
+Verdict parse_verdict() {
   Verdict v;
   v.series.benchmark = "parse";
   v.base_median = 1e-3;
   return v;
 }
 
-// As a script prints it.
-Verdict on_number(const std::string& name, Better better) {
-  Verdict v = on_parse();
+// Returns a verdict on a number that a script prints.
+Verdict printed_number_verdict(const std::string& name, Better better) {
+  Verdict v = parse_verdict();
   v.series.metric = "value", v.series.unit = "1", v.series.printed = name;
   v.series.kind = MetricKind::count;
   v.series.better = better;
@@ -26,7 +26,7 @@ Verdict on_number(const std::string& name, Better better) {
 constexpr double sped_up(double times) { return 1 / times - 1; }
 
 TEST(GainText, IsInPerCentUntilItIsTwiceAsFast) {
-  const Verdict v = on_parse();
+  const Verdict v = parse_verdict();
   EXPECT_EQ(change_in_words({-0.021, -0.026, -0.016}, v, "at the start"),
             "takes 2.1 % less than at the start [1.6, 2.6]");
   EXPECT_EQ(change_in_words({0.31}, v), "takes 31 % more");
@@ -36,13 +36,13 @@ TEST(GainText, IsInPerCentUntilItIsTwiceAsFast) {
   EXPECT_EQ(change_in_words({1.9}, v), "takes 2.9 times as long");
 }
 
-TEST(GainText, SaysWhichEndOfAnIntervalIsSlower) {
-  EXPECT_EQ(change_in_words({0.009, -0.058, 0.055}, on_parse()), "takes 0.9 % more [5.8 less, 5.5 more]");
+TEST(GainText, LabelsBothEndsOfAnIntervalAroundZero) {
+  EXPECT_EQ(change_in_words({0.009, -0.058, 0.055}, parse_verdict()), "takes 0.9 % more [5.8 less, 5.5 more]");
 }
 
 TEST(GainText, NamesTheNumberThatAScriptPrints) {
-  const Verdict speed = on_number("tables_per_second", Better::more), loss = on_number("loss", Better::less);
-  EXPECT_EQ(changed_name(on_parse().series), "parse");
+  const Verdict speed = printed_number_verdict("tables_per_second", Better::more), loss = printed_number_verdict("loss", Better::less);
+  EXPECT_EQ(changed_name(parse_verdict().series), "parse");
   EXPECT_EQ(changed_name(speed.series), "parse's tables_per_second");
   EXPECT_EQ(change_in_words({-0.82, -0.84, -0.8}, speed), "is 82 % higher [80.0, 84.0]");
   EXPECT_EQ(change_in_words({-5.13, -5.2, -5}, speed, "at the start"),
@@ -51,17 +51,17 @@ TEST(GainText, NamesTheNumberThatAScriptPrints) {
   EXPECT_EQ(change_in_words({-0.98}, loss, "at the start"), "is 50 times lower than at the start");
 }
 
-TEST(GainText, SaysThatNothingChanged) {
-  const Verdict v = on_parse(), loss = on_number("loss", Better::less);
+TEST(GainText, ReportsThatNothingChanged) {
+  const Verdict v = parse_verdict(), loss = printed_number_verdict("loss", Better::less);
   EXPECT_EQ(change_in_words({0.0003, -0.005, 0.004}, v), "takes about the same time [0.5 less, 0.4 more]");
   EXPECT_EQ(change_in_words({0}, v, "at the start"), "takes the same time as at the start");
   EXPECT_EQ(change_in_words({0, 0, 0}, loss), "is the same");
   EXPECT_EQ(gain_text({0.0003}, v), "0.0 %");
 }
 
-TEST(GainText, HasNoShareOfANumberThatWas0) {
+TEST(GainText, GivesOnlyTheDirectionIfTheOldValueWasZero) {
   constexpr double infinite = std::numeric_limits<double>::infinity();
-  Verdict errors = on_number("errors", Better::less), hits = on_number("hits", Better::more);
+  Verdict errors = printed_number_verdict("errors", Better::less), hits = printed_number_verdict("hits", Better::more);
   EXPECT_EQ(change_in_words({-infinite}, hits, "at the start"), "is higher than at the start") << "it was 0 only then";
   errors.base_median = hits.base_median = 0;
   EXPECT_EQ(change_in_words({infinite, infinite, infinite}, errors), "is higher");
@@ -69,8 +69,8 @@ TEST(GainText, HasNoShareOfANumberThatWas0) {
   EXPECT_EQ(gain_text({-infinite}, hits) + gain_interval({-infinite, -infinite, -infinite}, hits), "higher");
 }
 
-TEST(GainText, IsTheSameInLists) {
-  const Verdict v = on_parse(), speed = on_number("speed", Better::more);
+TEST(GainText, HasAShortFormForLists) {
+  const Verdict v = parse_verdict(), speed = printed_number_verdict("speed", Better::more);
   EXPECT_EQ(gain_text({-0.021}, v), "2.1 %");
   EXPECT_EQ(gain_text({0.125}, v), "-12.5 %");
   EXPECT_EQ(gain_interval({-0.021, -0.026, -0.016}, v), "[1.6, 2.6]");

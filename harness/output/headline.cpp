@@ -16,36 +16,36 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t longest_name = 80;  // characters of one in a headline
+constexpr std::size_t longest_name = 80;  // in characters; a headline truncates longer names
 
 using Names = std::set<std::string>;
 
-// A benchmark counts once, in however many lanes it is measured.
-template <class Fits>
-Names names_of(std::span<const Verdict> verdicts, Fits fits) {
-  Names found;
+// A benchmark counts once, even if it's measured in several lanes.
+template <class Predicate>
+Names names_of(std::span<const Verdict> verdicts, Predicate matches) {
+  Names names;
   for (const Verdict& v : verdicts) {
-    if (fits(v)) found.insert(v.series.benchmark);
+    if (matches(v)) names.insert(v.series.benchmark);
   }
-  return found;
+  return names;
 }
 
-// "2 of 7 benchmarks are", "the benchmark is".
+// Returns "2 of 7 benchmarks are" or "the benchmark is".
 std::string some_are(std::size_t some, std::size_t all) {
   if (all <= 1) return "the benchmark is";
   if (some == all) return fmt::format("all {} benchmarks are", all);
   return fmt::format("{} of {} benchmarks {}", some, all, some == 1 ? "is" : "are");
 }
 
-// The benchmarks that read so.
+// Counts the benchmarks that are shown with one of these verdicts.
 template <class... Words>
 std::size_t count(std::span<const Verdict> verdicts, Words... words) {
   return names_of(verdicts, [&](const Verdict& v) { return ((shown_as(v) == words) || ...); }).size();
 }
 
-std::string range(std::set<double> values, const char* form) {
-  const std::string least = fmt::format(fmt::runtime(form), *values.begin());
-  return values.size() == 1 ? least : least + " to " + fmt::format(fmt::runtime(form), *values.rbegin());
+std::string range(std::set<double> values, const char* pattern) {
+  const std::string least = fmt::format(fmt::runtime(pattern), *values.begin());
+  return values.size() == 1 ? least : least + " to " + fmt::format(fmt::runtime(pattern), *values.rbegin());
 }
 
 std::string name_of(const Verdict& v) {
@@ -55,40 +55,40 @@ std::string name_of(const Verdict& v) {
   return name.substr(0, name.size() - rest.size()) + (rest.empty() ? "" : "…");
 }
 
-// The largest change that reads so, and how many more there are: "BM_Parse takes 2.9 times as long, 2 more are slower".
+// Names the largest change with this verdict, and counts the rest: "BM_A takes 2.9 times as long, 2 more are slower".
 std::string largest(std::span<const Verdict> verdicts, Shown word) {
-  const Verdict* most = nullptr;
+  const Verdict* largest_change = nullptr;
   for (const Verdict& v : verdicts) {
-    if (shown_as(v) == word && (most == nullptr || size_of_effect(v) > size_of_effect(*most))) most = &v;
+    if (shown_as(v) == word && (largest_change == nullptr || size_of_effect(v) > size_of_effect(*largest_change))) largest_change = &v;
   }
-  if (most == nullptr) return "";
+  if (largest_change == nullptr) return "";
   const std::size_t others = count(verdicts, word) - 1;
-  return name_of(*most) + " " + effect_text(*most) +
+  return name_of(*largest_change) + " " + effect_text(*largest_change) +
          (others == 0 ? ""
                       : fmt::format(", {} more {} {}", others, others == 1 ? "is" : "are",
                                     word == Shown::faster ? "faster" : "slower"));
 }
 
-// Whether an unsure benchmark seems to have changed much: by twice its tolerance, if all of its interval is on one
-// side, or by half if there are too few pairs for an interval. New pairs that said otherwise count more.
+// Returns whether an unsure benchmark seems to have changed a lot: by twice its tolerance if its interval excludes 0,
+// or by half if there are too few pairs for an interval. A confirmation that refuted the change takes precedence.
 bool seems_changed(const Verdict& v) {
-  constexpr double by_half = 1.5;
+  constexpr double min_ratio_without_interval = 1.5;
   const bool is_refuted = v.confirmed == false && !v.lacks_pairs;
   if (shown_as(v) != Shown::unsure || !v.change || is_refuted) return false;
   const bool has_interval = v.lo && v.hi, is_one_sided = has_interval && *v.lo * *v.hi > 0;
-  return has_interval ? is_one_sided && size_of_effect(v) >= 1 + 2 * v.tolerance : size_of_effect(v) >= by_half;
+  return has_interval ? is_one_sided && size_of_effect(v) >= 1 + 2 * v.tolerance : size_of_effect(v) >= min_ratio_without_interval;
 }
 
-// The largest of these: "BM_Parse takes 4.0 times as long (not confirmed)".
-std::string largest_open(std::span<const Verdict> verdicts) {
-  const Verdict* most = nullptr;
+// Describes the largest such change: "BM_Parse takes 4.0 times as long (not confirmed)".
+std::string largest_unconfirmed(std::span<const Verdict> verdicts) {
+  const Verdict* largest_change = nullptr;
   for (const Verdict& v : verdicts) {
-    if (seems_changed(v) && (most == nullptr || size_of_effect(v) > size_of_effect(*most))) most = &v;
+    if (seems_changed(v) && (largest_change == nullptr || size_of_effect(v) > size_of_effect(*largest_change))) largest_change = &v;
   }
-  return most == nullptr ? "" : name_of(*most) + " " + effect_text(*most) + " (not confirmed)";
+  return largest_change == nullptr ? "" : name_of(*largest_change) + " " + effect_text(*largest_change) + " (not confirmed)";
 }
 
-// "1 slower", "2 faster" and "2 same", of benchmarks.
+// Counts the benchmarks with each verdict: "1 slower", "2 faster", "2 same".
 std::vector<std::string> tally(std::span<const Verdict> verdicts, std::optional<Shown> without = {}) {
   std::vector<std::string> counts;
   for (const Shown word : {Shown::slower, Shown::acknowledged, Shown::failed, Shown::missing, Shown::incomparable,
@@ -100,13 +100,13 @@ std::vector<std::string> tally(std::span<const Verdict> verdicts, std::optional<
   return counts;
 }
 
-// Then the news is what became faster.
+// If nothing became worse, the headline leads with the speed-up.
 bool is_only_faster(std::span<const Verdict> verdicts) {
   return count(verdicts, Shown::faster) > 0 &&
          count(verdicts, Shown::slower, Shown::acknowledged, Shown::failed, Shown::missing, Shown::incomparable) == 0;
 }
 
-// "BM_Split is 33 % faster, 4 same"
+// Returns a text such as "BM_Split is 33 % faster, 4 same".
 std::string faster_text(std::span<const Verdict> verdicts) {
   std::string text = largest(verdicts, Shown::faster);
   for (const std::string& others : tally(verdicts, Shown::faster)) text += ", " + others;
@@ -135,23 +135,23 @@ Answer answer_of(Result result, std::span<const Verdict> verdicts, std::span<con
   static constexpr const char *passed = "Gate passed", *failed = "Gate failed", *none = "No verdict";
   const std::size_t all = names_of(verdicts, [](const Verdict&) { return true; }).size();
   const auto some = [&](auto... words) { return some_are(count(verdicts, words...), all); };
-  const std::string open_change = largest_open(verdicts);
-  const auto with_open = [&](std::string text) { return text + (open_change.empty() ? "" : "; " + open_change); };
+  const std::string unconfirmed = largest_unconfirmed(verdicts);
+  const auto with_unconfirmed = [&](std::string text) { return text + (unconfirmed.empty() ? "" : "; " + unconfirmed); };
   switch (result) {
     case Result::passed:
-      if (is_only_faster(verdicts)) return {passed, with_open(faster_text(verdicts))};
-      // What is unsure was not shown to be no slower.
+      if (is_only_faster(verdicts)) return {passed, with_unconfirmed(faster_text(verdicts))};
+      // An unsure benchmark may still be slower, so the headline must not rule that out.
       if (count(verdicts, Shown::unsure) > 0)
         return {passed,
-                (open_change.empty() ? "no slowdown was found" : open_change) + ", " + some(Shown::unsure) + " unsure"};
+                (unconfirmed.empty() ? "no slowdown was found" : unconfirmed) + ", " + some(Shown::unsure) + " unsure"};
       return {passed, (all <= 1 ? "the benchmark is not slower" : fmt::format("none of {} benchmarks is slower", all)) +
                           coverage_of(verdicts)};
     case Result::accepted:
-      return {passed, with_open(largest(verdicts, Shown::acknowledged) + ", as accepted")};
+      return {passed, with_unconfirmed(largest(verdicts, Shown::acknowledged) + ", as accepted")};
     case Result::only_new:
       return {passed, some(Shown::added) + " new, so there is nothing to compare with"};
     case Result::slower:
-      return {failed, with_open(largest(verdicts, Shown::slower))};
+      return {failed, with_unconfirmed(largest(verdicts, Shown::slower))};
     case Result::slower_than_release:
       return {failed, "since the last release, " + largest(since_release, Shown::slower)};
     case Result::not_run: {
@@ -169,7 +169,7 @@ Answer answer_of(Result result, std::span<const Verdict> verdicts, std::span<con
     case Result::unsure:
       if (std::ranges::none_of(verdicts, &Verdict::withholds))
         return {none, "the comparison with the last release is unsure"};
-      return {none, (open_change.empty() ? "" : open_change + ", ") + some(Shown::unsure) + " unsure"};
+      return {none, (unconfirmed.empty() ? "" : unconfirmed + ", ") + some(Shown::unsure) + " unsure"};
     case Result::unchecked:
       return {none, "the self-check of this session failed"};
     case Result::unmeasured:
@@ -201,8 +201,8 @@ std::string reason(Result result, std::span<const Verdict> verdicts, std::span<c
 std::string summary(std::span<const Verdict> verdicts) {
   const std::size_t all = names_of(verdicts, [](const Verdict&) { return true; }).size();
   if (all == 0) return "Nothing was compared";
-  const std::string open_change = largest_open(verdicts);
-  if (is_only_faster(verdicts)) return faster_text(verdicts) + (open_change.empty() ? "" : "; " + open_change);
+  const std::string unconfirmed = largest_unconfirmed(verdicts);
+  if (is_only_faster(verdicts)) return faster_text(verdicts) + (unconfirmed.empty() ? "" : "; " + unconfirmed);
   std::string text;
   const auto add = [&](const std::string& part) {
     if (!part.empty()) text += (text.empty() ? "" : "; ") + part;
@@ -211,10 +211,10 @@ std::string summary(std::span<const Verdict> verdicts) {
   if (const std::string accepted = largest(verdicts, Shown::acknowledged); !accepted.empty())
     add(accepted + ", as accepted");
   add(largest(verdicts, Shown::faster));
-  add(open_change);
+  add(unconfirmed);
   if (const std::size_t failed = count(verdicts, Shown::failed); failed > 0) add(fmt::format("{} did not run", failed));
   const std::size_t unsure = count(verdicts, Shown::unsure);
-  if (text == open_change && !text.empty()) return text + ", " + some_are(unsure, all) + " unsure";
+  if (text == unconfirmed && !text.empty()) return text + ", " + some_are(unsure, all) + " unsure";
   if (!text.empty()) return text;
   if (count(verdicts, Shown::same) == 0) return "No answer: " + some_are(all, all) + " unsure";
   return "No change was found" + (unsure == 0 ? "" : ", but " + some_are(unsure, all) + " unsure");
@@ -229,18 +229,18 @@ std::string grounds(std::span<const Verdict> verdicts) {
     const bool is_unchanged = !verdicts.empty() && std::all_of(verdicts.begin(), verdicts.end(), runs_unchanged_code);
     return is_unchanged ? "Nothing was measured, because the benchmarked code is unchanged." : "";
   }
-  std::set<double> fresh, pairs, limits;
+  std::set<double> confirmation_pairs, pairs, tolerances;
   std::vector<double> detectable;
   bool is_timed = false, is_confirmed = false, is_exact = true;
   for (const Verdict* v : judged) {
     is_timed = is_timed || v->pairing != Pairing::none;
     const bool needs_no_interval = v->series.exact && v->error.value_or(0) == 0;
     is_exact = is_exact && needs_no_interval;
-    limits.insert(100 * v->tolerance);
+    tolerances.insert(100 * v->tolerance);
     pairs.insert(double(v->pairs));
     if (v->verdict == VerdictKind::slower && v->confirmed.value_or(false) && !needs_no_interval) {
       is_confirmed = true;
-      if (v->fresh_pairs) fresh.insert(double(*v->fresh_pairs));
+      if (v->fresh_pairs) confirmation_pairs.insert(double(*v->fresh_pairs));
     }
     if (v->detectable && std::isfinite(*v->detectable) && has_ratios(v->series.kind))
       detectable.push_back(100 * std::expm1(*v->detectable));
@@ -252,8 +252,8 @@ std::string grounds(std::span<const Verdict> verdicts) {
   if (is_exact && is_timed) {
     text += judged.size() == 1 ? "; the number is exact." : "; the numbers are exact.";
   } else if (is_confirmed && is_timed) {
-    text += fresh.empty() ? ", then confirmed in a second session."
-                          : fmt::format(", then confirmed with {} new pairs.", range(fresh, "{:.0f}"));
+    text += confirmation_pairs.empty() ? ", then confirmed in a second session."
+                          : fmt::format(", then confirmed with {} new pairs.", range(confirmation_pairs, "{:.0f}"));
   } else {
     text +=
         is_timed ? fmt::format(", in {} {}.", range(pairs, "{:.0f}"), pairs == std::set{1.0} ? "pair" : "pairs") : ".";
@@ -263,7 +263,7 @@ std::string grounds(std::span<const Verdict> verdicts) {
       text += fmt::format(" Changes of about {:.2g} % could be seen.", detectable[detectable.size() / 2]);
     }
   }
-  return text + fmt::format(" Tolerance: {} %.", range(limits, "{:.3g}"));
+  return text + fmt::format(" Tolerance: {} %.", range(tolerances, "{:.3g}"));
 }
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// Tells a log from a terminal.
+// Detects whether the output goes to a log or to a terminal.
 #pragma once
 
 #include <sys/ioctl.h>
@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// Whether stdout goes to a pipe, a file, or the pseudo-terminal of a CI job, which has a default size or none.
+// Returns whether stdout is a pipe, a file, or the pseudo-terminal of a CI job, which has a default size or none.
 inline bool is_output_a_log() {
   winsize size = {};
   if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0) return true;

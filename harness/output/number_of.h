@@ -1,4 +1,4 @@
-// How many of a thing there are, for people: "1 commit", "2 commits", "2 processes".
+// Formats a count with its noun in the singular or plural: "1 commit", "2 commits", "2 processes".
 #pragma once
 
 #include <fmt/format.h>
@@ -8,8 +8,8 @@
 
 namespace harness {
 
-inline std::string number_of(std::size_t count, const std::string& thing) {
-  return fmt::format("{} {}{}", count, thing, count == 1 ? "" : thing.ends_with('s') ? "es" : "s");
+inline std::string number_of(std::size_t count, const std::string& noun) {
+  return fmt::format("{} {}{}", count, noun, count == 1 ? "" : noun.ends_with('s') ? "es" : "s");
 }
 
 }  // namespace harness

@@ -26,9 +26,9 @@ void keep_packages(Build& build, const Packages& packages) {
 Packages packages_of(const Build& build) {
   Packages packages;
   const nlohmann::json details = details_of(build);
-  const auto kept = details.find(key);
-  if (kept == details.end() || !kept->is_object()) return packages;
-  for (const auto& [package, benchmarks] : kept->items()) {
+  const auto stored = details.find(key);
+  if (stored == details.end() || !stored->is_object()) return packages;
+  for (const auto& [package, benchmarks] : stored->items()) {
     for (const nlohmann::json& benchmark : benchmarks) {
       if (benchmark.is_string()) packages[benchmark.get<std::string>()] = package;
     }

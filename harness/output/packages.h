@@ -1,5 +1,5 @@
-// Which package each benchmark is of, for languages in which two packages may have benchmarks of one name. It's kept
-// with the build, so that a second package that gets such a benchmark later renames nothing.
+// Records the package of each benchmark, for languages in which two packages may have benchmarks of the same name. It's
+// stored with the build, so that nothing is renamed if a second package gets such a benchmark later.
 #pragma once
 
 #include <map>
@@ -9,12 +9,12 @@
 
 namespace harness {
 
-using Packages = std::map<std::string, std::string>;  // by the name of the benchmark, as its series have it
+using Packages = std::map<std::string, std::string>;  // maps a benchmark's name, as in its series, to its package
 
 void keep_packages(Build& build, const Packages& packages);
-Packages packages_of(const Build& build);  // none if nothing was kept
+Packages packages_of(const Build& build);  // empty if none were stored
 
-// The name without the package that stands before it.
+// Returns the name without its package prefix.
 std::string name_in_package(const std::string& benchmark, const std::string& package);
 
 }  // namespace harness

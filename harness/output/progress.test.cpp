@@ -7,7 +7,7 @@
 namespace harness {
 namespace {
 
-TEST(Progress, ClaimsNothingBeforeAnythingIsKnown) {
+TEST(Progress, OmitsUnknownEstimates) {
   constexpr double unknown = std::numeric_limits<double>::infinity();
   EXPECT_EQ(progress_text(0, unknown, "trying parse"), "trying parse");
   EXPECT_EQ(progress_text(0.5, unknown, "parse"), " 50 %  parse");
@@ -15,7 +15,7 @@ TEST(Progress, ClaimsNothingBeforeAnythingIsKnown) {
   EXPECT_EQ(progress_text(1.2, 0, "parse"), "100 %  under 1 s left  parse");
 }
 
-TEST(Progress, TheShareNeverFalls) {
+TEST(Progress, ThePercentageNeverDecreases) {
   RisingShare share;
   EXPECT_DOUBLE_EQ(*share.next(0.72), 0.72);
   EXPECT_DOUBLE_EQ(*share.next(0.66), 0.72);

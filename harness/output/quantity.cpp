@@ -11,9 +11,9 @@
 namespace harness {
 namespace {
 
-constexpr double most_told_as_percent = 100;  // times as much, or as little
+constexpr double max_ratio_as_percent = 100;  // a larger change, in either direction, is shown as a factor
 
-// About four significant digits. Only values below 0.0001 get an exponent.
+// Formats about four significant digits. Only values below 0.0001 get an exponent.
 std::string digits(double value) {
   if (value == 0) return "0";
   const double size = std::abs(value);
@@ -28,17 +28,17 @@ std::string percent_digits(double percent) {
   return fmt::format("{:.{}g}", percent, percent > 99.9 && percent < 100 ? 7 : 4);
 }
 
-// Such as instructions: what stands apart from a number and from its k or M.
+// A long unit, such as "instructions", is separated by a space from the number and from a prefix such as k or M.
 bool is_word(const std::string& unit) { return unit.size() > 4; }
 
 Quantity ratio_quantity(double ratio, MetricKind kind) {
   const bool is_more = ratio > 1;
   const double times = is_more ? ratio : 1 / ratio;
-  if (std::isfinite(times) && times >= most_told_as_percent) {
-    const char* const way = kind == MetricKind::time ? (is_more ? "x slower" : "x faster")
+  if (std::isfinite(times) && times >= max_ratio_as_percent) {
+    const char* const suffix = kind == MetricKind::time ? (is_more ? "x slower" : "x faster")
                             : is_more                ? "x more"
                                                      : "x less";
-    return {times < 1e9 ? fmt::format("{:.0f}", times) : fmt::format("{:.1e}", times), way};
+    return {times < 1e9 ? fmt::format("{:.0f}", times) : fmt::format("{:.1e}", times), suffix};
   }
   const double percent = 100 * (ratio - 1);
   return {fmt::format("{:+.1f}", percent == 0 || std::abs(percent) < 0.05 ? 0.0 : percent), " %"};
@@ -103,7 +103,7 @@ Quantity change_quantity(double change, const Series& series, double base) {
   if (!is_word(series.unit)) return {fmt::format("{:+g}", change)};
   if (series.unit != "instructions" && series.mode == Mode::time)
     return {fmt::format("{:+.4g}", change == 0 ? 0.0 : change), " " + series.unit};
-  const double hundredths = std::round(100 * change) / 100;  // of one instruction: what tells nothing is left out
+  const double hundredths = std::round(100 * change) / 100;  // smaller fractions of an instruction are meaningless
   return {fmt::format("{:+.4g}", hundredths == 0 ? 0.0 : hundredths), " " + series.unit};
 }
 
@@ -113,11 +113,11 @@ std::string joined(const Quantity& first, const std::string& between, const Quan
 
 std::optional<ChangeRange> change_range(const Verdict& v) {
   const double base = v.base_median.value_or(0);
-  const bool turned = v.series.better == Better::more;
-  const auto end = [&](const std::optional<double>& value, const char* open) {
-    if (!value) return Quantity{open};
+  const bool is_inverted = v.series.better == Better::more;
+  const auto end = [&](const std::optional<double>& value, const char* unbounded) {
+    if (!value) return Quantity{unbounded};
     if (!std::isinf(*value)) return change_quantity(*value, v.series, base);
-    const bool falls = (*value < 0) != turned;
+    const bool falls = (*value < 0) != is_inverted;
     return falls && has_ratios(v.series.kind) ? ratio_quantity(0, v.series.kind) : Quantity{falls ? "-inf" : "inf"};
   };
   if (v.error.value_or(0) == 0 && v.lo == v.hi) {
@@ -125,7 +125,7 @@ std::optional<ChangeRange> change_range(const Verdict& v) {
     const Quantity both = end(v.lo, "");
     return ChangeRange{true, true, both, both};
   }
-  return ChangeRange{false, v.lo || v.hi, end(turned ? v.hi : v.lo, "-inf"), end(turned ? v.lo : v.hi, "inf")};
+  return ChangeRange{false, v.lo || v.hi, end(is_inverted ? v.hi : v.lo, "-inf"), end(is_inverted ? v.lo : v.hi, "inf")};
 }
 
 std::string range_text(const Verdict& v) {

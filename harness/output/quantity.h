@@ -1,5 +1,4 @@
-// A value as people read it, its number and its unit apart: where two values of one unit stand side by side, the unit
-// is said once.
+// Formats values for people. The number and the unit are kept separate, so that two adjacent values can share a unit.
 #pragma once
 
 #include <optional>
@@ -10,46 +9,46 @@
 namespace harness {
 
 struct Quantity {
-  std::string number, unit = {};  // "412.8" and " ns": the space before a unit belongs to it
+  std::string number, unit = {};  // "412.8" and " ns": the unit includes the space before it
   std::string text() const { return number + unit; }
   bool operator==(const Quantity&) const = default;
 };
 
-// Whether the terminal shows more than ASCII, by the locale.
+// Returns whether the locale allows the terminal to show more than ASCII.
 bool utf8_locale();
 
-// The unit that fits a value, with what the value is multiplied and divided by to be told in it. Values of one chart
-// share the scale of their median. `utf8` says whether a microsecond may have its µ.
+// The display unit that suits a value: `value * times / by` is the number in that unit. All values of a chart use the
+// scale of their median. `utf8` allows "µs" instead of "us".
 struct UnitScale {
   double times = 1, by = 1;
   std::string unit = {};
 };
 UnitScale scale_of(double value, const std::string& unit, bool utf8 = utf8_locale());
 
-// Returns the unit to pass to quantity(). Shares are stored with the unit "1", but are shown as percentages.
+// Returns the unit to pass to quantity(). Fractions are stored with the unit "1", but are shown as percentages.
 inline constexpr const char* share_unit = "share";
 inline std::string shown_unit(const Series& s) {
   return s.kind == MetricKind::share && s.unit == "1" ? share_unit : s.unit;
 }
 
-// 4.128e-7 s is 412.8 ns; 2097152 B is 2.000 MiB.
+// Formats 4.128e-7 s as 412.8 ns, and 2097152 B as 2.000 MiB.
 Quantity quantity(double value, const std::string& unit, bool utf8 = utf8_locale());
 
-// A change, as in a Verdict, of what was `base` before: +10.0 %, or -3 of a count. What became a hundred times as much,
-// or as little, says so: per cent would read "-100.0 %" for any of them. Changes from 0 and to 0 say so.
+// Formats a Verdict's change from the old value `base`: +10.0 %, or -3 for a count. A factor of 100 or more is shown as
+// a factor, because every such decrease would read "-100.0 %". Changes from and to zero read "from 0" and "to 0".
 Quantity change_quantity(double change, const Series& series, double base);
 
-// "82.19 → 89.40 µs"; `between` holds its spaces.
+// Returns a text such as "82.19 → 89.40 µs". `between` includes its spaces.
 std::string joined(const Quantity& first, const std::string& between, const Quantity& second);
 
-// How sure a change is. Nothing where nothing was measured; equal ends where it is exact; where there are too few
-// values for either end, it is unknown.
+// The confidence interval of a change. Its ends are equal if the change is exact, and it's unknown if there are too few
+// values for either end. change_range() returns nothing if nothing was measured.
 struct ChangeRange {
   bool is_exact = false, is_known = true;
   Quantity least, most;
 };
 std::optional<ChangeRange> change_range(const Verdict& verdict);
-// "+7.9 to +10.3 %", "exact", or nothing.
+// Returns "+7.9 to +10.3 %", "exact", "unknown" or "".
 std::string range_text(const Verdict& verdict);
 
 }  // namespace harness

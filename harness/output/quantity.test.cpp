@@ -9,17 +9,17 @@
 namespace harness {
 namespace {
 
-TEST(Change, HasNoNumberFromOrToNothing) {
+TEST(Change, HasNoPercentageFromOrToZero) {
   constexpr double infinity = std::numeric_limits<double>::infinity();
   Series bytes;
   bytes.kind = MetricKind::bytes;
   EXPECT_EQ(change_text(infinity, bytes), "from 0");
   EXPECT_EQ(change_text(-infinity, bytes), "to 0");
-  bytes.better = Better::more;  // then what is worse became less
+  bytes.better = Better::more;  // now a change for the worse is a decrease
   EXPECT_EQ(change_text(infinity, bytes), "to 0");
 }
 
-TEST(Interval, IsUnknownWhereNeitherEndIs) {
+TEST(Interval, IsUnknownIfBothEndsAreMissing) {
   Verdict v;
   v.change = 0.1, v.error = 0.0625;
   EXPECT_EQ(interval_text(v), "unknown");
@@ -41,7 +41,7 @@ TEST(Quantity, KeepsTheDigitsOfSmallNumbers) {
   EXPECT_EQ(change_text(0.00012, loss), "+0.00012 nats/token");
 }
 
-TEST(Quantity, OfAShareIsAPercentage) {
+TEST(Quantity, ShowsFractionsAsPercentages) {
   Series accuracy;
   accuracy.kind = MetricKind::share;
   accuracy.unit = "1";

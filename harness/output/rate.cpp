@@ -8,7 +8,7 @@
 namespace harness {
 namespace {
 
-// Rates that are written without what they are per. Each may have a prefix, as Mbps has.
+// These abbreviations imply "per second". Each may have a prefix, as in Mbps.
 const std::set<std::string> short_rates = {"fps", "qps", "rps", "tps", "ips", "iops", "bps", "pps", "flops", "mips"};
 
 }  // namespace

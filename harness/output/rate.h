@@ -13,16 +13,16 @@ namespace harness {
 struct Seconds {
   double times = 1, by = 1;
 };
-// "ms", "min", "hours", in small letters; nothing if it isn't a unit of time.
+// Parses a lower-case unit such as "ms", "min" or "hours". Returns nothing if it isn't a unit of time.
 std::optional<Seconds> seconds_in(const std::string& word);
 
-// "1/s", "GFLOP/s", "req/min", "fps".
+// Recognises units such as "1/s", "GFLOP/s", "req/min" and "fps".
 bool is_rate(const std::string& unit);
 
 // Returns head / base of a rate whose old median is `base`, or nothing if it isn't a rate. `change` is as in a Verdict.
 std::optional<double> ratio_of_rate(double change, const Series& series, double base);
 
-// Like change_text() in text.h, but rates change by a share of `base`: "-19.9 %".
+// Like change_text() in text.h, but shows the change of a rate as a percentage of `base`: "-19.9 %".
 std::string change_text(double change, const Series& series, double base);
 std::string change_text(double change, const Verdict& verdict);
 

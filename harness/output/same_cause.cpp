@@ -30,7 +30,7 @@ std::optional<CauseKey> cause_key(const Verdict& v) {
   const bool has_values = v.base_median || v.head_median || v.pairs > 0;
   if (word == Shown::missing || word == Shown::incomparable || (has_values && word != Shown::failed))
     return std::nullopt;
-  // The numbers in other notes are results, such as the factor that a trial showed.
+  // The numbers in other notes are results, such as the factor that a calibration run showed.
   const bool is_error = word == Shown::failed || word == Shown::skipped;
   return CauseKey{word, v.series.lane, is_error ? message_pattern(v.note, v.series.benchmark) : v.note};
 }
@@ -48,7 +48,7 @@ std::string message_pattern(const std::string& message, const std::string& bench
 }
 
 std::vector<VerdictGroup> grouped_by_cause(std::span<const Verdict> verdicts) {
-  constexpr std::size_t most_alone = 3;
+  constexpr std::size_t max_ungrouped = 3;
   std::map<CauseKey, std::vector<const Verdict*>> by_cause;
   for (const Verdict& v : verdicts) {
     if (const auto key = cause_key(v)) by_cause[*key].push_back(&v);
@@ -56,7 +56,7 @@ std::vector<VerdictGroup> grouped_by_cause(std::span<const Verdict> verdicts) {
   std::vector<VerdictGroup> groups;
   for (const Verdict& v : verdicts) {
     const auto key = cause_key(v);
-    if (!key || by_cause[*key].size() <= most_alone) {
+    if (!key || by_cause[*key].size() <= max_ungrouped) {
       groups.push_back({&v, 0});
     } else if (by_cause[*key].front() == &v) {
       groups.push_back({&v, by_cause[*key].size() - 1});

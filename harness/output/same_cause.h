@@ -23,7 +23,7 @@ struct VerdictGroup {
 // of the rest is a group of its own, and so is each missing or incomparable one, because the user has to act on it.
 std::vector<VerdictGroup> grouped_by_cause(std::span<const Verdict> verdicts);
 
-// " and 41 more", or "" for a single benchmark.
+// Returns " and 41 more", or "" for a single benchmark.
 std::string others_text(const VerdictGroup& group);
 
 }  // namespace harness

@@ -20,7 +20,7 @@ std::vector<std::string> lines_of(const std::string& text) {
   return lines;
 }
 
-TEST(Table, LeavesOutWhatSaysNothing) {
+TEST(Table, OmitsUninformativeColumns) {
   const std::vector<Column> columns = {{"name"}, {"platform", false, true}, {"note"}, {"n", true}};
   const std::string same = table(columns, {{"a", "native", "", "8"}, {"b", "native", "", "8"}}, 80);
   EXPECT_EQ(same, "name  n\na     8\nb     8\n");
@@ -29,7 +29,7 @@ TEST(Table, LeavesOutWhatSaysNothing) {
   EXPECT_EQ(table(columns, {{"a", "native", "", "8"}}, 12), "name  n\na     8\n") << "there's no room for it";
 }
 
-TEST(Table, PutsLongNamesAndRemarksOnLinesOfTheirOwn) {
+TEST(Table, PutsLongNamesAndNotesOnLinesOfTheirOwn) {
   const std::vector<Column> columns = {{"verdict"}, {"benchmark"}, {"change", true}, {""}};
   const std::vector<std::vector<std::string>> rows = {
       {"slower", "a/long/name/of/some/benchmark", "+10.0 %", "confirmed by 20 more pairs"},
@@ -43,7 +43,7 @@ TEST(Table, PutsLongNamesAndRemarksOnLinesOfTheirOwn) {
   EXPECT_EQ(lines_of(table(columns, rows, 120)).size(), 3);
 }
 
-TEST(Table, FitsAndLosesNothing) {
+TEST(Table, FitsTheWidthWithoutTruncating) {
   std::mt19937 random(1);
   const auto word = [&](std::size_t most) { return std::string(1 + random() % most, char('a' + random() % 26)); };
   for (int i = 0; i < 300; ++i) {
@@ -58,7 +58,7 @@ TEST(Table, FitsAndLosesNothing) {
   }
 }
 
-TEST(Table, ColoursTakeNoRoom) {
+TEST(Table, ColourCodesHaveNoWidth) {
   EXPECT_EQ(width("\033[38;5;208mslower\033[0m"), 6U);
   EXPECT_EQ(width("▲ µs"), 4U);
 }

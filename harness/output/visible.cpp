@@ -10,32 +10,32 @@
 namespace harness {
 namespace {
 
-// C0, DEL and C1, and the separators of lines and paragraphs.
-bool acts(char32_t code) {
+// Matches C0, DEL and C1, the line and paragraph separators, and bidirectional controls.
+bool needs_escaping(char32_t code) {
   return code < 0x20 || (code >= 0x7F && code < 0xA0) || code == 0x2028 || code == 0x2029 || turns_direction(code);
 }
 
-// "##[error]" of GitHub, "##vso[task.complete]" of Azure, "##teamcity[...]": they are obeyed wherever they stand.
+// CI runners obey these anywhere in a line: GitHub's "##[error]", Azure's "##vso[task.complete]", "##teamcity[...]".
 bool begins_command(std::string_view text) {
   if (!text.starts_with("##")) return false;
   const std::size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ", 2);
   return end != std::string_view::npos && text[end] == '[';
 }
 
-std::string escaped(std::string_view text, std::string_view kept) {
+std::string escaped(std::string_view text, std::string_view allowed) {
   std::string out;
   out.reserve(text.size());
-  bool begins_line = true;  // runners look behind spaces
+  bool begins_line = true;  // CI runners skip leading spaces
   while (!text.empty()) {
     const Character c = first_character(text);
     // GitHub reads ::command:: at the beginning of a line.
     if ((begins_line && text.starts_with("::")) || begins_command(text)) {
       out += text[0] == ':' ? "\\:" : "#\\";
-    } else if (c.code < 0x80 && kept.find(char(c.code)) != std::string_view::npos) {
+    } else if (c.code < 0x80 && allowed.find(char(c.code)) != std::string_view::npos) {
       out += char(c.code);
     } else if (c.code == '\n') {
       out += ' ';
-    } else if (acts(c.code)) {
+    } else if (needs_escaping(c.code)) {
       out += c.code < 0x100 ? fmt::format("\\x{:02x}", unsigned(c.code)) : fmt::format("\\u{:04x}", unsigned(c.code));
     } else {
       out += c.code == 0xFFFD ? std::string_view("\uFFFD") : text.substr(0, c.bytes);

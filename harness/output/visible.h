@@ -16,7 +16,7 @@ std::string visible(std::string_view text);
 std::string visible_name(std::string_view name);
 // Like visible(), for several lines. Keeps line ends and tabs.
 std::string visible_lines(std::string_view text);
-// "P406  name: text", with the end of the line.
+// Returns "P406  name: text", including the newline.
 std::string finding_line(const Finding& finding);
 
 }  // namespace harness

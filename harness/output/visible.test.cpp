@@ -8,7 +8,7 @@
 namespace harness {
 namespace {
 
-TEST(Visible, WhatATerminalObeysIsWritten) {
+TEST(Visible, EscapesControlCharacters) {
   const struct {
     std::string text, shown;
   } cases[] = {
@@ -25,7 +25,7 @@ TEST(Visible, WhatATerminalObeysIsWritten) {
   for (const auto& [text, shown] : cases) EXPECT_EQ(visible(text), shown);
 }
 
-TEST(Visible, NoLineIsAWorkflowCommand) {
+TEST(Visible, EscapesWorkflowCommands) {
   EXPECT_EQ(visible("::error::x"), "\\::error::x");
   EXPECT_EQ(visible("  ::error::x"), "  \\::error::x");
   EXPECT_EQ(visible("a ##[error]x"), "a #\\#[error]x");
@@ -36,7 +36,7 @@ TEST(Visible, NoLineIsAWorkflowCommand) {
   EXPECT_EQ(finding_line({"W205", "a\rb", "c\n##[error]d"}), "W205  a\\x0db: c\n#\\#[error]d\n");
 }
 
-TEST(Visible, TablesHoldItAndKeepTheirColumns) {
+TEST(Visible, TablesStayAlignedWithEscapedText) {
   EXPECT_EQ(table({{"name"}, {"n", true}}, {{"::error::a", "1"}, {"b\x1b[0m", "20"}}),
             "name          n\n\\::error::a   1\nb\\x1b[0m     20\n");
 }

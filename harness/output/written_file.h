@@ -11,11 +11,11 @@ namespace harness {
 void write_file(const std::filesystem::path& path, const std::string& text);
 void append_to_file(const std::filesystem::path& path, const std::string& text);
 
-// Whether text that was written there can't be replaced later: in a pipe, in a device such as /dev/null, and wherever
-// standard output goes, even if that's a file.
+// Returns whether text written to this path can't be replaced later. That's true of a pipe, a device such as /dev/null,
+// and standard output, even if it's redirected to a file.
 bool is_stream(const std::filesystem::path& path);
 
-// A file that is written piece by piece.
+// Writes a file piece by piece. The file is complete when done() returns.
 class WrittenFile {
  public:
   explicit WrittenFile(std::filesystem::path path);
@@ -27,7 +27,7 @@ class WrittenFile {
   void done();
 
  private:
-  std::filesystem::path path_, unfinished_;  // the same for a pipe or device
+  std::filesystem::path path_, unfinished_;  // equal for a pipe or a device
   std::FILE* file_ = nullptr;
 };
 

@@ -16,12 +16,12 @@ namespace {
 
 namespace fs = std::filesystem;
 
-class WrittenFiles : public testing::Test {
+class FileWriting : public testing::Test {
  protected:
-  WrittenFiles() { fs::create_directory(folder_); }
-  ~WrittenFiles() override { fs::remove_all(folder_); }
-  // A device of our own, by its number; false where nobody may make one.
-  bool has_device(const std::string& path, unsigned minor) const {
+  FileWriting() { fs::create_directory(folder_); }
+  ~FileWriting() override { fs::remove_all(folder_); }
+  // Creates a private device node with this minor number. Returns false if that isn't permitted.
+  bool create_device(const std::string& path, unsigned minor) const {
     return mknod(path.c_str(), S_IFCHR | 0666, makedev(1, minor)) == 0 && std::ofstream(path).good();
   }
 
@@ -29,7 +29,7 @@ class WrittenFiles : public testing::Test {
   const std::string file_ = folder_ + "/file";
 };
 
-TEST_F(WrittenFiles, GiveAPipeToItsReader) {
+TEST_F(FileWriting, WritesIntoAPipe) {
   ASSERT_EQ(mkfifo(file_.c_str(), 0600), 0);
   auto reader = std::async(std::launch::async, [this] { return whole_file(file_); });
   write_file(file_, "text");
@@ -37,15 +37,15 @@ TEST_F(WrittenFiles, GiveAPipeToItsReader) {
   EXPECT_TRUE(fs::is_fifo(file_));
 }
 
-TEST_F(WrittenFiles, LeaveADeviceAsItIs) {
-  if (!has_device(file_, 3)) GTEST_SKIP() << "needs the right to make a device";
+TEST_F(FileWriting, DoesNotReplaceADevice) {
+  if (!create_device(file_, 3)) GTEST_SKIP() << "needs the right to make a device";
   write_file(file_, "text");
   append_to_file(file_, "text");
   EXPECT_TRUE(fs::is_character_file(file_));
   EXPECT_TRUE(is_stream(file_));
 }
 
-TEST_F(WrittenFiles, AreWhereLinksLeadTo) {
+TEST_F(FileWriting, FollowsSymlinks) {
   fs::create_directory(folder_ + "/deep");
   fs::create_symlink("deep/second", folder_ + "/first");
   fs::create_symlink("../file", folder_ + "/deep/second");
@@ -56,8 +56,8 @@ TEST_F(WrittenFiles, AreWhereLinksLeadTo) {
   }
 }
 
-TEST_F(WrittenFiles, SayThatTheDiskIsFull) {
-  if (!has_device(file_, 7)) GTEST_SKIP() << "needs the right to make a device";
+TEST_F(FileWriting, ReportsAFullDisk) {
+  if (!create_device(file_, 7)) GTEST_SKIP() << "needs the right to make a device";
   for (const auto write : {write_file, append_to_file}) {
     try {
       write(file_, "text");

@@ -1,5 +1,5 @@
-// What was measured of one benchmark more than once in a run: by other implementations, and on other platforms. A
-// benchmark with many sizes is shown by the one that does worst, since a reader has to know that one.
+// Compares each benchmark of a run with other implementations, and across platforms. A benchmark with many sizes is
+// represented by its worst case, because that's the one a reader needs to know.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -19,18 +19,18 @@ namespace {
 
 using namespace harness;
 
-// The times of a run; those of a comparison are not a version's own.
-std::vector<SeriesSummary> times_of(const Subject& subject) {
+// Uses only a run, because the times measured in a comparison aren't a version's absolute times.
+std::vector<SeriesSummary> times_of(const ReportData& report) {
   std::vector<SeriesSummary> out;
-  if (!subject.run) return out;
-  for (SeriesSummary& s : summarise(subject.run->launches)) {
+  if (!report.run) return out;
+  for (SeriesSummary& s : summarise(report.run->launches)) {
     const bool is_time = s.series.primary && s.series.kind == MetricKind::time && s.series.mode == Mode::time;
     if (is_time && s.median > 0 && !is_control(s.series.benchmark)) out.push_back(std::move(s));
   }
   return out;
 }
 
-// "core/dot/f32" for "core/dot/f32/n=2048": what stays without sizes and other parameters.
+// Strips sizes and other parameters: "core/dot/f32/n=2048" gives "core/dot/f32".
 std::string family_of(const std::string& benchmark) {
   std::string family;
   for (std::size_t begin = 0; begin <= benchmark.size();) {
@@ -51,29 +51,29 @@ std::vector<double> logs(std::vector<double> values) {
 
 }  // namespace
 
-void add_peers(const Subject& subject, json& page) {
-  constexpr double error = 0.025;  // at either end
-  using Place = std::tuple<std::string, std::string, std::int64_t, std::string>;
-  std::map<Place, std::vector<SeriesSummary>> places;
-  for (SeriesSummary& s : times_of(subject))
-    places[{s.series.benchmark, s.series.lane, s.series.version, s.series.clock}].push_back(std::move(s));
-  std::map<Place, json> worst;  // of each family on each platform, against each other implementation
-  for (const auto& [place, all] : places) {
+void add_peers(const ReportData& report, json& page) {
+  constexpr double error = 0.025;  // the error probability at each end of the interval
+  using CaseKey = std::tuple<std::string, std::string, std::int64_t, std::string>;
+  std::map<CaseKey, std::vector<SeriesSummary>> cases;
+  for (SeriesSummary& s : times_of(report))
+    cases[{s.series.benchmark, s.series.lane, s.series.version, s.series.clock}].push_back(std::move(s));
+  std::map<CaseKey, json> worst;  // by family, platform and other implementation
+  for (const auto& [key, all] : cases) {
     const auto own = std::find_if(all.begin(), all.end(), [](const auto& s) { return s.series.impl == own_impl; });
     if (own == all.end()) continue;
     for (const SeriesSummary& other : all) {
       if (other.series.impl == own_impl) continue;
       const double times = rounded(other.median / own->median);
-      json& known = worst[{family_of(own->series.benchmark), own->series.lane, 0, other.series.impl}];
-      if (!known.is_null() && known["times"] <= times) continue;
-      const char* const form = times < 0.95 ? "{:.2g} times" : times < 9.95 ? "{:.1f} times" : "{:.0f} times";
+      json& worst_case = worst[{family_of(own->series.benchmark), own->series.lane, 0, other.series.impl}];
+      if (!worst_case.is_null() && worst_case["times"] <= times) continue;
+      const char* const pattern = times < 0.95 ? "{:.2g} times" : times < 9.95 ? "{:.1f} times" : "{:.0f} times";
       const stats::Interval shift = stats::shift_interval(logs(own->per_launch), logs(other.per_launch), error);
-      known = {{"name", visible(family_of(own->series.benchmark))},
+      worst_case = {{"name", visible(family_of(own->series.benchmark))},
                {"case", visible(own->series.benchmark)},
                {"platform", visible(own->series.lane)},
                {"against", visible(other.series.impl)},
                {"times", times},
-               {"text", fmt::format(fmt::runtime(form), times)},
+               {"text", fmt::format(fmt::runtime(pattern), times)},
                {"low", rounded(std::exp(shift.lo))},
                {"high", rounded(std::exp(shift.hi))},
                {"own", value_text(own->median, "s")},
@@ -82,47 +82,47 @@ void add_peers(const Subject& subject, json& page) {
     }
   }
   json peers = json::array();
-  for (auto& [place, one] : worst) peers.push_back(std::move(one));
+  for (auto& [key, entry] : worst) peers.push_back(std::move(entry));
   std::stable_sort(peers.begin(), peers.end(), [](const json& a, const json& b) { return a["times"] < b["times"]; });
   if (!peers.empty()) page["peers"] = std::move(peers);
 }
 
-void add_platforms(const Subject& subject, json& page) {
-  std::map<std::tuple<std::string, std::string, std::int64_t>, std::map<std::string, SeriesSummary>> places;
-  for (SeriesSummary& s : times_of(subject)) {
+void add_platforms(const ReportData& report, json& page) {
+  std::map<std::tuple<std::string, std::string, std::int64_t>, std::map<std::string, SeriesSummary>> cases;
+  for (SeriesSummary& s : times_of(report)) {
     if (s.series.impl != own_impl) continue;
-    // Of native/scalar and native/avx2, the faster one is what a program runs.
+    // A program would use the faster of native/scalar and native/avx2.
     const std::string kind = s.series.lane.substr(0, s.series.lane.find('/'));
-    auto& kinds = places[{s.series.benchmark, s.series.clock, s.series.version}];
-    const auto known = kinds.find(kind);
-    if (known == kinds.end() || s.median < known->second.median) kinds.insert_or_assign(kind, std::move(s));
+    auto& kinds = cases[{s.series.benchmark, s.series.clock, s.series.version}];
+    const auto fastest = kinds.find(kind);
+    if (fastest == kinds.end() || s.median < fastest->second.median) kinds.insert_or_assign(kind, std::move(s));
   }
-  std::map<std::string, std::pair<double, json>> worst;  // of each family, what differs most
-  for (const auto& [place, kinds] : places) {
+  std::map<std::string, std::pair<double, json>> worst;  // the largest difference in each family
+  for (const auto& [key, kinds] : cases) {
     if (kinds.size() < 2) continue;
     const auto is_faster = [](const auto& a, const auto& b) { return a.second.median < b.second.median; };
     const auto native = kinds.find("native");
     const SeriesSummary& reference =
         native != kinds.end() ? native->second : std::min_element(kinds.begin(), kinds.end(), is_faster)->second;
-    const double most = std::max_element(kinds.begin(), kinds.end(), is_faster)->second.median / reference.median;
-    auto& [known, one] = worst[family_of(reference.series.benchmark)];
-    if (known >= most) continue;
-    known = most;
+    const double ratio = std::max_element(kinds.begin(), kinds.end(), is_faster)->second.median / reference.median;
+    auto& [worst_ratio, entry] = worst[family_of(reference.series.benchmark)];
+    if (worst_ratio >= ratio) continue;
+    worst_ratio = ratio;
     json values = json::array();
     for (const auto& [kind, s] : kinds)
       values.push_back({visible(kind), value_text(s.median, "s"), rounded(s.median / reference.median)});
     // The reference comes first.
     std::stable_sort(values.begin(), values.end(),
                      [](const json& a, const json& b) { return (a[0] == "native") > (b[0] == "native"); });
-    one = {{"name", visible(family_of(reference.series.benchmark))},
+    entry = {{"name", visible(family_of(reference.series.benchmark))},
            {"case", visible(reference.series.benchmark)},
            {"id", address_of(reference.series)},
            {"values", std::move(values)}};
   }
-  std::vector<std::pair<double, json>> found;
-  for (auto& [family, one] : worst) found.push_back(std::move(one));
-  std::stable_sort(found.begin(), found.end(), [](const auto& a, const auto& b) { return a.first > b.first; });
-  for (auto& [most, one] : found) page["platforms"].push_back(std::move(one));
+  std::vector<std::pair<double, json>> sorted;
+  for (auto& [family, entry] : worst) sorted.push_back(std::move(entry));
+  std::stable_sort(sorted.begin(), sorted.end(), [](const auto& a, const auto& b) { return a.first > b.first; });
+  for (auto& [ratio, entry] : sorted) page["platforms"].push_back(std::move(entry));
 }
 
 }  // namespace page

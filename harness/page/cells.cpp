@@ -16,13 +16,13 @@ namespace page {
 using namespace harness;
 
 std::string address_of(const Series& series) {
-  constexpr std::size_t longest = 40, digits = 8;
+  constexpr std::size_t max_name_length = 40, digits = 8;
   std::string readable;
-  for (const char c : series.benchmark.substr(0, longest)) {
-    const char small = c >= 'A' && c <= 'Z' ? char(c + 32) : c;
-    const bool is_kept = (small >= 'a' && small <= 'z') || (small >= '0' && small <= '9');
+  for (const char c : series.benchmark.substr(0, max_name_length)) {
+    const char lower = c >= 'A' && c <= 'Z' ? char(c + 32) : c;
+    const bool is_kept = (lower >= 'a' && lower <= 'z') || (lower >= '0' && lower <= '9');
     if (is_kept) {
-      readable += small;
+      readable += lower;
     } else if (!readable.empty() && readable.back() != '-') {
       readable += '-';
     }
@@ -31,19 +31,19 @@ std::string address_of(const Series& series) {
   return readable + hash_text(name_everywhere(series)).substr(0, digits);
 }
 
-std::string about(const Series& s, const Subject& subject) {
+std::string about(const Series& s, const ReportData& report) {
   std::string text;
   const auto add = [&](const std::string& part) { text += (text.empty() ? "" : ", ") + part; };
-  const auto platforms = subject.platforms.find(s.benchmark);
-  if (platforms != subject.platforms.end() && platforms->second.size() > 1) add(s.lane);
+  const auto platforms = report.platforms.find(s.benchmark);
+  if (platforms != report.platforms.end() && platforms->second.size() > 1) add(s.lane);
   if (s.impl != own_impl) add(s.impl);
   if (!s.primary) add(s.metric == "time" ? s.clock + " time" : s.metric);
   if (s.version != 1) add(fmt::format("version {}", s.version));
   return visible(text);
 }
 
-json named(const Series& series, const Subject& subject) {
-  return {{"id", address_of(series)}, {"name", visible(series.benchmark)}, {"about", about(series, subject)}};
+json named(const Series& series, const ReportData& report) {
+  return {{"id", address_of(series)}, {"name", visible(series.benchmark)}, {"about", about(series, report)}};
 }
 
 json cell(const std::string& text, std::optional<double> sort, const std::string& tone, const std::string& to) {
@@ -56,10 +56,10 @@ json cell(const std::string& text, std::optional<double> sort, const std::string
 
 json name_cell(const Series& series) { return cell(series.benchmark, {}, "", address_of(series)); }
 
-void add_table(json& page, Table table, const std::string& all_of_them) {
-  constexpr std::size_t most = 3000;
+void add_table(json& page, Table table, const std::string& full_list_command) {
+  constexpr std::size_t max_rows = 3000;
   if (table.rows.empty()) return;
-  const std::size_t left_out = table.rows.size() - std::min(most, table.rows.size());
+  const std::size_t left_out = table.rows.size() - std::min(max_rows, table.rows.size());
   table.rows.resize(table.rows.size() - left_out);
   const auto is_empty = [](const json& c) { return (c.is_array() ? c[0] : c) == ""; };
   json columns = json::array();
@@ -75,7 +75,7 @@ void add_table(json& page, Table table, const std::string& all_of_them) {
                             {"note", table.note},
                             {"columns", std::move(columns)},
                             {"rows", std::move(table.rows)},
-                            {"more", left_out == 0 ? "" : fmt::format("{} more: `{}`", left_out, all_of_them)}});
+                            {"more", left_out == 0 ? "" : fmt::format("{} more: `{}`", left_out, full_list_command)}});
 }
 
 json pair(const std::string& first, const std::string& second) { return json::array({first, second}); }
@@ -89,8 +89,8 @@ std::string level_text(double level, const std::string& reference, const std::st
   return reference.empty() ? value_text(level, unit) : fmt::format("{:.4g} x {}", level, visible(reference));
 }
 
-std::string commit_address(const Subject& subject, const std::string& commit) {
-  const std::string& repository = subject.wanted.repository;
+std::string commit_address(const ReportData& report, const std::string& commit) {
+  const std::string& repository = report.options.repository;
   return repository.empty() || commit.empty() ? "" : repository + "/commit/" + commit;
 }
 

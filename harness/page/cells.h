@@ -1,4 +1,4 @@
-// Small pieces that all parts of a page are made of: a benchmark's address and name, cells of tables, steps.
+// Helpers for all parts of the report: a benchmark's address and name, table cells, and suggested steps.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -12,20 +12,20 @@
 
 namespace page {
 
-// The address of a benchmark, the same in every report and on every machine: "bm-parse-3f9a1c22".
+// Returns the anchor of a benchmark, which is the same in every report and on every machine: "bm-parse-3f9a1c22".
 std::string address_of(const harness::Series& series);
-// What tells it apart from others of the same name: "node/simd, naive", or "".
-std::string about(const harness::Series& series, const Subject& subject);
-// {"id", "name", "about"}.
-json named(const harness::Series& series, const Subject& subject);
+// Returns the details that distinguish it from others of the same name: "node/simd, naive", or "".
+std::string about(const harness::Series& series, const ReportData& report);
+// Returns {"id", "name", "about"}.
+json named(const harness::Series& series, const ReportData& report);
 
 constexpr const char* worse = "worse";
 constexpr const char* better = "better";
 
-// A cell of a table: its text, and where that says more, what it's sorted by, its tone, and where it leads to.
+// Returns a table cell: its text, and optionally its sort key, its tone (colour) and its link target.
 json cell(const std::string& text, std::optional<double> sort = {}, const std::string& tone = "",
           const std::string& to = "");
-// That of a benchmark's name.
+// Returns a cell with the benchmark's name, linked to its panel.
 json name_cell(const harness::Series& series);
 
 struct Table {
@@ -33,27 +33,27 @@ struct Table {
   std::vector<std::pair<std::string, std::string>> columns;  // title and kind: name, number or text
   std::vector<json> rows = {};
 };
-// Adds it to the page's tables, unless it's empty. A column without any content is left out, and rows beyond 3,000 are
-// counted.
-void add_table(json& page, Table table, const std::string& all_of_them);
+// Adds the table to the page, unless it's empty. Empty columns are dropped. Rows beyond 3,000 are only counted, and the
+// page refers to `full_list_command` for them.
+void add_table(json& page, Table table, const std::string& full_list_command);
 
-// Two texts that belong together: a word and its value, or what a command answers and the command.
+// Returns an array of two texts: a label and its value, or the purpose of a command and the command.
 json pair(const std::string& first, const std::string& second);
 
-// "26 Nov 2026: acknowledged by ann: bounds checks"
+// Returns a text such as "26 Nov 2026: acknowledged by ann: bounds checks".
 std::string event_text(const harness::RegressionEvent& event);
-// Of a history: "5.43 µs", or "1.2 x naive" if its values are divided by another implementation's.
+// Formats a level of a history: "5.43 µs", or "1.2 x naive" if its values are divided by another implementation's.
 std::string level_text(double level, const std::string& reference, const std::string& unit);
 
-// Where a commit can be looked at, or "".
-std::string commit_address(const Subject& subject, const std::string& commit);
+// Returns the URL of a commit, or "".
+std::string commit_address(const ReportData& report, const std::string& commit);
 
-// 412.8 ns, in UTF-8 whatever the terminal can show.
+// Returns a text such as "412.8 ns", in UTF-8 regardless of the locale.
 std::string value_text(double value, const std::string& unit);
 
-// A number for JSON, which has no infinity.
+// Returns null for a number that isn't finite, because JSON has no infinity.
 json number(double value);
-// With four digits, for charts.
+// Rounds to four significant digits, for charts.
 json rounded(double value);
 
 }  // namespace page

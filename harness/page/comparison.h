@@ -1,4 +1,4 @@
-// A comparison of two versions: its verdicts with the pairs that they rest on, and what to type next.
+// Adds a comparison of two versions to the report: its verdicts, the pairs behind them, and suggested commands.
 #pragma once
 
 #include "harness/page/subject.h"
@@ -6,11 +6,11 @@
 
 namespace page {
 
-// The verdicts of this session, worst first.
-void add_comparison(const Subject& subject, json& page);
+// Adds the verdicts of this session, worst first.
+void add_comparison(const ReportData& report, json& page);
 
-// Two runs that were not measured side by side: the same part, without pairs. Returns the verdicts, by which a headline
-// is written.
-std::vector<harness::Verdict> add_runs(const harness::ComparedRuns& compared, const Subject& subject, json& page);
+// Adds the same part, without pairs, for two runs that weren't measured side by side. Returns the verdicts, which the
+// headline needs.
+std::vector<harness::Verdict> add_runs(const harness::ComparedRuns& compared, const ReportData& report, json& page);
 
 }  // namespace page

@@ -10,8 +10,8 @@ namespace page {
 
 using nlohmann::json;
 
-Digits::Digits(std::span<const double> values, const std::string& unit) {
-  constexpr int shown = 4, most_decimals = 12;
+FixedPoint::FixedPoint(std::span<const double> values, const std::string& unit) {
+  constexpr int significant_digits = 4, max_decimals = 12;
   std::vector<double> sizes;
   for (const double value : values) {
     if (std::isfinite(value) && value != 0) sizes.push_back(std::abs(value));
@@ -19,25 +19,25 @@ Digits::Digits(std::span<const double> values, const std::string& unit) {
   if (sizes.empty()) sizes.push_back(1);
   const double middle = stats::median(sizes);
   scale_ = harness::scale_of(middle, unit, true);
-  const double told = middle * scale_.times / scale_.by;
-  decimals_ = std::clamp(shown - 1 - int(std::floor(std::log10(told))), 0, most_decimals);
+  const double scaled_median = middle * scale_.times / scale_.by;
+  decimals_ = std::clamp(significant_digits - 1 - int(std::floor(std::log10(scaled_median))), 0, max_decimals);
   const bool are_whole = std::all_of(sizes.begin(), sizes.end(), [](double size) { return size == std::floor(size); });
   if (are_whole && scale_.times == 1 && scale_.by == 1) decimals_ = 0;
 }
 
-json Digits::of(double value) const {
-  constexpr double most = 9e15;  // whole numbers that JavaScript holds
+json FixedPoint::of(double value) const {
+  constexpr double max_integer = 9e15;  // JavaScript represents integers exactly up to here
   const double number = value * scale_.times / scale_.by * std::pow(10, decimals_);
-  return std::abs(number) <= most ? json(std::llround(number)) : json(nullptr);
+  return std::abs(number) <= max_integer ? json(std::llround(number)) : json(nullptr);
 }
 
-json Digits::all(std::span<const double> values) const {
+json FixedPoint::all(std::span<const double> values) const {
   json out = json::array();
   for (const double value : values) out.push_back(of(value));
   return out;
 }
 
-json Digits::differences(std::span<const double> values) const {
+json FixedPoint::differences(std::span<const double> values) const {
   json out = json::array();
   std::int64_t last = 0;
   for (const double value : values) {
@@ -46,18 +46,18 @@ json Digits::differences(std::span<const double> values) const {
       out.push_back(nullptr);
       continue;
     }
-    const auto now = number.get<std::int64_t>();
-    out.push_back(now - last);
-    last = now;
+    const auto current = number.get<std::int64_t>();
+    out.push_back(current - last);
+    last = current;
   }
   return out;
 }
 
-void Digits::describe(json& into) const {
-  into["unit"] = scale_.unit;
-  into["decimals"] = decimals_;
+void FixedPoint::describe(json& target) const {
+  target["unit"] = scale_.unit;
+  target["decimals"] = decimals_;
 }
 
-double Digits::step() const { return scale_.by / scale_.times / std::pow(10, decimals_); }
+double FixedPoint::step() const { return scale_.by / scale_.times / std::pow(10, decimals_); }
 
 }  // namespace page

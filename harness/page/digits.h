@@ -1,5 +1,5 @@
-// The values of a chart as whole numbers of one unit: 5.43 µs is 5430 with three decimals. They show what tables show,
-// and a page with a million of them stays small.
+// Encodes the values of a chart as integers in a common unit: 5.43 µs is 5430 with three decimals. That's as precise as
+// the tables, and keeps a page with a million values small.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -10,17 +10,17 @@
 
 namespace page {
 
-class Digits {
+class FixedPoint {
  public:
-  // For values around the median of these.
-  Digits(std::span<const double> values, const std::string& unit);
+  // Chooses the unit and the number of decimals from the median of these values.
+  FixedPoint(std::span<const double> values, const std::string& unit);
 
-  nlohmann::json of(double value) const;  // null for what has no such number
+  nlohmann::json of(double value) const;  // null if the value is out of range or isn't finite
   nlohmann::json all(std::span<const double> values) const;
-  // The first, then differences from the last one that isn't null.
+  // Delta-encodes the values: the first one, then each difference from the last one that isn't null.
   nlohmann::json differences(std::span<const double> values) const;
-  void describe(nlohmann::json& into) const;  // adds "unit" and "decimals"
-  // What a difference of 1 between two such numbers is in base units.
+  void describe(nlohmann::json& target) const;  // adds "unit" and "decimals"
+  // Returns the size of one integer step, in base units.
   double step() const;
 
  private:

@@ -28,18 +28,18 @@ namespace {
 
 using namespace harness;
 
-json head_of(const char* kind, const Wanted& wanted) {
+json common_facts(const char* kind, const ReportOptions& options) {
   return {{"schema", 1},
           {"tool", SWARMPERF_VERSION},
           {"kind", kind},
-          {"repository", wanted.repository},
-          {"served", wanted.is_served},
+          {"repository", options.repository},
+          {"served", options.is_served},
           {"kicker", json::array()},
           {"headline", json::array()},
           {"grounds", json::array()}};
 }
 
-void say(json& page, const std::string& text, const char* tone = "") {
+void append_headline(json& page, const std::string& text, const char* tone = "") {
   page["headline"].push_back(pair(text, tone));
   page["title"] = page.value("title", "") + text;
 }
@@ -55,7 +55,7 @@ std::string state_text(const Session& s) {
              : "This session did not finish. The page shows what it had measured by then.";
 }
 
-// What people call a build: its ref or file, or the commit where the label says less than that.
+// Returns the name that people use for a build: its ref or file, or its commit if the label is less informative.
 std::string name_of(const std::optional<Build>& build) {
   if (!build) return "";
   const json details = json::parse(build->details, nullptr, false);
@@ -66,26 +66,26 @@ std::string name_of(const std::optional<Build>& build) {
   return build->commit.empty() ? build->label : short_commit(build->commit) + changed;
 }
 
-// One commit by its subject, several by their number, since none of them is known to be the cause.
+// Describes one commit by its subject, and several by their count, since none of them is known to be the cause.
 std::string judged_text(const Session& s) {
   const json details = json::parse(s.details, nullptr, false);
   const json judged = details.is_object() ? details.value("judged", json()) : json();
-  std::string what = name_of(s.head);
+  std::string text = name_of(s.head);
   if (judged.is_object()) {
     const json branch = judged.value("branch", json()), commit = judged.value("commit", json()),
                count = judged.value("commits", json());
     if (branch.is_string() && branch != "")
-      what = branch.get<std::string>() + (s.head && s.head->dirty ? " with uncommitted changes" : "");
+      text = branch.get<std::string>() + (s.head && s.head->dirty ? " with uncommitted changes" : "");
     if (commit.is_object() && commit.value("subject", "") != "") {
-      what += fmt::format(": “{}”", commit.value("subject", ""));
-      if (const std::string author = commit.value("author", ""); !author.empty()) what += " by " + author;
+      text += fmt::format(": “{}”", commit.value("subject", ""));
+      if (const std::string author = commit.value("author", ""); !author.empty()) text += " by " + author;
     } else if (count.is_number_unsigned() && count > 0) {
-      what += ": " + number_of(count.get<std::size_t>(), "commit");
+      text += ": " + number_of(count.get<std::size_t>(), "commit");
     }
   }
-  if (!s.base) return what;
+  if (!s.base) return text;
   const std::string base = name_of(s.base), commit = short_commit(s.base->commit).substr(0, 7);
-  return fmt::format("{} against {}{}", what, base,
+  return fmt::format("{} against {}{}", text, base,
                      commit.empty() || base.starts_with(commit) ? "" : " (" + commit + ")");
 }
 
@@ -108,80 +108,80 @@ const char* tone_of(Result result, const std::vector<Verdict>& verdicts) {
   return has(Shown::faster) && !has(Shown::slower) && !has(Shown::acknowledged) ? better : "";
 }
 
-void tell_comparison(const Subject& subject, json& page) {
-  const Session& s = subject.measured.session;
+void add_comparison_headline(const ReportData& report, json& page) {
+  const Session& s = report.measured.session;
   const Conclusion& c = s.conclusion;
   page["kicker"] = {visible(judged_text(s)), trend::day_text(s.started_ns)};
   const bool is_over = s.state == SessionState::done;
-  say(page,
+  append_headline(page,
       !c.headline.empty() ? visible(c.headline)
-      : is_over           ? summary(subject.verdicts)
+      : is_over           ? summary(report.verdicts)
                           : "No verdict: this session did not finish",
-      tone_of(c.result, subject.verdicts));
+      tone_of(c.result, report.verdicts));
   add_grounds(page, state_text(s));
-  add_grounds(page, c.grounds.empty() ? grounds(subject.verdicts) : visible(c.grounds));
+  add_grounds(page, c.grounds.empty() ? grounds(report.verdicts) : visible(c.grounds));
 }
 
-// Of a project with targets, whether they're reached is the first question.
-bool say_targets(json& page) {
+// If a project has targets, the headline begins with whether they're reached.
+bool add_targets_headline(json& page) {
   if (!page.contains("targets")) return false;
   const json& targets = page["targets"];
-  say(page, targets["text"]);
-  if (targets["rest"] != "") say(page, targets["rest"], worse);
+  append_headline(page, targets["text"]);
+  if (targets["rest"] != "") append_headline(page, targets["rest"], worse);
   add_grounds(page, targets["open"]);
   return true;
 }
 
-void tell_history(const Subject& subject, json& page) {
-  const std::vector<trend::Block> slower = trend::slower(subject.looked);
+void add_history_headline(const ReportData& report, json& page) {
+  const std::vector<trend::Block> slower = trend::slower(report.trends);
   std::set<std::string> names;
   std::size_t longest = 0;
-  for (const SeriesHistory& h : subject.looked.histories) {
+  for (const SeriesHistory& h : report.trends.histories) {
     names.insert(name_everywhere(h.stored.series));
     longest = std::max(longest, h.points.size());
   }
-  if (!subject.wanted.project.empty())
-    page["kicker"].push_back(visible(std::filesystem::path(subject.wanted.project).filename().string()));
+  if (!report.options.project.empty())
+    page["kicker"].push_back(visible(std::filesystem::path(report.options.project).filename().string()));
   page["kicker"].push_back(number_of(names.size(), "benchmark"));
-  page["kicker"].push_back(Runs(subject).extent());
-  const bool has_targets = say_targets(page);
+  page["kicker"].push_back(TimeAxis(report).extent());
+  const bool has_targets = add_targets_headline(page);
   if (longest < trend::fewest_points) {
     if (!has_targets)
-      say(page, fmt::format("{} in {}", number_of(names.size(), "benchmark"), number_of(longest, "run")));
+      append_headline(page, fmt::format("{} in {}", number_of(names.size(), "benchmark"), number_of(longest, "run")));
     add_grounds(page, fmt::format("With {} runs or more, this page shows which commit made a benchmark slower.",
                                   trend::fewest_points));
     return;
   }
-  if (has_targets) say(page, ". ");
-  say(page, trend::headline(subject.looked, slower), slower.empty() ? "" : worse);
-  for (const std::string& sentence : trend::grounds(subject.looked, slower)) add_grounds(page, sentence);
+  if (has_targets) append_headline(page, ". ");
+  append_headline(page, trend::headline(report.trends, slower), slower.empty() ? "" : worse);
+  for (const std::string& sentence : trend::grounds(report.trends, slower)) add_grounds(page, sentence);
 }
 
-void tell_run(const Subject& subject, json& page) {
-  const Session& s = subject.measured.session;
+void add_run_headline(const ReportData& report, json& page) {
+  const Session& s = report.measured.session;
   std::set<std::string> names;
   std::size_t failed = 0;
-  for (const Launch& l : subject.measured.launches) {
+  for (const Launch& l : report.measured.launches) {
     failed += (!l.failure.empty() || l.exit != 0) && !set_aside(l);
     for (const std::string& name : l.benchmarks) names.insert(name);
     for (const Sample& sample : l.samples) names.insert(sample.series.benchmark);
   }
   std::erase_if(names, [](const std::string& name) { return is_control(name); });
   page["kicker"] = {visible(name_of(s.head)), trend::day_text(s.started_ns), visible(s.machine.machine_class)};
-  if (!say_targets(page)) say(page, number_of(names.size(), "benchmark") + " measured");
-  if (failed > 0) say(page, ", " + number_of(failed, "run") + " failed", worse);
+  if (!add_targets_headline(page)) append_headline(page, number_of(names.size(), "benchmark") + " measured");
+  if (failed > 0) append_headline(page, ", " + number_of(failed, "run") + " failed", worse);
   add_grounds(page, state_text(s));
   if (!names.empty())
     add_grounds(page, "With another `swarmperf run` on the same kind of machine, this page shows a history.");
 }
 
-// What `--index` tells of this page. Reports of earlier versions have the same.
-json entry_of(const Subject& subject) {
-  const Session& s = subject.measured.session;
+// Returns the metadata that `--index` lists for this page. Reports of earlier versions have the same keys.
+json entry_of(const ReportData& report) {
+  const Session& s = report.measured.session;
   json counts = json::object();
   std::set<std::string> names;
-  for (const Verdict& v : subject.verdicts) counts[shown_as(v).text()] = counts.value(shown_as(v).text(), 0) + 1;
-  for (const Launch& l : subject.measured.launches) {
+  for (const Verdict& v : report.verdicts) counts[shown_as(v).text()] = counts.value(shown_as(v).text(), 0) + 1;
+  for (const Launch& l : report.measured.launches) {
     for (const Sample& sample : l.samples) {
       if (!is_control(sample.series.benchmark)) names.insert(sample.series.benchmark);
     }
@@ -198,18 +198,18 @@ json entry_of(const Subject& subject) {
           {"machine", s.machine.machine_class}};
 }
 
-// While it runs, nothing is proven; but if a whole interval is beyond the tolerance, that's what it looks like.
-std::vector<Verdict> as_they_look(std::vector<Verdict> seen) {
-  for (Verdict& v : seen) {
+// Nothing is proven while a session runs, but a benchmark looks changed if its whole interval is beyond the tolerance.
+std::vector<Verdict> provisional_verdicts(std::vector<Verdict> verdicts) {
+  for (Verdict& v : verdicts) {
     if (v.verdict != VerdictKind::unsure || !v.lo || !v.hi) continue;
-    const double most = stats::tolerance_on_scale(v.tolerance, v.series.kind, v.base_median.value_or(0));
-    if (*v.lo > most) v.verdict = VerdictKind::slower;
-    if (*v.hi < -most) v.verdict = VerdictKind::faster;
+    const double tolerance = stats::tolerance_on_scale(v.tolerance, v.series.kind, v.base_median.value_or(0));
+    if (*v.lo > tolerance) v.verdict = VerdictKind::slower;
+    if (*v.hi < -tolerance) v.verdict = VerdictKind::faster;
   }
-  return seen;
+  return verdicts;
 }
 
-// "The change edits `spelling`."
+// Returns a sentence such as "The change edits `spelling`."
 std::string edits_text(const Session& s) {
   const json details = json::parse(s.details, nullptr, false);
   const json names = details.is_object() ? details.value("edited", json()) : json();
@@ -221,63 +221,63 @@ std::string edits_text(const Session& s) {
 }  // namespace
 
 json no_facts(const std::string& headline, const std::string& why) {
-  json page = head_of("empty", {});
-  say(page, headline);
+  json page = common_facts("empty", {});
+  append_headline(page, headline);
   page["kicker"] = json::array({"swarmperf"});
   add_grounds(page, why);
   page["entry"] = {{"kind", "empty"}};
   return page;
 }
 
-json facts_so_far(Store& store, const Session& session, const std::vector<Verdict>& measured,
-                  const std::vector<Verdict>& again) {
-  const std::vector<Verdict> seen = as_they_look(measured);
-  Subject subject{.store = &store,
+json facts_so_far(Store& store, const Session& session, const std::vector<Verdict>& interim,
+                  const std::vector<Verdict>& confirmations) {
+  const std::vector<Verdict> verdicts = provisional_verdicts(interim);
+  ReportData report{.store = &store,
                   .sessions = store.sessions(),
                   .measured = {session, store.launches(session.id)},
-                  .verdicts = seen};
-  subject.find_platforms();
-  json page = head_of(subject.is_comparison() ? "comparison" : "run", {.is_served = true});
+                  .verdicts = verdicts};
+  report.find_platforms();
+  json page = common_facts(report.is_comparison() ? "comparison" : "run", {.is_served = true});
   page["kicker"] = {visible(judged_text(session)), trend::day_text(session.started_ns)};
   page["entry"] = {{"kind", "watch"}};
-  if (subject.is_comparison()) {
-    add_comparison(subject, page);
+  if (report.is_comparison()) {
+    add_comparison(report, page);
     page.erase("steps");
     for (json& result : page["results"]) {
       result["steps"] = json::array();  // nothing is proven yet
-      for (const Verdict& v : again) {
+      for (const Verdict& v : confirmations) {
         if (address_of(v.series) == result["id"] && v.change)
           result["note"] = fmt::format("measured again: {} after {}", change_text(*v.change, v),
                                        number_of(std::size_t(v.pairs), "pair"));
       }
     }
-    const bool is_changed = std::any_of(seen.begin(), seen.end(), [](const Verdict& v) {
+    const bool is_changed = std::any_of(verdicts.begin(), verdicts.end(), [](const Verdict& v) {
       return v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster;
     });
-    say(page,
-        seen.empty() ? "Nothing is compared yet"
-        : is_changed ? "So far: " + summary(seen)
+    append_headline(page,
+        verdicts.empty() ? "Nothing is compared yet"
+        : is_changed ? "So far: " + summary(verdicts)
                      : "Nothing looks slower so far",
-        tone_of(Result::none, seen));
-    if (!again.empty()) say(page, "; checking again");
+        tone_of(Result::none, verdicts));
+    if (!confirmations.empty()) append_headline(page, "; checking again");
     add_grounds(page, edits_text(session));
-    if (is_changed && again.empty()) add_grounds(page, "Next, what changed is measured again, to confirm it.");
+    if (is_changed && confirmations.empty()) add_grounds(page, "Next, what changed is measured again, to confirm it.");
   } else {
-    subject.run = subject.measured;
-    add_values(subject, page);
+    report.run = report.measured;
+    add_values(report, page);
     std::set<std::string> names;
-    for (const Launch& l : subject.measured.launches) names.insert(l.benchmarks.begin(), l.benchmarks.end());
-    say(page, names.empty() ? "Nothing is measured yet" : number_of(names.size(), "benchmark") + " measured so far");
+    for (const Launch& l : report.measured.launches) names.insert(l.benchmarks.begin(), l.benchmarks.end());
+    append_headline(page, names.empty() ? "Nothing is measured yet" : number_of(names.size(), "benchmark") + " measured so far");
   }
-  add_method(subject, page);
+  add_method(report, page);
   return page;
 }
 
-json facts(Store& store, const Wanted& wanted) {
-  std::optional<Subject> found = subject_of(store, wanted);
+json facts(Store& store, const ReportOptions& options) {
+  std::optional<ReportData> found = load_report_data(store, options);
   if (!found) {
-    json page = head_of("empty", wanted);
-    say(page, "Nothing to report yet");
+    json page = common_facts("empty", options);
+    append_headline(page, "Nothing to report yet");
     page["kicker"] = json::array({"swarmperf"});
     const std::size_t sessions = store.sessions().size();
     add_grounds(
@@ -289,45 +289,45 @@ json facts(Store& store, const Wanted& wanted) {
     page["entry"] = {{"kind", "empty"}};
     return page;
   }
-  Subject& subject = *found;
-  const bool is_comparison = subject.is_comparison(), has_history = subject.has_history();
-  json page = head_of(is_comparison ? "comparison" : has_history ? "history" : "run", wanted);
-  page["entry"] = entry_of(subject);
-  add_targets(subject, page);
-  if (is_comparison) add_comparison(subject, page);
-  add_history(subject, page);
+  ReportData& report = *found;
+  const bool is_comparison = report.is_comparison(), has_history = report.has_history();
+  json page = common_facts(is_comparison ? "comparison" : has_history ? "history" : "run", options);
+  page["entry"] = entry_of(report);
+  add_targets(report, page);
+  if (is_comparison) add_comparison(report, page);
+  add_history(report, page);
   for (const auto add : {add_peers, add_platforms, add_growth, add_profiles, add_processes, add_earlier, add_values,
                          add_slowdowns, add_machines, add_memory, add_ideas, add_method, add_environment})
-    add(subject, page);
-  is_comparison ? tell_comparison(subject, page) : has_history ? tell_history(subject, page) : tell_run(subject, page);
+    add(report, page);
+  is_comparison ? add_comparison_headline(report, page) : has_history ? add_history_headline(report, page) : add_run_headline(report, page);
   return page;
 }
 
 std::optional<json> facts_of_two(Store& store, const std::string& before, const std::string& after,
-                                 const Wanted& wanted) {
+                                 const ReportOptions& options) {
   const std::vector<Session> sessions = store.sessions();
   const auto commits = two_commits(sessions, before, after);
   if (!commits) return std::nullopt;
   for (auto s = sessions.rbegin(); s != sessions.rend(); ++s) {
     const bool is_comparison = s->kind != SessionKind::confirm && s->kind != SessionKind::profile;
-    const bool is_it = is_comparison && s->state == SessionState::done && s->base && s->head && !s->base->dirty &&
+    const bool is_match = is_comparison && s->state == SessionState::done && s->base && s->head && !s->base->dirty &&
                        !s->head->dirty && s->base->commit == commits->base && s->head->commit == commits->head;
-    if (!is_it) continue;  // else it was compared, which says more than two runs
-    Wanted same = wanted;
-    same.session = std::to_string(s->id);
-    return facts(store, same);
+    if (!is_match) continue;  // a direct comparison is better evidence than two runs
+    ReportOptions session_options = options;
+    session_options.session = std::to_string(s->id);
+    return facts(store, session_options);
   }
   auto runs = runs_on_one(store, *commits);
   if (!runs) return std::nullopt;
-  Subject subject{.store = &store, .wanted = wanted};
-  json page = head_of("comparison", wanted);
+  ReportData report{.store = &store, .options = options};
+  json page = common_facts("comparison", options);
   const ComparedRuns compared =
       compare_runs(std::move(runs->first), std::move(runs->second), Filter(), Policy().tolerance, 1, Metrics::changed);
   for (const ComparedSeries& row : compared.rows)
-    subject.platforms[row.head.series.benchmark].insert(row.head.series.lane);
-  const std::vector<Verdict> verdicts = add_runs(compared, subject, page);
+    report.platforms[row.head.series.benchmark].insert(row.head.series.lane);
+  const std::vector<Verdict> verdicts = add_runs(compared, report, page);
   page["kicker"] = json::array({short_commit(commits->head) + " against " + short_commit(commits->base)});
-  say(page, summary(verdicts), tone_of(Result::none, verdicts));
+  append_headline(page, summary(verdicts), tone_of(Result::none, verdicts));
   add_grounds(page, "These runs were not measured side by side, so a change may come from the machine.");
   page["steps"] = json::array(
       {pair("Measure both side by side", command_line({"swarmperf", "ab", "--base", short_commit(commits->base),

@@ -1,23 +1,23 @@
-// All that a page shows, as one JSON object (README.md lists its keys). Each number and sentence in it is made by the
-// functions that the terminal uses; the page's script only draws them.
+// Collects the contents of a report, its "facts", as one JSON object (README.md lists the keys). Every number and
+// sentence comes from the functions that the terminal output uses; the page's script only draws them.
 #pragma once
 
 #include "harness/page/subject.h"
 
 namespace page {
 
-json facts(harness::Store& store, const Wanted& wanted);
+json facts(harness::Store& store, const ReportOptions& options);
 
-// Of two commits that were measured, or compared. Nothing if these names stand for no such commits.
+// Reports on two commits that were measured or compared. Returns nothing if the names don't match such commits.
 std::optional<json> facts_of_two(harness::Store& store, const std::string& before, const std::string& after,
-                                 const Wanted& wanted);
+                                 const ReportOptions& options);
 
-// Of a session that still runs: what it has measured so far. `seen` is how its verdicts look now, and `again` how those
-// look that are measured again.
-json facts_so_far(harness::Store& store, const harness::Session& session, const std::vector<harness::Verdict>& seen,
-                  const std::vector<harness::Verdict>& again);
+// Reports on a session that is still running. `interim` holds its current verdicts, and `confirmations` those of the
+// benchmarks that are being measured again.
+json facts_so_far(harness::Store& store, const harness::Session& session, const std::vector<harness::Verdict>& interim,
+                  const std::vector<harness::Verdict>& confirmations);
 
-// Of a page that has nothing to show, and says why.
+// Returns an empty page with an explanation.
 json no_facts(const std::string& headline, const std::string& why);
 
 }  // namespace page

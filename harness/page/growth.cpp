@@ -1,6 +1,6 @@
-// How much more is done with more agents, beside what linear growth would give. That ends at the parallelism there is:
-// one for work on a thread's own clock, else the workers that the name tells, else the machine's cores. It doesn't end
-// for agents that wait for a server (delay_ms), because they need no core meanwhile.
+// Charts how throughput scales with the number of agents, compared with linear scaling. The linear reference levels off
+// at the available parallelism: 1 for work timed by a thread's own clock, else the workers given in the name, else
+// the machine's cores. It never levels off for agents that wait for a server (delay_ms), because they need no core.
 
 #include <algorithm>
 #include <limits>
@@ -18,7 +18,7 @@ namespace {
 
 using namespace harness;
 
-// The number behind "/agents=" in a name.
+// Parses a numeric parameter of a name, such as the number after "/agents=".
 std::optional<double> parameter(const std::string& name, const std::string& key) {
   const std::string begin = "/" + key + "=";
   const std::size_t at = name.find(begin);
@@ -30,14 +30,14 @@ std::optional<double> parameter(const std::string& name, const std::string& key)
   return std::stod(digits);
 }
 
-// "tasks" and "size=64" of "tasks/size=64/agents=10": what was scaled, and its other parameters.
+// Splits "tasks/size=64/agents=10" into the scaled workload, "tasks", and its other parameters, "size=64".
 std::pair<std::string, std::string> parts_of(const std::string& name) {
   std::string family, others;
   for (std::size_t begin = 0; begin <= name.size();) {
     const std::size_t end = std::min(name.find('/', begin), name.size());
     const std::string part = name.substr(begin, end - begin);
-    std::string& to = begin == 0 || part.find('=') == std::string::npos ? family : others;
-    if (begin == 0 || !part.starts_with("agents=")) to += (to.empty() ? "" : "/") + part;
+    std::string& target = begin == 0 || part.find('=') == std::string::npos ? family : others;
+    if (begin == 0 || !part.starts_with("agents=")) target += (target.empty() ? "" : "/") + part;
     begin = end + 1;
   }
   return {family, others};
@@ -49,17 +49,17 @@ double cores_of(const Session& session) {
   return cores.is_number() && cores > 0 ? cores.get<double>() : 1;
 }
 
-struct Line {
-  double most = 1;                // that run at once
+struct ScalingCurve {
+  double parallelism = 1;  // the number of agents that can run at once
   std::map<double, double> rate;  // by number of agents
 };
 
-// Without items, an operation may hold more work the more agents there are.
-json line_of(const Line& line, const std::string& name, bool has_items) {
-  const auto [first, least] = *line.rate.begin();
+// Without an item count there's no linear reference, because an operation may do more work with more agents.
+json line_of(const ScalingCurve& line, const std::string& name, bool has_items) {
+  const auto [first, first_rate] = *line.rate.begin();
   json points = json::array(), linear = json::array();
   for (const auto& [agents, rate] : line.rate) {
-    const double possible = least * std::min(agents, line.most) / std::min(first, line.most);
+    const double possible = first_rate * std::min(agents, line.parallelism) / std::min(first, line.parallelism);
     points.push_back(
         {agents, rounded(rate), value_text(rate, "1/s"), has_items ? rounded(100 * rate / possible) : json(nullptr)});
     linear.push_back({agents, rounded(possible)});
@@ -71,30 +71,30 @@ json line_of(const Line& line, const std::string& name, bool has_items) {
 
 }  // namespace
 
-void add_growth(const Subject& subject, json& page) {
-  if (!subject.run) return;
-  // By what was scaled and whether it counts items, then by its other parameters.
-  std::map<std::pair<std::string, bool>, std::map<std::string, Line>> subjects;
-  for (const SeriesSummary& s : summarise(subject.run->launches)) {
+void add_growth(const ReportData& report, json& page) {
+  if (!report.run) return;
+  // The outer key is the workload and whether it counts items; the inner key is its other parameters.
+  std::map<std::pair<std::string, bool>, std::map<std::string, ScalingCurve>> charts;
+  for (const SeriesSummary& s : summarise(report.run->launches)) {
     const std::string& name = s.series.benchmark;
     const std::optional<double> agents = parameter(name, "agents");
     if (!agents || *agents < 1 || !s.series.primary || s.series.kind != MetricKind::time || !(s.median > 0)) continue;
     const std::optional<double> workers = parameter(name, "workers"), threads = parameter(name, "threads");
     const bool has_items = s.items_per_s.value_or(0) > 0;
-    auto [family, which] = parts_of(name);
-    if (const std::string more = about(s.series, subject); !more.empty()) which += (which.empty() ? "" : ", ") + more;
-    Line& line = subjects[{family, has_items}][which];
-    line.most = s.series.clock == cpu_clock                   ? 1
+    auto [family, label] = parts_of(name);
+    if (const std::string more = about(s.series, report); !more.empty()) label += (label.empty() ? "" : ", ") + more;
+    ScalingCurve& line = charts[{family, has_items}][label];
+    line.parallelism = s.series.clock == cpu_clock                   ? 1
                 : parameter(name, "delay_ms").value_or(0) > 0 ? std::numeric_limits<double>::infinity()
                 : workers                                     ? *workers
                 : threads                                     ? *threads
-                                                              : cores_of(subject.run->session);
+                                                              : cores_of(report.run->session);
     line.rate[*agents] = has_items ? *s.items_per_s : 1 / s.median;
   }
-  for (const auto& [scaled, found] : subjects) {
+  for (const auto& [scaled, curves] : charts) {
     const auto& [family, has_items] = scaled;
     json lines = json::array();
-    for (const auto& [name, line] : found) {
+    for (const auto& [name, line] : curves) {
       if (line.rate.size() >= 2) lines.push_back(line_of(line, name, has_items));
     }
     if (lines.empty()) continue;

@@ -12,8 +12,8 @@
 namespace page {
 namespace {
 
-// What stands between backticks is code.
-std::string coded(const std::string& text) {
+// Escapes the text, and wraps anything between backticks in <code>.
+std::string with_code_tags(const std::string& text) {
   std::string out;
   bool is_code = false;
   for (std::size_t begin = 0; begin <= text.size();) {
@@ -33,7 +33,7 @@ std::string header_of(const json& page) {
     const std::string text = escaped(part[0].get<std::string>());
     headline += part[1] == "" ? text : fmt::format("<span class=\"{}\">{}</span>", part[1].get<std::string>(), text);
   }
-  for (const json& sentence : page["grounds"]) grounds += (grounds.empty() ? "" : " ") + coded(sentence);
+  for (const json& sentence : page["grounds"]) grounds += (grounds.empty() ? "" : " ") + with_code_tags(sentence);
   return fmt::format("<p class=\"kicker\">{}</p>\n<h1>{}</h1>\n<p class=\"grounds\">{}</p>", kicker, headline, grounds);
 }
 
@@ -64,8 +64,8 @@ std::string plain_of(const json& page) {
   return out + "</dl>";
 }
 
-// JSON that can't end the element that it stands in.
-std::string island(const json& value) {
+// Serialises JSON so that it can't close the <script> element that contains it.
+std::string script_safe_json(const json& value) {
   const std::string text = value.dump(-1, ' ', false, json::error_handler_t::replace);
   std::string out;
   out.reserve(text.size() + text.size() / 16);
@@ -107,14 +107,14 @@ std::string as_html(json facts) {
   const std::string entry = facts["entry"].dump(-1, ' ', false, json::error_handler_t::replace);
   facts.erase("entry");
   typeset(facts);
-  const std::string data = island(facts);
-  // Nobody can write a text that has the hash of all texts in it, so no text of theirs is run.
+  const std::string data = script_safe_json(facts);
+  // The nonce is the hash of all texts. No text can contain that hash, so no injected script can run.
   const std::string nonce = harness::hash_text(data);
   const std::string policy = fmt::format(
       "default-src 'none'; img-src data: blob:; style-src-elem 'nonce-{0}'; style-src-attr 'unsafe-inline'; script-src "
       "'nonce-{0}'; connect-src {1}; base-uri 'none'; form-action 'none'",
       nonce, facts["served"].get<bool>() ? "'self'" : "'none'");
-  const std::map<std::string_view, std::string> marks = {
+  const std::map<std::string_view, std::string> substitutions = {
       {"title", escaped(facts["title"].get<std::string>()) + " · swarmperf"},
       {"meta",
        fmt::format(
@@ -131,7 +131,7 @@ std::string as_html(json facts) {
   while (true) {
     const std::size_t begin = rest.find("{{"), end = rest.find("}}", begin);
     if (begin == std::string_view::npos || end == std::string_view::npos) return out.append(rest);
-    out.append(rest.substr(0, begin)).append(marks.at(rest.substr(begin + 2, end - begin - 2)));
+    out.append(rest.substr(0, begin)).append(substitutions.at(rest.substr(begin + 2, end - begin - 2)));
     rest.remove_prefix(end + 2);
   }
 }

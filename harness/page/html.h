@@ -1,5 +1,5 @@
-// One HTML file that opens offline: the shell of app/ with the styles, the script and the facts inside. Users' text
-// stays text, and the page's own policy forbids scripts other than the program's.
+// Writes the report as one HTML file that opens offline: the template of app/ with styles, script and facts inlined.
+// Users' text is escaped, and the content security policy forbids any script other than the program's.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace page {
 
-// Made of app/ by the build.
+// The build generates these from app/.
 struct Assets {
   const char *shell, *style, *script;
 };
@@ -16,10 +16,10 @@ extern const Assets assets;
 
 std::string as_html(json facts);
 
-// To be called first: texts then have µ and arrows, whatever the terminal can show.
+// Call this first, so that texts use µ and arrows regardless of the terminal's locale.
 void write_for_pages();
 
-// Text for HTML, also within quotes.
+// Escapes text for HTML, including quoted attributes.
 std::string escaped(std::string_view text);
 
 }  // namespace page

@@ -1,4 +1,4 @@
-// The staircase of an optimisation loop: what was kept, and what it gained.
+// Lists the ideas that an optimisation loop kept, with the gain of each.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -22,8 +22,8 @@ json gain_cell(const std::optional<double>& change, const Verdict& v) {
 
 }  // namespace
 
-void add_ideas(const Subject& subject, json& page) {
-  const std::string path = subject.wanted.journal.empty() ? subject.store->path() : subject.wanted.journal;
+void add_ideas(const ReportData& report, json& page) {
+  const std::string path = report.options.journal.empty() ? report.store->path() : report.options.journal;
   if (!std::filesystem::exists(path)) return;
   std::vector<Idea> ideas = open_journal(path, Access::read)->ideas();
   if (ideas.empty()) return;
@@ -42,7 +42,7 @@ void add_ideas(const Subject& subject, json& page) {
     const Verdict v = decided_by(idea, *store);
     table.rows.push_back({visible(idea.words), visible(idea.benchmark), gain_cell(idea.change, v),
                           gain_cell(idea.total, v),
-                          cell(short_commit(idea.commit), {}, "", commit_address(subject, idea.commit))});
+                          cell(short_commit(idea.commit), {}, "", commit_address(report, idea.commit))});
   }
   table.note = fmt::format("{} of {} since {} were kept.", table.rows.size(), number_of(ideas.size(), "idea"),
                            short_commit(start));

@@ -31,22 +31,22 @@ std::string unescaped(std::string text) {
   return out;
 }
 
-// What a report says of itself; nothing for a file that is none.
-std::optional<json> entry_in(const fs::path& file) {
-  constexpr std::size_t most = 200'000;  // it stands before the styles
-  static const std::string begin = "<meta name=\"swarmperf\" content=\"";
-  std::string text(most, '\0');
+// Reads the metadata of a report. Returns nothing if the file isn't a report.
+std::optional<json> read_report_metadata(const fs::path& file) {
+  constexpr std::size_t max_bytes = 200'000;  // the metadata comes before the styles
+  static const std::string tag_start = "<meta name=\"swarmperf\" content=\"";
+  std::string text(max_bytes, '\0');
   std::ifstream in(file, std::ios::binary);
-  in.read(text.data(), std::streamsize(most));
+  in.read(text.data(), std::streamsize(max_bytes));
   text.resize(std::size_t(std::max<std::streamsize>(0, in.gcount())));
-  const std::size_t at = text.find(begin);
+  const std::size_t at = text.find(tag_start);
   if (at == std::string::npos) return std::nullopt;
-  const std::size_t from = at + begin.size(), to = std::min(text.find('"', from), text.size());
+  const std::size_t from = at + tag_start.size(), to = std::min(text.find('"', from), text.size());
   json entry = json::parse(unescaped(text.substr(from, to - from)), nullptr, false);
   return entry.is_object() ? std::optional(std::move(entry)) : std::nullopt;
 }
 
-// Files are anybody's: each value may be missing or of another kind.
+// The files are untrusted, so any value may be missing or have another type.
 std::string text_in(const json& entry, const char* key) {
   const json value = entry.value(key, json());
   return value.is_string() ? value.get<std::string>() : value.is_number_integer() ? value.dump() : "";
@@ -56,8 +56,8 @@ std::int64_t number_in(const json& entry, const char* key) {
   return value.is_number_integer() ? value.get<std::int64_t>() : 0;
 }
 
-// As an address relative to the page; a browser reads %, ? and # otherwise.
-std::string address_to(const fs::path& file) {
+// Percent-encodes a relative path, because %, ? and # are special in a URL.
+std::string relative_url(const fs::path& file) {
   std::string out;
   for (const char c : file.generic_string()) {
     const auto byte = static_cast<unsigned char>(c);
@@ -81,7 +81,7 @@ json row_of(const json& entry, const fs::path& file, std::uintmax_t bytes) {
   const std::string head = text_in(entry, "head"), base = text_in(entry, "base"), state = text_in(entry, "state");
   return json::array({cell(started_ns == 0 ? "unknown" : trend::day_text(started_ns), double(started_ns)),
                       cell((head.empty() ? file.generic_string() : head) + (base.empty() ? "" : " against " + base), {},
-                           "", address_to(file)),
+                           "", relative_url(file)),
                       visible(text_in(entry, "kind") + " #" + text_in(entry, "session") +
                               (state.empty() || state == "done" ? "" : ", " + state)),
                       cell(found, {}, tone), cell(std::to_string(benchmarks), double(benchmarks)),
@@ -93,21 +93,21 @@ json row_of(const json& entry, const fs::path& file, std::uintmax_t bytes) {
 
 json index_of(const fs::path& folder) {
   std::vector<std::pair<std::int64_t, json>> rows;
-  std::size_t strangers = 0;
-  std::error_code unread;
+  std::size_t other_files = 0;
+  std::error_code ignored;
   std::vector<fs::path> files;
   for (const auto& entry :
-       fs::recursive_directory_iterator(folder, fs::directory_options::skip_permission_denied, unread)) {
-    if (entry.path().extension() == ".html" && entry.path() != folder / index_name && entry.is_regular_file(unread))
+       fs::recursive_directory_iterator(folder, fs::directory_options::skip_permission_denied, ignored)) {
+    if (entry.path().extension() == ".html" && entry.path() != folder / index_name && entry.is_regular_file(ignored))
       files.push_back(entry.path());
   }
   std::sort(files.begin(), files.end());
   for (const fs::path& file : files) {
-    if (const std::optional<json> entry = entry_in(file)) {
+    if (const std::optional<json> entry = read_report_metadata(file)) {
       rows.emplace_back(-number_in(*entry, "started_ns"),
-                        row_of(*entry, fs::relative(file, folder), fs::file_size(file, unread)));
+                        row_of(*entry, fs::relative(file, folder), fs::file_size(file, ignored)));
     } else {
-      ++strangers;
+      ++other_files;
     }
   }
   std::stable_sort(rows.begin(), rows.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
@@ -120,13 +120,13 @@ json index_of(const fs::path& folder) {
                {"grounds", json::array()},
                {"repository", ""},
                {"served", false},
-               {"entry", json::array()}};  // it's no report itself
+               {"entry", json::array()}};  // the index isn't a report itself
   page["grounds"].push_back(
       rows.empty() ? "No report is in this folder yet: `swarmperf report --out FOLDER/name.html` writes one."
                    : number_of(rows.size(), "report") + " in this folder, newest first.");
-  if (strangers > 0)
-    page["grounds"].push_back(fmt::format("{} in this folder {} no report.", number_of(strangers, "HTML file"),
-                                          strangers == 1 ? "is" : "are"));
+  if (other_files > 0)
+    page["grounds"].push_back(fmt::format("{} in this folder {} no report.", number_of(other_files, "HTML file"),
+                                          other_files == 1 ? "is" : "are"));
   Table table{.id = "reports",
               .title = "Reports",
               .columns = {{"Measured", "text"},

@@ -1,4 +1,4 @@
-// A folder of reports as a site: one page that lists them, newest first, from what each says of itself.
+// Builds a page that lists the reports in a folder, newest first, from the metadata in each.
 #pragma once
 
 #include <filesystem>
@@ -8,7 +8,7 @@ namespace page {
 
 inline constexpr const char* index_name = "index.html";
 
-// The facts of that page. HTML files that are no reports are counted.
+// Returns the facts of that page. HTML files that aren't reports are only counted.
 nlohmann::json index_of(const std::filesystem::path& folder);
 
 }  // namespace page

@@ -20,30 +20,30 @@ namespace {
 
 using namespace harness;
 
-constexpr double nothing = std::numeric_limits<double>::quiet_NaN();
+constexpr double missing_value = std::numeric_limits<double>::quiet_NaN();
 
-// What was measured, whatever reference changes are found with.
+// Returns the absolute values, even if changes are detected relative to a reference implementation.
 std::vector<double> medians_of(const SeriesHistory& h) {
   std::vector<double> out;
   for (const Point& p : h.points) out.push_back(stats::median(p.launches));
   return out;
 }
 
-json line_of(const SeriesHistory& h, const Runs& runs, const Digits& digits) {
+json line_of(const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& encoder) {
   constexpr double coverage = 0.95;
-  std::vector<std::size_t> places;
-  for (const Point& p : h.points) places.push_back(runs.place(p.session).value_or(0));
-  const auto [first, last] = std::minmax_element(places.begin(), places.end());
+  std::vector<std::size_t> positions;
+  for (const Point& p : h.points) positions.push_back(axis.position(p.session).value_or(0));
+  const auto [first, last] = std::minmax_element(positions.begin(), positions.end());
   const std::vector<double> medians = medians_of(h);
-  std::vector<double> values(*last - *first + 1, nothing);
-  for (std::size_t i = 0; i < places.size(); ++i) values[places[i] - *first] = medians[i];
+  std::vector<double> values(*last - *first + 1, missing_value);
+  for (std::size_t i = 0; i < positions.size(); ++i) values[positions[i] - *first] = medians[i];
   json spread = json::array();
   bool has_spread = false;
   for (std::size_t i = 0; i < h.points.size(); ++i) {
-    const json middle = digits.of(medians[i]);
+    const json middle = encoder.of(medians[i]);
     if (middle.is_null()) continue;
-    const auto sure = stats::median_interval(h.points[i].launches, coverage);
-    const json low = sure ? digits.of(sure->lo) : json(), high = sure ? digits.of(sure->hi) : json();
+    const auto interval = stats::median_interval(h.points[i].launches, coverage);
+    const json low = interval ? encoder.of(interval->lo) : json(), high = interval ? encoder.of(interval->hi) : json();
     const bool is_known = low.is_number() && high.is_number();
     const auto at = middle.get<std::int64_t>();
     spread.push_back(is_known ? at - low.get<std::int64_t>() : 0);
@@ -51,18 +51,18 @@ json line_of(const SeriesHistory& h, const Runs& runs, const Digits& digits) {
     has_spread = has_spread || is_known;
   }
   json out = {
-      {"machine", visible(h.stored.series.machine_class)}, {"from", *first}, {"values", digits.differences(values)}};
+      {"machine", visible(h.stored.series.machine_class)}, {"from", *first}, {"values", encoder.differences(values)}};
   if (has_spread) out["spread"] = std::move(spread);
   return out;
 }
 
-json change_of(const ChangePoint& c, const SeriesHistory& h, const Runs& runs, const Digits& digits) {
+json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axis, const FixedPoint& encoder) {
   const Series& series = h.stored.series;
   const bool is_spread = c.kind == ChangeKind::variance, is_absolute = c.reference.empty() && !is_spread;
   const std::string text = is_spread ? fmt::format("noise x{:.2f}", std::exp(c.change))
                                      : change_text(c.change, series, c.reference.empty() ? c.before : 0);
-  const std::size_t at = runs.place(c.session).value_or(0);
-  const std::size_t end = c.end_session ? runs.place(*c.end_session).value_or(at) : runs.size() - 1;
+  const std::size_t at = axis.position(c.session).value_or(0);
+  const std::size_t end = c.end_session ? axis.position(*c.end_session).value_or(at) : axis.size() - 1;
   return {{"at", at},
           {"to", std::max(at, end)},
           {"kind", c.kind},
@@ -70,40 +70,39 @@ json change_of(const ChangePoint& c, const SeriesHistory& h, const Runs& runs, c
                    : c.change > 0                     ? worse
                                                       : better},
           {"text", text},
-          {"before", is_absolute ? digits.of(c.before) : json(nullptr)},
-          {"after", is_absolute ? digits.of(c.after) : json(nullptr)},
+          {"before", is_absolute ? encoder.of(c.before) : json(nullptr)},
+          {"after", is_absolute ? encoder.of(c.after) : json(nullptr)},
           {"words", is_spread ? text
                               : fmt::format("{}: {} → {}", text, level_text(c.before, c.reference, shown_unit(series)),
                                             level_text(c.after, c.reference, shown_unit(series)))}};
 }
 
-// Whether a change is told in per cent of the old value, as for times and rates. Those of shares and counts are told as
-// differences.
-bool is_told_in_percent(const Series& series) {
+// Changes of times and rates are shown in per cent of the old value, those of fractions and counts as differences.
+bool has_relative_changes(const Series& series) {
   return has_ratios(series.kind) || (series.kind == MetricKind::count && is_rate(series.unit));
 }
 
-// Shares differ by percentage points.
-double told_difference(double difference, const Series& series) {
+// Fractions differ by percentage points.
+double displayed_difference(double difference, const Series& series) {
   return series.kind == MetricKind::share ? 100 * difference : difference;
 }
 
-// How far two runs can lie apart although nothing changed, as a change is told: 4.5 times the median distance of
-// neighbours is three standard deviations of normal noise, and no single step moves it. A short history says nothing.
+// Estimates how much two runs can differ without a change, in the unit of changes. 4.5 times the median distance of
+// neighbours is three standard deviations of normal noise, and is robust to a single step. A short history gives null.
 json noise_of(const std::vector<double>& values, const Series& series) {
-  constexpr std::size_t fewest = 10;
+  constexpr std::size_t min_steps = 10;
   std::vector<double> steps;
   for (std::size_t i = 1; i < values.size(); ++i) {
-    const double step = std::abs(is_told_in_percent(series) ? 100 * (values[i] / values[i - 1] - 1)
-                                                            : told_difference(values[i] - values[i - 1], series));
+    const double step = std::abs(has_relative_changes(series) ? 100 * (values[i] / values[i - 1] - 1)
+                                                            : displayed_difference(values[i] - values[i - 1], series));
     if (std::isfinite(step)) steps.push_back(step);
   }
-  return steps.size() < fewest ? json(nullptr) : rounded(4.5 * stats::median(steps));
+  return steps.size() < min_steps ? json(nullptr) : rounded(4.5 * stats::median(steps));
 }
 
 }  // namespace
 
-json chart_of(std::vector<const SeriesHistory*> histories, const Subject& subject, const Runs& runs) {
+json chart_of(std::vector<const SeriesHistory*> histories, const ReportData& report, const TimeAxis& axis) {
   std::vector<double> all;
   for (const SeriesHistory* h : histories) {
     const std::vector<double> medians = medians_of(*h);
@@ -114,43 +113,43 @@ json chart_of(std::vector<const SeriesHistory*> histories, const Subject& subjec
   });
   const SeriesHistory& newest = *histories.back();
   const Series& series = newest.stored.series;
-  const Digits digits(all, shown_unit(series));
+  const FixedPoint encoder(all, shown_unit(series));
   const std::vector<double> values = medians_of(newest);
   json out = {{"better", direction_of(series) ? json(series.better) : json("")},
               {"value", value_text(values.back(), shown_unit(series))},
               {"noise", noise_of(values, series)},
               {"lines", json::array()},
               {"changes", json::array()}};
-  digits.describe(out);
-  if (!is_told_in_percent(series)) {
-    out["difference"] = {{"times", rounded(told_difference(digits.step(), series))},
+  encoder.describe(out);
+  if (!has_relative_changes(series)) {
+    out["difference"] = {{"times", rounded(displayed_difference(encoder.step(), series))},
                          {"unit", visible(change_quantity(1, series, 0).unit)}};
   }
-  constexpr double far = 3;  // times the largest value: a limit beyond it would flatten the line
-  for (const Limit& limit : subject.limits) {
-    const bool is_its = limit.benchmark == series.benchmark && limit.lane == series.lane && series.impl == own_impl;
-    if (is_its && limit.most <= far * *std::max_element(all.begin(), all.end()))
-      out["limits"].push_back({digits.of(limit.most), limit.text});
+  constexpr double max_limit_factor = 3;  // a limit above this multiple of the largest value would flatten the line
+  for (const TargetLimit& limit : report.limits) {
+    const bool applies = limit.benchmark == series.benchmark && limit.lane == series.lane && series.impl == own_impl;
+    if (applies && limit.maximum <= max_limit_factor * *std::max_element(all.begin(), all.end()))
+      out["limits"].push_back({encoder.of(limit.maximum), limit.text});
   }
   const ChangePoint* last = nullptr;
   for (const SeriesHistory* h : histories) {
-    out["lines"].push_back(line_of(*h, runs, digits));
-    for (const ChangePoint& c : subject.looked.changes) {
+    out["lines"].push_back(line_of(*h, axis, encoder));
+    for (const ChangePoint& c : report.trends.changes) {
       if (c.series != h->stored.id) continue;
-      out["changes"].push_back(change_of(c, *h, runs, digits));
+      out["changes"].push_back(change_of(c, *h, axis, encoder));
       if (h == &newest && (c.kind == ChangeKind::step || c.kind == ChangeKind::drift)) last = &c;
     }
   }
   std::stable_sort(out["changes"].begin(), out["changes"].end(),
                    [](const json& a, const json& b) { return a["at"] < b["at"]; });
-  const double share = Policy().tolerance;
+  const double tolerance = Policy().tolerance;
   const bool has_level = last != nullptr && last->reference.empty();
   const double level =
       has_level ? last->before : stats::median(std::span(values).last(std::min<std::size_t>(10, values.size())));
   if (std::isfinite(level) && level > 0 && (last == nullptr || has_level))
-    out["tolerance"] = {{"low", digits.of(level * (1 - share))},
-                        {"high", digits.of(level * (1 + share))},
-                        {"text", fmt::format("± {:.3g} % tolerance", 100 * share)}};
+    out["tolerance"] = {{"low", encoder.of(level * (1 - tolerance))},
+                        {"high", encoder.of(level * (1 + tolerance))},
+                        {"text", fmt::format("± {:.3g} % tolerance", 100 * tolerance)}};
   return out;
 }
 

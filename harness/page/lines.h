@@ -1,5 +1,4 @@
-// The history of one benchmark as a chart: a line for each kind of machine, what changed in it, and how far values
-// differ although nothing did.
+// Charts the history of one benchmark: a line for each kind of machine, its change points, and its noise level.
 #pragma once
 
 #include <vector>
@@ -8,7 +7,7 @@
 
 namespace page {
 
-// `histories` are those of one benchmark on each kind of machine. The one with the newest value becomes the last line.
-json chart_of(std::vector<const harness::SeriesHistory*> histories, const Subject& subject, const Runs& runs);
+// `histories` has one entry for each kind of machine. The one with the newest value becomes the last line.
+json chart_of(std::vector<const harness::SeriesHistory*> histories, const ReportData& report, const TimeAxis& axis);
 
 }  // namespace page

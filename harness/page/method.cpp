@@ -1,4 +1,4 @@
-// How the numbers of a page were made: what ran, what failed, what was noticed, on which machine and from which builds.
+// Describes how a report's numbers were measured: the processes, failures and findings, the machine, and the builds.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -20,7 +20,7 @@ namespace {
 
 using namespace harness;
 
-std::string way_of(Pairing pairing) {
+std::string pairing_description(Pairing pairing) {
   switch (pairing) {
     case Pairing::twin:
       return "both versions together, sharing one core";
@@ -33,68 +33,68 @@ std::string way_of(Pairing pairing) {
   }
 }
 
-// "4 benchmarks on 2 platforms, 6 runs each: one process at a time."
-std::string extent_of(const Subject& subject) {
+// Returns a sentence such as "4 benchmarks on 2 platforms, 6 runs each: one process at a time."
+std::string extent_of(const ReportData& report) {
   std::set<std::string> benchmarks, lanes;
   std::set<Pairing> pairings;
-  for (const Launch& l : subject.measured.launches) {
+  for (const Launch& l : report.measured.launches) {
     if (l.benchmarks.empty() || is_control(l.benchmarks[0]) || l.mode != Mode::time) continue;
     benchmarks.insert(l.benchmarks.begin(), l.benchmarks.end());
     lanes.insert(l.lane);
     pairings.insert(l.pairing);
   }
-  if (benchmarks.empty()) return subject.measured.launches.empty() ? "No process has finished." : "";
+  if (benchmarks.empty()) return report.measured.launches.empty() ? "No process has finished." : "";
   std::set<std::size_t> counts;
-  for (const SeriesSummary& s : summarise(subject.measured.launches)) {
+  for (const SeriesSummary& s : summarise(report.measured.launches)) {
     if (s.series.primary && !is_control(s.series.benchmark))
-      counts.insert(s.per_launch.size() / (subject.is_comparison() ? 2 : 1));
+      counts.insert(s.per_launch.size() / (report.is_comparison() ? 2 : 1));
   }
-  std::string ways;
-  for (const Pairing p : pairings) ways += (ways.empty() ? "" : "; ") + way_of(p);
+  std::string descriptions;
+  for (const Pairing p : pairings) descriptions += (descriptions.empty() ? "" : "; ") + pairing_description(p);
   std::string each;
   if (!counts.empty()) {
-    const std::string word = subject.is_comparison() ? "pair" : "run";
+    const std::string word = report.is_comparison() ? "pair" : "run";
     each = counts.size() == 1 ? ", " + number_of(*counts.begin(), word) + " each"
                               : fmt::format(", {} to {} {}s each", *counts.begin(), *counts.rbegin(), word);
   }
   return fmt::format("{}{}{}: {}.", number_of(benchmarks.size(), "benchmark"),
-                     lanes.size() > 1 ? fmt::format(" on {} platforms", lanes.size()) : "", each, ways);
+                     lanes.size() > 1 ? fmt::format(" on {} platforms", lanes.size()) : "", each, descriptions);
 }
 
-std::string precision_of(const Subject& subject) {
-  std::vector<double> known;
-  for (const SeriesSummary& s : summarise(subject.measured.launches)) {
+std::string precision_of(const ReportData& report) {
+  std::vector<double> half_widths;
+  for (const SeriesSummary& s : summarise(report.measured.launches)) {
     if (s.series.primary && s.interval && s.median != 0)
-      known.push_back((s.interval->hi - s.interval->lo) / 2 / std::abs(s.median));
+      half_widths.push_back((s.interval->hi - s.interval->lo) / 2 / std::abs(s.median));
   }
-  if (known.empty()) return "No benchmark has enough runs for an interval.";
+  if (half_widths.empty()) return "No benchmark has enough runs for an interval.";
   return fmt::format("Half of the medians are known to ±{:.2g} % or better (95 % intervals).",
-                     100 * stats::median(known));
+                     100 * stats::median(half_widths));
 }
 
-// Nested JSON as rows of a path and a text, so that a page can show what this version doesn't know.
+// Flattens nested JSON into rows of a path and a text, so that a page can show keys that this version doesn't know.
 void flatten(const json& value, const std::string& path, json& rows) {
-  constexpr std::size_t most = 120;
-  if (rows.size() >= most) return;
+  constexpr std::size_t max_rows = 120;
+  if (rows.size() >= max_rows) return;
   if (value.is_object()) {
     const std::string begin = path.empty() ? "" : path + ".";
     for (const auto& [key, inner] : value.items()) flatten(inner, begin + key, rows);
     return;
   }
   if (value.is_array() &&
-      std::any_of(value.begin(), value.end(), [](const json& one) { return one.is_structured(); })) {
+      std::any_of(value.begin(), value.end(), [](const json& element) { return element.is_structured(); })) {
     for (std::size_t i = 0; i < value.size(); ++i) flatten(value[i], fmt::format("{}[{}]", path, i), rows);
     return;
   }
-  const auto text = [&](const json& one) {
-    if (one.is_string()) return one.get<std::string>();
-    if (one.is_boolean()) return std::string(one.get<bool>() ? "yes" : "no");
-    if (one.is_number() && path.ends_with("bytes")) return value_text(one.get<double>(), "B");
-    return one.is_null() ? "" : one.is_number_float() ? fmt::format("{:.6g}", one.get<double>()) : one.dump();
+  const auto text = [&](const json& element) {
+    if (element.is_string()) return element.get<std::string>();
+    if (element.is_boolean()) return std::string(element.get<bool>() ? "yes" : "no");
+    if (element.is_number() && path.ends_with("bytes")) return value_text(element.get<double>(), "B");
+    return element.is_null() ? "" : element.is_number_float() ? fmt::format("{:.6g}", element.get<double>()) : element.dump();
   };
   std::string all;
   if (value.is_array()) {
-    for (const json& one : value) all += (all.empty() ? "" : " ") + text(one);
+    for (const json& element : value) all += (all.empty() ? "" : " ") + text(element);
   } else {
     all = text(value);
   }
@@ -124,17 +124,17 @@ std::string time_text(std::int64_t ns) {
 
 }  // namespace
 
-void add_method(const Subject& subject, json& page) {
+void add_method(const ReportData& report, json& page) {
   json method = json::array(), failures = json::array();
   const auto add = [&](const std::string& sentence) {
     if (!sentence.empty()) method.push_back(sentence);
   };
-  add(extent_of(subject));
-  if (!subject.is_comparison()) add(precision_of(subject));
-  std::size_t repeated = 0, apart = 0;
-  for (const Launch& l : subject.measured.launches) {
+  add(extent_of(report));
+  if (!report.is_comparison()) add(precision_of(report));
+  std::size_t repeated = 0, extra_runs = 0;
+  for (const Launch& l : report.measured.launches) {
     repeated += l.aside == Aside::repeated;
-    apart += l.aside == Aside::apart;
+    extra_runs += l.aside == Aside::apart;
     if (set_aside(l) || (l.failure.empty() && l.exit == 0)) continue;
     const std::string why = !l.failure.empty() ? l.failure
                             : l.exit < 0       ? fmt::format("signal {}", -l.exit)
@@ -147,18 +147,18 @@ void add_method(const Subject& subject, json& page) {
     add(fmt::format("{} because something disturbed {}.",
                     number_of(repeated, "run") + (repeated == 1 ? " was repeated" : " were repeated"),
                     repeated == 1 ? "it" : "them"));
-  if (apart > 0) add(number_of(apart, "extra run") + " looked for rare costs or effects of code layout.");
+  if (extra_runs > 0) add(number_of(extra_runs, "extra run") + " looked for rare costs or effects of code layout.");
   page["method"] = std::move(method);
   if (!failures.empty()) page["failures"] = std::move(failures);
-  for (const Finding& f : subject.findings)
+  for (const Finding& f : report.findings)
     page["notes"].push_back({{"code", visible(f.code)},
                              {"subject", visible(f.subject)},
                              {"text", visible(f.text)},
                              {"urgent", f.urgency != Urgency::note}});
 }
 
-void add_environment(const Subject& subject, json& page) {
-  const Session& s = subject.measured.session;
+void add_environment(const ReportData& report, json& page) {
+  const Session& s = report.measured.session;
   json cards = json::array();
   json session = json::array();
   for (const auto& [word, value] : {std::pair{"number", std::to_string(s.id)},

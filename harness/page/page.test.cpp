@@ -28,7 +28,7 @@ using ::testing::StartsWith;
 
 constexpr std::int64_t day_s = 86400, start_s = 1'793'491'200;  // 1 Nov 2026
 
-// A store with runs of one benchmark and comparisons of it, a day apart.
+// Provides a store for runs and comparisons of one benchmark, a day apart.
 class Page : public ::testing::Test {
  protected:
   Build build(int number) const {
@@ -78,19 +78,19 @@ class Page : public ::testing::Test {
   std::string name_ = "BM_Parse";
 };
 
-TEST(Digits, AreWholeNumbersOfOneUnitWithFourDigits) {
+TEST(FixedPoint, EncodesFourDigitsInACommonUnit) {
   const std::vector<double> values = {5.43e-6, 5.44e-6, std::numeric_limits<double>::quiet_NaN(), 5.4e-6};
-  const Digits digits(values, "s");
-  json told;
-  digits.describe(told);
-  EXPECT_EQ(told, (json{{"unit", " µs"}, {"decimals", 3}}));
-  EXPECT_EQ(digits.all(values), (json{5430, 5440, nullptr, 5400}));
-  EXPECT_EQ(digits.differences(values), (json{5430, 10, nullptr, -40}));
-  EXPECT_EQ(digits.of(1e300), nullptr) << "no whole number of JavaScript";
-  EXPECT_EQ(Digits(std::vector<double>{3, 4}, "1").of(3), 3) << "what is counted has no decimals";
+  const FixedPoint encoder(values, "s");
+  json description;
+  encoder.describe(description);
+  EXPECT_EQ(description, (json{{"unit", " µs"}, {"decimals", 3}}));
+  EXPECT_EQ(encoder.all(values), (json{5430, 5440, nullptr, 5400}));
+  EXPECT_EQ(encoder.differences(values), (json{5430, 10, nullptr, -40}));
+  EXPECT_EQ(encoder.of(1e300), nullptr) << "no whole number of JavaScript";
+  EXPECT_EQ(FixedPoint(std::vector<double>{3, 4}, "1").of(3), 3) << "what is counted has no decimals";
 }
 
-TEST(Typeset, GivesNumbersAMinusAndLeavesNamesAlone) {
+TEST(Typeset, UsesAMinusSignInNumbersButNotInNames) {
   json facts = {{"change", "-3.0 %"}, {"text", "is 3 % slower than -1"}, {"name", "-1 %"}, {"rows", {"-1 B", "a -1"}}};
   typeset(facts);
   EXPECT_EQ(facts, (json{{"change", "−3.0\u00a0%"},
@@ -99,7 +99,7 @@ TEST(Typeset, GivesNumbersAMinusAndLeavesNamesAlone) {
                          {"rows", {"−1 B", "a -1"}}}));
 }
 
-TEST_F(Page, SaysWhatToDoWithoutResults) {
+TEST_F(Page, SuggestsARunIfThereAreNoResults) {
   const json page = facts(*store_, {});
   EXPECT_EQ(page["kind"], "empty");
   EXPECT_EQ(page["steps"][0][1], "swarmperf run");
@@ -116,14 +116,14 @@ TEST_F(Page, ShowsTheValuesOfOneRun) {
   EXPECT_THROW(facts(*store_, {.session = "77"}), Error);
 }
 
-TEST_F(Page, CallsTheFirstRunOfASecondMachineNotTheFirst) {
+TEST_F(Page, AsksForAnotherRunOnTheSameKindOfMachine) {
   run(0, 2e-6);
   run(1, 2e-6, "another one");
   EXPECT_EQ(facts(*store_, {})["grounds"][0],
             "With another `swarmperf run` on the same kind of machine, this page shows a history.");
 }
 
-TEST_F(Page, TellsSinceWhichCommitABenchmarkIsSlower) {
+TEST_F(Page, ShowsWhichCommitMadeABenchmarkSlower) {
   for (int i = 0; i < 30; ++i) run(i, i < 20 ? 5e-6 : 7.5e-6);
   const json page = facts(*store_, {.repository = "https://example.org/text"});
   EXPECT_EQ(page["kind"], "history");
@@ -160,7 +160,7 @@ TEST_F(Page, EndsWithTheMachineThatMeasuredLast) {
   EXPECT_TRUE(std::is_sorted(changed.begin(), changed.end()));
 }
 
-TEST_F(Page, TellsHowChangesOfSharesAndCountsAreShown) {
+TEST_F(Page, ShowsChangesOfFractionsAndCountsAsDifferences) {
   for (int i = 0; i < 12; ++i) {
     const std::int64_t id = store_->begin(session(SessionKind::run, i, "a machine"));
     for (const MetricKind kind : {MetricKind::share, MetricKind::count}) {
@@ -182,7 +182,7 @@ TEST_F(Page, TellsHowChangesOfSharesAndCountsAreShown) {
   }
 }
 
-TEST_F(Page, SaysHowMuchFasterAnotherLibraryIs) {
+TEST_F(Page, ShowsHowMuchFasterAnotherLibraryIs) {
   const std::int64_t id = store_->begin(session(SessionKind::run, 0, "a machine"));
   for (const auto& [impl, seconds] : {std::pair{"own", 1e-6}, {"eigen", 4e-8}}) {
     for (int i = 0; i < 6; ++i) {
@@ -209,7 +209,7 @@ TEST_F(Page, NamesALineByTheParametersOfABenchmark) {
 }
 
 // The machine has one core, which agents don't need while they wait for a server.
-TEST_F(Page, LetsLinearGrowthGoOnForAgentsThatWait) {
+TEST_F(Page, DoesNotCapLinearScalingForAgentsThatWait) {
   const std::int64_t id = store_->begin(session(SessionKind::run, 0, "a machine"));
   for (const int delay_ms : {0, 5}) {
     for (const int agents : {1, 10}) {
@@ -230,7 +230,7 @@ TEST_F(Page, LetsLinearGrowthGoOnForAgentsThatWait) {
   EXPECT_EQ(lines[1]["linear"], json::parse("[[1, 1000], [10, 10000]]")) << lines[1]["name"];
 }
 
-TEST_F(Page, HoldsResultsAgainstTheTargetsOfTheProject) {
+TEST_F(Page, ComparesResultsWithTheTargetsOfTheProject) {
   std::filesystem::create_directory(folder_.path + "/baselines");
   write_file(
       folder_.path + "/baselines/targets.toml",
@@ -256,7 +256,7 @@ TEST_F(Page, ShowsWhatARunningSessionHasMeasured) {
       << "no process has it any more";
 }
 
-TEST_F(Page, SaysWhatLooksSlowerWhileItIsMeasured) {
+TEST_F(Page, ShowsProvisionalSlowdownsDuringASession) {
   Session compared = session(SessionKind::gate, 1, "a machine");
   compared.base = build(0);
   compared.details = R"({"edited": ["parse"]})";
@@ -281,7 +281,7 @@ TEST_F(Page, SaysWhatLooksSlowerWhileItIsMeasured) {
       << "it may be within the tolerance";
 }
 
-TEST_F(Page, JoinsHostsThatAreNoMachinesOfTheirOwn) {
+TEST_F(Page, MergesEphemeralHostsIntoOneLine) {
   for (int i = 0; i < 12; ++i) run(i, i < 6 ? 5e-6 : 7.5e-6, fmt::format("runner-{}, 8 cpus of {} MHz", i, 2400 + i));
   const json page = facts(*store_, {});
   ASSERT_EQ(page["benchmarks"].size(), 1u);
@@ -331,7 +331,7 @@ TEST_F(Page, ShowsThePairsOfAComparison) {
   EXPECT_EQ((*two)["results"][0]["pairs"].size(), 8u) << "what was compared says more than two runs";
 }
 
-TEST_F(Page, DrawsNoChangeFromNothingAndABandAroundNegativeNumbers) {
+TEST_F(Page, HandlesZeroAndNegativeBaseValues) {
   Session compared = session(SessionKind::ab, 1, "a machine");
   compared.base = build(0);
   const std::int64_t id = store_->begin(compared);
@@ -399,7 +399,7 @@ TEST_F(Page, ShowsTheNewestComparisonOfTwoCommits) {
   EXPECT_EQ((*page)["entry"]["uuid"], "second");
 }
 
-TEST_F(Page, KeepsTextsOfUsersText) {
+TEST_F(Page, EscapesUntrustedText) {
   name_ = "</script><script>alert(1)</script>\"><b>\u202ecba" + std::string(10'000, 'x');
   for (int i = 0; i < 2; ++i) run(i, 5e-6);
   const std::string html = as_html(facts(*store_, {.session = "1"}));

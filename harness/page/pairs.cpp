@@ -26,7 +26,7 @@ const Sample* primary_of(const Launch& launch) {
   return found == launch.samples.end() ? nullptr : &*found;
 }
 
-// The times of both versions, by benchmark and round; a round that lacks one is no pair.
+// Groups the launches of both versions by benchmark and round. Rounds that lack one version are dropped.
 auto rounds_in(const std::vector<Launch>& launches) {
   std::map<std::string, std::map<std::int64_t, std::array<const Launch*, 2>>> found;
   for (const Launch& l : launches) {
@@ -43,22 +43,22 @@ auto rounds_in(const std::vector<Launch>& launches) {
 
 }  // namespace
 
-Pairs::Pairs(const Subject& subject) {
-  for (const Session& s : subject.sessions) {
-    if (s.parent != subject.measured.session.id || s.kind != SessionKind::confirm) continue;
-    for (Launch& l : subject.store->launches(s.id)) confirming_.push_back(std::move(l));
+StoredPairs::StoredPairs(const ReportData& report) {
+  for (const Session& s : report.sessions) {
+    if (s.parent != report.measured.session.id || s.kind != SessionKind::confirm) continue;
+    for (Launch& l : report.store->launches(s.id)) confirmation_launches_.push_back(std::move(l));
   }
-  own_ = rounds_in(subject.measured.launches);
-  fresh_ = rounds_in(confirming_);
+  initial_pairs_ = rounds_in(report.measured.launches);
+  confirmation_pairs_ = rounds_in(confirmation_launches_);
 }
 
-const Pairs::Rounds* Pairs::rounds_of(const Verdict& v) const {
-  const ByArm& from = v.confirmed.value_or(false) && !fresh_.empty() ? fresh_ : own_;
-  const auto found = from.find(arm_of(v.series.benchmark, v.series.impl, v.series.lane));
-  return found == from.end() || found->second.empty() ? nullptr : &found->second;
+const StoredPairs::Rounds* StoredPairs::rounds_of(const Verdict& v) const {
+  const ByArm& source = v.confirmed.value_or(false) && !confirmation_pairs_.empty() ? confirmation_pairs_ : initial_pairs_;
+  const auto found = source.find(arm_of(v.series.benchmark, v.series.impl, v.series.lane));
+  return found == source.end() || found->second.empty() ? nullptr : &found->second;
 }
 
-std::optional<gate::Contrast> Pairs::of(const Verdict& v) const {
+std::optional<gate::Contrast> StoredPairs::of(const Verdict& v) const {
   const Rounds* const rounds = v.series.primary && v.series.mode == Mode::time ? rounds_of(v) : nullptr;
   if (rounds == nullptr) return std::nullopt;
   PairedTask task;
@@ -66,12 +66,12 @@ std::optional<gate::Contrast> Pairs::of(const Verdict& v) const {
   return contrast_of(task);
 }
 
-json Pairs::metrics(const Verdict& v) const {
-  constexpr std::size_t most = 30;
+json StoredPairs::metrics(const Verdict& v) const {
+  constexpr std::size_t max_metrics = 30;
   json out = json::array();
   const Rounds* const rounds = rounds_of(v);
   if (rounds == nullptr) return out;
-  // Both versions ran at once on one core: elapsed time is then mostly the other's, and says nothing of a change.
+  // If both versions shared a core, elapsed time is mostly the other version's, and doesn't indicate a change.
   const bool is_shared = rounds->begin()->second[0]->pairing == Pairing::twin;
   std::map<std::string, std::pair<Series, std::array<std::vector<double>, 2>>> found;
   for (const auto& [number, pair] : *rounds) {
@@ -86,9 +86,9 @@ json Pairs::metrics(const Verdict& v) const {
       }
     }
   }
-  for (const auto& [name, of] : found) {
-    const auto& [s, values] = of;
-    if (values[0].empty() || values[1].empty() || out.size() == most) continue;
+  for (const auto& [name, entry] : found) {
+    const auto& [s, values] = entry;
+    if (values[0].empty() || values[1].empty() || out.size() == max_metrics) continue;
     const double base = stats::median(values[0]), head = stats::median(values[1]);
     const Series series = with_direction(s);
     const double change =

@@ -1,4 +1,4 @@
-// The launches that a comparison rests on: its own, or those that confirmed a change.
+// Finds the pairs of launches behind a verdict: those of the comparison itself, or those that confirmed a change.
 #pragma once
 
 #include <array>
@@ -10,13 +10,13 @@
 
 namespace page {
 
-class Pairs {
+class StoredPairs {
  public:
-  explicit Pairs(const Subject& subject);
+  explicit StoredPairs(const ReportData& report);
 
-  // The pairs of a benchmark, in the order measured. Nothing if none were stored, as of counts.
+  // Returns a benchmark's pairs in the order measured, or nothing if none were stored, as with instruction counts.
   std::optional<gate::Contrast> of(const harness::Verdict& verdict) const;
-  // Other metrics of the same launches: [name, before, after, change].
+  // Returns the other metrics of the same launches, each as [name, before, after, change].
   json metrics(const harness::Verdict& verdict) const;
 
  private:
@@ -24,8 +24,8 @@ class Pairs {
   using ByArm = std::map<std::string, Rounds>;
   const Rounds* rounds_of(const harness::Verdict& verdict) const;
 
-  std::vector<harness::Launch> confirming_;
-  ByArm own_, fresh_;
+  std::vector<harness::Launch> confirmation_launches_;
+  ByArm initial_pairs_, confirmation_pairs_;
 };
 
 }  // namespace page

@@ -7,17 +7,17 @@
 namespace page {
 namespace {
 
-constexpr std::size_t most_rows = 100;
+constexpr std::size_t max_plain_rows = 100;
 
 std::string text_of(const json& cell) { return cell.is_array() ? cell[0].get<std::string>() : cell.get<std::string>(); }
 
-std::string ends_of(const json& one) {
-  const std::string before = one["before"], after = one["after"];
+std::string before_and_after(const json& entry) {
+  const std::string before = entry["before"], after = entry["after"];
   return before.empty() || after.empty() ? before + after : before + " → " + after;
 }
 
-std::string full_name(const json& one) {
-  const std::string name = one["name"], about = one["about"];
+std::string full_name(const json& entry) {
+  const std::string name = entry["name"], about = entry["about"];
   return about.empty() ? name : name + " (" + about + ")";
 }
 
@@ -29,33 +29,33 @@ std::string since_of(const json& block) {
   return block["commit"] == "" ? text : text + " (" + block["commit"].get<std::string>() + ")";
 }
 
-PlainTable of_history(const json& page) {
+PlainTable plain_history_table(const json& page) {
   PlainTable table{{"Benchmark", "Change", "Before → after", "Since"}, {}};
   for (const auto& [key, tone] : {std::pair{"slower", "worse"}, {"faster", "better"}, {"changed", ""}}) {
     for (const json& block : page.value(key, json::array())) {
       for (const json& entry : block["entries"])
         table.rows.push_back({tone,
                               {full_name(page["benchmarks"][entry["benchmark"].get<std::size_t>()]), entry["change"],
-                               ends_of(entry), since_of(block)}});
+                               before_and_after(entry), since_of(block)}});
     }
   }
   return table;
 }
 
-PlainTable of_comparison(const json& page) {
+PlainTable plain_comparison_table(const json& page) {
   PlainTable table{{"Benchmark", "Change", "Before → after", "Note"}, {}};
-  for (const json& one : page["results"]) {
-    if (one["word"] == "same") continue;
-    table.rows.push_back({one["tone"],
-                          {full_name(one),
-                           fmt::format("{} {} {}", one["sign"].get<std::string>(), one["word"].get<std::string>(),
-                                       one["change"].get<std::string>()),
-                           ends_of(one), one["note"]}});
+  for (const json& entry : page["results"]) {
+    if (entry["word"] == "same") continue;
+    table.rows.push_back({entry["tone"],
+                          {full_name(entry),
+                           fmt::format("{} {} {}", entry["sign"].get<std::string>(), entry["word"].get<std::string>(),
+                                       entry["change"].get<std::string>()),
+                           before_and_after(entry), entry["note"]}});
   }
   return table;
 }
 
-PlainTable of_targets(const json& targets) {
+PlainTable plain_targets_table(const json& targets) {
   PlainTable table{{"Target that is missed", "Measured", "Wanted", "By"}, {}};
   for (const json& t : targets["list"]) {
     if (t["status"] == "missed") table.rows.push_back({"worse", {t["title"], t["value"], t["target"], t["benchmark"]}});
@@ -63,7 +63,7 @@ PlainTable of_targets(const json& targets) {
   return table;
 }
 
-PlainTable of_table(const json& source) {
+PlainTable to_plain_table(const json& source) {
   PlainTable table;
   for (const json& column : source["columns"]) table.titles.push_back(column[0]);
   for (const json& row : source["rows"]) {
@@ -74,10 +74,10 @@ PlainTable of_table(const json& source) {
 }
 
 PlainTable whole_table(const json& page) {
-  if (page["kind"] == "comparison") return of_comparison(page);
-  if (PlainTable table = of_history(page); !table.rows.empty()) return table;
-  if (page.contains("targets")) return of_targets(page["targets"]);
-  return page.value("tables", json::array()).empty() ? PlainTable() : of_table(page["tables"][0]);
+  if (page["kind"] == "comparison") return plain_comparison_table(page);
+  if (PlainTable table = plain_history_table(page); !table.rows.empty()) return table;
+  if (page.contains("targets")) return plain_targets_table(page["targets"]);
+  return page.value("tables", json::array()).empty() ? PlainTable() : to_plain_table(page["tables"][0]);
 }
 
 std::string line_of(const std::vector<std::string>& cells) {
@@ -90,7 +90,7 @@ std::string line_of(const std::vector<std::string>& cells) {
 
 PlainTable plain_table(const json& page) {
   PlainTable table = whole_table(page);
-  if (table.rows.size() > most_rows) table.rows.resize(most_rows);
+  if (table.rows.size() > max_plain_rows) table.rows.resize(max_plain_rows);
   return table;
 }
 

@@ -1,4 +1,4 @@
-// The first screen of a page as plain tables: for readers without JavaScript, for print and search, and as Markdown.
+// Renders the top of a report as a plain table: for readers without JavaScript, for print and search, and as Markdown.
 #pragma once
 
 #include <string>
@@ -11,16 +11,16 @@ namespace page {
 struct PlainTable {
   std::vector<std::string> titles;
   struct Row {
-    std::string tone;  // of its second cell
+    std::string tone;  // the colour of the second cell
     std::vector<std::string> cells;
   };
   std::vector<Row> rows;
 };
 
-// What became slower or faster, or which targets are missed, or the values.
+// Lists the benchmarks that became slower or faster, or else the missed targets, or else the values.
 PlainTable plain_table(const json& page);
 
-// The whole first screen; every name in it is plain text to Markdown and HTML.
+// Renders the whole top of the report. Names are escaped for both Markdown and HTML.
 std::string as_markdown(const json& page);
 
 }  // namespace page

@@ -1,5 +1,4 @@
-// Every process of the newest run: how far each one is from the median, which shows at a glance how steady a benchmark
-// is.
+// Shows how far each process of the newest run is from the median, so that a benchmark's stability is easy to see.
 
 #include "harness/output/quantity.h"
 #include "harness/page/cells.h"
@@ -12,25 +11,25 @@ namespace page {
 
 using namespace harness;
 
-void add_processes(const Subject& subject, json& page) {
-  constexpr std::size_t most = 3000;  // as many as its table has rows
-  if (!subject.run) return;
+void add_processes(const ReportData& report, json& page) {
+  constexpr std::size_t max_benchmarks = 3000;  // the same limit as for the rows of a table
+  if (!report.run) return;
   json processes = json::array();
-  for (const SeriesSummary& s : summarise(subject.run->launches)) {
+  for (const SeriesSummary& s : summarise(report.run->launches)) {
     const bool is_shown = s.series.primary && s.series.mode != Mode::profile && !is_control(s.series.benchmark);
-    if (!is_shown || s.per_launch.size() < 2 || !(s.median > 0) || processes.size() == most) continue;
-    const auto apart = [&](double value) { return rounded(100 * (value / s.median - 1)); };
-    json one = named(s.series, subject), values;
-    one["pairs"] = json::array();
-    for (const double value : s.per_launch) one["pairs"].push_back(apart(value));
-    one["low"] = s.interval ? apart(s.interval->lo) : json(nullptr);
-    one["high"] = s.interval ? apart(s.interval->hi) : json(nullptr);
-    const Digits digits(s.per_launch, shown_unit(s.series));
+    if (!is_shown || s.per_launch.size() < 2 || !(s.median > 0) || processes.size() == max_benchmarks) continue;
+    const auto deviation = [&](double value) { return rounded(100 * (value / s.median - 1)); };
+    json entry = named(s.series, report), values;
+    entry["pairs"] = json::array();
+    for (const double value : s.per_launch) entry["pairs"].push_back(deviation(value));
+    entry["low"] = s.interval ? deviation(s.interval->lo) : json(nullptr);
+    entry["high"] = s.interval ? deviation(s.interval->hi) : json(nullptr);
+    const FixedPoint encoder(s.per_launch, shown_unit(s.series));
     values["before"] = json::array();
-    values["after"] = digits.all(s.per_launch);
-    digits.describe(values);
-    one["launches"] = std::move(values);
-    processes.push_back(std::move(one));
+    values["after"] = encoder.all(s.per_launch);
+    encoder.describe(values);
+    entry["launches"] = std::move(values);
+    processes.push_back(std::move(entry));
   }
   if (!processes.empty()) page["processes"] = std::move(processes);
 }

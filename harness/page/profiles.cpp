@@ -1,4 +1,4 @@
-// The newest profile of each benchmark: its functions, and the calls by which its time was spent.
+// Shows the newest profile of each benchmark: a table of its functions, and a flame graph.
 
 #include <algorithm>
 #include <cmath>
@@ -21,11 +21,11 @@ namespace {
 
 using namespace harness;
 
-constexpr double least_width = 0.004;  // of the whole: narrower boxes can't be seen
-constexpr double telling = 0.02;       // of the whole: a smaller change says nothing
-constexpr std::size_t most_profiles = 20, most_functions = 15, deepest = 40;
+constexpr double min_box_width = 0.004;  // a fraction of the total; narrower boxes are invisible
+constexpr double min_highlighted_change = 0.02;  // a fraction of the total; smaller changes aren't highlighted
+constexpr std::size_t max_profiles = 20, max_profile_functions = 15, max_call_depth = 40;
 
-// Times of one operation, in every round; `base` is empty if one version was profiled.
+// Holds the time of one operation in each round. `base` is empty if only one version was profiled.
 struct Times {
   std::vector<double> base, head;
 
@@ -45,7 +45,7 @@ struct Times {
   }
 };
 
-// "main → feature, 26 Nov 2026": not always what the rest of the page is about.
+// Returns "main → feature, 26 Nov 2026". These may not be the versions that the rest of the page is about.
 std::string versions_of(const Session& s) {
   std::string text;
   for (const std::optional<Build>* build : {&s.base, &s.head}) {
@@ -70,7 +70,7 @@ class Profile {
     if (!base_.empty() && base_.size() != head_.size()) base_.resize(std::min(base_.size(), head_.size()));
     if (!base_.empty()) head_.resize(base_.size());
     if (head_.empty()) return;
-    whole_ = times([](const Launch& l) { return stats::median(time_sample(l).values); });
+    total_ = times([](const Launch& l) { return stats::median(time_sample(l).values); });
     for (const std::string& metric : metrics) {
       const bool is_own = metric.starts_with(own_time);
       if (!is_own && !metric.starts_with(call_time)) continue;
@@ -78,7 +78,7 @@ class Profile {
         const auto sample = std::find_if(l.samples.begin(), l.samples.end(), [&](const Sample& s) {
           return s.series.metric == metric && !s.values.empty();
         });
-        return sample == l.samples.end() ? 0 : sample->values[0];  // where it was not seen, it took no time
+        return sample == l.samples.end() ? 0 : sample->values[0];  // a function without samples took no time
       });
       (is_own ? functions_ : calls_)
           .emplace_back(metric.substr((is_own ? own_time : call_time).size()), std::move(found));
@@ -87,7 +87,7 @@ class Profile {
 
   bool empty() const { return head_.empty() || functions_.empty(); }
   bool is_paired() const { return !base_.empty(); }
-  // The benchmark, as it's timed otherwise.
+  // Returns the series under which the benchmark is normally timed.
   Series series() const {
     Series timed = time_sample(*head_[0]).series;
     timed.mode = Mode::time;
@@ -105,10 +105,10 @@ class Profile {
     const auto weight = [&](const auto* f) { return is_paired() ? std::abs(f->second.change()) : f->second.size(); };
     std::stable_sort(rows.begin(), rows.end(), [&](const auto* a, const auto* b) { return weight(a) > weight(b); });
     json out = json::array();
-    for (const auto* f : std::span(rows).first(std::min(most_functions, rows.size()))) {
+    for (const auto* f : std::span(rows).first(std::min(max_profile_functions, rows.size()))) {
       const auto& [name, t] = *f;
       const double change = t.change();
-      const char* tone = !is_paired() || std::abs(change) < telling * whole_.size() ? "" : change > 0 ? worse : better;
+      const char* tone = !is_paired() || std::abs(change) < min_highlighted_change * total_.size() ? "" : change > 0 ? worse : better;
       out.push_back({visible(name), longest > 0 ? rounded(t.size() / longest) : json(0),
                      is_paired() ? value_text(stats::median(t.base), "s") : "", value_text(stats::median(t.head), "s"),
                      is_paired() ? signed_time(change) : "", tone});
@@ -118,14 +118,14 @@ class Profile {
 
   json calls() const {
     if (calls_.empty()) return nullptr;
-    Box top{.name = "all", .all = whole_, .own = none()};
+    Box top{.name = "all", .all = total_, .own = zero_times()};
     for (const auto& [chain, times] : calls_) {
       Box* at = &top;
       std::size_t depth = 0;
-      for (std::size_t begin = 0; begin <= chain.size() && depth < deepest; ++depth) {
+      for (std::size_t begin = 0; begin <= chain.size() && depth < max_call_depth; ++depth) {
         const std::size_t end = std::min(chain.find(';', begin), chain.size());
         const std::string name = chain.substr(begin, end - begin);
-        at = &at->inner.try_emplace(name, Box{.name = name, .all = none(), .own = none()}).first->second;
+        at = &at->inner.try_emplace(name, Box{.name = name, .all = zero_times(), .own = zero_times()}).first->second;
         at->all.add(times);
         begin = end + 1;
       }
@@ -133,13 +133,13 @@ class Profile {
     }
     double width = 0;
     for (const auto& [name, box] : top.inner) width += box.all.size();
-    return drawn(top, std::max(width, whole_.size()));
+    return box_to_json(top, std::max(width, total_.size()));
   }
 
  private:
   struct Box {
     std::string name;
-    Times all, own;  // with what it calls, and without
+    Times all, own;  // with and without callees
     std::map<std::string, Box> inner = {};
   };
 
@@ -150,53 +150,53 @@ class Profile {
     for (const Launch* l : head_) out.head.push_back(value(*l));
     return out;
   }
-  Times none() const { return {std::vector<double>(base_.size()), std::vector<double>(head_.size())}; }
+  Times zero_times() const { return {std::vector<double>(base_.size()), std::vector<double>(head_.size())}; }
 
-  json drawn(const Box& box, double whole) const {
-    const double change = box.all.change(), own = box.own.change(), size = whole_.size();
-    // Colour is of a function's own time, so that its callers don't share it: only the cause stands out.
-    const double most = std::abs(whole_.change()) > 0 ? std::abs(whole_.change()) : size;
-    const int strength = std::clamp(int(std::lround(3 * std::abs(own) / most)), 1, 3);
+  json box_to_json(const Box& box, double total) const {
+    const double change = box.all.change(), own = box.own.change(), size = total_.size();
+    // The colour follows a function's self time, so that only the cause stands out, and not its callers.
+    const double full_scale = std::abs(total_.change()) > 0 ? std::abs(total_.change()) : size;
+    const int strength = std::clamp(int(std::lround(3 * std::abs(own) / full_scale)), 1, 3);
     std::vector<const Box*> order;
     for (const auto& [name, b] : box.inner) {
-      if (b.all.size() >= least_width * whole) order.push_back(&b);
+      if (b.all.size() >= min_box_width * total) order.push_back(&b);
     }
     std::stable_sort(order.begin(), order.end(),
                      [](const Box* a, const Box* b) { return a->all.size() > b->all.size(); });
     json inner = json::array();
-    for (const Box* b : order) inner.push_back(drawn(*b, whole));
+    for (const Box* b : order) inner.push_back(box_to_json(*b, total));
     return {{"name", visible(box.name)},
-            {"share", rounded(std::min(1.0, box.all.size() / whole))},
+            {"share", rounded(std::min(1.0, box.all.size() / total))},
             {"text", box.all.text()},
-            {"change", std::abs(change) > telling * size ? signed_time(change) : ""},
-            {"shade", std::abs(own) <= telling * size ? 0
+            {"change", std::abs(change) > min_highlighted_change * size ? signed_time(change) : ""},
+            {"shade", std::abs(own) <= min_highlighted_change * size ? 0
                       : own > 0                       ? strength
                                                       : -strength},
             {"inner", std::move(inner)}};
   }
 
   std::vector<const Launch*> base_, head_;
-  Times whole_;
+  Times total_;
   std::vector<std::pair<std::string, Times>> functions_, calls_;
 };
 
 }  // namespace
 
-void add_profiles(const Subject& subject, json& page) {
-  std::set<std::string> told;
-  for (auto s = subject.sessions.rbegin(); s != subject.sessions.rend() && told.size() < most_profiles; ++s) {
+void add_profiles(const ReportData& report, json& page) {
+  std::set<std::string> shown_ids;
+  for (auto s = report.sessions.rbegin(); s != report.sessions.rend() && shown_ids.size() < max_profiles; ++s) {
     if (s->kind != SessionKind::profile) continue;
-    const std::vector<Launch> launches = subject.store->launches(s->id);
+    const std::vector<Launch> launches = report.store->launches(s->id);
     const Profile profile(launches);
     if (profile.empty()) continue;
-    if (!told.insert(address_of(profile.series())).second) continue;
-    json one = named(profile.series(), subject);
-    one.update({{"paired", profile.is_paired()},
+    if (!shown_ids.insert(address_of(profile.series())).second) continue;
+    json entry = named(profile.series(), report);
+    entry.update({{"paired", profile.is_paired()},
                 {"answer", visible(s->conclusion.headline)},
                 {"versions", versions_of(*s)},
                 {"functions", profile.functions()},
                 {"calls", profile.calls()}});
-    page["profiles"].push_back(std::move(one));
+    page["profiles"].push_back(std::move(entry));
   }
 }
 

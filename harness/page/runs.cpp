@@ -14,9 +14,9 @@ namespace page {
 
 using namespace harness;
 
-Runs::Runs(const Subject& subject) {
+TimeAxis::TimeAxis(const ReportData& report) {
   std::map<std::int64_t, const Point*> by_session;
-  for (const SeriesHistory& h : subject.looked.histories) {
+  for (const SeriesHistory& h : report.trends.histories) {
     for (const Point& p : h.points) by_session.emplace(p.session, &p);
   }
   for (const auto& [session, p] : by_session)
@@ -25,15 +25,15 @@ Runs::Runs(const Subject& subject) {
     const auto order = [](const Point& p) { return std::tuple(trend::when_ns(p), p.started_ns, p.session); };
     return order(a) < order(b);
   });
-  for (std::size_t i = 0; i < points_.size(); ++i) places_[points_[i].session] = i;
+  for (std::size_t i = 0; i < points_.size(); ++i) positions_[points_[i].session] = i;
 }
 
-std::optional<std::size_t> Runs::place(std::int64_t session) const {
-  const auto found = places_.find(session);
-  return found == places_.end() ? std::nullopt : std::optional(found->second);
+std::optional<std::size_t> TimeAxis::position(std::int64_t session) const {
+  const auto found = positions_.find(session);
+  return found == positions_.end() ? std::nullopt : std::optional(found->second);
 }
 
-std::string Runs::extent() const {
+std::string TimeAxis::extent() const {
   if (points_.empty()) return "";
   std::set<std::string> commits;
   for (const Point& p : points_) commits.insert(p.dirty ? "" : p.commit);
@@ -42,7 +42,7 @@ std::string Runs::extent() const {
   std::string first = trend::day_text(trend::when_ns(points_.front()));
   const std::string last = trend::day_text(trend::when_ns(points_.back()));
   if (first == last) return count + ", " + last;
-  // "1 to 30 Nov 2026", "28 Nov to 3 Dec 2026": what both have in common is said once.
+  // A common month or year appears only once: "1 to 30 Nov 2026", "28 Nov to 3 Dec 2026".
   for (const std::size_t common : {first.find(' '), first.rfind(' ')}) {
     if (last.ends_with(first.substr(common))) {
       first.resize(common);
@@ -52,12 +52,12 @@ std::string Runs::extent() const {
   return fmt::format("{}, {} to {}", count, first, last);
 }
 
-json Runs::columns(const Subject& subject) const {
+json TimeAxis::columns(const ReportData& report) const {
   json time = json::array(), commit = json::array(), subjects = json::array(), author = json::array(),
        authors = json::array(), session = json::array(), url = json::array(), dirty = json::array();
-  std::map<std::string, std::size_t> known;
+  std::map<std::string, std::size_t> author_indices;
   std::map<std::int64_t, std::string> urls;
-  for (const Session& s : subject.sessions) {
+  for (const Session& s : report.sessions) {
     const json details = s.head ? json::parse(s.head->details, nullptr, false) : json();
     if (!details.is_object() || !details.contains("url") || !details["url"].is_string()) continue;
     const std::string address = details["url"];
@@ -70,23 +70,23 @@ json Runs::columns(const Subject& subject) const {
     time.push_back(now - before);
     before = now;
     commit.push_back(short_commit(p.commit));
-    const auto named = subject.commits.names.find(p.commit);
-    const bool has_name = named != subject.commits.names.end() && !named->second.subject.empty();
+    const auto named = report.commits.names.find(p.commit);
+    const bool has_name = named != report.commits.names.end() && !named->second.subject.empty();
     subjects.push_back(visible(has_name ? named->second.subject : p.build) +
                        (p.dirty ? ", with uncommitted changes" : ""));
-    const std::string who = has_name ? visible(named->second.author) : "";
-    if (who.empty()) {
+    const std::string author_name = has_name ? visible(named->second.author) : "";
+    if (author_name.empty()) {
       author.push_back(-1);
     } else {
-      const auto [place, is_new] = known.try_emplace(who, authors.size());
-      if (is_new) authors.push_back(who);
-      author.push_back(place->second);
+      const auto [entry, is_new] = author_indices.try_emplace(author_name, authors.size());
+      if (is_new) authors.push_back(author_name);
+      author.push_back(entry->second);
     }
     session.push_back(p.session);
     dirty.push_back(int(p.dirty));
     is_any_dirty = is_any_dirty || p.dirty;
     const auto address = urls.find(p.session);
-    url.push_back(address != urls.end() ? address->second : commit_address(subject, p.commit));
+    url.push_back(address != urls.end() ? address->second : commit_address(report, p.commit));
     has_address = has_address || url.back() != "";
   }
   json out = {{"time", time},     {"commit", commit},   {"subject", subjects},

@@ -1,4 +1,4 @@
-// The runs of all histories, which are the places on the time axis of every chart.
+// The time axis that all charts share. Each run of any history has one position on it.
 #pragma once
 
 #include <map>
@@ -8,20 +8,20 @@
 
 namespace page {
 
-class Runs {
+class TimeAxis {
  public:
-  explicit Runs(const Subject& subject);
+  explicit TimeAxis(const ReportData& report);
 
-  // The place of a session; nothing if it's in no history.
-  std::optional<std::size_t> place(std::int64_t session) const;
+  // Returns the position of a session, or nothing if it's in no history.
+  std::optional<std::size_t> position(std::int64_t session) const;
   std::size_t size() const { return points_.size(); }
-  // When they were, from the first to the last: "30 commits, 1 to 30 Nov 2026".
+  // Describes the period from the first run to the last: "30 commits, 1 to 30 Nov 2026".
   std::string extent() const;
-  json columns(const Subject& subject) const;
+  json columns(const ReportData& report) const;
 
  private:
   std::vector<harness::Point> points_;  // without values, oldest first
-  std::map<std::int64_t, std::size_t> places_;
+  std::map<std::int64_t, std::size_t> positions_;
 };
 
 }  // namespace page

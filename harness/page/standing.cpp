@@ -25,15 +25,15 @@ using namespace harness;
 using trend::Block;
 using trend::Standing;
 
-constexpr std::size_t most_benchmarks = 2000, most_blocks = 40;
-constexpr std::size_t most_searched = 3;  // blocks whose changed functions git looks for
+constexpr std::size_t max_charted_benchmarks = 2000, max_blocks = 40;
+constexpr std::size_t max_searched_blocks = 3;  // git looks up the changed functions for this many blocks
 
 std::string size_text(const Standing& s, double size) {
   const double base = s.history->reference.empty() ? s.before.value_or(0) : 0;
   return change_text(size, s.history->stored.series, base);
 }
 
-// "is 47 % slower", as a comparison would say it.
+// Returns a phrase such as "is 47 % slower", in the wording of a comparison.
 std::string effect_of(const Standing& s) {
   Verdict v;
   v.series = s.history->stored.series;
@@ -44,7 +44,7 @@ std::string effect_of(const Standing& s) {
   return effect_text(v);
 }
 
-// Nobody needs to search for a commit that only one can be.
+// Suggests commands. `bisect` is omitted if the commit is already known.
 json steps_of(const Block& block, const trend::BlockName& name, const Standing& s) {
   json steps = json::array();
   const Series& series = s.history->stored.series;
@@ -63,52 +63,52 @@ json steps_of(const Block& block, const trend::BlockName& name, const Standing& 
   return steps;
 }
 
-class Histories {
+class BenchmarkCharts {
  public:
-  Histories(const Subject& subject, const Runs& runs) : subject_(subject) {
+  BenchmarkCharts(const ReportData& report, const TimeAxis& axis) : report_(report) {
     std::map<std::string, std::vector<const SeriesHistory*>> found;
-    for (const SeriesHistory& h : subject.looked.histories) found[name_everywhere(h.stored.series)].push_back(&h);
+    for (const SeriesHistory& h : report.trends.histories) found[name_everywhere(h.stored.series)].push_back(&h);
     for (auto& [name, histories] : found) {
-      json one = named(histories[0]->stored.series, subject);
-      one.update(chart_of(histories, subject, runs));
-      one.update({{"change", ""}, {"tone", ""}, {"since", ""}, {"steps", json::array()}, {"events", json::array()}});
-      benchmarks_.emplace(name, std::move(one));
+      json benchmark = named(histories[0]->stored.series, report);
+      benchmark.update(chart_of(histories, report, axis));
+      benchmark.update({{"change", ""}, {"tone", ""}, {"since", ""}, {"steps", json::array()}, {"events", json::array()}});
+      benchmarks_.emplace(name, std::move(benchmark));
     }
   }
 
-  // What still stands of this benchmark; the largest change is told first.
-  void tell(const Standing& s, const Block& block, const std::string& tone, const json& steps) {
-    json& one = benchmarks_.at(name_everywhere(s.history->stored.series));
-    if (one["change"] != "") return;
-    one["change"] = size_text(s, s.size);
-    one["tone"] = tone;
-    one["since"] = trend::day_text(block.since_ns);
-    one["steps"] = steps;
+  // Records a change that still persists. The first call for a benchmark wins, and the largest change comes first.
+  void record_change(const Standing& s, const Block& block, const std::string& tone, const json& steps) {
+    json& benchmark = benchmarks_.at(name_everywhere(s.history->stored.series));
+    if (benchmark["change"] != "") return;
+    benchmark["change"] = size_text(s, s.size);
+    benchmark["tone"] = tone;
+    benchmark["since"] = trend::day_text(block.since_ns);
+    benchmark["steps"] = steps;
     if (s.regression == 0) return;
-    for (const RegressionEvent& e : subject_.store->history().events(s.regression))
-      one["events"].push_back(event_text(e));
+    for (const RegressionEvent& e : report_.store->history().events(s.regression))
+      benchmark["events"].push_back(event_text(e));
   }
 
-  // What changed comes first, then all in the order of their names; `places` tells where each one went.
-  json list(std::map<std::string, std::size_t>& places) {
+  // Lists the changed benchmarks first, then the rest by name. Stores the index of each one in `positions`.
+  json list(std::map<std::string, std::size_t>& positions) {
     std::vector<std::pair<const std::string*, json*>> order;
-    for (auto& [name, one] : benchmarks_) order.emplace_back(&name, &one);
+    for (auto& [name, benchmark] : benchmarks_) order.emplace_back(&name, &benchmark);
     std::stable_sort(order.begin(), order.end(), [](const auto& a, const auto& b) {
-      const auto rank = [](const json& one) { return one["tone"] == worse ? 0 : one["change"] != "" ? 1 : 2; };
+      const auto rank = [](const json& benchmark) { return benchmark["tone"] == worse ? 0 : benchmark["change"] != "" ? 1 : 2; };
       if (rank(*a.second) != rank(*b.second)) return rank(*a.second) < rank(*b.second);
-      return strverscmp(a.first->c_str(), b.first->c_str()) < 0;  // as people count
+      return strverscmp(a.first->c_str(), b.first->c_str()) < 0;  // natural order: 5 before 10
     });
     json out = json::array();
-    for (const auto& [name, one] : order) {
-      if (out.size() == most_benchmarks) break;
-      places[*name] = out.size();
-      out.push_back(std::move(*one));
+    for (const auto& [name, benchmark] : order) {
+      if (out.size() == max_charted_benchmarks) break;
+      positions[*name] = out.size();
+      out.push_back(std::move(*benchmark));
     }
     return out;
   }
 
  private:
-  const Subject& subject_;
+  const ReportData& report_;
   std::map<std::string, json> benchmarks_;
 };
 
@@ -116,93 +116,93 @@ std::string end_text(const Standing& s, const std::optional<double>& level) {
   return level ? level_text(*level, s.history->reference, shown_unit(s.history->stored.series)) : "";
 }
 
-trend::BlockName name_of(const Block& block, const Subject& subject) {
-  trend::BlockName name = trend::name_of(block, subject.commits);
+trend::BlockName name_of(const Block& block, const ReportData& report) {
+  trend::BlockName name = trend::name_of(block, report.commits);
   for (const Standing& s : block.entries) {
-    const std::string cause = s.regression == 0 || block.is_drift ? "" : cause_of(*subject.store, s.regression);
-    if (cause.empty()) continue;  // else bisect found it
-    const auto known = subject.commits.names.find(cause);
-    name.commit = known == subject.commits.names.end() ? CommitName{cause, "", ""} : known->second;
+    const std::string cause = s.regression == 0 || block.is_drift ? "" : cause_of(*report.store, s.regression);
+    if (cause.empty()) continue;  // a cause is known if bisect has found it
+    const auto known = report.commits.names.find(cause);
+    name.commit = known == report.commits.names.end() ? CommitName{cause, "", ""} : known->second;
     name.title = name.commit.subject.empty() ? "Commit " + short_commit(cause) : name.commit.subject;
     break;
   }
   return name;
 }
 
-// "changed function: spelling" of the commit that did it, or "".
-std::string edited_of(const Block& block, const trend::BlockName& name, const Subject& subject) {
+// Returns a text such as "changed function: spelling" for the commit that caused the change, or "".
+std::string edited_of(const Block& block, const trend::BlockName& name, const ReportData& report) {
   if (block.is_drift || name.commit.id.empty()) return "";
-  return trend::edited_text(trend::edited_functions(subject.wanted.project, block.commit_before, block.commit_after,
+  return trend::edited_text(trend::edited_functions(report.options.project, block.commit_before, block.commit_after,
                                                     block.entries[0].history->stored.series.benchmark));
 }
 
-// Without what this comparison found itself: the page begins with that, and the history may not have its commits.
-std::vector<Block> slower_before(const Subject& subject) {
-  std::vector<Block> blocks = trend::slower(subject.looked);
-  if (!subject.is_comparison()) return blocks;
+// Omits slowdowns that this comparison found itself: the page begins with them, and the history may lack their commits.
+std::vector<Block> slower_before(const ReportData& report) {
+  std::vector<Block> blocks = trend::slower(report.trends);
+  if (!report.is_comparison()) return blocks;
   for (Block& block : blocks)
-    std::erase_if(block.entries, [&](const Standing& s) { return s.session == subject.measured.session.id; });
+    std::erase_if(block.entries, [&](const Standing& s) { return s.session == report.measured.session.id; });
   std::erase_if(blocks, [](const Block& block) { return block.entries.empty(); });
   return blocks;
 }
 
 }  // namespace
 
-void add_history(const Subject& subject, json& page) {
-  if (!subject.has_history()) return;
-  const Runs runs(subject);
-  Histories histories(subject, runs);
-  const std::vector<Block> slower = slower_before(subject), faster = trend::faster(subject.looked),
-                           changed = trend::changed(subject.looked);
-  struct Told {
+void add_history(const ReportData& report, json& page) {
+  if (!report.has_history()) return;
+  const TimeAxis axis(report);
+  BenchmarkCharts histories(report, axis);
+  const std::vector<Block> slower = slower_before(report), faster = trend::faster(report.trends),
+                           changed = trend::changed(report.trends);
+  struct Section {
     const char* key;
     const Block* block;
     trend::BlockName name;
     std::vector<json> steps;
   };
-  std::vector<Told> told;
+  std::vector<Section> sections;
   for (const auto& [key, blocks, tone] :
        {std::tuple{"slower", &slower, worse}, {"faster", &faster, better}, {"changed", &changed, ""}}) {
-    for (const Block& block : std::span(*blocks).first(std::min(most_blocks, blocks->size()))) {
-      Told& one = told.emplace_back(Told{key, &block, name_of(block, subject), {}});
+    for (const Block& block : std::span(*blocks).first(std::min(max_blocks, blocks->size()))) {
+      Section& section = sections.emplace_back(Section{key, &block, name_of(block, report), {}});
       for (const Standing& s : block.entries) {
-        one.steps.push_back(steps_of(block, one.name, s));
-        histories.tell(s, block, tone, one.steps.back());
+        section.steps.push_back(steps_of(block, section.name, s));
+        histories.record_change(s, block, tone, section.steps.back());
       }
     }
   }
-  std::map<std::string, std::size_t> places;
-  page["runs"] = runs.columns(subject);
-  page["benchmarks"] = histories.list(places);
-  for (const Told& t : told) {
-    const Block& block = *t.block;
+  std::map<std::string, std::size_t> positions;
+  page["runs"] = axis.columns(report);
+  page["benchmarks"] = histories.list(positions);
+  for (const Section& section : sections) {
+    const Block& block = *section.block;
     json entries = json::array();
     std::string owner;
     for (std::size_t i = 0; i < block.entries.size(); ++i) {
       const Standing& s = block.entries[i];
-      const auto place = places.find(name_everywhere(s.history->stored.series));
-      if (place == places.end()) continue;
+      const auto position = positions.find(name_everywhere(s.history->stored.series));
+      if (position == positions.end()) continue;
       if (owner.empty()) owner = s.owner;
       const std::string now = size_text(s, s.size), was = size_text(s, s.was);
-      entries.push_back({{"benchmark", place->second},
+      entries.push_back({{"benchmark", position->second},
                          {"text", effect_of(s)},
                          {"change", now},
                          {"was", was == now ? "" : was},
                          {"before", end_text(s, s.before)},
                          {"after", end_text(s, s.after)},
-                         {"steps", t.steps[i]}});
+                         {"steps", section.steps[i]}});
     }
-    if (entries.empty()) continue;  // none of them is among the benchmarks that have a chart
+    if (entries.empty()) continue;  // none of its benchmarks has a chart
     const bool has_range = !block.is_drift && !block.commit_after.empty() && block.commit_before != block.commit_after;
-    page[t.key].push_back(
-        {{"title", visible(t.name.title)},
-         {"author", visible(t.name.commit.author)},
+    page[section.key].push_back(
+        {{"title", visible(section.name.title)},
+         {"author", visible(section.name.commit.author)},
          {"day", trend::day_text(block.since_ns)},
-         {"age", trend::age_text(subject.now_ns - block.since_ns)},
+         {"age", trend::age_text(report.now_ns - block.since_ns)},
          {"owner", visible(owner)},
-         {"edited", std::size_t(&t - told.data()) < most_searched ? visible(edited_of(block, t.name, subject)) : ""},
-         {"commit", short_commit(t.name.commit.id)},
-         {"url", commit_address(subject, t.name.commit.id)},
+         {"edited", std::size_t(&section - sections.data()) < max_searched_blocks ? visible(edited_of(block, section.name, report)) : ""},
+         {"commit", short_commit(section.name.commit.id)},
+         {"url", commit_address(report, section.name.commit.id)},
          {"range", has_range ? json::array({short_commit(block.commit_before), short_commit(block.commit_after)})
                              : json::array()},
          {"entries", std::move(entries)}});

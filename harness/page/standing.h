@@ -1,10 +1,10 @@
-// What a history says: every benchmark with its chart, and a block for each commit that made some slower or faster.
+// Adds the history to a report: a chart per benchmark, and a block per commit that made some slower or faster.
 #pragma once
 
 #include "harness/page/runs.h"
 
 namespace page {
 
-void add_history(const Subject& subject, json& page);
+void add_history(const ReportData& report, json& page);
 
 }  // namespace page

@@ -13,9 +13,9 @@ namespace {
 
 using namespace harness;
 
-constexpr const char* usual_reference = "naive";  // that `trend` divides by
+constexpr const char* default_reference = "naive";  // the implementation that `trend` divides by
 
-bool is_shown_alone(const Session& s) {
+bool has_own_report(const Session& s) {
   return s.kind != SessionKind::confirm && s.kind != SessionKind::profile && !s.parent;
 }
 
@@ -37,81 +37,81 @@ std::optional<Session> run_before(const std::vector<Session>& all, const Session
   return found;
 }
 
-// Worst first, as every screen has them.
+// Sorts the worst first, as on every screen.
 void sort(std::vector<Verdict>& verdicts) {
   std::stable_sort(verdicts.begin(), verdicts.end(), [](const Verdict& a, const Verdict& b) {
-    const auto place = [](const Verdict& v) { return std::tuple(Shown(shown_as(v)), -v.change.value_or(0)); };
-    return place(a) != place(b) ? place(a) < place(b) : a.series.benchmark < b.series.benchmark;
+    const auto rank = [](const Verdict& v) { return std::tuple(Shown(shown_as(v)), -v.change.value_or(0)); };
+    return rank(a) != rank(b) ? rank(a) < rank(b) : a.series.benchmark < b.series.benchmark;
   });
 }
 
 }  // namespace
 
-bool Subject::is_comparison() const {
+bool ReportData::is_comparison() const {
   const Session& s = measured.session;
   return s.kind == SessionKind::ab || s.kind == SessionKind::gate || s.kind == SessionKind::confirm ||
          (s.kind == SessionKind::import && s.base);
 }
 
-bool Subject::has_history() const {
-  return std::any_of(looked.histories.begin(), looked.histories.end(),
+bool ReportData::has_history() const {
+  return std::any_of(trends.histories.begin(), trends.histories.end(),
                      [](const SeriesHistory& h) { return h.points.size() > 1; });
 }
 
-void Subject::find_platforms() {
+void ReportData::find_platforms() {
   for (const Launch& l : measured.launches) {
     for (const Sample& sample : l.samples) platforms[sample.series.benchmark].insert(sample.series.lane);
   }
 }
 
 std::optional<Session> session_called(const std::vector<Session>& all, const std::string& name) {
-  constexpr std::size_t shortest = 4;
-  std::vector<const Session*> found;
+  constexpr std::size_t min_prefix_length = 4;
+  std::vector<const Session*> matches;
   for (const Session& s : all) {
     const bool is_named = std::to_string(s.id) == name || s.uuid == name;
-    if (name.empty() ? is_shown_alone(s) : is_named) found.push_back(&s);
+    if (name.empty() ? has_own_report(s) : is_named) matches.push_back(&s);
   }
-  if (found.empty() && name.size() >= shortest) {
+  if (matches.empty() && name.size() >= min_prefix_length) {
     for (const Session& s : all) {
-      if (s.uuid.starts_with(name)) found.push_back(&s);
+      if (s.uuid.starts_with(name)) matches.push_back(&s);
     }
   }
-  if (found.empty() || (!name.empty() && found.size() > 1)) return std::nullopt;
-  return **std::max_element(found.begin(), found.end(), [](const Session* a, const Session* b) {
+  if (matches.empty() || (!name.empty() && matches.size() > 1)) return std::nullopt;
+  return **std::max_element(matches.begin(), matches.end(), [](const Session* a, const Session* b) {
     const auto rank = [](const Session& s) { return std::tuple(s.state == SessionState::done, s.started_ns, s.id); };
     return rank(*a) < rank(*b);
   });
 }
 
-std::optional<Subject> subject_of(Store& store, const Wanted& wanted) {
-  Subject subject{.store = &store, .wanted = wanted, .sessions = store.sessions()};
-  const auto measured = [&](const Session& s) { return Measured{s, store.launches(s.id)}; };
-  if (wanted.session.empty()) {
-    const std::optional<Session> newest = session_called(subject.sessions, "");
+std::optional<ReportData> load_report_data(Store& store, const ReportOptions& options) {
+  ReportData report{.store = &store, .options = options, .sessions = store.sessions()};
+  const auto load = [&](const Session& s) { return SessionData{s, store.launches(s.id)}; };
+  if (options.session.empty()) {
+    const std::optional<Session> newest = session_called(report.sessions, "");
     if (!newest) return std::nullopt;
-    subject.measured = measured(*newest);
+    report.measured = load(*newest);
   } else {
-    subject.measured = measured(session_named(subject.sessions, wanted.session));
+    report.measured = load(session_named(report.sessions, options.session));
   }
-  const Session& session = subject.measured.session;
-  if (!wanted.baseline.empty()) subject.baseline = measured(session_named(subject.sessions, wanted.baseline));
-  subject.verdicts = store.verdicts(session.id);
-  sort(subject.verdicts);
-  subject.findings = store.findings(session.id);
-  if (!subject.is_comparison()) {
-    subject.run = subject.measured;
-  } else if (const std::optional<Session> before = run_before(subject.sessions, session)) {
-    subject.run = measured(*before);
+  const Session& session = report.measured.session;
+  if (!options.baseline.empty()) report.baseline = load(session_named(report.sessions, options.baseline));
+  report.verdicts = store.verdicts(session.id);
+  sort(report.verdicts);
+  report.findings = store.findings(session.id);
+  if (!report.is_comparison()) {
+    report.run = report.measured;
+  } else if (const std::optional<Session> before = run_before(report.sessions, session)) {
+    report.run = load(*before);
   }
-  subject.looked = trend::look({.reference = usual_reference, .tolerance = Policy().tolerance}, store.history());
-  subject.commits = trend::commits_of(subject.looked, store.path(), wanted.project);
-  subject.now_ns = session.ended_ns.value_or(session.started_ns);
-  for (const SeriesHistory& h : subject.looked.histories) {
-    subject.platforms[h.stored.series.benchmark].insert(h.stored.series.lane);
-    for (const Point& p : h.points) subject.now_ns = std::max(subject.now_ns, p.started_ns);
+  report.trends = trend::look({.reference = default_reference, .tolerance = Policy().tolerance}, store.history());
+  report.commits = trend::commits_of(report.trends, store.path(), options.project);
+  report.now_ns = session.ended_ns.value_or(session.started_ns);
+  for (const SeriesHistory& h : report.trends.histories) {
+    report.platforms[h.stored.series.benchmark].insert(h.stored.series.lane);
+    for (const Point& p : h.points) report.now_ns = std::max(report.now_ns, p.started_ns);
   }
-  subject.find_platforms();
-  return subject;
+  report.find_platforms();
+  return report;
 }
 
 }  // namespace page

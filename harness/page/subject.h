@@ -1,5 +1,5 @@
-// What a page is about: one session, the history that it belongs to, and what is known beside them. Each part of the
-// page is a file that reads this and adds its keys (README.md lists them).
+// Loads the data of a report: one session, the history that it belongs to, and related records. Each section of the
+// report has a file that reads this data and adds its keys (README.md lists them).
 #pragma once
 
 #include <cstdint>
@@ -18,52 +18,52 @@ namespace page {
 
 using nlohmann::json;
 
-struct Wanted {
-  std::string session = {};     // its number, uuid or the beginning of that; "": the newest finished one
-  std::string baseline = {};    // an earlier session to show the values of, or ""
-  std::string repository = {};  // web address of the project, to link commits, or ""
-  std::string project = {};     // the folder with bench.toml, whose repository knows commits, or ""
-  std::string journal = {};     // the database with the ideas of optimisation loops; "": the same one
-  bool is_served = false;       // so that the addresses of `serve` exist
+struct ReportOptions {
+  std::string session = {};  // a number, a uuid or a uuid prefix; "" means the newest finished session
+  std::string baseline = {};  // an earlier session whose values are also shown, or ""
+  std::string repository = {};  // the project's URL, for links to commits, or ""
+  std::string project = {};  // the folder with bench.toml, whose repository has the commits, or ""
+  std::string journal = {};  // the database with the ideas of optimisation loops; "" means the same one
+  bool is_served = false;  // if set, the page can link to the URLs of `serve`
 };
 
-// A session with all that it measured.
-struct Measured {
+// A session with all its launches.
+struct SessionData {
   harness::Session session = {};
-  std::vector<harness::Launch> launches = {};  // failed ones and those that were set aside too
+  std::vector<harness::Launch> launches = {};  // includes failed and discarded ones
 };
 
-// A target that is a limit for the values of one benchmark.
-struct Limit {
+// A target that sets an upper limit on the values of one benchmark.
+struct TargetLimit {
   std::string benchmark, lane;
-  double most = 0;
+  double maximum = 0;
   std::string text;  // "target < 50 ms"
 };
 
-struct Subject {
+struct ReportData {
   harness::Store* store = nullptr;
-  Wanted wanted = {};
-  std::int64_t now_ns = 0;  // ages are up to here
+  ReportOptions options = {};
+  std::int64_t now_ns = 0;  // ages are relative to this time
   std::vector<harness::Session> sessions = {};
-  Measured measured = {};
+  SessionData measured = {};
   std::vector<harness::Verdict> verdicts = {};  // worst first
   std::vector<harness::Finding> findings = {};
-  std::optional<Measured> run = {};  // whose absolute values are shown: this session, or the run before a comparison
-  std::optional<Measured> baseline = {};  // that was asked for
-  trend::Looked looked = {};
+  std::optional<SessionData> run = {};  // supplies absolute values: this session, or the run before a comparison
+  std::optional<SessionData> baseline = {};  // set if the options name one
+  trend::Looked trends = {};
   trend::Commits commits = {};
-  std::vector<Limit> limits = {};                               // that charts show
-  std::map<std::string, std::set<std::string>> platforms = {};  // of each benchmark
+  std::vector<TargetLimit> limits = {};  // drawn in the charts
+  std::map<std::string, std::set<std::string>> platforms = {};  // by benchmark
 
   bool is_comparison() const;
-  bool has_history() const;  // some benchmark was measured twice
-  void find_platforms();     // by what was measured
+  bool has_history() const;  // true if some benchmark was measured twice
+  void find_platforms();  // fills `platforms` from the session's launches
 };
 
-// The session of that name, or the newest finished one. Nothing if there is none, or several.
+// Returns the session with that name, or the newest finished one for "". Returns nothing unless exactly one matches.
 std::optional<harness::Session> session_called(const std::vector<harness::Session>& all, const std::string& name);
 
-// Nothing if the store has no session that is shown alone. Throws Error(usage) for a name that no session has.
-std::optional<Subject> subject_of(harness::Store& store, const Wanted& wanted);
+// Returns nothing if no session has a report of its own. Throws Error(usage) for an unknown session name.
+std::optional<ReportData> load_report_data(harness::Store& store, const ReportOptions& options);
 
 }  // namespace page

@@ -1,4 +1,4 @@
-// Tables without a chart: values, slowdowns, machines and memory.
+// Builds the tables that have no chart: values, slowdowns, machines and memory.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -38,7 +38,7 @@ std::string interval_of(const SeriesSummary& s) {
                 quantity(s.interval->hi, shown_unit(s.series), true));
 }
 
-// As a person counts: agents=5 before agents=10, and own code before others'.
+// Uses natural order, with agents=5 before agents=10, and puts own code before other implementations.
 bool is_before(const SeriesSummary& a, const SeriesSummary& b) {
   if (const int order = strverscmp(a.series.benchmark.c_str(), b.series.benchmark.c_str())) return order < 0;
   const auto rest = [](const Series& s) {
@@ -61,35 +61,35 @@ std::string run_text(const Session& session) {
 
 }  // namespace
 
-void add_earlier(const Subject& subject, json& page) {
+void add_earlier(const ReportData& report, json& page) {
   const auto is_long = [](const SeriesHistory& h) { return h.points.size() >= trend::fewest_points; };
-  const std::vector<SeriesHistory>& histories = subject.looked.histories;
-  if (subject.is_comparison() || std::any_of(histories.begin(), histories.end(), is_long)) return;  // which say more
-  const std::optional<ComparedRuns> compared = compare_with_earlier(subject.measured.session, *subject.store);
+  const std::vector<SeriesHistory>& histories = report.trends.histories;
+  if (report.is_comparison() || std::any_of(histories.begin(), histories.end(), is_long)) return;  // use the history
+  const std::optional<ComparedRuns> compared = compare_with_earlier(report.measured.session, *report.store);
   if (!compared) return;
   page["grounds"].push_back(changes_since(*compared) + ".");
   Table table{.id = "earlier",
               .title = "Since the run before",
               .columns = {{"Benchmark", "name"}, {"Change", "number"}, {"Before → now", "ends"}, {"Platform", "text"}}};
-  for (const auto& [way, tone] : {std::pair{VerdictKind::slower, worse}, {VerdictKind::faster, better}}) {
-    for (const ComparedSeries* row : rows_with(way, *compared)) {
+  for (const auto& [kind, tone] : {std::pair{VerdictKind::slower, worse}, {VerdictKind::faster, better}}) {
+    for (const ComparedSeries* row : rows_with(kind, *compared)) {
       const Series& s = row->head.series;
-      const double was = row->base.median, is = row->head.median, change = row->change.estimate;
-      table.rows.push_back({name_cell(s), cell(change_text(change, s, was), change, tone),
-                            value_text(was, shown_unit(s)) + " → " + value_text(is, shown_unit(s)), about(s, subject)});
+      const double before = row->base.median, now = row->head.median, change = row->change.estimate;
+      table.rows.push_back({name_cell(s), cell(change_text(change, s, before), change, tone),
+                            value_text(before, shown_unit(s)) + " → " + value_text(now, shown_unit(s)), about(s, report)});
     }
   }
   add_table(page, std::move(table), "swarmperf compare");
 }
 
-void add_values(const Subject& subject, json& page) {
-  if (!subject.run) return;
+void add_values(const ReportData& report, json& page) {
+  if (!report.run) return;
   std::map<std::string, double> before;
-  if (subject.baseline) {
-    for (const SeriesSummary& s : values_of(subject.baseline->launches)) before[name_everywhere(s.series)] = s.median;
+  if (report.baseline) {
+    for (const SeriesSummary& s : values_of(report.baseline->launches)) before[name_everywhere(s.series)] = s.median;
   }
   Table table{.id = "values",
-              .title = run_text(subject.run->session),
+              .title = run_text(report.run->session),
               .columns = {{"Benchmark", "name"},
                           {"Platform", "text"},
                           {"Metric", "text"},
@@ -102,7 +102,7 @@ void add_values(const Subject& subject, json& page) {
                           {"Before", "number"},
                           {"Change", "number"}}};
   std::set<std::string> names;
-  for (const SeriesSummary& s : values_of(subject.run->launches)) {
+  for (const SeriesSummary& s : values_of(report.run->launches)) {
     const Series& series = s.series;
     if (series.metric == "items_per_second" || series.metric == "bytes_per_second") continue;
     names.insert(series.benchmark);
@@ -122,22 +122,22 @@ void add_values(const Subject& subject, json& page) {
          has_before && std::isfinite(change) ? cell(change_text(change, series, known->second), change) : json("")});
   }
   table.note = number_of(names.size(), "benchmark");
-  if (subject.baseline)
+  if (report.baseline)
     table.note +=
         fmt::format("; before: session #{}, which was measured at another time, so a difference proves nothing",
-                    subject.baseline->session.id);
+                    report.baseline->session.id);
   add_table(page, std::move(table), "swarmperf export --format csv");
 }
 
-void add_slowdowns(const Subject& subject, json& page) {
+void add_slowdowns(const ReportData& report, json& page) {
   std::map<std::int64_t, const Series*> series;
-  const std::vector<StoredSeries> stored = subject.store->history().series();
+  const std::vector<StoredSeries> stored = report.store->history().series();
   for (const StoredSeries& s : stored) series[s.id] = &s.series;
-  std::vector<Regression> all = subject.looked.regressions;
+  std::vector<Regression> all = report.trends.regressions;
   std::set<std::int64_t> known;
   for (const Regression& r : all) known.insert(r.id);
-  for (Regression& r : subject.store->history().regressions()) {
-    if (!known.contains(r.id)) all.push_back(std::move(r));  // of another metric, or of one that has no history
+  for (Regression& r : report.store->history().regressions()) {
+    if (!known.contains(r.id)) all.push_back(std::move(r));  // it's on another metric, or one without a history
   }
   const auto rank = [](const Regression& r) {
     return std::pair(r.state == RegressionState::fixed          ? 2
@@ -158,14 +158,14 @@ void add_slowdowns(const Subject& subject, json& page) {
                           {"Owner", "text"},
                           {"History", "text"}}};
   for (const Regression& r : all) {
-    const auto of = series.find(r.series);
-    if (of == series.end()) continue;
-    const Series s = with_direction(*of->second);
+    const auto found = series.find(r.series);
+    if (found == series.end()) continue;
+    const Series s = with_direction(*found->second);
     const std::string state = r.state == RegressionState::acknowledged ? "accepted" : r.state.text();
     ++counts[state];
     std::string events;
     if (r.id != 0) {
-      for (const RegressionEvent& e : subject.store->history().events(r.id))
+      for (const RegressionEvent& e : report.store->history().events(r.id))
         events += (events.empty() ? "" : "; ") + event_text(e);
     }
     const bool has_range = !r.commit_after.empty() && r.commit_before != r.commit_after;
@@ -179,13 +179,13 @@ void add_slowdowns(const Subject& subject, json& page) {
   add_table(page, std::move(table), "swarmperf regressions --all");
 }
 
-void add_machines(const Subject& subject, json& page) {
-  const Session& s = subject.measured.session;
+void add_machines(const ReportData& report, json& page) {
+  const Session& s = report.measured.session;
   std::vector<OnMachines> rows;
-  if (!subject.is_comparison()) {
-    rows = trend::by_machine(subject.looked, Policy().tolerance);
+  if (!report.is_comparison()) {
+    rows = trend::by_machine(report.trends, Policy().tolerance);
   } else if (s.base && s.head && !s.base->dirty && !s.head->dirty && !s.base->commit.empty()) {
-    rows = on_machines(*subject.store, {s.base->commit, s.head->commit}, Filter(), Policy().tolerance);
+    rows = on_machines(*report.store, {s.base->commit, s.head->commit}, Filter(), Policy().tolerance);
   }
   if (!are_several(rows)) return;
   std::set<std::string> machines;
@@ -214,19 +214,19 @@ void add_machines(const Subject& subject, json& page) {
   add_table(page, std::move(table), "swarmperf trend --json");
 }
 
-void add_memory(const Subject& subject, json& page) {
-  if (!subject.run) return;
+void add_memory(const ReportData& report, json& page) {
+  if (!report.run) return;
   Table table{.id = "memory",
               .title = "Memory",
-              .note = "session #" + std::to_string(subject.run->session.id),
+              .note = "session #" + std::to_string(report.run->session.id),
               .columns = {{"Benchmark", "name"}, {"Platform", "text"}, {"What", "text"}, {"Median", "number"}}};
-  for (const SeriesSummary& s : values_of(subject.run->launches)) {
-    const std::string place = visible(s.series.lane + (s.series.impl == own_impl ? "" : ", " + s.series.impl));
+  for (const SeriesSummary& s : values_of(report.run->launches)) {
+    const std::string platform = visible(s.series.lane + (s.series.impl == own_impl ? "" : ", " + s.series.impl));
     if (s.series.kind == MetricKind::bytes)
-      table.rows.push_back({name_cell(s.series), place, visible(s.series.metric),
+      table.rows.push_back({name_cell(s.series), platform, visible(s.series.metric),
                             cell(value_text(s.median, shown_unit(s.series)), s.median)});
     if (s.series.primary && s.peak_rss_bytes > 0)
-      table.rows.push_back({name_cell(s.series), place, "peak memory of its process",
+      table.rows.push_back({name_cell(s.series), platform, "peak memory of its process",
                             cell(value_text(double(s.peak_rss_bytes), "B"), double(s.peak_rss_bytes))});
   }
   add_table(page, std::move(table), "swarmperf export --format csv");

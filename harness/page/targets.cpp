@@ -1,4 +1,4 @@
-// The targets of a project (baselines/targets.toml), with what was measured of them.
+// Shows the targets of a project (baselines/targets.toml) with their measured values.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,7 +20,7 @@ namespace {
 using namespace harness;
 using budget::Budget;
 
-// How many times better than its target a value is: 0.1 is ten times worse.
+// Returns how many times better than its target a value is: 0.1 is ten times worse.
 json times_better(const budget::Target& target, const BudgetResult& r) {
   if (!r.value || target.lo.value_or(0) < 0 || target.hi.value_or(0) < 0) return nullptr;
   const double value = *r.value;
@@ -30,7 +30,7 @@ json times_better(const budget::Target& target, const BudgetResult& r) {
   return rounded(target.hi ? *target.hi / std::max(value, 1e-300) : *target.lo > 0 ? value / *target.lo : 1);
 }
 
-// Commands stand between backticks, as everywhere on the page.
+// Puts a command in backticks, as everywhere on the page.
 std::string with_code(const std::string& line) {
   const std::size_t command = line.find("swarmperf ");
   return command == std::string::npos ? line : line.substr(0, command) + "`" + line.substr(command) + "`";
@@ -56,41 +56,41 @@ json score_of(const ScorePart& s) {
           fmt::format("{:.0f} %", 100 * s.weight)};
 }
 
-// Where a chart of this benchmark shows the target: it's for its main metric, by itself.
-std::optional<Limit> limit_of(const Budget& b, const BudgetResult& r) {
+// Returns the limit to draw in the benchmark's chart. Only an absolute upper bound on the primary metric is drawn.
+std::optional<TargetLimit> limit_of(const Budget& b, const BudgetResult& r) {
   const std::size_t space = r.benchmark.rfind(' ');
   const bool is_absolute =
       b.metric.empty() && budget::compared_with(b).empty() && !b.reach && b.target.hi && !b.target.lo;
   if (!r.value || !is_absolute || space == std::string::npos) return std::nullopt;
-  return Limit{r.benchmark.substr(0, space), r.benchmark.substr(space + 1), *budget::in_unit(b.target, r.unit).hi,
+  return TargetLimit{r.benchmark.substr(0, space), r.benchmark.substr(space + 1), *budget::in_unit(b.target, r.unit).hi,
                "target " + visible(r.target)};
 }
 
 }  // namespace
 
-void add_targets(Subject& subject, json& page) {
-  if (subject.wanted.project.empty()) return;
+void add_targets(ReportData& report, json& page) {
+  if (report.options.project.empty()) return;
   std::optional<budget::Targets> targets;
   try {
-    targets = budget::targets_of(subject.wanted.project);
-  } catch (const Error& error) {  // the rest of the page doesn't need them
+    targets = budget::targets_of(report.options.project);
+  } catch (const Error& error) {  // the rest of the page doesn't need the targets
     page["notes"].push_back({{"code", ""}, {"subject", "targets"}, {"text", visible(error.what())}, {"urgent", true}});
     return;
   }
   if (!targets) return;
-  const Scorecard card = budget::scorecard(*targets, *subject.store, budget::newest_machine(*subject.store));
+  const Scorecard card = budget::scorecard(*targets, *report.store, budget::newest_machine(*report.store));
   const std::optional<budget::Reached> reached = budget::reached(card);
   if (!reached) return;
   json list = json::array(), scores = json::array(), earlier = json::array();
   for (std::size_t i = 0; i < card.budgets.size(); ++i) {
     const BudgetResult& r = card.budgets[i];
     list.push_back(result_of(targets->budgets[i], r));
-    if (auto limit = limit_of(targets->budgets[i], r)) subject.limits.push_back(std::move(*limit));
+    if (auto limit = limit_of(targets->budgets[i], r)) report.limits.push_back(std::move(*limit));
   }
   for (const ScorePart& s : card.scores) scores.push_back(score_of(s));
-  // The last one of each run counts: `swarmperf targets` stores one whenever somebody looks.
+  // Only the last scorecard of each run counts, because every call of `swarmperf targets` stores one.
   std::optional<std::int64_t> last;
-  for (const Scorecard& before : subject.store->history().scorecards()) {
+  for (const Scorecard& before : report.store->history().scorecards()) {
     for (const ScorePart& s : before.scores) {
       if (s.part != "overall") continue;
       if (!earlier.empty() && before.session == last) earlier.erase(earlier.size() - 1);

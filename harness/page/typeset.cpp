@@ -8,12 +8,12 @@ namespace {
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-// "+47.1 to +50.2 %", "-3 B"
+// Matches texts such as "+47.1 to +50.2 %" and "-3 B".
 bool is_signed_number(const std::string& text) {
   return text.size() > 1 && (text[0] == '-' || text[0] == '+') && is_digit(text[1]);
 }
 
-// The space before a % never ends a line, and if the text is a number, its hyphens are minus signs.
+// Makes the space before a % non-breaking and, if the text is a number, turns its hyphens into minus signs.
 std::string typeset(const std::string& text) {
   const bool is_number = is_signed_number(text);
   std::string out;
@@ -36,7 +36,7 @@ void typeset(nlohmann::json& facts) {
   if (facts.is_string() && is_signed_number(facts.get_ref<const std::string&>())) {
     facts = typeset(facts.get<std::string>());
   } else if (facts.is_array()) {
-    for (nlohmann::json& one : facts) typeset(one);
+    for (nlohmann::json& element : facts) typeset(element);
   } else if (facts.is_object()) {
     for (const auto& [key, value] : facts.items()) {
       if (key == "steps" || key == "name") continue;

@@ -1,4 +1,4 @@
-// How numbers look in a browser, which has more characters than a terminal: a real minus sign, and no line break
+// Typesets numbers for a browser, which has more characters than a terminal: a real minus sign, and no line break
 // between a number and its unit.
 #pragma once
 
@@ -6,7 +6,7 @@
 
 namespace page {
 
-// Of all texts that are numbers: "-12.7 to -11.6 %" -> "−12.7 to −11.6 %". Names and commands stay as they are.
+// Rewrites all texts that are numbers: "-12.7 to -11.6 %" becomes "−12.7 to −11.6 %". Names and commands are kept.
 void typeset(nlohmann::json& facts);
 
 }  // namespace page

@@ -21,7 +21,7 @@ namespace {
 using namespace harness;
 using nlohmann::json;
 
-// "v1.2  0d7bed9a3d", or only the commit where it was named by its hash.
+// Returns "v1.2  0d7bed9a3d", or only the commit if it was named by its hash.
 std::string ref_text(const std::string& label, const std::string& commit) {
   const std::string digits = short_commit(commit);
   return commit.starts_with(label) ? digits : label + "  " + digits;
@@ -42,23 +42,23 @@ std::vector<std::string> row(const LineCommit& commit, const std::optional<Verdi
           commit.subject + (why.empty() ? "" : "  (" + why + ")")};
 }
 
-bool differ(const BisectStep& ends) {
+bool ends_differ(const BisectStep& ends) {
   return ends.why.empty() &&
          (ends.verdict->verdict == VerdictKind::slower || ends.verdict->verdict == VerdictKind::faster);
 }
 
-// What to type next, if no commit was found.
-std::string next_text(const Bisected& s) {
-  const Verdict& ends = *s.ends.verdict;
+// Suggests the next command if no commit was found.
+std::string next_command_text(const Bisected& result) {
+  const Verdict& ends = *result.ends.verdict;
   const std::string& name = ends.series.benchmark;
   const bool is_counted = ends.series.mode == Mode::insn;
-  const std::string good = lasting_name(s.good, s.good_commit), bad = lasting_name(s.bad, s.line.back().id);
+  const std::string good = lasting_name(result.good, result.good_commit), bad = lasting_name(result.bad, result.line.back().id);
   const auto bisect = [&](const std::string& from, const std::string& to, std::vector<std::string> options = {}) {
     if (is_counted) options.insert(options.begin(), {"--metric", ends.series.metric});
     return command_line("swarmperf bisect", {name, from, to}, command_line(options));
   };
   const bool is_native = ends.series.lane.starts_with("native");
-  if (!s.ends.why.empty()) {
+  if (!result.ends.why.empty()) {
     if (gate::more_time_helps(ends))
       return fmt::format("to measure longer: {}\n", bisect(good, bad, {"--budget", "10m"}));
     const bool is_noisy = ends.verdict == VerdictKind::unsure && is_native && !is_counted;
@@ -66,48 +66,48 @@ std::string next_text(const Bisected& s) {
                ? fmt::format("to search almost without noise: {}\n", bisect(good, bad, {"--metric", "instructions"}))
                : fmt::format("to measure again: {}\n", bisect(good, bad));
   }
-  if (!differ(s.ends)) {
+  if (!ends_differ(result.ends)) {
     std::string older = fmt::format("to search earlier commits: {}\n", bisect("OLDER_COMMIT", good));
     if (is_counted || runs_unchanged_code(ends)) return older;
     return fmt::format("to find a smaller change: {}\n",
                        bisect(good, bad, {"--tolerance", fmt::format("{:.2g}%", 100 * ends.tolerance / 2)})) +
            older;
   }
-  if (s.first != s.last)
-    return fmt::format("to read these commits: git log --patch {}..{}\n", short_commit(s.line[s.first].parent),
-                       short_commit(s.line[s.last].id));
+  if (result.first != result.last)
+    return fmt::format("to read these commits: git log --patch {}..{}\n", short_commit(result.line[result.first].parent),
+                       short_commit(result.line[result.last].id));
   if (!is_native || is_counted) return "";
   return fmt::format("to find the functions that changed: {}\n",
                      command_line("swarmperf profile", {name}, command_line({"--base", good, "--head", bad})));
 }
 
-std::string found_text(const Bisected& s) {
-  const Verdict& ends = *s.ends.verdict;
-  if (!differ(s.ends)) {
+std::string outcome_text(const Bisected& result) {
+  const Verdict& ends = *result.ends.verdict;
+  if (!ends_differ(result.ends)) {
     return fmt::format("{}  {} compared with {}: {}, {}, tolerance {:.3g} %\n",
-                       s.ends.why.empty() ? "NOTHING TO FIND" : "NO VERDICT", visible(s.bad), visible(s.good),
-                       s.ends.why.empty() ? ends.verdict.text() : visible(s.ends.why), change_of(ends),
+                       result.ends.why.empty() ? "NOTHING TO FIND" : "NO VERDICT", visible(result.bad), visible(result.good),
+                       result.ends.why.empty() ? ends.verdict.text() : visible(result.ends.why), change_of(ends),
                        100 * ends.tolerance);
   }
-  const LineCommit& last = s.line[s.last];
-  const Verdict& v = s.against_parent && s.against_parent->verdict ? *s.against_parent->verdict : ends;
+  const LineCommit& last = result.line[result.last];
+  const Verdict& v = result.against_parent && result.against_parent->verdict ? *result.against_parent->verdict : ends;
   std::string out;
-  if (s.exit == Exit::ok) {
+  if (result.exit == Exit::ok) {
     out = fmt::format("FOUND  {} {}\n       {}, {}\n       {} {} compared with its parent {}, {} pairs{}\n",
                       short_commit(last.id), visible(last.subject), visible(last.author), last.date, v.verdict,
                       change_of(v), short_commit(last.parent), pairs_text(v),
                       v.confirmed.value_or(false) ? ", confirmed" : "");
-  } else if (s.first == s.last) {
+  } else if (result.first == result.last) {
     out = fmt::format(
         "NOT CONFIRMED  {} {} is the most likely commit, but compared with its parent it is {}{}; several commits may "
         "have caused the change together\n",
         short_commit(last.id), visible(last.subject), v.verdict, v.change ? ", " + change_of(v) : "");
   } else {
     out = fmt::format("NARROWED  the change is in one of {} commits, {}..{}; together they are {} {}\n",
-                      s.last - s.first + 1, short_commit(s.line[s.first].parent), short_commit(last.id), v.verdict,
+                      result.last - result.first + 1, short_commit(result.line[result.first].parent), short_commit(last.id), v.verdict,
                       change_of(v));
   }
-  if (s.first == s.last && !last.merged.empty()) {
+  if (result.first == result.last && !last.merged.empty()) {
     out += fmt::format("       this is a merge; to search inside it: {} $(git merge-base {} {}) {}\n",
                        command_line("swarmperf bisect", {ends.series.benchmark}, ""), short_commit(last.parent),
                        short_commit(last.merged), short_commit(last.merged));
@@ -132,35 +132,35 @@ json json_of(const BisectStep& step, const LineCommit& commit) {
 
 }  // namespace
 
-std::string as_text(const Bisected& s) {
+std::string as_text(const Bisected& result) {
   std::vector<std::vector<std::string>> rows;
-  for (const BisectStep& step : s.steps) rows.push_back(row(s.line[step.position], step.verdict, step.why));
-  rows.push_back(row(s.line.back(), s.ends.verdict, s.ends.why));
+  for (const BisectStep& step : result.steps) rows.push_back(row(result.line[step.position], step.verdict, step.why));
+  rows.push_back(row(result.line.back(), result.ends.verdict, result.ends.why));
   return fmt::format(
-      "{}  {}\ngood  {}\nbad   {}, {} later\n\n{}\n{}", visible(s.ends.verdict->series.benchmark),
-      visible(s.ends.verdict->series.lane), visible(ref_text(s.good, s.good_commit)),
-      visible(ref_text(s.bad, s.line.back().id)), number_of(s.line.size(), "commit"),
+      "{}  {}\ngood  {}\nbad   {}, {} later\n\n{}\n{}", visible(result.ends.verdict->series.benchmark),
+      visible(result.ends.verdict->series.lane), visible(ref_text(result.good, result.good_commit)),
+      visible(ref_text(result.bad, result.line.back().id)), number_of(result.line.size(), "commit"),
       table({{"commit"}, {"compared with good"}, {"change", true}, {"interval", true}, {"pairs", true}, {"subject"}},
             rows),
-      found_text(s) + (s.exit == Exit::ok ? "" : next_text(s)));
+      outcome_text(result) + (result.exit == Exit::ok ? "" : next_command_text(result)));
 }
 
-std::string as_json(const Bisected& s) {
-  json out = json_head(s.machine);
-  out["benchmark"] = s.ends.verdict->series.benchmark;
-  out["lane"] = s.ends.verdict->series.lane;
-  out["good"] = {{"label", s.good}, {"commit", s.good_commit}};
-  out["bad"] = {{"label", s.bad}, {"commit", s.line.back().id}};
-  out["ends"] = json_of(s.ends, s.line.back());
+std::string as_json(const Bisected& result) {
+  json out = json_head(result.machine);
+  out["benchmark"] = result.ends.verdict->series.benchmark;
+  out["lane"] = result.ends.verdict->series.lane;
+  out["good"] = {{"label", result.good}, {"commit", result.good_commit}};
+  out["bad"] = {{"label", result.bad}, {"commit", result.line.back().id}};
+  out["ends"] = json_of(result.ends, result.line.back());
   out["results"] = json::array();
-  for (const BisectStep& step : s.steps) out["results"].push_back(json_of(step, s.line[step.position]));
+  for (const BisectStep& step : result.steps) out["results"].push_back(json_of(step, result.line[step.position]));
   out["range"] = json::array();
-  if (differ(s.ends)) {
-    for (std::size_t i = s.first; i <= s.last; ++i) out["range"].push_back(json_of(s.line[i]));
+  if (ends_differ(result.ends)) {
+    for (std::size_t i = result.first; i <= result.last; ++i) out["range"].push_back(json_of(result.line[i]));
   }
-  out["against_parent"] = s.against_parent ? json_of(*s.against_parent, s.line[s.last]) : json(nullptr);
-  out["found"] = s.exit == Exit::ok ? json_of(s.line[s.last]) : json(nullptr);
-  out["exit"] = int(s.exit);
+  out["against_parent"] = result.against_parent ? json_of(*result.against_parent, result.line[result.last]) : json(nullptr);
+  out["found"] = result.exit == Exit::ok ? json_of(result.line[result.last]) : json(nullptr);
+  out["exit"] = int(result.exit);
   return json_text(out);
 }
 

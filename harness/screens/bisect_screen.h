@@ -1,4 +1,4 @@
-// What bisect prints, as a table for people or one JSON object.
+// Formats the result of `bisect`, as a table or as one JSON object.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace screens {
 
-std::string as_text(const harness::Bisected& bisected);
-std::string as_json(const harness::Bisected& bisected);
+std::string as_text(const harness::Bisected& result);
+std::string as_json(const harness::Bisected& result);
 
 }  // namespace screens

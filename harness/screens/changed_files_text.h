@@ -1,4 +1,4 @@
-// Lists each changed file for `gate --explain`, and says how the comparison has covered it.
+// Lists each changed file for `gate --explain`, and describes how the comparison has covered it.
 #pragma once
 
 #include <string>

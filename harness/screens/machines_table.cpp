@@ -18,17 +18,17 @@ namespace {
 
 using namespace harness;
 
-bool has_size(const OnMachine& m) { return m.change && std::isfinite(*m.change); }
+bool has_finite_change(const OnMachine& m) { return m.change && std::isfinite(*m.change); }
 
 std::string cell(const OnMachine& m, const Series& series) {
   const Direction direction = m.word == Shown::slower || m.word == Shown::failed ? Direction::worse
                               : m.word == Shown::faster                          ? Direction::better
                                                                                  : Direction::none;
-  const std::string size = has_size(m) ? " " + change_text(*m.change, series, m.base.value_or(0)) : "";
+  const std::string size = has_finite_change(m) ? " " + change_text(*m.change, series, m.base.value_or(0)) : "";
   return coloured(verdict_word(m.word) + size, direction);
 }
 
-// "A", "B" and so on; a team with more kinds of machines gets numbers.
+// Returns "A", "B" and so on, and numbered names if there are more than 26 kinds of machines.
 std::string short_name(std::size_t number) {
   return number < 26 ? std::string(1, char('A' + number)) : fmt::format("M{}", number + 1);
 }
@@ -37,7 +37,7 @@ std::string short_name(std::size_t number) {
 
 std::string machines_as_text(std::span<const OnMachines> rows) {
   std::set<std::string> machines;
-  std::map<std::string, std::set<std::string>> metrics;  // of each benchmark
+  std::map<std::string, std::set<std::string>> metrics;  // by benchmark
   for (const OnMachines& row : rows) {
     for (const OnMachine& m : row.said) machines.insert(m.machine_class);
     metrics[row.series.benchmark].insert(row.series.metric);
@@ -59,9 +59,9 @@ std::string machines_as_text(std::span<const OnMachines> rows) {
     if (s.impl != own_impl) title += " (" + s.impl + ")";
     std::vector<std::string>& line = cells.emplace_back(std::vector<std::string>{title, s.lane});
     for (const std::string& machine : machines) {
-      const auto said = std::find_if(row.said.begin(), row.said.end(),
+      const auto result = std::find_if(row.said.begin(), row.said.end(),
                                      [&](const OnMachine& m) { return m.machine_class == machine; });
-      line.push_back(said == row.said.end() ? "" : cell(*said, s));
+      line.push_back(result == row.said.end() ? "" : cell(*result, s));
     }
     if (are_compared) line.push_back(text_of(agreement(row)));
   }
@@ -72,23 +72,23 @@ nlohmann::json machines_as_json(std::span<const OnMachines> rows) {
   nlohmann::json out = nlohmann::json::array();
   for (const OnMachines& row : rows) {
     const Series& s = row.series;
-    nlohmann::json said = nlohmann::json::array();
+    nlohmann::json results = nlohmann::json::array();
     for (const OnMachine& m : row.said) {
-      const std::optional<double> ratio = has_size(m) ? ratio_of_rate(*m.change, s, m.base.value_or(0)) : std::nullopt;
-      said.push_back({{"machine_class", m.machine_class},
+      const std::optional<double> ratio = has_finite_change(m) ? ratio_of_rate(*m.change, s, m.base.value_or(0)) : std::nullopt;
+      results.push_back({{"machine_class", m.machine_class},
                       {"verdict", text_of(Shown(m.word))},
-                      {"change", !has_size(m) ? nlohmann::json(nullptr)
+                      {"change", !has_finite_change(m) ? nlohmann::json(nullptr)
                                  : ratio      ? nlohmann::json(*ratio - 1)
                                               : nlohmann::json(change_value(*m.change, s))}});
     }
-    const Agreement found = agreement(row);
+    const Agreement consensus = agreement(row);
     out.push_back(
         {{"benchmark", s.benchmark},
          {"impl", s.impl},
          {"lane", s.lane},
          {"metric", s.metric},
-         {"agree", found == Agreement::unknown ? nlohmann::json(nullptr) : nlohmann::json(found == Agreement::agree)},
-         {"machines", said}});
+         {"agree", consensus == Agreement::unknown ? nlohmann::json(nullptr) : nlohmann::json(consensus == Agreement::agree)},
+         {"machines", results}});
   }
   return out;
 }

@@ -1,4 +1,4 @@
-// What each kind of machine says of the same changes, side by side: a row for each benchmark, a column for each kind.
+// Shows the same changes as measured on each kind of machine: a row for each benchmark, a column for each kind.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -9,9 +9,9 @@
 
 namespace screens {
 
-// The machines have long names, which stand above the table.
+// The machines have long names, so they're listed in a legend above the table.
 std::string machines_as_text(std::span<const harness::OnMachines> rows);
-// A list with an object for each row.
+// Returns an array with one object per row.
 nlohmann::json machines_as_json(std::span<const harness::OnMachines> rows);
 
 }  // namespace screens

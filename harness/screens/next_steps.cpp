@@ -15,25 +15,25 @@ namespace {
 
 using namespace harness;
 
-constexpr std::size_t most_named = 5;  // benchmarks in one command; more are named by what their names begin with
+constexpr std::size_t max_listed_names = 5;  // more benchmarks in one command are matched by their common prefix
 
-std::vector<const Verdict*> slower(const std::vector<Verdict>& verdicts) {
-  std::vector<const Verdict*> found;
+std::vector<const Verdict*> confirmed_slowdowns(const std::vector<Verdict>& verdicts) {
+  std::vector<const Verdict*> slowdowns;
   for (const Verdict& v : verdicts) {
-    if (shown_as(v) == Shown::slower && v.confirmed.value_or(false) && v.series.impl == own_impl) found.push_back(&v);
+    if (shown_as(v) == Shown::slower && v.confirmed.value_or(false) && v.series.impl == own_impl) slowdowns.push_back(&v);
   }
-  return found;
+  return slowdowns;
 }
 
-// Those of the two that look for a cause need refs, which can be built again.
-void add_searches(const Compared& compared, const Verdict& worst, bool elsewhere, std::vector<NextStep>& steps) {
+// Suggests `profile` and `bisect`. Both need refs, so that the versions can be built again.
+void add_search_steps(const Compared& compared, const Verdict& worst, bool for_pull_request, std::vector<NextStep>& steps) {
   const Build &base = compared.base, &head = compared.head;
   const bool is_one_build = base.key == head.key;  // two of its benchmarks were compared
-  // An old version with files of the new one is no commit that another verb could take.
+  // A base that includes files from head isn't a commit that another command could build.
   if (!are_refs(compared) || base.dirty || is_one_build) return;
   const std::string &name = worst.series.benchmark, from = lasting_name(base.label, base.commit);
-  // A pull request is merged for its CI: nobody else has that commit, but the change in his work tree.
-  const bool is_merged_here = elsewhere && head.label == "HEAD" && std::getenv("CI") != nullptr;
+  // CI builds a pull request as a merge commit that nobody else has. The author has the change in the work tree.
+  const bool is_merged_here = for_pull_request && head.label == "HEAD" && std::getenv("CI") != nullptr;
   const std::string to = head.dirty || is_merged_here ? "" : lasting_name(head.label, head.commit);
   const bool is_counted = worst.series.mode == Mode::insn;
   if (worst.series.lane.starts_with("native") && !is_counted) {
@@ -41,15 +41,15 @@ void add_searches(const Compared& compared, const Verdict& worst, bool elsewhere
     if (!to.empty()) options.insert(options.end(), {"--head", to});
     steps.push_back({"Find the function", command_line("swarmperf profile", {name}, command_line(options))});
   }
-  if (head.dirty || commits_judged(compared.session) == 1) return;  // nobody needs to search for the only one
+  if (head.dirty || commits_judged(compared.session) == 1) return;  // a single commit needs no bisection
   std::vector<std::string> words = {name, from};
   if (!to.empty()) words.push_back(to);
   const std::string options = is_counted ? command_line({"--metric", worst.series.metric}) : "";
   steps.push_back({"Find the commit", command_line("swarmperf bisect", words, options)});
 }
 
-// What all names begin with, as a pattern.
-std::string pattern_of(const std::vector<std::string>& names) {
+// Returns a glob pattern for the common prefix of the names.
+std::string common_prefix_pattern(const std::vector<std::string>& names) {
   std::string begin = names.front();
   for (const std::string& name : names)
     begin.resize(
@@ -57,15 +57,15 @@ std::string pattern_of(const std::vector<std::string>& names) {
   return begin + "*";
 }
 
-// The reason is for a person to write.
-NextStep accepting(const std::vector<const Verdict*>& slower) {
+// The user has to fill in the reason.
+NextStep accept_step(const std::vector<const Verdict*>& slowdowns) {
   std::vector<std::string> names;
   double limit = 0;
-  for (const Verdict* v : slower) {
+  for (const Verdict* v : slowdowns) {
     if (std::find(names.begin(), names.end(), v->series.benchmark) == names.end()) names.push_back(v->series.benchmark);
     limit = std::max(limit, limit_to_accept(*v).value_or(0));
   }
-  if (names.size() > most_named) names = {pattern_of(names)};
+  if (names.size() > max_listed_names) names = {common_prefix_pattern(names)};
   const std::string up_to = limit > 0 ? fmt::format("--limit {:.0f}% ", 100 * limit) : "";
   return {"It is intended", command_line("swarmperf accept", names, up_to + "--reason 'WHY'")};
 }
@@ -82,30 +82,30 @@ bool are_refs(const Compared& compared) {
 }
 
 std::optional<double> limit_to_accept(const Verdict& v) {
-  constexpr double margin = 1.1;  // the same slowdown measures a little more on another day
+  constexpr double margin = 1.1;  // the same slowdown may measure a little larger on another day
   const double base = v.base_median.value_or(0);
-  const bool is_share = v.series.kind == MetricKind::share;  // which is accepted in points
-  const auto share = [&](double change) {
+  const bool is_share = v.series.kind == MetricKind::share;  // its limit is in percentage points
+  const auto as_fraction = [&](double change) {
     return has_ratios(v.series.kind) ? std::expm1(change) : is_share ? change : change / base;
   };
   if (!v.change || (!has_ratios(v.series.kind) && !is_share && base <= 0)) return std::nullopt;
-  const double most = std::max(share(v.hi.value_or(*v.change)), margin * share(*v.change));
-  return std::isfinite(most) && most > 0 ? std::optional(std::ceil(100 * most) / 100) : std::nullopt;
+  const double limit = std::max(as_fraction(v.hi.value_or(*v.change)), margin * as_fraction(*v.change));
+  return std::isfinite(limit) && limit > 0 ? std::optional(std::ceil(100 * limit) / 100) : std::nullopt;
 }
 
-std::vector<NextStep> next_steps(const Compared& compared, const std::vector<Verdict>& worst_first, bool elsewhere) {
+std::vector<NextStep> next_steps(const Compared& compared, const std::vector<Verdict>& worst_first, bool for_pull_request) {
   std::vector<NextStep> steps;
-  const std::vector<const Verdict*> here = slower(worst_first);
-  const auto worst = std::find_if(here.begin(), here.end(), [](const Verdict* v) { return v->change.has_value(); });
-  if (worst != here.end()) add_searches(compared, **worst, elsewhere, steps);
-  // What a session saw that cannot be trusted is nothing to accept.
+  const std::vector<const Verdict*> against_base = confirmed_slowdowns(worst_first);
+  const auto worst = std::find_if(against_base.begin(), against_base.end(), [](const Verdict* v) { return v->change.has_value(); });
+  if (worst != against_base.end()) add_search_steps(compared, **worst, for_pull_request, steps);
+  // Results of a session whose self-check failed shouldn't be accepted.
   const bool is_trusted = compared.session.conclusion.self_check != SelfCheck::failed;
   if (compared.session.kind != SessionKind::gate || !is_trusted) return steps;
-  std::vector<const Verdict*> all = here;
+  std::vector<const Verdict*> all = against_base;
   for (const Compared& since : compared.since_release) {
-    for (const Verdict* v : slower(since.verdicts)) all.push_back(v);
+    for (const Verdict* v : confirmed_slowdowns(since.verdicts)) all.push_back(v);
   }
-  if (!all.empty()) steps.push_back(accepting(all));
+  if (!all.empty()) steps.push_back(accept_step(all));
   return steps;
 }
 

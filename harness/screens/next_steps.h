@@ -1,5 +1,5 @@
-// What to ask next about the worst slowdown, or how to accept it: commands that are ready to be copied, and that mean
-// the same after further commits.
+// Suggests commands that investigate the worst slowdown, or accept it. They're ready to be copied, and keep their
+// meaning after further commits.
 #pragma once
 
 #include <optional>
@@ -14,18 +14,18 @@ struct NextStep {
   std::string title, command;  // "Find the function", "swarmperf profile ..."
 };
 
-// How many commits lie between the two sides; 0 if that isn't known.
+// Returns the number of commits between the two sides, or 0 if that's unknown.
 std::size_t commits_judged(const harness::Session& session);
 
-// Whether both sides are refs, so that they can be built again.
+// Returns whether both sides are refs, so that they can be built again.
 bool are_refs(const harness::Compared& compared);
 
-// The least whole per cent that a slowdown can be accepted up to without failing again by noise: as a share. Nothing
-// where it has no share, such as one from nothing.
+// Returns the smallest limit that accepts a slowdown without failing again from noise: a fraction, rounded up to whole
+// per cent. Returns nothing if the slowdown has no relative size, such as an increase from 0.
 std::optional<double> limit_to_accept(const harness::Verdict& verdict);
 
-// `elsewhere`: for somebody whose work tree is the head of the change, as in a comment on a pull request.
+// Set `for_pull_request` if the reader's work tree is the head of the change, as with a comment on a pull request.
 std::vector<NextStep> next_steps(const harness::Compared& compared, const std::vector<harness::Verdict>& worst_first,
-                                 bool elsewhere);
+                                 bool for_pull_request);
 
 }  // namespace screens

@@ -1,4 +1,4 @@
-// What profile prints: where the time of one operation goes, function by function, of one build or of two.
+// Formats the result of `profile`: the time of one operation in each function, for one build or two.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace screens {
 
-std::string as_text(const harness::Profiled& profiled);
-std::string as_json(const harness::Profiled& profiled);
+std::string as_text(const harness::Profiled& result);
+std::string as_json(const harness::Profiled& result);
 
 }  // namespace screens

@@ -24,11 +24,11 @@ namespace {
 
 using namespace harness;
 
-constexpr std::size_t most_lines = 19, most_rows = 8;  // scripts/bench adds a line
+constexpr std::size_t max_screen_lines = 19, max_list_rows = 8;  // scripts/bench adds a line
 
-// How many lines of a list are shown, and whether the values are.
-struct Room {
-  std::size_t rows = most_rows;
+// Limits the rows of each list, and decides whether the table of values is shown.
+struct ScreenLimits {
+  std::size_t rows = max_list_rows;
   bool has_values = true;
 };
 
@@ -36,57 +36,57 @@ std::string more_text(std::size_t count, std::size_t shown) {
   return count > shown ? fmt::format("    and {} more\n", count - shown) : "";
 }
 
-std::string failures_text(const std::vector<Failed>& failures, const Room& room) {
+std::string failures_text(const std::vector<Failed>& failures, const ScreenLimits& limits) {
   std::string out;
-  for (std::size_t i = 0; i < std::min(room.rows, failures.size()); ++i) {
+  for (std::size_t i = 0; i < std::min(limits.rows, failures.size()); ++i) {
     const Failed& f = failures[i];
     out += fmt::format("{}  {}  {}: {}\n", verdict_word(f.skipped ? Shown::skipped : Shown::failed), f.suite_name,
                        f.lane, f.why);
   }
-  return out + more_text(failures.size(), room.rows);
+  return out + more_text(failures.size(), limits.rows);
 }
 
-std::string findings_text(std::vector<Finding> findings, const Room& room) {
+std::string findings_text(std::vector<Finding> findings, const ScreenLimits& limits) {
   std::stable_partition(findings.begin(), findings.end(), [](const Finding& f) { return f.urgency != Urgency::note; });
   std::string out;
-  for (std::size_t i = 0; i < std::min(room.rows, findings.size()); ++i) out += finding_line(findings[i]);
-  return out + more_text(findings.size(), room.rows);
+  for (std::size_t i = 0; i < std::min(limits.rows, findings.size()); ++i) out += finding_line(findings[i]);
+  return out + more_text(findings.size(), limits.rows);
 }
 
-// How many times worse than its target it is.
-double times_off(const BudgetResult* r) {
+// Returns the factor by which a result misses its target.
+double miss_factor(const BudgetResult* r) {
   const budget::Target target = budget::in_unit(budget::parse_target(r->target, r->title), r->unit);
   if (target.hi && *r->value > *target.hi) return *r->value / *target.hi;
   return target.lo ? *target.lo / *r->value : 1;
 }
 
-// The must-haves that are missed, those that are farthest from their target first.
-std::string missed_text(const RunContext& context, const Room& room) {
+// Lists the must-haves that are missed, the farthest from its target first.
+std::string missed_text(const RunContext& context, const ScreenLimits& limits) {
   if (!context.card) return "";
   std::vector<const BudgetResult*> missed;
   for (const BudgetResult& r : context.card->budgets) {
     if (r.status == TargetStatus::missed && r.tier == 1 && r.value) missed.push_back(&r);
   }
   if (missed.empty()) return "";
-  std::ranges::stable_sort(missed, std::greater<>(), times_off);
+  std::ranges::stable_sort(missed, std::greater<>(), miss_factor);
   std::vector<std::vector<std::string>> rows;
-  for (const BudgetResult* r : std::span(missed).first(std::min(missed.size(), room.rows)))
+  for (const BudgetResult* r : std::span(missed).first(std::min(missed.size(), limits.rows)))
     rows.push_back({r->title, coloured(value_text(*r->value, r->unit), Direction::worse), r->target, r->benchmark});
   return table({{"missed must-have"}, {"measured", true}, {"target", true}, {"by"}}, rows) +
-         more_text(missed.size(), room.rows) + "\n";
+         more_text(missed.size(), limits.rows) + "\n";
 }
 
-std::string changes_text(const RunContext& context, const Room& room) {
+std::string changes_text(const RunContext& context, const ScreenLimits& limits) {
   if (!context.earlier) return "";
   std::vector<std::vector<std::string>> rows;
   std::size_t left_out = 0;
-  for (const VerdictKind way : {VerdictKind::slower, VerdictKind::faster}) {
-    const std::vector<const ComparedSeries*> found = rows_with(way, *context.earlier);
-    const Direction direction = way == VerdictKind::slower ? Direction::worse : Direction::better;
-    left_out += found.size() - std::min(found.size(), room.rows);
-    for (const ComparedSeries* row : std::span(found).first(std::min(found.size(), room.rows))) {
+  for (const VerdictKind kind : {VerdictKind::slower, VerdictKind::faster}) {
+    const std::vector<const ComparedSeries*> found = rows_with(kind, *context.earlier);
+    const Direction direction = kind == VerdictKind::slower ? Direction::worse : Direction::better;
+    left_out += found.size() - std::min(found.size(), limits.rows);
+    for (const ComparedSeries* row : std::span(found).first(std::min(found.size(), limits.rows))) {
       const Series& s = row->head.series;
-      rows.push_back({coloured(verdict_word(text_of(way)), direction), s.benchmark, s.impl == own_impl ? "" : s.impl,
+      rows.push_back({coloured(verdict_word(text_of(kind)), direction), s.benchmark, s.impl == own_impl ? "" : s.impl,
                       s.lane, with_unit(row->base.median, shown_unit(s)), with_unit(row->head.median, shown_unit(s)),
                       change_text(row->change.estimate, s, row->base.median)});
     }
@@ -103,8 +103,8 @@ std::string changes_text(const RunContext& context, const Room& room) {
          more_text(left_out, 0) + "\n";
 }
 
-// Runs at different times can't prove a change; two commits side by side can.
-std::string proof_text(const RunContext& context) {
+// Runs at different times can't prove a change, so this suggests measuring the two commits side by side.
+std::string ab_hint_text(const RunContext& context) {
   const std::vector<const ComparedSeries*> slower = rows_with(VerdictKind::slower, *context.earlier);
   if (slower.empty()) return "";
   const std::string &before = context.earlier->base.commit, &now = context.earlier->head.commit;
@@ -115,54 +115,54 @@ std::string proof_text(const RunContext& context) {
          "\n";
 }
 
-// "stored session #4: 212 benchmarks, 3 to 6 processes each, 1 failed"
-std::string session_text(const Ran& ran, const Room& room) {
+// Returns a text such as "stored session #4: 212 benchmarks, 3 to 6 processes each, 1 failed".
+std::string session_text(const Ran& result, const ScreenLimits& limits) {
   const auto failed =
-      std::count_if(ran.failures.begin(), ran.failures.end(), [](const Failed& f) { return !f.skipped; });
+      std::count_if(result.failures.begin(), result.failures.end(), [](const Failed& f) { return !f.skipped; });
   std::set<std::string> benchmarks;
   std::set<std::size_t> processes;
-  bool has_intervals = true;  // of the project's own code
-  for (const SeriesSummary& s : ran.summaries) {
+  bool has_intervals = true;  // only the project's own code counts
+  for (const SeriesSummary& s : result.summaries) {
     benchmarks.insert(s.series.benchmark);
     if (s.series.impl != own_impl) continue;
     processes.insert(s.per_launch.size());
     has_intervals = has_intervals && (!s.series.primary || s.series.exact || s.interval);
   }
-  std::string each;
+  std::string process_count;
   if (!processes.empty()) {
-    each = ", " + (processes.size() == 1 ? "" : fmt::format("{} to ", *processes.begin())) +
+    process_count = ", " + (processes.size() == 1 ? "" : fmt::format("{} to ", *processes.begin())) +
            number_of(*processes.rbegin(), "process") + " each";
   }
   std::string out =
-      fmt::format("stored session #{}: {}{}{}\n", ran.session.id, number_of(benchmarks.size(), "benchmark"), each,
+      fmt::format("stored session #{}: {}{}{}\n", result.session.id, number_of(benchmarks.size(), "benchmark"), process_count,
                   failed == 0 ? "" : fmt::format(", {} failed", failed));
   if (!has_intervals) out += "too few processes for a 95 % interval; raise --launches\n";
-  if (!room.has_values) out += "See every value: swarmperf report\n";
+  if (!limits.has_values) out += "See every value: swarmperf report\n";
   return out;
 }
 
-std::string text_of(const Ran& ran, const RunContext& context, const Room& room) {
+std::string text_of(const Ran& result, const RunContext& context, const ScreenLimits& limits) {
   std::string out;
-  if (room.has_values && !ran.summaries.empty()) out = summary_table(ran.summaries) + "\n";
-  out += failures_text(ran.failures, room) + findings_text(ran.findings, room);
-  out += missed_text(context, room) + changes_text(context, room);
+  if (limits.has_values && !result.summaries.empty()) out = summary_table(result.summaries) + "\n";
+  out += failures_text(result.failures, limits) + findings_text(result.findings, limits);
+  out += missed_text(context, limits) + changes_text(context, limits);
   const std::optional<budget::Reached> reached = context.card ? budget::reached(*context.card) : std::nullopt;
   if (reached) out += reached->text() + coloured(reached->rest(), Direction::worse) + "\n";
   if (context.earlier) {
     const bool is_slower = !rows_with(VerdictKind::slower, *context.earlier).empty();
     out += coloured(changes_since(*context.earlier), is_slower ? Direction::worse : Direction::none) + "\n" +
-           proof_text(context);
+           ab_hint_text(context);
   }
-  return out + session_text(ran, room);
+  return out + session_text(result, limits);
 }
 
-// As a terminal shows it, which breaks long lines.
-std::size_t lines_of(const std::string& text) {
-  const std::size_t room = screen_width();
+// Counts lines as a terminal shows them, with long lines wrapped.
+std::size_t count_screen_lines(const std::string& text) {
+  const std::size_t columns = screen_width();
   std::size_t lines = 0;
   for (std::size_t begin = 0; begin < text.size();) {
     const std::size_t end = std::min(text.find('\n', begin), text.size());
-    lines += std::max<std::size_t>(1, (width(text.substr(begin, end - begin)) + room - 1) / room);
+    lines += std::max<std::size_t>(1, (width(text.substr(begin, end - begin)) + columns - 1) / columns);
     begin = end + 1;
   }
   return lines;
@@ -180,14 +180,14 @@ RunContext context_of(const Session& run, Store& store, const std::string& proje
   return context;
 }
 
-std::string run_text(const Ran& ran, const RunContext& context, bool all) {
-  if (all) return text_of(ran, context, {std::string::npos, true});
+std::string run_text(const Ran& result, const RunContext& context, bool all) {
+  if (all) return text_of(result, context, {std::string::npos, true});
   std::string text;
   for (const bool has_values : {true, false}) {
-    if (has_values && ran.summaries.size() >= most_lines * 4) continue;  // a few metrics each have no row
-    for (std::size_t rows = most_rows; rows > 0; --rows) {
-      text = text_of(ran, context, {rows, has_values});
-      if (lines_of(text) <= most_lines) return text;
+    if (has_values && result.summaries.size() >= max_screen_lines * 4) continue;  // several metrics may share a row
+    for (std::size_t rows = max_list_rows; rows > 0; --rows) {
+      text = text_of(result, context, {rows, has_values});
+      if (count_screen_lines(text) <= max_screen_lines) return text;
     }
   }
   return text;
@@ -210,15 +210,15 @@ nlohmann::json json_of(const RunContext& context) {
   }
   if (context.earlier) {
     nlohmann::json changes = nlohmann::json::array();
-    for (const VerdictKind way : {VerdictKind::slower, VerdictKind::faster}) {
-      for (const ComparedSeries* row : rows_with(way, *context.earlier)) {
+    for (const VerdictKind kind : {VerdictKind::slower, VerdictKind::faster}) {
+      for (const ComparedSeries* row : rows_with(kind, *context.earlier)) {
         const Series& s = row->head.series;
         changes.push_back({{"benchmark", s.benchmark},
                            {"impl", s.impl},
                            {"lane", s.lane},
                            {"metric", s.metric},
                            {"unit", s.unit},
-                           {"verdict", text_of(way)},
+                           {"verdict", text_of(kind)},
                            {"before", row->base.median},
                            {"now", row->head.median}});
       }

@@ -1,5 +1,5 @@
-// What a run says at a glance: which must-haves of the project's targets are missed, what looks slower or faster than
-// in the run before, and where every value is.
+// Summarises a run: which must-have targets are missed, what looks slower or faster than in the previous run, and where
+// to find every value.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -12,20 +12,20 @@
 
 namespace screens {
 
-// What a run is held against.
+// The targets and the earlier run that a run is compared with.
 struct RunContext {
-  std::optional<harness::Scorecard> card;        // if the project has targets
-  std::optional<harness::ComparedRuns> earlier;  // the newest earlier run of this machine with some of its benchmarks
+  std::optional<harness::Scorecard> card;  // set if the project has targets
+  std::optional<harness::ComparedRuns> earlier;  // this machine's latest earlier run that shares a benchmark
 };
 
-// Targets are those of the project in that folder. Throws Error(usage) if they can't be read.
+// Reads the targets of the project in that folder. Throws Error(usage) if they can't be read.
 RunContext context_of(const harness::Session& run, harness::Store& store, const std::string& project);
 
-// 20 lines at most, if names are of usual length: values that have no room there are left to the page. `all` has every
-// value, however many they are.
-std::string run_text(const harness::Ran& ran, const RunContext& context, bool all);
+// Returns at most 20 lines, if names have a usual length. Values that don't fit are left to the report, unless `all` is
+// set.
+std::string run_text(const harness::Ran& result, const RunContext& context, bool all);
 
-// {"targets", "earlier"}; each is null if there is none.
+// Returns {"targets", "earlier"}. Each is null if it doesn't exist.
 nlohmann::json json_of(const RunContext& context);
 
 }  // namespace screens

@@ -17,7 +17,7 @@ using namespace harness;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-// A store with runs of made-up benchmarks, which take a number of seconds each.
+// Provides a store for synthetic runs, in which each benchmark takes a given number of seconds.
 class RunScreen : public ::testing::Test {
  protected:
   Ran run(const std::map<std::string, double>& benchmarks, int processes = 6) {
@@ -52,8 +52,8 @@ class RunScreen : public ::testing::Test {
     store_->end(session.id, SessionState::done);
     return {session, summarise(launches), {}, {}};
   }
-  std::string shown(const Ran& ran, bool all = false) {
-    return run_text(ran, context_of(ran.session, *store_, folder_.path), all);
+  std::string shown(const Ran& result, bool all = false) {
+    return run_text(result, context_of(result.session, *store_, folder_.path), all);
   }
 
   const TemporaryFolder folder_;
@@ -61,7 +61,7 @@ class RunScreen : public ::testing::Test {
   int number_ = 0;
 };
 
-std::map<std::string, double> many(double first) {
+std::map<std::string, double> many_benchmarks(double first) {
   std::map<std::string, double> out;
   for (int i = 0; i < 150; ++i) out[fmt::format("parser/case={}", i)] = i == 0 ? first : 1e-6 * (1 + i);
   return out;
@@ -69,7 +69,7 @@ std::map<std::string, double> many(double first) {
 
 std::ptrdiff_t lines(const std::string& text) { return std::count(text.begin(), text.end(), '\n'); }
 
-TEST_F(RunScreen, ComparesNothingThatTwoProcessesMeasured) {
+TEST_F(RunScreen, NeedsThreeProcessesToCompareRuns) {
   run({{"BM_Parse", 5e-6}});
   EXPECT_THAT(shown(run({{"BM_Parse", 9e-6}}, 2)), Not(HasSubstr("than in run")));
   EXPECT_THAT(shown(run({{"BM_Parse", 9e-6}}, 3)), HasSubstr("1 benchmark looks slower than in run #1"));
@@ -83,7 +83,7 @@ TEST_F(RunScreen, ListsAFewValues) {
   EXPECT_THAT(text, Not(HasSubstr("than in run"))) << "there is no earlier one";
 }
 
-TEST_F(RunScreen, AnswersIn20LinesHoweverManyBenchmarksThereAre) {
+TEST_F(RunScreen, FitsIn20LinesWithManyBenchmarks) {
   std::filesystem::create_directory(folder_.path + "/baselines");
   std::string targets;
   for (int i = 0; i < 30; ++i)
@@ -92,9 +92,9 @@ TEST_F(RunScreen, AnswersIn20LinesHoweverManyBenchmarksThereAre) {
         "\"parser/case={0}\"\n",
         i, i < 20 ? 0.5 : 500);
   write_file(folder_.path + "/baselines/targets.toml", targets);
-  run(many(1e-6));
-  const Ran ran = run(many(2e-6));
-  const std::string text = shown(ran);
+  run(many_benchmarks(1e-6));
+  const Ran result = run(many_benchmarks(2e-6));
+  const std::string text = shown(result);
   EXPECT_LT(lines(text), 20) << text;
   EXPECT_THAT(text, HasSubstr("10 of 30 targets are reached, 20 must-haves are not\n"));
   EXPECT_THAT(text, HasSubstr("case 19")) << "it's the farthest from its target";
@@ -102,8 +102,8 @@ TEST_F(RunScreen, AnswersIn20LinesHoweverManyBenchmarksThereAre) {
   EXPECT_THAT(text, HasSubstr("swarmperf ab --base 0000000001 --head 0000000002 --filter is:parser/case=0\n"));
   EXPECT_THAT(text, HasSubstr("See every value: swarmperf report\n"));
   EXPECT_THAT(text, Not(HasSubstr("parser/case=149")));
-  EXPECT_THAT(shown(ran, true), HasSubstr("parser/case=149"));
-  const nlohmann::json json = json_of(context_of(ran.session, *store_, folder_.path));
+  EXPECT_THAT(shown(result, true), HasSubstr("parser/case=149"));
+  const nlohmann::json json = json_of(context_of(result.session, *store_, folder_.path));
   EXPECT_EQ(json["targets"]["missed_must_haves"].size(), 20u);
   EXPECT_EQ(json["earlier"]["changes"][0]["benchmark"], "parser/case=0");
 }

@@ -21,7 +21,7 @@ struct Rounds {
   std::map<std::int64_t, double> base, head;  // by round
 };
 
-bool counts(const Launch& launch) {
+bool is_usable_launch(const Launch& launch) {
   return launch.side != Side::solo && launch.mode == Mode::time && launch.failure.empty() && !set_aside(launch);
 }
 
@@ -43,19 +43,19 @@ Shown word_of(gate::Call call) {
 bool is_self_check(const Launch& launch) { return !launch.benchmarks.empty() && is_control(launch.benchmarks[0]); }
 
 std::vector<SoFar> so_far(std::span<const Launch> launches, double tolerance) {
-  std::map<std::tuple<std::string, std::string, std::string>, Rounds> found;
+  std::map<std::tuple<std::string, std::string, std::string>, Rounds> by_series;
   for (const Launch& launch : launches) {
-    if (!counts(launch)) continue;
+    if (!is_usable_launch(launch)) continue;
     for (const Sample& sample : launch.samples) {
       const Series& s = sample.series;
       if (!s.primary || sample.values.empty() || is_control(s.benchmark)) continue;
-      Rounds& rounds = found[{s.benchmark, s.impl, s.lane}];
+      Rounds& rounds = by_series[{s.benchmark, s.impl, s.lane}];
       rounds.series = s;
       (launch.side == Side::base ? rounds.base : rounds.head)[launch.round] = stats::median(sample.values);
     }
   }
   std::vector<SoFar> rows;
-  for (const auto& [key, rounds] : found) {
+  for (const auto& [key, rounds] : by_series) {
     gate::Contrast contrast{rounds.series, {}, {}};
     for (const auto& [round, base] : rounds.base) {
       const auto head = rounds.head.find(round);
@@ -79,16 +79,16 @@ std::string so_far_table(const std::vector<SoFar>& rows) {
   std::vector<std::vector<std::string>> cells;
   for (const SoFar& row : rows) {
     const Verdict& v = row.seen;
-    const auto way = v.verdict == VerdictKind::slower   ? Direction::worse
+    const auto direction = v.verdict == VerdictKind::slower   ? Direction::worse
                      : v.verdict == VerdictKind::faster ? Direction::better
                                                         : Direction::none;
     const auto value = [&](const std::optional<double>& x) {
       return x ? with_unit(*x, shown_unit(v.series)) : std::string("-");
     };
-    cells.push_back({row.is_open ? "..." : coloured(verdict_word(shown_as(v)), way),
+    cells.push_back({row.is_open ? "..." : coloured(verdict_word(shown_as(v)), direction),
                      v.series.benchmark + (v.series.impl == own_impl ? "" : " (" + v.series.impl + ")"), v.series.lane,
                      value(v.base_median), value(v.head_median),
-                     v.change ? coloured(change_text(*v.change, v), way) : "-", std::to_string(v.pairs)});
+                     v.change ? coloured(change_text(*v.change, v), direction) : "-", std::to_string(v.pairs)});
   }
   return table({{"so far"},
                 {"benchmark"},

@@ -1,5 +1,5 @@
-// What a comparison has seen while it still runs: base, head and change of each benchmark. Nothing of it is proven
-// before the comparison says so.
+// Computes the interim results of a running comparison: base, head and change of each benchmark. They prove nothing
+// until the comparison has finished.
 #pragma once
 
 #include <span>
@@ -12,17 +12,17 @@
 namespace screens {
 
 struct SoFar {
-  harness::Verdict seen;  // its word is that of the first look that decides; "unsure" until then
-  bool is_open = true;    // more pairs are to come
+  harness::Verdict seen;  // has the verdict of the first interim analysis that decides; "unsure" until then
+  bool is_open = true;  // more pairs will be measured
 };
 
-// Whether a session launched it to check itself.
+// Returns whether the launch belongs to a session's self-check.
 bool is_self_check(const harness::Launch& launch);
 
-// Of launches of base and head, the largest change first, without self-checks.
+// Evaluates the launches of base and head, except for self-checks. The largest change comes first.
 std::vector<SoFar> so_far(std::span<const harness::Launch> launches, double tolerance);
 
-// A heading and a line each.
+// Formats a heading and one line per result.
 std::string so_far_table(const std::vector<SoFar>& rows);
 
 }  // namespace screens

@@ -30,7 +30,7 @@ namespace {
 
 using namespace harness;
 
-// ", 1 commit: Mix the high bits (Mei)" or ", 3 commits", where that is known: none of several is to be blamed unseen.
+// Returns ", 1 commit: Mix the high bits (Mei)", ", 3 commits" or "". Naming one of several would wrongly blame it.
 std::string commits_text(const Session& session) {
   const nlohmann::json details = nlohmann::json::parse(session.details, nullptr, false);
   const nlohmann::json judged = details.is_object() ? details.value("judged", nlohmann::json()) : nlohmann::json();
@@ -44,7 +44,7 @@ std::string commits_text(const Session& session) {
   return count + ": " + visible(subject) + (author.empty() ? "" : " (" + visible(author) + ")");
 }
 
-// "head   feature  1b38e833af, 1 commit: ...", over several lines where a subject is long.
+// Returns "head   feature  1b38e833af, 1 commit: ...", wrapped if the commit's subject is long.
 std::string side_text(const char* side, const std::string& text) {
   constexpr std::size_t indent = 7;
   std::string out;
@@ -55,15 +55,15 @@ std::string side_text(const char* side, const std::string& text) {
 
 std::vector<Verdict> worst_first(std::vector<Verdict> verdicts) {
   std::stable_sort(verdicts.begin(), verdicts.end(), [](const Verdict& a, const Verdict& b) {
-    if (shown_as(a) != shown_as(b)) return shown_as(a) < shown_as(b);  // as people want to see them
+    if (shown_as(a) != shown_as(b)) return shown_as(a) < shown_as(b);  // the enum is in display order
     if (a.change.value_or(0) != b.change.value_or(0)) return a.change.value_or(0) > b.change.value_or(0);
     return a.series.benchmark < b.series.benchmark;
   });
   return verdicts;
 }
 
-// One tolerance, or the range that the policy's patterns span; those of exact metrics only where there are no others;
-// "" where nothing was judged.
+// Formats one tolerance, or the range that the policy's patterns span. Those of exact metrics count only if there are
+// no others. Returns "" if nothing was judged.
 std::string tolerance_text(const std::vector<Verdict>& verdicts) {
   std::set<double> found, exact;
   for (const Verdict& v : verdicts) {
@@ -100,40 +100,40 @@ const char* conclusion(const std::vector<Exit>& exits) {
   }
 }
 
-// What people read first, at the end, where the terminal stands still. `ab` was asked a question, and neither passes
-// nor fails.
-std::string answer_text(const Compared& screen) {
-  const Conclusion ended = conclusion_of(screen);
-  const bool is_worse = screen.exits.front() == Exit::regression || screen.exits.front() == Exit::benchmark;
-  if (screen.session.kind != SessionKind::gate)
+// Formats the line that people read first. It's printed at the end, where the terminal stops scrolling. `ab` only
+// answers a question, so it neither passes nor fails.
+std::string answer_text(const Compared& result) {
+  const Conclusion ended = conclusion_of(result);
+  const bool is_worse = result.exits.front() == Exit::regression || result.exits.front() == Exit::benchmark;
+  if (result.session.kind != SessionKind::gate)
     return coloured(ended.headline, is_worse ? Direction::worse : Direction::none) + "\n";
   std::vector<Verdict> since_release;
-  for (const Compared& since : screen.since_release)
+  for (const Compared& since : result.since_release)
     since_release.insert(since_release.end(), since.verdicts.begin(), since.verdicts.end());
-  const std::string word = screen.exits.front() == Exit::benchmark ? "FAIL" : conclusion(screen.exits);
-  return coloured(fmt::format("{}  {}", word, reason(ended.result, screen.verdicts, since_release)),
+  const std::string word = result.exits.front() == Exit::benchmark ? "FAIL" : conclusion(result.exits);
+  return coloured(fmt::format("{}  {}", word, reason(ended.result, result.verdicts, since_release)),
                   is_worse ? Direction::worse : Direction::none) +
          "\n";
 }
 
-// "1 slower, 3 same; tolerance 5 %; session #12; exit 1"
-std::string numbers_text(const Compared& screen) {
-  std::string text = gate::counts(screen.verdicts) + tolerance_text(screen.verdicts);
-  // What was not measured here has no session.
-  if (screen.session.id != 0) text += fmt::format("; session #{}", screen.session.id);
-  if (screen.session.kind == SessionKind::gate) return text + "; exit " + exit_text(screen.exits) + "\n";
-  if (screen.session.id != 0 && exits_of(screen).front() != screen.exits.front())
-    text += "; a gate would exit with " + exit_text(screen.exits);
+// Returns a text such as "1 slower, 3 same; tolerance 5 %; session #12; exit 1".
+std::string totals_text(const Compared& result) {
+  std::string text = gate::counts(result.verdicts) + tolerance_text(result.verdicts);
+  // Results that were measured elsewhere have no session.
+  if (result.session.id != 0) text += fmt::format("; session #{}", result.session.id);
+  if (result.session.kind == SessionKind::gate) return text + "; exit " + exit_text(result.exits) + "\n";
+  if (result.session.id != 0 && exits_of(result).front() != result.exits.front())
+    text += "; a gate would exit with " + exit_text(result.exits);
   return text + "\n";
 }
 
-// "58 of 60 benchmarks run unchanged code; 2 were measured", where any does.
+// Returns "58 of 60 benchmarks run unchanged code; 2 were measured", or "" if none runs unchanged code.
 std::string unchanged_text(const std::vector<Verdict>& verdicts) {
   const auto unchanged =
       std::count_if(verdicts.begin(), verdicts.end(), [](const Verdict& v) { return runs_unchanged_code(v); });
   if (unchanged == 0) return "";
   if (verdicts.size() == 1) return "the benchmark runs unchanged code, so it wasn't measured\n\n";
-  const auto count = [&](const auto& fits) { return std::count_if(verdicts.begin(), verdicts.end(), fits); };
+  const auto count = [&](const auto& matches) { return std::count_if(verdicts.begin(), verdicts.end(), matches); };
   const auto measured = count([](const Verdict& v) { return !runs_unchanged_code(v) && (v.pairs > 0 || v.change); });
   std::string text = fmt::format("{} of {} benchmarks run{} unchanged code; {} measured", unchanged, verdicts.size(),
                                  unchanged == 1 ? "s" : "",
@@ -147,49 +147,49 @@ std::string unchanged_text(const std::vector<Verdict>& verdicts) {
   return text + "\n\n";
 }
 
-// Names may contain commas and blanks, so each has a line. Many would bury the rows that were measured, and if all run
-// unchanged code, their number says enough.
+// Names may contain commas and spaces, so each has a line. A long list would bury the measured rows, and if all
+// benchmarks run unchanged code, their number is enough.
 std::string unchanged_names(const std::vector<Verdict>& verdicts) {
-  constexpr std::size_t most_named = 10;
+  constexpr std::size_t max_listed = 10;
   std::string names;
   std::size_t count = 0;
   for (const Verdict& v : verdicts) {
-    if (runs_unchanged_code(v) && ++count <= most_named) names += "    " + visible_name(v.series.benchmark) + "\n";
+    if (runs_unchanged_code(v) && ++count <= max_listed) names += "    " + visible_name(v.series.benchmark) + "\n";
   }
   if (count == 0 || (count > 1 && count == verdicts.size())) return "";
-  if (count > most_named) names += fmt::format("    and {} more\n", count - most_named);
+  if (count > max_listed) names += fmt::format("    and {} more\n", count - max_listed);
   return fmt::format("{}  {} unchanged code:\n{}\n", verdict_word(Shown::same),
                      count == 1 ? "this one runs" : "these run", names);
 }
 
 // The notes on coverage are shown right below the answer instead.
-std::vector<Finding> other_findings(const Compared& screen) {
-  std::vector<Finding> findings = screen.findings;
-  for (const Finding& note : screen.coverage_notes) std::erase(findings, note);
+std::vector<Finding> other_findings(const Compared& result) {
+  std::vector<Finding> findings = result.findings;
+  for (const Finding& note : result.coverage_notes) std::erase(findings, note);
   return told_once(findings);
 }
 
 // Dozens of measured benchmarks that show no change, or nothing yet, would bury the others, so they share a line. Those
 // with a note keep their rows.
-class QuietRows {
+class FoldedRows {
  public:
-  explicit QuietRows(const std::vector<Verdict>& verdicts) {
+  explicit FoldedRows(const std::vector<Verdict>& verdicts) {
     for (const Verdict& v : verdicts) {
-      if (is_quiet(v)) ++times_[shown_as(v)];
+      if (is_foldable(v)) ++counts_[shown_as(v)];
     }
-    std::erase_if(times_, [](const auto& one) { return one.second <= most_rows(one.first); });
+    std::erase_if(counts_, [](const auto& one) { return one.second <= max_rows(one.first); });
   }
 
-  bool have(const Verdict& v) const {
+  bool includes(const Verdict& v) const {
     const Shown word = shown_as(v);
-    return is_quiet(v) && times_.contains(word);
+    return is_foldable(v) && counts_.contains(word);
   }
 
   std::string text(bool is_stored) const {
-    if (times_.empty()) return "";
+    if (counts_.empty()) return "";
     std::string out;
-    for (const auto& [word, times] : times_) {
-      out += fmt::format("{}  {} benchmarks{}\n", verdict_word(word), times,
+    for (const auto& [word, occurrences] : counts_) {
+      out += fmt::format("{}  {} benchmarks{}\n", verdict_word(word), occurrences,
                          word == Shown::unsure ? ", which need more time" : ", within their tolerance");
     }
     return out + (is_stored ? "See every value: swarmperf report\n\n" : "--json shows every value\n\n");
@@ -197,19 +197,19 @@ class QuietRows {
 
  private:
   // People read a log to find what went wrong.
-  static std::size_t most_rows(Shown word) { return word == Shown::same && is_output_a_log() ? 5 : 20; }
+  static std::size_t max_rows(Shown word) { return word == Shown::same && is_output_a_log() ? 5 : 20; }
 
-  static bool is_quiet(const Verdict& v) {
+  static bool is_foldable(const Verdict& v) {
     if (!v.base_median || runs_unchanged_code(v)) return false;
     const Shown word = shown_as(v);
     if (word == Shown::same) return v.note.empty();
     return word == Shown::unsure && gate::more_time_helps(v) && v.lo.value_or(0) <= 0 && v.hi.value_or(0) >= 0;
   }
 
-  std::map<Shown, std::size_t> times_;
+  std::map<Shown, std::size_t> counts_;
 };
 
-std::string ways_to_settle(const std::vector<Verdict>& verdicts) {
+std::string hints_for_unsure(const std::vector<Verdict>& verdicts) {
   if (std::any_of(verdicts.begin(), verdicts.end(), gate::more_time_helps))
     return "to measure longer: --budget 10m; to leave a benchmark out: --filter '!NAME'\n";
   const bool is_any_unsure =
@@ -220,7 +220,7 @@ std::string ways_to_settle(const std::vector<Verdict>& verdicts) {
 }  // namespace
 
 std::vector<Finding> told_once(const std::vector<Finding>& findings) {
-  constexpr std::size_t most_alone = 3;
+  constexpr std::size_t max_ungrouped = 3;
   const auto key_of = [](const Finding& f) {
     std::string key = f.code;
     for (const char c : f.text) {
@@ -228,34 +228,34 @@ std::vector<Finding> told_once(const std::vector<Finding>& findings) {
     }
     return key;
   };
-  const auto may_stand_for_others = [](const Finding& f) { return f.urgency == Urgency::note && !f.subject.empty(); };
-  std::map<std::string, std::size_t> times;
-  for (const Finding& f : findings) times[key_of(f)] += may_stand_for_others(f);
-  std::set<std::string> told;
-  std::vector<Finding> left;
+  const auto is_mergeable = [](const Finding& f) { return f.urgency == Urgency::note && !f.subject.empty(); };
+  std::map<std::string, std::size_t> occurrences;
+  for (const Finding& f : findings) occurrences[key_of(f)] += is_mergeable(f);
+  std::set<std::string> seen_keys;
+  std::vector<Finding> merged;
   for (Finding f : findings) {
     const std::string key = key_of(f);
-    if (may_stand_for_others(f) && times[key] > most_alone) {
-      if (!told.insert(key).second) continue;
-      f.subject += fmt::format(" (and {} more like it)", times[key] - 1);
+    if (is_mergeable(f) && occurrences[key] > max_ungrouped) {
+      if (!seen_keys.insert(key).second) continue;
+      f.subject += fmt::format(" (and {} more like it)", occurrences[key] - 1);
     }
-    left.push_back(std::move(f));
+    merged.push_back(std::move(f));
   }
-  return left;
+  return merged;
 }
 
-std::vector<Exit> exits_of(const Compared& screen) { return command_exits(screen); }
+std::vector<Exit> exits_of(const Compared& result) { return command_exits(result); }
 
-std::string as_text(const Compared& screen) {
-  std::string out = side_text("base", build_text(screen.base)) +
-                    side_text("head", build_text(screen.head) + commits_text(screen.session)) + "\n";
-  const std::vector<Verdict> verdicts = worst_first(screen.verdicts);
+std::string as_text(const Compared& result) {
+  std::string out = side_text("base", build_text(result.base)) +
+                    side_text("head", build_text(result.head) + commits_text(result.session)) + "\n";
+  const std::vector<Verdict> verdicts = worst_first(result.verdicts);
   out += unchanged_text(verdicts);
   std::vector<std::vector<std::string>> rows;
-  const QuietRows quiet(verdicts);
+  const FoldedRows folded(verdicts);
   for (const VerdictGroup& group : grouped_by_cause(verdicts)) {
     const Verdict& v = *group.first;
-    if (runs_unchanged_code(v) || quiet.have(v)) continue;
+    if (runs_unchanged_code(v) || folded.includes(v)) continue;
     const auto value = [&](const std::optional<double>& x) {
       return x ? with_unit(*x, shown_unit(v.series)) : std::string("-");
     };
@@ -277,82 +277,82 @@ std::string as_text(const Compared& screen) {
                   {""}},
                  rows) +
            "\n";
-  out += quiet.text(screen.session.id != 0) + unchanged_names(verdicts);
-  std::string limits;
-  for (const Finding& f : other_findings(screen)) out += finding_line(f);
-  for (const Finding& f : screen.coverage_notes) {
-    const std::size_t indent = screen.session.kind == SessionKind::gate ? 6 : 0;
+  out += folded.text(result.session.id != 0) + unchanged_names(verdicts);
+  std::string coverage_text;
+  for (const Finding& f : other_findings(result)) out += finding_line(f);
+  for (const Finding& f : result.coverage_notes) {
+    const std::size_t indent = result.session.kind == SessionKind::gate ? 6 : 0;
     for (const std::string& line : wrapped(visible(f.text), screen_width() - indent))
-      limits += std::string(indent, ' ') + line + "\n";
+      coverage_text += std::string(indent, ' ') + line + "\n";
   }
-  out += answer_text(screen) + limits + numbers_text(screen);
-  const std::vector<NextStep> steps = next_steps(screen, verdicts, false);
+  out += answer_text(result) + coverage_text + totals_text(result);
+  const std::vector<NextStep> steps = next_steps(result, verdicts, false);
   for (const NextStep& step : steps) out += step.title + ": " + step.command + "\n";
   const bool has_new =
       std::any_of(verdicts.begin(), verdicts.end(), [](const Verdict& v) { return v.verdict == VerdictKind::added; });
-  if (has_new && are_refs(screen)) out += "to run new benchmarks on the old version, too: --head-files FOLDER\n";
-  // What was recorded elsewhere cannot be measured longer.
-  const bool is_open = std::find(screen.exits.begin(), screen.exits.end(), Exit::no_verdict) != screen.exits.end();
-  if (is_open && screen.session.id != 0) out += ways_to_settle(verdicts);
+  if (has_new && are_refs(result)) out += "to run new benchmarks on the old version, too: --head-files FOLDER\n";
+  // Results that were recorded elsewhere can't be measured longer.
+  const bool has_no_verdict = std::find(result.exits.begin(), result.exits.end(), Exit::no_verdict) != result.exits.end();
+  if (has_no_verdict && result.session.id != 0) out += hints_for_unsure(verdicts);
   return out;
 }
 
-nlohmann::json json_of(const Compared& screen) {
-  nlohmann::json out = json_head(screen.session.machine);
-  out["session"] = {{"id", screen.session.id},
-                    {"uuid", screen.session.uuid},
-                    {"kind", screen.session.kind},
-                    {"seed", screen.session.seed}};
-  for (const auto& [name, build] : {std::pair{"base", &screen.base}, {"head", &screen.head}}) {
+nlohmann::json json_of(const Compared& result) {
+  nlohmann::json out = json_head(result.session.machine);
+  out["session"] = {{"id", result.session.id},
+                    {"uuid", result.session.uuid},
+                    {"kind", result.session.kind},
+                    {"seed", result.session.seed}};
+  for (const auto& [name, build] : {std::pair{"base", &result.base}, {"head", &result.head}}) {
     out[name] = {{"label", build->label}, {"commit", build->commit}, {"dirty", build->dirty}};
   }
   out["results"] = nlohmann::json::array();
-  for (const Verdict& v : worst_first(screen.verdicts)) out["results"].push_back(json_of(v));
-  out["findings"] = json_of(screen.findings);
+  for (const Verdict& v : worst_first(result.verdicts)) out["results"].push_back(json_of(v));
+  out["findings"] = json_of(result.findings);
   out["changed_files"] = nlohmann::json::array();
-  for (const ChangedFile& file : screen.changed_files)
+  for (const ChangedFile& file : result.changed_files)
     out["changed_files"].push_back({{"path", file.path}, {"coverage", file.coverage}, {"benchmarks", file.benchmarks}});
-  out["verdict"] = conclusion(screen.exits);
-  out["counts"] = gate::counts(screen.verdicts);
-  const std::vector<Exit> exits = exits_of(screen);
+  out["verdict"] = conclusion(result.exits);
+  out["counts"] = gate::counts(result.verdicts);
+  const std::vector<Exit> exits = exits_of(result);
   out["exit"] = int(exits.front());
   out["exits"] = json_of(exits);
-  const Conclusion& conclusion = screen.session.conclusion;
+  const Conclusion& conclusion = result.session.conclusion;
   out["result"] = conclusion.result == Result::none ? nlohmann::json(nullptr) : nlohmann::json(conclusion.result);
   out["headline"] = conclusion.headline;
   out["self_check"] =
       conclusion.self_check == SelfCheck::none ? nlohmann::json(nullptr) : nlohmann::json(conclusion.self_check);
-  if (!screen.since_release.empty()) out["release"] = json_of(screen.since_release[0]);
+  if (!result.since_release.empty()) out["release"] = json_of(result.since_release[0]);
   return out;
 }
 
-std::string as_json(const Compared& screen) { return json_text(json_of(screen)); }
+std::string as_json(const Compared& result) { return json_text(json_of(result)); }
 
-GatePage as_page(const Compared& screen) {
+GatePage as_page(const Compared& result) {
   GatePage page;
-  page.verdicts = worst_first(screen.verdicts);
-  page.findings = other_findings(screen);
-  page.headline = screen.session.conclusion.headline;
-  page.grounds = screen.session.conclusion.grounds;
+  page.verdicts = worst_first(result.verdicts);
+  page.findings = other_findings(result);
+  page.headline = result.session.conclusion.headline;
+  page.grounds = result.session.conclusion.grounds;
   constexpr std::size_t longest_note = 500;
-  for (const Finding& note : screen.coverage_notes)
+  for (const Finding& note : result.coverage_notes)
     page.grounds += "\n\nNote: " + markdown_text(note.text, longest_note) + ".";
-  for (const NextStep& step : next_steps(screen, page.verdicts, true)) page.next.push_back({step.title, step.command});
-  const bool accepts = screen.session.conclusion.self_check != SelfCheck::failed;  // as next_steps() has it
+  for (const NextStep& step : next_steps(result, page.verdicts, true)) page.next.push_back({step.title, step.command});
+  const bool can_accept = result.session.conclusion.self_check != SelfCheck::failed;  // as in next_steps()
   if (!page.next.empty())
-    page.next_title = !accepts               ? page.next.back().first
+    page.next_title = !can_accept               ? page.next.back().first
                       : page.next.size() > 2 ? "Find the commit, or accept the slowdown"
                                              : "Accept the slowdown";
   page.summary =
-      fmt::format("{}{}; exit {}", gate::counts(page.verdicts), tolerance_text(page.verdicts), exit_text(screen.exits));
-  page.base = build_text(screen.base);
-  page.head = build_text(screen.head);
-  page.environment = {{"machine", screen.session.machine.machine_class},
+      fmt::format("{}{}; exit {}", gate::counts(page.verdicts), tolerance_text(page.verdicts), exit_text(result.exits));
+  page.base = build_text(result.base);
+  page.head = build_text(result.head);
+  page.environment = {{"machine", result.session.machine.machine_class},
                       {"tool", std::string("swarmperf ") + SWARMPERF_VERSION},
-                      {"session", fmt::format("#{}, seed {}", screen.session.id, screen.session.seed)}};
-  if (are_refs(screen)) {
-    page.command = fmt::format("swarmperf gate --base {}{} --seed {}", screen.base.commit,
-                               screen.head.dirty ? "" : " --head " + screen.head.commit, screen.session.seed);
+                      {"session", fmt::format("#{}, seed {}", result.session.id, result.session.seed)}};
+  if (are_refs(result)) {
+    page.command = fmt::format("swarmperf gate --base {}{} --seed {}", result.base.commit,
+                               result.head.dirty ? "" : " --head " + result.head.commit, result.session.seed);
   }
   return page;
 }

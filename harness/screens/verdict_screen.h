@@ -1,4 +1,4 @@
-// What ab and gate print: verdicts with intervals, worst first; as a table for people, one JSON object, or
+// Formats the result of `ab` and `gate`: verdicts with intervals, worst first, as a table, as one JSON object, or as
 // the page for a pull request.
 #pragma once
 
@@ -11,10 +11,10 @@
 
 namespace screens {
 
-// What the verb ends with, worst first. To ab a slower benchmark is an answer and an unsure one none, not a failure.
+// Returns the command's exit codes, worst first. For `ab`, a slower or unsure benchmark isn't a failure.
 std::vector<harness::Exit> exits_of(const harness::Compared& compared);
 
-// If findings say the same about many benchmarks, except for the numbers, keeps only the first, and adds their count.
+// Merges findings about many benchmarks that differ only in their numbers: keeps the first, and adds their count.
 std::vector<harness::Finding> told_once(const std::vector<harness::Finding>& findings);
 
 std::string as_text(const harness::Compared& compared);

@@ -1,4 +1,4 @@
-// Dozens of rows that all give one reason, and remarks that differ only in their numbers, are one line each.
+// Tests that many rows with the same reason, and notes that differ only in their numbers, are folded into one line.
 #include "harness/screens/verdict_screen.h"
 
 #include <fmt/format.h>
@@ -37,7 +37,7 @@ std::string text_with(VerdictKind verdict, const std::string& note, int benchmar
   return as_text(compared);
 }
 
-TEST(VerdictScreen, HasOneRowForOneReason) {
+TEST(VerdictScreen, GroupsRowsWithTheSameReason) {
   for (const VerdictKind verdict : {VerdictKind::skipped, VerdictKind::failed, VerdictKind::added}) {
     const std::string text = text_with(verdict, "CPU does not support AVX-512", 53);
     EXPECT_THAT(text, HasSubstr("BM_Wide/00 and 52 more"));
@@ -47,7 +47,7 @@ TEST(VerdictScreen, HasOneRowForOneReason) {
   EXPECT_THAT(text_with(VerdictKind::missing, "only in base", 53), HasSubstr("BM_Wide/52"));
 }
 
-TEST(VerdictScreen, HasOneLineForDozensThatSayNothing) {
+TEST(VerdictScreen, FoldsDozensOfUnremarkableRows) {
   for (const int count : {5, 40}) {
     Compared compared = passed_gate();
     compared.session.id = 1;
@@ -97,7 +97,7 @@ TEST(VerdictScreen, NamesAFewOfManyThatRunUnchangedCode) {
               HasSubstr("40 of 42 benchmarks run unchanged code; none was measured, 1 is missing, 1 is new"));
 }
 
-TEST(VerdictScreen, TellsOnceWhatHoldsForManyBenchmarks) {
+TEST(VerdictScreen, MergesNotesThatApplyToManyBenchmarks) {
   Compared compared = passed_gate();
   for (std::size_t i = 0; i < 9; ++i) {
     const std::string name = fmt::format("b{}", i), why = fmt::format("the host took {} % of the core's time", 20 + i);
@@ -148,7 +148,7 @@ TEST(VerdictScreen, FoldsSameRowsAndKeepsTheOthersWholeInALog) {
   EXPECT_THAT(as_text(compared), HasSubstr("same  6 benchmarks, within their tolerance"));
 }
 
-TEST(VerdictScreen, CountsUnsureBenchmarksInOneWay) {
+TEST(VerdictScreen, CountsUnsureBenchmarksWhetherOrNotTheyBlock) {
   std::vector<Verdict> verdicts(28);
   for (std::size_t i = 0; i < verdicts.size(); ++i) {
     verdicts[i].series.benchmark = std::to_string(i);

@@ -18,13 +18,13 @@ using namespace harness;
 
 std::string versions_as_text(std::span<const Compared> compared, const std::vector<std::string>& names) {
   VersionsTable table(names);
-  std::set<std::string> told;
+  std::set<std::string> printed_lines;
   std::string findings, sessions;
   for (std::size_t i = 0; i < compared.size(); ++i) {
     for (const Verdict& v : compared[i].verdicts) table.add(i, v.series, v.base_median, shown_as(v), v.change);
     for (const Finding& f : told_once(compared[i].findings)) {
       const std::string line = finding_line(f);
-      if (told.insert(line).second) findings += visible(names[i]) + ": " + line;
+      if (printed_lines.insert(line).second) findings += visible(names[i]) + ": " + line;
     }
     sessions += fmt::format("{}#{}", i == 0 ? "" : ", ", compared[i].session.id);
   }
@@ -37,9 +37,9 @@ std::string versions_as_json(std::span<const Compared> compared, const std::vect
   out["base"] = {{"label", compared[0].base.label}, {"commit", compared[0].base.commit}};
   out["versions"] = nlohmann::json::array();
   for (std::size_t i = 0; i < compared.size(); ++i) {
-    nlohmann::json one = json_of(compared[i]);
-    one["name"] = names[i];
-    out["versions"].push_back(std::move(one));
+    nlohmann::json version = json_of(compared[i]);
+    version["name"] = names[i];
+    out["versions"].push_back(std::move(version));
   }
   out["exit"] = int(exit_of_versions(compared));
   return json_text(out);
@@ -47,8 +47,8 @@ std::string versions_as_json(std::span<const Compared> compared, const std::vect
 
 Exit exit_of_versions(std::span<const Compared> compared) {
   for (const Exit exit : {Exit::benchmark, Exit::regression, Exit::incomparable, Exit::no_verdict}) {
-    const auto ends_so = [exit](const Compared& one) { return exits_of(one).front() == exit; };
-    if (std::any_of(compared.begin(), compared.end(), ends_so)) return exit;
+    const auto has_this_exit = [exit](const Compared& version) { return exits_of(version).front() == exit; };
+    if (std::any_of(compared.begin(), compared.end(), has_this_exit)) return exit;
   }
   return Exit::ok;
 }

@@ -1,4 +1,4 @@
-// What ab prints of several versions, each of which was compared with the first in a session of its own.
+// Formats the result of `ab` for several versions, each of which was compared with the first in a separate session.
 #pragma once
 
 #include <span>
@@ -9,10 +9,10 @@
 
 namespace screens {
 
-// `names` are those of the versions behind the first, as they were typed.
+// `names` lists the versions after the first, as the user typed them.
 std::string versions_as_text(std::span<const harness::Compared> compared, const std::vector<std::string>& names);
 std::string versions_as_json(std::span<const harness::Compared> compared, const std::vector<std::string>& names);
-// The worst of all: a benchmark that did not run, then what can't be compared, then no verdict.
+// Returns the worst exit code, in this order: a failed benchmark, a regression, not comparable, no verdict.
 harness::Exit exit_of_versions(std::span<const harness::Compared> compared);
 
 }  // namespace screens

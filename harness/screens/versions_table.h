@@ -14,16 +14,16 @@ namespace screens {
 
 class VersionsTable {
  public:
-  // As they are named on the command line, without the first.
+  // Takes the names from the command line, without the first version.
   explicit VersionsTable(std::vector<std::string> versions) : versions_(std::move(versions)) {}
 
-  // What a version's comparison found. `change` is on the scale of the differences, where there is one.
+  // Adds one result of a version's comparison. `change`, if present, is on the scale of the paired differences.
   void add(std::size_t version, const harness::Series& series, std::optional<double> base,
            harness::Word<harness::Shown> word, std::optional<double> change);
   std::string text() const;
 
  private:
-  using Benchmark = std::tuple<std::string, std::string, std::string>;  // its name, implementation and lane
+  using Benchmark = std::tuple<std::string, std::string, std::string>;  // name, implementation and lane
   struct Row {
     std::string base;
     std::vector<std::string> changes;

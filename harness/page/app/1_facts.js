@@ -1,8 +1,8 @@
-// The facts of this page. harness/page/ writes them, with every number, verdict and command; the scripts beside this one draw them.
+// Reads the facts of this page. harness/page/ writes them, with every number, verdict and command; the other scripts only draw them.
 const facts = JSON.parse(document.getElementById("facts").textContent);
 const {benchmarks = [], results = [], profiles = [], processes = []} = facts;
 
-// Runs are the places on the axis of time, oldest first.
+// The runs are the positions on the time axis, oldest first.
 const runs = (() => {
   const {time = [], commit, subject, author, authors, url, session, dirty} = facts.runs || {};
   let now = 0;
@@ -12,16 +12,16 @@ const runs = (() => {
   });
 })();
 const dayOf = (run) => new Date(1000 * run.time).toUTCString().slice(5, 16).replace(/^0/, "");
-// A commit names its newest run, one without uncommitted changes if there is any. Each other run has its number: "@3".
+// A commit's hash refers to its newest run, preferably one without uncommitted changes. Other runs are named by their index: "@3".
 const runOf = new Map([...runs].sort((a, b) => b.isDirty - a.isDirty).map((run) => [run.commit, run]));
 const nameOfRun = (run) => run.commit && runOf.get(run.commit) === run ? run.commit : `@${run.at}`;
 const runNamed = (name) => /^@\d+$/.test(name) ? runs[Number(name.slice(1))]
   : name.length > 3 && runs.findLast((run) => nameOfRun(run) === run.commit && (run.commit.startsWith(name) || name.startsWith(run.commit)));
 
-// A history holds whole numbers: 543 with 2 decimals and the unit " µs" is 5.43 µs.
+// A history holds fixed-point integers: 543 with 2 decimals and the unit " µs" is 5.43 µs.
 const valueOf = (benchmark, number) => (number / 10 ** benchmark.decimals).toFixed(benchmark.decimals) + benchmark.unit;
 
-// The history of a benchmark on each kind of machine, as {machine, points: [{at, value, low, high}]}.
+// linesOf() decodes and caches the history of a benchmark on each kind of machine, as {machine, points: [{at, value, low, high}]}.
 const read = new Map();
 function linesOf(benchmark) {
   if (!read.has(benchmark)) {

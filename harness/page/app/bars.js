@@ -1,4 +1,4 @@
-// Bars beside each other on a logarithmic scale: how many times as fast, or as long, as what they're compared with.
+// Draws grouped bars on a logarithmic scale. Each shows how many times as fast, or as long, a benchmark is as its reference.
 const fills = ["first", "second", "third", "fourth"], usuallyShown = 16;
 
 function bars({id, title, note, groups, ticks, below = ""}) {

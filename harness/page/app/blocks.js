@@ -1,7 +1,7 @@
-// What is slower and still open, by the commit that did it: the largest change with its chart and what to do next, the others below it.
-// If there are many, only the first is open, and the others are a list with small charts.
+// Shows the open slowdowns, grouped by the commit that caused them: the largest with its chart and next steps, the others below it.
+// If there are many commits, only the first is expanded, and the others form a list with sparklines.
 
-// One benchmark may be slower on one machine and faster on another, so its own tone doesn't tell.
+// The colour comes from the block, because one benchmark may be slower on one machine and faster on another.
 const ways = {slower: "worse", faster: "better", changed: ""};
 function blocks(id, open = true) {
   const list = facts[id] || [], tone = ways[id];
@@ -17,7 +17,7 @@ function blocks(id, open = true) {
       drawnLater(benchmark)));
     card.fill = () => {
       card.fill = () => {};
-      // What a gate found on a branch is in no run, and the chart would show something else.
+      // A slowdown that a gate found on a branch is in no run, so the chart wouldn't show it.
       const isRun = !to || runs.some(({commit}) => commit === to);
       card.append(make("div.two", isRun ? history(benchmark) : make("p.muted", "A gate found this. The history has no run of the commit."), steps(first.steps)));
       if (!others.length) return;
@@ -43,7 +43,7 @@ const drawnLater = (benchmark) => {
   return whenSeen(place, () => place.replaceChildren(spark(benchmark)));
 };
 
-// Every benchmark in a row, those that changed first.
+// Lists every benchmark, those that changed first.
 function allBenchmarks() {
   const newest = (one) => (linesOf(one).at(-1)?.points.at(-1)?.value ?? 0) / 10 ** one.decimals;
   const rowOf = (one) => [listed(one), drawnLater(one), changeOf(one.tone, one.change, one.since && `since ${one.since}`), [one.value, newest(one)]];

@@ -1,4 +1,4 @@
-// Two runs beside each other, #compare=OLDER..NEWER: the one thing that this page works out itself, from its histories.
+// Compares two runs, at #compare=OLDER..NEWER. This is the only thing that the page computes itself, from its histories.
 const hasSessions = facts.served && !facts.live;  // `serve` has a page for each session and for any two commits; `watch` hasn't
 
 function chooser(from, to) {
@@ -18,7 +18,7 @@ function comparison(older, newer) {
     return [make("h2", "Two commits"), make("p", `This report has no run of ${missing.slice(0, 80)}. To compare them: `),
       steps([["Measure both", `swarmperf ab ${[older, newer].map((name) => name.replace(/[^\w./~^-]/g, "")).join(" ")}`]], "", "flat"), chooser(runs[0], runs.at(-1))];
   }
-  // A commit stands for its runs on every machine.
+  // A commit includes its runs on every machine.
   const isOf = (run) => ({at}) => at === run.at || nameOfRun(run) === run.commit && runs[at].commit === run.commit && runs[at].isDirty === run.isDirty;
   const rows = benchmarks.flatMap((one) => linesOf(one).flatMap(({points}) => {
     const [a, b] = [from, to].map((run) => points.findLast(isOf(run)));
@@ -48,7 +48,7 @@ function comparison(older, newer) {
   ];
 }
 
-// The commits, newest first, with what changed in each.
+// Lists the commits, newest first, with the changes that each caused.
 function commits() {
   const changed = new Map(), newest = nameOfRun(runs.at(-1));
   for (const one of benchmarks) for (const change of one.changes) changed.set(change.at, [...changed.get(change.at) || [], [one, change]]);

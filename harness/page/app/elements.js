@@ -1,35 +1,35 @@
-// The elements that every part is made of. Names come from strangers: they're only ever set as text.
+// Creates the DOM elements that all parts use. Names are untrusted, so they're only ever set as text.
 const inPictures = new Set(["svg", "g", "path", "line", "rect", "circle", "text", "title"]);
 
-// make("td.number", {colspan: 2}, "text", child): lists are flattened, and what's empty is left out.
+// Creates an element: make("td.number", {colspan: 2}, "text", child). Arrays are flattened, and empty values are skipped.
 function make(kind, ...parts) {
   const [tag, ...classes] = kind.split(".");
-  const made = inPictures.has(tag) ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
-  if (classes.some(Boolean)) made.setAttribute("class", classes.filter(Boolean).join(" "));
+  const node = inPictures.has(tag) ? document.createElementNS("http://www.w3.org/2000/svg", tag) : document.createElement(tag);
+  if (classes.some(Boolean)) node.setAttribute("class", classes.filter(Boolean).join(" "));
   for (const part of parts.flat(Infinity)) {
     if (part instanceof Node || typeof part !== "object") {
-      if (part !== undefined && part !== false) made.append(part);
+      if (part !== undefined && part !== false) node.append(part);
       continue;
     }
     for (const [name, value] of Object.entries(part || {})) {
-      if (typeof value === "function") made.addEventListener(name, value);
-      else if (value || value === 0) made.setAttribute(name, value === true ? "" : value);
+      if (typeof value === "function") node.addEventListener(name, value);
+      else if (value || value === 0) node.setAttribute(name, value === true ? "" : value);
     }
   }
-  return made;
+  return node;
 }
 
 const counted = (number, word) => `${number.toLocaleString("en")} ${word}${number === 1 ? "" : word.endsWith("s") ? "es" : "s"}`;
 const signs = {worse: "▲ ", better: "▼ ", "": ""};
 
-// If most names have the same long beginning, it's left out, or narrow columns would show nothing else.
+// Finds a long prefix that most names share. It's omitted from lists, because narrow columns would show nothing else.
 const common = (() => {
   const names = [...new Set([...benchmarks, ...results].map((one) => one.name))].sort(), middle = names[names.length >> 1] || "";
   const beginnings = [...middle.matchAll(/[/:.]/g)].map(({index}) => middle.slice(0, index + 1)).filter(({length}) => length >= 16 && length < 1000);
   return names.length < 3 ? "" : beginnings.findLast((begin) => names.filter((name) => name.startsWith(begin)).length > 0.8 * names.length) || "";
 })();
 
-// Long names lose their middle, since those of one suite differ at the end.
+// Shortens a long name in the middle, since the names of one suite differ at the end.
 function nameOf(text, most = 120) {
   const letters = text.length > most ? [...text] : [];
   const short = letters.length > most ? `${letters.slice(0, most / 2).join("")}…${letters.slice(-most / 2).join("")}` : text;
@@ -42,16 +42,16 @@ function listed(one) {
   return make("span", name, one.about && make("small", one.about));
 }
 
-// Sentences of the program have commands and names in backticks.
+// The program's sentences have commands and names in backticks.
 const prose = (text) => text.split("`").map((part, i) => i % 2 ? make("code", part) : part);
 
 const link = (words, address) => /^https?:/.test(address || "") ? make("a", {href: address, rel: "noreferrer"}, words) : words;
 const hashOf = (commit) => commit.slice(0, 7);
 
-// A line may end between the words of a command, but not within --filter.
+// A line may break between the words of a command, but not within a word such as --filter.
 const wordsOf = (command) => command.split(" ").map((word, i) => [i > 0 && " ", word.length < 36 ? make("span.whole", word) : word]);
 
-// What to type next, each with a button that copies it. Browsers that forbid that have the text selected.
+// Lists suggested commands, each with a copy button. If the browser denies access to the clipboard, the button selects the text.
 function steps(list, title = "Next", way = "") {
   if (!list?.length) return undefined;
   const copy = (command) => async ({target}) => {
@@ -68,14 +68,14 @@ function steps(list, title = "Next", way = "") {
     make("p", what, " ", make("button.copy", {type: "button", "aria-label": `Copy: ${what}`, click: copy(command)}, "Copy"), make("code", wordsOf(command)))));
 }
 
-// A part of the page with a heading that closes it. What's closed is made when it's opened, searched or printed.
+// Creates a collapsible section. A collapsed one is only built when it's opened, searched or printed.
 function part(id, title, note, build, open = true) {
-  const made = make("details.part", {id, open}, make("summary", make("h2", title), note && make("span.muted", note)));
-  made.fill = () => {
-    made.fill = () => {};
-    made.append(...[build()].flat(Infinity).filter(Boolean));
+  const node = make("details.part", {id, open}, make("summary", make("h2", title), note && make("span.muted", note)));
+  node.fill = () => {
+    node.fill = () => {};
+    node.append(...[build()].flat(Infinity).filter(Boolean));
   };
-  if (open) made.fill();
-  made.addEventListener("toggle", () => { if (made.open) made.fill(); });
-  return made;
+  if (open) node.fill();
+  node.addEventListener("toggle", () => { if (node.open) node.fill(); });
+  return node;
 }

@@ -1,11 +1,11 @@
-// A chart with its caption, an address, and a button that saves it as a picture. It's drawn when it comes into view, and again
-// if its width, the colours or the paper change: `draw(width, zoom)` returns an element, with all sizes times `zoom`.
+// Wraps a chart with a caption, a link, and a button that saves it as an image. The chart is drawn when it scrolls into view, and again
+// for a new width, a new colour scheme or printing. `draw(width, zoom)` returns an element, with all sizes multiplied by `zoom`.
 const waiting = new Map();
 const seen = new IntersectionObserver((entries) => {
   for (const {target, isIntersecting} of entries) if (isIntersecting) drawNow(target);
 }, {rootMargin: "300px"});
 
-// Calls `draw` when the element is about to be seen.
+// Calls `draw` when the element is about to scroll into view.
 function whenSeen(element, draw) {
   waiting.set(element, draw);
   seen.observe(element);
@@ -44,7 +44,7 @@ function figure({address, title, says, legend, height = 0}, draw) {
     make("button", {type: "button", "aria-label": `Save picture: ${title}`, click: () => save(title, draw)}, "Save picture"))));
 }
 
-// What isn't shown any more needs no chart.
+// Releases the charts inside an element that is no longer shown.
 function forgetFigures(element) {
   for (const place of element.querySelectorAll(".plot")) {
     place.firstElementChild?.chart?.destroy();
@@ -57,7 +57,7 @@ const colour = (name) => getComputedStyle(document.documentElement).getPropertyV
 const redraw = (...how) => { for (const place of figures) if (place.isConnected && place.clientWidth) place.draw(...how); };
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => redraw());
 
-// Paper is white, narrower than most windows, and finer.
+// Printing needs a white background, less width than most windows have, and a higher resolution.
 let closed = [];
 addEventListener("beforeprint", () => {
   document.documentElement.classList.add("paper");
@@ -72,7 +72,7 @@ addEventListener("afterprint", () => {
   redraw();
 });
 
-// The picture has the title above the chart, so that it can stand alone.
+// Saves a PNG with the title above the chart, so that it makes sense on its own.
 async function save(title, draw) {
   const width = 900, zoom = 2, drawn = draw(width, zoom);
   await new Promise((done) => { setTimeout(done); });  // uPlot draws after the current task

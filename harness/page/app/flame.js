@@ -1,4 +1,4 @@
-// Where the time goes: the functions, and a flame graph. A click on a box widens it, one on a box above it goes back; the arrow keys walk.
+// Draws a profile as a table of functions and a flame graph. Clicking a box zooms in, clicking a caller zooms out, and the arrow keys navigate.
 function flame(root) {
   const boxes = new Map();
   const build = (call, above, of) => {
@@ -9,15 +9,15 @@ function flame(root) {
     boxes.set(item, call);
     return item;
   };
-  const made = make("ul.flame", {"aria-label": "Calls, the outermost first"}, build(root, null, root.share));
-  made.addEventListener("click", ({target}) => {
+  const node = make("ul.flame", {"aria-label": "Calls, the outermost first"}, build(root, null, root.share));
+  node.addEventListener("click", ({target}) => {
     const chosen = target.closest("li");
     for (const item of boxes.keys()) {
       item.classList.toggle("wide", item.contains(chosen));
       item.hidden = !item.contains(chosen) && !chosen.contains(item);
     }
   });
-  made.addEventListener("keydown", (event) => {
+  node.addEventListener("keydown", (event) => {
     const item = event.target.closest("li");
     const to = {ArrowUp: item.parentElement.closest("li"), ArrowDown: item.querySelector("li:not([hidden])"),
       ArrowLeft: item.previousElementSibling, ArrowRight: item.nextElementSibling}[event.key];
@@ -27,7 +27,7 @@ function flame(root) {
     to.firstElementChild.tabIndex = 0;
     to.firstElementChild.focus();
   });
-  return made;
+  return node;
 }
 
 function profileOf({answer, versions, functions, calls, paired}) {

@@ -1,4 +1,4 @@
-// With more agents: what is done in a second.
+// Charts how throughput scales with the number of agents.
 function growth() {
   return (facts.growth || []).map(({title, what, lines}, k) => {
     const agents = [...new Set(lines.flatMap(({points}) => points.map(([count]) => count)))].sort((a, b) => a - b), id = `growth-${k}`;

@@ -1,4 +1,4 @@
-// The history of a benchmark: its levels, the tolerance as a band, and a line at each commit that changed it.
+// Charts the history of a benchmark: its levels, the tolerance as a band, and a vertical line at each commit that changed it.
 function history(benchmark, {height = 230} = {}) {
   const lines = linesOf(benchmark), places = [...new Set(lines.flatMap(({points}) => points.map(({at}) => at)))].sort((a, b) => a - b);
   if (!places.length) return undefined;
@@ -6,7 +6,7 @@ function history(benchmark, {height = 230} = {}) {
   const {tolerance, changes, limits = [], tone} = benchmark, unit = 10 ** benchmark.decimals;
   const columnOf = (points) => points.reduce((column, {at, value}) => { column[position.get(at)] = value; return column; }, new Array(places.length).fill(null));
   const columns = lines.map(({points}) => columnOf(points));
-  // What stands today is coloured from the run on which it came, on the machine that shows it.
+  // A change that persists is coloured from the run in which it appeared, on the machine that shows it.
   const began = tone ? changes.findLast((change) => change.tone === tone && change.kind !== "spike")?.at : undefined;
   const changed = lines.find(({points}) => points.some(({at}) => at === began));
   const coloured = columnOf(changed ? changed.points.filter(({at}) => at >= began) : []);
@@ -39,7 +39,7 @@ function history(benchmark, {height = 230} = {}) {
         if (value === null || value === undefined) return;
         const words = valueOf(benchmark, value), size = pen.wide(words, true), start = isLast ? right - size : from + gap;
         if (!isLast && to < start + size) return;
-        // Above whatever is there: the tolerance, and points that are higher than the level.
+        // The label goes above the tolerance band, and above any points that are higher than the level.
         const below = columns.flatMap((column) => column.filter((one, i) => one !== null && pen.x(i) > start - gap && pen.x(i) < start + size + gap));
         const band = tolerance && value >= tolerance.low && value < tolerance.high ? tolerance.high : value;
         pen.write(words, start, pen.y(Math.max(band, ...below)) - 1.5 * gap, paint, {bold: true});
@@ -82,17 +82,17 @@ function history(benchmark, {height = 230} = {}) {
     }, [places.map((_, i) => i), ...columns, coloured]);
   };
 
-  const said = make("span", {role: "status"});
+  const statusLine = make("span", {role: "status"});
   const tell = (i) => {
     const run = runs[places[i]];
-    if (!run) return said.replaceChildren("Each point is one run. ", make("span.hint", "Drag to zoom."));
+    if (!run) return statusLine.replaceChildren("Each point is one run. ", make("span.hint", "Drag to zoom."));
     const here = lines.flatMap(({machine, points}) => points.filter(({at}) => at === run.at).map(({value, low, high}) =>
       `${valueOf(benchmark, value)}${low < high ? ` (${valueOf({...benchmark, unit: ""}, low)} to ${valueOf({...benchmark, unit: ""}, high)})` : ""}${lines.length > 1 ? ` on ${machine}` : ""}`));
-    return said.replaceChildren(make("b", here.join(", ")), ` · ${dayOf(run)} · `, nameOf(run.subject, 80), run.author && ` · ${run.author}`,
+    return statusLine.replaceChildren(make("b", here.join(", ")), ` · ${dayOf(run)} · `, nameOf(run.subject, 80), run.author && ` · ${run.author}`,
       ...run.commit ? [" · ", link(hashOf(run.commit), run.url)] : []);
   };
   tell(-1);
   const ends = [lines.at(-1).points[0], lines.at(-1).points.at(-1)].map(({at, value}) => `${valueOf(benchmark, value)} on ${dayOf(runs[at])}`);
   const says = `${benchmark.name.slice(0, 200)}: ${ends.join(", ")}. ${changes.map(({words, at}) => `${words} at “${runs[at]?.subject}”`).join(". ")}`;
-  return figure({address: benchmark.id, title: `${benchmark.name.slice(0, 200)} ${benchmark.change}`, says, legend: said, height}, draw);
+  return figure({address: benchmark.id, title: `${benchmark.name.slice(0, 200)} ${benchmark.change}`, says, legend: statusLine, height}, draw);
 }

@@ -1,6 +1,6 @@
-// What `watch` adds: how far a session is, and who measures next on this machine. The page loads itself again when the state
-// changes, but not while text is selected or the keyboard is in use: that would lose its place each second. If the program doesn't
-// answer, the last state stays.
+// Adds the live parts of `watch`: the progress of a session, and this machine's queue. The page reloads when the state changes, but not
+// while text is selected or the keyboard is in use, because the reader would lose their position each second. If the program doesn't
+// respond, the page keeps the last state.
 function progress() {
   if (!facts.live) return undefined;
   const {title, share, steps: stages, every_s: every, agents} = facts.live, lost = make("p.worse", {role: "status"}), then = new Date().toLocaleTimeString("en-GB");

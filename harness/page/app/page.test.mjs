@@ -1,5 +1,5 @@
-// The report's page in Chromium as a reader uses it, with made-up facts: nothing is fetched, no text of strangers runs, and what
-// people look for is on the first screen. `PAGES=folder node --test page.test.mjs` keeps the pages.
+// Tests the report in Chromium as a reader uses it, with synthetic facts: nothing is fetched, no untrusted text is executed, and the
+// key information is on the first screen. `PAGES=folder node --test page.test.mjs` keeps the pages.
 import assert from "node:assert/strict";
 import {mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync} from "node:fs";
 import {tmpdir} from "node:os";
@@ -77,7 +77,7 @@ before(async () => {
   write("history", history());
   write("gate", gate());
   const nine = gate({count: 9});
-  nine.results[8].pairs = [];  // as of counts
+  nine.results[8].pairs = [];  // instruction counts have no pairs
   write("nine", nine);
   write("counts", {...gate(), results: gate().results.map((one) => ({...one, pairs: []}))});
   write("run", run());
@@ -90,7 +90,7 @@ before(async () => {
   const counts = history();
   Object.assign(counts.benchmarks[1], {unit: " pages", decimals: 0, noise: 0, difference: {times: 1, unit: " pages"}});
   counts.benchmarks[1].lines[0].values = [40, ...Array(28).fill(0), -20];
-  Object.assign(counts.benchmarks[2], {unit: "", decimals: 4, noise: 0.5, difference: {times: 0.01, unit: " %"}});  // a share
+  Object.assign(counts.benchmarks[2], {unit: "", decimals: 4, noise: 0.5, difference: {times: 0.01, unit: " %"}});  // a fraction
   counts.benchmarks[2].lines[0].values = [2000, ...Array(28).fill(0), 300];
   write("differences", counts);
   write("hostile", {...history({count: 300, name: (i) => i === 10 ? `\u05e9\u05dc\u05d5\u05dd ${bad}` : prefixed(i), subject: (i) => i % 2 ? bad : "word ".repeat(400)}), kind: "comparison", results: gate({count: 300, name: prefixed}).results});
@@ -101,17 +101,17 @@ after(async () => {
   if (!process.env.PAGES) rmSync(folder, {recursive: true});
 });
 
-// Opens a page with the network cut off; whatever it asks for or complains of fails the test.
+// Opens a page offline. Any request, console message or error fails the test.
 async function open(t, address, {width = 1440, height = 900, scheme = "light", scripts = true} = {}) {
   const context = await browser.newContext({viewport: {width, height}, colorScheme: scheme, javaScriptEnabled: scripts, offline: true});
-  context.setDefaultTimeout(300_000);  // a busy machine is slow, not wrong
-  const page = await context.newPage(), said = [], [name, hash = ""] = address.split("#");
-  page.on("console", (message) => said.push(message.text()));
-  page.on("pageerror", (error) => said.push(String(error)));
-  page.on("request", (request) => { if (!/^(file|data|blob):/.test(request.url())) said.push(request.url()); });
+  context.setDefaultTimeout(300_000);  // a busy machine mustn't fail the test
+  const page = await context.newPage(), messages = [], [name, hash = ""] = address.split("#");
+  page.on("console", (message) => messages.push(message.text()));
+  page.on("pageerror", (error) => messages.push(String(error)));
+  page.on("request", (request) => { if (!/^(file|data|blob):/.test(request.url())) messages.push(request.url()); });
   t.after(async () => {
     await context.close();
-    assert.deepEqual(said, []);
+    assert.deepEqual(messages, []);
   });
   await page.goto(`${pathToFileURL(join(folder, `${name}.html`)).href}${hash && "#"}${hash}`);
   return page;
@@ -124,7 +124,7 @@ for (const [address, width, scheme] of [["history", 1440, "light"], ["history#b-
     await page.waitForTimeout(200);
     assert.equal(await page.evaluate(() => window.pwned), undefined);
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= window.innerWidth));
-    const cdp = await page.context().newCDPSession(page);  // the page's policy forbids other scripts; the debugger may
+    const cdp = await page.context().newCDPSession(page);  // the page's policy forbids other scripts, but the debugger is exempt
     await cdp.send("Runtime.evaluate", {expression: axe});
     const {result} = await cdp.send("Runtime.evaluate", {awaitPromise: true, returnByValue: true,
       expression: "axe.run({resultTypes: ['violations']}).then((r) => r.violations.map((v) => v.id + ': ' + v.nodes.slice(0, 3).map((n) => n.html.slice(0, 160)).join(' | ')))"});
@@ -145,13 +145,13 @@ test("the first screen shows what is slower, by how much, since whose commit, an
 });
 
 test("a chart is read with the mouse and the keyboard, zooms, and is saved as a picture", async (t) => {
-  const page = await open(t, "history"), plot = page.locator(".plot").first(), said = page.locator("figcaption [role=status]").first();
+  const page = await open(t, "history"), plot = page.locator(".plot").first(), statusLine = page.locator("figcaption [role=status]").first();
   const over = await plot.locator(".u-over").boundingBox();
   await page.mouse.move(over.x + over.width - 1, over.y + 50);
-  assert.match(await said.innerText(), /^5\.\d+ µs · 30 Nov 2026 · Change number 29 · Luis · \w{7}$/);
+  assert.match(await statusLine.innerText(), /^5\.\d+ µs · 30 Nov 2026 · Change number 29 · Luis · \w{7}$/);
   await plot.focus();
   await page.keyboard.press("ArrowLeft");
-  assert.match(await said.innerText(), /Change number 28/);
+  assert.match(await statusLine.innerText(), /Change number 28/);
   const picture = () => plot.locator("canvas").evaluate((canvas) => canvas.toDataURL()), whole = await picture();
   await page.keyboard.press("+");
   await page.waitForTimeout(100);

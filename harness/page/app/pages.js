@@ -1,4 +1,4 @@
-// A benchmark's own page, at the address #id: everything that this report has about it.
+// Builds the detail page of a benchmark, at #id, with everything that the report has about it.
 const paged = new Set([...benchmarks, ...results, ...profiles, ...processes].map(({id}) => id));
 const hasPage = (id) => paged.has(id);
 

@@ -1,4 +1,4 @@
-// What all charts by uPlot share: axes, colours, a pen for words on the canvas, and reading them by mouse or keyboard.
+// Helpers for all uPlot charts: axes, colours, drawing text on the canvas, and navigation by mouse or keyboard.
 function plot(width, height, zoom, {series, axes: [across, up], hooks, padding, ...rest}, data) {
   const paint = colour("muted"), font = `${11 * zoom}px system-ui, "DejaVu Sans", sans-serif`;
   const axis = {stroke: paint, font, ticks: {show: false}, gap: 6 * zoom};
@@ -14,10 +14,10 @@ function plot(width, height, zoom, {series, axes: [across, up], hooks, padding, 
   return holder;
 }
 
-// Draws on the canvas of a chart in its own pixels; `to` has the ends of the plotted area.
+// Returns functions that draw on a chart's canvas in device pixels. `to` holds the bounds of the plot area.
 function penOf(chart, zoom) {
   const {ctx, bbox: {left, top, width, height}} = chart, ratio = devicePixelRatio * zoom;
-  // The chart library keeps in mind which font it set, so it has to find that one again.
+  // uPlot caches the font that it last set, so that font has to be restored.
   const inFont = (bold, act) => {
     ctx.save();
     ctx.font = `${bold ? 600 : 400} ${(bold ? 12.5 : 11) * ratio}px system-ui, "DejaVu Sans", sans-serif`;
@@ -35,7 +35,7 @@ function penOf(chart, zoom) {
       inFont(bold, () => {
         Object.assign(ctx, {textAlign: "left", lineJoin: "round", lineWidth: 4 * ratio, strokeStyle: colour("surface"), fillStyle: colour(paint)});
         ctx.setLineDash([]);
-        ctx.strokeText(words, left, y);  // keeps lines behind it from the letters
+        ctx.strokeText(words, left, y);  // the outline keeps the text legible in front of lines
         ctx.fillText(words, left, y);
       });
     },
@@ -57,7 +57,7 @@ function penOf(chart, zoom) {
   };
 }
 
-// The arrow keys go from point to point, + and - zoom, and Escape shows all again.
+// The arrow keys move from point to point, + and - zoom, and Escape resets the zoom.
 function walk(chart, event) {
   if (!chart) return;
   const [x] = chart.data, {min, max} = chart.scales.x, now = chart.cursor.idx ?? x.length;

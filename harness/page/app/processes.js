@@ -1,4 +1,4 @@
-// Each process of the newest run as a point: the farther they lie apart, the less steady is the benchmark.
+// Draws each process of the newest run as a point. The wider the spread, the less stable the benchmark is.
 const asStrip = (one) => ({...one, tolerance: 0, middle: 0, tone: "", unit: " %", what: "process"});
 
 function withProcesses({columns, rows, ...more}) {
@@ -14,7 +14,7 @@ function withProcesses({columns, rows, ...more}) {
   return {...more, columns: insert(columns, [title, "strip"]), rows: rows.map((row) => insert(row, known.has(row[0][3]) ? drawn(known.get(row[0][3])) : ""))};
 }
 
-// The same for one benchmark, in its unit.
+// Charts the processes of one benchmark, in its own unit.
 function everyProcess({id, name, launches}) {
   const title = `${name.slice(0, 200)}: every process`, count = launches.after.length;
   return figure({address: id, title, height: 180, says: `${counted(count, "process")}, in the order measured`,

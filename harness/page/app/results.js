@@ -1,4 +1,4 @@
-// One comparison: what may have changed on top, each with its pairs, and what's the same below.
+// Shows the results of a comparison, each with its pairs: possible changes first, then the unchanged benchmarks.
 function allResults() {
   if (!results.length) return [];
   const calm = results.filter(({word}) => ["same", "new", "skipped"].includes(word)), others = results.filter((one) => !calm.includes(one));
@@ -19,7 +19,7 @@ function pairsTable(some, scale, label) {
     const moved = one.word === "slower" || one.word === "faster";
     return [[make("b", one.sign, " ", moved && one.change || one.word), make("small", moved ? one.interval : one.change)], one.middle ?? 0, one.tone];
   };
-  // Another unit has an axis of its own.
+  // A result in another unit gets its own axis.
   const pairs = (one) => one.unit === scale.unit ? strip(one, scale, width) : make("span", strip(one, stripScale([one]), width), stripAxis(stripScale([one]), width));
   return table([["Benchmark", "name"], ["Change", "change"], ["Before → after", "ends"],
     ...scale ? [[make("span", "Change of each pair", stripAxis(scale, width)), "strip"]] : []],
@@ -27,7 +27,7 @@ function pairsTable(some, scale, label) {
       ...scale ? [one.pairs?.length ? pairs(one) : ""] : []]), {label, kind: "stacked"});
 }
 
-// One benchmark of it: the pairs, the runs in the order measured, and other metrics.
+// Shows the details of one result: its pairs, its runs in the order measured, and other metrics.
 function oneResult(one) {
   const scale = one.pairs?.length > 0 && stripScale([one]), name = one.name.slice(0, 200);
   const chance = one.low !== null && one.low === one.high ? "" : `${facts.chance || ""} `;  // an exact change has no interval

@@ -1,7 +1,7 @@
-// One field finds benchmarks, commits and authors: it leaves the cards and rows that have every word (!word excludes), and opens
-// the tables that have some. Its text is kept in the address, ?find=…, so that a result can be sent.
+// Implements the search field for benchmarks, commits and authors. It keeps the cards and rows that contain every word (!word excludes),
+// and expands tables with matches. The query is kept in the URL, ?find=…, so that a result can be shared.
 function search(overview) {
-  const said = make("span", {role: "status"});
+  const statusLine = make("span", {role: "status"});
   const field = make("input", {type: "search", id: "find", title: "!word excludes", autocomplete: "off"});
   const before = new Map(), texts = new Map();
   const textOf = (element) => {
@@ -19,7 +19,7 @@ function search(overview) {
       card.hidden = !fits(card);
       found += !card.hidden && words.length > 0;
     }
-    // What was compared isn't in a part that closes.
+    // The results of a comparison aren't in a collapsible section.
     for (const row of overview.querySelectorAll(":scope > section.card tbody tr")) {
       if (row.closest("details")) continue;
       row.hidden = !fits(row);
@@ -33,7 +33,7 @@ function search(overview) {
       one.open = words.length ? left > 0 : before.get(one);
       found += words.length > 0 && left;
     }
-    said.textContent = words.length ? `${found} found` : "";
+    statusLine.textContent = words.length ? `${found} found` : "";
   };
   field.addEventListener("input", () => {
     look();
@@ -43,10 +43,10 @@ function search(overview) {
     try {
       window.history.replaceState(null, "", address);
     } catch {
-      // Some browsers keep the address of a file as it is.
+      // Some browsers don't allow changing the URL of a local file.
     }
   });
   field.value = new URL(location.href).searchParams.get("find") || "";
   if (field.value) look();
-  return make("div.search", make("label", {for: "find"}, "Find a benchmark, commit or author"), field, said);
+  return make("div.search", make("label", {for: "find"}, "Find a benchmark, commit or author"), field, statusLine);
 }

@@ -1,8 +1,8 @@
-// A history in the space of a word. All have one scale, so that a long way up is a large change in every row.
+// Draws a history as a sparkline. All share one scale, so that equal heights mean equal changes in every row.
 const spark = (() => {
   const width = 300, height = 40, edge = 4;
   const middleOf = ({tolerance, lines}, values) => tolerance ? (tolerance.low + tolerance.high) / 2 : lines.length ? [...values].sort((a, b) => a - b)[values.length >> 1] : 1;
-  // Nine of ten changes fit; a dot at the edge stands for what lies beyond.
+  // The scale fits 90 % of the changes; larger ones are clamped to the edge.
   const sizes = benchmarks.flatMap(({changes}) => changes.map(({before, after}) => Math.abs(Math.log(after / before)))).filter(Number.isFinite).sort((a, b) => a - b);
   const reach = Math.max(0.15, (sizes[Math.floor(0.9 * sizes.length)] || 0));
 
@@ -13,7 +13,7 @@ const spark = (() => {
       const share = value > 0 && middle > 0 ? Math.log(value / middle) : (value - middle) / (Math.abs(middle) || 1);
       return (height / 2 - (height / 2 - edge) * Math.max(-1, Math.min(1, share / reach))).toFixed(1);
     };
-    // Of the points that share a column, the least and the greatest are drawn.
+    // If several points share a pixel column, only their minimum and maximum are drawn.
     const path = linesOf(benchmark).map((line) => {
       const columns = new Map();
       for (const {at, value} of line.points) {

@@ -1,4 +1,4 @@
-// The change of each pair as a point, with the tolerance behind it: a reader sees why the answer is slower, same or unsure.
+// Draws a strip plot: the change of each pair as a point, in front of the tolerance. It shows why the verdict is slower, same or unsure.
 // The scale is linear within the tolerance and logarithmic far from it, so that 3 % and 900 % both fit.
 function stripScale(some) {
   const own = some.filter((one) => one.pairs?.length), unit = own[0]?.unit, alike = own.filter((one) => one.unit === unit);

@@ -1,5 +1,5 @@
-// Tables. A click on a column's title sorts by it, and again the other way round. Long ones show their first 25 rows, until
-// somebody wants all or searches. A cell is a text, an element, or [text, number to sort by, tone, address].
+// Builds sortable tables. Clicking a column's title sorts by it, and clicking again reverses the order. Long tables show their first 25
+// rows until the reader expands or searches them. A cell is a text, an element, or [text, sort key, tone, address].
 const collator = new Intl.Collator("en", {numeric: true});
 
 function cell(value, [title, kind]) {
@@ -25,10 +25,10 @@ function table(columns, rows, {label, more, kind} = {}) {
     const compare = (a, b) => typeof a === "number" && typeof b === "number" ? a - b : typeof a === "number" ? -1 : typeof b === "number" ? 1 : collator.compare(a, b);
     body.append(...lines.map(({cells, row}) => [keyOf(cells[i]), row]).sort(([a], [b]) => down * compare(a, b)).map(([, row]) => row));
   };
-  const made = make(`table.${kind || ""}`, make("thead", make("tr", heads)), body), cut = rows.length > 40;
-  made.classList.toggle("cut", cut);
-  return make("div", make("div.scroll", {tabindex: 0, role: "region", "aria-label": label}, made),
-    cut && make("button.all", {type: "button", click: () => made.classList.remove("cut")}, `Show all ${rows.length.toLocaleString("en")}`), more && make("p.muted", more));
+  const node = make(`table.${kind || ""}`, make("thead", make("tr", heads)), body), cut = rows.length > 40;
+  node.classList.toggle("cut", cut);
+  return make("div", make("div.scroll", {tabindex: 0, role: "region", "aria-label": label}, node),
+    cut && make("button.all", {type: "button", click: () => node.classList.remove("cut")}, `Show all ${rows.length.toLocaleString("en")}`), more && make("p.muted", more));
 }
 
 const tablePart = ({id, title, note, columns, rows, more}) =>

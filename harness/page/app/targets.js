@@ -1,4 +1,4 @@
-// A run with targets: the must-haves that are missed, every target as a point, and how the score went.
+// Shows the targets of a run: the missed must-haves, every target as a point, and the history of the score.
 const ticksOfTimes = [[0.01, "100 times worse"], [0.1, "10 times worse"], [1, "target"], [10, "10 times better"], [100, "100"], [1000, "1,000"], [10000, "10,000"]];
 const statusOf = {
   missed: {word: "missed", tone: "worse", order: 0},
@@ -22,7 +22,7 @@ function eachTarget() {
     part("every-target", "All targets as a table", counted(list.length, "target"), () => targetTable(list), false));
 }
 
-// A row for each section of the plan, on a logarithmic scale. Narrow pages have the section's name above its points.
+// Draws a row for each section of the plan, on a logarithmic scale. On narrow pages, the section's name is above its points.
 function pointsOf(list, width) {
   const drawn = list.filter(({status, times}) => times !== null || status === "unmeasured");
   const sections = [...new Set(drawn.map(({section}) => section))], known = list.map(({times}) => times).filter((times) => times > 0);

@@ -1,4 +1,4 @@
-// Puts the parts in order, follows the address, and has the keys: / finds, j and k go from benchmark to benchmark, Escape goes back.
+// Assembles the page, routes by the URL's hash, and handles the keys: / searches, j and k move between benchmarks, Escape goes back.
 const notes = (urgent) => (facts.notes || []).filter((note) => Boolean(note.urgent) === urgent);
 const noted = (list) => make("ul", list.map(({code, subject, text}) =>
   make("li", make("span.muted", `${code} `), subject && [make("b", nameOf(subject)), ": "], prose(text))));
@@ -56,14 +56,14 @@ content.replaceChildren(overview, detail);
 if (benchmarks.length + results.length > 8) document.querySelector("body > header").append(search(overview));
 if (facts.kind !== "empty") content.append(footer());
 
-// An address names a comparison of two runs, a benchmark, or a part of the page. Whoever comes back finds the place again.
+// The hash names a comparison of two runs, a benchmark, or a section. Going back restores the scroll position and the focus.
 let left = 0, from = null;
 function follow() {
   let address = "";
   try {
     address = decodeURIComponent(location.hash.slice(1));
   } catch {
-    // no address of ours
+    // A malformed hash is ignored.
   }
   const [, older, newer] = /^compare=(.*?)\.\.(.*)$/.exec(address) || [];
   const shown = older !== undefined && runs.length ? comparison(older, newer) : hasPage(address) ? benchmarkPage(address) : undefined;

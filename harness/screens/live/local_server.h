@@ -1,8 +1,7 @@
-// Serves a few small texts to browsers of this machine, by HTTP/1.1 with a connection for each request. It listens on
-// 127.0.0.1 alone and refuses requests that name another host: a page from elsewhere, whose name was made to lead here,
-// gets nothing.
+// Serves a few small texts to browsers on this machine, over HTTP/1.1 with one connection per request. It listens only
+// on 127.0.0.1, and rejects requests that name another host, which defeats DNS rebinding.
 //
-// By hand, because the program links no shared library, and Debian has HTTP servers for C++ as shared ones only.
+// It's written from scratch because the program links no shared library, and Debian's HTTP servers for C++ are shared.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +10,7 @@
 
 namespace live {
 
-// What a path leads to; nothing where `type` is empty.
+// The response for a path. An empty `type` means that the path doesn't exist.
 struct Resource {
   std::string type, body;
   std::string status = "200 OK";
@@ -19,13 +18,13 @@ struct Resource {
 
 class LocalServer {
  public:
-  // Port 0: any that is free. Throws Error(usage) where the port cannot be had.
+  // Port 0 picks any free port. Throws Error(usage) if the port isn't available.
   explicit LocalServer(std::uint16_t port);
   ~LocalServer();
   LocalServer(const LocalServer&) = delete;
 
   std::uint16_t port() const { return port_; }
-  // Answers until a signal has come, and throws then (suite/interrupt.h). Pages may load nothing from elsewhere.
+  // Serves requests until a signal arrives, and then throws (suite/interrupt.h). Pages can't load from other origins.
   void serve(const std::function<Resource(const std::string& path)>& find);
 
  private:

@@ -17,33 +17,33 @@ nlohmann::json agents_of(const std::string& path) {
                                     "(workloads/runtime/monitor/status_file.h).",
                                     path)}};
   }
-  nlohmann::json seen = nlohmann::json::parse(*text, nullptr, false);
-  if (!seen.is_object() || seen.value("schema", nlohmann::json()) != 1 || !seen["written_ns"].is_number() ||
-      !seen["every_s"].is_number())
+  nlohmann::json status = nlohmann::json::parse(*text, nullptr, false);
+  if (!status.is_object() || status.value("schema", nlohmann::json()) != 1 || !status["written_ns"].is_number() ||
+      !status["every_s"].is_number())
     return {{"missing", fmt::format("{} has no status of running agents that this version can read.", path)}};
-  // A machine that is busy may write a file late.
-  const double age_s = double(harness::now_ns() - seen["written_ns"].get<std::int64_t>()) / 1e9;
-  const double late_s = std::max(3.0, 4 * seen["every_s"].get<double>());
-  seen["silent_s"] = age_s > late_s ? age_s : 0.0;
-  return seen;
+  // A busy machine may write the file late.
+  const double age_s = double(harness::now_ns() - status["written_ns"].get<std::int64_t>()) / 1e9;
+  const double late_s = std::max(3.0, 4 * status["every_s"].get<double>());
+  status["silent_s"] = age_s > late_s ? age_s : 0.0;
+  return status;
 }
 
 nlohmann::json others_beside(const std::string& path) {
-  const std::filesystem::path given(path);
-  const std::string begin = given.stem().string() + "-";
-  const std::filesystem::path folder = given.has_parent_path() ? given.parent_path() : ".";
+  const std::filesystem::path main_file(path);
+  const std::string prefix = main_file.stem().string() + "-";
+  const std::filesystem::path folder = main_file.has_parent_path() ? main_file.parent_path() : ".";
   std::vector<std::filesystem::path> files;
-  std::error_code absent;
-  for (const auto& entry : std::filesystem::directory_iterator(folder, absent)) {
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, ignored)) {
     const std::string name = entry.path().filename().string();
-    if (name.rfind(begin, 0) == 0 && entry.path().extension() == given.extension()) files.push_back(entry.path());
+    if (name.rfind(prefix, 0) == 0 && entry.path().extension() == main_file.extension()) files.push_back(entry.path());
   }
   std::sort(files.begin(), files.end());
   nlohmann::json others = nlohmann::json::array();
   for (const std::filesystem::path& file : files) {
-    nlohmann::json seen = agents_of(file.string());
-    if (!seen.contains("missing") && seen.value("state", "") == "running" && seen["silent_s"] == 0.0)
-      others.push_back(std::move(seen));
+    nlohmann::json status = agents_of(file.string());
+    if (!status.contains("missing") && status.value("state", "") == "running" && status["silent_s"] == 0.0)
+      others.push_back(std::move(status));
   }
   return others;
 }

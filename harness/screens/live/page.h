@@ -1,6 +1,5 @@
-// The page of running agents that `swarmperf watch --http` serves: page.html with page.mjs inside, put here by the
-// build. It asks for /state.json, {"measurement", "agents", "others"}; each has "missing" with the reason if there is
-// none.
+// The page of running agents that `swarmperf watch --http` serves. The build embeds page.html, with page.mjs inlined.
+// The page polls /state.json for {"measurement", "agents", "others"}; an absent part has the reason in "missing".
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -10,10 +9,10 @@ namespace live {
 
 extern const char* const page;
 
-// What a running system says of itself in its file (workloads/runtime/monitor/status_file.h), with "silent_s": for how
-// long it has said nothing, 0 while it does.
+// Reads the status file of a running system (workloads/runtime/monitor/status_file.h). Adds "silent_s": the seconds
+// since the last update, or 0 while updates arrive on time.
 nlohmann::json agents_of(const std::string& path);
-// The same of further processes that write beside that file, those that still do.
+// Reads the status files that other processes write next to that one, and returns those that are still being updated.
 nlohmann::json others_beside(const std::string& path);
 
 }  // namespace live

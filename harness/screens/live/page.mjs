@@ -1,5 +1,5 @@
-// The script of the page of running agents that `swarmperf watch --http` serves: it asks for the state once a second and shows it. Texts of
-// others, an exception's or a benchmark's name, become text nodes and never markup.
+// The script of the page of running agents that `swarmperf watch --http` serves. It polls the state once a second and shows it.
+// Untrusted text, such as the name of an exception or a benchmark, becomes a text node, never markup.
 /* global addEventListener */
 
 /**
@@ -18,12 +18,12 @@ const at = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
 /** @param {string} name @param {...(string | Node)} content @returns {HTMLElement} */
 function element(name, ...content) {
-  const made = document.createElement(name);
-  made.append(...content);
-  return made;
+  const node = document.createElement(name);
+  node.append(...content);
+  return node;
 }
 
-/** Three digits and a unit. @param {number} value @param {[number, string][]} units the largest first @returns {string} */
+/** Formats three digits and a unit. @param {number} value @param {[number, string][]} units the largest first @returns {string} */
 function scaled(value, units) {
   const [size, unit] = units.find(([least]) => Math.abs(value) >= least) ?? units[units.length - 1];
   const number = value / size;
@@ -41,7 +41,7 @@ const duration = (seconds) => seconds < 120 ? `${Math.round(seconds)} s` : secon
 /** @param {number} value */
 const plain = (value) => Math.abs(value) >= 1e6 ? value.toExponential(3) : String(Number(value.toPrecision(4)));
 
-/** Replaces what is in a place only where it differs, so that a selection stays. @param {HTMLElement} place @param {HTMLElement[]} content */
+/** Replaces the content only if it differs, which preserves a text selection. @param {HTMLElement} place @param {HTMLElement[]} content */
 function show(place, content) {
   const next = element("div", ...content);
   if (place.innerHTML !== next.innerHTML) place.replaceChildren(...next.childNodes);
@@ -50,7 +50,7 @@ function show(place, content) {
 /** @param {string[][]} rows */
 const table_rows = (rows) => rows.map((cells) => element("tr", ...cells.map((cell) => element("td", cell))));
 
-/** A line from 0 to the greatest value. @param {number[]} values @returns {SVGElement} */
+/** Draws a sparkline, scaled from 0 to the largest value. @param {number[]} values @returns {SVGElement} */
 function line(values) {
   const name = "http://www.w3.org/2000/svg";
   const svg = document.createElementNS(name, "svg"), path = document.createElementNS(name, "path");
@@ -65,10 +65,10 @@ function line(values) {
 
 /** @param {string} name @param {number[]} values @param {(value: number) => string} text @param {string} [beside] @returns {HTMLElement} */
 function tile(name, values, text, beside = "") {
-  const made = element("div", element("span", name), element("strong", text(values[values.length - 1] ?? 0)), line(values),
+  const node = element("div", element("span", name), element("strong", text(values[values.length - 1] ?? 0)), line(values),
     element("span", `at most ${text(Math.max(...values, 0))}${beside}`));
-  made.className = "tile";
-  return made;
+  node.className = "tile";
+  return node;
 }
 
 /** @param {string} id @param {string | undefined} missing @param {string} state @param {boolean} [warns] */
@@ -80,7 +80,7 @@ function head(id, missing, state, warns = false) {
   return missing === undefined;
 }
 
-/** The newest first; what happened to an agent again and again once. @param {Failure[]} all */
+/** Lists the newest first, and merges consecutive identical failures of an agent. @param {Failure[]} all */
 function failures_of(all) {
   /** @type {{last: Failure, times: number}[]} */
   const found = [];
@@ -106,10 +106,10 @@ function show_agents(seen) {
       ` of ${bytes(seen.memory_budget_bytes)}${seen.process_bytes ? `; the process has ${bytes(seen.process_bytes)}, by new as well` : ""}`),
   ]);
   const alerts = seen.alerts.map((alert) => {
-    const said = element("li", element("b", `▲ ${alert.severity}`), ` ${alert.gauge} is ${plain(alert.value)}, above ${plain(alert.above)}, for ${duration(alert.for_s)}`,
+    const item = element("li", element("b", `▲ ${alert.severity}`), ` ${alert.gauge} is ${plain(alert.value)}, above ${plain(alert.above)}, for ${duration(alert.for_s)}`,
       element("small", [alert.impact, alert.actions.length ? `What may help: ${alert.actions.join(", ")}` : ""].filter(Boolean).join(". ")));
-    said.className = "alert";
-    return said;
+    item.className = "alert";
+    return item;
   });
   show(at("alerts"), alerts.length ? alerts : [element("li", "None")]);
   const failures = failures_of(seen.failures).map(({last, times}) => element("li",
@@ -126,7 +126,7 @@ function show_agents(seen) {
   document.title = `${seen.alerts.length ? `▲ ${seen.alerts.length} ` : ""}swarmperf watch`;
 }
 
-/** Of several processes, the one that was clicked, or the first that runs. @param {Agents[]} all @returns {Agents} */
+/** Returns the process that was clicked, or else the first running one. @param {Agents[]} all @returns {Agents} */
 function chosen_of(all) {
   const found = all.find((one) => one.process === chosen) ?? all.find((one) => one.state === "running" && one.silent_s === 0) ?? all[0];
   const places = at("processes");
