@@ -1,4 +1,4 @@
-// bench.toml: read, or refused with line and column.
+// Fuzzes the parser of bench.toml, which must either accept the input or throw an Error with line and column.
 #include "harness/config/config.h"
 
 #include <cstdint>
@@ -9,7 +9,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   try {
     harness::parse_config(std::string(reinterpret_cast<const char*>(data), size), "bench.toml", "/");
-  } catch (const harness::Error&) {  // anything else ends the run
+  } catch (const harness::Error&) {  // any other exception is a bug
   }
   return 0;
 }

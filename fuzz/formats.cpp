@@ -1,4 +1,4 @@
-// Files of other tools and our own. Every format has to read or refuse every file: --format may name any.
+// Fuzzes the import and export formats. Each must parse or reject any file, because --format can force it.
 #include <cstdint>
 #include <nlohmann/json.hpp>
 #include <string>
@@ -22,7 +22,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
       harness::check_names(records);
       for (const harness::ExportFormat& other : harness::export_formats()) other.write(records);
     } catch (const harness::BadFormat&) {
-    } catch (const nlohmann::json::exception&) {  // as read_records() takes it
+    } catch (const nlohmann::json::exception&) {  // read_records() treats this as a bad format, too
     }
   }
   return 0;

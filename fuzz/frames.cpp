@@ -1,4 +1,4 @@
-// Frames between processes: bytes that need not be any are refused by name or give letters; what is written reads back.
+// Fuzzes the frames between processes: any bytes must be rejected or yield messages, and written frames must read back.
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
@@ -25,10 +25,10 @@ std::vector<wire::Bytes> payloads_of(wire::View bytes, std::size_t piece) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   wire::Bytes bytes(reinterpret_cast<const std::byte*>(data), reinterpret_cast<const std::byte*>(data) + size);
-  // With a right checksum more of the reader is reached.
+  // A valid checksum lets the fuzzer reach more of the reader.
   if (size >= wire::head_bytes) {
-    const std::uint64_t right = wire::frame_checksum(bytes);
-    for (std::size_t i = 0; i < 8; ++i) bytes[16 + i] = std::byte(right >> (8 * i));
+    const std::uint64_t checksum = wire::frame_checksum(bytes);
+    for (std::size_t i = 0; i < 8; ++i) bytes[16 + i] = std::byte(checksum >> (8 * i));
   }
   const auto whole = payloads_of(bytes, std::max<std::size_t>(size, 1)), pieces = payloads_of(bytes, 7);
   if (whole != pieces) std::abort();
@@ -38,7 +38,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   if (!writer.add({.from = 1, .to = 2, .kind = 3, .payload = sent})) return 0;
   wire::Bytes frame;
   writer.finish(frame, 0);
-  const auto back = payloads_of(frame, frame.size());
-  if (back.size() != 1 || !std::equal(back[0].begin(), back[0].end(), sent.begin(), sent.end())) std::abort();
+  const auto read_back = payloads_of(frame, frame.size());
+  if (read_back.size() != 1 || !std::equal(read_back[0].begin(), read_back[0].end(), sent.begin(), sent.end())) std::abort();
   return 0;
 }

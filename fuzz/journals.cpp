@@ -1,5 +1,5 @@
-// Journals of records: a bank and a member of a group read what they can have written, and refuse or pass over the
-// rest. What they write after that reads back as they had it.
+// Fuzzes the journals of a bank and of a council member. They must read valid records, and reject or skip the rest.
+// Records that they append afterwards must restore the same state.
 #include <sys/mman.h>
 #include <unistd.h>
 #include <xxhash.h>
@@ -20,7 +20,7 @@ namespace {
 using namespace workloads;
 using agreement::Council, agreement::RecordFile, economy::Bank;
 
-const daa::crypto::KeyPair keys = daa::crypto::keys_from({1});  // which signed the seeds
+const daa::crypto::KeyPair keys = daa::crypto::keys_from({1});  // these keys signed the seed corpus
 
 // A file in memory that can be opened by its path.
 class Journal {
@@ -36,7 +36,7 @@ class Journal {
   const int file_;
 };
 
-// With right lengths and checksums all of it is records, and more of their readers is reached.
+// Fixes the lengths and checksums, so that all input is valid records and the fuzzer reaches more of their parsers.
 std::string as_records(std::string bytes) {
   for (std::size_t at = 0; bytes.size() - at >= 16;) {
     std::uint64_t size;
@@ -56,21 +56,21 @@ void open_bank(const std::string& path) {
     Bank bank("fuzz", path);
     bank.open(keys.open, 1);
     supply = bank.ledger().supply();
-  } catch (const std::system_error&) {  // the file serves, so this is a fault
+  } catch (const std::system_error&) {  // the file is usable, so this is a bug
     throw;
-  } catch (const std::runtime_error&) {  // somebody has changed it
+  } catch (const std::runtime_error&) {  // the journal was tampered with
     return;
   }
   if (Bank("fuzz", path).ledger().supply() != supply) std::abort();
 }
 
-// Returns how many decisions there are then; nothing if the file is damaged.
+// Returns the resulting number of decisions, or nothing if the file is damaged.
 std::optional<std::size_t> decide(const std::string& path, bool wants_more) {
   Council council({.name = "fuzz", .keys = {keys.open}, .secret = keys.secret});
   std::optional<RecordFile> file;
   try {
     file.emplace(path, [&](std::string_view record) { council.restore(record); });
-  } catch (const std::system_error&) {  // the file serves, so this is a fault
+  } catch (const std::system_error&) {  // the file is usable, so this is a bug
     throw;
   } catch (const std::runtime_error&) {
     return std::nullopt;
@@ -86,8 +86,8 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string bytes(reinterpret_cast<const char*>(data), size);
   for (const std::string& text : {bytes, as_records(bytes)}) {
     open_bank(Journal(text).path());
-    const Journal of_member(text);
-    if (decide(of_member.path(), true) != decide(of_member.path(), false)) std::abort();
+    const Journal member_journal(text);
+    if (decide(member_journal.path(), true) != decide(member_journal.path(), false)) std::abort();
   }
   return 0;
 }

@@ -1,4 +1,4 @@
-// What a suite writes: its results, its declaration, and what Google Benchmark's own suites print in their place.
+// Fuzzes the parsers of a suite's output: its results, its declaration, and the JSON of plain Google Benchmark suites.
 #include <cstdint>
 #include <exception>
 #include <string>
@@ -12,7 +12,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   try {
     const harness::SuiteOutput output = harness::parse_gbench_json(text);
     if (!output.declaration.empty()) harness::read_declaration(output.declaration, listing);
-  } catch (const std::exception&) {  // a refusal; whoever asked tells it
+  } catch (const std::exception&) {  // a rejection, which the caller would report
   }
   try {
     harness::read_declaration(text, listing);

@@ -1,4 +1,4 @@
-// Agents' state as their store keeps it, a row for each turn: refused by name, or read, and then gone on with.
+// Fuzzes the agents' state store, which has a row for each turn. It must reject a row, or read it and stay usable.
 #include <sqlite3.h>
 
 #include <cstdint>
@@ -11,7 +11,7 @@ namespace {
 
 using namespace workloads::swarm;
 
-// In memory for as long as this is open; the store opens it by the same name.
+// The in-memory database exists while a connection is open. The store opens it by the same name.
 constexpr const char* path = "file:turns?mode=memory&cache=shared";
 
 void run(sqlite3* database, const char* sql) {
@@ -22,14 +22,14 @@ void run(sqlite3* database, const char* sql) {
 
 extern "C" int LLVMFuzzerInitialize(int*, char***) { return sqlite3_config(SQLITE_CONFIG_URI, 1) == SQLITE_OK ? 0 : 1; }
 
-// Input: the size of the turn before it was compressed (2 bytes), and the row's bytes.
+// The input is the turn's uncompressed size (2 bytes), followed by the row's data.
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   std::uint16_t size_bytes;
   if (size < sizeof size_bytes) return 0;
   std::memcpy(&size_bytes, data, sizeof size_bytes);
   sqlite3* database = nullptr;
   if (sqlite3_open(path, &database) != SQLITE_OK) std::abort();
-  // As it was before rows had checksums: the store adds the right ones.
+  // This is the schema from before rows had checksums, so the store adds valid ones.
   run(database,
       "pragma application_id = 1398227282; create table turns(turn integer primary key, size_bytes integer, data "
       "blob)");

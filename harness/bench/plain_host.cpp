@@ -19,14 +19,14 @@ double seconds_of(clockid_t clock) {
   return double(now.tv_sec) + 1e-9 * double(now.tv_nsec);
 }
 
-// One batch, by the members of benchmark::State that Runner uses.
+// One batch. It has the members of benchmark::State that Runner uses.
 class Batch {
  public:
   Batch(std::int64_t iterations, Clock clock)
       : max_iterations(iterations),
         cpu_clock_(clock == Clock::process_cpu ? CLOCK_PROCESS_CPUTIME_ID : CLOCK_THREAD_CPUTIME_ID) {}
 
-  // True once: the batch runs between the first call and the second.
+  // Returns true once, so the batch runs between the first call and the second.
   bool KeepRunningBatch(std::int64_t) {
     if (!started_) {
       started_ = true;
@@ -68,35 +68,35 @@ nlohmann::json entry(const Case& declared, const Batch& batch) {
   return out;
 }
 
-struct Effort {
-  double min_time_s = 0.5;  // as Google Benchmark's
+struct TimingFlags {
+  double min_time_s = 0.5;  // Google Benchmark's default
   std::int64_t repetitions = 1;
 };
 
-// How many operations take as long as was asked for.
-std::int64_t enough(Runner& runner, const Effort& effort) {
-  constexpr double margin = 1.4, most_growth = 10;  // as Google Benchmark grows
+// Returns the number of iterations that takes at least the requested time.
+std::int64_t calibrate_iterations(Runner& runner, const TimingFlags& timing) {
+  constexpr double margin = 1.4, max_growth = 10;  // the same as in Google Benchmark
   std::int64_t iterations = 1;
   while (true) {
     Batch batch(iterations, runner.declared().spec->clock);
     runner.batch(batch);
     const double took_s = runner.declared().spec->clock == Clock::wall ? batch.real_s : batch.cpu_s;
-    if (!batch.error.empty() || took_s >= effort.min_time_s || iterations > 1'000'000'000) return iterations;
-    const double growth = std::min(most_growth, margin * effort.min_time_s / std::max(took_s, 1e-9));
+    if (!batch.error.empty() || took_s >= timing.min_time_s || iterations > 1'000'000'000) return iterations;
+    const double growth = std::min(max_growth, margin * timing.min_time_s / std::max(took_s, 1e-9));
     iterations = std::max(iterations + 1, std::int64_t(double(iterations) * growth));
   }
 }
 
-// What is left of the arguments; returns the first that is unknown, or "".
-std::string take_effort(const std::vector<char*>& arguments, Effort& effort) {
+// Parses the remaining arguments. Returns the first unknown one, or "".
+std::string parse_timing_flags(const std::vector<char*>& arguments, TimingFlags& timing) {
   for (std::size_t i = 1; i < arguments.size(); ++i) {
     std::string argument = arguments[i];
     const std::string name = argument.substr(0, argument.find('='));
     const char* value = argument.size() > name.size() ? arguments[i] + name.size() + 1 : "";
     if (name == "--benchmark_min_time") {
-      effort.min_time_s = std::atof(value);
+      timing.min_time_s = std::atof(value);
     } else if (name == "--benchmark_repetitions") {
-      effort.repetitions = std::max(1, std::atoi(value));
+      timing.repetitions = std::max(1, std::atoi(value));
     } else if (name != "--benchmark_out" && argument != "--benchmark_out_format=json" && name != "--benchmark_format" &&
                !name.starts_with("--benchmark_list_tests")) {
       return argument;
@@ -110,10 +110,10 @@ std::string take_effort(const std::vector<char*>& arguments, Effort& effort) {
 int plain_main(int argc, char** argv, const NativeLanes& lanes) {
   std::vector<char*> arguments(argv, argv + argc);
   SuiteArguments options;
-  Effort effort;
+  TimingFlags timing;
   std::string problem = take_own_flags(arguments, options, lanes);
   if (problem.empty()) {
-    if (const std::string unknown = take_effort(arguments, effort); !unknown.empty())
+    if (const std::string unknown = parse_timing_flags(arguments, timing); !unknown.empty())
       problem = unknown + ": unknown; this suite takes the flags of docs/suite-protocol.md";
   }
   const bool writes_format = options.list || options.shown_format.empty() || options.shown_format == "json";
@@ -136,8 +136,8 @@ int plain_main(int argc, char** argv, const NativeLanes& lanes) {
   for (const Case& c : cases) {
     Runner runner(c, options);
     const bool fixed = options.iterations > 0;
-    const std::int64_t iterations = fixed ? options.iterations : enough(runner, effort);
-    for (std::int64_t i = fixed ? options.batches : effort.repetitions; i > 0 && runner.problem().empty(); --i) {
+    const std::int64_t iterations = fixed ? options.iterations : calibrate_iterations(runner, timing);
+    for (std::int64_t i = fixed ? options.batches : timing.repetitions; i > 0 && runner.problem().empty(); --i) {
       Batch batch(iterations, c.spec->clock);
       runner.batch(batch);
       entries.push_back(entry(c, batch));

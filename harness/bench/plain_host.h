@@ -1,5 +1,5 @@
-// The host for a suite that has to run on any machine: no library, and of Google Benchmark's flags only those that the
-// harness gives (docs/suite-protocol.md). For everything else there is native_host.h.
+// A portable host for suites. It needs no library, and supports only those flags of Google Benchmark that the harness
+// passes (docs/suite-protocol.md). native_host.h supports all of them.
 #pragma once
 
 #include "harness/bench/native_host.h"

@@ -1,5 +1,5 @@
-// What every native host of a suite does (docs/suite-protocol.md): reads the flags of the harness, says what there is
-// to measure, and runs the batches of a case. The loop and the clocks are the host's.
+// The code that all native hosts of a suite share (docs/suite-protocol.md): parsing the harness's flags, listing the
+// benchmarks, and running the batches of a case. Each host provides its own loop and clocks.
 #pragma once
 
 #include <cstdint>
@@ -12,40 +12,40 @@
 #include "harness/bench/native_host.h"
 #include "harness/bench/token.h"
 
-// A function of its own, by whose name a counter of instructions knows what is timed (docs/suite-protocol.md).
+// This is a separate function so that instruction counters can find the timed code by name (docs/suite-protocol.md).
 extern "C" std::int64_t swarmperf_batch(bench::Work& work, std::int64_t operations);
 
 namespace bench {
 
 struct SuiteArguments {
-  std::int64_t iterations = 0;  // 0: the host chooses
+  std::int64_t iterations = 0;  // 0 lets the host choose
   std::int64_t batches = 1;
   bool list = false;
   std::string out;
-  std::string shown_format;  // of standard output: console, json or csv; empty: the host's own
+  std::string shown_format;  // the format of stdout: console, json or csv; empty for the host's default
   std::string out_format = "json";
   std::string filter;
-  std::string impl;  // empty: all, under their own names
+  std::string impl;  // if empty, all implementations run under their own names
   Token token;
 };
 
-// Takes the flags that all hosts share out of the arguments; returns what is wrong with them, or "".
+// Parses and removes the flags that all hosts share. Returns an error message, or "".
 std::string take_own_flags(std::vector<char*>& arguments, SuiteArguments& options, const NativeLanes& lanes);
-// The cases that were asked for. Throws std::regex_error.
+// Returns the selected cases. Throws std::regex_error.
 std::vector<Case> filtered(const std::string& filter, const std::string& impl);
-// What docs/suite-protocol.md calls the declaration.
+// Builds the suite's declaration, as specified in docs/suite-protocol.md.
 nlohmann::json declaration(const std::vector<Case>& cases, const NativeLanes& lanes);
-// Answers --benchmark_list_tests; returns the exit code.
+// Implements --benchmark_list_tests, and returns the exit code.
 int list(const std::vector<Case>& cases, const nlohmann::json& declared, const SuiteArguments& options);
 
 double monotonic_s();
 
-// One case of this process: set up at its first batch, then kept for all of them.
+// Runs one case. It's set up before its first batch, and reused for the others.
 class Runner {
  public:
   Runner(Case declared, const SuiteArguments& options) : case_(std::move(declared)), options_(options) {}
 
-  // State: benchmark::State, or what has the same members.
+  // State is benchmark::State, or a type with the same members.
   template <class State>
   void batch(State& state) {
     if (!work_ && !prepare(state.max_iterations)) return state.SkipWithError(problem_.c_str());
@@ -55,7 +55,7 @@ class Runner {
     while (state.KeepRunningBatch(state.max_iterations)) done += swarmperf_batch(*work_, state.max_iterations);
     const double end_s = monotonic_s();
     options_.token.pass();
-    if (options_.iterations > 0) {  // for the harness, which compares it with the other arm's
+    if (options_.iterations > 0) {  // the harness compares these times with the other arm's
       state.counters["batch_start_s"] = start_s;
       state.counters["batch_end_s"] = end_s;
     }

@@ -1,4 +1,4 @@
-// The part of suite_process.h that is compiled once.
+// Implements suite_process.h.
 #include <charconv>
 #include <ctime>
 #include <fstream>
@@ -16,17 +16,17 @@ extern "C" [[gnu::noinline]] std::int64_t swarmperf_batch(bench::Work& work, std
 namespace bench {
 namespace {
 
-const char* word(Clock clock) {
+const char* protocol_name(Clock clock) {
   return clock == Clock::cpu ? "cpu" : clock == Clock::process_cpu ? "process_cpu" : "wall";
 }
-const char* word(Kind kind) {
+const char* protocol_name(Kind kind) {
   constexpr const char* words[] = {"time", "bytes", "count", "share"};
   return words[int(kind)];
 }
 
 bool starts_with(std::string_view text, std::string_view prefix) { return text.substr(0, prefix.size()) == prefix; }
 
-std::optional<std::int64_t> positive(std::string_view text) {
+std::optional<std::int64_t> parse_positive(std::string_view text) {
   std::int64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
   if (error != std::errc() || end != text.data() + text.size() || value < 1) return std::nullopt;
@@ -46,7 +46,7 @@ bool Runner::prepare(std::int64_t batch_iterations) {
   work_ = case_.spec->make(case_.params);
   work_->run(1);
   if (!checked()) return false;
-  if (options_.iterations > 1) work_->run(batch_iterations);  // warm-up: one batch that nobody times
+  if (options_.iterations > 1) work_->run(batch_iterations);  // an untimed warm-up batch
   if (options_.token.shared()) pin_threads();
   return true;
 }
@@ -68,14 +68,14 @@ nlohmann::json declaration(const std::vector<Case>& cases, const NativeLanes& la
       metrics.push_back({{"name", m.name},
                          {"unit", m.unit},
                          {"better", m.better == Better::less ? "less" : "more"},
-                         {"kind", word(m.kind)},
+                         {"kind", protocol_name(m.kind)},
                          {"exact", m.exact},
                          {"primary", m.primary}});
     }
     all.push_back({{"name", c.name},
                    {"version", c.spec->version},
                    {"tags", c.spec->tags},
-                   {"clock", word(c.spec->clock)},
+                   {"clock", protocol_name(c.spec->clock)},
                    {"source", std::string(c.spec->file) + ":" + std::to_string(c.spec->line)},
                    {"metrics", metrics}});
   }
@@ -97,12 +97,12 @@ std::string take_own_flags(std::vector<char*>& arguments, SuiteArguments& option
     if (starts_with(argument, "--isa=")) {
       if (!lanes.force(std::string(value))) return "this machine cannot run --isa=" + std::string(value);
     } else if (starts_with(argument, "--iterations=") || starts_with(argument, "--batches=")) {
-      const auto number = positive(value);
+      const auto number = parse_positive(value);
       if (!number) return std::string(argument) + ": want a number from 1";
       (starts_with(argument, "--iterations=") ? options.iterations : options.batches) = *number;
     } else if (starts_with(argument, "--lockstep=")) {
-      const auto in = positive(value.substr(0, value.find(',')));
-      const auto out = positive(value.substr(std::min(value.size(), value.find(',') + 1)));
+      const auto in = parse_positive(value.substr(0, value.find(',')));
+      const auto out = parse_positive(value.substr(std::min(value.size(), value.find(',') + 1)));
       if (!in || !out) return std::string(argument) + ": want two file descriptors, such as --lockstep=5,6";
       options.token = Token(int(*in), int(*out));
     } else if (starts_with(argument, "--impl=")) {

@@ -1,5 +1,5 @@
-// accept: a slowdown that is intended gets its entry in baselines/acknowledged.toml: who answers for it, up to which
-// size, and until when. The next gate that has this file in its base passes.
+// accept: records an intended slowdown in baselines/acknowledged.toml, with its owner, limit and expiry date. The
+// gate passes once its base contains that entry.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -23,7 +23,7 @@ namespace {
 
 using namespace harness;
 
-constexpr int days_by_default = 90;  // long enough to win the time back, short enough to be remembered
+constexpr int default_days = 90;  // long enough to win the time back, short enough to be remembered
 
 struct Options {
   Common common;
@@ -31,20 +31,20 @@ struct Options {
   std::string reason, owner, limit, until, lane;
 };
 
-// What the newest comparison that judged it says.
-double seen_limit(const std::string& benchmark, const std::string& lane, Store& store) {
+// Derives the limit from the newest comparison that judged the benchmark.
+double measured_limit(const std::string& benchmark, const std::string& lane, Store& store) {
   const std::vector<Session> sessions = store.sessions();
   for (auto s = sessions.rbegin(); s != sessions.rend(); ++s) {
     if (s->kind != SessionKind::gate && s->kind != SessionKind::ab) continue;
     bool is_judged = false;
-    std::optional<double> most;
+    std::optional<double> largest;
     for (const Verdict& v : store.verdicts(s->id)) {
       if (!glob_matches(benchmark, v.series.benchmark) || !glob_matches(lane, v.series.lane)) continue;
       is_judged = true;
       const auto limit = v.verdict == VerdictKind::slower ? screens::limit_to_accept(v) : std::nullopt;
-      if (limit) most = std::max(most.value_or(0), *limit);
+      if (limit) largest = std::max(largest.value_or(0), *limit);
     }
-    if (most) return *most;
+    if (largest) return *largest;
     if (is_judged) break;
   }
   throw Error(Exit::usage, fmt::format("{} is not slower in the newest comparison of this database; to accept a "
@@ -52,7 +52,7 @@ double seen_limit(const std::string& benchmark, const std::string& lane, Store& 
                                        benchmark));
 }
 
-// A name may be new, or only measured elsewhere: so this is no error.
+// This is only a warning, because the benchmark may be new, or only measured elsewhere.
 void warn_of_unknown(const std::vector<std::string>& benchmarks, const Common& common) {
   std::vector<std::string> known;
   try {
@@ -73,7 +73,7 @@ void warn_of_unknown(const std::vector<std::string>& benchmarks, const Common& c
   }
 }
 
-std::string owner_here() {
+std::string default_owner() {
   std::string name = git("config user.name", "").output;
   if (name.empty())
     throw Error(Exit::usage,
@@ -103,18 +103,18 @@ Exit accept(const Options& o) {
   Acknowledgement entry;
   entry.lane = o.lane;
   entry.reason = o.reason;
-  entry.owner = o.owner.empty() ? owner_here() : o.owner;
+  entry.owner = o.owner.empty() ? default_owner() : o.owner;
   entry.until =
-      o.until.empty() ? Date(std::chrono::sys_days(today()) + std::chrono::days(days_by_default)) : parse_date(o.until);
+      o.until.empty() ? Date(std::chrono::sys_days(today()) + std::chrono::days(default_days)) : parse_date(o.until);
   const std::string path = project + "/" + acknowledgements_path;
   std::string text = whole_file(path).value_or("");
   if (!text.empty() && text.back() != '\n') text += '\n';
   const std::unique_ptr<Store> store = o.limit.empty() ? open_sqlite(store_path(o.common), Access::read) : nullptr;
   nlohmann::json written = nlohmann::json::array();
-  std::string told;
+  std::string summary;
   for (const std::string& benchmark : o.benchmarks) {
     entry.benchmarks = benchmark;
-    entry.limit = store ? seen_limit(benchmark, o.lane, *store) : parse_share(o.limit, "--limit");
+    entry.limit = store ? measured_limit(benchmark, o.lane, *store) : parse_share(o.limit, "--limit");
     text += (text.empty() ? "" : "\n") + entry_text(entry);
     written.push_back({{"benchmarks", benchmark},
                        {"lane", entry.lane},
@@ -122,13 +122,13 @@ Exit accept(const Options& o) {
                        {"owner", entry.owner},
                        {"limit", entry.limit},
                        {"until", date_text(entry.until)}});
-    told += fmt::format("{} may be up to {:g} % slower until {}; owner: {}\n", visible(benchmark), 100 * entry.limit,
+    summary += fmt::format("{} may be up to {:g} % slower until {}; owner: {}\n", visible(benchmark), 100 * entry.limit,
                         date_text(entry.until), visible(entry.owner));
   }
-  // A file that was wrong before would fail the next gate.
+  // Validates the whole file, because an earlier mistake in it would fail the next gate.
   parse_acknowledgements(text, path);
-  std::error_code in_the_way;  // then the file cannot be written either
-  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), in_the_way);
+  std::error_code ignored;  // write_file() reports the failure
+  std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
   write_file(path, text);
   if (!store) warn_of_unknown(o.benchmarks, o.common);
   if (o.common.json) {
@@ -138,7 +138,7 @@ Exit accept(const Options& o) {
   fmt::print(
       "{}wrote {}; commit this file and merge it first, then rebase your branch: a change can't accept its own "
       "slowdown\n",
-      told, acknowledgements_path);
+      summary, acknowledgements_path);
   return Exit::ok;
 }
 

@@ -21,10 +21,10 @@ using namespace harness;
 constexpr double limit_s = 600;
 
 struct Python {
-  std::string path, versions;  // "" if there is none with matplotlib
+  std::string path, versions;  // empty if no Python has matplotlib
 };
 
-Python python() {
+Python find_python() {
   const char* wanted = std::getenv("SWARMPERF_PYTHON");
   for (const std::string candidate : {wanted ? wanted : "", "/usr/bin/python3", "python3"}) {
     if (candidate.empty()) continue;
@@ -35,14 +35,14 @@ Python python() {
   return {};
 }
 
-// Beside a program that was built, or where an installation of libexec/swarmperf/swarmperf keeps it; SWARMPERF_REPORTS
-// names another folder.
-std::string script() {
+// The script is next to the program in a build folder, or in share/ relative to an installed
+// libexec/swarmperf/swarmperf. SWARMPERF_REPORTS overrides both.
+std::string find_figure_script() {
   const std::string file = "/reports/figures.py";
   const char* given = std::getenv("SWARMPERF_REPORTS");
   if (given != nullptr && *given != 0) return std::filesystem::exists(given + file) ? given + file : "";
-  for (const std::string place : {".", "../../share/swarmperf"}) {
-    if (std::string found = beside_this_executable(place + file); !found.empty()) return found;
+  for (const std::string location : {".", "../../share/swarmperf"}) {
+    if (std::string found = beside_this_executable(location + file); !found.empty()) return found;
   }
   return "";
 }
@@ -50,32 +50,32 @@ std::string script() {
 }  // namespace
 
 std::string figure_maker() {
-  const Python found = python();
+  const Python found = find_python();
   return found.path.empty() ? "" : found.path + ": " + found.versions;
 }
 
 void draw_figures(const nlohmann::json& facts, const std::string& folder) {
-  const std::string program = script();
+  const std::string program = find_figure_script();
   if (program.empty())
     throw Error(Exit::usage,
                 "cannot draw figures: reports/figures.py is not next to swarmperf; set SWARMPERF_REPORTS to the "
                 "folder of swarmperf's sources");
-  const Python with = python();
-  if (with.path.empty())
+  const Python interpreter = find_python();
+  if (interpreter.path.empty())
     throw Error(Exit::usage,
                 "cannot draw figures: they need a Python with matplotlib; apt-get install python3-matplotlib, or "
                 "set SWARMPERF_PYTHON");
-  const TemporaryFolder passed;
-  write_file(passed.path + "/facts.json", json_text(facts));
+  const TemporaryFolder input_folder;
+  write_file(input_folder.path + "/facts.json", json_text(facts));
   Command command;
-  command.arguments = {with.path, program, passed.path + "/facts.json", folder};
+  command.arguments = {interpreter.path, program, input_folder.path + "/facts.json", folder};
   command.output = Command::Keep::end;
   const Outcome outcome = run(command, {limit_s, "", 0});
   if (outcome.failure.empty() && outcome.exit == 0) return;
-  std::string said = outcome.failure + outcome.errors;
-  while (!said.empty() && said.back() == '\n') said.pop_back();
+  std::string errors = outcome.failure + outcome.errors;
+  while (!errors.empty() && errors.back() == '\n') errors.pop_back();
   throw Error(outcome.exit == 2 ? Exit::usage : Exit::internal,
-              fmt::format("cannot draw figures: {}", said.substr(said.rfind('\n') + 1)));
+              fmt::format("cannot draw figures: {}", errors.substr(errors.rfind('\n') + 1)));
 }
 
 }  // namespace cli

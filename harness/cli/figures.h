@@ -1,4 +1,4 @@
-// Figures for papers are drawn by Python with matplotlib (reports/figures.py), from the facts of the report's page.
+// Draws figures for papers from the report's data, with Python and matplotlib (reports/figures.py).
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -6,10 +6,10 @@
 
 namespace cli {
 
-// Writes them into the folder, which is made if it's absent. Throws Error that says what is missing.
+// Writes the figures into the folder, and creates it if necessary. Throws an Error that names anything that's missing.
 void draw_figures(const nlohmann::json& facts, const std::string& folder);
 
-// The Python that draws them, for `doctor`: "python3: matplotlib 3.6.3", or nothing.
+// Describes the Python that draws them, for `doctor`: "python3: matplotlib 3.6.3", or "" if there is none.
 std::string figure_maker();
 
 }  // namespace cli

@@ -1,5 +1,5 @@
-// The engine knows no command line: its errors say which part of a request they are about, and here that becomes a
-// flag.
+// Adds the relevant command-line flag to error messages. The engine doesn't know about flags: its errors only identify
+// a setting of the request.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace cli {
 
-// The text of an error with the flag that it is about.
+// Returns the error's message with the flag that it concerns.
 std::string with_flag(const harness::Error& error);
 
 }  // namespace cli

@@ -12,16 +12,16 @@ namespace cli {
 namespace {
 
 constexpr std::size_t option_column = 26;
-constexpr std::size_t widest = 100;  // longer lines are hard to read
+constexpr std::size_t max_help_width = 100;  // longer lines are hard to read
 
-std::size_t room() { return std::min(harness::screen_width(), widest); }
+std::size_t help_width() { return std::min(harness::screen_width(), max_help_width); }
 
-// A term and its text in two columns. A long term has a line of its own.
+// Formats a term and its description in two columns. A long term gets its own line.
 std::string entry(const std::string& term, const std::string& text, std::size_t column) {
   std::string out = "  " + term;
   const std::size_t used = harness::width(out);
   out += used + 2 <= column ? std::string(column - used, ' ') : "\n" + std::string(column, ' ');
-  const std::vector<std::string> lines = harness::wrapped(text, room() - column);
+  const std::vector<std::string> lines = harness::wrapped(text, help_width() - column);
   return fmt::format("{}{}\n", out, fmt::join(lines, "\n" + std::string(column, ' ')));
 }
 
@@ -33,13 +33,13 @@ const CLI::App* find(const CLI::App& app, const std::string& name) {
 }
 
 struct Example {
-  std::string command;    // its name
-  std::string arguments;  // a useful call, after the name
+  std::string command;
+  std::string arguments;  // typical arguments
 };
 // Commands that help with one task.
 struct CommandGroup {
   std::string title;
-  std::vector<Example> examples;  // the most usual command first
+  std::vector<Example> examples;  // the most common command first
 };
 // A command that no group lists is shown under "More".
 const std::vector<CommandGroup>& command_groups() {
@@ -78,7 +78,7 @@ std::string group_text(const std::string& title, const std::vector<Example>& exa
   return out.empty() ? "" : "\n" + title + "\n" + out;
 }
 
-std::string help_of_all(const CLI::App& app) {
+std::string overview_help(const CLI::App& app) {
   std::string out = app.get_description() + "\n\nUsage: swarmperf COMMAND [OPTIONS]\n";
   std::vector<Example> others;
   for (const CLI::App* command : parts_of(app)) {
@@ -103,7 +103,7 @@ std::string options_text(const CLI::App& command) {
   for (const OptionText& option : options_of(command)) {
     const bool is_operand = !option.name.empty();
     std::string term = term_of(option);
-    const bool is_too_long = harness::width(term) + 2 > room();  // its words go into the text
+    const bool is_too_long = harness::width(term) + 2 > help_width();  // then its choices move to the description
     if (is_too_long) {
       OptionText without_words = option;
       without_words.words.clear();
@@ -116,7 +116,7 @@ std::string options_text(const CLI::App& command) {
   return (operands.empty() ? "" : "\nArguments\n" + operands) + "\nOptions\n" + options;
 }
 
-std::string help_of_one(const CLI::App& command, const std::string& called) {
+std::string command_help(const CLI::App& command, const std::string& called) {
   std::string usage = called;
   for (const OptionText& option : options_of(command)) {
     if (!option.name.empty()) usage += " [" + option.name + "]";
@@ -125,7 +125,7 @@ std::string help_of_one(const CLI::App& command, const std::string& called) {
   // An action can have the name of a command, as `baseline list` has.
   const bool is_action = command.get_parent()->get_parent() != nullptr;
   const std::string example = is_action ? "" : example_of(command.get_name());
-  const std::vector<std::string> description = harness::wrapped(command.get_description(), room());
+  const std::vector<std::string> description = harness::wrapped(command.get_description(), help_width());
   std::string out = fmt::format("{}", fmt::join(description, "\n")) + "\n\nUsage: " + usage +
                     (parts.empty() ? "" : " ACTION") + " [OPTIONS]\n";
   if (!example.empty()) out += "Example: " + example + "\n";
@@ -175,8 +175,8 @@ stay. Every idea stays in git: swarmperf tries --all
 }
 
 void use_our_help(CLI::App& app) {
-  app.formatter_fn([](const CLI::App* asked, const std::string& called, CLI::AppFormatMode) {
-    return asked->get_parent() == nullptr ? help_of_all(*asked) : help_of_one(*asked, called);
+  app.formatter_fn([](const CLI::App* requested, const std::string& called, CLI::AppFormatMode) {
+    return requested->get_parent() == nullptr ? overview_help(*requested) : command_help(*requested, called);
   });
 }
 

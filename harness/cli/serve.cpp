@@ -1,5 +1,5 @@
-// serve: the report as a page that shows the newest state, for browsers of this machine. A web server in front of it
-// lets others in (docs/team.md).
+// serve: serves an always current report to browsers on this machine. A reverse proxy can open it to others
+// (docs/team.md).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -27,33 +27,33 @@ using namespace harness;
 namespace fs = std::filesystem;
 using Clock = std::chrono::steady_clock;
 
-constexpr int usual_port = 7401;
-constexpr std::chrono::seconds fresh_enough{5};  // between two questions to a server, however many people look
-constexpr std::size_t pages_kept = 20;
+constexpr int default_port = 7401;
+constexpr std::chrono::seconds min_refresh_interval{5};  // limits the queries to a database server
+constexpr std::size_t max_cached_pages = 20;
 
 struct Options {
   Common common;
-  int port = usual_port;
+  int port = default_port;
 };
 
-// The pages of one state of the database, each written when somebody first asks for it.
-class Pages {
+// Renders pages on demand, and caches them until the database changes.
+class PageCache {
  public:
-  explicit Pages(const Options& options)
+  explicit PageCache(const Options& options)
       : options_(options),
         name_(store_name(options.common)),
         db_(fs::absolute(path_to_show(options.common)).string()),
         journal_(shared_journal(options.common)) {
-    open_sqlite(db_, Access::read);  // refuses here what is no store of ours, and brings an old one forward
+    open_sqlite(db_, Access::read);  // rejects a foreign database early, and migrates an old one
   }
 
-  // `address` is a session, "" for the newest one, or two commits: "v1..v2". An error isn't kept: it may be over soon.
+  // `address` is a session, "" for the newest one, or two commits: "v1..v2". Errors may be transient, so aren't cached.
   live::Resource page(const std::string& address) {
     try {
       refresh();
       if (const auto known = pages_.find(address); known != pages_.end()) return known->second;
-      if (pages_.size() >= pages_kept) pages_.clear();
-      return pages_.insert_or_assign(address, written(address)).first->second;
+      if (pages_.size() >= max_cached_pages) pages_.clear();
+      return pages_.insert_or_assign(address, render(address)).first->second;
     } catch (const Error& error) {
       if (error.is_interrupt()) throw;
       return {"text/plain", std::string(error.what()) + "\n", "500 Internal Server Error"};
@@ -62,18 +62,18 @@ class Pages {
 
  private:
   void refresh() {
-    if (is_shared(name_) && Clock::now() - asked_ > fresh_enough) {
+    if (is_shared(name_) && Clock::now() - last_refresh_ > min_refresh_interval) {
       refresh_copy(name_);
-      asked_ = Clock::now();
+      last_refresh_ = Clock::now();
     }
-    std::error_code missing;  // then written() says so
+    std::error_code missing;  // render() reports a missing file
     const auto state = std::tuple(fs::last_write_time(db_, missing), fs::file_size(db_, missing),
                                   fs::last_write_time(journal_, missing));
     if (state != state_) pages_.clear();
     state_ = state;
   }
 
-  live::Resource written(const std::string& address) const {
+  live::Resource render(const std::string& address) const {
     const auto store = open_sqlite(db_, Access::read);
     page::Wanted wanted{
         .repository = options_.common.repository, .project = find_project("."), .journal = journal_, .is_served = true};
@@ -93,12 +93,12 @@ class Pages {
   const Options& options_;
   const std::string name_, db_, journal_;
   std::map<std::string, live::Resource> pages_;
-  Clock::time_point asked_ = Clock::now();
+  Clock::time_point last_refresh_ = Clock::now();
   std::tuple<fs::file_time_type, std::uintmax_t, fs::file_time_type> state_;
 };
 
 Exit serve(const Options& options) {
-  Pages pages(options);
+  PageCache pages(options);
   live::LocalServer server(std::uint16_t(options.port));
   fmt::print("http://127.0.0.1:{}/ shows the newest results; Ctrl-C ends it\n", server.port());
   std::fflush(stdout);
@@ -110,8 +110,8 @@ Exit serve(const Options& options) {
       const auto is_plain = [](unsigned char c) { return std::isalnum(c) != 0 || c == '-' || c == '.' || c == '_'; };
       const bool is_name =
           !address.empty() && address[0] != '-' && std::all_of(address.begin(), address.end(), is_plain);
-      const bool are_two = address.find("..") != std::string::npos;
-      if (is_name && are_two == (kind == "/compare/")) return pages.page(address);
+      const bool is_range = address.find("..") != std::string::npos;
+      if (is_name && is_range == (kind == "/compare/")) return pages.page(address);
     }
     return {};
   });
@@ -121,7 +121,7 @@ Exit serve(const Options& options) {
 VERB("serve", "Show the report of the newest results to browsers", [](App app) {
   auto options = std::make_shared<Options>();
   app.add_option("--port", options->port,
-                 fmt::format("port of the page (default: {}; 0: any that is free)", usual_port))
+                 fmt::format("port of the page (default: {}; 0: any that is free)", default_port))
       .within(0, 65535);
   options->common.add_repository(app);
   options->common.add_store(app);

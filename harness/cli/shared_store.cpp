@@ -25,12 +25,12 @@ namespace {
 
 using namespace harness;
 
-struct Copy {
+struct LocalCopy {
   std::string path;
-  std::string problem;  // that was told
+  std::string problem;  // the last warning, so that it isn't repeated
 };
-std::map<std::string, Copy>& copies() {
-  static std::map<std::string, Copy> used;  // by address
+std::map<std::string, LocalCopy>& copies() {
+  static std::map<std::string, LocalCopy> used;  // by address
   return used;
 }
 
@@ -38,31 +38,31 @@ void warn(const std::string& text) {
   std::fputs(fmt::format("swarmperf: warning: {}\n", visible_lines(masked(text))).c_str(), stderr);
 }
 
-void fetch(const std::string& address, bool may_begin) {
-  Copy& copy = copies().at(address);
+void fetch(const std::string& address, bool allow_empty) {
+  LocalCopy& copy = copies().at(address);
   try {
     download(address, copy.path, FileIs::copy);
     copy.problem.clear();
   } catch (const Error& error) {
     if (error.exit != Exit::store && dynamic_cast<const Refused*>(&error) == nullptr) throw;
-    // A history that can't be read isn't an empty one.
-    if (!may_begin && (!std::filesystem::exists(copy.path) || !has_sessions(copy.path))) throw;
+    // An unreadable history must not be mistaken for an empty one.
+    if (!allow_empty && (!std::filesystem::exists(copy.path) || !has_sessions(copy.path))) throw;
     if (copy.problem == error.what()) return;
     copy.problem = error.what();
     warn(fmt::format("{}; going on with the copy on this machine, which may lack new results", error.what()));
   }
 }
 
-// Some of the clean commits that a database has results of, spread over all of its history.
-std::vector<std::string> some_commits(Store& store) {
-  constexpr std::size_t enough = 100;
-  std::vector<std::string> all, some;
+// Returns a sample of the clean commits that a database has results for, spread over its whole history.
+std::vector<std::string> sample_commits(Store& store) {
+  constexpr std::size_t sample_size = 100;
+  std::vector<std::string> all, sample;
   for (const Session& s : store.sessions()) {
     if (s.head && !s.head->dirty && !s.head->commit.empty()) all.push_back(s.head->commit);
   }
-  for (std::size_t i = 0; i < std::min(enough, all.size()); ++i)
-    some.push_back(all[i * all.size() / std::min(enough, all.size())]);
-  return some;
+  for (std::size_t i = 0; i < std::min(sample_size, all.size()); ++i)
+    sample.push_back(all[i * all.size() / std::min(sample_size, all.size())]);
+  return sample;
 }
 
 }  // namespace
@@ -71,7 +71,7 @@ std::string path_to_fill(const Common& common) {
   std::string path = path_to_begin(common);
   const std::string name = store_name(common);
   if (!is_shared(name) || !std::filesystem::exists(path)) return path;
-  if (knows_any(find_project("."), some_commits(*open_sqlite(path, Access::read)))) return path;
+  if (knows_any(find_project("."), sample_commits(*open_sqlite(path, Access::read)))) return path;
   throw Error(Exit::usage,
               fmt::format("database {} has the results of another project: none of their commits is in this "
                           "repository. Give this project a database of its own",
@@ -83,7 +83,7 @@ std::unique_ptr<Store> store_to_fill(const Common& common) { return open_sqlite(
 
 void stop_by_signals() { Server::each_step = throw_if_interrupted; }
 
-std::string copy_of_server(const std::string& address, bool may_begin) {
+std::string copy_of_server(const std::string& address, bool allow_empty) {
   stop_by_signals();
   if (const auto used = copies().find(address); used != copies().end()) return used->second.path;
   check_address(address);
@@ -101,7 +101,7 @@ std::string copy_of_server(const std::string& address, bool may_begin) {
   }
   std::string path = folder + "/" + file_name_of(address);
   copies()[address].path = path;
-  fetch(address, may_begin);
+  fetch(address, allow_empty);
   return path;
 }
 
@@ -128,10 +128,10 @@ void tell_refused(const Moved& moved, const std::string& address) {
 }
 
 void send_results() {
-  Server::each_step = [] {};  // what was measured before a Ctrl-C is sent; another one ends this, too
+  Server::each_step = [] {};  // send the results even after a Ctrl-C; a second one aborts this, too
   for (const auto& [address, copy] : copies()) {
     if (!std::filesystem::exists(copy.path)) continue;
-    std::fflush(stdout);  // the verdict goes before what happens to it
+    std::fflush(stdout);  // print the verdict before any warning about the upload
     try {
       tell_refused(upload(address, copy.path, FileIs::copy), address);
     } catch (const std::exception& error) {

@@ -1,5 +1,5 @@
-// A team's database is on a server, and every command reads a file: its copy on this machine, in swarmperf's cache
-// folder. What is new on the server is fetched before a command reads, and what it measured is sent afterwards.
+// Synchronises a team's database server with a local copy in swarmperf's cache folder, which is the file that commands
+// use. New results are fetched before a command reads, and its measurements are uploaded afterwards.
 #pragma once
 
 #include <memory>
@@ -12,31 +12,31 @@ namespace cli {
 
 struct Common;
 
-// What was named as the store: a file, or the address of a server. store_path() makes a file of both.
+// Returns the configured store: a file, or the address of a server. store_path() turns either into a file.
 std::string store_name(const Common& common);
 
-// The store, to add measurements of the project here to. Throws Error(usage) for a server's that has another project's.
+// Opens the store for this project's measurements. Throws Error(usage) if a server has another project's results.
 std::unique_ptr<harness::Store> store_to_fill(const Common& common);
 std::string path_to_fill(const Common& common);
-// store_path() for a command that adds to the store: it may begin one while the server can't be reached.
+// Like store_path(), for a command that writes: it may start an empty copy while the server is unreachable.
 std::string path_to_begin(const Common& common);
 
-// From now on, Ctrl-C ends what is going on with a server.
+// Makes Ctrl-C interrupt transfers to and from a server.
 void stop_by_signals();
 
-// The copy's file, with what is new on the server; that is asked once in a command. If the server can't be reached, the
-// copy stays as it is and a warning says so; unless it `may_begin`, an empty one is no answer, and the error is thrown.
-// Throws Error(usage) for an address that can't be read.
-std::string copy_of_server(const std::string& address, bool may_begin = false);
-// Asks again, for a command that goes on.
+// Returns the path of the local copy, which is updated once per command. If the server is unreachable, this warns and
+// keeps the copy, but rethrows the error if the copy is empty and `allow_empty` is false. Throws Error(usage) for an
+// invalid address.
+std::string copy_of_server(const std::string& address, bool allow_empty = false);
+// Updates the copy again, for long-running commands.
 void refresh_copy(const std::string& address);
 
-// Sends what waits in the copy of that server. Throws Error(store) where that fails.
+// Uploads the pending results in that server's copy. Throws Error(store) on failure.
 harness::Moved send_results_to(const std::string& address);
-// Warns of what the server refused, and says what to do about it if it waits in the copy of the server at `address`.
+// Warns about results that the server refused. With an `address`, it adds advice on those that remain in its copy.
 void tell_refused(const harness::Moved& moved, const std::string& address = "");
-// Sends what waits in the copies that this command used. What can't be sent stays there, and a warning says how to send
-// it.
+// Uploads the pending results of all copies that this command used. If that fails, they stay in the copy, and a warning
+// explains how to send them.
 void send_results();
 
 }  // namespace cli

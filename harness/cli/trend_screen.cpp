@@ -25,10 +25,10 @@ using namespace harness;
 using trend::Block;
 using trend::Standing;
 
-constexpr std::size_t most_entries = 5;   // of a block
-constexpr std::size_t most_searched = 3;  // blocks whose changed functions git looks for
+constexpr std::size_t max_block_entries = 5;  // per block
+constexpr std::size_t max_searched_blocks = 3;  // the number of blocks whose changed functions are looked up in git
 constexpr std::size_t chart_columns = 16, longest_name = 44;
-constexpr double least_reach = 0.1;  // of a chart, as a share
+constexpr double min_chart_range = 0.1;  // a chart's smallest range, relative to its lowest value
 
 std::string padded(const std::string& text, std::size_t to, bool right = false) {
   const std::string space(to > width(text) ? to - width(text) : 0, ' ');
@@ -59,33 +59,33 @@ Row row_of(const Standing& s, const TrendScreen& screen, bool has_lanes) {
   return row;
 }
 
-class Blocks {
+class BlockLayout {
  public:
-  Blocks(const trend::Looked& looked, const TrendScreen& screen, std::span<const Block> blocks) : screen_(screen) {
+  BlockLayout(const trend::Looked& scan, const TrendScreen& screen, std::span<const Block> blocks) : screen_(screen) {
     std::set<std::string> lanes;
-    for (const SeriesHistory& h : looked.histories) lanes.insert(h.stored.series.lane);
+    for (const SeriesHistory& h : scan.histories) lanes.insert(h.stored.series.lane);
     for (const Block& block : blocks) {
       std::vector<Row> rows;
-      const std::size_t shown = screen.all ? block.entries.size() : std::min(most_entries, block.entries.size());
+      const std::size_t shown = screen.all ? block.entries.size() : std::min(max_block_entries, block.entries.size());
       for (std::size_t i = 0; i < shown; ++i) rows.push_back(row_of(block.entries[i], screen, lanes.size() > 1));
       for (const Row& row : rows) {
-        change_ = std::max(change_, width(row.change));
-        ends_ = std::max(ends_, width(row.ends));
-        name_ = std::max(name_, std::min(width(row.name), longest_name));
+        change_width_ = std::max(change_width_, width(row.change));
+        levels_width_ = std::max(levels_width_, width(row.ends));
+        name_width_ = std::max(name_width_, std::min(width(row.name), longest_name));
       }
       rows_.push_back(std::move(rows));
     }
-    // Sign, change, name, levels, chart. What does not fit goes from the right; a longer name gets a line of its own.
-    const std::size_t others = 4 + change_ + 2 + 2 + ends_;
+    // The columns are sign, change, name, levels and chart. The chart is dropped first; a long name gets its own line.
+    const std::size_t others = 4 + change_width_ + 2 + 2 + levels_width_;
     has_chart_ = others + 12 + 2 + chart_columns <= screen.room;
     const std::size_t left = screen.room - std::min(screen.room, others + (has_chart_ ? 2 + chart_columns : 0));
-    name_ = std::min(name_, std::max<std::size_t>(left, 12));
+    name_width_ = std::min(name_width_, std::max<std::size_t>(left, 12));
   }
 
   std::string text(std::span<const Block> blocks) const {
     std::string out;
     for (std::size_t i = 0; i < blocks.size(); ++i)
-      out += "\n" + head(blocks[i], i < most_searched) + body(blocks[i], rows_[i]);
+      out += "\n" + head(blocks[i], i < max_searched_blocks) + body(blocks[i], rows_[i]);
     return out;
   }
 
@@ -112,15 +112,15 @@ class Blocks {
 
   std::string body(const Block& block, const std::vector<Row>& rows) const {
     std::string out;
-    const std::string indent(4 + change_ + 2, ' ');
+    const std::string indent(4 + change_width_ + 2, ' ');
     for (const Row& row : rows) {
       const char* sign = row.direction == Direction::none    ? "  "
                          : row.direction == Direction::worse ? (screen_.utf8 ? "▲ " : "^ ")
                                                              : (screen_.utf8 ? "▼ " : "v ");
-      std::string line = "  " + coloured(sign + padded(row.change, change_, true), row.direction) + "  ";
-      line += padded(row.name, name_);
-      if (width(row.name) > name_) line += "\n" + indent + std::string(name_, ' ');
-      line += "  " + padded(row.ends, ends_);
+      std::string line = "  " + coloured(sign + padded(row.change, change_width_, true), row.direction) + "  ";
+      line += padded(row.name, name_width_);
+      if (width(row.name) > name_width_) line += "\n" + indent + std::string(name_width_, ' ');
+      line += "  " + padded(row.ends, levels_width_);
       if (has_chart_) line += "  " + row.line;
       out += line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
       if (!row.note.empty()) out += indent + row.note + "\n";
@@ -132,19 +132,19 @@ class Blocks {
 
   const TrendScreen& screen_;
   std::vector<std::vector<Row>> rows_;
-  std::size_t change_ = 0, ends_ = 0, name_ = 0;
+  std::size_t change_width_ = 0, levels_width_ = 0, name_width_ = 0;
   bool has_chart_ = true;
 };
 
-// Whether bisect and profile can measure it.
-bool is_measured(const Series& series) {
+// Returns whether bisect and profile can measure the series.
+bool can_be_remeasured(const Series& series) {
   return (series.primary || series.mode == Mode::insn) && series.impl == own_impl;
 }
 
-// The commit if several may have done it, else the function.
+// Suggests finding the commit if there are several candidates, and otherwise the function.
 std::string next_step(const Block& block, const std::string& project) {
   const auto found = std::find_if(block.entries.begin(), block.entries.end(), [](const Standing& s) {
-    return s.regression != 0 && is_measured(s.history->stored.series);
+    return s.regression != 0 && can_be_remeasured(s.history->stored.series);
   });
   if (found == block.entries.end()) return "";
   const Series& series = found->history->stored.series;
@@ -173,10 +173,10 @@ std::string chart(std::span<const double> values, std::size_t columns, bool utf8
   }
   if (heights.empty()) return "";
   const auto [least, most] = std::minmax_element(heights.begin(), heights.end());
-  const double low = *least, reach = std::max(*most - low, least_reach * std::abs(low));
+  const double low = *least, range = std::max(*most - low, min_chart_range * std::abs(low));
   std::string out;
   for (const double height : heights) {
-    const std::size_t at = reach > 0 ? std::size_t(std::lround(7 * (height - low) / reach)) : 0;
+    const std::size_t at = range > 0 ? std::size_t(std::lround(7 * (height - low) / range)) : 0;
     out += utf8 ? std::string(blocks[at]) : std::string(1, plain[at]);
   }
   return out;
@@ -184,21 +184,21 @@ std::string chart(std::span<const double> values, std::size_t columns, bool utf8
 
 bool can_be_bisected(const Series& series, const std::string& before, const std::string& after,
                      const std::string& project) {
-  return is_measured(series) && commits_between(project, before, after, 2).size() > 1;
+  return can_be_remeasured(series) && commits_between(project, before, after, 2).size() > 1;
 }
 
-std::string standing_text(const trend::Looked& looked, const TrendScreen& screen) {
-  const std::vector<Block> slower = trend::slower(looked), faster = trend::faster(looked),
-                           changed = trend::changed(looked);
+std::string standing_text(const trend::Looked& scan, const TrendScreen& screen) {
+  const std::vector<Block> slower = trend::slower(scan), faster = trend::faster(scan),
+                           changed = trend::changed(scan);
   std::string out =
-      coloured(trend::headline(looked, slower), slower.empty() ? Direction::none : Direction::worse) + "\n";
+      coloured(trend::headline(scan, slower), slower.empty() ? Direction::none : Direction::worse) + "\n";
   std::string reasons;
-  for (const std::string& sentence : trend::grounds(looked, slower)) reasons += (reasons.empty() ? "" : " ") + sentence;
+  for (const std::string& sentence : trend::grounds(scan, slower)) reasons += (reasons.empty() ? "" : " ") + sentence;
   for (const std::string& line : wrapped(reasons, screen.room)) out += line + "\n";
   std::vector<Block> all = slower;
   all.insert(all.end(), faster.begin(), faster.end());
   all.insert(all.end(), changed.begin(), changed.end());
-  out += Blocks(looked, screen, all).text(all);
+  out += BlockLayout(scan, screen, all).text(all);
   for (const Block& block : slower) {
     const std::string step = next_step(block, screen.commits.project);
     if (step.empty()) continue;

@@ -1,5 +1,5 @@
-// What `trend` prints for people: the headline, a block for each commit, what to type next. The page of the report has
-// the same answers in the same order.
+// Formats the output of `trend`: the headline, a block for each commit, and the next command to run. The report's page
+// shows the same information in the same order.
 #pragma once
 
 #include <span>
@@ -11,20 +11,19 @@ namespace cli {
 
 struct TrendScreen {
   std::size_t room = 80;    // columns of the terminal
-  bool utf8 = true;         // else signs and charts are of ASCII
-  bool all = false;         // every benchmark of a block
-  std::int64_t now_ns = 0;  // ages are up to here
+  bool utf8 = true;  // otherwise signs and charts use ASCII
+  bool all = false;  // show every benchmark of a block
+  std::int64_t now_ns = 0;  // the reference time for ages
   trend::Commits commits;
 };
 
-// How many benchmarks are slower, the reasons, and the blocks.
-std::string standing_text(const trend::Looked& looked, const TrendScreen& screen);
+// Formats the number of slower benchmarks, the reasons, and the blocks.
+std::string standing_text(const trend::Looked& scan, const TrendScreen& screen);
 
-// A history in `columns` characters, as heights; 10 % at least from the lowest to the highest, so that noise stays
-// flat.
+// Draws a sparkline of `columns` characters. Its range is at least 10 %, so that noise looks flat.
 std::string chart(std::span<const double> values, std::size_t columns, bool utf8);
 
-// Whether `bisect --regression` can look for the commit: the project is here, and has both ends of the range.
+// Returns whether `bisect --regression` can search for the commit: the local repository has both ends of the range.
 bool can_be_bisected(const harness::Series& series, const std::string& before, const std::string& after,
                      const std::string& project);
 

@@ -1,4 +1,4 @@
-// tries: the journal of an optimisation loop. What was kept is a staircase.
+// tries: lists the journal of an optimisation loop, with the gain of each idea that was kept.
 #include <fmt/chrono.h>
 #include <fmt/format.h>
 
@@ -26,7 +26,7 @@ struct TriesOptions {
   bool all = false, lines = false;
 };
 
-std::string counts(const std::vector<Idea>& ideas) {
+std::string answer_counts_text(const std::vector<Idea>& ideas) {
   std::string text;
   for (const Answer answer : {Answer::kept, Answer::dropped, Answer::undecided, Answer::broken, Answer::stopped}) {
     const auto n = std::ranges::count_if(ideas, [&](const Idea& i) { return i.answer == answer; });
@@ -35,7 +35,7 @@ std::string counts(const std::vector<Idea>& ideas) {
   return text;
 }
 
-// The newest comparison of the best version with the start, or "".
+// Describes the newest comparison of the best version with the start, or returns "".
 std::string total_text(const std::vector<Idea>& ideas, Store& store) {
   const auto best =
       std::find_if(ideas.rbegin(), ideas.rend(), [](const Idea& idea) { return idea.answer == Answer::kept; });
@@ -46,9 +46,9 @@ std::string total_text(const std::vector<Idea>& ideas, Store& store) {
     for (const Verdict& v : store.verdicts(s->id)) {
       const std::optional<double> change = referee::share_of(v.change, v);
       if (v.series.benchmark != best->benchmark || !change) continue;
-      const ShareChange by{*change, referee::share_of(v.lo, v), referee::share_of(v.hi, v)};
+      const ShareChange estimate{*change, referee::share_of(v.lo, v), referee::share_of(v.hi, v)};
       return fmt::format("total    {} {}, measured on {:%Y-%m-%d at %H:%M} UTC\n", changed_name(v.series),
-                         change_in_words(by, v, "at the start"),
+                         change_in_words(estimate, v, "at the start"),
                          fmt::gmtime(std::time_t(s->started_ns / 1'000'000'000)));
     }
   }
@@ -86,9 +86,9 @@ Exit tries_verb(const TriesOptions& options) {
     const bool is_kept = idea.answer == Answer::kept;
     if (!is_kept && !options.all) continue;
     const Verdict v = decided_by(idea, *store);
-    const ShareChange by{idea.change.value_or(0), idea.lo, idea.hi};
-    rows.push_back({std::to_string(i + 1), options.all ? idea.answer.text() : "", idea.change ? gain_text(by, v) : "",
-                    gain_interval(by, v), idea.total ? gain_text({*idea.total}, v) : "", short_commit(idea.commit),
+    const ShareChange estimate{idea.change.value_or(0), idea.lo, idea.hi};
+    rows.push_back({std::to_string(i + 1), options.all ? idea.answer.text() : "", idea.change ? gain_text(estimate, v) : "",
+                    gain_interval(estimate, v), idea.total ? gain_text({*idea.total}, v) : "", short_commit(idea.commit),
                     short_words(idea.words)});
   }
   if (!rows.empty()) {
@@ -97,7 +97,7 @@ Exit tries_verb(const TriesOptions& options) {
         table({{"idea", true}, {"answer"}, {"gain", true}, {"95 %"}, {"since start", true}, {"commit"}, {""}}, rows));
   }
   fmt::print("{}{} since {}: {}\n", total_text(ideas, *store), number_of(ideas.size(), "idea"),
-             short_commit(ideas[0].start), counts(ideas));
+             short_commit(ideas[0].start), answer_counts_text(ideas));
   return Exit::ok;
 }
 

@@ -1,4 +1,4 @@
-// try: the referee of an optimisation loop, for people and for the agents that work in one.
+// try: decides whether a change in an optimisation loop is worth keeping. Both people and agents use it.
 #include <fmt/format.h>
 
 #include <memory>
@@ -34,22 +34,22 @@ struct TryOptions {
   bool apply = false, anew = false, allow_edits = false, trust_gain = false, total = false;
 };
 
-referee::Asked asked_by(const TryOptions& options, const std::string& project) {
-  referee::Asked asked{.words = options.words,
+referee::Asked build_try_request(const TryOptions& options, const std::string& project) {
+  referee::Asked try_request{.words = options.words,
                        .measuring = options.common.measuring(),
                        .project = project,
                        .apply = options.apply,
                        .anew = options.anew,
                        .allow_edits = options.allow_edits,
                        .trust_gain = options.trust_gain};
-  read_config(project);  // which tells what is wrong anywhere in the file
+  read_config(project);  // reports mistakes anywhere in the file
   const std::string path = project + "/bench.toml";
-  asked.rules = parse_loop_rules(whole_file(path).value_or(""), path);
-  if (!options.least.empty()) asked.least = parse_share(options.least, "--least");
-  return asked;
+  try_request.rules = parse_loop_rules(whole_file(path).value_or(""), path);
+  if (!options.least.empty()) try_request.least = parse_share(options.least, "--least");
+  return try_request;
 }
 
-// A dropped idea takes new files along, and without this one nothing can be measured.
+// Dropping an idea deletes new files, and nothing can be measured without bench.toml.
 void refuse_new_config(const std::string& project) {
   const std::string state = git("status --porcelain -- bench.toml", project).output;
   if (!state.starts_with("??") && !state.starts_with("A")) return;
@@ -58,36 +58,36 @@ void refuse_new_config(const std::string& project) {
               "add bench.toml && git commit -m 'Measure with swarmperf' bench.toml");
 }
 
-Exit exit_of(const referee::Answered& answered) {
-  switch (answered.idea.answer) {
+Exit exit_of(const referee::Answered& result) {
+  switch (result.idea.answer) {
     case Answer::kept:
       return Exit::ok;
     case Answer::undecided:
       return Exit::no_verdict;
     case Answer::broken:
-      return answered.broken_by;
+      return result.broken_by;
     default:
       return Exit::regression;
   }
 }
 
-void tell(const std::vector<std::string>& remarks, Progress& progress) {
+void print_remarks(const std::vector<std::string>& remarks, Progress& progress) {
   for (const std::string& remark : remarks) progress.remark("note: " + remark);
 }
 
-Exit tell_total(const referee::Total& total, bool json, Progress& progress) {
+Exit print_total(const referee::Total& total, bool json, Progress& progress) {
   nlohmann::json out = json_head(this_machine());
   out["start"] = total.start, out["best"] = total.best, out["results"] = nlohmann::json::array();
   std::string text;
   for (const Verdict& v : total.verdicts) {
     out["results"].push_back(json_of(v));
     if (const auto change = referee::share_of(v.change, v)) {
-      const ShareChange by{*change, referee::share_of(v.lo, v), referee::share_of(v.hi, v)};
-      text += fmt::format("total    {} {}\n", changed_name(v.series), change_in_words(by, v, "at the start"));
+      const ShareChange estimate{*change, referee::share_of(v.lo, v), referee::share_of(v.hi, v)};
+      text += fmt::format("total    {} {}\n", changed_name(v.series), change_in_words(estimate, v, "at the start"));
     }
   }
   out["remarks"] = total.remarks;
-  if (!json) tell(total.remarks, progress);
+  if (!json) print_remarks(total.remarks, progress);
   fmt::print("{}", json ? json_text(out) : text);
   return Exit::ok;
 }
@@ -98,12 +98,12 @@ Exit try_verb(const TryOptions& options) {
     throw Error(Exit::usage,
                 "no bench.toml was found here or in a parent folder, so there's nothing to measure; create one: "
                 "swarmperf init");
-  const referee::Asked asked = asked_by(options, project);
-  if (asked.apply) refuse_new_config(project);
+  const referee::Asked try_request = build_try_request(options, project);
+  if (try_request.apply) refuse_new_config(project);
   const std::string path = journal_path(options.common);
   const auto store = open_sqlite(path, Access::write);
   const auto journal = open_journal(path);
-  // All linked work trees share the journal in the first one, but other commands keep their results in each.
+  // Linked work trees share the journal in the main one, but other commands keep their results in each work tree.
   const bool is_shared_one = path == referee::shared_folder(project) + "/swarmperf.db";
   referee::Versions versions(project, is_shared_one ? project + "/swarmperf.db" : path);
   Progress progress(options.common.quiet);
@@ -114,39 +114,39 @@ Exit try_verb(const TryOptions& options) {
       },
       versions, *journal, progress);
   if (options.total) {
-    const referee::Total total = referee.total(asked);
+    const referee::Total total = referee.total(try_request);
     progress.clear();
-    return tell_total(total, options.common.json, progress);
+    return print_total(total, options.common.json, progress);
   }
-  const referee::Answered answered = referee.answer(asked);
+  const referee::Answered result = referee.answer(try_request);
   progress.clear();
-  const bool is_first = answered.tried == 1 && answered.idea.answer != Answer::none;
-  if (is_first && !answered.has_checks)
+  const bool is_first = result.tried == 1 && result.idea.answer != Answer::none;
+  if (is_first && !result.has_checks)
     progress.say(
         "note: no tests ran; name them in a section [try] of bench.toml, as checks = [\"make test\"], commit it, and "
         "begin anew: swarmperf try --new");
-  const Exit exit = exit_of(answered);
+  const Exit exit = exit_of(result);
   if (!options.common.json) {
-    tell(answered.remarks, progress);
-    fmt::print("{}", answer_text(answered));
+    print_remarks(result.remarks, progress);
+    fmt::print("{}", answer_text(result));
     return exit;
   }
   nlohmann::json out = json_head(this_machine());
-  out.update(json_of(answered.idea));
+  out.update(json_of(result.idea));
   out["exit"] = int(exit);
-  out["tried"] = answered.tried, out["kept"] = answered.kept;
+  out["tried"] = result.tried, out["kept"] = result.kept;
   out["also"] = nlohmann::json::array();
-  std::vector<Verdict> others = answered.also;  // if one of them became slower, the verdict is on that one
-  others.insert(others.begin(), answered.verdict);
+  std::vector<Verdict> others = result.also;  // if one of them became slower, the verdict is about that one
+  others.insert(others.begin(), result.verdict);
   for (const Verdict& v : others) {
-    if (v.series.benchmark == answered.idea.benchmark) continue;
+    if (v.series.benchmark == result.idea.benchmark) continue;
     const std::optional<double> change = referee::share_of(v.change, v);
     out["also"].push_back(
         {{"benchmark", v.series.benchmark}, {"change", change ? nlohmann::json(*change) : nlohmann::json(nullptr)}});
   }
-  out["moved"] = answered.moved.empty() ? nlohmann::json(nullptr) : nlohmann::json(answered.moved);
-  out["merge"] = answered.merge, out["pick"] = answered.pick;
-  out["remarks"] = answered.remarks;
+  out["moved"] = result.moved.empty() ? nlohmann::json(nullptr) : nlohmann::json(result.moved);
+  out["merge"] = result.merge, out["pick"] = result.pick;
+  out["remarks"] = result.remarks;
   fmt::print("{}", json_text(out));
   return exit;
 }

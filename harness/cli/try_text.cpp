@@ -17,19 +17,19 @@ using namespace harness;
 
 constexpr const char* best_so_far = "in the best version so far";
 
-std::string kept_text(const referee::Answered& answered) {
-  const Idea& idea = answered.idea;
-  const Verdict& v = answered.verdict;
+std::string kept_text(const referee::Answered& result) {
+  const Idea& idea = result.idea;
+  const Verdict& v = result.verdict;
   const std::string name = changed_name(v.series);
-  if (!idea.change) return fmt::format("{} is better than {}", name, best_so_far);  // it was 0, or is now
+  if (!idea.change) return fmt::format("{} is better than {}", name, best_so_far);  // one of the two values is 0
   std::string text = name + " " + change_in_words({*idea.change, idea.lo, idea.hi}, v, best_so_far);
   if (idea.total && idea.best != idea.start) text += ", and " + change_in_words({*idea.total}, v, "at the start");
   return text;
 }
 
-std::string dropped_text(const referee::Answered& answered) {
-  const Idea& idea = answered.idea;
-  const Verdict& v = answered.verdict;  // of the benchmark that became slower, if that's the reason
+std::string dropped_text(const referee::Answered& result) {
+  const Idea& idea = result.idea;
+  const Verdict& v = result.verdict;  // for the benchmark that became slower, if that's the reason
   const std::optional<double> change = referee::share_of(v.change, v);
   const std::string name = changed_name(v.series) + " ";
   if (!change && idea.reason.empty()) return fmt::format("{}is worse than {}", name, best_so_far);
@@ -42,9 +42,9 @@ std::string dropped_text(const referee::Answered& answered) {
   return "no difference: " + text;
 }
 
-std::string undecided_text(const referee::Answered& answered) {
-  const Idea& idea = answered.idea;
-  const Verdict& v = answered.verdict;
+std::string undecided_text(const referee::Answered& result) {
+  const Idea& idea = result.idea;
+  const Verdict& v = result.verdict;
   if (!idea.change) return idea.reason;
   return fmt::format("{} {} after {}: {}", changed_name(v.series), change_in_words({*idea.change, idea.lo, idea.hi}, v),
                      number_of(std::size_t(idea.pairs), "pair"), idea.reason);
@@ -58,7 +58,7 @@ std::string also_text(const std::vector<Verdict>& also) {
   return also.size() == 1 ? text : fmt::format("{}; {} more changed", text, also.size() - 1);
 }
 
-// The first line says what failed, and the first one with "error" why; all of it is in the JSON and the journal.
+// Keeps the first line, which names the failure, and the first with "error:". The JSON and the journal have it all.
 std::string broken_text(const Idea& idea) {
   std::istringstream lines(idea.reason);
   std::string first, line;
@@ -69,37 +69,37 @@ std::string broken_text(const Idea& idea) {
   return first;
 }
 
-std::string why_nothing(const Idea& idea) {
+std::string nothing_to_try_reason(const Idea& idea) {
   return idea.reason.empty() ? "your files are the best version so far; change something first" : idea.reason;
 }
 
-std::string text_of_answer(const referee::Answered& answered) {
-  switch (answered.idea.answer) {
+std::string text_of_answer(const referee::Answered& result) {
+  switch (result.idea.answer) {
     case Answer::kept:
-      return kept_text(answered);
+      return kept_text(result);
     case Answer::dropped:
-      return dropped_text(answered);
+      return dropped_text(result);
     case Answer::undecided:
-      return undecided_text(answered);
+      return undecided_text(result);
     default:
-      return broken_text(answered.idea);
+      return broken_text(result.idea);
   }
 }
 
 }  // namespace
 
-std::string answer_text(const referee::Answered& answered) {
-  const Idea& idea = answered.idea;
+std::string answer_text(const referee::Answered& result) {
+  const Idea& idea = result.idea;
   std::string text = idea.answer == Answer::none
-                         ? "nothing to try: " + why_nothing(idea)
-                         : fmt::format("{:<8} {}", idea.answer.text(), text_of_answer(answered));
-  const bool has_room = idea.answer != Answer::broken && answered.pick.empty();  // three lines are enough
-  if (has_room && !answered.also.empty()) text += "\nalso     " + also_text(answered.also);
-  if (!answered.moved.empty()) {
+                         ? "nothing to try: " + nothing_to_try_reason(idea)
+                         : fmt::format("{:<8} {}", idea.answer.text(), text_of_answer(result));
+  const bool has_room = idea.answer != Answer::broken && result.pick.empty();  // keep the answer to three lines
+  if (has_room && !result.also.empty()) text += "\nalso     " + also_text(result.also);
+  if (!result.moved.empty()) {
     text +=
-        fmt::format("\nmoved    the best version is now {}{}; to go on from there: {}", short_commit(answered.moved),
-                    answered.moved_words.empty() ? "" : " (" + short_words(answered.moved_words) + ")", answered.merge);
-    if (!answered.pick.empty()) text += "\n         then, to try this idea again on top of it: " + answered.pick;
+        fmt::format("\nmoved    the best version is now {}{}; to go on from there: {}", short_commit(result.moved),
+                    result.moved_words.empty() ? "" : " (" + short_words(result.moved_words) + ")", result.merge);
+    if (!result.pick.empty()) text += "\n         then, to try this idea again on top of it: " + result.pick;
   }
   return visible_lines(text) + "\n";
 }

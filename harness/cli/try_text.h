@@ -10,12 +10,12 @@
 
 namespace cli {
 
-std::string answer_text(const referee::Answered& answered);
+std::string answer_text(const referee::Answered& result);
 nlohmann::json json_of(const harness::Idea& idea);
 // Shortens the description of an idea to its first line, or to the beginning of that line.
 std::string short_words(const std::string& words);
 
-// shared_journal(), or the database that is used instead.
+// Returns shared_journal(), or the database's path if there is no shared journal.
 std::string journal_path(const Common& common);
 
 }  // namespace cli

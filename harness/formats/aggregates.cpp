@@ -8,11 +8,11 @@
 namespace harness {
 namespace {
 
-constexpr const char* kinds[] = {"_mean", "_median", "_stddev", "_cv"};
+constexpr const char* aggregate_suffixes[] = {"_mean", "_median", "_stddev", "_cv"};
 
-// The part of the name before the kind; "" if it has none.
-std::string stem_of(const std::string& name) {
-  for (const std::string kind : kinds) {
+// Returns the name without its aggregate suffix, or "" if it has none.
+std::string aggregate_stem(const std::string& name) {
+  for (const std::string kind : aggregate_suffixes) {
     if (name.size() > kind.size() && name.ends_with(kind)) return name.substr(0, name.size() - kind.size());
   }
   return "";
@@ -27,7 +27,7 @@ void join_aggregates(Launch& launch) {
   }
   std::set<std::string> stems, measured;
   for (const auto& [name, sample] : times) {
-    const std::string stem = stem_of(name);
+    const std::string stem = aggregate_stem(name);
     const auto mean = times.find(stem + "_mean"), median = times.find(stem + "_median"),
                deviation = times.find(stem + "_stddev");
     if (stem.empty() || mean == times.end() || median == times.end()) continue;
@@ -43,13 +43,13 @@ void join_aggregates(Launch& launch) {
   }
   if (stems.empty()) return;
   const auto is_left_out = [&](const std::string& name) {
-    const std::string stem = stem_of(name);
+    const std::string stem = aggregate_stem(name);
     return stems.contains(stem) && (measured.contains(stem) || !name.ends_with("_median"));
   };
   std::erase_if(launch.samples, [&](const Sample& sample) { return is_left_out(sample.series.benchmark); });
   std::erase_if(launch.benchmarks, is_left_out);
   const auto rename = [&](std::string& name) {
-    if (const std::string stem = stem_of(name); stems.contains(stem)) name = stem;
+    if (const std::string stem = aggregate_stem(name); stems.contains(stem)) name = stem;
   };
   for (Sample& sample : launch.samples) rename(sample.series.benchmark);
   for (std::string& name : launch.benchmarks) rename(name);

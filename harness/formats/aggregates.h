@@ -6,7 +6,7 @@
 
 namespace harness {
 
-// Leaves one sample, called X, where all of these are of one benchmark: they have a mean, a median and a smaller
+// Merges such rows into one sample called X, if they clearly belong together: they have a mean, a median and a smaller
 // deviation, from the same number of iterations.
 void join_aggregates(Launch& launch);
 

@@ -1,5 +1,5 @@
-// Catch2's XML (-r xml): the mean of a benchmark's samples, which the file does not hold one by one, is the one value
-// of the process. A name is that of the test case, its sections and the benchmark, with slashes between them.
+// Imports Catch2's XML (-r xml). The file has no individual samples, so their mean is the process's only value. A
+// benchmark's full name is its test case, its sections and its own name, separated by slashes.
 #include <fmt/format.h>
 
 #include <cstdlib>
@@ -35,17 +35,17 @@ struct Reader {
   LeftOut left_out = {};
   RepeatedNames names = {};
 
-  // Benchmarks stand in the test case, or in its sections; `above` is the path to them.
-  void read_all(const std::string& above, const XmlElement& in) {
-    for (const XmlElement& child : in.children) {
-      const std::string own = child.attribute("name");
+  // Benchmarks are nested in a test case or in its sections. `parent_path` is the path to `element`.
+  void read_all(const std::string& parent_path, const XmlElement& element) {
+    for (const XmlElement& child : element.children) {
+      const std::string child_name = child.attribute("name");
       if (child.name == "BenchmarkResults") {
-        const std::string name = names.next(above + "/" + own);  // also of one that failed: the others keep theirs
+        const std::string name = names.next(parent_path + "/" + child_name);  // failed ones are numbered, too
         left_out.attempt(name, [&] { read_benchmark(name, child, launch); });
       } else if (child.name == "TestCase") {
-        read_all(own, child);
+        read_all(child_name, child);
       } else {
-        read_all(child.name == "Section" ? above + "/" + own : above, child);
+        read_all(child.name == "Section" ? parent_path + "/" + child_name : parent_path, child);
       }
     }
   }

@@ -1,5 +1,5 @@
-// Numbers as people type them and spreadsheets save them: most of Europe writes 1.170,5, France 1 170,5 and Switzerland
-// 1'170.5. Where all of a file leaves open whether 1.170 is 1170, the number is refused.
+// Parses numbers in local notations, as spreadsheets save them: most of Europe writes 1.170,5, France 1 170,5 and
+// Switzerland 1'170.5. If nothing in a file shows whether 1.170 means 1170, the number is rejected.
 #pragma once
 
 #include <array>
@@ -10,28 +10,28 @@ namespace harness {
 
 class Decimals {
  public:
-  // `separator` is what parts the columns: where that is a semicolon, decimals probably have a comma.
+  // `separator` is the column separator. If it's a semicolon, the decimal separator is probably a comma.
   explicit Decimals(char separator = ',') : separator_(separator) {}
 
-  // Takes note of how a number is written. Show it all numbers of the file before you read the first one; `group` is
-  // what is measured alike, such as all times in ns.
+  // Records a number's notation. Call it for all numbers of the file before converting any. `group` identifies
+  // comparable values, such as all times in ns.
   void see(const std::string& text, const std::string& group = "");
-  // The number with a point, and without marks between thousands. What is no number comes back as it is. Throws
-  // BadFormat for one that could be two, such as 1.170 beside 900.
+  // Returns the number with a decimal point and no thousands separators. Other text is returned unchanged. Throws
+  // BadFormat if the number is ambiguous, such as 1.170 in a file that also has 900.
   std::string with_point(const std::string& text, const std::string& group = "") const;
-  // A number that was taken for one with decimals although nothing in the file says so; "" if there is none. Only
-  // files with semicolons are in doubt.
+  // Returns a number that was assumed to have decimals without any evidence in the file, or "". That only happens in
+  // files with semicolons.
   std::string guessed() const;
 
  private:
   char separator_;
-  std::array<bool, 2> part_thousands_ = {}, are_decimal_ = {};  // a point, a comma
-  bool has_other_marks_ = false, has_long_ = false;             // 1'170, 1170
+  std::array<bool, 2> part_thousands_ = {}, are_decimal_ = {};  // the evidence for point and for comma
+  bool has_other_marks_ = false, has_long_ = false;  // numbers like 1'170 and 1170 were seen
   std::map<std::string, bool> has_short_;                       // whole numbers below 1000, by group
-  std::string doubtful_;                                        // the first one
+  std::string doubtful_;  // the first ambiguous number
 };
 
-// "1.1710" for "1.171": the same number, which nobody can take for 1171.
+// Appends a zero if the number is ambiguous: "1.171" becomes "1.1710", which can't be mistaken for 1171.
 std::string unmistakable(std::string number);
 
 }  // namespace harness

@@ -10,7 +10,7 @@ namespace {
 
 using testing::ElementsAre;
 
-// All numbers of a column as they're read, or "?" for each that could be two.
+// Converts all numbers of a column, with "?" for each ambiguous one.
 std::vector<std::string> read(char separator, const std::vector<std::string>& column) {
   Decimals decimals(separator);
   for (const std::string& text : column) decimals.see(text);
@@ -25,11 +25,11 @@ std::vector<std::string> read(char separator, const std::vector<std::string>& co
   return out;
 }
 
-TEST(Decimals, APointBesideShortNumbersMayPartThousands) {
+TEST(Decimals, APointIsAmbiguousIfThereAreShortWholeNumbers) {
   for (const char separator : {';', ',', '\t'}) EXPECT_THAT(read(separator, {"897", "1.171"}), ElementsAre("897", "?"));
 }
 
-TEST(Decimals, OtherNumbersTellWhatAMarkMeans) {
+TEST(Decimals, OtherNumbersDisambiguateASeparator) {
   EXPECT_THAT(read(';', {"897", "1.171", "1.234.567"}), ElementsAre("897", "1171", "1234567"));
   EXPECT_THAT(read(';', {"897", "1.171", "1.170,5"}), ElementsAre("897", "1171", "1170.5"));
   EXPECT_THAT(read(';', {"897", "1.171", "0.998"}), ElementsAre("897", "1.171", "0.998"));
@@ -39,18 +39,18 @@ TEST(Decimals, OtherNumbersTellWhatAMarkMeans) {
   EXPECT_THAT(read(';', {"1,5", "1.5", "1.234"}), ElementsAre("1.5", "1.5", "?"));
 }
 
-TEST(Decimals, SpacesAndApostrophesPartThousands) {
+TEST(Decimals, SpacesAndApostrophesSeparateThousands) {
   EXPECT_THAT(read(';', {"1 170", "1'170,5", "1\u202f170", "1\u00a0170.25", "1\u2019170"}),
               ElementsAre("1170", "1170.5", "1170", "1170.25", "1170"));
   EXPECT_THAT(read(';', {"897", "1'170", "1.171"}), ElementsAre("897", "1170", "1.171"));
 }
 
-TEST(Decimals, WhatIsNoNumberStaysAsItIs) {
+TEST(Decimals, LeavesOtherTextUnchanged) {
   const std::vector<std::string> others = {"", "-", "n/a", "nan", "1 5", "1.2.3", "24.12.2026", "'1170", "1,2,3"};
   EXPECT_EQ(read(';', others), others);
 }
 
-TEST(Decimals, OnlyFilesWithSemicolonsAreInDoubtWithoutAReason) {
+TEST(Decimals, ReportsAGuessOnlyForFilesWithSemicolons) {
   const auto guessed = [](char separator, const std::vector<std::string>& column) {
     Decimals decimals(separator);
     for (const std::string& text : column) decimals.see(text);
@@ -61,7 +61,7 @@ TEST(Decimals, OnlyFilesWithSemicolonsAreInDoubtWithoutAReason) {
   EXPECT_EQ(guessed(',', {"1.171", "1.234"}), "");
 }
 
-TEST(Decimals, WhatWeWriteCannotBeTakenForThousands) {
+TEST(Decimals, ExportedNumbersAreUnambiguous) {
   EXPECT_EQ(unmistakable("1.171"), "1.1710");
   for (const char* plain : {"1171", "0.171", "1.17", "1e-09"}) EXPECT_EQ(unmistakable(plain), plain);
 }

@@ -1,5 +1,5 @@
-// divan, a benchmarking crate of Rust: the tree that it prints, with one line for each benchmark. Its median is the one
-// value of the process. A name is the path to it, as in "benches::parse::1000".
+// Imports the tree that the Rust crate divan prints, with a line for each benchmark. The median is the process's only
+// value. A benchmark's name is its path in the tree, as in "benches::parse::1000".
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -23,8 +23,8 @@ constexpr std::size_t columns = 6;  // fastest, slowest, median, mean, samples, 
 constexpr std::size_t median = 2, mean = 3;
 constexpr std::size_t longest_row = 12'000;  // bytes; std::regex recurses over every character
 
-// The cells of a line; the first one begins with the branches of the tree and the name. A name may have the character
-// that parts them, so that the last cells count.
+// Splits a line into cells; the first one contains the tree's branches and the name. A name may contain the separator,
+// so the line is split from the right.
 std::vector<std::string> cells_of(std::string line) {
   std::vector<std::string> cells;
   while (cells.size() + 1 < columns) {
@@ -37,7 +37,7 @@ std::vector<std::string> cells_of(std::string line) {
   return cells;
 }
 
-// "12.5 µs" in base units.
+// Parses a cell such as "12.5 µs" into base units.
 Sample time_of(const std::string& name, const std::vector<std::string>& cells, std::size_t wanted) {
   const std::string &cell = cells[wanted], where = fmt::format("'{}': ", name.substr(0, 60));
   const std::string no_time =
@@ -47,11 +47,11 @@ Sample time_of(const std::string& name, const std::vector<std::string>& cells, s
   std::string unit = end;
   std::erase(unit, ' ');
   if (end == cell.c_str() || unit.empty()) throw BadFormat(no_time);
-  // foreign_unit() takes "m" for metres, as it may be in other files, and "d" and "h" are rare.
-  const double longer = unit == "m" ? 60 : unit == "h" ? 3600 : unit == "d" ? 86400 : 1;
-  const ForeignUnit known = foreign_unit(longer > 1 ? "s" : unit);
+  // foreign_unit() reads "m" as metres, which it may be in other files, and "d" and "h" are rare.
+  const double seconds_per_unit = unit == "m" ? 60 : unit == "h" ? 3600 : unit == "d" ? 86400 : 1;
+  const ForeignUnit known = foreign_unit(seconds_per_unit > 1 ? "s" : unit);
   if (known.kind != MetricKind::time) throw BadFormat(no_time);
-  return foreign_sample(foreign_series(name, "time", known, lane), {value * longer}, known, where);
+  return foreign_sample(foreign_series(name, "time", known, lane), {value * seconds_per_unit}, known, where);
 }
 
 class Tree {
@@ -73,7 +73,7 @@ class Tree {
     std::size_t depth = 1;
     for (; is_short && (line.starts_with("│  ") || line.starts_with("   ")); ++depth)
       line.erase(0, line.starts_with("   ") ? 3 : 5);
-    // Other lines have the throughput and allocations of the row above, or are the benchmarks' own.
+    // Other lines have the throughput and allocations of the row above, or were printed by the benchmarks.
     if (path_.empty() || (!line.starts_with("├─ ") && !line.starts_with("╰─ "))) return;
     line.erase(0, 7);
     const std::vector<std::string> cells = cells_of(line);

@@ -18,7 +18,7 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-// What files of other tools hold, a line a series: "benchmark metric unit better: values". Findings stand apart.
+// Imports a file, and returns a line for each series: "benchmark metric unit better: values". Also sets `findings`.
 class FormatsForeign : public testing::Test {
  protected:
   void TearDown() override { std::filesystem::remove(path_); }
@@ -43,7 +43,7 @@ class FormatsForeign : public testing::Test {
     for (std::string& name : order) name += values[name];
     return order;
   }
-  std::string refusal(const std::string& text) {
+  std::string import_error(const std::string& text) {
     try {
       read(text);
     } catch (const BadFormat& error) {
@@ -71,7 +71,7 @@ TEST_F(FormatsForeign, ModesOfJmhAreSeveralSeries) {
                   "a.B single_shot_time s less: 0.0009"));
 }
 
-TEST_F(FormatsForeign, WhatJmhHasBesideTheScoreIsKept) {
+TEST_F(FormatsForeign, KeepsSecondaryMetricsOfJmh) {
   const std::string more =
       R"(,"secondaryMetrics":{"put":{"scoreUnit":"ops/s","rawData":[[100]]},"gc.alloc.rate.norm":{"scoreUnit":"B/op","rawData":[[48]]}})";
   EXPECT_THAT(
@@ -79,7 +79,7 @@ TEST_F(FormatsForeign, WhatJmhHasBesideTheScoreIsKept) {
       ElementsAre("a.B items_per_second 1/s more: 300", "a.B gc.alloc.rate.norm B less: 48", "a.B put 1/s more: 100"));
 }
 
-TEST_F(FormatsForeign, AScoreWithoutRawDataCountsAndANothingIsNamed) {
+TEST_F(FormatsForeign, ImportsAJmhScoreWithoutRawDataAndReportsAZeroTime) {
   EXPECT_THAT(read("[" + jmh("avgt", "ns/op", R"("score":12.5,"rawData":[])") + "," +
                    jmh("sample", "us/op", R"("rawDataHistogram":[[[[0,9]]]])") + "]"),
               ElementsAre("a.B time s less: 1.25e-08"));
@@ -87,7 +87,7 @@ TEST_F(FormatsForeign, AScoreWithoutRawDataCountsAndANothingIsNamed) {
   EXPECT_THAT(findings, HasSubstr("record 2 ('a.B'): fork 1: a time must be above 0"));
 }
 
-TEST_F(FormatsForeign, HyperfineTellsParametersAndEndings) {
+TEST_F(FormatsForeign, ImportsParametersAndExitCodesOfHyperfine) {
   EXPECT_THAT(read(R"({"results":[{"command":"build","times":[2],"parameters":{"jobs":"1"}},
                        {"command":"build","times":[1],"parameters":{"jobs":"2"}},
                        {"command":"make -j1","times":[3],"parameters":{"jobs":"1"}}]})"),
@@ -102,22 +102,22 @@ TEST_F(FormatsForeign, HyperfineTellsParametersAndEndings) {
   for (const char* part : {"exit code 1, which hyperfine was set to ignore", "1 of 2 runs have a time of 0", "'none'",
                            "the mean was imported"})
     EXPECT_THAT(findings, HasSubstr(part));
-  EXPECT_THAT(refusal("command,mean,stddev,median\nmake,1,0,1\n"), HasSubstr("--export-json"));
+  EXPECT_THAT(import_error("command,mean,stddev,median\nmake,1,0,1\n"), HasSubstr("--export-json"));
 }
 
 TEST_F(FormatsForeign, GoogleBenchmarkOfAnyVersionIsRead) {
   const auto entry = [](const std::string& name, double cpu, const std::string& more = "") {
     return fmt::format(R"({{"name":"{}","iterations":9,"real_time":50,"cpu_time":{}{}}})", name, cpu, more);
   };
-  const auto of = [&](const std::vector<std::string>& entries) {
+  const auto import_rows = [&](const std::vector<std::string>& entries) {
     return read(fmt::format(R"({{"context":{{}},"benchmarks":[{}]}})", fmt::join(entries, ",")));
   };
-  EXPECT_THAT(of({entry("a", 1), entry("a", 3), entry("a_mean", 2), entry("a_stddev", 1), entry("x_mean", 7),
+  EXPECT_THAT(import_rows({entry("a", 1), entry("a", 3), entry("a_mean", 2), entry("a_stddev", 1), entry("x_mean", 7),
                   R"({"name":"a_BigO","big_o":"N"})", R"({"name":"a_RMS","rms":1})"}),
               ElementsAre("a time s less: 1e-09 3e-09", "x_mean time s less: 7e-09"));
-  EXPECT_THAT(of({entry("a", 1, R"(,"family_index":0)"), entry("a", 9, R"(,"family_index":1)")}),
+  EXPECT_THAT(import_rows({entry("a", 1, R"(,"family_index":0)"), entry("a", 9, R"(,"family_index":1)")}),
               ElementsAre("a time s less: 1e-09", "a #2 time s less: 9e-09"));
-  EXPECT_THAT(of({entry("a", 1, R"(,"time":5)"), entry("waits", 0)}),
+  EXPECT_THAT(import_rows({entry("a", 1, R"(,"time":5)"), entry("waits", 0)}),
               ElementsAre("a time s less: 1e-09", "waits time s less: 5e-08"));
   EXPECT_THAT(findings, HasSubstr("time_counter"));
   EXPECT_THAT(findings, HasSubstr("waits: CPU time is 0"));
@@ -127,23 +127,23 @@ std::string entry_of(const std::string& tool, const std::string& benches, int da
   return fmt::format(R"({{"commit":{{"id":"c{}"}},"date":{},"tool":"{}","benches":[{}]}})", date, date, tool, benches);
 }
 
-TEST_F(FormatsForeign, DataJsKeepsDirectionsUnitsAndNothing) {
-  const auto of = [&](const std::string& tool, const std::string& benches) {
+TEST_F(FormatsForeign, DataJsKeepsDirectionsUnitsAndZeroes) {
+  const auto import_rows = [&](const std::string& tool, const std::string& benches) {
     return read(R"({"entries":{"S":[)" + entry_of(tool, benches) + "]}}");
   };
-  EXPECT_THAT(of("go", R"({"name":"a","value":5,"unit":"MB/s"},{"name":"b","value":0,"unit":"B/op"})"),
+  EXPECT_THAT(import_rows("go", R"({"name":"a","value":5,"unit":"MB/s"},{"name":"b","value":0,"unit":"B/op"})"),
               ElementsAre("a B/s B/s more: 5e+06", "b B B less: 0"));
-  EXPECT_THAT(of("customSmallerIsBetter", R"({"name":"a","value":5,"unit":"errors/s"})"),
+  EXPECT_THAT(import_rows("customSmallerIsBetter", R"({"name":"a","value":5,"unit":"errors/s"})"),
               ElementsAre("a errors/s errors/s less: 5"));
-  EXPECT_THAT(of("go", R"({"name":"A","value":9,"unit":"ns/op\t 4 B/op"},{"name":"A - ns/op","value":9,"unit":"ns/op"},
+  EXPECT_THAT(import_rows("go", R"({"name":"A","value":9,"unit":"ns/op\t 4 B/op"},{"name":"A - ns/op","value":9,"unit":"ns/op"},
                           {"name":"A - B/op","value":4,"unit":"B/op"})"),
               ElementsAre("A time s less: 9e-09", "A - B/op B B less: 4"));
-  EXPECT_THAT(of("go", R"({"name":"A","value":9,"unit":"ns/op\t 4 B/op"})"),
+  EXPECT_THAT(import_rows("go", R"({"name":"A","value":9,"unit":"ns/op\t 4 B/op"})"),
               ElementsAre("A time s less: 9e-09", "A - B/op B B less: 4"))
       << "an older action has one row";
 }
 
-TEST_F(FormatsForeign, ASuiteThatJoinsADataJsRenamesNothing) {
+TEST_F(FormatsForeign, ANewSuiteInDataJsDoesNotRenameOlderBenchmarks) {
   const std::string bench = R"({"name":"fib","value":1,"unit":"ns"})";
   EXPECT_THAT(
       read(R"({"entries":{"Go":[)" + entry_of("go", bench, 2) + R"(],"Rust":[)" + entry_of("cargo", bench, 1) + "]}}"),
@@ -172,7 +172,7 @@ TEST_F(FormatsForeign, GoResultsOfSeveralSettingsStayApart) {
       << "programs print such lines, too";
 }
 
-TEST_F(FormatsForeign, GoNamesMayGoOnWithASmallLetter) {
+TEST_F(FormatsForeign, GoNamesMayContinueInLowerCase) {
   EXPECT_THAT(read("Benchmark-8 1000 100 ns/op\nBenchmark/few-8 1000 9 ns/op\nBenchmark 1: sleep\n"),
               ElementsAre("Benchmark time s less: 1e-07", "Benchmark/few time s less: 9e-09"))
       << "Go takes it for a name";
@@ -193,17 +193,17 @@ TEST_F(FormatsForeign, AggregatesAreOneBenchmark) {
     return fmt::format(R"({{"name":"{}","value":{},"unit":"ns/iter","extra":"iterations: {}\ncpu: 1 ns"}})", name,
                        value, iterations);
   };
-  const auto of = [&](const std::vector<std::string>& rows) {
+  const auto import_rows = [&](const std::vector<std::string>& rows) {
     return read(R"({"entries":{"S":[)" + entry_of("googlecpp", fmt::format("{}", fmt::join(rows, ","))) + "]}}");
   };
   const std::vector<std::string> rows = {row("a_mean", 7, 5), row("a_median", 6, 5), row("a_stddev", 2, 5),
                                          row("a_cv", 1, 5)};
-  EXPECT_THAT(of(rows), ElementsAre("a time s less: 6e-09"));
-  EXPECT_THAT(of({row("a_mean", 7, 5), row("a_median", 6, 5), row("a_stddev", 0, 5)}),
+  EXPECT_THAT(import_rows(rows), ElementsAre("a time s less: 6e-09"));
+  EXPECT_THAT(import_rows({row("a_mean", 7, 5), row("a_median", 6, 5), row("a_stddev", 0, 5)}),
               ElementsAre("a time s less: 6e-09"));
-  EXPECT_THAT(of({row("a", 5, 999), row("a", 8, 999), rows[0], rows[1], rows[2]}),
+  EXPECT_THAT(import_rows({row("a", 5, 999), row("a", 8, 999), rows[0], rows[1], rows[2]}),
               ElementsAre("a time s less: 5e-09 8e-09"));
-  EXPECT_THAT(of({row("a_mean", 7, 90001), row("a_median", 60, 9003), row("a_stddev", 9, 70005)}),
+  EXPECT_THAT(import_rows({row("a_mean", 7, 90001), row("a_median", 60, 9003), row("a_stddev", 9, 70005)}),
               ElementsAre("a_mean time s less: 7e-09", "a_median time s less: 6e-08", "a_stddev time s less: 9e-09"))
       << "benchmarks of a library for statistics";
   const auto latency = [](int value) { return fmt::format(R"({{"latency":{{"value":{}}}}})", value); };
@@ -211,7 +211,7 @@ TEST_F(FormatsForeign, AggregatesAreOneBenchmark) {
               ElementsAre("a time s less: 6e-09"));
 }
 
-TEST_F(FormatsForeign, ALogBetweenANameAndItsNumbersTearsNoGoResult) {
+TEST_F(FormatsForeign, ReadsAGoResultThatIsInterruptedByLogOutput) {
   EXPECT_THAT(
       read("BenchmarkParse-2   \t   33487\t      1900 ns/op\nBenchmarkBuild-2   \tBuilding site\n"
            "12 files in 3 ms\n    9805\t      2600 ns/op\nBenchmarkLoad-2 \t50 %...    10\t 7 ns/op\t 3 B/op\nPASS\n"),
@@ -224,7 +224,7 @@ TEST_F(FormatsForeign, ALogBetweenANameAndItsNumbersTearsNoGoResult) {
   EXPECT_EQ(findings, "BenchmarkB-2: not imported: its result is incomplete, or other output is in the middle of it\n");
 }
 
-TEST_F(FormatsForeign, AGoFileSaysWhichWayIsBetter) {
+TEST_F(FormatsForeign, GoUnitLinesSetTheDirection) {
   const std::string line = "BenchmarkLookup-2 \t 100\t 0.9 hits/lookup\n";
   EXPECT_THAT(read("Unit hits/lookup better=higher\n" + line),
               ElementsAre("BenchmarkLookup hits/lookup hits/lookup more: 0.9"));
@@ -253,7 +253,7 @@ TEST_F(FormatsForeign, GoOutputIsReadFromLogsAndFromJson) {
               ElementsAre("a.BenchmarkX time s less: 5e-09", "b.BenchmarkX time s less: 7e-09"));
 }
 
-TEST_F(FormatsForeign, OneNameOfSeveralBenchmarksBecomesSeveral) {
+TEST_F(FormatsForeign, DuplicateNamesAreNumbered) {
   const auto result = [](const std::string& name, int ns) {
     return fmt::format(R"(<BenchmarkResults name="{}" iterations="7"><mean value="{}"/></BenchmarkResults>)", name, ns);
   };
@@ -273,7 +273,7 @@ TEST_F(FormatsForeign, OneNameOfSeveralBenchmarksBecomesSeveral) {
                           "find #2 time s less: 2e-09"));
 }
 
-TEST_F(FormatsForeign, AWarningOfNanobenchIsNoName) {
+TEST_F(FormatsForeign, ANanobenchWarningIsNotPartOfTheName) {
   const std::string head =
       "|   complexityN |               ns/op |                op/s |    err% |     total | benchmark\n"
       "|--:|--:|--:|--:|--:|:--\n";
@@ -286,7 +286,7 @@ TEST_F(FormatsForeign, AWarningOfNanobenchIsNoName) {
       ElementsAre("a `b` | c/N=1000 time s less: 1.2345e-06"));
 }
 
-// Printed by divan 0.1.21: modules, arguments, threads, throughput, and a benchmark that is ignored.
+// This is the output of divan 0.1.21, with modules, arguments, threads, throughput, and an ignored benchmark.
 TEST_F(FormatsForeign, DivansTreeBecomesPaths) {
   EXPECT_THAT(
       read("plain                fastest       │ slowest       │ median        │ mean          │ samples │ iters\n"
@@ -308,7 +308,7 @@ TEST_F(FormatsForeign, DivansTreeBecomesPaths) {
                   "plain::group::odd, name (x)::c::d time s less: 1.795e-07", "plain::group::slow time s less: 90"));
 }
 
-TEST_F(FormatsForeign, BrokenRowsAreNamed) {
+TEST_F(FormatsForeign, BrokenRowsAreReported) {
   EXPECT_THAT(read("c          fastest │ slowest │ median │ mean  │ samples │ iters\n"
                    "├─ copy    12 ns   │ 15 ns   │ 13 ns  │ 13 ns │ 100     │ 25600\n"
                    "├─ grow    hello from println\n" +
@@ -336,7 +336,7 @@ TEST_F(FormatsForeign, TablesAreReadAsATerminalShowsThem) {
               ElementsAre("BenchmarkA time s less: 5e-09"));
 }
 
-TEST_F(FormatsForeign, ANewGoogleBenchmarkMakesNoThreadSlower) {
+TEST_F(FormatsForeign, ThreadedTimesAgreeAcrossGoogleBenchmarkVersions) {
   const auto file = [](const std::string& version, int real) {
     return fmt::format(
         R"({{"context":{{"date":"x"{}}},"benchmarks":[{{"name":"a/real_time/threads:2","threads":2,"iterations":9,)"
@@ -357,15 +357,15 @@ TEST_F(FormatsForeign, ATableIsReadAsASpreadsheetSavesIt) {
               ElementsAre("x time s less: 1", "y time s less: 2", "sum time s less: 7"))
       << "a benchmark may be called so";
   EXPECT_THAT(read("benchmark,round,value\nx,0,1\nx,1,2\nAverage,,1.5\n"), ElementsAre("x time s less: 1 2"));
-  EXPECT_THAT(refusal("benchmark\tvalue\nx\t1,234\n"), HasSubstr("line 2: value '1,234' may be 1234 or 1.234"));
-  EXPECT_THAT(refusal("benchmark;value\nx;1.234\ny;1,5\n"), HasSubstr("line 2: value '1.234' may be 1234 or 1.234"));
-  EXPECT_THAT(refusal("benchmark;value\nx;1,5\ny;1.234\n"), HasSubstr("line 3: value '1.234' may be 1234 or 1.234"));
+  EXPECT_THAT(import_error("benchmark\tvalue\nx\t1,234\n"), HasSubstr("line 2: value '1,234' may be 1234 or 1.234"));
+  EXPECT_THAT(import_error("benchmark;value\nx;1.234\ny;1,5\n"), HasSubstr("line 2: value '1.234' may be 1234 or 1.234"));
+  EXPECT_THAT(import_error("benchmark;value\nx;1,5\ny;1.234\n"), HasSubstr("line 3: value '1.234' may be 1234 or 1.234"));
 }
 
-TEST_F(FormatsForeign, NumbersOfOneUnitTellWhatAPointMeans) {
-  EXPECT_THAT(refusal("benchmark;value;unit\nparse;897;ns\nparse;1.171;ns\n"),
+TEST_F(FormatsForeign, NumbersOfTheSameUnitDisambiguateAPoint) {
+  EXPECT_THAT(import_error("benchmark;value;unit\nparse;897;ns\nparse;1.171;ns\n"),
               HasSubstr("line 3: value '1.171' may be 1171 or 1.171"));
-  EXPECT_THAT(refusal(R"([{"benchmark":"a","value":"897"},{"benchmark":"a","value":"1.171"}])"),
+  EXPECT_THAT(import_error(R"([{"benchmark":"a","value":"897"},{"benchmark":"a","value":"1.171"}])"),
               HasSubstr("record 2: value '1.171' may be"));
   EXPECT_THAT(read("benchmark,metric,value,unit\nparse,time,1.171,ms\nparse,garbage,512,B\n"),
               ElementsAre("parse time s less: 0.001171", "parse garbage B less: 512"));
@@ -376,7 +376,7 @@ TEST_F(FormatsForeign, NumbersOfOneUnitTellWhatAPointMeans) {
   EXPECT_THAT(findings, HasSubstr("the point in 1.171 was taken for a decimal point"));
 }
 
-TEST_F(FormatsForeign, LatinLettersBecomeUnicode) {
+TEST_F(FormatsForeign, ConvertsWindows1252ToUtf8) {
   EXPECT_THAT(read("BenchmarkGr\xF6\xDF"
                    "e 1 5 ns/op\n"),
               ElementsAre("BenchmarkGröße time s less: 5e-09"));
@@ -384,7 +384,7 @@ TEST_F(FormatsForeign, LatinLettersBecomeUnicode) {
   EXPECT_THAT(read("benchmark,value\n\x80 caf\xE9,1\n"), ElementsAre("€ café time s less: 1"));
 }
 
-TEST_F(FormatsForeign, CriterionsOldResultsAreNotOfThisRun) {
+TEST_F(FormatsForeign, SkipsStaleCriterionResults) {
   const std::filesystem::path folder = path_ + "-criterion";
   const auto put = [&](const std::string& name, int hours) {
     std::filesystem::create_directories(folder / name / "new");
@@ -402,7 +402,7 @@ TEST_F(FormatsForeign, CriterionsOldResultsAreNotOfThisRun) {
               testing::AllOf(HasSubstr("decode is 30 days older"), HasSubstr("measured 5 h 00 m before")));
 }
 
-TEST_F(FormatsForeign, FilesAreReadAsTheyWereSaved) {
+TEST_F(FormatsForeign, DecodesGzipUtf16AndByteOrderMarks) {
   const std::string text = "benchmark,value\r\nx,1\r\n";
   std::string low, high;
   for (const char c : text) {
@@ -416,16 +416,16 @@ TEST_F(FormatsForeign, FilesAreReadAsTheyWereSaved) {
     packed += char(std::stoi(std::string(digits.substr(i, 2)), nullptr, 16));
   for (const std::string& saved : {text, "\xEF\xBB\xBF" + text, "\xFF\xFE" + low, "\xFE\xFF" + high, low, high, packed})
     EXPECT_THAT(read(saved), ElementsAre("x time s less: 1")) << saved.size();
-  EXPECT_THAT(refusal(packed.substr(0, 20)), HasSubstr("cut short"));
+  EXPECT_THAT(import_error(packed.substr(0, 20)), HasSubstr("cut short"));
   EXPECT_THAT(read("sep=;\nbenchmark;value;\n;;\nx;2;\n"), ElementsAre("x time s less: 2")) << "as spreadsheets do";
 }
 
-TEST_F(FormatsForeign, BencherNamesItsMeasuresAndCriterionItsLists) {
+TEST_F(FormatsForeign, MapsBencherMeasuresToMetrics) {
   EXPECT_THAT(read(R"({"b":{"Latency":{"value":88},"File Size":{"value":42},"memory":{"value":5}}})"),
               ElementsAre("b file_size B less: 42", "b time s less: 8.8e-08", "b memory 1 less: 5"));
 }
 
-TEST_F(FormatsForeign, TextsInOurCsvAreNoFormulas) {
+TEST_F(FormatsForeign, CsvExportEscapesFormulas) {
   Record record = import_record("x", "class");
   for (const char* name : {"=1+1", "+a", "-b", "@c", "'=d", "'e", "f"}) {
     Launch launch = foreign_launch(std::int64_t(record.launches.size()), "native");
@@ -439,7 +439,7 @@ TEST_F(FormatsForeign, TextsInOurCsvAreNoFormulas) {
                           "'=d hits 1 less: -1", "'e hits 1 less: -1", "f hits 1 less: -1"));
 }
 
-TEST_F(FormatsForeign, SarifHasNoResultThatIsNowhere) {
+TEST_F(FormatsForeign, SarifOmitsResultsWithoutALocation) {
   Record record = import_record("x", "class");
   Verdict verdict;
   verdict.verdict = VerdictKind::slower;

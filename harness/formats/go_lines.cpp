@@ -20,7 +20,7 @@ constexpr std::string_view prefix = "Benchmark";
 constexpr std::string_view known_settings[] = {"commit", "branch",    "note",       "cpu", "goos",
                                                "goarch", "toolchain", "gomaxprocs", "gogc"};
 
-// "  100000  993 ns/op  512 B/op": nothing where anything else is among it.
+// Parses "  100000  993 ns/op  512 B/op". Returns nothing if any other text is mixed in.
 std::optional<GoLine> numbers_in(const std::string& text) {
   std::istringstream fields(text);
   GoLine line;
@@ -35,22 +35,22 @@ std::optional<GoLine> numbers_in(const std::string& text) {
   return line.values.empty() ? std::nullopt : std::optional(line);
 }
 
-// "BenchmarkParse/size-10-8", but not a table's "Benchmark;Value". Go has no benchmark whose name goes on with a small
-// letter, but other tools write them, and in Go "Benchmark" alone is a name. Such a line counts if it's whole, so that
-// "Benchmarking 3 files" is no result.
+// Accepts "BenchmarkParse/size-10-8", but not a table's "Benchmark;Value". Go never continues the prefix with a
+// lower-case letter, but other tools do, and "Benchmark" alone is a valid name in Go. Such names only count on a
+// complete line, so that "Benchmarking 3 files" isn't taken for a result.
 std::string name_in(const std::string& line) {
   std::string name = line.substr(0, line.find_first_of(" \t"));
   if (!name.starts_with(prefix)) return "";
-  const auto next = static_cast<unsigned char>(name[prefix.size()]);  // 0 behind the end
+  const auto next = static_cast<unsigned char>(name[prefix.size()]);  // 0 at the end of the string
   if (std::isupper(next) != 0 || std::isdigit(next) != 0 || next == '_' || next == '/' || next >= 0x80) return name;
   const bool may_be_one = next == 0 || next == '-' || std::islower(next) != 0;
   return may_be_one && numbers_in(line.substr(name.size())) ? name : "";
 }
 
-// The numbers at the end of a line that begins with something else, such as "50 %...   9805\t2600 ns/op": Go writes the
-// count in eight places, a tab, and then pairs with tabs between them.
+// Parses the numbers at the end of a line that has other output, such as "50 %...   9805\t2600 ns/op". Go writes
+// the count in eight columns, a tab, and then tab-separated pairs of value and unit.
 std::optional<GoLine> numbers_at_the_end_of(const std::string& text) {
-  constexpr std::size_t most_tabs = 20;  // behind the text of a log
+  constexpr std::size_t most_tabs = 20;  // limits the search in a long log line
   std::size_t tab = text.find('\t');
   for (std::size_t count = 0; tab != std::string::npos && count < most_tabs; ++count) {
     std::size_t begin = tab;
@@ -78,7 +78,7 @@ class Reader {
   GoOutput read(const std::string& text) {
     std::istringstream all(text);
     std::string line;
-    for (number_ = 1; std::getline(all, line); ++number_) take(line);
+    for (line_number_ = 1; std::getline(all, line); ++line_number_) take(line);
     close();
     return std::move(output_);
   }
@@ -101,14 +101,14 @@ class Reader {
     if (line == "PASS" || line == "FAIL" || line.starts_with("ok  \t")) return close();
     const std::string name = name_in(line);
     if (name.empty()) {
-      if (!open_.empty()) add(numbers_at_the_end_of(line));
+      if (!pending_name_.empty()) add(numbers_at_the_end_of(line));
       return;
     }
     close();
-    open_ = name;
-    opened_ = number_;
+    pending_name_ = name;
+    pending_line_ = line_number_;
     const std::string rest = line.substr(name.size());
-    if (rest.find("--- SKIP") != std::string::npos) return open_.clear();
+    if (rest.find("--- SKIP") != std::string::npos) return pending_name_.clear();
     const std::size_t next = rest.find_first_not_of(' ');
     is_begun_ = rest.find('\t') != std::string::npos || (next != std::string::npos && std::isdigit(rest[next]) != 0);
     const std::optional<GoLine> whole = numbers_in(rest);
@@ -118,28 +118,28 @@ class Reader {
   void add(std::optional<GoLine> found) {
     if (!found) return;
     found->package = package_;
-    found->name = open_;
-    found->number = opened_;
+    found->name = pending_name_;
+    found->number = pending_line_;
     found->settings = output_.settings;
     output_.lines.push_back(std::move(*found));
-    open_.clear();
+    pending_name_.clear();
   }
 
-  // Go writes a tab behind the name before it measures; a name alone is what -v prints. An editor may have made spaces
-  // of the tabs.
+  // Reports a result that is incomplete. Go writes a tab after the name before it measures, while -v prints
+  // the name alone. An editor may have replaced the tabs with spaces.
   void close() {
-    if (!open_.empty() && is_begun_) output_.findings.push_back(notices::torn_result(open_));
-    open_.clear();
+    if (!pending_name_.empty() && is_begun_) output_.findings.push_back(notices::torn_result(pending_name_));
+    pending_name_.clear();
   }
 
   void fail(const std::string& rest) {
-    open_.clear();
+    pending_name_.clear();
     output_.findings.push_back(notices::failed_in_go(rest.substr(0, rest.find_first_of(" \t"))));
   }
 
   GoOutput output_;
-  std::string package_, open_;  // the name whose numbers are still to come
-  std::size_t number_ = 0, opened_ = 0;
+  std::string package_, pending_name_;  // pending_name_ is still waiting for its numbers
+  std::size_t line_number_ = 0, pending_line_ = 0;
   bool is_begun_ = false;
 };
 
@@ -150,13 +150,13 @@ GoOutput read_go_lines(const std::string& text) { return Reader().read(text); }
 bool is_wrapped_go_output(const std::string& text) { return looks_like(text, '{', {"\"Action\"", "\"Package\""}); }
 
 std::string unwrapped_go_output(const std::string& text) {
-  std::vector<std::pair<std::string, std::string>> packages;  // in the order in which they began
+  std::vector<std::pair<std::string, std::string>> packages;  // in order of first appearance
   std::size_t number = 0;
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t end = std::min(text.find('\n', at), text.size());
     const std::string_view line = std::string_view(text).substr(at, end - at);
     at = end + 1, ++number;
-    if (line.empty() || line[0] != '{') continue;  // what the build printed
+    if (line.empty() || line[0] != '{') continue;  // output of the build
     json event;
     try {
       event = parse_json(line);
@@ -165,7 +165,7 @@ std::string unwrapped_go_output(const std::string& text) {
     }
     if (event.value("Action", std::string()) != "output") continue;
     const std::string package = event.value("Package", std::string());
-    auto known = std::find_if(packages.begin(), packages.end(), [&](const auto& one) { return one.first == package; });
+    auto known = std::find_if(packages.begin(), packages.end(), [&](const auto& entry) { return entry.first == package; });
     if (known == packages.end()) known = packages.emplace(packages.end(), package, "pkg: " + package + "\n");
     known->second += event.value("Output", std::string());
   }

@@ -1,5 +1,5 @@
-// What `go test -bench` prints, the input of benchstat: "BenchmarkX/n=10-8  100000  993 ns/op  512 B/op  3 allocs/op".
-// One process, so one launch; a line that is there again is a further value. Names are as Go's in data.js.
+// Imports the output of `go test -bench`: "BenchmarkX/n=10-8  100000  993 ns/op  512 B/op  3 allocs/op". A file is one
+// launch, and a repeated line adds another value. Names match those of Go benchmarks in data.js.
 #include <fmt/format.h>
 
 #include <cstdlib>
@@ -21,10 +21,9 @@ namespace {
 
 constexpr const char* lane = "native";
 
-// "-8" behind a name is GOMAXPROCS where the file says so, or all lines have it; else it may be the end of a name, or
-// -cpu 1,2,4.
-// Returns how many they are; 0 if nobody knows.
-int drop_processors(std::vector<GoLine>& lines, int processors) {
+// Removes a suffix such as "-8" if it's GOMAXPROCS, which is so if the file declares that or all lines have it.
+// Otherwise it may be part of the name, or come from -cpu 1,2,4. Returns GOMAXPROCS, or 0 if it's unknown.
+int strip_gomaxprocs_suffix(std::vector<GoLine>& lines, int processors) {
   if (processors > 0) {
     const std::string suffix = "-" + std::to_string(processors);
     for (GoLine& line : lines) {
@@ -46,7 +45,7 @@ int drop_processors(std::vector<GoLine>& lines, int processors) {
 }
 
 // Names each line by its package and settings if the file has other benchmarks of its name. Returns the packages.
-Packages give_names(GoOutput& output) {
+Packages qualify_names(GoOutput& output) {
   std::map<std::string, std::set<std::string>> packages;  // by benchmark
   for (const GoLine& line : output.lines) packages[line.name].insert(line.package);
   SettingsOfNames settings;
@@ -63,9 +62,9 @@ Packages give_names(GoOutput& output) {
   return known;
 }
 
-// A metric of somebody's own has the direction that the file declares, or that its unit tells. Else nobody knows which
-// way is better, and it is not judged.
-void direct(Series& series, const std::string& unit, const GoOutput& output) {
+// A custom metric gets the direction that the file declares or that its unit implies. Otherwise it's unknown whether
+// more or less is better, and the metric isn't judged.
+void set_direction(Series& series, const std::string& unit, const GoOutput& output) {
   const auto declared = output.units.find(unit);
   if (declared != output.units.end()) {
     series.exact = declared->second.is_exact;
@@ -80,8 +79,8 @@ void direct(Series& series, const std::string& unit, const GoOutput& output) {
 std::vector<Record> read(const Input& input) {
   GoOutput output =
       read_go_lines(printed_text(is_wrapped_go_output(input.text) ? unwrapped_go_output(input.text) : input.text));
-  const int processors = drop_processors(output.lines, output.processors);
-  const Packages packages = give_names(output);
+  const int processors = strip_gomaxprocs_suffix(output.lines, output.processors);
+  const Packages packages = qualify_names(output);
   const std::string processor = output.settings["cpu"];
   Record record = import_record(input.path, processor.empty() ? "unknown machine (go test)" : processor);
   keep_packages(*record.session.head, packages);
@@ -101,15 +100,15 @@ std::vector<Record> read(const Input& input) {
         const std::string metric = unit.kind == MetricKind::time && text == "ns/op" ? "time" : text;
         Sample sample =
             foreign_sample(foreign_series(name, metric, unit, lane), {number}, unit, where, line.iterations);
-        direct(sample.series, text, output);
-        const auto [found, fresh] = position.try_emplace({name, metric}, launch.samples.size());
-        if (!fresh) return launch.samples[found->second].values.push_back(sample.values[0]);
+        set_direction(sample.series, text, output);
+        const auto [found, is_new] = position.try_emplace({name, metric}, launch.samples.size());
+        if (!is_new) return launch.samples[found->second].values.push_back(sample.values[0]);
         if (launch.benchmarks.empty() || launch.benchmarks.back() != name) launch.benchmarks.push_back(name);
         launch.samples.push_back(std::move(sample));
       });
     }
   }
-  // A throughput is the time again.
+  // A throughput only restates the time.
   for (Sample& sample : launch.samples)
     sample.series.primary = sample.series.metric != "MB/s" || !position.contains({sample.series.benchmark, "time"});
   left_out.tell(record, !launch.samples.empty());

@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t most_named = 20;
+constexpr std::size_t max_listed_records = 20;
 
 }  // namespace
 
@@ -23,13 +23,13 @@ void LeftOut::attempt(const std::string& where, const std::function<void()>& rea
   }
 }
 
-void LeftOut::tell(Record& record, bool any) const {
+void LeftOut::tell(Record& record, bool has_results) const {
   if (reasons_.empty()) return;
-  if (!any) throw BadFormat(reasons_[0]);
-  for (std::size_t i = 0; i < std::min(reasons_.size(), most_named); ++i)
+  if (!has_results) throw BadFormat(reasons_[0]);
+  for (std::size_t i = 0; i < std::min(reasons_.size(), max_listed_records); ++i)
     record.findings.push_back(notices::not_imported("", reasons_[i]));
-  if (reasons_.size() > most_named)
-    record.findings.push_back(notices::more_not_imported("", reasons_.size() - most_named));
+  if (reasons_.size() > max_listed_records)
+    record.findings.push_back(notices::more_not_imported("", reasons_.size() - max_listed_records));
 }
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// What a reader could not use. One bad record costs that record and no other: the rest of the file is read, and a
-// finding names what was left out, and why.
+// Collects the records that an importer skips. A bad record doesn't stop the import: the rest of the file is read,
+// and a finding names what was skipped, and why.
 #pragma once
 
 #include <functional>
@@ -12,14 +12,14 @@ namespace harness {
 
 class LeftOut {
  public:
-  // Calls `read`, which either reads its record whole or throws BadFormat. `where` begins what is said of members of
-  // the wrong type.
+  // Calls `read`, which either reads a whole record or throws BadFormat. `where` is the prefix of the message about a
+  // member of the wrong type.
   void attempt(const std::string& where, const std::function<void()>& read);
-  // `what` begins with where it stands, as the text of BadFormat does.
+  // `what` begins with the location in the file, like the message of BadFormat.
   void add(const std::string& what) { reasons_.push_back(what); }
 
-  // Adds the findings to the record. Throws BadFormat with the first reason where `any` is false: nothing was read.
-  void tell(Record& record, bool any) const;
+  // Adds the findings to the record. If nothing could be read, throws BadFormat with the first reason instead.
+  void tell(Record& record, bool has_results) const;
 
  private:
   std::vector<std::string> reasons_;

@@ -1,4 +1,4 @@
-// What no real result file goes beyond. Whatever does is refused before it takes memory and minutes.
+// Size limits that no real result file exceeds. Larger input is rejected before it takes much memory or time.
 #pragma once
 
 #include <cstddef>
@@ -9,14 +9,14 @@
 
 namespace harness {
 
-inline constexpr std::size_t most_file_mib = 256;   // 2 million launches as JSON; unpacked, too
-inline constexpr std::size_t most_columns = 1000;   // of CSV; ours has 14
+inline constexpr std::size_t most_file_mib = 256;  // 2 million launches as JSON; also applies after unpacking
+inline constexpr std::size_t most_columns = 1000;  // for CSV; our own has 14
 inline constexpr int deepest_nesting = 256;         // as in bench.toml
-inline constexpr std::size_t longest_name = 10000;  // bytes, as of a suite's benchmarks
+inline constexpr std::size_t longest_name = 10000;  // in bytes; the same as for a suite's benchmarks
 
-// Throws BadFormat for JSON whose brackets are nested deeper; other text passes.
+// Throws BadFormat for JSON that is nested too deeply. Other text passes.
 void check_nesting(std::string_view text);
-// Throws BadFormat for a name of a benchmark or metric that is longer.
+// Throws BadFormat if the name of a benchmark or metric is too long.
 void check_names(const std::vector<Record>& records);
 
 }  // namespace harness

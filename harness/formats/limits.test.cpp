@@ -14,7 +14,7 @@ using testing::ThrowsMessage;
 
 std::string nested(int levels) { return std::string(std::size_t(levels), '['); }
 
-TEST(Limits, JsonIsRefusedBeyondTheDeepestNesting) {
+TEST(Limits, RejectsDeeplyNestedJson) {
   check_nesting(nested(deepest_nesting));
   EXPECT_THAT([] { check_nesting(" \n" + nested(100000)); },
               ThrowsMessage<BadFormat>(HasSubstr("nested more than 256 levels")));
@@ -25,17 +25,17 @@ TEST(Limits, JsonIsRefusedBeyondTheDeepestNesting) {
   check_nesting("x" + nested(1000));
 }
 
-TEST(Limits, CsvIsRefusedBeyondItsColumns) {
+TEST(Limits, RejectsCsvWithTooManyColumns) {
   const auto read = [](std::size_t columns) {
     std::size_t fields = 0;
     read_csv(std::string(columns - 1, ','), {}, [&](const CsvRow& row) { fields = row.fields.size(); });
     return fields;
   };
-  EXPECT_EQ(read(most_columns), 0);  // nothing in any
+  EXPECT_EQ(read(most_columns), 0);  // the empty row is skipped
   EXPECT_THAT([&] { read(most_columns + 1); }, ThrowsMessage<BadFormat>(HasSubstr("line 1: more than 1000 columns")));
 }
 
-TEST(Limits, ANameIsRefusedBeyondItsLength) {
+TEST(Limits, RejectsOverlongNames) {
   Record record;
   record.launches.emplace_back().benchmarks = {std::string(longest_name, 'x')};
   check_names({record});

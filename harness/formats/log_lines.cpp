@@ -7,22 +7,22 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t longest_before = 200;  // names of a job and a step
+constexpr std::size_t max_log_prefix = 200;  // for the names of a job and a step
 
 bool is_digit(char c) { return c >= '0' && c <= '9'; }
 
-// Whether the text begins as the pattern has it, where 0 is any digit.
-bool begins_as(std::string_view text, std::string_view pattern) {
+// Returns whether the text begins with the pattern, in which 0 matches any digit.
+bool begins_with_pattern(std::string_view text, std::string_view pattern) {
   return text.size() >= pattern.size() && std::equal(pattern.begin(), pattern.end(), text.begin(),
                                                      [](char p, char c) { return p == '0' ? is_digit(c) : p == c; });
 }
 
-// Bytes of "2026-12-22T10:00:00.1234567Z " at the beginning, with GitLab's "00O " behind it; 0 where there is no time.
-std::size_t time_stamp(std::string_view text) {
-  if (!begins_as(text, "0000-00-00T00:00:00") && !begins_as(text, "0000-00-00 00:00:00")) return 0;
+// Returns the length of a leading "2026-12-22T10:00:00.1234567Z ", including GitLab's "00O " after it, or 0.
+std::size_t time_stamp_length(std::string_view text) {
+  if (!begins_with_pattern(text, "0000-00-00T00:00:00") && !begins_with_pattern(text, "0000-00-00 00:00:00")) return 0;
   std::size_t at = 19;
-  const auto skip = [&](auto is_meant) {
-    while (at < text.size() && is_meant(text[at])) ++at;
+  const auto skip = [&](auto predicate) {
+    while (at < text.size() && predicate(text[at])) ++at;
   };
   if (at < text.size() && (text[at] == '.' || text[at] == ',')) ++at, skip(is_digit);
   if (at < text.size() && (text[at] == 'Z' || text[at] == '+' || text[at] == '-'))
@@ -30,7 +30,7 @@ std::size_t time_stamp(std::string_view text) {
   if (at < text.size() && text[at] != ' ' && text[at] != '\t') return 0;
   at = std::min(at + 1, text.size());
   const std::string_view rest = text.substr(at);
-  if (begins_as(rest, "00O") || begins_as(rest, "00E")) at += std::min<std::size_t>(4, rest.size());
+  if (begins_with_pattern(rest, "00O") || begins_with_pattern(rest, "00E")) at += std::min<std::size_t>(4, rest.size());
   return at;
 }
 
@@ -38,8 +38,8 @@ std::size_t time_stamp(std::string_view text) {
 
 std::string printed_line(std::string_view line) {
   // GitHub's command line puts job and step before the time, with tabs between them.
-  for (std::size_t begin = 0; begin < std::min(line.size(), longest_before);) {
-    if (const std::size_t stamp = time_stamp(line.substr(begin)); stamp > 0) {
+  for (std::size_t begin = 0; begin < std::min(line.size(), max_log_prefix);) {
+    if (const std::size_t stamp = time_stamp_length(line.substr(begin)); stamp > 0) {
       line.remove_prefix(begin + stamp);
       break;
     }

@@ -1,5 +1,4 @@
-// Results that somebody copied from the log of a pipeline, or that a tool wrapped: the lines as the program printed
-// them.
+// Recovers a program's original output from lines that were copied from a CI log or wrapped by another tool.
 #pragma once
 
 #include <string>
@@ -7,10 +6,10 @@
 
 namespace harness {
 
-// The line without the name of the job and the time that GitHub, GitLab and others put before it, and without colours.
+// Removes colours, and the job name and time stamp that GitHub, GitLab and others put in front of a line.
 std::string printed_line(std::string_view line);
 
-// All lines of a text so.
+// Applies printed_line() to each line.
 std::string printed_text(const std::string& text);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// Names in files that others show: none may look like another name there.
+// Tests that exported names can't impersonate other names in the tools that display them.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 namespace harness {
 namespace {
 
-TEST(Names, TurnNoDirectionWhereOthersShowThem) {
+TEST(Names, AreExportedWithoutBidiOverrides) {
   Record record;
   record.session.head = Build{};
   Launch& launch = record.launches.emplace_back();

@@ -1,5 +1,5 @@
-// nanobench: its JSON template, whose measurements are the values, or the table that it prints by itself, which has
-// their median. One process, so one launch. A title other than nanobench's own stands before the name.
+// Imports nanobench's JSON template, which has each measurement, or its default table, which has their median. A file
+// is one launch. A title other than the default one becomes a prefix of the name.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,7 +20,7 @@ namespace {
 
 constexpr const char* lane = "native";
 
-// `size` is what complexityN() was given, and "" where it was not called: then a name stands for one benchmark.
+// `size` is the argument of complexityN(), or "" if that wasn't called, so that the name alone identifies a benchmark.
 std::string full_name(const std::string& title, const std::string& name, const std::string& size) {
   return (title.empty() || title == "benchmark" ? name : title + "/" + name) + (size.empty() ? "" : "/N=" + size);
 }
@@ -32,7 +32,7 @@ void add(Launch& launch, const std::string& name, std::vector<double> values, co
   launch.benchmarks.push_back(name);
 }
 
-// Times are seconds of an iteration, which does `batch` operations.
+// Times are in seconds per iteration, and an iteration does `batch` operations.
 void read_result(std::size_t number, const json& from, Launch& launch, RepeatedNames& names, bool as_mean) {
   const std::string title = from.value("title", std::string());
   const double size = from.contains("complexityN") ? number_of(from["complexityN"], at_record(number, "")) : -1;
@@ -44,9 +44,9 @@ void read_result(std::size_t number, const json& from, Launch& launch, RepeatedN
   std::vector<double> values;
   std::int64_t iterations = 1;
   double total_s = 0, operations = 0;
-  for (const json& one : from.value("measurements", json::array())) {
-    values.push_back(number_of(member(one, "elapsed", where), where) / batch);
-    const double count = number_of(member(one, "iterations", where), where) * batch;
+  for (const json& measurement : from.value("measurements", json::array())) {
+    values.push_back(number_of(member(measurement, "elapsed", where), where) / batch);
+    const double count = number_of(member(measurement, "iterations", where), where) * batch;
     iterations = std::int64_t(count);
     total_s += values.back() * count;
     operations += count;
@@ -69,8 +69,8 @@ std::vector<std::string> cells_of(const std::string& line) {
   return cells;
 }
 
-// A name as it stands in the table: between backquotes, its own ones doubled. What follows is a warning, such as
-// "(Unstable with ~5.0 iters. Increase `minEpochIterations` to e.g. 50)".
+// Parses a name in the table. It's enclosed in backquotes, and doubles any that it contains. A warning may follow, such
+// as "(Unstable with ~5.0 iters. Increase `minEpochIterations` to e.g. 50)".
 std::string name_in(const std::string& code) {
   std::string name;
   for (std::size_t at = 1; at < code.size(); ++at) {
@@ -80,7 +80,7 @@ std::string name_in(const std::string& code) {
   return name;
 }
 
-// "|   1.28 |  780,000,000.00 |  0.1% |  0.01 | `name`", below a line that has "ns/op" and ends with the title.
+// Parses rows such as "| 1.28 | 780,000,000.00 | 0.1% | 0.01 | `name`". Their header has "ns/op", and the title last.
 class Table {
  public:
   Table(Launch& launch, RepeatedNames& names) : launch_(launch), names_(names) {}
@@ -90,8 +90,8 @@ class Table {
     const std::vector<std::string> cells = cells_of(line.substr(0, code));
     if (!line.starts_with("|")) return;
     if (code == std::string::npos && take_header(cells)) return;
-    if (column_ == 0) return;  // a table of something else
-    if (code == std::string::npos && (column_ >= cells.size() || !is_number(cells[column_]))) return;  // a rule
+    if (column_ == 0) return;  // an unrelated table
+    if (code == std::string::npos && (column_ >= cells.size() || !is_number(cells[column_]))) return;  // a divider
     if (code == line.rfind('`'))
       throw BadFormat(fmt::format("line {}: the row is cut off, or other output is in it", number));
     if (column_ >= cells.size()) throw BadFormat(fmt::format("line {}: the row has no time", number));
@@ -140,7 +140,7 @@ class Table {
 
   Launch& launch_;
   RepeatedNames& names_;
-  std::size_t column_ = 0, size_column_ = 0;  // of the time and of complexityN; 0: there is none
+  std::size_t column_ = 0, size_column_ = 0;  // the columns of the time and of complexityN; 0 if absent
   ForeignUnit unit_;
   std::string title_;
   std::vector<std::string> header_;

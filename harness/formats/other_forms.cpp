@@ -3,10 +3,10 @@
 namespace harness {
 namespace {
 
-struct Form {
+struct UnsupportedExport {
   const char *begin, *advice;
 };
-constexpr Form forms[] = {
+constexpr UnsupportedExport unsupported_exports[] = {
     {"command,mean,stddev",
      "this is hyperfine's CSV, which has no individual runs; export JSON: hyperfine --export-json FILE"},
     {"| Command | Mean",
@@ -18,7 +18,7 @@ constexpr Form forms[] = {
 }  // namespace
 
 std::string better_form(const std::string& text) {
-  for (const Form& form : forms) {
+  for (const UnsupportedExport& form : unsupported_exports) {
     if (const std::size_t at = text.find(form.begin); at == 0 || (at < 4096 && text[at - 1] == '\n'))
       return form.advice;
   }

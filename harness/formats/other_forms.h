@@ -1,11 +1,11 @@
-// Files of tools that we read, in a form that has not what we need: a message says which form has.
+// Recognises exports of supported tools that lack the data that we need, so that the error can name a better format.
 #pragma once
 
 #include <string>
 
 namespace harness {
 
-// What to do instead, or "" for a file that is none of those.
+// Returns advice on which format to export instead, or "" if the file isn't recognised.
 std::string better_form(const std::string& text);
 
 }  // namespace harness

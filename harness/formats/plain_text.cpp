@@ -11,7 +11,7 @@
 namespace harness {
 namespace {
 
-// A file may be several packed ones in a row, as cat makes them.
+// A file may consist of several concatenated gzip streams.
 std::string unpacked(std::string_view packed) {
   std::string text;
   while (packed.starts_with("\x1f\x8b")) {
@@ -24,35 +24,35 @@ std::string unpacked(std::string_view packed) {
   return text;
 }
 
-std::string from_utf16(const std::string& bytes, bool low_first) {
+std::string from_utf16(const std::string& bytes, bool is_little_endian) {
   const auto unit = [&](std::size_t at) {
     const auto first = static_cast<unsigned char>(bytes[at]), second = static_cast<unsigned char>(bytes[at + 1]);
-    return char32_t(low_first ? first | second << 8 : first << 8 | second);
+    return char32_t(is_little_endian ? first | second << 8 : first << 8 | second);
   };
   std::string out;
   out.reserve(bytes.size() / 2);
   for (std::size_t at = 0; at + 1 < bytes.size(); at += 2) {
     char32_t code = unit(at);
-    const bool opens = code >= 0xD800 && code < 0xDC00;
-    const char32_t next = opens && at + 3 < bytes.size() ? unit(at + 2) : 0;
+    const bool is_high_surrogate = code >= 0xD800 && code < 0xDC00;
+    const char32_t next = is_high_surrogate && at + 3 < bytes.size() ? unit(at + 2) : 0;
     if (next >= 0xDC00 && next < 0xE000) {
       code = 0x10000 + ((code - 0xD800) << 10) + (next - 0xDC00);
       at += 2;
     } else if (code >= 0xD800 && code < 0xE000) {
-      code = 0xFFFD;  // half of a character
+      code = 0xFFFD;  // an unpaired surrogate
     }
     append_utf8(out, code);
   }
   return out;
 }
 
-// Whether the first characters are ASCII in two bytes each: what has no mark shows itself so.
-bool are_pairs(const std::string& bytes, std::size_t zero) {
+// Detects UTF-16 without a byte-order mark: the first characters are ASCII with a zero byte at offset `zero`.
+bool looks_like_utf16(const std::string& bytes, std::size_t zero) {
   if (bytes.size() < 4) return false;
   return bytes[zero] == 0 && bytes[zero + 2] == 0 && bytes[1 - zero] != 0 && bytes[3 - zero] != 0;
 }
 
-// What 0x80 to 0x9F are in code page 1252; the others are as in Unicode. 0: nothing.
+// The characters 0x80 to 0x9F of code page 1252, or 0 if undefined. All others are the same as in Unicode.
 constexpr char32_t letters_1252[32] = {0x20AC, 0,      0x201A, 0x0192, 0x201E, 0x2026, 0x2020, 0x2021,
                                        0x02C6, 0x2030, 0x0160, 0x2039, 0x0152, 0,      0x017D, 0,
                                        0,      0x2018, 0x2019, 0x201C, 0x201D, 0x2022, 0x2013, 0x2014,
@@ -89,9 +89,9 @@ bool make_utf8(std::string& text) {
 
 std::string plain_text(std::string bytes) {
   if (bytes.starts_with("\x1f\x8b")) bytes = unpacked(bytes);
-  if (bytes.starts_with("\xFF\xFE") || are_pairs(bytes, 1)) {
+  if (bytes.starts_with("\xFF\xFE") || looks_like_utf16(bytes, 1)) {
     bytes = from_utf16(bytes, true);
-  } else if (bytes.starts_with("\xFE\xFF") || are_pairs(bytes, 0)) {
+  } else if (bytes.starts_with("\xFE\xFF") || looks_like_utf16(bytes, 0)) {
     bytes = from_utf16(bytes, false);
   }
   if (bytes.starts_with("\xEF\xBB\xBF")) bytes.erase(0, 3);

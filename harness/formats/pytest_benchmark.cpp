@@ -1,5 +1,5 @@
-// pytest-benchmark's JSON (--benchmark-json): one process, so one launch. It may hold 100,000 rounds of a quick
-// benchmark, which are joined into batches.
+// Imports pytest-benchmark's JSON (--benchmark-json) as one launch. A quick benchmark may have 100,000 rounds, so they
+// are merged into batches.
 #include <fmt/format.h>
 
 #include "harness/formats/convert.h"

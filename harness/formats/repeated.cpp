@@ -9,9 +9,9 @@ namespace harness {
 std::string RepeatedNames::next(const std::string& name) {
   const std::size_t number = ++times_[name];
   if (number == 1) return name;
-  std::string own = fmt::format("{} #{}", name, number);
-  findings.push_back(notices::numbered_name(name, own));
-  return own;
+  std::string numbered = fmt::format("{} #{}", name, number);
+  findings.push_back(notices::numbered_name(name, numbered));
+  return numbered;
 }
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// Benchmarks of one name in one process: a Catch2 test that GENERATEs its sizes, or a loop around nanobench's run().
-// Together they would be a benchmark that no code has.
+// Numbers benchmarks that have the same name in one process, as in a Catch2 test that GENERATEs its sizes, or a loop
+// around nanobench's run(). Merging them would mix the times of different code.
 #pragma once
 
 #include <map>
@@ -12,7 +12,7 @@ namespace harness {
 
 class RepeatedNames {
  public:
-  // "sum" the first time, then "sum #2", which a finding says.
+  // Returns "sum" the first time, then "sum #2", and adds a finding about that.
   std::string next(const std::string& name);
 
   std::vector<Finding> findings;

@@ -7,7 +7,7 @@
 namespace harness {
 namespace {
 
-// Whether another result has the setting with another value, or not at all.
+// Returns whether another result has a different value for the setting, or lacks it.
 bool differs(const std::set<Settings>& all, const std::string& setting, const std::string& value) {
   return std::any_of(all.begin(), all.end(), [&](const Settings& other) {
     const auto found = other.find(setting);

@@ -1,5 +1,5 @@
-// Results of one benchmark that were measured with several settings, such as two commits or numbers of threads. Joined,
-// they'd be a median that nobody measured: so what differs becomes part of the name.
+// Separates the results of a benchmark that was measured with several settings, such as two commits or thread counts.
+// Merging them would give a meaningless median, so the settings that differ become part of the name.
 #pragma once
 
 #include <map>
@@ -15,11 +15,11 @@ using Settings = std::map<std::string, std::string>;  // by name
 
 class SettingsOfNames {
  public:
-  // Show it every result before you ask for the first name.
+  // Call this for every result before the first call of full_name().
   void see(const std::string& benchmark, const Settings& settings) { seen_[benchmark].insert(settings); }
-  // "BenchmarkF/commit=aaaaaaa" if the file has BenchmarkF with other commits, too; else the name as it is.
+  // Returns "BenchmarkF/commit=aaaaaaa" if the file also has BenchmarkF for other commits, or else the plain name.
   std::string full_name(const std::string& benchmark, const Settings& settings) const;
-  // One for each benchmark and setting that made a name longer.
+  // Returns a finding for each setting that was added to a benchmark's name.
   std::vector<Finding> findings() const;
 
  private:

@@ -10,7 +10,7 @@
 namespace harness {
 namespace {
 
-constexpr int deepest = 100;  // no tool nests further; a file that does would use up the stack
+constexpr int max_xml_depth = 100;  // no tool nests deeper, and more could overflow the stack
 
 std::string trimmed(const std::string& text) {
   constexpr const char* blanks = " \t\r\n";
@@ -19,7 +19,7 @@ std::string trimmed(const std::string& text) {
 }
 
 XmlElement element_of(const pugi::xml_node& node, int depth) {
-  if (depth > deepest) throw BadFormat(fmt::format("the XML is nested more than {} levels deep", deepest));
+  if (depth > max_xml_depth) throw BadFormat(fmt::format("the XML is nested more than {} levels deep", max_xml_depth));
   XmlElement element{.name = node.name(), .text = trimmed(node.child_value())};
   for (const pugi::xml_attribute& attribute : node.attributes())
     element.attributes[attribute.name()] = attribute.value();
@@ -31,14 +31,14 @@ XmlElement element_of(const pugi::xml_node& node, int depth) {
 
 }  // namespace
 
-std::string XmlElement::attribute(const std::string& called) const {
-  const auto found = attributes.find(called);
+std::string XmlElement::attribute(const std::string& wanted_name) const {
+  const auto found = attributes.find(wanted_name);
   return found == attributes.end() ? "" : found->second;
 }
 
-const XmlElement* XmlElement::child(const std::string& called) const {
+const XmlElement* XmlElement::child(const std::string& wanted_name) const {
   const auto found =
-      std::find_if(children.begin(), children.end(), [&](const XmlElement& one) { return one.name == called; });
+      std::find_if(children.begin(), children.end(), [&](const XmlElement& element) { return element.name == wanted_name; });
   return found == children.end() ? nullptr : &*found;
 }
 

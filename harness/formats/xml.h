@@ -1,4 +1,4 @@
-// The pugixml door: XML of other tools, as a plain tree.
+// Wraps pugixml to parse the XML of other tools into a plain tree.
 #pragma once
 
 #include <map>
@@ -9,17 +9,17 @@ namespace harness {
 
 struct XmlElement {
   std::string name;
-  std::string text = {};  // without blanks around it
+  std::string text = {};  // trimmed
   std::map<std::string, std::string> attributes = {};
   std::vector<XmlElement> children = {};
 
-  // "" where there is none.
-  std::string attribute(const std::string& called) const;
-  // The first of that name, or nullptr.
-  const XmlElement* child(const std::string& called) const;
+  // Returns "" if the attribute is missing.
+  std::string attribute(const std::string& wanted_name) const;
+  // Returns the first child with that name, or nullptr.
+  const XmlElement* child(const std::string& wanted_name) const;
 };
 
-// Returns the root. Throws BadFormat with what is wrong, and where.
+// Returns the root. Throws BadFormat with the line and the reason.
 XmlElement parse_xml(const std::string& text);
 
 }  // namespace harness

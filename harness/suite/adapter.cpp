@@ -19,23 +19,23 @@
 namespace harness {
 namespace {
 
-std::vector<Adapter>& all() {
+std::vector<Adapter>& registered_adapters() {
   static std::vector<Adapter> adapters;
   return adapters;
 }
 
-// Of a tool that says nothing on stderr, as most do that run tests.
-std::string why_ended(const Adapter& adapter, const Outcome& outcome) {
+// Falls back to stdout if the tool printed nothing on stderr, which is usual for test runners.
+std::string tool_failure_reason(const Adapter& adapter, const Outcome& outcome) {
   std::string why = how_it_ended(outcome);
   if (why.empty()) return why;
   const std::string reason = adapter.reason && outcome.exit > 0 ? adapter.reason(outcome) : "";
   if (!reason.empty()) return fmt::format("it ended with exit code {}: {}", outcome.exit, reason);
   if (!last_words(outcome.errors).empty()) return why;
-  const std::string said = last_words(outcome.output);
-  return said.empty() || !outcome.failure.empty() ? why : why + ": " + said;
+  const std::string stdout_tail = last_words(outcome.output);
+  return stdout_tail.empty() || !outcome.failure.empty() ? why : why + ": " + stdout_tail;
 }
 
-std::string why_unknown(const Adapter& adapter, const Command& command) {
+std::string untested_version_prefix(const Adapter& adapter, const Command& command) {
   for (const Tested& tested : adapter.tested) {
     const std::string why = why_untested(tested, tested.version(command));
     if (!why.empty()) return why + "; ";
@@ -43,23 +43,23 @@ std::string why_unknown(const Adapter& adapter, const Command& command) {
   return "";
 }
 
-std::vector<int> numbers_of(const std::string& version) {
+std::vector<int> version_components(const std::string& version) {
   std::vector<int> numbers;
   std::istringstream parts(version);
   for (std::string part; std::getline(parts, part, '.');) numbers.push_back(std::atoi(part.c_str()));
   return numbers;
 }
 
-// The benchmarks of a process are finished one by one, and reading all of its results for each would take quadratic
-// time. Returns none if one of them failed, because only a question for that one alone tells which.
-const std::vector<Sample>& all_results(const Adapter& adapter, const Question& question, const Outcome& outcome) {
+// Caches the results of the last process. Its benchmarks are finished one by one, and parsing them all for each would
+// take quadratic time. Returns none if a benchmark failed, because only a request for that one alone identifies it.
+const std::vector<Sample>& all_results(const Adapter& adapter, const Question& request, const Outcome& outcome) {
   thread_local std::pair<std::string, std::int64_t> last_process;
   thread_local std::vector<Sample> results;
-  const std::pair<std::string, std::int64_t> process(question.answer, outcome.started_ns);
+  const std::pair<std::string, std::int64_t> process(request.answer, outcome.started_ns);
   if (process == last_process) return results;
   last_process = {};
   try {
-    results = adapter.read(question, outcome);
+    results = adapter.read(request, outcome);
   } catch (const std::runtime_error&) {
     results.clear();
   }
@@ -67,51 +67,51 @@ const std::vector<Sample>& all_results(const Adapter& adapter, const Question& q
   return results;
 }
 
-// Returns results that include those of `benchmarks`, which may be only some of those in the question.
-std::vector<Sample> results_for(const Adapter& adapter, const Question& question, std::span<const Benchmark> benchmarks,
+// Returns results that include those of `benchmarks`, which may be a subset of those in the request.
+std::vector<Sample> results_for(const Adapter& adapter, const Question& request, std::span<const Benchmark> benchmarks,
                                 const Outcome& outcome) {
-  if (benchmarks.size() == 1 && question.benchmarks.size() > 1) {
-    std::vector<Sample> own;
-    std::ranges::copy_if(all_results(adapter, question, outcome), std::back_inserter(own),
+  if (benchmarks.size() == 1 && request.benchmarks.size() > 1) {
+    std::vector<Sample> matching;
+    std::ranges::copy_if(all_results(adapter, request, outcome), std::back_inserter(matching),
                          [&](const Sample& sample) { return sample.series.benchmark == benchmarks[0].suite_name; });
-    if (!own.empty()) return own;
+    if (!matching.empty()) return matching;
   }
-  Question asked = question;
-  asked.benchmarks = {benchmarks.begin(), benchmarks.end()};
-  return adapter.read(asked, outcome);
+  Question subset = request;
+  subset.benchmarks = {benchmarks.begin(), benchmarks.end()};
+  return adapter.read(subset, outcome);
 }
 
 }  // namespace
 
-AdapterRegistration::AdapterRegistration(Adapter adapter) { all().push_back(std::move(adapter)); }
+AdapterRegistration::AdapterRegistration(Adapter adapter) { registered_adapters().push_back(std::move(adapter)); }
 
 const Adapter& adapter_of(SuiteKind kind) {
-  for (const Adapter& adapter : all()) {
+  for (const Adapter& adapter : registered_adapters()) {
     if (adapter.kind == kind) return adapter;
   }
   throw Error(Exit::usage, fmt::format("kind = \"{}\": this program was linked without its adapter", text_of(kind)));
 }
 
 std::string why_untested(const Tested& tested, const std::string& version) {
-  if (std::atoi(version.c_str()) == 0 && !version.starts_with("0.")) return "";  // it can't be told
+  if (std::atoi(version.c_str()) == 0 && !version.starts_with("0.")) return "";  // the version is unknown
   for (const std::string& limit : {tested.oldest, tested.newest}) {
-    std::vector<int> own = numbers_of(version);
-    const std::vector<int> known = numbers_of(limit);
-    own.resize(known.size());
-    if (limit == tested.oldest ? own >= known : own <= known) continue;
-    const std::string known_ones =
+    std::vector<int> actual = version_components(version);
+    const std::vector<int> known = version_components(limit);
+    actual.resize(known.size());
+    if (limit == tested.oldest ? actual >= known : actual <= known) continue;
+    const std::string tested_range =
         tested.oldest == tested.newest ? tested.newest + " is" : tested.oldest + " to " + tested.newest + " are";
-    return fmt::format("this is {0} {1}, and only {0} {2} known to work", tested.tool, fmt::join(own, "."), known_ones);
+    return fmt::format("this is {0} {1}, and only {0} {2} known to work", tested.tool, fmt::join(actual, "."), tested_range);
   }
   return "";
 }
 
 void add_option(Command& command, const std::string& name, const std::string& value, char joint) {
   const auto& given = command.arguments;
-  const bool is_there = std::any_of(given.begin(), given.end(), [&](const std::string& argument) {
+  const bool is_present = std::any_of(given.begin(), given.end(), [&](const std::string& argument) {
     return argument == name || argument.starts_with(name + "=");
   });
-  if (is_there) return;
+  if (is_present) return;
   if (joint == ' ') {
     command.arguments.insert(command.arguments.end(), {name, value});
   } else {
@@ -127,22 +127,22 @@ std::string told_by(const std::vector<std::string>& arguments, const Command& li
   Limits limits;
   limits.seconds = 10;
   const Outcome outcome = run(command, limits);
-  const std::string said = outcome.output + outcome.errors;
+  const std::string printed = outcome.output + outcome.errors;
   std::smatch found;
-  return std::regex_search(said, found, std::regex(expression)) ? found[1].str() : "";
+  return std::regex_search(printed, found, std::regex(expression)) ? found[1].str() : "";
 }
 
 Listing list_adapted(const SuiteSpec& suite) {
   const Adapter& adapter = adapter_of(suite.kind);
   const TemporaryFolder folder;
-  const Question question{.answer = folder.path + "/answer"};
+  const Question request{.answer = folder.path + "/answer"};
   Command command;
   command.arguments = suite.command;
   command.folder = suite.folder;
   command.output = Command::Keep::whole;
   use_own_folders(command, suite);
   const Command given = command;
-  adapter.ask(question, command);
+  adapter.ask(request, command);
   Limits limits;
   limits.seconds = suite.limit_s;
   limits.from = suite.limit_from;
@@ -151,11 +151,11 @@ Listing list_adapted(const SuiteSpec& suite) {
   const auto fail = [&](const std::string& what) {
     const std::string failed =
         fmt::format("{} did not list its benchmarks (kind = \"{}\"): {}", fmt::join(suite.command, " "),
-                    suite.kind.text(), why_unknown(adapter, given) + what);
+                    suite.kind.text(), untested_version_prefix(adapter, given) + what);
     refuse_full_disk(failed);
     throw Error(Exit::benchmark, failed, outcome.took_too_long ? Setting::launch_limit : Setting::none);
   };
-  if (const std::string ended = why_ended(adapter, outcome); !ended.empty()) fail(ended);
+  if (const std::string ended = tool_failure_reason(adapter, outcome); !ended.empty()) fail(ended);
   Listing listing;
   listing.lane = adapter.lane;
   listing.loads_libraries = listed.loads_clock;
@@ -178,7 +178,7 @@ Listing list_adapted(const SuiteSpec& suite) {
     if (adapter.names) {
       for (const std::string& name : adapter.names(outcome.output)) add(name, 0);
     } else {
-      for (const Sample& sample : adapter.read(question, outcome))
+      for (const Sample& sample : adapter.read(request, outcome))
         add(sample.series.benchmark, sample.series.kind == MetricKind::time ? sample.values.at(0) : 0);
     }
   } catch (const std::runtime_error& error) {
@@ -190,21 +190,21 @@ Listing list_adapted(const SuiteSpec& suite) {
   return listing;
 }
 
-std::vector<Sample> adapted_samples(const Adapter& adapter, const Question& question,
+std::vector<Sample> adapted_samples(const Adapter& adapter, const Question& request,
                                     std::span<const Benchmark> benchmarks, const Outcome& outcome) {
-  if (const std::string ended = why_ended(adapter, outcome); !ended.empty()) throw std::runtime_error(ended);
-  const std::vector<Sample> found = results_for(adapter, question, benchmarks, outcome);
+  if (const std::string ended = tool_failure_reason(adapter, outcome); !ended.empty()) throw std::runtime_error(ended);
+  const std::vector<Sample> found = results_for(adapter, request, benchmarks, outcome);
   std::vector<Sample> samples;
   for (const Benchmark& b : benchmarks) {
-    bool is_first = true;  // of the benchmark: the one that is judged
+    bool is_first = true;  // only the benchmark's first sample is judged
     for (const Sample& sample : found) {
       if (sample.series.benchmark != b.suite_name) continue;
-      Sample& own = samples.emplace_back(sample);
-      own.series.benchmark = b.name;
-      own.series.lane = adapter.lane;
-      own.series.clock = b.clock;
-      own.series.version = b.version;
-      own.series.primary = own.series.judged = is_first;
+      Sample& adapted = samples.emplace_back(sample);
+      adapted.series.benchmark = b.name;
+      adapted.series.lane = adapter.lane;
+      adapted.series.clock = b.clock;
+      adapted.series.version = b.version;
+      adapted.series.primary = adapted.series.judged = is_first;
       is_first = false;
     }
     if (is_first) throw std::runtime_error("the suite did not report " + b.suite_name);

@@ -1,6 +1,5 @@
-// Suites that do not speak the suite protocol but have a way of their own, as those of Catch2 or go test: how a tool is
-// asked, and how its answer is read. Each kind is one file in harness/formats/suites/ that announces itself with
-// ADAPTER.
+// Adapters for tools that don't use the suite protocol, such as Catch2 or go test. An adapter builds the tool's command
+// line and parses its results. Each is one source file that registers itself with ADAPTER.
 #pragma once
 
 #include <cstdint>
@@ -17,32 +16,33 @@
 
 namespace harness {
 
-// The metric of a benchmark whose times had not stopped changing, from a suite that waits for that.
+// Suites that wait for a steady state report this metric for a benchmark whose times never became steady.
 inline constexpr const char* unsteady_times = "unsteady_times";
 
+// The work that one process of a tool is asked to do.
 struct Question {
-  std::vector<Benchmark> benchmarks = {};  // to measure; none: the tool is to say what it has, as quickly as it can
-  double seconds = 0;                      // to measure each of them for, about
-  std::int64_t repetitions = 3;            // into which that time is divided, by tools that can
-  bool shares_core = false;                // with another version, so that a warm-up has half of it
-  std::optional<std::uint32_t> seed = {};  // that the other version has, too: same_seed.h
-  bool is_head = false;                    // of these two versions
-  std::string answer = {};                 // a path that is free, for the file or folder that the tool writes
-  std::span<const Benchmark> all = {};     // that the suite has listed
+  std::vector<Benchmark> benchmarks = {};  // to measure; if empty, the tool lists them as quickly as it can
+  double seconds = 0;  // approximate measuring time for each benchmark
+  std::int64_t repetitions = 3;  // tools that support repetitions divide that time among them
+  bool shares_core = false;  // if so, a warm-up gets only half of the core
+  std::optional<std::uint32_t> seed = {};  // the same for both versions; see same_seed.h
+  bool is_head = false;  // false for the base version
+  std::string answer = {};  // an unused path for the tool's result file or folder
+  std::span<const Benchmark> all = {};  // all benchmarks that the suite has listed
   // Asks for one unbroken run of `seconds` and a single value, its mean, without settings that could hide a cost.
   bool is_plain = false;
 };
 
-// The versions of a tool that are known to work (docs/formats.md), so that a failure can say that another one is there.
+// The versions of a tool that are known to work (docs/formats.md). Error messages mention it if another one is used.
 struct Tested {
   std::string tool;
-  std::string oldest, newest;                          // "1.18" to "1.26" has 1.26.3, too
-  std::function<std::string(const Command&)> version;  // that a suite has, asked for when it has failed; or ""
+  std::string oldest, newest;  // "1.18" to "1.26" includes 1.26.3
+  std::function<std::string(const Command&)> version;  // detects the version after a failure; "" if unknown
 };
-// Which version of a tool this is, if it's none that is known to work: "Vitest 9, and only ... are known"; else "".
+// Returns "" for a tested version, and otherwise a text such as "this is Vitest 9, and only ... are known to work".
 std::string why_untested(const Tested& tested, const std::string& version);
 
-// Thrown by Adapter::read for a benchmark that its suite leaves out here, with the suite's reason.
+// Thrown by Adapter::read if the suite skips a benchmark. The message is the suite's reason.
 struct SkippedBenchmark : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -50,44 +50,44 @@ struct SkippedBenchmark : std::runtime_error {
 struct Adapter {
   SuiteKind kind;
   std::string lane;
-  bool takes_several;         // whether one question may name several benchmarks
-  bool measures_all = false;  // whatever is asked for
-  // Completes a command that begins as bench.toml has it.
+  bool takes_several;  // whether one request may name several benchmarks
+  bool measures_all = false;  // the tool ignores the selection and measures everything
+  // Adds the request's arguments and variables to the command from bench.toml.
   std::function<void(const Question&, Command&)> ask;
-  // What was measured, time first; names are as the suite knows them. Throws std::runtime_error with a few words.
+  // Parses the results, time first, under the suite's own names. Throws std::runtime_error with a short message.
   std::function<std::vector<Sample>(const Question&, const Outcome&)> read;
-  // What the tool has, by what it printed; without it, whatever it measured when it was asked for nothing.
+  // Parses the tool's list of benchmarks. If unset, the names come from the results of an empty request.
   std::function<std::vector<std::string>(const std::string& output)> names = {};
-  // Of a tool that runs a benchmark once when it is given no time: the part of the suite that has it, such as a file,
-  // and reads no more than that part needs. "" where the suite has no parts.
+  // Returns the part of the suite that contains a benchmark, such as a file, or "" if the suite has no parts. Only set
+  // for tools that run a benchmark once when given no time, and read no more than that part needs.
   std::function<std::string(const std::string& name)> part_of = {};
-  // Of its benchmarks. A higher one says that a tool is started in another way, so that its times aren't those of
-  // before.
+  // The version of the tool's benchmarks. Raise it if the tool is started differently, so that new times aren't
+  // compared with old ones.
   std::int64_t version = 1;
-  // Why it failed, for a tool whose last words are about something else; "" if it doesn't say.
+  // Extracts the reason for a failure, or "", for tools whose last lines of output are about something else.
   std::function<std::string(const Outcome&)> reason = {};
   std::vector<Tested> tested = {};
   // Checks `takes_several` for a tool whose older versions can't. It gets the command that listed the benchmarks.
   std::function<bool(Command, const Limits&)> can_select_several = {};
 };
 
-// Throws Error(usage) where the kind has none in this program.
+// Throws Error(usage) if this program has no adapter for the kind.
 const Adapter& adapter_of(SuiteKind kind);
 
 struct AdapterRegistration {
   explicit AdapterRegistration(Adapter adapter);
 };
 
-// Adds an option, unless the command has it already: what somebody typed himself holds. As "--name=value", or as two
-// arguments where `joint` is a blank.
+// Adds an option, unless the user's command already has it. The form is "--name=value", or two arguments if `joint` is
+// a space.
 void add_option(Command& command, const std::string& name, const std::string& value, char joint = '=');
 
-// The first group of the expression in what a command prints, or "".
+// Runs a command in the folder of `like`, and returns the first group that `expression` matches in its output, or "".
 std::string told_by(const std::vector<std::string>& arguments, const Command& like, const char* expression);
 
-// list_suite() and PreparedLaunch::finish() of such a suite.
+// These implement list_suite() and PreparedLaunch::finish() for suites that have an adapter.
 Listing list_adapted(const SuiteSpec& suite);
-std::vector<Sample> adapted_samples(const Adapter& adapter, const Question& question,
+std::vector<Sample> adapted_samples(const Adapter& adapter, const Question& request,
                                     std::span<const Benchmark> benchmarks, const Outcome& outcome);
 
 }  // namespace harness

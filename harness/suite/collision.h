@@ -1,13 +1,13 @@
-// Recognises the errors of a program that can't run beside another copy of itself, because both need one port, file or
-// lock.
+// Recognises the errors of a program that can't run at the same time as another copy of itself, because both need the
+// same port, file or lock.
 #pragma once
 
 #include <string>
 
 namespace harness {
 
-// Returns the first line of the text that has such an error, or "". A wrong guess is harmless: what fails for another
-// reason fails again when it runs alone.
+// Returns the first line of the text that contains such an error, or "". A wrong guess is harmless: a program that
+// failed for another reason fails again when it runs alone.
 std::string collision_in(const std::string& text);
 
 }  // namespace harness

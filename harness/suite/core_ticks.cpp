@@ -13,7 +13,7 @@ std::optional<CoreTicks> core_ticks(int core) {
     if (!line.starts_with(name)) continue;
     std::istringstream fields(line.substr(name.size()));
     CoreTicks ticks = {};
-    for (double& value : ticks) fields >> value;  // an old kernel has fewer
+    for (double& value : ticks) fields >> value;  // old kernels have fewer fields
     return ticks;
   }
   return std::nullopt;

@@ -1,4 +1,4 @@
-// What the kernel has counted of a core's time since it started.
+// Reads the kernel's counters of how a core has spent its time since boot.
 #pragma once
 
 #include <array>
@@ -6,10 +6,10 @@
 
 namespace harness {
 
-// In ticks, as proc(5) lists them in /proc/stat: user, nice, system, idle, iowait, irq, softirq, steal.
+// The fields of /proc/stat in ticks, as proc(5) lists them: user, nice, system, idle, iowait, irq, softirq, steal.
 using CoreTicks = std::array<double, 8>;
 
-// Nothing where the kernel doesn't say.
+// Returns nothing if /proc/stat has no line for the core.
 std::optional<CoreTicks> core_ticks(int core);
 
 }  // namespace harness

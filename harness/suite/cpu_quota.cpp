@@ -11,17 +11,17 @@ namespace fs = std::filesystem;
 
 std::optional<double> quota_in(const fs::path& group) {
   double quota = 0, period = 0;
-  if (std::ifstream both(group / "cpu.max"); both) {
-    both >> quota >> period;  // "max" is no number: no limit
+  if (std::ifstream cpu_max(group / "cpu.max"); cpu_max) {
+    cpu_max >> quota >> period;  // "max" fails to parse, which means no limit
   } else {
-    std::ifstream(group / "cpu.cfs_quota_us") >> quota;  // -1: no limit
+    std::ifstream(group / "cpu.cfs_quota_us") >> quota;  // -1 means no limit
     std::ifstream(group / "cpu.cfs_period_us") >> period;
   }
   return quota > 0 && period > 0 ? std::optional(quota / period) : std::nullopt;
 }
 
-// Whether a line of /proc/self/cgroup, NUMBER:CONTROLLERS:PATH, is about processors; version 2 names no controllers.
-bool is_about_cpu(const std::string& controllers) {
+// Checks the middle field of a line of /proc/self/cgroup (NUMBER:CONTROLLERS:PATH). It's empty in cgroup version 2.
+bool controls_cpu(const std::string& controllers) {
   return controllers.empty() || ("," + controllers + ",").find(",cpu,") != std::string::npos;
 }
 
@@ -34,10 +34,10 @@ std::optional<double> cpu_quota(const std::string& root) {
     const std::size_t first = line.find(':'), second = line.find(':', first + 1);
     if (second == std::string::npos) continue;
     const std::string controllers = line.substr(first + 1, second - first - 1);
-    if (!is_about_cpu(controllers)) continue;
+    if (!controls_cpu(controllers)) continue;
     const fs::path mounted = fs::path(root) / "sys/fs/cgroup" / controllers;
-    // A container may see the path that its host gave it, below a mount that begins at its own group: those above
-    // count.
+    // A container may see the host's path for its group, while the mount begins at that group. So the parent paths are
+    // checked, too.
     for (fs::path group = fs::path(line.substr(second + 1)).relative_path();; group = group.parent_path()) {
       if (const auto quota = quota_in(mounted / group)) tightest = std::min(*quota, tightest.value_or(*quota));
       if (group.empty()) break;

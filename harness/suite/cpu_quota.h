@@ -1,4 +1,4 @@
-// How much processor time a container may take: of two equal machines, the one with a limit is the slower one.
+// Reads a container's CPU limit, which makes it slower than an otherwise equal machine.
 #pragma once
 
 #include <optional>
@@ -6,9 +6,9 @@
 
 namespace harness {
 
-// In processors, as 1.5; nothing where there is no limit. `root` holds the system's proc and sys. Of nested groups the
-// tightest one counts. Source: the kernel's Documentation/admin-guide/cgroup-v2.rst, cpu.max, and, for version 1,
-// Documentation/scheduler/sched-bwc.rst.
+// Returns the limit in processors, such as 1.5, or nothing if there is none. `root` contains proc and sys. With nested
+// groups, the tightest limit counts. See cpu.max in the kernel's Documentation/admin-guide/cgroup-v2.rst, and
+// Documentation/scheduler/sched-bwc.rst for version 1.
 std::optional<double> cpu_quota(const std::string& root = "/");
 
 }  // namespace harness

@@ -18,21 +18,21 @@ TEST(CpuQuota, TheTightestLimitCounts) {
     std::map<std::string, std::string> files;
     std::optional<double> quota;
   };
-  const std::string here = "proc/self/cgroup", v2 = "sys/fs/cgroup/";
+  const std::string cgroup_file = "proc/self/cgroup", v2 = "sys/fs/cgroup/";
   const Case cases[] = {
       {"no groups", {}, std::nullopt},
-      {"no limit", {{here, "0::/\n"}, {v2 + "cpu.max", "max 100000\n"}}, std::nullopt},
-      {"a container", {{here, "0::/\n"}, {v2 + "cpu.max", "150000 100000\n"}}, 1.5},
+      {"no limit", {{cgroup_file, "0::/\n"}, {v2 + "cpu.max", "max 100000\n"}}, std::nullopt},
+      {"a container", {{cgroup_file, "0::/\n"}, {v2 + "cpu.max", "150000 100000\n"}}, 1.5},
       {"a group above",
-       {{here, "0::/a/b\n"}, {v2 + "a/cpu.max", "50000 100000"}, {v2 + "a/b/cpu.max", "200000 100000"}},
+       {{cgroup_file, "0::/a/b\n"}, {v2 + "a/cpu.max", "50000 100000"}, {v2 + "a/b/cpu.max", "200000 100000"}},
        0.5},
       {"version 1",
-       {{here, "3:cpuset:/x\n2:cpu,cpuacct:/docker/1\n"},
+       {{cgroup_file, "3:cpuset:/x\n2:cpu,cpuacct:/docker/1\n"},
         {v2 + "cpu,cpuacct/cpu.cfs_quota_us", "200000"},
         {v2 + "cpu,cpuacct/cpu.cfs_period_us", "100000"}},
        2.0},
       {"version 1 without limit",
-       {{here, "2:cpu:/\n"}, {v2 + "cpu/cpu.cfs_quota_us", "-1"}, {v2 + "cpu/cpu.cfs_period_us", "100000"}},
+       {{cgroup_file, "2:cpu:/\n"}, {v2 + "cpu/cpu.cfs_quota_us", "-1"}, {v2 + "cpu/cpu.cfs_period_us", "100000"}},
        std::nullopt},
   };
   for (const Case& c : cases) {

@@ -4,21 +4,21 @@
 
 namespace harness {
 
-std::vector<Entry> joined(const std::vector<Entry>& entries, std::size_t times) {
-  if (times < 2 || entries.size() % times != 0) return entries;
-  const std::size_t batches = entries.size() / times;
-  const double share = 1 / double(times);
-  std::vector<Entry> out(entries.begin(), entries.begin() + std::ptrdiff_t(batches));
+std::vector<Entry> joined(const std::vector<Entry>& entries, std::size_t copies) {
+  if (copies < 2 || entries.size() % copies != 0) return entries;
+  const std::size_t batches = entries.size() / copies;
+  const double weight = 1 / double(copies);
+  std::vector<Entry> merged(entries.begin(), entries.begin() + std::ptrdiff_t(batches));
   for (std::size_t batch = 0; batch < batches; ++batch) {
     double real = 0, cpu = 0;
     for (std::size_t i = batch; i < entries.size(); i += batches) {
-      real += share * std::log(entries[i].real_time_s);
-      cpu += share * std::log(entries[i].cpu_time_s);
+      real += weight * std::log(entries[i].real_time_s);
+      cpu += weight * std::log(entries[i].cpu_time_s);
     }
-    out[batch].real_time_s = std::exp(real);
-    out[batch].cpu_time_s = std::exp(cpu);
+    merged[batch].real_time_s = std::exp(real);
+    merged[batch].cpu_time_s = std::exp(cpu);
   }
-  return out;
+  return merged;
 }
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// A benchmark whose name the suite has several times. No filter takes one of them alone, so one launch measures all.
+// Merges benchmarks that have the same name in a suite. No filter can select one of them, so a launch measures all.
 #pragma once
 
 #include <cstddef>
@@ -8,9 +8,9 @@
 
 namespace harness {
 
-// From the entries of all of them, in the order of the suite, to those of one benchmark: the geometric mean of their
-// times, batch by batch. So a slowdown of any of them shows, whichever is the longest. Where they are not equally many,
-// which belongs to which is not known, and all are kept.
-std::vector<Entry> joined(const std::vector<Entry>& entries, std::size_t times);
+// Merges the entries of all copies, given in the suite's order, by taking the geometric mean of each batch. That shows
+// a slowdown of any copy, even a short one. If the entries can't be divided evenly among the copies, they can't be
+// matched, and are returned unchanged.
+std::vector<Entry> joined(const std::vector<Entry>& entries, std::size_t copies);
 
 }  // namespace harness

@@ -16,20 +16,20 @@ std::vector<Entry> timed(const std::vector<double>& seconds) {
   return entries;
 }
 
-TEST(Doubled, IsTheMeanOfItsTimesByBatch) {
-  const auto one = joined(timed({1, 4, 100, 25}), 2);  // two batches of the first, then two of the second
-  ASSERT_EQ(one.size(), 2u);
-  EXPECT_NEAR(one[0].cpu_time_s, 10, 1e-9);
-  EXPECT_NEAR(one[1].cpu_time_s, 10, 1e-9);
-  EXPECT_NEAR(one[0].real_time_s, 20, 1e-9);
+TEST(DuplicateNames, AreMergedByTheGeometricMeanOfEachBatch) {
+  const auto merged = joined(timed({1, 4, 100, 25}), 2);  // two batches of the first, then two of the second
+  ASSERT_EQ(merged.size(), 2u);
+  EXPECT_NEAR(merged[0].cpu_time_s, 10, 1e-9);
+  EXPECT_NEAR(merged[1].cpu_time_s, 10, 1e-9);
+  EXPECT_NEAR(merged[0].real_time_s, 20, 1e-9);
 }
 
-TEST(Doubled, ShowsASlowdownOfTheShortestToo) {
+TEST(DuplicateNames, ShowASlowdownOfTheShortestCopy) {
   const double before = joined(timed({1, 1000}), 2)[0].cpu_time_s, now = joined(timed({2, 1000}), 2)[0].cpu_time_s;
   EXPECT_NEAR(now / before, std::sqrt(2.0), 1e-9);
 }
 
-TEST(Doubled, KeepsWhatCannotBeToldApartAndWhatIsAlone) {
+TEST(DuplicateNames, LeaveUnmatchedAndSingleEntriesUnchanged) {
   EXPECT_EQ(joined(timed({1, 2, 3}), 2).size(), 3u);
   EXPECT_EQ(joined(timed({1, 2, 3}), 1).size(), 3u);
   EXPECT_TRUE(joined({}, 2).empty());

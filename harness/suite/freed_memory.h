@@ -1,15 +1,15 @@
-// Has the C library of a benchmark keep the memory that it frees.
+// Makes a benchmark's C library keep freed memory instead of returning it to the kernel.
 //
-// By default glibc gives what is free at the end of the heap back to the kernel, once that is 128 KiB. A benchmark that
-// frees so much in each iteration waits for the same pages in the next one. Whether it does depends on what else
-// happens to lie there: BenchmarkStyle/7/190 of FTXUI takes 0.56 ms in some processes, and 2.7 ms in others.
+// By default, glibc trims the heap once 128 KiB at its end are free. A benchmark that frees that much in each iteration
+// faults the same pages in again in the next one. Whether that happens depends on what else is at the end of the heap:
+// BenchmarkStyle/7/190 of FTXUI takes 0.56 ms in some processes, and 2.7 ms in others.
 #pragma once
 
 #include "harness/suite/process.h"
 
 namespace harness {
 
-// Sets glibc's two variables for it; one that the harness itself was started with holds.
+// Sets glibc's two thresholds, except for any that is already set in the harness's environment.
 void keep_freed_memory(Command& command);
 
 }  // namespace harness

@@ -28,7 +28,7 @@ TEST(FreedMemory, IsKeptByBenchmarksButNotByWholePrograms) {
   EXPECT_FALSE(added_for(SuiteKind::command).contains(trim));
 }
 
-TEST(FreedMemory, IsTreatedAsSomebodyChose) {
+TEST(FreedMemory, RespectsTheUsersThreshold) {
   setenv(trim, "131072", 1);
   Command command;
   keep_freed_memory(command);

@@ -14,8 +14,8 @@
 namespace harness {
 namespace {
 
-// Newer versions have the clock in the second one, in functions that the first one calls.
-constexpr const char* timed_in[] = {"benchmark.go", "testing_other.go"};
+// Newer versions of Go read the clock in the second file, in functions that the first one calls.
+constexpr const char* timing_files[] = {"benchmark.go", "testing_other.go"};
 
 constexpr std::pair<std::string_view, std::string_view> schedule_changes[] = {
     // Go multiplies b.N by 100 until the next run can be the last, so the run before that may take nearly as long, and
@@ -36,12 +36,11 @@ std::string replaced(std::string text, std::string_view from, std::string_view t
 
 void write_file(const std::string& path, std::string_view text) { std::ofstream(path) << text; }
 
-// Writes the files that replace others, and the list of them that the go tool reads. Returns the path of the list, or
-// "".
-std::string overlay_for(const std::string& testing, const std::string& folder) {
+// Writes the overlay's files and the list of them that the go tool reads. Returns the path of the list, or "".
+std::string write_overlay(const std::string& testing, const std::string& folder) {
   nlohmann::json replace;
   bool has_clock = false;
-  for (const char* name : timed_in) {
+  for (const char* name : timing_files) {
     const std::string source = whole_file(testing + name).value_or(""), timed = with_own_time(source);
     has_clock = has_clock || !timed.empty();
     const std::string text = with_own_schedule(timed.empty() ? source : timed);
@@ -89,20 +88,20 @@ std::string go_flags(const std::string& folder) {
   std::getline(lines, modules);
   std::getline(lines, version);
   std::getline(lines, flags);
-  if (version.empty()) return "";  // before 1.16, which has the first -overlay
+  if (version.empty()) return "";  // Go before 1.16, which has no -overlay
   if (outcome.exit != 0 || root.empty() || flags.find("-overlay") != flags.npos) return "";
-  // There it fetched itself, because go.mod wants a newer one, and replaces no files (from 1.25 on).
+  // This toolchain was downloaded because go.mod needs a newer one. From 1.25 on, its files can't be overlaid.
   if (!modules.empty() && root.starts_with(modules + "/")) return "";
-  // One folder for each Go that is met, as long as this program runs. The go tool looks at what the files hold, and not
-  // at where they are: it builds nothing twice.
-  static std::mutex only_one;  // launches are prepared in several threads
-  static std::map<std::string, std::pair<TemporaryFolder, std::string>> known;
-  const std::lock_guard lock(only_one);
-  const auto [place, is_new] = known.try_emplace(root);
-  auto& [files, overlay] = place->second;
-  if (is_new) overlay = overlay_for(root + "/src/testing/", files.path);
-  if (overlay.empty() || overlay.find(' ') != overlay.npos) return "";  // a blank ends a flag
-  // It would look for the new files where they are not.
+  // Each Go installation gets one folder until this program ends. The go tool's cache depends on the contents of the
+  // files and not on their paths, so nothing is built twice.
+  static std::mutex mutex;  // launches are prepared in several threads
+  static std::map<std::string, std::pair<TemporaryFolder, std::string>> overlays;
+  const std::lock_guard lock(mutex);
+  const auto [entry, is_new] = overlays.try_emplace(root);
+  auto& [files, overlay] = entry->second;
+  if (is_new) overlay = write_overlay(root + "/src/testing/", files.path);
+  if (overlay.empty() || overlay.find(' ') != overlay.npos) return "";  // a space would end the flag
+  // vet is turned off because it would look for the added files on disk.
   return flags + (flags.empty() ? "" : " ") + "-overlay=" + overlay + " -vet=off";
 }
 

@@ -17,8 +17,8 @@
 namespace harness {
 namespace {
 
-// As versions 1.19 and 1.23 have it.
-TEST(GoClock, TakesThePlaceOfWhatTimesBenchmarks) {
+// These are excerpts from Go 1.19 and 1.23.
+TEST(GoClock, ReplacesTheClockOfBenchmarks) {
   EXPECT_EQ(with_own_time("b.start = time.Now()\n b.duration += time.Since(b.start)"),
             "b.start = ownNow()\n b.duration += ownSince(b.start)");
   EXPECT_EQ(with_own_time("{now: time.Now()}\n return time.Now().Sub(b.now)"),
@@ -101,9 +101,8 @@ TEST(GoClock, CountsASleepOnASharedCoreAndFollowsThePattern) {
   EXPECT_TRUE(std::regex_search(lazy, std::regex(R"(Lazy\s+\d\d)"))) << "the first call isn't the result: " << lazy;
 }
 
-// If go.mod names a newer version than is installed, the go tool fetches it as a module, whose files nobody may
-// replace.
-TEST(GoClock, IsNotForAGoThatWasFetched) {
+// If go.mod needs a newer Go than is installed, the go tool downloads it as a module, whose files can't be overlaid.
+TEST(GoClock, IsSkippedForADownloadedToolchain) {
   const TemporaryFolder folder;
   const std::string modules = folder.path + "/modules", installed = folder.path + "/go";
   const std::string fetched = modules + "/golang.org/toolchain@v0.0.1-go1.26.3.linux-amd64";

@@ -1,5 +1,5 @@
-// What is known of a stranger's Google Benchmark executable before it runs: what its names say, and which variables of
-// the environment it takes for flags.
+// Conventions of third-party Google Benchmark executables: the meaning of suffixes in benchmark names, and the
+// environment variables that act as flags.
 #pragma once
 
 #include <string>
@@ -8,13 +8,12 @@
 
 namespace harness {
 
-// The clock that a name asks for by its suffixes. Several threads need the wall clock; /threads:1 is one, as without
-// it.
+// Returns the clock that a name's suffixes select. Several threads need the wall clock; /threads:1 changes nothing.
 std::string_view clock_named_in(const std::string& benchmark);
 bool names_several_threads(std::string_view benchmark, std::string_view key = "/threads:");
 
-// Each flag is read from the environment, too. What somebody set there to look at results himself would change what is
-// listed, measured and written for us.
+// Google Benchmark also reads each flag from the environment. Values that users set for their own runs would change
+// what it lists, measures and writes for us.
 const std::vector<std::string>& flags_in_environment();
 
 }  // namespace harness

@@ -5,7 +5,7 @@
 namespace harness {
 namespace {
 
-TEST(GoogleBenchmark, NamesSayWhichClock) {
+TEST(GoogleBenchmark, NameSuffixesSelectTheClock) {
   const std::pair<const char*, const char*> cases[] = {
       {"BM_a", "cpu"},
       {"BM_a/8/threads:1", "cpu"},

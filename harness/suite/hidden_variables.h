@@ -1,4 +1,4 @@
-// Environment variables that swarmperf itself needs, and that no program may see that it builds or measures.
+// Environment variables that swarmperf needs itself, and hides from the programs that it builds or measures.
 #pragma once
 
 #include <set>
@@ -6,7 +6,7 @@
 
 namespace harness {
 
-// To be filled before the first process is started.
+// Fill this before the first process is started.
 inline std::set<std::string>& hidden_variables() {
   static std::set<std::string> names;
   return names;

@@ -23,35 +23,35 @@
 namespace harness {
 namespace {
 
-constexpr auto look_every = std::chrono::milliseconds(100);
-constexpr auto tell_every = std::chrono::seconds(1);
+constexpr auto queue_poll_interval = std::chrono::milliseconds(100);
+constexpr auto estimate_update_interval = std::chrono::seconds(1);
 constexpr std::size_t longest_entry = 4096;
 
-// In /tmp and open to all users: the machine is what they share. SWARMPERF_LOCK names another place, for measurements
-// that need no quiet machine, such as those of scripted times.
+// The folder is in /tmp and open to all users, because they share the machine. SWARMPERF_LOCK names another location,
+// for measurements that don't need a quiet machine, such as those with scripted times.
 std::string queue_folder() {
   const char* const own = std::getenv("SWARMPERF_LOCK");
   return (own && *own ? std::string(own) : "/tmp/swarmperf.lock") + ".d";
 }
 
-// The folder, held by one process at a time while it reads or changes the queue.
-class Folder {
+// Locks the queue's folder, so that only one process at a time reads or changes the queue.
+class LockedQueueFolder {
  public:
-  Folder() : path_(queue_folder()) {
-    // Like /tmp itself: everybody may add a file, and remove only his own.
+  LockedQueueFolder() : path_(queue_folder()) {
+    // As in /tmp itself, all users may add files, but remove only their own.
     if (mkdir(path_.c_str(), 0777) == 0) chmod(path_.c_str(), 01777);
     fd_ = open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
     if (fd_ >= 0) flock(fd_, LOCK_EX);
   }
-  Folder(const Folder&) = delete;
-  Folder& operator=(const Folder&) = delete;
-  ~Folder() {
+  LockedQueueFolder(const LockedQueueFolder&) = delete;
+  LockedQueueFolder& operator=(const LockedQueueFolder&) = delete;
+  ~LockedQueueFolder() {
     if (fd_ >= 0) close(fd_);
   }
   bool is_open() const { return fd_ >= 0; }
   std::string file(std::int64_t number) const { return fmt::format("{}/{:09}", path_, number); }
 
-  // Of living processes, in order. Removes what others left behind, where this user may.
+  // Returns the entries of live processes, in order. Removes stale entries if this user is allowed to.
   std::vector<MachineUser> queue() const {
     std::vector<MachineUser> found;
     DIR* const entries = fd_ < 0 ? nullptr : opendir(path_.c_str());
@@ -60,7 +60,7 @@ class Folder {
       const std::string name = entry->d_name;
       if (name.size() != 9 || !std::all_of(name.begin(), name.end(), [](char c) { return c >= '0' && c <= '9'; }))
         continue;
-      if (auto user = living(std::stoll(name))) found.push_back(std::move(*user));
+      if (auto user = read_live_entry(std::stoll(name))) found.push_back(std::move(*user));
     }
     closedir(entries);
     std::sort(found.begin(), found.end(), [](const auto& a, const auto& b) { return a.number < b.number; });
@@ -68,7 +68,7 @@ class Folder {
   }
 
  private:
-  std::optional<MachineUser> living(std::int64_t number) const {
+  std::optional<MachineUser> read_live_entry(std::int64_t number) const {
     const int fd = open(file(number).c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
     if (fd < 0) return std::nullopt;
     const bool is_held = flock(fd, LOCK_SH | LOCK_NB) != 0;
@@ -80,11 +80,11 @@ class Folder {
       return std::nullopt;
     }
     text.resize(std::size_t(std::max<ssize_t>(length, 0)));
-    return parsed(number, text);
+    return parse_entry(number, text);
   }
 
-  // Of a version that writes something else, it's known only that it measures.
-  static MachineUser parsed(std::int64_t number, const std::string& text) {
+  // An entry in another version's format is treated as a process that uses the whole machine.
+  static MachineUser parse_entry(std::int64_t number, const std::string& text) {
     MachineUser user{.number = number, .alone = true, .cores = {0}};
     const nlohmann::json entry = nlohmann::json::parse(text, nullptr, false);
     if (!entry.is_object()) return user;
@@ -105,7 +105,7 @@ class Folder {
   int fd_ = -1;
 };
 
-// The command of swarmperf, or the name of another program that has the engine in it.
+// Returns swarmperf's subcommand, or the name of another program that embeds the engine.
 std::string own_command() {
   std::string line(longest_entry, '\0');
   const int fd = open("/proc/self/cmdline", O_RDONLY | O_CLOEXEC);
@@ -120,14 +120,14 @@ std::string own_command() {
 }
 
 std::string own_folder() {
-  std::error_code none;
-  const std::string folder = std::filesystem::current_path(none).string();
+  std::error_code ignored;
+  const std::string folder = std::filesystem::current_path(ignored).string();
   const char* const home = std::getenv("HOME");
-  const std::string below = home && *home ? std::string(home) + "/" : "";
-  return !below.empty() && folder.starts_with(below) ? "~/" + folder.substr(below.size()) : folder;
+  const std::string home_prefix = home && *home ? std::string(home) + "/" : "";
+  return !home_prefix.empty() && folder.starts_with(home_prefix) ? "~/" + folder.substr(home_prefix.size()) : folder;
 }
 
-// Another user wrote it, and it goes to a terminal.
+// Replaces control characters, because the text comes from another user and goes to a terminal.
 std::string printable(std::string text) {
   std::replace_if(
       text.begin(), text.end(), [](unsigned char c) { return c < ' ' || c == 0x7f; }, '?');
@@ -136,18 +136,18 @@ std::string printable(std::string text) {
 
 std::int64_t unix_time_s() { return std::int64_t(std::time(nullptr)); }
 
-std::size_t place_of(std::span<const MachineUser> queue, std::int64_t number) {
+std::size_t position_in_queue(std::span<const MachineUser> queue, std::int64_t number) {
   const auto found = std::find_if(queue.begin(), queue.end(), [&](const auto& user) { return user.number == number; });
   return std::size_t(found - queue.begin());
 }
 
-bool waits(const MachineUser& user) { return user.cores.empty(); }
+bool is_waiting(const MachineUser& user) { return user.cores.empty(); }
 
-// The one that ends first lets somebody in, unless the whole machine is wanted.
-const MachineUser& awaited(std::span<const MachineUser> queue, std::size_t self) {
+// Returns the user that `self` waits for: the one that ends first, or last if `self` needs the whole machine.
+const MachineUser& blocking_user(std::span<const MachineUser> queue, std::size_t self) {
   const MachineUser* next = nullptr;
   for (const MachineUser& user : queue) {
-    if (&user == &queue[self] || waits(user)) continue;
+    if (&user == &queue[self] || is_waiting(user)) continue;
     const bool ends_first = next != nullptr && user.until_s != 0 && user.until_s < next->until_s;
     const bool ends_last = next != nullptr && user.until_s > next->until_s;
     if (next == nullptr || (queue[self].alone ? ends_last : ends_first)) next = &user;
@@ -158,16 +158,16 @@ const MachineUser& awaited(std::span<const MachineUser> queue, std::size_t self)
 }  // namespace
 
 std::vector<int> granted_cores(std::span<const MachineUser> queue, std::size_t self, std::span<const int> cores,
-                               std::size_t most) {
+                               std::size_t max_cores) {
   const MachineUser& me = queue[self];
   if (me.alone) return self == 0 ? std::vector<int>(cores.begin(), cores.end()) : std::vector<int>();
   for (const MachineUser& before : queue.first(self)) {
     if (before.alone || before.cores.empty()) return {};
   }
-  // Shared by those who measure and those who could as soon as a core is free, but not by who waits for all of them.
+  // The cores are divided among all users ahead of the first one that needs the whole machine.
   std::size_t sharers = 0;
   while (sharers < queue.size() && !queue[sharers].alone) ++sharers;
-  const std::size_t fair = std::min(most, std::max<std::size_t>(1, cores.size() / sharers));
+  const std::size_t fair = std::min(max_cores, std::max<std::size_t>(1, cores.size() / sharers));
   const auto is_taken = [&](int core) {
     return std::any_of(queue.begin(), queue.end(), [&](const MachineUser& user) {
       return &user != &me && std::count(user.cores.begin(), user.cores.end(), core) > 0;
@@ -175,7 +175,7 @@ std::vector<int> granted_cores(std::span<const MachineUser> queue, std::size_t s
   };
   std::vector<int> granted = me.cores;
   if (granted.size() > fair) granted.resize(fair);
-  // From the last core on: interrupts and other programs tend to the first ones.
+  // Start with the last core, because interrupts and other programs tend to use the first ones.
   for (auto core = cores.rbegin(); core != cores.rend() && granted.size() < fair; ++core) {
     if (std::count(granted.begin(), granted.end(), *core) == 0 && !is_taken(*core)) granted.push_back(*core);
   }
@@ -208,22 +208,22 @@ std::string user_text(const MachineUser& user, std::int64_t now_s) {
 }
 
 std::string waiting_text(std::span<const MachineUser> queue, std::size_t self, std::int64_t now_s) {
-  const auto before = std::count_if(queue.begin(), queue.begin() + std::ptrdiff_t(self), waits);
-  std::string text = "waiting for " + user_text(awaited(queue, self), now_s);
+  const auto before = std::count_if(queue.begin(), queue.begin() + std::ptrdiff_t(self), is_waiting);
+  std::string text = "waiting for " + user_text(blocking_user(queue, self), now_s);
   if (before > 0) text += fmt::format("; {} more {} ahead of you in the queue", before, before == 1 ? "is" : "are");
   return text;
 }
 
 std::string waiting_news(std::span<const MachineUser> queue, std::size_t self, std::int64_t now_s,
-                         std::set<std::int64_t>& told, std::int64_t& said_s) {
+                         std::set<std::int64_t>& announced, std::int64_t& last_message_s) {
   constexpr std::int64_t longest_silence_s = 60;
-  const bool is_known = !told.insert(awaited(queue, self).process).second;
-  if (is_known && now_s - said_s < longest_silence_s) return "";
-  said_s = now_s;
+  const bool is_known = !announced.insert(blocking_user(queue, self).process).second;
+  if (is_known && now_s - last_message_s < longest_silence_s) return "";
+  last_message_s = now_s;
   return waiting_text(queue, self, now_s);
 }
 
-std::vector<MachineUser> machine_users() { return Folder().queue(); }
+std::vector<MachineUser> machine_users() { return LockedQueueFolder().queue(); }
 
 MachineClaim::MachineClaim(std::size_t most_cores, const Say& say)
     : self_{.process = getpid(),
@@ -232,59 +232,59 @@ MachineClaim::MachineClaim(std::size_t most_cores, const Say& say)
             .alone = most_cores == whole_machine},
       most_cores_(most_cores) {
   {
-    const Folder folder;
+    const LockedQueueFolder folder;
     const std::vector<MachineUser> queue = folder.queue();
     self_.number = queue.empty() ? 1 : queue.back().number + 1;
     const auto add = [&] {
       return open(folder.file(self_.number).c_str(), O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0644);
     };
-    // The entry of somebody else whose process ended may still be there, and only he can remove it.
+    // Another user's stale entry may still be there, and only that user can remove it.
     while (folder.is_open() && (file_ = add()) < 0 && errno == EEXIST) ++self_.number;
     if (file_ < 0) {
       say("note: cannot write to " + queue_folder() + ", so a second swarmperf could measure at the same time");
       self_.cores = {measuring_core()};
       return;
     }
-    fchmod(file_, 0644);  // all users read it, whatever the umask
+    fchmod(file_, 0644);  // all users must be able to read it, whatever the umask
     flock(file_, LOCK_EX);
     write();
   }
   try {
     wait(say);
   } catch (...) {
-    close(file_);  // an entry that nobody holds is removed by the next who looks
+    close(file_);  // the next reader of the queue removes the unlocked entry
     throw;
   }
 }
 
 MachineClaim::~MachineClaim() {
   if (file_ < 0) return;
-  const Folder folder;
+  const LockedQueueFolder folder;
   unlink(folder.file(self_.number).c_str());
   close(file_);
 }
 
 void MachineClaim::wait(const Say& say) {
-  thread_local std::set<std::int64_t> told;  // in all comparisons of a command: more lines would bury everything else
-  std::int64_t said_s = unix_time_s();
+  thread_local std::set<std::int64_t> announced;  // kept across comparisons, so that repeats don't flood the output
+  std::int64_t last_message_s = unix_time_s();
   while (cores().empty()) {
     const std::vector<MachineUser> queue = machine_users();
-    const std::size_t place = place_of(queue, self_.number);
-    if (place < queue.size() && queue.size() > 1) {
-      if (const std::string news = waiting_news(queue, place, unix_time_s(), told, said_s); !news.empty()) say(news);
+    const std::size_t position = position_in_queue(queue, self_.number);
+    if (position < queue.size() && queue.size() > 1) {
+      if (const std::string news = waiting_news(queue, position, unix_time_s(), announced, last_message_s); !news.empty()) say(news);
     }
     throw_if_interrupted();
-    std::this_thread::sleep_for(look_every);
+    std::this_thread::sleep_for(queue_poll_interval);
   }
 }
 
 const std::vector<int>& MachineClaim::cores() {
   if (file_ < 0) return self_.cores;
-  const Folder folder;
+  const LockedQueueFolder folder;
   const std::vector<MachineUser> queue = folder.queue();
-  const std::size_t place = place_of(queue, self_.number);
-  if (place == queue.size()) return self_.cores;  // somebody removed the file: go on with what it has
-  std::vector<int> granted = granted_cores(queue, place, measuring_cores(), most_cores_);
+  const std::size_t position = position_in_queue(queue, self_.number);
+  if (position == queue.size()) return self_.cores;  // the file was removed, so keep the current cores
+  std::vector<int> granted = granted_cores(queue, position, measuring_cores(), most_cores_);
   if (granted != self_.cores) {
     self_.cores = std::move(granted);
     write();
@@ -294,14 +294,14 @@ const std::vector<int>& MachineClaim::cores() {
 
 void MachineClaim::will_take(double seconds) {
   const auto now = std::chrono::steady_clock::now();
-  if (file_ < 0 || now - told_ < tell_every) return;
+  if (file_ < 0 || now - told_ < estimate_update_interval) return;
   told_ = now;
-  const Folder folder;
+  const LockedQueueFolder folder;
   self_.until_s = unix_time_s() + std::int64_t(seconds);
   write();
 }
 
-// Only while the folder is held, so that nobody reads half of it.
+// The caller must hold the folder's lock, so that nobody reads a partial entry.
 void MachineClaim::write() const {
   const std::string text =
       nlohmann::json{{"process", self_.process}, {"command", self_.command}, {"folder", self_.folder},

@@ -62,7 +62,7 @@ TEST(MachineQueue, LeavesClaimedCoresAloneWhileOthersAreFree) {
   EXPECT_THAT(cores_for_untimed(std::vector{on({1}), on({0})}, {0, 1}, {0, 1}), ElementsAre(0, 1));
 }
 
-TEST(MachineQueue, SaysForWhomItWaitsAndHowLong) {
+TEST(MachineQueue, DescribesTheBlockingProcessAndItsRemainingTime) {
   std::vector<MachineUser> queue = {on({1}), on({0}), waits(), waits()};
   queue[0].until_s = 1000 + 300;
   queue[1] = {.process = 4711, .command = "gate", .folder = "~/parser", .cores = {0}, .until_s = 1000 + 120};
@@ -76,20 +76,20 @@ TEST(MachineQueue, SaysForWhomItWaitsAndHowLong) {
   EXPECT_EQ(waiting_text(queue, 1, 1000), "waiting for another measurement (process 12)");
 }
 
-TEST(MachineQueue, NamesAProcessAgainOnlyAfterAMinuteWithoutAWord) {
+TEST(MachineQueue, RepeatsAMessageOnlyAfterAMinute) {
   std::vector<MachineUser> queue = {on({1}), on({0}), waits()};
   queue[0].process = 12, queue[0].until_s = 1000 + 300;
   queue[1].process = 4711, queue[1].until_s = 1000 + 120;
-  std::set<std::int64_t> told;
-  std::int64_t said_s = 1000;
-  EXPECT_THAT(waiting_news(queue, 2, 1000, told, said_s), HasSubstr("(process 4711)"));
+  std::set<std::int64_t> announced;
+  std::int64_t last_message_s = 1000;
+  EXPECT_THAT(waiting_news(queue, 2, 1000, announced, last_message_s), HasSubstr("(process 4711)"));
   queue.erase(queue.begin());
-  EXPECT_EQ(waiting_news(queue, 1, 1000, told, said_s), "") << "it's the same, although another one ended";
+  EXPECT_EQ(waiting_news(queue, 1, 1000, announced, last_message_s), "") << "it's the same, although another one ended";
   queue[0].process = 13;
-  EXPECT_THAT(waiting_news(queue, 1, 1010, told, said_s), HasSubstr("(process 13)"));
-  EXPECT_EQ(waiting_news(queue, 1, 1069, told, said_s), "");
-  EXPECT_THAT(waiting_news(queue, 1, 1070, told, said_s), HasSubstr("(process 13), about 50 s left"));
-  EXPECT_EQ(waiting_news(queue, 1, 1071, told, said_s), "");
+  EXPECT_THAT(waiting_news(queue, 1, 1010, announced, last_message_s), HasSubstr("(process 13)"));
+  EXPECT_EQ(waiting_news(queue, 1, 1069, announced, last_message_s), "");
+  EXPECT_THAT(waiting_news(queue, 1, 1070, announced, last_message_s), HasSubstr("(process 13), about 50 s left"));
+  EXPECT_EQ(waiting_news(queue, 1, 1071, announced, last_message_s), "");
 }
 
 class MachineClaims : public testing::Test {
@@ -105,11 +105,11 @@ class MachineClaims : public testing::Test {
     std::filesystem::create_directories(folder);
     return folder;
   }();
-  std::string said_;
-  const MachineClaim::Say say_ = [this](const std::string& line) { said_ += line + "\n"; };
+  std::string messages_;
+  const MachineClaim::Say say_ = [this](const std::string& line) { messages_ += line + "\n"; };
 };
 
-TEST_F(MachineClaims, AreSeenAsLongAsTheyLive) {
+TEST_F(MachineClaims, AreVisibleUntilDestroyed) {
   {
     const MachineClaim claim(MachineClaim::whole_machine, say_);
     ASSERT_EQ(machine_users().size(), 1u);
@@ -117,7 +117,7 @@ TEST_F(MachineClaims, AreSeenAsLongAsTheyLive) {
     EXPECT_TRUE(machine_users()[0].alone);
   }
   EXPECT_THAT(machine_users(), IsEmpty());
-  EXPECT_EQ(said_, "");
+  EXPECT_EQ(messages_, "");
 }
 
 TEST_F(MachineClaims, EndWithAProcessThatIsKilled) {
@@ -131,39 +131,39 @@ TEST_F(MachineClaims, EndWithAProcessThatIsKilled) {
   }
   char byte = 0;
   ASSERT_EQ(read(ready[0], &byte, 1), 1);
-  std::atomic<bool> has_told = false;  // that it waits for the child
+  std::atomic<bool> has_announced = false;  // that it's waiting for the child
   std::jthread killer([&] {
-    has_told.wait(false);
+    has_announced.wait(false);
     kill(child, SIGKILL);
   });
   MachineClaim claim(1, [&](const std::string& line) {
-    said_ += line;
-    has_told = true;
-    has_told.notify_one();
+    messages_ += line;
+    has_announced = true;
+    has_announced.notify_one();
   });
   EXPECT_EQ(claim.cores().size(), 1u);
-  EXPECT_THAT(said_, HasSubstr("(process " + std::to_string(child) + ")"));
+  EXPECT_THAT(messages_, HasSubstr("(process " + std::to_string(child) + ")"));
   EXPECT_EQ(machine_users().size(), 1u);
   waitpid(child, nullptr, 0);
 }
 
-TEST_F(MachineClaims, PassWhatAnotherUserLeftBehind) {
-  // A folder can't be removed like a file either.
+TEST_F(MachineClaims, SkipAnotherUsersStaleEntry) {
+  // A folder can't be unlinked, so it behaves like another user's file.
   std::filesystem::create_directories(folder_ / "lock.d/000000001");
   const mode_t usual = umask(077);
   const MachineClaim claim(1, say_);
   umask(usual);
-  EXPECT_EQ(said_, "");
+  EXPECT_EQ(messages_, "");
   ASSERT_EQ(machine_users().size(), 1u);
   const auto entry = std::filesystem::status(folder_ / "lock.d/000000002");
   EXPECT_NE(entry.permissions() & std::filesystem::perms::others_read, std::filesystem::perms::none);
 }
 
-TEST_F(MachineClaims, SayWhereNothingCanBeLocked) {
+TEST_F(MachineClaims, WarnIfTheQueueFolderIsUnusable) {
   setenv("SWARMPERF_LOCK", (folder_ / "missing/lock").c_str(), 1);
   MachineClaim claim(1, say_);
   EXPECT_EQ(claim.cores().size(), 1u);
-  EXPECT_THAT(said_, HasSubstr("a second swarmperf could measure at the same time"));
+  EXPECT_THAT(messages_, HasSubstr("a second swarmperf could measure at the same time"));
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Linux stops a process before the system calls that a filter names (seccomp), and tells who looks on (ptrace): no
-// other call takes longer. Whatever the process starts is looked at too, and ends with who looks on.
+// A seccomp filter stops the process before selected system calls, and ptrace reports them to a tracer, so other calls
+// aren't slowed down. Child processes are traced, too, and are killed when the tracer ends.
 #include "harness/suite/opened_files.h"
 
 #include <fcntl.h>
@@ -46,17 +46,17 @@ namespace {
 namespace fs = std::filesystem;
 
 #ifdef __aarch64__
-constexpr std::uint32_t our_processor = AUDIT_ARCH_AARCH64;
+constexpr std::uint32_t native_audit_arch = AUDIT_ARCH_AARCH64;
 #else
-constexpr std::uint32_t our_processor = AUDIT_ARCH_X86_64;
+constexpr std::uint32_t native_audit_arch = AUDIT_ARCH_X86_64;
 #endif
 
 constexpr long faccessat2_number = 439;  // Headers before Linux 5.8 lack it; it's the same on all processors.
 
-// Where a call has its path: the folder that it starts from, the path, and the flags that say what for.
+// The arguments of a system call that takes a path: the folder that it's relative to, the path, and the open flags.
 struct PathCall {
   long number;
-  int folder, path, flags;  // positions of arguments; -1: it has none
+  int folder, path, flags;  // argument positions; -1 if there is none
   bool reads = false;       // Other calls only probe the path.
 };
 constexpr PathCall path_calls[] = {
@@ -80,7 +80,7 @@ constexpr PathCall path_calls[] = {
 // paths before and after that, because the answers only decide which tests there are.
 constexpr std::string_view ignore_probes = "/swarmperf/ignore-probes", heed_probes = "/swarmperf/heed-probes";
 
-// The tracer sends each path with one of these in front, and a NUL behind.
+// The tracer prefixes each record with one of these, and ends it with a NUL.
 constexpr char read_mark = 'r', listed_mark = 'l', probed_mark = 'p', connected_mark = 'c', slowed_mark = 's',
                breakpoint_mark = 'b';
 
@@ -88,10 +88,10 @@ constexpr char read_mark = 'r', listed_mark = 'l', probed_mark = 'p', connected_
 // but a benchmark that opens a file in its loop does.
 constexpr int most_stops = 5000;
 
-bool ask_to_be_stopped() {
+bool install_seccomp_filter() {
   std::vector<sock_filter> rules = {
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, arch)),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, our_processor, 1, 0),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, native_audit_arch, 1, 0),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
   };
@@ -107,57 +107,57 @@ bool ask_to_be_stopped() {
   return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) == 0;
 }
 
-std::string text_at(pid_t process, std::uint64_t address) {
+std::string read_tracee_string(pid_t process, std::uint64_t address) {
   std::string text;
   std::array<char, 256> part;
   while (text.size() < PATH_MAX) {
-    // Never over the end of a page: the next one may not be there.
+    // Never read across a page boundary, because the next page may be unmapped.
     const std::size_t size = part.size() - address % part.size();
-    const iovec here{part.data(), size}, there{reinterpret_cast<void*>(address), size};
-    const ssize_t got = process_vm_readv(process, &here, 1, &there, 1, 0);
-    if (got <= 0) return "";
-    const std::string_view read(part.data(), std::size_t(got));
+    const iovec local{part.data(), size}, remote{reinterpret_cast<void*>(address), size};
+    const ssize_t bytes_read = process_vm_readv(process, &local, 1, &remote, 1, 0);
+    if (bytes_read <= 0) return "";
+    const std::string_view read(part.data(), std::size_t(bytes_read));
     text += read.substr(0, read.find('\0'));
     if (read.find('\0') != std::string_view::npos) return text;
-    address += std::uint64_t(got);
+    address += std::uint64_t(bytes_read);
   }
   return "";
 }
 
-bool lies_in_one(const std::vector<std::string>& folders, std::string_view path) {
+bool is_in_any_folder(const std::vector<std::string>& folders, std::string_view path) {
   return std::any_of(folders.begin(), folders.end(), [&](const std::string& folder) {
     return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
   });
 }
 
-class Watcher {
+class FileTracer {
  public:
-  Watcher(const std::vector<std::string>& folders, int list) : folders_(folders), list_(list) {}
+  FileTracer(const std::vector<std::string>& folders, int list) : folders_(folders), list_(list) {}
 
   void note_call(pid_t process) {
     __ptrace_syscall_info info{};
     if (ptrace(PTRACE_GET_SYSCALL_INFO, process, sizeof info, &info) <= 0) return;
     const auto call = std::find_if(std::begin(path_calls), std::end(path_calls),
-                                   [&](const PathCall& one) { return one.number == long(info.seccomp.nr); });
+                                   [&](const PathCall& candidate) { return candidate.number == long(info.seccomp.nr); });
     if (call == std::end(path_calls)) return;
     const auto& arguments = info.seccomp.args;
     if (call->number == SYS_connect) return note_connection(process, arguments[call->path]);
-    std::string path = text_at(process, arguments[call->path]);
+    std::string path = read_tracee_string(process, arguments[call->path]);
     if (path.empty()) return;
     if (path == ignore_probes) return void(ignoring_probes_.insert(process));
     if (path == heed_probes) return void(ignoring_probes_.erase(process));
     if (!call->reads && ignoring_probes_.contains(process)) return;
-    const std::string self = "/proc/self/", own = "/proc/" + std::to_string(process) + "/";
-    if (path.starts_with(self)) path.replace(0, self.size(), own);
+    const std::string self = "/proc/self/", proc_folder = "/proc/" + std::to_string(process) + "/";
+    if (path.starts_with(self)) path.replace(0, self.size(), proc_folder);
     if (path[0] != '/') {
       const int folder = call->folder < 0 ? AT_FDCWD : int(arguments[call->folder]);
-      std::error_code none;
-      path = fs::read_symlink(own + (folder == AT_FDCWD ? "cwd" : "fd/" + std::to_string(folder)), none) / path;
+      std::error_code ignored;
+      path = fs::read_symlink(proc_folder + (folder == AT_FDCWD ? "cwd" : "fd/" + std::to_string(folder)), ignored) / path;
     }
     count_stop(path.substr(0, path.rfind('/')));
     const bool only_writes = call->flags >= 0 && (arguments[call->flags] & O_ACCMODE) == O_WRONLY;
     const bool reads = call->reads && !only_writes;
-    if (asked_.insert({path, reads}).second) follow(path, reads);
+    if (resolved_.insert({path, reads}).second) follow(path, reads);
   }
 
   // Returns whether the process has hit one of the breakpoints, and can go on.
@@ -166,8 +166,8 @@ class Watcher {
     user_regs_struct registers{};
     if (breakpoints.originals.empty() || ptrace(PTRACE_GETREGS, process, 0, &registers) != 0) return false;
     const unsigned long long address = --registers.rip;
-    const std::string own = "/proc/" + std::to_string(process);
-    std::ifstream maps(own + "/maps");
+    const std::string proc_folder = "/proc/" + std::to_string(process);
+    std::ifstream maps(proc_folder + "/maps");
     for (std::string line; std::getline(maps, line);) {
       unsigned long long begin = 0, end = 0, offset = 0;
       if (std::sscanf(line.c_str(), "%llx-%llx %*s %llx", &begin, &end, &offset) != 3) continue;
@@ -175,7 +175,7 @@ class Watcher {
       const auto original = breakpoints.originals.find(address - begin + offset);
       if (original == breakpoints.originals.end()) return false;
       send(breakpoint_mark, std::to_string(original->first));
-      const int memory = open((own + "/mem").c_str(), O_WRONLY | O_CLOEXEC);
+      const int memory = open((proc_folder + "/mem").c_str(), O_WRONLY | O_CLOEXEC);
       const bool is_restored = pwrite(memory, &original->second, 1, off_t(address)) == 1;
       close(memory);
       return is_restored && ptrace(PTRACE_SETREGS, process, 0, &registers) == 0;
@@ -191,11 +191,11 @@ class Watcher {
  private:
   // The C library asks such services for the names of users and hosts.
   void note_connection(pid_t process, std::uint64_t address) {
-    const std::string path = text_at(process, address + sizeof(sa_family_t));
+    const std::string path = read_tracee_string(process, address + sizeof(sa_family_t));
     if (path.find("/nscd/") == std::string::npos && !path.starts_with("/run/systemd/")) send(connected_mark, "");
   }
 
-  // Resolves the path as the kernel does, because each link on the way, and the first missing part, decide the result.
+  // Resolves the path as the kernel does, because each link on the way, and the first missing part, affect the result.
   void follow(const fs::path& path, bool reads) {
     constexpr int most_links = 40;
     std::deque<fs::path> parts(path.begin(), path.end());
@@ -209,8 +209,8 @@ class Watcher {
       if (lstat(at.c_str(), &info) != 0) return note(probed_mark, at);
       if (!S_ISLNK(info.st_mode)) continue;
       note(probed_mark, at);
-      std::error_code none;
-      const fs::path target = fs::read_symlink(at, none);
+      std::error_code ignored;
+      const fs::path target = fs::read_symlink(at, ignored);
       parts.insert(parts.begin(), target.begin(), target.end());
       at = at.parent_path();
       ++links;
@@ -219,7 +219,7 @@ class Watcher {
   }
 
   void note(char mark, const std::string& path) {
-    if (lies_in_one(folders_, path) || (mark != probed_mark && !path_in_packages(path).empty())) send(mark, path);
+    if (is_in_any_folder(folders_, path) || (mark != probed_mark && !path_in_packages(path).empty())) send(mark, path);
   }
 
   void send(char mark, const std::string& path) {
@@ -230,16 +230,16 @@ class Watcher {
 
   std::set<pid_t> ignoring_probes_;   // by thread
   std::map<std::string, int> stops_;  // by folder
-  std::set<std::pair<std::string, bool>> asked_;
+  std::set<std::pair<std::string, bool>> resolved_;
   const std::vector<std::string>& folders_;
   const int list_;
   std::set<std::string> seen_;
 };
 
-// In a process of its own: starts another one that becomes the command, and ends when that one does, with 0
-// if it succeeded.
-[[noreturn]] void look_on(const std::vector<std::string>& folders, const Breakpoints& breakpoints, int list,
-                          const std::function<void()>& become) {
+// The tracer's main function, which runs in its own process. It forks a child that executes the command, and exits when
+// that child does, with 0 if it succeeded.
+[[noreturn]] void run_tracer(const std::vector<std::string>& folders, const Breakpoints& breakpoints, int list,
+                          const std::function<void()>& exec_command) {
   int ready[2] = {-1, -1};
   char is_watched = 0;
   if (pipe2(ready, O_CLOEXEC) != 0) _exit(127);
@@ -247,35 +247,35 @@ class Watcher {
   if (process < 0) _exit(127);
   if (process == 0) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (read(ready[0], &is_watched, 1) == 1 && is_watched != 0 && ask_to_be_stopped()) become();
+    if (read(ready[0], &is_watched, 1) == 1 && is_watched != 0 && install_seccomp_filter()) exec_command();
     _exit(127);
   }
   constexpr long options =
       PTRACE_O_TRACESECCOMP | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACECLONE | PTRACE_O_EXITKILL;
   is_watched = ptrace(PTRACE_SEIZE, process, 0, options) == 0;
-  [[maybe_unused]] const auto told = write(ready[1], &is_watched, 1);
-  Watcher watcher(folders, list);
+  [[maybe_unused]] const auto written = write(ready[1], &is_watched, 1);
+  FileTracer tracer(folders, list);
   while (true) {
     int status = 0;
-    const pid_t one = waitpid(-1, &status, __WALL);
-    if (one < 0) _exit(127);
+    const pid_t tracee = waitpid(-1, &status, __WALL);
+    if (tracee < 0) _exit(127);
     if (!WIFSTOPPED(status)) {
-      if (one == process) _exit(status == 0 ? 0 : 1);
+      if (tracee == process) _exit(status == 0 ? 0 : 1);
       continue;
     }
     const int event = status >> 16, signal = WSTOPSIG(status);
-    if (event == PTRACE_EVENT_SECCOMP) watcher.note_call(one);
+    if (event == PTRACE_EVENT_SECCOMP) tracer.note_call(tracee);
     if (event == PTRACE_EVENT_CLONE || event == PTRACE_EVENT_FORK || event == PTRACE_EVENT_VFORK)
-      watcher.count_stop("new threads and processes");
-    const bool is_stopped = event == PTRACE_EVENT_STOP && signal != SIGTRAP;  // by job control, until it is woken
-    const bool is_for_process = event == 0 && !(signal == SIGTRAP && watcher.remove_breakpoint(one, breakpoints));
-    ptrace(is_stopped ? PTRACE_LISTEN : PTRACE_CONT, one, 0, is_for_process ? signal : 0);
+      tracer.count_stop("new threads and processes");
+    const bool is_stopped = event == PTRACE_EVENT_STOP && signal != SIGTRAP;  // by job control, until it's continued
+    const bool is_for_process = event == 0 && !(signal == SIGTRAP && tracer.remove_breakpoint(tracee, breakpoints));
+    ptrace(is_stopped ? PTRACE_LISTEN : PTRACE_CONT, tracee, 0, is_for_process ? signal : 0);
   }
 }
 
-void become(const Command& command, int output) {
-  const int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
-  for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) dup2(nothing, fd);
+void exec_traced_command(const Command& command, int output) {
+  const int null_device = open("/dev/null", O_RDWR | O_CLOEXEC);
+  for (const int fd : {STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO}) dup2(null_device, fd);
   if (command.output != Command::Keep::nothing) dup2(output, STDOUT_FILENO);
   std::signal(SIGPIPE, SIG_DFL);
   if (command.gives_way) setpriority(PRIO_PROCESS, 0, 10);
@@ -286,9 +286,9 @@ void become(const Command& command, int output) {
   if (!command.folder.empty() && chdir(command.folder.c_str()) != 0) _exit(127);
   for (const std::string& name : command.removed) unsetenv(name.c_str());
   for (const auto& [name, value] : command.added) setenv(name.c_str(), value.c_str(), 1);
-  // The search for leaks looks on itself, and there can be only one who does.
+  // LeakSanitizer uses ptrace itself, and a process can have only one tracer.
   setenv("LSAN_OPTIONS", "detect_leaks=0", 1);
-  // Some versions of Node open files without a system call for each.
+  // With io_uring, some versions of Node open files without a system call for each.
   setenv("UV_USE_IO_URING", "0", 1);
   std::vector<char*> arguments;
   for (const std::string& argument : command.arguments) arguments.push_back(const_cast<char*>(argument.c_str()));
@@ -297,10 +297,10 @@ void become(const Command& command, int output) {
   _exit(127);
 }
 
-// Who looks on; ends with all that it looks at when it goes out of scope.
-class Process {
+// The tracer's process. Destroying it kills the tracer and everything that it traces.
+class TracerProcess {
  public:
-  explicit Process(const std::function<void()>& run) : process_(fork()) {
+  explicit TracerProcess(const std::function<void()>& run) : process_(fork()) {
     if (process_ == 0) {
       setpgid(0, 0);
       prctl(PR_SET_PDEATHSIG, SIGKILL);
@@ -308,9 +308,9 @@ class Process {
       _exit(127);
     }
   }
-  Process(const Process&) = delete;
-  Process& operator=(const Process&) = delete;
-  ~Process() {
+  TracerProcess(const TracerProcess&) = delete;
+  TracerProcess& operator=(const TracerProcess&) = delete;
+  ~TracerProcess() {
     if (process_ < 0 || is_over_) return;
     kill(process_, SIGKILL);
     waitpid(process_, nullptr, 0);
@@ -331,13 +331,13 @@ struct MemoryFile {
   std::string text() const {
     std::string all;
     std::array<char, 65536> part;
-    for (ssize_t got = 0; (got = pread(file, part.data(), part.size(), off_t(all.size()))) > 0;)
-      all.append(part.data(), std::size_t(got));
+    for (ssize_t bytes_read = 0; (bytes_read = pread(file, part.data(), part.size(), off_t(all.size()))) > 0;)
+      all.append(part.data(), std::size_t(bytes_read));
     return all;
   }
 };
 
-std::vector<std::string> records_in(const std::string& text) {
+std::vector<std::string> split_records(const std::string& text) {
   std::vector<std::string> lines;
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t end = std::min(text.find('\0', at), text.size());
@@ -357,7 +357,7 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
                        const Breakpoints& breakpoints) {
   constexpr int tick_ms = 5;
   const MemoryFile list, output;
-  Process process([&] { look_on(folders, breakpoints, list.file, [&] { become(command, output.file); }); });
+  TracerProcess process([&] { run_tracer(folders, breakpoints, list.file, [&] { exec_traced_command(command, output.file); }); });
   const auto end = std::chrono::steady_clock::now() + std::chrono::duration<double>(limit_s);
   while (!process.is_over() && std::chrono::steady_clock::now() < end) {
     pollfd interrupt = {interrupt_fd(), POLLIN, 0};
@@ -367,7 +367,7 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
   WatchedRun run{.files = {}, .folders = {}, .has_succeeded = process.has_succeeded()};
   run.has_timed_out = !process.is_over();
   run.output = output.text();
-  for (const std::string& record : records_in(list.text())) {
+  for (const std::string& record : split_records(list.text())) {
     if (record[0] == connected_mark) {
       run.has_connected = true;
     } else if (record[0] == slowed_mark) {
@@ -410,8 +410,8 @@ std::string source_of(const std::string& file) {
   if (path.extension() != ".pyc" || path.parent_path().filename() != "__pycache__") return file;
   const std::string name = path.filename();
   const std::filesystem::path source = path.parent_path().parent_path() / (name.substr(0, name.find('.')) + ".py");
-  std::error_code none;
-  return std::filesystem::is_regular_file(source, none) ? source.string() : file;
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(source, ignored) ? source.string() : file;
 }
 
 std::string path_in_packages(const std::string& file) {

@@ -1,5 +1,5 @@
-// Which files does a command read, with all that it starts? What it says of itself is no proof of which version runs: a
-// path in the environment, in a script or in a package can lead to another one.
+// Traces which files a command and its child processes read. A program's own report doesn't prove which version runs,
+// because a path in the environment, in a script or in a package can lead to another one.
 #pragma once
 
 #include <cstdint>
@@ -11,15 +11,15 @@
 
 namespace harness {
 
-// Runs the command for at most so many seconds, without keeping what it prints, and returns each file that was opened
-// to be read, or started: without links and dots, if it lies in one of `folders` or in a folder of installed packages.
-// Nothing where the system lets nobody look on. Throws Error with exit code 130 or 143 when the harness is interrupted.
+// Runs the command for at most `limit_s` and discards its output. Returns the canonical path of each file that it read
+// or executed in one of `folders` or in a folder of installed packages. The result is empty if the system forbids
+// tracing. Throws Error with exit code 130 or 143 when the harness is interrupted.
 std::vector<std::string> files_opened_by(const Command& command, double limit_s,
                                          const std::vector<std::string>& folders);
 
 struct WatchedRun {
   std::vector<std::string> files;    // as files_opened_by() returns them
-  std::vector<std::string> folders;  // that were opened, which is how programs list them
+  std::vector<std::string> folders;  // the folders that it opened, usually to list them
   bool has_succeeded = false;        // it exited with 0 in time
   // It depends on these paths without having read them: it asked for their status, didn't find them, wrote to them, or
   // followed them as links.
@@ -34,7 +34,7 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
 
 // An executable of x86-64 in which some bytes were replaced by int3.
 struct Breakpoints {
-  std::string file = {};                         // without links
+  std::string file = {};  // a canonical path
   std::map<std::uint64_t, char> originals = {};  // by offset in the file
 };
 // The same, but a process that hits a breakpoint gets the original byte back, and goes on.
@@ -44,14 +44,14 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
 // Whether the system lets us trace a process. Some containers and emulators don't, and then no file seems to be read.
 bool can_trace_files();
 
-// Has a suite in JavaScript or Python write the functions that run below the folder `root` into `file`.
+// Makes a JavaScript or Python suite write to `file` which functions below the folder `root` it executes.
 void record_functions(Command& command, const std::string& file, const std::string& root);
 
 // Returns ".../slug/text.py" for ".../slug/__pycache__/text.cpython-311.pyc" if that source exists, and other files as
 // they are. Python doesn't open a source whose compiled copy is up to date.
 std::string source_of(const std::string& file);
 
-// "slug/__init__.py" of ".../site-packages/slug/__init__.py"; "" for what is no installed package.
+// Returns "slug/__init__.py" for ".../site-packages/slug/__init__.py", and "" for files outside installed packages.
 std::string path_in_packages(const std::string& file);
 
 }  // namespace harness

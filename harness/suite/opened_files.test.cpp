@@ -21,7 +21,7 @@ class OpenedFiles : public testing::Test {
   }
   ~OpenedFiles() override { std::filesystem::remove_all(folder_); }
 
-  std::vector<std::string> of(const std::string& script, const std::vector<std::string>& folders, double limit_s = 60) {
+  std::vector<std::string> files_opened_by_script(const std::string& script, const std::vector<std::string>& folders, double limit_s = 60) {
     Command command;
     command.arguments = {"sh", "-c", script};
     command.folder = folder_;
@@ -32,8 +32,8 @@ class OpenedFiles : public testing::Test {
       std::filesystem::canonical(std::filesystem::temp_directory_path()) / ("opened-" + std::to_string(getpid()));
 };
 
-TEST_F(OpenedFiles, AreThoseThatAnyProcessReads) {
-  EXPECT_THAT(of("cat a; (cat ./link &); sh -c 'sleep 0.1; echo > written'; cat missing", {folder_}),
+TEST_F(OpenedFiles, IncludeReadsOfChildProcesses) {
+  EXPECT_THAT(files_opened_by_script("cat a; (cat ./link &); sh -c 'sleep 0.1; echo > written'; cat missing", {folder_}),
               UnorderedElementsAre(folder_ + "/a", folder_ + "/b"));
 }
 
@@ -65,18 +65,18 @@ TEST_F(OpenedFiles, ComeWithThePathsThatWereOnlyProbed) {
 
 // Node 20.3 opened files through io_uring, which hid them from swarmperf.
 TEST_F(OpenedFiles, AreOpenedBySystemCallsOfNode) {
-  EXPECT_THAT(of("test \"$UV_USE_IO_URING\" = 0 && cat a", {folder_}), UnorderedElementsAre(folder_ + "/a"));
+  EXPECT_THAT(files_opened_by_script("test \"$UV_USE_IO_URING\" = 0 && cat a", {folder_}), UnorderedElementsAre(folder_ + "/a"));
 }
 
-TEST_F(OpenedFiles, OfOtherFoldersAreInstalledPackagesOnly) {
-  EXPECT_THAT(of("cat a site-packages/slug/c.py", {"/nowhere"}),
+TEST_F(OpenedFiles, IncludeOnlyInstalledPackagesFromOtherFolders) {
+  EXPECT_THAT(files_opened_by_script("cat a site-packages/slug/c.py", {"/nowhere"}),
               UnorderedElementsAre(folder_ + "/site-packages/slug/c.py"));
   EXPECT_EQ(path_in_packages("/x/site-packages/slug/c.py"), "slug/c.py");
   EXPECT_EQ(path_in_packages("/x/slug/c.py"), "");
 }
 
-TEST_F(OpenedFiles, AreToldOfAProcessThatIsStoppedOrCannotStart) {
-  EXPECT_THAT(of("cat a; sleep 60", {folder_}, 0.5), UnorderedElementsAre(folder_ + "/a"));
+TEST_F(OpenedFiles, AreReturnedAfterATimeoutOrAFailedStart) {
+  EXPECT_THAT(files_opened_by_script("cat a; sleep 60", {folder_}, 0.5), UnorderedElementsAre(folder_ + "/a"));
   Command command;
   command.arguments = {"/nowhere/program"};
   EXPECT_TRUE(files_opened_by(command, 60, {folder_}).empty());

@@ -14,9 +14,9 @@ namespace {
 
 double seconds(const timeval& time) { return double(time.tv_sec) + 1e-6 * double(time.tv_usec); }
 
-double used_by(int whom) {
+double cpu_seconds_of(int who) {
   rusage used = {};
-  getrusage(whom, &used);
+  getrusage(who, &used);
   return seconds(used.ru_utime) + seconds(used.ru_stime);
 }
 
@@ -33,14 +33,14 @@ std::optional<double> OthersLoad::share() const {
 
 std::optional<OthersLoad::Seconds> OthersLoad::read() {
   const auto ticks_per_s = double(sysconf(_SC_CLK_TCK));
-  Seconds found;
+  Seconds totals;
   for (const int core : allowed_cores()) {
     const CoreTicks ticks = core_ticks(core).value_or(CoreTicks());
-    for (const double value : ticks) found.all += value / ticks_per_s;
-    for (const std::size_t i : {0, 1, 2, 5, 6}) found.busy += ticks[i] / ticks_per_s;  // neither idle nor stolen
+    for (const double value : ticks) totals.all += value / ticks_per_s;
+    for (const std::size_t i : {0, 1, 2, 5, 6}) totals.busy += ticks[i] / ticks_per_s;  // neither idle nor stolen
   }
-  found.own = used_by(RUSAGE_SELF) + used_by(RUSAGE_CHILDREN);
-  return found.all > 0 ? std::optional(found) : std::nullopt;
+  totals.own = cpu_seconds_of(RUSAGE_SELF) + cpu_seconds_of(RUSAGE_CHILDREN);
+  return totals.all > 0 ? std::optional(totals) : std::nullopt;
 }
 
 CoresTaken::CoresTaken(std::vector<int> cores) : cores_(std::move(cores)), before_(read()) {}
@@ -56,15 +56,15 @@ std::optional<double> CoresTaken::share(double own_s) const {
 CoresTaken::Seconds CoresTaken::read() const {
   constexpr std::size_t idle = 3, waiting = 4;
   const auto ticks_per_s = double(sysconf(_SC_CLK_TCK));
-  Seconds found;
+  Seconds totals;
   for (const int core : cores_) {
     const CoreTicks ticks = core_ticks(core).value_or(CoreTicks());
     for (std::size_t i = 0; i < ticks.size(); ++i) {
-      found.all += ticks[i] / ticks_per_s;
-      if (i != idle && i != waiting) found.taken += ticks[i] / ticks_per_s;
+      totals.all += ticks[i] / ticks_per_s;
+      if (i != idle && i != waiting) totals.taken += ticks[i] / ticks_per_s;
     }
   }
-  return found;
+  return totals;
 }
 
 }  // namespace harness

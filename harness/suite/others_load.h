@@ -1,5 +1,5 @@
-// How much other programs use the cores on which this one measures. Their work scatters what is measured there, and a
-// wider tolerance is no remedy for that.
+// Measures how much other programs use the cores that we measure on. Their work adds noise, which a wider tolerance
+// doesn't remedy.
 #pragma once
 
 #include <optional>
@@ -9,9 +9,9 @@ namespace harness {
 
 class OthersLoad {
  public:
-  OthersLoad();  // begins now
-  // The share of the allowed cores' time that neither this program, nor a process that it waited for, used since then;
-  // nothing where the kernel does not say.
+  OthersLoad();  // starts measuring
+  // Returns the fraction of the allowed cores' time since construction that was used by neither this program nor its
+  // reaped children. Returns nothing if the kernel has no counters.
   std::optional<double> share() const;
 
  private:
@@ -22,12 +22,12 @@ class OthersLoad {
   std::optional<Seconds> before_;
 };
 
-// The same of a single process while others of this program may run on other cores.
+// The same for the cores of a single process, while other processes of this program may run on other cores.
 class CoresTaken {
  public:
-  explicit CoresTaken(std::vector<int> cores);  // begins now; those that the process may use
-  // The share of their time that other programs and the host took since then from a process that used `own_s` itself.
-  // The kernel counts in ticks: less than three of them are nothing.
+  explicit CoresTaken(std::vector<int> cores);  // starts measuring the cores that the process may use
+  // Returns the fraction of these cores' time that other programs and the host took from a process that used `own_s`
+  // itself. The kernel counts in ticks, so fewer than three count as 0.
   std::optional<double> share(double own_s) const;
 
  private:

@@ -13,23 +13,23 @@
 namespace harness {
 namespace {
 
-// On a core of which all others may have a part, too: it is never idle.
-TEST(OthersLoad, IsWhatAnotherProcessUses) {
+// Other programs may use this core, too, but the busy loop ensures that it's never idle.
+TEST(OthersLoad, MeasuresAnotherProcess) {
   cpu_set_t before, only;
   ASSERT_EQ(sched_getaffinity(0, sizeof before, &before), 0);
   CPU_ZERO(&only);
   CPU_SET(std::size_t(measuring_core()), &only);
   ASSERT_EQ(sched_setaffinity(0, sizeof only, &only), 0);
-  const pid_t eater = fork();
-  if (eater == 0) {
+  const pid_t cpu_hog = fork();
+  if (cpu_hog == 0) {
     for (volatile bool goes_on = true; goes_on;) continue;
   }
   const OthersLoad load;
   const CoresTaken taken({measuring_core()});
   std::this_thread::sleep_for(std::chrono::milliseconds(300));
   const auto share = load.share(), by_others = taken.share(0);
-  kill(eater, SIGKILL);
-  waitpid(eater, nullptr, 0);
+  kill(cpu_hog, SIGKILL);
+  waitpid(cpu_hog, nullptr, 0);
   sched_setaffinity(0, sizeof before, &before);
   ASSERT_TRUE(share);
   EXPECT_GT(*share, 0.8 / double(allowed_cores().size())) << "it is a share of all cores, of which one is busy";

@@ -46,8 +46,8 @@ void keep_tool_caches(Command& command, const SuiteSpec& suite) {
   if (cache.empty()) return;
   for (const auto& [tool, variable, folder] : tool_caches) {
     const bool is_measured = program.filename() == tool && program.has_parent_path() && program.is_relative();
-    std::error_code none;
-    if (!is_measured && std::getenv(variable) == nullptr && fs::is_directory(cache / folder, none))
+    std::error_code ignored;
+    if (!is_measured && std::getenv(variable) == nullptr && fs::is_directory(cache / folder, ignored))
       command.added[variable] = cache / folder;
   }
 }
@@ -67,8 +67,8 @@ class OwnFolders {
   OwnFolders(const OwnFolders&) = delete;
   OwnFolders& operator=(const OwnFolders&) = delete;
   ~OwnFolders() {
-    std::error_code none;
-    if (!link_.empty()) fs::remove(link_, none);
+    std::error_code ignored;
+    if (!link_.empty()) fs::remove(link_, ignored);
   }
   const std::string& short_temporary_path() const { return link_.empty() ? temporary.path : link_; }
 
@@ -81,10 +81,10 @@ class OwnFolders {
 enum class FolderUse { usual, second_process, first_run };
 
 struct FoldersInUse {
-  std::mutex one_thread;
+  std::mutex mutex;
   std::map<std::tuple<std::string, std::vector<std::string>, FolderUse>, OwnFolders> all;
 
-  // A build is known by its folder. Commands that the user typed have none. First runs are known by their command.
+  // The key is a build's folder. Commands that the user typed have none, so they and first runs use the command.
   static auto key_of(const SuiteSpec& suite, FolderUse use) {
     const bool by_command = suite.folder.empty() || use == FolderUse::first_run;
     return std::tuple(suite.folder, by_command ? suite.command : std::vector<std::string>(), use);
@@ -97,13 +97,13 @@ FoldersInUse& folders_in_use() {
 }
 
 const OwnFolders& folders_of_version(const SuiteSpec& suite, FolderUse use = FolderUse::usual) {
-  const std::lock_guard lock(folders_in_use().one_thread);
+  const std::lock_guard lock(folders_in_use().mutex);
   return folders_in_use()
       .all[FoldersInUse::key_of(suite, suite.prepare == empty_own_folders ? FolderUse::first_run : use)];
 }
 
 bool measures_first_runs(const SuiteSpec& suite) {
-  const std::lock_guard lock(folders_in_use().one_thread);
+  const std::lock_guard lock(folders_in_use().mutex);
   return folders_in_use().all.contains(FoldersInUse::key_of(suite, FolderUse::first_run));
 }
 
@@ -111,9 +111,9 @@ bool measures_first_runs(const SuiteSpec& suite) {
 
 void use_own_folders(Command& command, const SuiteSpec& suite) {
   const OwnFolders& folders = folders_of_version(suite);
-  std::error_code none;
+  std::error_code ignored;
   for (const TemporaryFolder* folder : {&folders.temporary, &folders.cache})
-    fs::create_directory(folder->path, none);  // the suite may have removed it
+    fs::create_directory(folder->path, ignored);  // the suite may have removed it
   command.added["TMPDIR"] = folders.short_temporary_path();
   command.added["XDG_CACHE_HOME"] = folders.cache.path;
   keep_tool_caches(command, suite);
@@ -127,8 +127,8 @@ std::string left_in_own_folders(const SuiteSpec& suite) {
   if (measures_first_runs(suite)) return "";
   const OwnFolders& folders = folders_of_version(suite);
   for (const auto& [name, folder] : {std::pair("$XDG_CACHE_HOME/", &folders.cache), {"$TMPDIR/", &folders.temporary}}) {
-    std::error_code none;
-    const fs::directory_iterator first(folder->path, none);
+    std::error_code ignored;
+    const fs::directory_iterator first(folder->path, ignored);
     if (first != fs::directory_iterator()) return name + first->path().filename().string();
   }
   return "";

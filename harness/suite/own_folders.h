@@ -19,8 +19,8 @@ std::string second_temporary_folder(const SuiteSpec& suite);
 // A suite with this `prepare` command has a second pair of folders, which are emptied before each of its runs.
 inline constexpr const char* empty_own_folders = ": empty the folders of this version";
 
-// Names something that the suite has left in one of them, such as "$XDG_CACHE_HOME/lint"; "" if both are empty,
-// or if first runs are measured, too.
+// Returns an entry that the suite has left in one of its folders, such as "$XDG_CACHE_HOME/lint". Returns "" if both
+// are empty, or if first runs are measured, too.
 std::string left_in_own_folders(const SuiteSpec& suite);
 
 // Runs the suite's `prepare` command, if it has one, with the folder and the variables of `command`. Returns why it

@@ -21,8 +21,8 @@ void preload(Command& command, const std::string& library, const std::string& fo
   const std::string path = beside_this_executable(library), link = folder + "/" + library;
   // The variable separates paths by spaces and colons, and has no way to quote them.
   if (path.find_first_of(" :") == std::string::npos) return preload_installed(command, path);
-  std::error_code none;
-  std::filesystem::create_symlink(path, link, none);
+  std::error_code ignored;
+  std::filesystem::create_symlink(path, link, ignored);
   preload_installed(command, link);
 }
 

@@ -1,4 +1,4 @@
-// Loads the libraries that lie next to swarmperf into a command, with LD_PRELOAD.
+// Preloads the libraries that are installed next to swarmperf into a command, with LD_PRELOAD.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@
 
 namespace harness {
 
-// Whether this file lies next to swarmperf, and the user doesn't preload libraries.
+// Returns whether the library is installed next to swarmperf, and the user doesn't preload any libraries.
 bool can_preload(const std::string& library);
 
 // Adds a library of swarmperf to those that the command and its children load. If its path can't be part of LD_PRELOAD,

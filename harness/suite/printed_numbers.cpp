@@ -24,7 +24,7 @@ std::string trimmed(const std::string& text) {
   return begin == std::string::npos ? "" : text.substr(begin, text.find_last_not_of(" \t\r") + 1 - begin);
 }
 
-// A suite's two streams arrive in order as `output`. If the caller kept them apart, standard output has the last word.
+// A suite's two streams arrive in order as `output`. If the caller kept them apart, stdout comes last, so it wins.
 std::vector<std::string> printed_lines(const Outcome& outcome) {
   return drawn_lines(outcome.errors + "\n" + outcome.output);
 }
@@ -33,7 +33,7 @@ bool follows_a_letter(const std::string& line, std::size_t at) {
   return at > 0 && (std::isalpha(static_cast<unsigned char>(line[at - 1])) != 0 || line[at - 1] == '_');
 }
 
-struct Printed {
+struct PrintedMetric {
   std::string name, value;
 };
 
@@ -43,18 +43,18 @@ bool begins_with_number(const std::string& text) {
   return end != text.c_str();
 }
 
-// Finds "METRIC loss=2.31". It may follow a log's prefix or a progress bar that didn't end its line, but then only a
-// number tells it from a sentence about such lines.
-std::optional<Printed> metric_in(const std::string& line) {
+// Finds "METRIC loss=2.31". It may follow a log prefix or an unfinished progress bar, but then the value must be a
+// number, to distinguish it from a sentence about such lines.
+std::optional<PrintedMetric> metric_in(const std::string& line) {
   constexpr std::string_view mark = "METRIC ";
   const std::size_t at = line.rfind(mark), equals = line.find('=', at);
   if (equals == std::string::npos) return std::nullopt;
   const std::string name = trimmed(line.substr(at + mark.size(), equals - at - mark.size()));
   if (name.empty() || name.find(' ') != std::string::npos) return std::nullopt;
   const std::string value = trimmed(line.substr(equals + 1));
-  if (at == line.find_first_not_of(" \t")) return Printed{name, value};
+  if (at == line.find_first_not_of(" \t")) return PrintedMetric{name, value};
   const bool ends_a_word = (line[at - 1] >= 'A' && line[at - 1] <= 'Z') || line[at - 1] == '_';  // as in BIOMETRIC
-  return !ends_a_word && begins_with_number(value) ? std::optional(Printed{name, value}) : std::nullopt;
+  return !ends_a_word && begins_with_number(value) ? std::optional(PrintedMetric{name, value}) : std::nullopt;
 }
 
 // Returns the first group of the last match. std::regex recurses over every character, so a long line is searched in
@@ -97,14 +97,14 @@ double number_in(const std::string& text, const std::string& what) {
   return value;
 }
 
-// What it printed in the number's place.
+// Describes what the program printed instead of the number, for an error message.
 std::string last_line(const Outcome& outcome) {
-  const std::string said = last_words(outcome.output.empty() ? outcome.errors : outcome.output);
-  return said.empty() ? "it printed nothing" : "its last line is: " + said;
+  const std::string tail = last_words(outcome.output.empty() ? outcome.errors : outcome.output);
+  return tail.empty() ? "it printed nothing" : "its last line is: " + tail;
 }
 
 std::string value_by_pattern(const std::string& pattern, const Outcome& outcome) {
-  const std::regex expression(pattern);  // bench.toml was read with it
+  const std::regex expression(pattern);  // it was validated when bench.toml was read
   const std::vector<std::string> lines = printed_lines(outcome);
   for (auto line = lines.rbegin(); line != lines.rend(); ++line) {
     if (const std::optional<std::string> value = last_match(*line, expression)) return *value;
@@ -124,7 +124,7 @@ std::string value_by_name(std::string name, const Outcome& outcome) {
   if (name.empty()) name = names[0];
   std::optional<std::string> value;
   for (const std::string& line : printed_lines(outcome)) {
-    const std::optional<Printed> metric = metric_in(line);
+    const std::optional<PrintedMetric> metric = metric_in(line);
     if (metric && metric->name == name) value = metric->value;
   }
   if (!value) throw std::runtime_error(fmt::format("it printed no METRIC {}, only {}", name, fmt::join(names, ", ")));
@@ -146,7 +146,7 @@ std::vector<Benchmark> benchmarks_of_numbers(const SuiteSpec& suite) {
     b.name = b.suite_name = number.name.empty() ? suite.name : suite.name + "/" + number.name;
     b.tags = suite.tags;
     b.clock = wall_clock;
-    b.twin = !suite.numbers.is_exact;  // neither needs a core for itself, but threads would want all of them
+    b.twin = !suite.numbers.is_exact;  // neither kind needs its own core, but threads would use all cores
     b.metrics = {{.name = unit == "1" ? "value" : unit,
                   .unit = unit,
                   .better = number.better.value_or(Better::less),
@@ -191,7 +191,7 @@ std::vector<PrintedNumbers::Number> numbers_of(const std::vector<std::string>& w
 std::vector<std::string> metric_names(const Outcome& outcome) {
   std::vector<std::string> names;
   for (const std::string& line : printed_lines(outcome)) {
-    const std::optional<Printed> metric = metric_in(line);
+    const std::optional<PrintedMetric> metric = metric_in(line);
     if (metric && std::ranges::find(names, metric->name) == names.end()) names.push_back(metric->name);
   }
   return names;

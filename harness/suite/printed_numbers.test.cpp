@@ -29,7 +29,7 @@ double number(const SuiteSpec& spec, const Outcome& outcome, std::size_t which =
   return printed_number(spec, benchmarks_of_numbers(spec).at(which), outcome);
 }
 
-std::string complaint(const SuiteSpec& spec, const Outcome& outcome) {
+std::string number_error(const SuiteSpec& spec, const Outcome& outcome) {
   try {
     number(spec, outcome);
   } catch (const std::runtime_error& error) {
@@ -38,12 +38,12 @@ std::string complaint(const SuiteSpec& spec, const Outcome& outcome) {
   return "";
 }
 
-TEST(PrintedNumbers, AreWhatTheLastMetricLineSays) {
+TEST(PrintedNumbers, ComeFromTheLastMetricLine) {
   EXPECT_EQ(number(suite(), printed("step 1\nMETRIC loss=2.5\nMETRIC loss=-1.25e-1\r\nbye\n")), -0.125);
   EXPECT_EQ(number(suite(), printed("", "  METRIC bytes = 183240 \n")), 183240);
 }
 
-TEST(PrintedNumbers, OfSeveralAreThoseThatHaveADirection) {
+TEST(PrintedNumbers, AreJudgedOnlyIfTheyHaveADirection) {
   const SuiteSpec spec = suite({.all = {{"loss", Better::less}, {"speed", Better::more}}});
   const std::vector<Benchmark> benchmarks = benchmarks_of_numbers(spec);
   ASSERT_EQ(benchmarks.size(), 2u);
@@ -58,7 +58,7 @@ TEST(PrintedNumbers, CanBeFoundByAPattern) {
   const SuiteSpec spec = suite({.pattern = R"(tokens/s: (\S+))", .unit = "tokens/s"});
   EXPECT_EQ(number(spec, printed("tokens/s: 11\nwarm: 3\ntokens/s: 1520.5 (best)\n")), 1520.5);
   EXPECT_EQ(benchmarks_of_numbers(spec).at(0).metrics.at(0).unit, "tokens/s");
-  EXPECT_EQ(complaint(spec, printed("tokens: 11\n")),
+  EXPECT_EQ(number_error(spec, printed("tokens: 11\n")),
             R"(no line matches the pattern tokens/s: (\S+); its last line is: tokens: 11)");
 }
 
@@ -95,23 +95,23 @@ TEST(PrintedNumbers, AreKeptInBaseUnits) {
   EXPECT_EQ(benchmarks_of_numbers(suite()).at(0).metrics.at(0).kind, MetricKind::count);
 }
 
-TEST(PrintedNumbers, ThatAreNoneAreNamed) {
-  EXPECT_EQ(complaint(suite(), printed("METRIC loss=nan\n")), "its number is nan, which isn't a finite number");
-  EXPECT_EQ(complaint(suite(), printed("METRIC loss=inf\n")), "its number is inf, which isn't a finite number");
-  EXPECT_EQ(complaint(suite(), printed("METRIC loss=none\n")), "its number is 'none', which isn't a number");
-  EXPECT_EQ(complaint(suite(), printed("METRIC loss=\n")), "its number is '', which isn't a number");
-  EXPECT_NE(complaint(suite(), printed("METRIC loss=1,234\n")).find("',234' isn't part of a number"),
+TEST(PrintedNumbers, AreRejectedWithAReasonIfInvalid) {
+  EXPECT_EQ(number_error(suite(), printed("METRIC loss=nan\n")), "its number is nan, which isn't a finite number");
+  EXPECT_EQ(number_error(suite(), printed("METRIC loss=inf\n")), "its number is inf, which isn't a finite number");
+  EXPECT_EQ(number_error(suite(), printed("METRIC loss=none\n")), "its number is 'none', which isn't a number");
+  EXPECT_EQ(number_error(suite(), printed("METRIC loss=\n")), "its number is '', which isn't a number");
+  EXPECT_NE(number_error(suite(), printed("METRIC loss=1,234\n")).find("',234' isn't part of a number"),
             std::string::npos);
-  EXPECT_NE(complaint(suite(), printed("METRIC t=12 ms\n")).find("unit = \"ms\""), std::string::npos);
-  EXPECT_EQ(complaint(suite(), printed("done\n")),
+  EXPECT_NE(number_error(suite(), printed("METRIC t=12 ms\n")).find("unit = \"ms\""), std::string::npos);
+  EXPECT_EQ(number_error(suite(), printed("done\n")),
             "it printed no line such as METRIC loss=2.31; its last line is: done");
-  EXPECT_NE(complaint(suite(), printed("METRIC a=1\nMETRIC b=2\n")).find("better = { a = \"less\" }"),
+  EXPECT_NE(number_error(suite(), printed("METRIC a=1\nMETRIC b=2\n")).find("better = { a = \"less\" }"),
             std::string::npos);
-  EXPECT_EQ(complaint(suite({.all = {{"c", Better::less}}}), printed("METRIC a=1\nMETRIC b=2\n")),
+  EXPECT_EQ(number_error(suite({.all = {{"c", Better::less}}}), printed("METRIC a=1\nMETRIC b=2\n")),
             "it printed no METRIC c, only a, b");
 }
 
-TEST(PrintedNumbers, HaveDirectionsThatPeopleType) {
+TEST(PrintedNumbers, ParseDirectionsFromArguments) {
   EXPECT_EQ(numbers_of({"more"}).at(0).better, Better::more);
   EXPECT_EQ(numbers_of({"loss=less", "speed=more"}).at(1).name, "speed");
   EXPECT_FALSE(numbers_of({}).at(0).better);
@@ -119,7 +119,7 @@ TEST(PrintedNumbers, HaveDirectionsThatPeopleType) {
   EXPECT_THROW(numbers_of({"less", "more"}), Error);
 }
 
-// A launch of a real program, from its command to its samples.
+// Launches a real program, and follows it from its command to its samples.
 TEST(PrintedNumbers, BecomeTheMainMetricOfALaunch) {
   const TemporaryFolder folder;
   std::ofstream(folder.path + "/train.sh") << "echo METRIC loss=2.31\necho METRIC speed=80\n";
@@ -140,7 +140,7 @@ TEST(PrintedNumbers, BecomeTheMainMetricOfALaunch) {
   EXPECT_TRUE(primary->series.exact);
 }
 
-TEST(PrintedNumbers, OfBothStreamsCountInTheirOrder) {
+TEST(PrintedNumbers, AreReadFromBothStreamsInOrder) {
   const auto launched = [](const std::string& script) {
     SuiteSpec spec = suite();
     spec.command = {"sh", "-c", script};

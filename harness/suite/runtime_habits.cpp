@@ -7,33 +7,33 @@
 namespace harness {
 namespace {
 
-std::vector<RuntimeHabits>& all() {
-  static std::vector<RuntimeHabits> habits;
-  return habits;
+std::vector<RuntimeHabits>& registered_runtime_traits() {
+  static std::vector<RuntimeHabits> traits;
+  return traits;
 }
 
-const RuntimeHabits* habits_of(SuiteKind kind) {
-  const auto found = std::find_if(all().begin(), all().end(), [&](const auto& each) { return each.kind == kind; });
-  return found == all().end() ? nullptr : &*found;
+const RuntimeHabits* runtime_traits_of(SuiteKind kind) {
+  const auto found = std::find_if(registered_runtime_traits().begin(), registered_runtime_traits().end(), [&](const auto& each) { return each.kind == kind; });
+  return found == registered_runtime_traits().end() ? nullptr : &*found;
 }
 
 }  // namespace
 
-RuntimeHabitsRegistration::RuntimeHabitsRegistration(RuntimeHabits habits) { all().push_back(std::move(habits)); }
+RuntimeHabitsRegistration::RuntimeHabitsRegistration(RuntimeHabits traits) { registered_runtime_traits().push_back(std::move(traits)); }
 
 double least_repetition_s(SuiteKind kind) {
-  const RuntimeHabits* habits = habits_of(kind);
-  return habits == nullptr ? 0 : habits->least_repetition_s;
+  const RuntimeHabits* traits = runtime_traits_of(kind);
+  return traits == nullptr ? 0 : traits->least_repetition_s;
 }
 
 double first_share(SuiteKind kind) {
-  const RuntimeHabits* habits = habits_of(kind);
-  return habits == nullptr ? default_first_share : habits->first_share;
+  const RuntimeHabits* traits = runtime_traits_of(kind);
+  return traits == nullptr ? default_first_share : traits->first_share;
 }
 
 void let_spread(SuiteKind kind, Command& command) {
-  const RuntimeHabits* habits = habits_of(kind);
-  if (habits != nullptr && habits->let_spread) habits->let_spread(command);
+  const RuntimeHabits* traits = runtime_traits_of(kind);
+  if (traits != nullptr && traits->let_spread) traits->let_spread(command);
 }
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// What the runtime of a language does beside the benchmark, such as collecting garbage, decides how its times have to
-// be taken. A kind of suite whose runtime has such habits announces them with RUNTIME_HABITS, beside its ADAPTER.
+// A language runtime's background work, such as garbage collection, affects how its benchmarks must be timed. A kind of
+// suite registers such traits with RUNTIME_HABITS, next to its ADAPTER.
 #pragma once
 
 #include <functional>
@@ -13,22 +13,22 @@ inline constexpr double default_first_share = 0.125;
 
 struct RuntimeHabits {
   SuiteKind kind;
-  // How long one repetition measures at least, until the times of a process are steady.
+  // The shortest repetition that gives steady times within a process.
   double least_repetition_s = 0;
-  // Gives a command that was prepared for a shared core as many threads as it would have alone, to see whether it wants
-  // them.
+  // Gives a command that was prepared for a shared core as many threads as it would have alone, to find out whether it
+  // uses them.
   std::function<void(Command&)> let_spread = {};
-  // The first pairs of a benchmark measure for this share of the usual time. It's 1 if shorter ones are useless.
+  // The first pairs of a benchmark measure for this fraction of the usual time. It's 1 if shorter ones are useless.
   double first_share = default_first_share;
 };
 
-// Those of a kind; where it has none, nothing is asked for.
+// These look up the traits of a kind, and use the defaults if it registered none.
 double least_repetition_s(SuiteKind kind);
 double first_share(SuiteKind kind);
 void let_spread(SuiteKind kind, Command& command);
 
 struct RuntimeHabitsRegistration {
-  explicit RuntimeHabitsRegistration(RuntimeHabits habits);
+  explicit RuntimeHabitsRegistration(RuntimeHabits traits);
 };
 
 }  // namespace harness

@@ -1,8 +1,8 @@
-// Both versions of a pair get the same seed for what languages draw at random when a program starts.
+// Gives both versions of a pair the same seed for the values that language runtimes randomise at startup.
 //
-// Python, Perl and V8 hash text with a seed of their own in each process, against attacks. It decides which keys
-// collide, and how fast a table is with it: a lookup of 20 words in a Map of V8 takes 157 ns in one process and 176 ns
-// in the next. Other pairs get other seeds, so the answer isn't that of one.
+// Python, Perl and V8 seed their string hashes in each process, to resist attacks. The seed decides which keys collide,
+// and so how fast a table is: looking up 20 words in a V8 Map takes 157 ns in one process and 176 ns in the next. Each
+// pair gets a new seed, so the result doesn't depend on a single one.
 #pragma once
 
 #include <cstdint>
@@ -11,8 +11,8 @@
 
 namespace harness {
 
-// Sets the variables that Python and Perl read; one that the harness itself was started with holds. V8 has none:
-// formats/suites/node_options.h.
+// Sets the hash seed variables of Python and Perl, unless they're set in the harness's environment. V8 has no such
+// variable; see node_options.h.
 void seed_tables(Command& command, std::uint32_t seed);
 
 }  // namespace harness

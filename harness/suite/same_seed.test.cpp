@@ -1,4 +1,4 @@
-// What programs draw at random when they start: the same in both versions of a pair, and something else in the next.
+// Tests that the values that runtimes randomise at startup are equal within a pair, and differ between pairs.
 #include "harness/suite/same_seed.h"
 
 #include <fmt/format.h>
@@ -37,7 +37,7 @@ struct Program {
 };
 
 class SameSeed : public testing::TestWithParam<Program> {};
-TEST_P(SameSeed, IsThatOfThePair) {
+TEST_P(SameSeed, DependsOnlyOnThePairsSeed) {
   const auto& [name, kind, command] = GetParam();
   const std::string first = printed(kind, command, 7);
   EXPECT_THAT(first, testing::Not(testing::IsEmpty()));
@@ -56,10 +56,10 @@ const Program programs[] = {{"Python", SuiteKind::command, {"python3", "-c", "pr
                             {"ThreadOfNode", SuiteKind::tinybench, {"node", "-e", thread}},
                             {"ProcessOfNode", SuiteKind::tinybench, {"node", "-e", process}}};
 INSTANTIATE_TEST_SUITE_P(Programs, SameSeed, testing::ValuesIn(programs),
-                         [](const auto& its) { return its.param.name; });
+                         [](const auto& param_info) { return param_info.param.name; });
 
-// As asdf and Volta have it: a script that takes itself out of PATH and starts the next one.
-TEST(SameSeedOfNode, IsThereWhereAVersionManagerChoosesIt) {
+// Imitates asdf and Volta: a script that removes itself from PATH and starts the next `node`.
+TEST(SameSeedOfNode, WorksThroughAVersionManager) {
   const TemporaryFolder folder;
   const std::string node = folder.path + "/node", path = std::getenv("PATH");
   std::ofstream(node) << fmt::format("#!/bin/sh\nPATH=$(echo \"$PATH\" | sed s,{}:,,) exec node \"$@\"\n", folder.path);
@@ -72,7 +72,7 @@ TEST(SameSeedOfNode, IsThereWhereAVersionManagerChoosesIt) {
   EXPECT_EQ(first, second);
 }
 
-TEST(SeedOfTables, IsNotThatOfSomebodyWhoChoseOne) {
+TEST(HashSeeds, RespectTheUsersOwnSeed) {
   setenv("PYTHONHASHSEED", "3", 1);
   Command command;
   seed_tables(command, 7);

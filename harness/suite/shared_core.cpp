@@ -16,24 +16,24 @@ namespace {
 
 constexpr const char* clock_library = "swarmperf-clock.so";
 
-// Shares of the processor time of the busiest thread. The one that measures may wait for others for as long as leaves
-// its times right within 3 %. Others may compute beside the busiest: compilers and collectors of a runtime do. Above a
-// half, the work is most likely shared out among threads, which one core would slow down.
-constexpr double most_blocked = 0.03, most_beside = 0.5;
+// These are fractions of the busiest thread's CPU time. The measuring thread may wait for others only so long that its
+// times stay within 3 %. Other threads may compute, as a runtime's compilers and garbage collectors do. Above a half,
+// the work is most likely parallel, and a single core would slow it down.
+constexpr double max_blocked_fraction = 0.03, max_other_threads_fraction = 0.5;
 
-// The clock needs dlsym(). Before glibc 2.34 that has a library of its own, which not every program loads; newer ones
-// have an empty one in its place. Which of them a program uses is not known here.
-constexpr const char* with_dlsym = "libdl.so.2";
+// The clock needs dlsym(). Before glibc 2.34, that's in a separate library, which not every program loads; newer
+// versions have an empty library of the same name. We don't know which version a program uses.
+constexpr const char* dlsym_library = "libdl.so.2";
 // The same goes for threads and timers, which the self-check needs.
-constexpr const char* with_threads = "libpthread.so.0:librt.so.1";
+constexpr const char* thread_libraries = "libpthread.so.0:librt.so.1";
 
-// Gives the command the path of a new file that processes add lines to.
-void name_file(Command& command, const char* variable, const std::string& path) {
+// Creates a file that processes append lines to, and passes its path in `variable`.
+void create_report_file(Command& command, const char* variable, const std::string& path) {
   std::ofstream(path).flush();
   command.added[variable] = path;
 }
 
-std::vector<std::vector<double>> lines_of(const Command& command, const char* variable, std::size_t numbers,
+std::vector<std::vector<double>> read_report_lines(const Command& command, const char* variable, std::size_t numbers,
                                           const char* ending = "") {
   std::vector<std::vector<double>> lines;
   const auto file = command.added.find(variable);
@@ -49,8 +49,8 @@ std::vector<std::vector<double>> lines_of(const Command& command, const char* va
   return lines;
 }
 
-bool is_of_one_thread(double ran_ns, double blocked_ns, double others_ns) {
-  return blocked_ns <= most_blocked * ran_ns && others_ns <= most_beside * ran_ns;
+bool is_single_threaded(double ran_ns, double blocked_ns, double others_ns) {
+  return blocked_ns <= max_blocked_fraction * ran_ns && others_ns <= max_other_threads_fraction * ran_ns;
 }
 
 }  // namespace
@@ -59,53 +59,53 @@ bool has_shared_core_clock() { return can_preload(clock_library); }
 
 void load_shared_core_clock(Command& command, const std::string& folder) {
   preload(command, clock_library, folder);
-  preload_installed(command, with_dlsym);
-  name_file(command, fair_clock::summary_variable, folder + "/summary");
+  preload_installed(command, dlsym_library);
+  create_report_file(command, fair_clock::summary_variable, folder + "/summary");
 }
 
 void unload_shared_core_clock(Command& command) {
   if (!loads_shared_core_clock(command)) return;
-  for (const char* library : {clock_library, with_dlsym}) preload_no_more(command, library);
+  for (const char* library : {clock_library, dlsym_library}) preload_no_more(command, library);
   command.added.erase(fair_clock::summary_variable);
 }
 
 bool loads_shared_core_clock(const Command& command) { return command.added.contains(fair_clock::summary_variable); }
 
 void ask_for_waiting(Command& command, const std::string& folder) {
-  name_file(command, fair_clock::waiting_variable, folder + "/waiting");
+  create_report_file(command, fair_clock::waiting_variable, folder + "/waiting");
 }
 
 std::int64_t elapsed_without_waiting_ns(const Command& command, const Outcome& outcome) {
-  const auto told = lines_of(command, fair_clock::waiting_variable, 3);
-  if (told.empty()) return outcome.elapsed_ns;
-  const double ran_ns = told[0][0], waited_ns = told[0][2];
+  const auto report = read_report_lines(command, fair_clock::waiting_variable, 3);
+  if (report.empty()) return outcome.elapsed_ns;
+  const double ran_ns = report[0][0], waited_ns = report[0][2];
   return std::int64_t(std::max(double(outcome.elapsed_ns) - waited_ns, ran_ns));
 }
 
 TurnsFor turns_for(const Command& command) {
-  const auto of_program = lines_of(command, fair_clock::waiting_variable, 3);
-  if (!of_program.empty()) {
-    // Whoever it starts would wait uncounted.
-    return of_program[0][1] <= most_blocked * of_program[0][0] ? TurnsFor::nothing : TurnsFor::several_threads;
+  const auto program_report = read_report_lines(command, fair_clock::waiting_variable, 3);
+  if (!program_report.empty()) {
+    // The waits of its other threads and child processes wouldn't be counted.
+    return program_report[0][1] <= max_blocked_fraction * program_report[0][0] ? TurnsFor::nothing : TurnsFor::several_threads;
   }
-  const auto of_processes = lines_of(command, fair_clock::summary_variable, 3);
-  if (of_processes.empty()) return TurnsFor::not_loaded;
-  // A suite may say the same of each benchmark that it measured, and leave out how it started. One that only waits for
-  // other threads computes least, so every line counts.
-  if (const auto measured = lines_of(command, fair_clock::summary_variable, 3, ".measured"); !measured.empty()) {
-    const auto is_alone = [](const std::vector<double>& line) { return is_of_one_thread(line[0], line[1], line[2]); };
-    return std::all_of(measured.begin(), measured.end(), is_alone) ? TurnsFor::nothing : TurnsFor::several_threads;
+  const auto process_reports = read_report_lines(command, fair_clock::summary_variable, 3);
+  if (process_reports.empty()) return TurnsFor::not_loaded;
+  // A suite may also write a line for each benchmark, which excludes its startup. A benchmark that only waits for other
+  // threads uses the least CPU time, so every line counts.
+  if (const auto measured = read_report_lines(command, fair_clock::summary_variable, 3, ".measured"); !measured.empty()) {
+    const auto uses_one_thread = [](const std::vector<double>& line) { return is_single_threaded(line[0], line[1], line[2]); };
+    return std::all_of(measured.begin(), measured.end(), uses_one_thread) ? TurnsFor::nothing : TurnsFor::several_threads;
   }
   // The process whose clock-reading thread computed most is the one that measured.
-  const auto& most = *std::max_element(of_processes.begin(), of_processes.end());
-  if (most[0] == 0) return TurnsFor::other_clock;
-  return is_of_one_thread(most[0], most[1], most[2]) ? TurnsFor::nothing : TurnsFor::several_threads;
+  const auto& busiest = *std::max_element(process_reports.begin(), process_reports.end());
+  if (busiest[0] == 0) return TurnsFor::other_clock;
+  return is_single_threaded(busiest[0], busiest[1], busiest[2]) ? TurnsFor::nothing : TurnsFor::several_threads;
 }
 
 namespace {
 
-// Returns the time of a few processes by the clock, divided by their processor time; nothing if one of them failed.
-std::optional<double> clock_by_processor_time(int core) {
+// Returns the median ratio of clock time to CPU time in a few processes, or nothing if one of them failed.
+std::optional<double> clock_to_cpu_time_ratio(int core) {
   constexpr std::size_t processes = 3;
   Limits limits;
   limits.seconds = 10;
@@ -114,11 +114,11 @@ std::optional<double> clock_by_processor_time(int core) {
   command.arguments = {"/bin/sh", "-c", ":"};
   command.cores = {core};
   load_shared_core_clock(command, folder.path);
-  preload_installed(command, with_threads);
-  name_file(command, fair_clock::check_variable, folder.path + "/check");
+  preload_installed(command, thread_libraries);
+  create_report_file(command, fair_clock::check_variable, folder.path + "/check");
   run_all(std::vector(processes, command), std::vector(processes, limits));
   std::vector<double> ratios;
-  for (const auto& times : lines_of(command, fair_clock::check_variable, 2)) ratios.push_back(times[0] / times[1]);
+  for (const auto& times : read_report_lines(command, fair_clock::check_variable, 2)) ratios.push_back(times[0] / times[1]);
   if (ratios.size() != processes) return std::nullopt;
   std::sort(ratios.begin(), ratios.end());
   return ratios[processes / 2];
@@ -128,11 +128,11 @@ std::optional<double> clock_by_processor_time(int core) {
 
 bool has_right_clock(int core) {
   constexpr double tolerance = 0.05;
-  // A right clock seems wrong while the host takes the core away. A wrong one is three times too fast every time.
+  // A correct clock seems wrong while the host takes the core away. A broken one is always three times too fast.
   constexpr int tries = 5;
   if (!has_shared_core_clock()) return false;
   for (int i = 0; i < tries; ++i) {
-    const std::optional<double> ratio = clock_by_processor_time(core);
+    const std::optional<double> ratio = clock_to_cpu_time_ratio(core);
     if (!ratio) return false;
     if (std::abs(*ratio - 1) <= tolerance) return true;
   }
@@ -145,8 +145,8 @@ RunWithClock run_with_clock(const Command& command, const Limits& limits) {
     Command with_clock = command;
     load_shared_core_clock(with_clock, folder.path);
     RunWithClock listed = {run(with_clock, limits), turns_for(with_clock) != TurnsFor::not_loaded};
-    const bool is_well = listed.outcome.failure.empty() && listed.outcome.exit == 0;
-    if (is_well || listed.outcome.took_too_long) return listed;
+    const bool has_succeeded = listed.outcome.failure.empty() && listed.outcome.exit == 0;
+    if (has_succeeded || listed.outcome.took_too_long) return listed;
   }
   return {run(command, limits)};
 }

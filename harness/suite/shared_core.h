@@ -1,5 +1,5 @@
-// Programs that measure themselves by the wall clock share a core with the help of fair_clock/: it is loaded into them,
-// and tells afterwards what they did. harness/suite/fair_clock/README.md says how it works.
+// Lets programs that time themselves by the wall clock share a core. The library in fair_clock/ is preloaded into them,
+// and reports what their threads did. fair_clock/README.md explains how it works.
 #pragma once
 
 #include <string>
@@ -9,27 +9,26 @@
 
 namespace harness {
 
-// Whether the clock stands beside this program, and nobody preloads a library of his own.
+// Returns whether the clock library is installed next to this program, and the user doesn't preload any libraries.
 bool has_shared_core_clock();
-// Loads it into all that the command starts. What is told lies in this folder, which has to be there as long.
+// Preloads it into the command and its children. Its reports go to `folder`, which must exist until they're read.
 void load_shared_core_clock(Command& command, const std::string& folder);
 void unload_shared_core_clock(Command& command);
 bool loads_shared_core_clock(const Command& command);
 
-// Whole programs are timed from outside: for them the launcher tells how long the process's first thread waited for the
-// core.
+// Whole programs are timed from outside. This makes the launcher report how long their main thread waited for the core.
 void ask_for_waiting(Command& command, const std::string& folder);
-// How long it took without that; all of it where nobody was asked.
+// Returns the elapsed time minus that wait, or the whole elapsed time if no report was requested.
 std::int64_t elapsed_without_waiting_ns(const Command& command, const Outcome& outcome);
 
-// Of a command that was given one of both, and has ended: why its times would be wrong beside another version.
+// Returns why a finished command's times would be wrong on a shared core. It needs one of the two reports above.
 TurnsFor turns_for(const Command& command);
 
-// Whether the clock is right on this machine: processes side by side on this core wait by it, then compute, and compare
-// it with their processor time. It takes a tenth of a second, or ten seconds if a wait never ends.
+// Checks the clock on this machine: several processes on this core test timed waits, then compute, and compare the
+// clock with their CPU time. It takes a tenth of a second, or ten seconds if a wait hangs.
 bool has_right_clock(int core);
 
-// Runs a suite that lists its benchmarks, and sees whether it loads the clock. One that fails with it has another try
+// Runs a suite's listing command, and detects whether it loads the clock. If it fails with the clock, it's retried
 // without.
 struct RunWithClock {
   Outcome outcome;

@@ -17,7 +17,7 @@ namespace {
 
 const std::string binaries = SWARMPERF_BINARIES;
 
-TEST(SharedCore, IsForProgramsThatMeasureOneThreadByTheLibrarysClock) {
+TEST(SharedCore, RequiresASingleThreadThatReadsTheFairClock) {
   harness::mark_as_measuring();
   struct Case {
     std::vector<std::string> command;
@@ -42,7 +42,7 @@ TEST(SharedCore, IsForProgramsThatMeasureOneThreadByTheLibrarysClock) {
 
 // JMH measures in a thread that it starts, and whose name Java shortens for the kernel. The benchmark may leave its
 // work to yet another thread.
-TEST(SharedCore, GoesByTheThreadThatTheToolNames) {
+TEST(SharedCore, UsesTheThreadThatTheToolNames) {
   const auto why = [](const std::vector<std::string>& threads) {
     Command command;
     command.arguments = {binaries + "/clock_probe", "thread"};
@@ -68,7 +68,7 @@ TEST(SharedCore, IsNotForAProcessInWhichAnyBenchmarkWaitsForOtherThreads) {
   EXPECT_EQ(turns_for(command), TurnsFor::several_threads);
 }
 
-TEST(SharedCore, IsNotForWhoPreloadsALibraryOfHisOwn) {
+TEST(SharedCore, IsDisabledIfTheUserPreloadsALibrary) {
   EXPECT_TRUE(has_shared_core_clock());
   setenv("LD_PRELOAD", "", 1);
   EXPECT_FALSE(has_shared_core_clock());
@@ -85,9 +85,9 @@ TEST(SharedCore, IsNotForJavaBefore17) {
   EXPECT_EQ(int(turns_for(command)), int(TurnsFor::other_clock));
 }
 
-TEST(SharedCore, AWholeProgramIsOneThreadThatTheLauncherWatches) {
+TEST(SharedCore, SubtractsTheWaitingOfASingleThreadedProgram) {
   harness::mark_as_measuring();
-  const auto told = [](const std::vector<std::string>& arguments, std::size_t at_once) {
+  const auto run_and_report = [](const std::vector<std::string>& arguments, std::size_t at_once) {
     const TemporaryFolder folder;
     std::vector<Command> commands(at_once);
     for (std::size_t i = 0; i < at_once; ++i) {
@@ -108,13 +108,13 @@ TEST(SharedCore, AWholeProgramIsOneThreadThatTheLauncherWatches) {
     return std::tuple(elapsed_ns, own_ns, why);
   };
   // Each of them computes for a tenth of a second.
-  const auto [elapsed_ns, own_ns, why] = told({binaries + "/clock_probe", "compute"}, 3);
+  const auto [elapsed_ns, own_ns, why] = run_and_report({binaries + "/clock_probe", "compute"}, 3);
   EXPECT_EQ(why, TurnsFor::nothing);
   EXPECT_GT(elapsed_ns, 0.45e9) << "they did not share a core, so this test has seen nothing";
   EXPECT_GE(own_ns, 0.3e9);
   EXPECT_LT(own_ns, 0.67 * elapsed_ns);
-  EXPECT_EQ(std::get<2>(told({binaries + "/clock_probe", "thread"}, 1)), TurnsFor::several_threads);
-  EXPECT_EQ(std::get<2>(told({"/bin/sh", "-c", binaries + "/clock_probe compute; exit 0"}, 1)),
+  EXPECT_EQ(std::get<2>(run_and_report({binaries + "/clock_probe", "thread"}, 1)), TurnsFor::several_threads);
+  EXPECT_EQ(std::get<2>(run_and_report({"/bin/sh", "-c", binaries + "/clock_probe compute; exit 0"}, 1)),
             TurnsFor::several_threads);
 }
 

@@ -8,12 +8,12 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// ./env is a program of the project.
+// ./env doesn't count, because it's one of the project's own programs.
 bool is_env(const std::string& word) {
   return word == "env" || (word.starts_with('/') && fs::path(word).filename() == "env");
 }
 
-// "-Cpart" for "--chdir=part".
+// Returns "-Cpart" for "--chdir=part".
 std::string with_short_name(const std::string& option) {
   constexpr std::pair<std::string_view, const char*> names[] = {
       {"--chdir", "-C"}, {"--split-string", "-S"}, {"--unset", "-u"}};

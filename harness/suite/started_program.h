@@ -13,8 +13,8 @@ namespace harness {
 
 struct StartedCommand {
   std::vector<std::string> arguments;  // the program and its own arguments
-  std::filesystem::path entered = {};  // the folder in which it starts, from the one in which the whole command does
-  bool is_split = false;               // some of the arguments are from the text of `env -S`
+  std::filesystem::path entered = {};  // its working folder, relative to that of the whole command
+  bool is_split = false;  // whether some arguments come from the text of `env -S`
 };
 
 // Returns the program that a command starts, without env, its options and its variables. `arguments` is empty if env
@@ -25,11 +25,11 @@ StartedCommand behind_env(std::vector<std::string> command);
 // where the program isn't a separate word.
 std::size_t program_word(const std::vector<std::string>& command);
 
-// Its path from the folder in which the command starts. A program that's found through PATH has only its name.
+// Returns its path relative to the command's working folder, or only its name if it's found through PATH.
 std::string program_path(const std::vector<std::string>& command);
 
 struct StartedProgram {
-  std::filesystem::path program, folder;  // "" if env has none to start; and where it starts
+  std::filesystem::path program, folder;  // `program` is "" if env starts nothing; `folder` is its working folder
 };
 
 StartedProgram started_program(const Command& command);

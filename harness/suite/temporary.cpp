@@ -21,17 +21,17 @@ namespace {
 std::string pattern() { return (std::filesystem::temp_directory_path() / "swarmperf-XXXXXX").string(); }
 
 // A program that failed has often removed the file that didn't fit, so a little space counts as none.
-constexpr std::uint64_t most_left = 16 << 20;
+constexpr std::uint64_t min_free_bytes = 16 << 20;
 
 bool is_full(const std::string& folder) {
   struct statvfs disk = {};
   if (statvfs(folder.c_str(), &disk) != 0) return false;
   const std::uint64_t blocks = geteuid() == 0 ? disk.f_bfree : disk.f_bavail;
-  return blocks * disk.f_frsize < std::min<std::uint64_t>(most_left, disk.f_blocks * disk.f_frsize / 50 + 1) ||
+  return blocks * disk.f_frsize < std::min<std::uint64_t>(min_free_bytes, disk.f_blocks * disk.f_frsize / 50 + 1) ||
          (disk.f_files > 0 && disk.f_ffree == 0);
 }
 
-[[noreturn]] void refuse(const char* what, const std::string& path) {
+[[noreturn]] void throw_cannot_create(const char* what, const std::string& path) {
   refuse_full_disk(std::string("cannot make a temporary ") + what);
   throw Error(Exit::internal,
               std::string("cannot make a temporary ") + what + " in " + path + "; set TMPDIR to a folder with room");
@@ -39,32 +39,32 @@ bool is_full(const std::string& folder) {
 
 int open_folder(const std::string& path) { return open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW); }
 
-// Removes the empty folders of processes that were killed. Whoever made a folder keeps it locked until then.
+// Removes the empty folders of processes that were killed. A live process keeps its folders locked.
 void remove_abandoned(const std::filesystem::path& folder) {
   const std::string begin = "swarmperf-";
-  std::error_code none;
-  for (std::filesystem::directory_iterator at(folder, none), end; !none && at != end; at.increment(none)) {
+  std::error_code ignored;
+  for (std::filesystem::directory_iterator at(folder, ignored), end; !ignored && at != end; at.increment(ignored)) {
     const std::string name = at->path().filename();
     if (!name.starts_with(begin) || name.size() != begin.size() + 6) continue;
     const int fd = open_folder(at->path());
     if (fd < 0) continue;
-    if (flock(fd, LOCK_EX | LOCK_NB) == 0) rmdir(at->path().c_str());  // only an empty one
+    if (flock(fd, LOCK_EX | LOCK_NB) == 0) rmdir(at->path().c_str());  // fails unless it's empty
     close(fd);
   }
 }
 
-std::mutex one_at_a_time;
+std::mutex temporary_folders_mutex;
 
 void remove_abandoned_once() {
   static std::filesystem::path seen;
-  const std::lock_guard lock(one_at_a_time);
-  std::error_code none;
-  const std::filesystem::path folder = std::filesystem::temp_directory_path(none);
+  const std::lock_guard lock(temporary_folders_mutex);
+  std::error_code ignored;
+  const std::filesystem::path folder = std::filesystem::temp_directory_path(ignored);
   if (folder != seen) remove_abandoned(folder);
   seen = folder;
 }
 
-// By folder. It's never destroyed, because static variables that are older than it may hold folders.
+// Maps each folder to its lock. It's never destroyed, because older static variables may still hold folders.
 std::map<std::string, int>& locks() {
   static auto& held = *new std::map<std::string, int>;
   return held;
@@ -74,14 +74,14 @@ std::string temporary_folder() {
   remove_abandoned_once();
   while (true) {
     std::string path = pattern();
-    if (mkdtemp(path.data()) == nullptr) refuse("folder", path);
+    if (mkdtemp(path.data()) == nullptr) throw_cannot_create("folder", path);
     const int fd = open_folder(path);
     struct stat info = {};
     if (fd >= 0 && flock(fd, LOCK_SH) == 0 && fstat(fd, &info) == 0 && info.st_nlink == 0) {
       close(fd);  // another process removed it before it was locked
       continue;
     }
-    const std::lock_guard lock(one_at_a_time);
+    const std::lock_guard lock(temporary_folders_mutex);
     locks()[path] = fd;
     return path;
   }
@@ -92,7 +92,7 @@ std::string temporary_folder() {
 std::string temporary_file() {
   std::string path = pattern();
   const int fd = mkstemp(path.data());
-  if (fd < 0) refuse("file", path);
+  if (fd < 0) throw_cannot_create("file", path);
   close(fd);
   return path;
 }
@@ -104,16 +104,16 @@ void refuse_full_disk(const std::string& failed, const std::string& folder, cons
 }
 
 void refuse_full_disk(const std::string& failed) {
-  std::error_code none;
-  refuse_full_disk(failed, std::filesystem::temp_directory_path(none).string(), "TMPDIR");
+  std::error_code ignored;
+  refuse_full_disk(failed, std::filesystem::temp_directory_path(ignored).string(), "TMPDIR");
 }
 
 TemporaryFolder::TemporaryFolder() : path(temporary_folder()) {}
 
 TemporaryFolder::~TemporaryFolder() {
-  std::error_code none;
-  std::filesystem::remove_all(path, none);
-  const std::lock_guard lock(one_at_a_time);
+  std::error_code ignored;
+  std::filesystem::remove_all(path, ignored);
+  const std::lock_guard lock(temporary_folders_mutex);
   if (const auto held = locks().find(path); held != locks().end()) {
     if (held->second >= 0) close(held->second);
     locks().erase(held);

@@ -16,9 +16,8 @@ struct TemporaryFolder {
   const std::string path;
 };
 
-// Call this after another program failed, because few of them say that the disk is full: it throws Error(store), with
-// what `failed`, if there's no room left in `folder`. The message tells the user to choose another folder with
-// `variable`.
+// Throws Error(store) if the disk of `folder` is full. Call it after another program failed, because few programs
+// report that themselves. The message begins with `failed`, and suggests setting `variable` to another folder.
 void refuse_full_disk(const std::string& failed, const std::string& folder, const std::string& variable);
 // The same for the folder of temporary files.
 void refuse_full_disk(const std::string& failed);

@@ -14,7 +14,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// In a process of its own, which is killed: the folders stay that it had.
+// Creates folders in a child process and kills it, so that they're left behind.
 void make_folders_and_die(int folders) {
   const pid_t process = fork();
   if (process == 0) {
@@ -28,22 +28,22 @@ std::size_t count(const fs::path& folder) {
   return std::size_t(std::distance(fs::directory_iterator(folder), fs::directory_iterator()));
 }
 
-TEST(TemporaryFolder, IsRemovedByALaterProcessIfItsOwnWasKilled) {
+TEST(TemporaryFolder, IsRemovedByALaterProcessIfItsOwnerWasKilled) {
   const fs::path folder = fs::temp_directory_path() / ("temporary-test-" + std::to_string(getpid()));
   fs::create_directories(folder / "swarmperf-full00");
   std::ofstream(folder / "swarmperf-full00/file") << "x";
   const char* const before = getenv("TMPDIR");
-  const std::string kept = before == nullptr ? "" : before;
+  const std::string original = before == nullptr ? "" : before;
   setenv("TMPDIR", folder.c_str(), 1);
   make_folders_and_die(3);
   EXPECT_EQ(count(folder), 4U);
   make_folders_and_die(1);
   EXPECT_EQ(count(folder), 2U) << "its own, and one that isn't empty";
-  before == nullptr ? unsetenv("TMPDIR") : setenv("TMPDIR", kept.c_str(), 1);
+  before == nullptr ? unsetenv("TMPDIR") : setenv("TMPDIR", original.c_str(), 1);
   fs::remove_all(folder);
 }
 
-// The handler is registered first, so it runs after all static variables that the folder brought with it are destroyed.
+// The handler is registered first, so it runs after the static variables that the folder initialised are destroyed.
 TEST(TemporaryFolderDeathTest, MayLiveUntilTheProgramEnds) {
   testing::GTEST_FLAG(death_test_style) = "threadsafe";  // a new process, which has had no folder yet
   static const TemporaryFolder* folder = nullptr;

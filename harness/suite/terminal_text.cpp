@@ -7,9 +7,9 @@
 namespace harness {
 namespace {
 
-class DrawnLines {
+class TerminalOutputParser {
  public:
-  explicit DrawnLines(std::string_view output) : rest_(output) {}
+  explicit TerminalOutputParser(std::string_view output) : rest_(output) {}
 
   std::vector<std::string> read() && {
     while (!rest_.empty()) {
@@ -120,7 +120,7 @@ class DrawnLines {
 
 }  // namespace
 
-std::vector<std::string> drawn_lines(std::string_view output) { return DrawnLines(output).read(); }
+std::vector<std::string> drawn_lines(std::string_view output) { return TerminalOutputParser(output).read(); }
 
 std::string final_line(std::string_view line) {
   std::vector<std::string> states = drawn_lines(line);

@@ -1,4 +1,4 @@
-// Suites of Google Benchmark that declare nothing, and how many iterations they are told to run.
+// Tests setting the iteration count of plain Google Benchmark suites through --benchmark_min_time.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-// Reads its flags as the library does since 1.8, or as it did before.
+// Parses its flags like Google Benchmark 1.8 and later, or like older versions.
 constexpr const char* script = R"(import json, re, sys
 flags = dict(a.split("=", 1) for a in sys.argv[1:] if "=" in a)
 least = flags.get("--benchmark_min_time", "0.5")
@@ -20,7 +20,7 @@ if re.search(flags["--benchmark_filter"], "BM_Query"):
     json.dump({"context": {}, "benchmarks": [row] * int(flags["--benchmark_repetitions"])}, open(flags["--benchmark_out"], "w"))
 )";
 
-TEST(ToldByTime, NewerLibrariesRunSoManyIterations) {
+TEST(IterationsViaMinTime, NewerLibrariesRunTheRequestedNumber) {
   const TemporaryFolder folder;
   std::ofstream(folder.path + "/suite.py") << script;
   SuiteSpec suite;
@@ -37,12 +37,12 @@ TEST(ToldByTime, NewerLibrariesRunSoManyIterations) {
   Benchmark& query = request.benchmarks.emplace_back();
   query.name = query.suite_name = "BM_Query";
   request.iterations = 1000;
-  for (const bool told : {true, false}) {
-    request.told_by_time = told;
+  for (const bool sets_iterations : {true, false}) {
+    request.told_by_time = sets_iterations;
     const PreparedLaunch prepared(suite, listing, request);
     const Launch launch = prepared.finish(run(prepared.command(), prepared.limits()));
     ASSERT_EQ(launch.failure, "");
-    EXPECT_EQ(launch.samples.at(0).iterations, told ? 1000 : 64);
+    EXPECT_EQ(launch.samples.at(0).iterations, sets_iterations ? 1000 : 64);
   }
 }
 

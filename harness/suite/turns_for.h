@@ -1,6 +1,6 @@
-// Why versions that measure themselves by the wall clock take turns instead of sharing a core: they do not load the
-// clock for that, read another one, or wait for threads or processes that compute; or the clock is not right on this
-// machine. After a collision, as when both need the same port, a benchmark of any clock runs all alone.
+// The reasons why versions that time themselves by the wall clock take turns instead of sharing a core: they don't load
+// the fair clock, read another one, or wait for busy threads or processes; or the clock is wrong on this machine. After
+// a collision, as when both need the same port, a benchmark runs alone, whichever clock it uses.
 #pragma once
 
 namespace harness {

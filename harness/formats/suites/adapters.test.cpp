@@ -1,4 +1,4 @@
-// Each kind of suite against a program that answers as its tool does. To add one, add a line to `subjects`.
+// Tests each adapter against a program that imitates its tool. To add an adapter, add a line to `tool_cases`.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -20,12 +20,12 @@ namespace {
 
 using testing::HasSubstr;
 
-struct Subject {
+struct ToolCase {
   SuiteKind kind;
   const char *lane, *large, *odd;  // the benchmark that takes 40 us, and the one whose name has a comma
-  std::size_t values;              // of a launch
+  std::size_t values;  // the number of values in a launch
 };
-const Subject subjects[] = {
+const ToolCase tool_cases[] = {
     {SuiteKind::catch2, "native", "Parse/large", "Sort/a, b", 1},
     {SuiteKind::nanobench, "native", "Parse/large", "Sort/a, b", 1},
     {SuiteKind::criterion, "native", "Parse/large", "Sort/a, b", 2},
@@ -40,7 +40,7 @@ const Subject subjects[] = {
     {SuiteKind::vitest, "node", "src/x.bench.ts > Parse > large", "src/x.bench.ts > Sort > a, b", 4},
 };
 
-Launch launched(const SuiteSpec& suite, const Listing& listing, const Benchmark& benchmark) {
+Launch launch_benchmark(const SuiteSpec& suite, const Listing& listing, const Benchmark& benchmark) {
   LaunchRequest request;
   request.benchmarks = {benchmark};
   request.batches = 3;
@@ -49,7 +49,7 @@ Launch launched(const SuiteSpec& suite, const Listing& listing, const Benchmark&
   return prepared.finish(run(prepared.command(), prepared.limits()));
 }
 
-class Adapters : public testing::TestWithParam<Subject> {
+class Adapters : public testing::TestWithParam<ToolCase> {
  protected:
   Adapters() {
     spec_.name = "tool";
@@ -63,14 +63,14 @@ class Adapters : public testing::TestWithParam<Subject> {
 
   Launch launch(const Listing& listing, const std::string& name) const {
     const auto& all = listing.benchmarks;
-    return launched(spec_, listing,
+    return launch_benchmark(spec_, listing,
                     *std::find_if(all.begin(), all.end(), [&](const Benchmark& b) { return b.name == name; }));
   }
 
   SuiteSpec spec_;
 };
 
-TEST_P(Adapters, ListWhatTheToolHas) {
+TEST_P(Adapters, ListTheBenchmarks) {
   const Listing listing = list_suite(spec_);
   EXPECT_EQ(listing.lane, GetParam().lane);
   ASSERT_EQ(listing.benchmarks.size(), 3u);
@@ -99,7 +99,7 @@ TEST_P(Adapters, MeasureOneBenchmark) {
   }
 }
 
-TEST_P(Adapters, SayWhyAToolFails) {
+TEST_P(Adapters, ReportWhyAToolFails) {
   const Listing listing = list_suite(spec_);
   setenv("BROKEN", "1", 1);
   EXPECT_EQ(launch(listing, GetParam().large).failure, "it ended with exit code 1: --- FAIL: wrong result");
@@ -112,8 +112,8 @@ TEST_P(Adapters, SayWhyAToolFails) {
   }
 }
 
-// There, a benchmark is a part of a test, and the modules of node/ tell the results.
-TEST(VitestSuites, From5OnAreSelectedByTheTest) {
+// From version 5 on, a benchmark is part of a test, and the hooks write the results.
+TEST(VitestSuites, AreSelectedByTestNameFromVersion5) {
   const TemporaryFolder folder;
   std::filesystem::create_directories(folder.path + "/node_modules/vitest");
   std::filesystem::create_directories(folder.path + "/packages/one");
@@ -137,7 +137,6 @@ TEST(VitestSuites, From5OnAreSelectedByTheTest) {
   EXPECT_EQ(samples[0].values, std::vector<double>{2e-6});
 }
 
-// pnpm installs it beside the package of a workspace, where init has it started.
 TEST(VitestSuites, RunTheirFilesInTheSameOrderInBothVersions) {
   const TemporaryFolder folder;
   std::vector<Benchmark> two(2);
@@ -149,6 +148,7 @@ TEST(VitestSuites, RunTheirFilesInTheSameOrderInBothVersions) {
   EXPECT_THAT(command.arguments, testing::IsSupersetOf({"--sequence.shuffle.files", "--sequence.seed=7"}));
 }
 
+// pnpm installs Vitest in the folder of a workspace's package, which is where init's command starts it.
 TEST(VitestSuites, HaveTheVersionOfTheFolderInWhichTheyStart) {
   const TemporaryFolder folder;
   std::filesystem::create_directories(folder.path + "/packages/one/node_modules/vitest");
@@ -181,7 +181,7 @@ TEST(UntestedTools, NameAVersionThatIsNotKnownToWork) {
   EXPECT_THAT(failure("5.1.2"), HasSubstr("(kind = \"vitest\"): it ended with exit code 1"));
 }
 
-TEST(UntestedTools, AreToldByAsManyNumbersAsTheLimits) {
+TEST(UntestedTools, AreComparedAtThePrecisionOfTheLimits) {
   const Tested go = {"Go", "1.18", "1.26", {}}, mitata = {"mitata", "1", "1", {}};
   for (const char* known : {"", "devel", "1.18", "1.26.3", "1.20"}) EXPECT_EQ(why_untested(go, known), "") << known;
   EXPECT_EQ(why_untested(go, "1.27.1"), "this is Go 1.27, and only Go 1.18 to 1.26 are known to work");
@@ -190,7 +190,7 @@ TEST(UntestedTools, AreToldByAsManyNumbersAsTheLimits) {
   EXPECT_EQ(why_untested(mitata, "1.0.34"), "");
 }
 
-// Threads of a collector that expect more cores than there are get in the way of the one that measures.
+// A garbage collector that assumes more cores than there are gets in the way of the measuring thread.
 TEST(GoSuites, HaveOneThreadOnASharedCore) {
   const auto processors = [](bool shares_core, bool spreads, const std::vector<std::string>& arguments) {
     const TemporaryFolder folder;
@@ -208,7 +208,7 @@ TEST(GoSuites, HaveOneThreadOnASharedCore) {
 }
 
 TEST(Catch2Suites, ListTheTagsInTheCommand) {
-  const auto asked = [](std::vector<std::string> arguments, const std::vector<Benchmark>& benchmarks) {
+  const auto arguments_for_request = [](std::vector<std::string> arguments, const std::vector<Benchmark>& benchmarks) {
     Command command;
     command.arguments = std::move(arguments);
     adapter_of(SuiteKind::catch2).ask({.benchmarks = benchmarks}, command);
@@ -216,8 +216,8 @@ TEST(Catch2Suites, ListTheTagsInTheCommand) {
   };
   Benchmark one;
   one.suite_name = "Parse/large";
-  EXPECT_EQ(asked({"./tests"}, {}), "[!benchmark],[benchmark]");
-  EXPECT_EQ(asked({"./tests", "[bench]"}, {}), "[bench]");
+  EXPECT_EQ(arguments_for_request({"./tests"}, {}), "[!benchmark],[benchmark]");
+  EXPECT_EQ(arguments_for_request({"./tests", "[bench]"}, {}), "[bench]");
   Command untagged;
   untagged.arguments = {"sh", "-c", "echo 0 tags"};
   adapter_of(SuiteKind::catch2).ask({}, untagged);
@@ -227,12 +227,12 @@ TEST(Catch2Suites, ListTheTagsInTheCommand) {
                       "tests"};
   adapter_of(SuiteKind::catch2).ask({}, hidden);
   EXPECT_EQ(hidden.arguments.at(4), "[!benchmark],[benchmark]");
-  EXPECT_EQ(asked({"./tests", "[bench]"}, {one}), "Parse");
+  EXPECT_EQ(arguments_for_request({"./tests", "[bench]"}, {one}), "Parse");
   one.suite_name = "~Tree, large/clear";
-  EXPECT_EQ(asked({"./tests"}, {one}), "\\~Tree\\, large") << "without the backslash, ~ would mean all others";
+  EXPECT_EQ(arguments_for_request({"./tests"}, {one}), "\\~Tree\\, large") << "without the backslash, ~ would mean all others";
 }
 
-TEST(Catch2Suites, SayWhatFailedFirst) {
+TEST(Catch2Suites, ReportTheFirstFailure) {
   const auto reason = [](const char* inside) {
     Outcome outcome;
     outcome.exit = 42;
@@ -299,7 +299,7 @@ TEST(AsvSuites, MaySkipABenchmarkWhileItRuns) {
   spec.command = {"env", "PYTHONPATH=" + fixture, "python3", "benchmarks"};
   const Listing listing = list_suite(spec);
   setenv("SKIPPED", "1", 1);
-  const Launch launch = launched(spec, listing, listing.benchmarks[0]);
+  const Launch launch = launch_benchmark(spec, listing, listing.benchmarks[0]);
   unsetenv("SKIPPED");
   EXPECT_TRUE(launch.skipped);
   EXPECT_EQ(launch.failure, "it needs a file");
@@ -337,7 +337,7 @@ TEST(PytestSuites, SelectByTheNameOfTheTest) {
   EXPECT_EQ(*(std::find(command.arguments.begin(), command.arguments.end(), "-k") + 1), "test_address[2001");
 }
 
-TEST(GoSuites, SelectWithoutTheNumberOfProcessorsThatNamesHave) {
+TEST(GoSuites, SelectWithoutTheGomaxprocsSuffix) {
   const TemporaryFolder folder;
   const auto pattern = [&](const std::string& processors) {
     Benchmark one;
@@ -371,7 +371,7 @@ TEST(JmhSuites, AreListedWithoutRunningUnlessAnErrorWouldEndTheList) {
 }
 
 // Without this name, swarmperf would judge by JMH's main thread, which only waits for the one that measures.
-TEST(JmhSuites, MeasureInAThreadOfThisName) {
+TEST(JmhSuites, NameTheMeasuringThread) {
   Benchmark one;
   one.suite_name = "org.x.Sort.run/size=10";
   Command command;
@@ -380,29 +380,29 @@ TEST(JmhSuites, MeasureInAThreadOfThisName) {
   EXPECT_EQ(command.added["SWARMPERF_CLOCK_THREAD"], "org.x.Sort.run-jmh-worker-1");
 }
 
-// It ends well then, and its results lack the benchmark.
-TEST(JmhSuites, ListABenchmarkThatFailsAndSayWhy) {
+// JMH exits with 0 in that case, and its results lack the benchmark.
+TEST(JmhSuites, ListAFailingBenchmarkAndReportItsError) {
   SuiteSpec spec;
   spec.kind = SuiteKind::jmh;
   spec.command = {"python3", SWARMPERF_SOURCES "/harness/formats/suites/fixture/tool.py", "jmh"};
   setenv("BROKEN_ALONE", "Parse/large", 1);
   const Listing listing = list_suite(spec);
-  const Launch launch = launched(spec, listing, listing.benchmarks.at(1));
+  const Launch launch = launch_benchmark(spec, listing, listing.benchmarks.at(1));
   unsetenv("BROKEN_ALONE");
   EXPECT_EQ(listing.benchmarks.size(), 3u);
   EXPECT_EQ(launch.benchmarks, std::vector<std::string>{"org.x.Parse/size=large"});
   EXPECT_EQ(launch.failure, "java.lang.IllegalStateException: wrong result");
 }
 
-TEST(CriterionSuites, SayWhyThereAreNoResults) {
+TEST(CriterionSuites, ReportWhyThereAreNoResults) {
   Outcome outcome;
   outcome.output = "Criterion.rs ERROR: At least one measurement took zero time\n";
   EXPECT_THAT([&] { adapter_of(SuiteKind::criterion).read({.answer = "/nowhere/answer"}, outcome); },
               testing::ThrowsMessage<std::runtime_error>(testing::EndsWith("one measurement took zero time")));
 }
 
-// Its executables hold ": bench" and not ": benchmark". init starts those of a workspace by env.
-TEST(CriterionSuites, AnOldOneIsAskedForWholeSeconds) {
+// Old executables contain ": bench" but not ": benchmark". In a workspace, init's command starts them through env.
+TEST(CriterionSuites, OldVersionsGetWholeSeconds) {
   const TemporaryFolder folder;
   std::filesystem::create_directory(folder.path + "/part");
   std::ofstream(folder.path + "/part/old") << ": bench\n";
@@ -422,18 +422,18 @@ TEST(CriterionSuites, AnOldOneIsAskedForWholeSeconds) {
 }
 
 TEST(CriterionSuites, GetNoNumberOfSamplesInQuickMode) {
-  const auto asked = [](std::vector<std::string> arguments) {
+  const auto arguments_for_request = [](std::vector<std::string> arguments) {
     Command command;
     command.arguments = std::move(arguments);
     adapter_of(SuiteKind::criterion).ask({.benchmarks = {Benchmark()}, .seconds = 0.01}, command);
     return command.arguments;
   };
-  EXPECT_THAT(asked({"./absent"}), testing::Contains("--sample-size"));
-  EXPECT_THAT(asked({"./absent", "--quick"}), testing::Not(testing::Contains("--sample-size")));
+  EXPECT_THAT(arguments_for_request({"./absent"}), testing::Contains("--sample-size"));
+  EXPECT_THAT(arguments_for_request({"./absent", "--quick"}), testing::Not(testing::Contains("--sample-size")));
 }
 
-// The list cuts long names and numbers equal ones.
-TEST(CriterionSuites, HaveTheNamesOfTheirList) {
+// criterion's list truncates long names and numbers duplicates.
+TEST(CriterionSuites, UseTheTitlesFromTheList) {
   const TemporaryFolder folder;
   const std::string beginning(100, 'x'), cut = beginning + "...";
   Question question = {.seconds = 0.01, .answer = folder.path + "/answer"};
@@ -454,7 +454,7 @@ TEST(CriterionSuites, HaveTheNamesOfTheirList) {
   EXPECT_THAT(names, testing::UnorderedElementsAre(cut, "sort", "sort #2"));
 }
 
-TEST(AdapterOfScripts, OneThatFailsDoesNotHideTheOthersOfItsProcess) {
+TEST(AdapterOfScripts, AFailedBenchmarkDoesNotHideOthersInItsProcess) {
   SuiteSpec spec;
   spec.kind = SuiteKind::tinybench;
   spec.command = {"python3", SWARMPERF_SOURCES "/harness/formats/suites/fixture/tool.py", "tinybench"};
@@ -489,8 +489,8 @@ TEST(AdapterOfTheManual, MakesASuiteOfAnyProgram) {
   EXPECT_EQ(launch.samples.at(0).values, (std::vector<double>{3e-6, 3e-6, 3e-6}));
 }
 
-INSTANTIATE_TEST_SUITE_P(Suites, Adapters, testing::ValuesIn(subjects),
-                         [](const auto& its) { return text_of(its.param.kind); });
+INSTANTIATE_TEST_SUITE_P(Suites, Adapters, testing::ValuesIn(tool_cases),
+                         [](const auto& param_info) { return text_of(param_info.param.kind); });
 
 }  // namespace
 }  // namespace harness

@@ -1,4 +1,4 @@
-// What a tool wrote, read as `swarmperf import` reads its files.
+// Converts a tool's results to samples, with the same importers that `swarmperf import` uses.
 #pragma once
 
 #include <string>
@@ -8,11 +8,11 @@
 
 namespace harness {
 
-// The samples of the file or folder at `path`, or of `text` where the tool printed it; those of one series that several
-// processes measured are joined. `format` is one of harness/formats/. Throws BadFormat.
+// These parse the file or folder at `path`, or the printed `text`. Samples of the same series from several processes
+// are merged. `format` is the name of an import format. Both throw BadFormat.
 std::vector<Sample> samples_at(const std::string& path, const std::string& format);
 std::vector<Sample> samples_in(const std::string& text, const std::string& format);
-// The same for records that were read already.
+// The same for records that have already been parsed.
 std::vector<Sample> joined_samples(std::vector<Record> records);
 
 // Replaces the values of each sample by their mean. A plain run has several if the user's command asks for them.

@@ -1,6 +1,6 @@
-// Benchmarks of asv (airspeed velocity): `python3 benchmarks`, the Python that has asv and the folder of the
-// benchmarks. asv itself builds commits and starts a process for each benchmark; only its runner is used here, by
-// python/swarmperf_asv.py.
+// The adapter for asv (airspeed velocity). Its command is `python3 benchmarks`: a Python with asv, and the folder of
+// the benchmarks. asv normally builds commits and starts a process for each benchmark; swarmperf_asv.py uses only its
+// runner.
 
 #include <filesystem>
 #include <sstream>
@@ -15,36 +15,36 @@
 namespace harness::asv_suite {
 namespace {
 
-constexpr const char* mark = "asv benchmark: ";  // before each name, as modules may print when they are imported
+constexpr const char* name_prefix = "asv benchmark: ";  // marks each name, as modules may print during import
 
-void ask(const Question& question, Command& command) {
-  const std::filesystem::path folder = std::filesystem::absolute(question.answer).parent_path();
+void prepare_command(const Question& request, Command& command) {
+  const std::filesystem::path folder = std::filesystem::absolute(request.answer).parent_path();
   write_python_hooks(folder);
   command.arguments.insert(command.arguments.end() - 1, folder / "swarmperf_asv.py");
-  command.arguments.push_back(write_question(question));
+  command.arguments.push_back(write_question(request));
 }
 
-std::vector<Sample> read(const Question& question, const Outcome&) {
+std::vector<Sample> parse_results(const Question& request, const Outcome&) {
   std::vector<Sample> samples;
-  std::istringstream lines(whole_file(question.answer).value_or(""));
+  std::istringstream lines(whole_file(request.answer).value_or(""));
   for (std::string line; std::getline(lines, line);) {
-    const json told = parse_json(line);
-    const std::string name = told.at("name");
-    if (!is_asked(question, name)) continue;
-    if (told.contains("skipped")) throw SkippedBenchmark(told["skipped"].get<std::string>());
-    const ForeignUnit unit = foreign_unit(told.at("unit").get<std::string>());
-    samples.push_back(foreign_sample(foreign_series(name, told.at("metric"), unit, "python"),
-                                     told.at("values").get<std::vector<double>>(), unit, name + ": ",
-                                     told.at("operations").get<std::int64_t>()));
+    const json result = parse_json(line);
+    const std::string name = result.at("name");
+    if (!is_asked(request, name)) continue;
+    if (result.contains("skipped")) throw SkippedBenchmark(result["skipped"].get<std::string>());
+    const ForeignUnit unit = foreign_unit(result.at("unit").get<std::string>());
+    samples.push_back(foreign_sample(foreign_series(name, result.at("metric"), unit, "python"),
+                                     result.at("values").get<std::vector<double>>(), unit, name + ": ",
+                                     result.at("operations").get<std::int64_t>()));
   }
   return samples;
 }
 
-std::vector<std::string> names(const std::string& output) {
+std::vector<std::string> parse_names(const std::string& output) {
   std::vector<std::string> found;
   std::istringstream lines(output);
   for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with(mark)) found.push_back(line.substr(std::string_view(mark).size()));
+    if (line.starts_with(name_prefix)) found.push_back(line.substr(std::string_view(name_prefix).size()));
   }
   return found;
 }
@@ -59,9 +59,9 @@ std::string version(const Command& command) {
 ADAPTER({.kind = SuiteKind::asv,
          .lane = "python",
          .takes_several = true,
-         .ask = ask,
-         .read = read,
-         .names = names,
+         .ask = prepare_command,
+         .read = parse_results,
+         .names = parse_names,
          .tested = {{"asv", "0.5", "0.6", version}}});
 
 }  // namespace

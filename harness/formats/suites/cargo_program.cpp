@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-// The digits and dots that stand there.
+// Returns the digits and dots that start at `begin`.
 std::string version_at(const std::string& text, std::size_t begin) {
   std::size_t end = begin;
   while (end < text.size() && (std::isdigit(static_cast<unsigned char>(text[end])) != 0 || text[end] == '.')) ++end;
@@ -28,7 +28,7 @@ std::string CargoProgram::source() const {
 std::string CargoProgram::version_of(std::initializer_list<std::string_view> crates) const {
   const std::string text = whole_file(source()).value_or("");
   for (const std::string_view crate : crates) {
-    // An executable holds the paths of its sources, for messages: /…/criterion-0.5.1/src/lib.rs.
+    // An executable contains the paths of its sources, for panic messages: /…/criterion-0.5.1/src/lib.rs.
     const std::string before =
         is_cargo() ? "name = \"" + std::string(crate) + "\"\nversion = \"" : "/" + std::string(crate) + "-";
     for (std::size_t at = text.find(before); at != std::string::npos; at = text.find(before, at + 1)) {

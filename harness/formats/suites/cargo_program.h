@@ -1,4 +1,4 @@
-// Benchmarks that cargo builds: `cargo bench --bench parse`, or the executable itself, which can be kept with a build.
+// Helpers for Rust benchmarks, which run as `cargo bench --bench parse`, or as an executable that is kept with a build.
 #pragma once
 
 #include <initializer_list>
@@ -9,20 +9,19 @@
 
 namespace harness {
 
-// cargo or the executable.
+// The program that a suite starts: either cargo or the benchmark executable.
 struct CargoProgram : StartedProgram {
   bool is_cargo() const { return program.filename() == "cargo"; }
-  // The executable and cargo's lock file name its crates. Either may be missing.
+  // Returns the file that names its crates: the executable, or Cargo.lock. The file may not exist.
   std::string source() const;
-  // Of the first of these crates that it was built with, such as "0.5.1"; "" if that can't be told.
+  // Returns the version of the first of these crates that it was built with, such as "0.5.1", or "" if that's unknown.
   std::string version_of(std::initializer_list<std::string_view> crates) const;
 };
 
 CargoProgram cargo_program(const Command& command);
 
-// Makes room for options of the benchmarks, which cargo keeps for itself unless they stand behind "--". Executables get
-// the option that cargo gives them: without it, they only test that their benchmarks run. They also get cargo's
-// variables.
+// Prepares a command for benchmark options. cargo only passes on those after "--". An executable gets --bench, without
+// which it only tests that its benchmarks run, and the environment variables that cargo would set.
 void begin_options(Command& command);
 
 }  // namespace harness

@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-TEST(CargoVariables, AreThoseOfTheVersionsOwnPackage) {
+TEST(CargoVariables, ComeFromThePackageOfTheMeasuredVersion) {
   const TemporaryFolder checkout;
   const std::filesystem::path root = checkout.path + "/cache/copies/" + std::string(32, 'a'), package = root / "parser";
   const auto write = [](const std::filesystem::path& file, const char* text) {

@@ -1,5 +1,5 @@
-// Executables of Catch2, 2 or 3. A test case is the least that can be started, so a launch measures its other
-// benchmarks, too.
+// The adapter for Catch2, versions 2 and 3. Only whole test cases can be selected, so a launch also measures the other
+// benchmarks of a test case.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -21,7 +21,7 @@
 namespace harness::catch2_suite {
 namespace {
 
-constexpr double least_sample_s = 50e-6;  // what Catch2 repeats a quick benchmark for, at a clock of 50 ns
+constexpr double least_sample_s = 50e-6;  // Catch2's shortest sample, if the clock takes 50 ns
 constexpr std::int64_t fewest_samples = 3, most_samples = 10'000;
 constexpr const char* no_benchmark =
     "no test case that ran has a BENCHMARK; if others have, name their tag in the command, as in ./tests '[bench]'";
@@ -35,7 +35,7 @@ std::string quoted_test(const std::string& name) {
   return out;
 }
 
-// A slash may be in either name: each beginning may be that of the test case.
+// Both names may contain slashes, so any prefix that ends at a slash could be the name of the test case.
 std::string test_cases_of(const std::vector<Benchmark>& benchmarks) {
   std::vector<std::string> names;
   for (const Benchmark& b : benchmarks) {
@@ -52,20 +52,20 @@ std::string test_cases_of(const std::vector<Benchmark>& benchmarks) {
 
 constexpr const char* usual_tags = "[!benchmark],[benchmark]";
 
-// Whether no test case has one of the usual tags of benchmarks. Then all are listed that aren't hidden.
+// Returns true if no test case has one of the usual benchmark tags. In that case, all that aren't hidden are listed.
 bool has_other_tags(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
   arguments.insert(arguments.end(), {usual_tags, "--list-tags"});
   return !told_by(arguments, command, R"(\b(0 tags))").empty();
 }
 
-// How long a sample takes for each benchmark that the launch measures, asked for or not.
-std::vector<double> sample_lengths_s(const Question& question) {
+// Returns the duration of a sample for each benchmark that the launch measures, whether requested or not.
+std::vector<double> sample_lengths_s(const Question& request) {
   std::set<std::string> tests;
   const auto test_of = [](const Benchmark& b) { return b.suite_name.substr(0, b.suite_name.find('/')); };
-  for (const Benchmark& b : question.benchmarks) tests.insert(test_of(b));
+  for (const Benchmark& b : request.benchmarks) tests.insert(test_of(b));
   std::vector<double> lengths_s;
-  for (const Benchmark& b : question.all.empty() ? std::span(question.benchmarks) : question.all) {
+  for (const Benchmark& b : request.all.empty() ? std::span(request.benchmarks) : request.all) {
     if (tests.contains(test_of(b))) lengths_s.push_back(std::max(least_sample_s, b.about_s));
   }
   if (lengths_s.empty()) lengths_s.push_back(least_sample_s);
@@ -79,35 +79,35 @@ struct SampleOptions {
   std::int64_t warm_up_ms = 1;
 };
 
-// All benchmarks of a process get the same number of samples. A plain run has to be long for quick ones, too, so they
-// take its time on average. Otherwise the slowest one does, or less if most of them only run because they share a test
-// case with one that was asked for.
-SampleOptions sample_options(const Question& question) {
+// All benchmarks of a process get the same number of samples. A plain run has to be long for quick benchmarks, too, so
+// the average one takes the requested time. Otherwise the slowest one does, or less if most of them only run because
+// they share a test case with a requested one.
+SampleOptions sample_options(const Question& request) {
   constexpr std::int64_t plain_warm_up_ms = 3, most_warm_up_ms = 10;
   constexpr double least_share = 0.25;
   constexpr double most_plain_runs = 20;  // a test case can't be divided, and its process has a time limit
-  const std::vector<double> lengths_s = sample_lengths_s(question);
+  const std::vector<double> lengths_s = sample_lengths_s(request);
   const double count = double(lengths_s.size());
-  if (question.is_plain) {
+  if (request.is_plain) {
     const double mean_s = std::accumulate(lengths_s.begin(), lengths_s.end(), 0.0) / count;
-    const double seconds = question.seconds * std::min(1.0, most_plain_runs / count);
+    const double seconds = request.seconds * std::min(1.0, most_plain_runs / count);
     return {std::max<std::int64_t>(fewest_samples, std::llround(seconds / mean_s)), plain_warm_up_ms};
   }
-  const double seconds = question.seconds * std::clamp(double(question.benchmarks.size()) / count, least_share, 1.0);
+  const double seconds = request.seconds * std::clamp(double(request.benchmarks.size()) / count, least_share, 1.0);
   return {std::clamp<std::int64_t>(std::llround(seconds / std::ranges::max(lengths_s)), fewest_samples, most_samples),
           std::min<std::int64_t>(most_warm_up_ms, std::llround(1000 * seconds) / 6)};
 }
 
-// Catch2 reports only the mean of its samples, which one interruption spoils. On a shared core, the clock that it reads
-// has the samples. Elsewhere the mean has to do, so it's taken over all of the time that there is.
-void ask(const Question& question, Command& command) {
-  const bool lists = question.benchmarks.empty();
-  const SampleOptions options = lists ? SampleOptions() : sample_options(question);
+// Catch2 reports only the mean of its samples, which a single interruption spoils. On a shared core, the fair clock
+// records the samples. Otherwise only the mean is available, so it's taken over the whole measuring time.
+void prepare_command(const Question& request, Command& command) {
+  const bool is_listing = request.benchmarks.empty();
+  const SampleOptions options = is_listing ? SampleOptions() : sample_options(request);
   auto& arguments = command.arguments;
   const auto is_tag = [](const std::string& argument) { return argument.starts_with('['); };
-  if (!lists) {
-    std::erase_if(arguments, is_tag);  // they say what is listed
-    arguments.push_back(test_cases_of(question.benchmarks));
+  if (!is_listing) {
+    std::erase_if(arguments, is_tag);  // tags only select what is listed
+    arguments.push_back(test_cases_of(request.benchmarks));
   } else if (std::none_of(arguments.begin(), arguments.end(), is_tag) && !has_other_tags(command)) {
     arguments.emplace_back(usual_tags);
   }
@@ -116,10 +116,10 @@ void ask(const Question& question, Command& command) {
   add_option(command, "--benchmark-warmup-time", std::to_string(options.warm_up_ms), ' ');
   add_option(command, "--order", "decl", ' ');  // newer versions shuffle test cases, differently in each process
   arguments.emplace_back("--benchmark-no-analysis");
-  if (question.shares_core) command.added[fair_clock::readings_variable] = question.answer;
+  if (request.shares_core) command.added[fair_clock::readings_variable] = request.answer;
 }
 
-// The seconds between readings of the clock, as fair_clock/readings.h keeps them. After each gap, a new list begins.
+// Reads the intervals that the fair clock recorded (clock_readings.h), in seconds. Each gap starts a new list.
 std::vector<std::vector<double>> intervals_in(const std::string& path) {
   const std::string bytes = whole_file(path).value_or("");
   std::vector<std::vector<double>> lists(1);
@@ -132,23 +132,23 @@ std::vector<std::vector<double>> intervals_in(const std::string& path) {
   return lists;
 }
 
-// The samples in such a list, if it has `count` of them with this mean. Every other interval is what the benchmark does
+// Extracts `count` samples with the given mean from such a list, if it has them. Every other interval is the time
 // between two samples. If preparing the first sample takes long, the list begins with that.
 std::vector<double> samples_among(const std::vector<double>& intervals, std::size_t count, double mean_s) {
-  double apart_s = 0.01 * mean_s;  // Catch2 subtracts the time of a reading, which is about a thousandth of a sample
+  double max_error_s = 0.01 * mean_s;  // Catch2 subtracts the time of a reading, about a thousandth of a sample
   std::vector<double> found;
   for (std::size_t first = 0; first < 2 && count <= (intervals.size() + 1 - first) / 2; ++first) {
     std::vector<double> samples;
     for (std::size_t i = 0; i < count; ++i) samples.push_back(intervals[first + 2 * i]);
     const double own_mean_s = std::accumulate(samples.begin(), samples.end(), 0.0) / double(count);
-    if (std::abs(own_mean_s - mean_s) >= apart_s) continue;
-    apart_s = std::abs(own_mean_s - mean_s);
+    if (std::abs(own_mean_s - mean_s) >= max_error_s) continue;
+    max_error_s = std::abs(own_mean_s - mean_s);
     found = std::move(samples);
   }
   return found;
 }
 
-// Replaces each mean by its samples, if the clock has them.
+// Replaces each mean by its samples, if the clock recorded them.
 void replace_means(std::vector<Sample>& means, const std::string& xml, const std::string& readings) {
   constexpr std::string_view attribute = " samples=\"";
   const std::size_t at = xml.find(attribute);
@@ -169,28 +169,28 @@ void replace_means(std::vector<Sample>& means, const std::string& xml, const std
   }
 }
 
-std::vector<Sample> read(const Question& question, const Outcome& outcome) {
+std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
   std::vector<Sample> samples = samples_in(outcome.output, "catch2");
-  if (samples.empty() && question.benchmarks.empty()) throw std::runtime_error(no_benchmark);
-  if (!question.is_plain) replace_means(samples, outcome.output, question.answer);
+  if (samples.empty() && request.benchmarks.empty()) throw std::runtime_error(no_benchmark);
+  if (!request.is_plain) replace_means(samples, outcome.output, request.answer);
   return samples;
 }
 
-// The first failed assertion or exception, with its place; "" for none.
+// Describes the first failed assertion or exception with its location, or returns "".
 std::string failure_in(const XmlElement& element) {
   for (const XmlElement& child : element.children) {
-    const std::string place = fmt::format(" at {}:{}", child.attribute("filename"), child.attribute("line"));
+    const std::string location = fmt::format(" at {}:{}", child.attribute("filename"), child.attribute("line"));
     if (child.name == "Exception" || child.name == "Failure" || child.name == "FatalErrorCondition")
-      return child.text + place;
+      return child.text + location;
     if (std::string inside = failure_in(child); !inside.empty()) return inside;
     const XmlElement* const original = child.child("Original");
     if (original != nullptr && child.attribute("success") == "false")
-      return fmt::format("{}({}){}", child.attribute("type"), original->text, place);
+      return fmt::format("{}({}){}", child.attribute("type"), original->text, location);
   }
   return "";
 }
 
-// Its last words are the end of the XML.
+// The last lines of output are only the end of the XML, so the reason has to be parsed from it.
 std::string why_failed(const Outcome& outcome) {
   try {
     const XmlElement run = parse_xml(outcome.output);
@@ -209,8 +209,8 @@ std::string version(const Command& command) {
 ADAPTER({.kind = SuiteKind::catch2,
          .lane = "native",
          .takes_several = true,
-         .ask = ask,
-         .read = read,
+         .ask = prepare_command,
+         .read = parse_results,
          .reason = why_failed,
          .tested = {{"Catch2", "2.13", "3.16", version}}});
 

@@ -1,4 +1,4 @@
-// Benchmarks of criterion.rs, and of CodSpeed's crate in its place.
+// The adapter for criterion.rs, and for CodSpeed's drop-in replacement.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,31 +20,31 @@
 namespace harness::criterion_suite {
 namespace {
 
-constexpr double warm_up_share = 0.3;  // of the time to measure for
+constexpr double warm_up_share = 0.3;  // as a fraction of the measuring time
 // Quick mode doubles its iterations until its time is over, so it runs for one to two times as long as it's asked to.
 constexpr double quick_mode_share = 0.8;
 
-// criterion 0.3 takes no fractions of a second. Its executables hold other words than those since 0.5; cargo's lock
-// file has the number.
+// criterion 0.3 only accepts whole seconds. Its executables contain different strings than those of 0.5 and later;
+// Cargo.lock has the version itself.
 bool takes_whole_seconds(const Command& command) {
-  static std::mutex only_one;                // launches are prepared in several threads
-  static std::map<std::string, bool> known;  // by file
+  static std::mutex mutex;                // launches are prepared in several threads
+  static std::map<std::string, bool> cache;  // by file
   const CargoProgram program = cargo_program(command);
   const std::string file = program.source();
-  const std::lock_guard lock(only_one);
-  if (const auto found = known.find(file); found != known.end()) return found->second;
+  const std::lock_guard lock(mutex);
+  if (const auto found = cache.find(file); found != cache.end()) return found->second;
   const std::optional<std::string> text = whole_file(file);
   if (!text) return false;
   const auto has = [&](const char* words) { return text->find(words) != std::string::npos; };
-  return known[file] = program.is_cargo() ? has("name = \"criterion\"\nversion = \"0.3.")
+  return cache[file] = program.is_cargo() ? has("name = \"criterion\"\nversion = \"0.3.")
                                           : has(": bench\n") && !has(": benchmark\n");
 }
 
-// The list has titles: " #2" is behind a name that was there before, and long ones end with dots after about 100 bytes.
-// The filter knows only whole names.
+// The list contains titles: a duplicate name gets " #2", and a long one is cut off with dots after about 100 bytes.
+// The filter matches only the original names.
 std::string pattern_of(const std::string& title) {
   static const std::regex parts(R"((.*?)( #\d+)?)");
-  constexpr std::size_t shortest_cut = 97;  // up to three bytes of a letter don't fit
+  constexpr std::size_t shortest_cut = 97;  // the cut drops up to three bytes of a character
   std::smatch found;
   if (!std::regex_match(title, found, parts)) return escaped(title);
   const std::string name = found[1], number = found[2];
@@ -52,11 +52,11 @@ std::string pattern_of(const std::string& title) {
   return escaped(name) + (number.empty() ? "" : "(" + number + ")?");
 }
 
-void ask(const Question& question, Command& command) {
+void prepare_command(const Question& request, Command& command) {
   auto& arguments = command.arguments;
   begin_options(command);
-  command.added["CRITERION_HOME"] = question.answer;
-  if (question.benchmarks.empty()) return arguments.push_back("--list");
+  command.added["CRITERION_HOME"] = request.answer;
+  if (request.benchmarks.empty()) return arguments.push_back("--list");
   const auto time = [&](double seconds) {
     return takes_whole_seconds(command) ? fmt::format("{:.0f}", std::max(1.0, std::ceil(seconds)))
                                         : fmt::format("{:.4f}", seconds);
@@ -67,30 +67,30 @@ void ask(const Question& question, Command& command) {
   // Normally, criterion fixes the number of iterations by its warm-up. If one rare cost fills a short warm-up, the run
   // has ten iterations and never meets that cost again. Quick mode needs no warm-up, and goes on until its time is over
   // if it's asked for a precision that it can't reach. It refuses --sample-size.
-  if (question.is_plain && !takes_whole_seconds(command) && !has_option("--sample-size")) {
+  if (request.is_plain && !takes_whole_seconds(command) && !has_option("--sample-size")) {
     // `init` adds --quick if groups set their own times. These override ours, so such a run has to end early.
     if (!has_option("--quick")) {
       arguments.emplace_back("--quick");
       add_option(command, "--significance-level", "1e-12", ' ');
     }
-    add_option(command, "--measurement-time", time(quick_mode_share * question.seconds), ' ');
+    add_option(command, "--measurement-time", time(quick_mode_share * request.seconds), ' ');
   } else {
     if (!has_option("--quick")) add_option(command, "--sample-size", "10", ' ');
-    add_option(command, "--warm-up-time", time(warm_up_share * question.seconds), ' ');
-    add_option(command, "--measurement-time", time(question.seconds), ' ');
+    add_option(command, "--warm-up-time", time(warm_up_share * request.seconds), ' ');
+    add_option(command, "--measurement-time", time(request.seconds), ' ');
   }
-  // Nobody reads its analysis, which has threads of its own: a long one looks like work that several threads share.
+  // We don't use its analysis. That is multi-threaded, so a long one would look like a parallel benchmark.
   add_option(command, "--nresamples", "10", ' ');
   std::string names;
-  for (const Benchmark& b : question.benchmarks) names += (names.empty() ? "" : "|") + pattern_of(b.suite_name);
+  for (const Benchmark& b : request.benchmarks) names += (names.empty() ? "" : "|") + pattern_of(b.suite_name);
   arguments.insert(arguments.end(), {"--noplot", "^(" + names + ")$"});
 }
 
-std::vector<std::string> names(const std::string& output) {
+std::vector<std::string> parse_names(const std::string& output) {
   std::vector<std::string> found;
   std::istringstream lines(output);
   for (std::string line; std::getline(lines, line);) {
-    for (const std::string end : {": benchmark", ": bench"}) {  // the latter is of versions before 0.5
+    for (const std::string end : {": benchmark", ": bench"}) {  // the latter is used before 0.5
       if (line.size() <= end.size() || !line.ends_with(end)) continue;
       found.push_back(line.substr(0, line.size() - end.size()));
       break;
@@ -99,23 +99,23 @@ std::vector<std::string> names(const std::string& output) {
   return found;
 }
 
-std::vector<Sample> read(const Question& question, const Outcome& outcome) {
-  if (!std::filesystem::exists(question.answer)) {  // criterion only prints its errors, and exits with 0
-    const std::string said = last_words(outcome.output + "\n" + outcome.errors);
-    throw std::runtime_error("criterion wrote no results" + (said.empty() ? "" : "; its last message: " + said));
+std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
+  if (!std::filesystem::exists(request.answer)) {  // criterion only prints its errors, and exits with 0
+    const std::string last_message = last_words(outcome.output + "\n" + outcome.errors);
+    throw std::runtime_error("criterion wrote no results" + (last_message.empty() ? "" : "; its last message: " + last_message));
   }
-  return joined_samples(read_criterion_by_titles(question.answer, question.is_plain));
+  return joined_samples(read_criterion_by_titles(request.answer, request.is_plain));
 }
 
-// CodSpeed's crate is a copy of criterion 0.5 with numbers of its own.
+// CodSpeed's crate is a copy of criterion 0.5 with its own version numbers.
 std::string version(const Command& command) { return cargo_program(command).version_of({"criterion"}); }
 
 ADAPTER({.kind = SuiteKind::criterion,
          .lane = "native",
          .takes_several = true,
-         .ask = ask,
-         .read = read,
-         .names = names,
+         .ask = prepare_command,
+         .read = parse_results,
+         .names = parse_names,
          .tested = {{"criterion", "0.3.3", "0.8", version}}});
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Benchmarks of divan, and of CodSpeed's crate in its place. Names are paths, as in "benches::parse::1000".
+// The adapter for divan, and for CodSpeed's drop-in replacement. Names are paths, as in "benches::parse::1000".
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -15,10 +15,10 @@ namespace harness::divan_suite {
 namespace {
 
 constexpr std::string_view threads_begin = "::t=";
-// divan measures its own overhead once in each process, for about this long, and takes it from the first benchmark.
+// divan spends about this long on measuring its overhead, once per process, out of the first benchmark's time.
 constexpr double calibration_s = 0.02;
 
-// The number of threads in "benches::parse::t=2", or "".
+// Returns the number of threads in "benches::parse::t=2", or "".
 std::string threads_in(const std::string& name) {
   const std::size_t at = name.rfind(threads_begin);
   if (at == std::string::npos) return "";
@@ -31,20 +31,20 @@ std::string suffix_of(const std::string& threads) {
   return threads.empty() ? "" : std::string(threads_begin) + threads;
 }
 
-// If its time were fixed, the first benchmark of a short run would end after a single call. So it may take longer,
-// until it has as many samples as the slowest benchmark can have in that time.
-void limit_time(const Question& question, Command& command) {
+// With a fixed time limit, the first benchmark of a short run would end after a single call. So it may take longer,
+// until it has as many samples as the slowest benchmark can get in that time.
+void limit_time(const Question& request, Command& command) {
   constexpr double fewest_samples = 3, most_samples = 100;  // the latter is divan's default
-  double slowest_s = question.seconds / most_samples;
-  for (const Benchmark& b : question.benchmarks) slowest_s = std::max(slowest_s, b.about_s);
-  const double least_s = question.seconds + (question.benchmarks.size() == 1 ? calibration_s : 0);
+  double slowest_s = request.seconds / most_samples;
+  for (const Benchmark& b : request.benchmarks) slowest_s = std::max(slowest_s, b.about_s);
+  const double least_s = request.seconds + (request.benchmarks.size() == 1 ? calibration_s : 0);
   add_option(command, "--min-time", fmt::format("{:.4f}", least_s));
-  add_option(command, "--max-time", fmt::format("{:.4f}", question.seconds + 3 * calibration_s));
-  add_option(command, "--sample-count", fmt::format("{:.0f}", std::max(fewest_samples, question.seconds / slowest_s)));
+  add_option(command, "--max-time", fmt::format("{:.4f}", request.seconds + 3 * calibration_s));
+  add_option(command, "--sample-count", fmt::format("{:.0f}", std::max(fewest_samples, request.seconds / slowest_s)));
 }
 
-// Threads are no part of a path, and --threads holds for all benchmarks. If a name doesn't give their number, that
-// benchmark needs its own setting, so the others run with each number that they declare.
+// The thread count isn't part of a path, and --threads applies to all benchmarks. A benchmark whose name has no count
+// needs its own setting, so in that case the others run with every count that they declare.
 void select(const std::vector<Benchmark>& benchmarks, Command& command) {
   std::set<std::string> paths, threads;
   for (const Benchmark& b : benchmarks) {
@@ -53,7 +53,7 @@ void select(const std::vector<Benchmark>& benchmarks, Command& command) {
     paths.insert(b.suite_name.substr(0, b.suite_name.size() - suffix_of(number).size()));
   }
   if (!threads.contains("")) add_option(command, "--threads", fmt::format("{}", fmt::join(threads, ",")));
-  // divan only sorts its benchmarks, so a random order becomes one of two.
+  // divan can only sort its benchmarks, so a random order becomes either ascending or descending.
   const auto sorts = [](const std::string& argument) { return argument.starts_with("--sort"); };
   if (benchmarks.front().suite_name > benchmarks.back().suite_name && std::ranges::none_of(command.arguments, sorts))
     command.arguments.emplace_back("--sortr=kind");
@@ -61,30 +61,30 @@ void select(const std::vector<Benchmark>& benchmarks, Command& command) {
   command.arguments.insert(command.arguments.end(), paths.begin(), paths.end());
 }
 
-void ask(const Question& question, Command& command) {
+void prepare_command(const Question& request, Command& command) {
   begin_options(command);
-  // Of the processor's counter, which the clock of a shared core can't hold.
+  // Use the system's clock, because the fair clock can't pause the processor's time stamp counter.
   add_option(command, "--timer", "os");
-  if (question.benchmarks.empty()) {
-    // --list has neither arguments nor threads, so each benchmark runs once.
+  if (request.benchmarks.empty()) {
+    // --list shows neither arguments nor thread counts, so each benchmark is run once instead.
     add_option(command, "--sample-count", "1");
     add_option(command, "--sample-size", "1");
     return;
   }
-  limit_time(question, command);
-  select(question.benchmarks, command);
+  limit_time(request, command);
+  select(request.benchmarks, command);
 }
 
-// If a benchmark runs with only one number of threads, divan doesn't name it.
-std::vector<Sample> read(const Question& question, const Outcome& outcome) {
-  std::vector<Sample> samples = question.is_plain
+// If a benchmark runs with only one thread count, divan omits it from the name.
+std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
+  std::vector<Sample> samples = request.is_plain
                                     ? joined_samples(read_divan_means({"what it printed", outcome.output}))
                                     : samples_in(outcome.output, "divan");
   for (Sample& sample : samples) {
-    const auto asked = std::ranges::find_if(question.benchmarks, [&](const Benchmark& b) {
+    const auto requested = std::ranges::find_if(request.benchmarks, [&](const Benchmark& b) {
       return sample.series.benchmark + suffix_of(threads_in(b.suite_name)) == b.suite_name;
     });
-    if (asked != question.benchmarks.end()) sample.series.benchmark = asked->suite_name;
+    if (requested != request.benchmarks.end()) sample.series.benchmark = requested->suite_name;
   }
   return samples;
 }
@@ -94,8 +94,8 @@ std::string version(const Command& command) { return cargo_program(command).vers
 ADAPTER({.kind = SuiteKind::divan,
          .lane = "native",
          .takes_several = true,
-         .ask = ask,
-         .read = read,
+         .ask = prepare_command,
+         .read = parse_results,
          .tested = {{"divan", "0.1.20", "0.1.21", version}}});
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Benchmarks of Go's package testing: `go test ./parse`, or an executable that `go test -c` made, which can be kept
-// with a build.
+// The adapter for Go's package testing. The command is `go test ./parse`, or an executable from `go test -c`, which can
+// be kept with a build.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,14 +20,14 @@
 namespace harness::go_suite {
 namespace {
 
-// Whatever allocates needs some tens of milliseconds in each process until its collector has settled. Between two equal
-// versions, 20 ms for each repetition left differences of 20 %, and 60 ms those of 4 % (Go 1.19).
-constexpr double least_s = 0.06;
-// That's three times as long as other tools get, so the first pairs take a smaller share of it.
+// Code that allocates needs tens of milliseconds in each process until the garbage collector has settled. Two equal
+// versions differed by 20 % with repetitions of 20 ms, and by 4 % with 60 ms (Go 1.19).
+constexpr double min_repetition_s = 0.06;
+// That's three times as long as other tools get, so the first pairs take a smaller fraction of it.
 constexpr double first_pairs_share = 1.0 / 16;
 constexpr double overshoot = 1.2;  // Go aims at this multiple of -benchtime
 
-// Each part between slashes is matched by itself. Where two packages have the name, the reader puts theirs before it.
+// Go matches each part between slashes separately. The importer prefixes the package if a name occurs in several.
 std::string pattern_of(std::string name) {
   if (const std::size_t package = name.find(".Benchmark"); package != std::string::npos) name.erase(0, package + 1);
   std::string pattern;
@@ -37,14 +37,14 @@ std::string pattern_of(std::string name) {
   return pattern;
 }
 
-// For -cpu=1,2,4, Go adds the number to the names that it prints, and not to those that it selects by.
+// With -cpu=1,2,4, Go appends the number to the names that it prints, but not to those that it filters by.
 std::string without_processors(const std::string& pattern) {
   static const std::regex number(R"((-\d+)\$$)");
   return std::regex_replace(pattern, number, "($1)?$$");
 }
 
-// Go tries the alternatives in turn. If the first that fits "A/x" is that of "A/x/y", it only looks for benchmarks
-// inside of "A/x", and doesn't measure it. So the longer one is left out: the shorter one selects both.
+// Go tries the alternatives in turn. If the first that matches "A/x" is the pattern of "A/x/y", it only looks for
+// benchmarks inside "A/x", and doesn't measure that itself. So the longer one is omitted; the shorter one selects both.
 std::string pattern_of_all(const std::vector<Benchmark>& benchmarks, bool has_processor_list) {
   std::vector<std::string> patterns;
   for (const Benchmark& b : benchmarks) {
@@ -60,14 +60,14 @@ std::string pattern_of_all(const std::vector<Benchmark>& benchmarks, bool has_pr
 }
 
 // Before 1.18, Go splits a pattern at slashes first, so "A/x|B/y" can't select two benchmarks. Newer versions name the
-// alternative when they refuse a pattern. Asking works for any command, while a script hides the version.
+// alternative when they reject a pattern. This probe works for any command, even a script that hides the version.
 bool takes_alternatives(Command command, const Limits& limits) {
   std::ranges::replace(command.arguments, std::string("-test.bench=."), std::string("-test.bench=^$|("));
   const Outcome outcome = run(command, limits);
   return (outcome.errors + outcome.output).find("alternation 1 of") != std::string::npos;
 }
 
-// As the command has it, or the environment; else "".
+// Returns the value of -cpu in the command, or else GOMAXPROCS from the environment, or "".
 std::string given_processors(const Command& command) {
   const auto& arguments = command.arguments;
   for (std::size_t i = 0; i < arguments.size(); ++i) {
@@ -82,9 +82,9 @@ std::string given_processors(const Command& command) {
 
 std::string all_processors() { return std::to_string(allowed_cores().size()); }
 
-// On a core that two versions share, the threads of a collector that believes in more cores only get in the way of the
-// one that measures: allocating took twice as long, and its times scattered three times as much. Plain runs
-// have one processor, too, because with more, the clock takes most of a sleep for waiting (own_time.go).
+// On a shared core, a garbage collector that assumes more cores only gets in the way of the measuring thread:
+// allocating took twice as long, and its times varied three times as much. Plain runs get one processor, too, because
+// with more, the clock mistakes most of a sleep for waiting (own_time.go).
 std::string processors_of(const Command& command, bool shares_core) {
   const std::string given = given_processors(command);
   return !given.empty() ? given : shares_core ? "1" : all_processors();
@@ -92,7 +92,7 @@ std::string processors_of(const Command& command, bool shares_core) {
 
 constexpr const char* answer_variable = "SWARMPERF_ANSWER";
 
-// Go adds the number of processors to the names, so read() has to know it.
+// Go appends the number of processors to the names, so parse_results() has to know it.
 void set_processors(Command& command, const std::string& processors) {
   if (processors.find(',') == std::string::npos) command.added["GOMAXPROCS"] = processors;
   std::ofstream(command.added[answer_variable]) << "gomaxprocs: " << processors << "\n";
@@ -100,49 +100,49 @@ void set_processors(Command& command, const std::string& processors) {
 
 void give_all_processors(Command& command) { set_processors(command, processors_of(command, false)); }
 
-void ask(const Question& question, Command& command) {
-  const bool lists = question.benchmarks.empty();
-  const std::string processors = processors_of(command, question.shares_core);
+void prepare_command(const Question& request, Command& command) {
+  const bool is_listing = request.benchmarks.empty();
+  const std::string processors = processors_of(command, request.shares_core);
   const bool has_list = processors.find(',') != std::string::npos;
-  const std::string pattern = lists ? "." : pattern_of_all(question.benchmarks, has_list);
+  const std::string pattern = is_listing ? "." : pattern_of_all(request.benchmarks, has_list);
   command.arguments.push_back("-test.run=^$");
   command.arguments.push_back("-test.bench=" + pattern);
-  if (lists) {
-    // Not once: Go leaves out the time of a benchmark that took none by our clock, and then the line has no result.
+  if (is_listing) {
+    // A single iteration could take no time by our clock, and Go would then print the line without a result.
     command.arguments.push_back("-test.benchtime=1ms");
   } else {
-    const double run_s = question.seconds / (question.is_plain ? overshoot : double(question.repetitions));
+    const double run_s = request.seconds / (request.is_plain ? overshoot : double(request.repetitions));
     add_option(command, "-test.benchtime", fmt::format("{:.0f}us", std::max(1.0, 1e6 * run_s)));
-    add_option(command, "-test.count", std::to_string(question.is_plain ? 1 : question.repetitions));
+    add_option(command, "-test.count", std::to_string(request.is_plain ? 1 : request.repetitions));
   }
-  // An executable was built before: then it has the clock, or not.
+  // The overlay only applies to builds. A prebuilt executable either has the clock already or doesn't get it.
   const auto is_go = [](const std::string& word) { return std::filesystem::path(word).filename() == "go"; };
   if (std::any_of(command.arguments.begin(), command.arguments.end(), is_go)) {
     if (const std::string flags = go_flags(command.folder); !flags.empty()) command.added["GOFLAGS"] = flags;
   }
-  command.added[answer_variable] = question.answer;
+  command.added[answer_variable] = request.answer;
   set_processors(command, processors);
 }
 
-// Names end with the number of processors unless that is 1, and what stands there may as well belong to the name.
-std::vector<Sample> read(const Question& question, const Outcome& outcome) {
-  const std::vector<Sample> samples = samples_in(whole_file(question.answer).value_or("") + outcome.output, "go");
-  return question.is_plain ? with_mean_values(samples) : samples;
+// Names end with the number of processors unless it's 1, but such a suffix could also be part of the name.
+std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
+  const std::vector<Sample> samples = samples_in(whole_file(request.answer).value_or("") + outcome.output, "go");
+  return request.is_plain ? with_mean_values(samples) : samples;
 }
 
-// Go prints FAIL last. What the benchmark logged is indented below its name, and ends with the error.
+// Go's last line is only FAIL. A benchmark's log is indented below its name, and ends with the error.
 std::string why_failed(const Outcome& outcome) {
   if (std::string panic = panic_in(outcome.errors + outcome.output); !panic.empty()) return panic;
   const std::string_view failed = "--- FAIL: ";
   const std::size_t at = outcome.output.find(failed);
   if (at == std::string::npos) return "";
-  static const std::regex place(R"(^\s+\S+\.go:\d+: )");
+  static const std::regex source_location(R"(^\s+\S+\.go:\d+: )");
   std::istringstream lines(outcome.output.substr(at));
   std::string line, error;
   std::getline(lines, line);
   while (std::getline(lines, line) && (line.starts_with(' ') || line.starts_with('\t'))) {
     line = without_escapes(line);
-    if (std::regex_search(line, place)) error = line.substr(line.find_first_not_of(" \t"));
+    if (std::regex_search(line, source_location)) error = line.substr(line.find_first_not_of(" \t"));
   }
   return error;
 }
@@ -152,13 +152,13 @@ std::string version(const Command& command) { return told_by({"go", "env", "GOVE
 ADAPTER({.kind = SuiteKind::go,
          .lane = "native",
          .takes_several = true,
-         .ask = ask,
-         .read = read,
+         .ask = prepare_command,
+         .read = parse_results,
          .reason = why_failed,
          .tested = {{"Go", "1.15", "1.27", version}},
          .can_select_several = takes_alternatives});
 RUNTIME_HABITS({.kind = SuiteKind::go,
-                .least_repetition_s = least_s,
+                .least_repetition_s = min_repetition_s,
                 .let_spread = give_all_processors,
                 .first_share = first_pairs_share});
 

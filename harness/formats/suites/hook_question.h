@@ -1,4 +1,4 @@
-// How a question reaches the modules that are loaded into suites of JavaScript (node/) and Python (python/).
+// Passes a request to the hooks that are loaded into JavaScript and Python suites.
 #pragma once
 
 #include <string>
@@ -7,15 +7,15 @@
 
 namespace harness {
 
-// Whether this is a pilot or one of the first pairs of a comparison. Such a run may save time in ways that would make
-// its times differ from those that `swarmperf run` has recorded.
-bool is_short_run(const Question& question);
+// Returns whether this is a calibration run or one of the first pairs of a comparison. Such a run may save time in ways
+// that would make its times differ from those that `swarmperf run` has recorded.
+bool is_short_run(const Question& request);
 
-// Writes the question as JSON into the folder of the answer, and returns the file's path.
-std::string write_question(const Question& question);
+// Writes the request as JSON next to its result file, and returns the path.
+std::string write_question(const Question& request);
 
-// Whether the question names this benchmark, or is one for all. Readers skip the others, so that a benchmark that fails
-// doesn't hide those that were measured in the same process.
-bool is_asked(const Question& question, const std::string& name);
+// Returns whether the request includes this benchmark; an empty one includes all. Parsers skip the others, so that a
+// failed benchmark doesn't hide those that were measured in the same process.
+bool is_asked(const Question& request, const std::string& name);
 
 }  // namespace harness

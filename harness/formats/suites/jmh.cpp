@@ -1,5 +1,5 @@
-// Benchmarks of JMH: `java -jar target/benchmarks.jar`. Each is measured as the average time of an operation, whatever
-// its modes are.
+// The adapter for JMH: `java -jar target/benchmarks.jar`. Each benchmark is measured as the average time of an
+// operation, whichever modes it declares.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -17,11 +17,11 @@
 namespace harness::jmh_suite {
 namespace {
 
-constexpr double least_iteration_s = 0.1;  // shorter ones scatter with the compiler's threads
+constexpr double least_iteration_s = 0.1;  // the compiler's threads make shorter ones noisy
 constexpr int iterations = 5;
 
-// "a.B.c/size=10/kind=x" to the method and its parameters. JMH takes a comma for the end of a value: of such a
-// parameter all values are measured, and one of them is read.
+// Selects the method and parameters of a name like "a.B.c/size=10/kind=x". JMH splits values at commas, so if a value
+// contains one, all values of that parameter are measured, and only one is used.
 void select(const std::string& name, Command& command) {
   static const std::regex begin(R"(/(?=[A-Za-z_$][\w$]*=))");
   std::sregex_token_iterator part(name.begin(), name.end(), begin, -1);
@@ -33,19 +33,19 @@ void select(const std::string& name, Command& command) {
   command.added[fair_clock::thread_variable] = method + "-jmh-worker-1";
 }
 
-// JMH refuses to run twice at once on a machine, unless a property of its process says otherwise.
-void allow_another(Command& command) {
+// JMH refuses to run twice at once on a machine, unless this system property is set.
+void allow_concurrent_runs(Command& command) {
   constexpr const char* variable = "JAVA_TOOL_OPTIONS";
   const char* const before = std::getenv(variable);
   command.added[variable] = (before == nullptr ? "" : std::string(before) + " ") + "-Djmh.ignoreLock=true";
 }
 
-void ask(const Question& question, Command& command) {
-  const bool lists = question.benchmarks.empty();
-  if (lists || question.shares_core) allow_another(command);
-  if (lists) {
-    // JMH's own list can't tell the values "a" and "b" from "a, b", and running each benchmark once may take minutes.
-    // But JMH names a benchmark before it starts its process, and goes on if Java refuses an option there.
+void prepare_command(const Question& request, Command& command) {
+  const bool is_listing = request.benchmarks.empty();
+  if (is_listing || request.shares_core) allow_concurrent_runs(command);
+  if (is_listing) {
+    // JMH's own list can't distinguish the values "a" and "b" from "a, b", and running each benchmark may take minutes.
+    // But JMH prints a benchmark's name before it forks, and continues if the fork fails on an invalid option.
     const bool ends_on_error =
         std::ranges::any_of(command.arguments, [](const auto& a) { return a.starts_with("-foe"); });
     if (!ends_on_error) add_option(command, "-jvmArgsPrepend", "-XX:+OnlyListed", ' ');
@@ -54,21 +54,21 @@ void ask(const Question& question, Command& command) {
       add_option(command, option, value, ' ');
   } else {
     // JMH ends an iteration by the real clock, so on a shared core the benchmark only runs for half of it.
-    const double iteration_s = question.is_plain ? question.seconds * (question.shares_core ? 2 : 1)
-                                                 : std::max(least_iteration_s, question.seconds / iterations);
+    const double iteration_s = request.is_plain ? request.seconds * (request.shares_core ? 2 : 1)
+                                                 : std::max(least_iteration_s, request.seconds / iterations);
     add_option(command, "-f", "1", ' ');
     add_option(command, "-wi", "5", ' ');
-    add_option(command, "-w", question.shares_core ? "400ms" : "200ms", ' ');
-    add_option(command, "-i", std::to_string(question.is_plain ? 1 : iterations), ' ');
+    add_option(command, "-w", request.shares_core ? "400ms" : "200ms", ' ');
+    add_option(command, "-i", std::to_string(request.is_plain ? 1 : iterations), ' ');
     add_option(command, "-r", fmt::format("{:.0f}ms", 1000 * iteration_s), ' ');
   }
   add_option(command, "-bm", "avgt", ' ');
   add_option(command, "-tu", "ns", ' ');
-  command.arguments.insert(command.arguments.end(), {"-rf", "json", "-rff", question.answer});
-  if (!lists) select(question.benchmarks[0].suite_name, command);
+  command.arguments.insert(command.arguments.end(), {"-rf", "json", "-rff", request.answer});
+  if (!is_listing) select(request.benchmarks[0].suite_name, command);
 }
 
-// The names of all that it began, as harness/formats/jmh.cpp has them, from "# Parameters: (kind = x, size = 10)".
+// Returns the names of the benchmarks JMH started, in the importer's form, using "# Parameters: (kind = x, n = 1)".
 std::vector<std::string> names_in(const std::string& output) {
   static const std::regex parameter(R"(, ([A-Za-z_$][\w$]*) = )");
   constexpr std::string_view benchmark = "# Benchmark: ", parameters = "# Parameters: (";
@@ -99,25 +99,25 @@ std::string failure_in(const std::string& output) {
   return "";
 }
 
-// JMH exits with 0 after a benchmark that fails, and leaves it out of its results. While it lists, all of them fail.
-std::vector<Sample> read(const Question& question, const Outcome& outcome) {
+// JMH exits with 0 if a benchmark fails, and omits it from the results. During listing, all of them fail.
+std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
   const std::string failure = failure_in(outcome.output);
   std::vector<Sample> samples;
   try {
-    samples = samples_at(question.answer, "jmh");
+    samples = samples_at(request.answer, "jmh");
   } catch (const BadFormat&) {
-    if (failure.empty()) throw;  // else there are none
+    if (failure.empty()) throw;  // after a failure, there may be no results
   }
-  const auto is_there = [&](const std::string& name) {
+  const auto has_result = [&](const std::string& name) {
     return std::any_of(samples.begin(), samples.end(), [&](const Sample& s) { return s.series.benchmark == name; });
   };
-  if (!question.benchmarks.empty()) {
-    if (!failure.empty() && !is_there(question.benchmarks[0].suite_name)) throw std::runtime_error(failure);
-    return question.is_plain ? with_mean_values(samples) : samples;
+  if (!request.benchmarks.empty()) {
+    if (!failure.empty() && !has_result(request.benchmarks[0].suite_name)) throw std::runtime_error(failure);
+    return request.is_plain ? with_mean_values(samples) : samples;
   }
   const ForeignUnit unit = foreign_unit("s");
   for (const std::string& name : names_in(outcome.output)) {
-    if (!is_there(name)) samples.push_back({foreign_series(name, "time", unit, "jvm"), 1, {1}});
+    if (!has_result(name)) samples.push_back({foreign_series(name, "time", unit, "jvm"), 1, {1}});
   }
   return samples;
 }
@@ -129,8 +129,8 @@ std::string version(const Command& command) {
 ADAPTER({.kind = SuiteKind::jmh,
          .lane = "jvm",
          .takes_several = false,
-         .ask = ask,
-         .read = read,
+         .ask = prepare_command,
+         .read = parse_results,
          .tested = {{"Java", "8", "25", version}}});
 // Starting and warming up Java takes far longer than measuring, so shorter pairs would save nothing.
 RUNTIME_HABITS({.kind = SuiteKind::jmh, .first_share = 1});

@@ -1,5 +1,5 @@
-// Programs that use nanobench. They take no arguments that all of them share, so each launch runs the whole program;
-// what it prints is read, JSON rather than the table.
+// The adapter for nanobench. Its programs have no standard arguments, so a launch runs the whole program. The results
+// are parsed from its output, preferring JSON to the table.
 #include "harness/formats/means.h"
 #include "harness/formats/suites/answer.h"
 #include "harness/suite/adapter.h"
@@ -8,13 +8,13 @@
 namespace harness::nanobench_suite {
 namespace {
 
-std::vector<Sample> read(const Question& question, const Outcome& outcome) {
+std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
   const std::string& text = outcome.output;
   const std::size_t begin = text.starts_with('{') ? 0 : text.find("\n{"), end = text.rfind('}');
   const bool has_json = begin != std::string::npos && end != std::string::npos && begin < end &&
                         text.find("\"median(elapsed)\"", begin) != std::string::npos;
   const std::string results = has_json ? text.substr(begin, end + 1 - begin) : text;
-  if (question.is_plain) return joined_samples(read_nanobench_means({"what it printed", results}));
+  if (request.is_plain) return joined_samples(read_nanobench_means({"what it printed", results}));
   return samples_in(results, "nanobench");
 }
 
@@ -23,7 +23,7 @@ ADAPTER({.kind = SuiteKind::nanobench,
          .takes_several = true,
          .measures_all = true,
          .ask = [](const Question&, Command&) {},
-         .read = read});
+         .read = parse_results});
 RUNTIME_HABITS({.kind = SuiteKind::nanobench, .first_share = 1});  // the program decides how long it measures
 
 }  // namespace

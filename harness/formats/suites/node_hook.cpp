@@ -19,54 +19,54 @@
 namespace harness {
 namespace {
 
-constexpr const char* options = "NODE_OPTIONS";
+constexpr const char* node_options_variable = "NODE_OPTIONS";
 
-// The variable parts its options at blanks, and an address may have none.
-std::string address_of(const std::string& path) {
-  std::string address = "file://";
+// NODE_OPTIONS is split at spaces, so the path is passed as a percent-encoded URL.
+std::string file_url_of(const std::string& path) {
+  std::string url = "file://";
   for (const char c : path) {
     const bool is_plain =
         std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("/-_.~").find(c) != std::string_view::npos;
-    address += is_plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
+    url += is_plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
   }
-  return address;
+  return url;
 }
 
 }  // namespace
 
-void observe_node(const Question& question, Command& command) {
-  const std::filesystem::path folder = std::filesystem::absolute(question.answer).parent_path();
+void observe_node(const Question& request, Command& command) {
+  const std::filesystem::path folder = std::filesystem::absolute(request.answer).parent_path();
   for (const auto& [name, text] : node_hook_sources) std::ofstream(folder / name) << text;
-  command.added["SWARMPERF_QUESTION"] = write_question(question);
-  add_node_options(command, question);
-  const std::string import = "--import=" + address_of(folder / "preload.mjs");
-  const char* const before = std::getenv(options);
-  command.added[options] = before == nullptr || *before == 0 ? import : std::string(before) + " " + import;
-  for (std::string& argument : command.arguments) {  // of env, which goes before it
-    if (argument.starts_with(std::string(options) + "=")) argument += " " + import;
+  command.added["SWARMPERF_QUESTION"] = write_question(request);
+  add_node_options(command, request);
+  const std::string import = "--import=" + file_url_of(folder / "preload.mjs");
+  const char* const before = std::getenv(node_options_variable);
+  command.added[node_options_variable] = before == nullptr || *before == 0 ? import : std::string(before) + " " + import;
+  for (std::string& argument : command.arguments) {  // `env NODE_OPTIONS=...` would override ours
+    if (argument.starts_with(std::string(node_options_variable) + "=")) argument += " " + import;
   }
 }
 
-void add_node_samples(const std::string& name, const nlohmann::json& told, std::vector<Sample>& samples) {
-  if (told.contains("error")) throw std::runtime_error(name + ": " + told["error"].get<std::string>());
+void add_node_samples(const std::string& name, const nlohmann::json& result, std::vector<Sample>& samples) {
+  if (result.contains("error")) throw std::runtime_error(name + ": " + result["error"].get<std::string>());
   const auto add = [&](const std::string& metric, const char* unit, std::vector<double> values) {
     samples.push_back(foreign_sample(foreign_series(name, metric, foreign_unit(unit), "node"), std::move(values),
-                                     foreign_unit(unit), name + ": ", told.at("operations").get<std::int64_t>()));
+                                     foreign_unit(unit), name + ": ", result.at("operations").get<std::int64_t>()));
   };
-  add("time", "s", told.at("values").get<std::vector<double>>());
-  if (!told.at("steady").get<bool>()) add(unsteady_times, "1", {1});
+  add("time", "s", result.at("values").get<std::vector<double>>());
+  if (!result.at("steady").get<bool>()) add(unsteady_times, "1", {1});
 }
 
-std::vector<Sample> node_samples(const Question& question, const Outcome&) {
+std::vector<Sample> node_samples(const Question& request, const Outcome&) {
   std::vector<Sample> samples;
-  std::istringstream lines(whole_file(question.answer).value_or(""));
+  std::istringstream lines(whole_file(request.answer).value_or(""));
   for (std::string line; std::getline(lines, line);) {
-    json told = parse_json(line);
-    const std::string name = told.at("name");
-    if (!is_asked(question, name)) continue;
-    if (question.benchmarks.empty() && told.contains("error"))
-      told = {{"values", {1.0}}, {"operations", 1}, {"steady", true}};  // the time is only an estimate
-    add_node_samples(name, told, samples);
+    json result = parse_json(line);
+    const std::string name = result.at("name");
+    if (!is_asked(request, name)) continue;
+    if (request.benchmarks.empty() && result.contains("error"))
+      result = {{"values", {1.0}}, {"operations", 1}, {"steady", true}};  // the time is only an estimate
+    add_node_samples(name, result, samples);
   }
   return samples;
 }

@@ -1,5 +1,5 @@
-// Benchmarking tools of JavaScript are observed while a suite runs as it is: node/ has what is loaded into its
-// processes.
+// Runs JavaScript suites unchanged, with hooks (the .mjs files) that are loaded into their processes and take over the
+// benchmarking tool.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -10,18 +10,18 @@
 
 namespace harness {
 
-// Writes node/ beside the answer, has each Node that the command starts load it, and asks for these benchmarks.
-void observe_node(const Question& question, Command& command);
+// Writes the hooks and the request next to the result file, and makes every Node process of the command load them.
+void observe_node(const Question& request, Command& command);
 
-// Adds what node/ tells of one benchmark: values, operations and steady, or an error. Throws std::runtime_error for
-// that. Where its times never were steady, the metric unsteady_times says so.
-void add_node_samples(const std::string& name, const nlohmann::json& told, std::vector<Sample>& samples);
+// Adds the samples of one benchmark from the hooks' result (values, operations and steady), or throws its error as
+// std::runtime_error. If the times never became steady, it also adds the metric unsteady_times.
+void add_node_samples(const std::string& name, const nlohmann::json& result, std::vector<Sample>& samples);
 
-// All that node/ wrote as the answer, if it knows the names. One benchmark that fails does not hide the others, unless
-// it was asked for.
-std::vector<Sample> node_samples(const Question& question, const Outcome&);
+// Parses the result file, for tools whose benchmark names the hooks know. A failed benchmark only causes an error if it
+// was requested.
+std::vector<Sample> node_samples(const Question& request, const Outcome&);
 
-// The version of a package of npm that a command started in this folder loads, such as "5.1.2"; "" if there is none.
+// Returns the version of an npm package as resolved from this folder, such as "5.1.2", or "" if it isn't installed.
 std::string installed_version(const std::string& package, const std::string& folder);
 std::vector<Tested> tested_with_node(const std::string& shown, const std::string& package, const std::string& oldest,
                                      const std::string& newest);

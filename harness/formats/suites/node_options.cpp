@@ -14,9 +14,9 @@
 namespace harness {
 namespace {
 
-// Where `node` is itself a script that looks for the next one in PATH, as version managers have it, that is this one
-// again, and the options are there already.
-constexpr const char* script = R"(#!/bin/sh
+// Version managers make `node` a script that runs the next `node` in PATH, which is this wrapper again. In that case,
+// the options have already been added.
+constexpr const char* node_wrapper_text = R"(#!/bin/sh
 case "$SWARMPERF_NODE_OPTIONS " in
 "$1 "*) PATH=$SWARMPERF_PATH exec node "$@" ;;
 esac
@@ -25,15 +25,15 @@ exec "$SWARMPERF_NODE" $SWARMPERF_NODE_OPTIONS "$@"
 
 // Written once, before suites run at the same time: a file that another child still has open for writing can't be
 // executed.
-class Script {
+class NodeWrapperScript {
  public:
-  Script() {
-    std::ofstream(path()) << script;
+  NodeWrapperScript() {
+    std::ofstream(path()) << node_wrapper_text;
     std::filesystem::permissions(path(), std::filesystem::perms::owner_all);
   }
   const std::string& folder() const { return folder_.path; }
   std::string path() const { return folder() + "/node"; }
-  bool is_executable() const { return access(path().c_str(), X_OK) == 0; }  // not where /tmp is mounted with noexec
+  bool is_executable() const { return access(path().c_str(), X_OK) == 0; }  // false if /tmp is mounted with noexec
 
  private:
   const TemporaryFolder folder_;
@@ -41,11 +41,11 @@ class Script {
 
 }  // namespace
 
-void add_node_options(Command& command, const Question& question) {
+void add_node_options(Command& command, const Question& request) {
   std::vector<std::string> options = {"--min-semi-space-size=16", "--no-concurrent-recompilation"};
-  if (question.is_plain) options.clear();
-  if (question.is_plain && question.shares_core) options.emplace_back("--single-threaded-gc");
-  if (question.seed) options.push_back("--random-seed=" + std::to_string(*question.seed));
+  if (request.is_plain) options.clear();
+  if (request.is_plain && request.shares_core) options.emplace_back("--single-threaded-gc");
+  if (request.seed) options.push_back("--random-seed=" + std::to_string(*request.seed));
   if (options.empty()) return;
   command.added["SWARMPERF_NODE_OPTIONS"] = fmt::format("{}", fmt::join(options, " "));
   auto& arguments = command.arguments;
@@ -53,9 +53,9 @@ void add_node_options(Command& command, const Question& question) {
     arguments.insert(arguments.begin() + 1, options.begin(), options.end());
   const char* const path = std::getenv("PATH");
   const std::string node = found_in_path("node");
-  static const Script first;
-  if (path == nullptr || !node.starts_with('/') || !first.is_executable()) return;
-  command.added.insert({{"SWARMPERF_NODE", node}, {"SWARMPERF_PATH", path}, {"PATH", first.folder() + ":" + path}});
+  static const NodeWrapperScript wrapper;
+  if (path == nullptr || !node.starts_with('/') || !wrapper.is_executable()) return;
+  command.added.insert({{"SWARMPERF_NODE", node}, {"SWARMPERF_PATH", path}, {"PATH", wrapper.folder() + ":" + path}});
 }
 
 }  // namespace harness

@@ -6,29 +6,29 @@
 namespace harness {
 namespace {
 
-// The command line of the Node that a suite's command ends up with.
-std::string started_by(const std::vector<std::string>& arguments, const Question& question = {.seed = 7}) {
+// Returns the command line of the Node process that a suite's command finally starts.
+std::string node_command_line(const std::vector<std::string>& arguments, const Question& request = {.seed = 7}) {
   Command command;
   command.arguments = arguments;
   command.output = Command::Keep::whole;
-  add_node_options(command, question);
+  add_node_options(command, request);
   const Outcome outcome = run(command, {});
   EXPECT_EQ(outcome.exit, 0) << outcome.failure << outcome.errors;
   return outcome.output;
 }
 
-const std::string tell = "process.stdout.write(require('fs').readFileSync('/proc/self/cmdline', 'utf8'))";
+const std::string print_command_line = "process.stdout.write(require('fs').readFileSync('/proc/self/cmdline', 'utf8'))";
 
 TEST(NodeOptions, ReachTheNodeOfACommandAndOfAScript) {
   const auto has_both =
       testing::AllOf(testing::HasSubstr("--no-concurrent-recompilation"), testing::HasSubstr("--random-seed=7"));
-  EXPECT_THAT(started_by({"node", "-e", tell}), has_both);
-  EXPECT_THAT(started_by({"sh", "-c", "node -e \"" + tell + "\""}), has_both);
-  EXPECT_THAT(started_by({"env", "A=b", "node", "-e", tell}), has_both);
+  EXPECT_THAT(node_command_line({"node", "-e", print_command_line}), has_both);
+  EXPECT_THAT(node_command_line({"sh", "-c", "node -e \"" + print_command_line + "\""}), has_both);
+  EXPECT_THAT(node_command_line({"env", "A=b", "node", "-e", print_command_line}), has_both);
 }
 
 TEST(NodeOptions, LeaveTheHeapOfAPlainRunAlone) {
-  const auto with = [](const Question& question) { return started_by({"node", "-e", tell}, question); };
+  const auto with = [](const Question& request) { return node_command_line({"node", "-e", print_command_line}, request); };
   const auto has_large_heap = testing::HasSubstr("--min-semi-space-size"),
              has_one_thread = testing::HasSubstr("--single-threaded-gc");
   EXPECT_THAT(with({.seconds = 0.5, .shares_core = true, .is_plain = true}),

@@ -1,5 +1,5 @@
-// Scripts that use tinybench, mitata or benchmark.js: `node bench/parse.js`, or whatever starts them. They take no
-// arguments that all of them share, so the tool itself is told what to measure.
+// The adapters for tinybench, mitata and benchmark.js: `node bench/parse.js`, or any command that starts such a script.
+// These scripts have no standard arguments, so hooks inside the tool select the benchmarks.
 #include "harness/formats/suites/node_hook.h"
 #include "harness/formats/suites/node_options.h"
 

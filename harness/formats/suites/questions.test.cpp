@@ -1,4 +1,4 @@
-// Plain runs, and rounds that measure several benchmarks in one process, with the tools of compiled languages.
+// Tests plain runs, and rounds that measure several benchmarks in one process, with the tools of compiled languages.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -19,13 +19,13 @@ Listing fixture_listing(SuiteKind kind, SuiteSpec& spec) {
   return list_suite(spec);
 }
 
-// Returns the arguments that a tool gets, with a blank after each.
-std::string arguments_for(SuiteKind kind, Question question, std::vector<std::string> given = {"./absent"}) {
+// Returns the arguments that a tool gets, with a space after each.
+std::string arguments_for(SuiteKind kind, Question tool_request, std::vector<std::string> given = {"./absent"}) {
   const TemporaryFolder folder;
-  question.answer = folder.path + "/answer";
+  tool_request.answer = folder.path + "/answer";
   Command command;
   command.arguments = std::move(given);
-  adapter_of(kind).ask(question, command);
+  adapter_of(kind).ask(tool_request, command);
   std::string all;
   for (const std::string& argument : command.arguments) all += argument + " ";
   return all;
@@ -56,29 +56,29 @@ TEST(PlainRuns, HaveTheMeanAsTheirOnlyValue) {
   }
 }
 
-TEST(PlainRuns, OfNanobenchWeighItsEpochs) {
+TEST(PlainRuns, WeightNanobenchEpochsByIterations) {
   Outcome outcome;
   outcome.output = R"json({"results": [{"name": "x", "median(elapsed)": 1, "measurements":
                           [{"iterations": 3, "elapsed": 1}, {"iterations": 1, "elapsed": 5}]}]})json";
   EXPECT_EQ(adapter_of(SuiteKind::nanobench).read({.is_plain = true}, outcome).at(0).values, std::vector{2.0});
 }
 
-TEST(PlainRuns, LastAsLongAsTheyAreAskedTo) {
-  Question question = {.benchmarks = benchmarks_named({"a/b"}), .seconds = 0.6, .repetitions = 1, .is_plain = true};
-  EXPECT_THAT(arguments_for(SuiteKind::go, question), HasSubstr("-test.benchtime=500000us -test.count=1 "));
-  EXPECT_THAT(arguments_for(SuiteKind::criterion, question),
+TEST(PlainRuns, LastForTheRequestedTime) {
+  Question tool_request = {.benchmarks = benchmarks_named({"a/b"}), .seconds = 0.6, .repetitions = 1, .is_plain = true};
+  EXPECT_THAT(arguments_for(SuiteKind::go, tool_request), HasSubstr("-test.benchtime=500000us -test.count=1 "));
+  EXPECT_THAT(arguments_for(SuiteKind::criterion, tool_request),
               HasSubstr("--quick --significance-level 1e-12 --measurement-time 0.4800 "));
-  EXPECT_THAT(arguments_for(SuiteKind::criterion, question, {"./absent", "--sample-size=20"}),
+  EXPECT_THAT(arguments_for(SuiteKind::criterion, tool_request, {"./absent", "--sample-size=20"}),
               testing::Not(HasSubstr("--quick")));
-  EXPECT_THAT(arguments_for(SuiteKind::criterion, question, {"./absent", "--quick"}),
+  EXPECT_THAT(arguments_for(SuiteKind::criterion, tool_request, {"./absent", "--quick"}),
               testing::Not(HasSubstr("--significance-level")));
-  EXPECT_THAT(arguments_for(SuiteKind::catch2, question), HasSubstr("--benchmark-samples 12000 "));
+  EXPECT_THAT(arguments_for(SuiteKind::catch2, tool_request), HasSubstr("--benchmark-samples 12000 "));
   const std::vector<Benchmark> large_test_case = benchmarks_named(std::vector<std::string>(200, "a/b"));
-  question.all = large_test_case;
-  EXPECT_THAT(arguments_for(SuiteKind::catch2, question), HasSubstr("--benchmark-samples 1200 "));
-  EXPECT_THAT(arguments_for(SuiteKind::jmh, question), HasSubstr("-i 1 -r 600ms "));
-  question.shares_core = true;
-  EXPECT_THAT(arguments_for(SuiteKind::jmh, question), HasSubstr("-i 1 -r 1200ms "));
+  tool_request.all = large_test_case;
+  EXPECT_THAT(arguments_for(SuiteKind::catch2, tool_request), HasSubstr("--benchmark-samples 1200 "));
+  EXPECT_THAT(arguments_for(SuiteKind::jmh, tool_request), HasSubstr("-i 1 -r 600ms "));
+  tool_request.shares_core = true;
+  EXPECT_THAT(arguments_for(SuiteKind::jmh, tool_request), HasSubstr("-i 1 -r 1200ms "));
 }
 
 TEST(Rounds, MeasureSeveralBenchmarksInOneProcess) {
@@ -97,30 +97,30 @@ TEST(Rounds, MeasureSeveralBenchmarksInOneProcess) {
 
 TEST(Rounds, ReadTheResultsOfAProcessOnce) {
   const TemporaryFolder folder;
-  const Question question = {.benchmarks = benchmarks_named({"a", "b", "c"}), .answer = folder.path + "/answer"};
+  const Question tool_request = {.benchmarks = benchmarks_named({"a", "b", "c"}), .answer = folder.path + "/answer"};
   int reads = 0;
   Adapter adapter = adapter_of(SuiteKind::go);
   adapter.read = [&](const Question&, const Outcome&) {
     ++reads;
     std::vector<Sample> samples;
-    for (const Benchmark& b : question.benchmarks) samples.emplace_back().series.benchmark = b.suite_name;
+    for (const Benchmark& b : tool_request.benchmarks) samples.emplace_back().series.benchmark = b.suite_name;
     return samples;
   };
   Outcome outcome;
   outcome.exit = 0;
-  for (const Benchmark& b : question.benchmarks)
-    EXPECT_EQ(adapted_samples(adapter, question, std::span(&b, 1), outcome).size(), 1u);
+  for (const Benchmark& b : tool_request.benchmarks)
+    EXPECT_EQ(adapted_samples(adapter, tool_request, std::span(&b, 1), outcome).size(), 1u);
   EXPECT_EQ(reads, 1);
 }
 
 TEST(Catch2Suites, SpendLittleOnBenchmarksThatWereNotAskedFor) {
   const std::vector<Benchmark> all = benchmarks_named({"t/a", "t/b", "t/c", "t/d", "t/e", "u/a"});
-  const auto asked = [&](std::size_t index, double seconds) {
+  const auto arguments_with = [&](std::size_t index, double seconds) {
     return arguments_for(SuiteKind::catch2, {.benchmarks = {all[index]}, .seconds = seconds, .all = all});
   };
-  EXPECT_THAT(asked(5, 0.06), HasSubstr("--benchmark-samples 1200 --benchmark-warmup-time 10 "));
-  EXPECT_THAT(asked(5, 0.0075), HasSubstr("--benchmark-samples 150 --benchmark-warmup-time 1 "));
-  EXPECT_THAT(asked(0, 0.06), HasSubstr("--benchmark-samples 300 --benchmark-warmup-time 2 "));
+  EXPECT_THAT(arguments_with(5, 0.06), HasSubstr("--benchmark-samples 1200 --benchmark-warmup-time 10 "));
+  EXPECT_THAT(arguments_with(5, 0.0075), HasSubstr("--benchmark-samples 150 --benchmark-warmup-time 1 "));
+  EXPECT_THAT(arguments_with(0, 0.06), HasSubstr("--benchmark-samples 300 --benchmark-warmup-time 2 "));
 }
 
 TEST(GoSuites, SelectEachBenchmarkByAnAlternative) {
@@ -133,12 +133,12 @@ TEST(GoSuites, SelectEachBenchmarkByAnAlternative) {
 }
 
 TEST(DivanSuites, SetTheThreadsOnlyIfAllNamesGiveThem) {
-  const auto asked = [](const std::vector<std::string>& names) {
+  const auto arguments_with = [](const std::vector<std::string>& names) {
     return arguments_for(SuiteKind::divan, {.benchmarks = benchmarks_named(names), .seconds = 0.01});
   };
-  EXPECT_THAT(asked({"m::a::t=1", "m::a::t=4", "m::b::t=1"}), testing::EndsWith(" --threads=1,4 --exact m::a m::b "));
-  EXPECT_THAT(asked({"m::a::t=1", "m::c"}), testing::EndsWith(" --sample-count=100 --exact m::a m::c "));
-  EXPECT_THAT(asked({"m::c", "m::a"}), HasSubstr(" --sortr=kind "));
+  EXPECT_THAT(arguments_with({"m::a::t=1", "m::a::t=4", "m::b::t=1"}), testing::EndsWith(" --threads=1,4 --exact m::a m::b "));
+  EXPECT_THAT(arguments_with({"m::a::t=1", "m::c"}), testing::EndsWith(" --sample-count=100 --exact m::a m::c "));
+  EXPECT_THAT(arguments_with({"m::c", "m::a"}), HasSubstr(" --sortr=kind "));
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// Benchmarks of Vitest: `npx vitest bench`. Names are as Vitest shows them, "src/parse.bench.ts > group > name". From
-// version 5 on, a benchmark is a part of a test, whose name stands before its own, and node/ tells the results.
+// The adapter for Vitest: `npx vitest bench`. Names are as Vitest shows them, "src/parse.bench.ts > group > name". From
+// version 5 on, a benchmark is part of a test, whose name precedes its own, and the hooks write the results.
 #include <algorithm>
 #include <cstdlib>
 #include <sstream>
@@ -15,38 +15,38 @@
 namespace harness::vitest_suite {
 namespace {
 
-constexpr std::string_view joint = " > ";
+constexpr std::string_view name_separator = " > ";
 
 bool is_part_of_test(const std::string& folder) { return std::atoi(installed_version("vitest", folder).c_str()) >= 5; }
 
-// Vitest compares -t with the groups and the name, with blanks between them and without the file. Versions before 3.0.8
-// put another blank in front.
+// Vitest matches -t against the groups and the name, separated by spaces and without the file. Versions before 3.0.8
+// add a leading space.
 std::string pattern_of(const std::string& name) {
-  std::string pattern = escaped(name.substr(std::min(name.find(joint), name.size() - joint.size()) + joint.size()));
-  for (std::size_t at = pattern.find(joint); at != std::string::npos; at = pattern.find(joint, at + 1))
-    pattern.replace(at, joint.size(), "( >)? ");  // a name may hold it, too
+  std::string pattern = escaped(name.substr(std::min(name.find(name_separator), name.size() - name_separator.size()) + name_separator.size()));
+  for (std::size_t at = pattern.find(name_separator); at != std::string::npos; at = pattern.find(name_separator, at + 1))
+    pattern.replace(at, name_separator.size(), "( >)? ");  // a name may contain the separator, too
   return pattern;
 }
 
-std::string file_of(const std::string& name) { return name.substr(0, name.find(joint)); }
+std::string file_of(const std::string& name) { return name.substr(0, name.find(name_separator)); }
 
-void ask(const Question& question, Command& command) {
-  observe_node(question, command);
+void prepare_command(const Question& request, Command& command) {
+  observe_node(request, command);
   auto& arguments = command.arguments;
   const StartedProgram started = started_program(command);
-  // npm keeps for itself what does not stand behind this.
+  // npm only passes on the arguments after "--".
   if (started.program.filename() == "npm" && std::find(arguments.begin(), arguments.end(), "--") == arguments.end())
     arguments.push_back("--");
-  const bool is_new = is_part_of_test(started.folder);
-  arguments.insert(arguments.end(), {"--run", is_new ? "--no-file-parallelism" : "--outputJson=" + question.answer});
+  const bool is_version_5 = is_part_of_test(started.folder);
+  arguments.insert(arguments.end(), {"--run", is_version_5 ? "--no-file-parallelism" : "--outputJson=" + request.answer});
   // Vitest orders files by how long they took the last time, so the versions of a pair wouldn't be in step.
-  if (question.seed && question.benchmarks.size() > 1) {
+  if (request.seed && request.benchmarks.size() > 1) {
     arguments.emplace_back("--sequence.shuffle.files");
-    add_option(command, "--sequence.seed", std::to_string(*question.seed));
+    add_option(command, "--sequence.seed", std::to_string(*request.seed));
   }
   std::string names;
-  for (const Benchmark& b : question.benchmarks) {
-    const std::string named = is_new ? b.suite_name.substr(0, b.suite_name.rfind(joint)) : b.suite_name;
+  for (const Benchmark& b : request.benchmarks) {
+    const std::string named = is_version_5 ? b.suite_name.substr(0, b.suite_name.rfind(name_separator)) : b.suite_name;
     names += (names.empty() ? "" : "|") + pattern_of(named);
     const std::string file = file_of(b.suite_name);
     if (std::find(arguments.begin(), arguments.end(), file) == arguments.end()) arguments.push_back(file);
@@ -54,19 +54,19 @@ void ask(const Question& question, Command& command) {
   if (!names.empty()) arguments.insert(arguments.end(), {"--testNamePattern", "^ ?(" + names + ")$"});
 }
 
-std::vector<Sample> read(const Question& question, const Outcome& outcome) {
-  const std::string text = whole_file(question.answer).value_or("");
+std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
+  const std::string text = whole_file(request.answer).value_or("");
   if (text.empty()) throw std::runtime_error("it wrote no results");
-  if (text.starts_with(R"({"name")")) return node_samples(question, outcome);
+  if (text.starts_with(R"({"name")")) return node_samples(request, outcome);
   std::vector<Sample> samples;
   const json document = parse_json(text);
   for (const json& file : document.at("files")) {
     for (const json& group : file.at("groups")) {
       for (const json& benchmark : group.at("benchmarks")) {
-        if (!benchmark.contains("swarmperf")) continue;  // it was not asked for
+        if (!benchmark.contains("swarmperf")) continue;  // it wasn't requested
         const std::string name =
-            group.at("fullName").get<std::string>() + std::string(joint) + benchmark.at("name").get<std::string>();
-        if (!is_asked(question, name)) continue;
+            group.at("fullName").get<std::string>() + std::string(name_separator) + benchmark.at("name").get<std::string>();
+        if (!is_asked(request, name)) continue;
         add_node_samples(name, benchmark["swarmperf"], samples);
       }
     }
@@ -74,7 +74,7 @@ std::vector<Sample> read(const Question& question, const Outcome& outcome) {
   return samples;
 }
 
-// It ends with a line that counts errors.
+// Vitest's last line only counts the errors.
 std::string first_error(const Outcome& outcome) {
   std::istringstream lines(outcome.errors);
   for (std::string line; std::getline(lines, line);) {
@@ -86,8 +86,8 @@ std::string first_error(const Outcome& outcome) {
 ADAPTER({.kind = SuiteKind::vitest,
          .lane = "node",
          .takes_several = true,
-         .ask = ask,
-         .read = read,
+         .ask = prepare_command,
+         .read = parse_results,
          .part_of = file_of,
          .version = version_with_node_options,
          .reason = first_error,

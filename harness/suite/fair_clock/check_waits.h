@@ -1,11 +1,11 @@
-// Whether programs can wait by this clock. A wait that ends too late or never stops a program for good, which its times
-// don't show.
+// Checks that timed waits work with this clock. A wait that ends too late, or never, hangs a program, and its measured
+// times wouldn't show that.
 #pragma once
 
 namespace fair_clock {
 
-// If a function here passes its arguments on to a wrong one, this may also crash or never return. So call it in a
-// process that somebody else ends.
+// This may crash or hang if a wrapper forwards to the wrong version of a function. So call it in a process that has an
+// external time limit.
 bool can_wait();
 
 }  // namespace fair_clock

@@ -1,6 +1,6 @@
-// The clock that programs read. While a thread waits for its processor, steady clocks stand still: so two programs that
-// share a core each measure what they would measure alone. Sleeping and reading files count as ever, and so does the
-// time of day.
+// Replaces clock_gettime(). Steady clocks stop while a thread waits for its processor, so two programs that share a
+// core each measure what they would measure alone. Sleeping and reading files count as usual, and the time of day is
+// unchanged.
 #include <ctime>
 
 #include "harness/suite/fair_clock/readings.h"

@@ -1,5 +1,5 @@
-// Processes that share a core, as both versions of a pair do. What they print is compared with their processor time,
-// which no neighbour changes; nothing here needs a quiet machine.
+// Tests the clock with processes that share a core, as both versions of a pair do. Their times are compared with their
+// CPU time, which other processes don't affect, so nothing here needs a quiet machine.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -20,11 +20,11 @@ namespace {
 
 const std::string probe = SWARMPERF_BINARIES "/clock_probe", library = SWARMPERF_BINARIES "/swarmperf-clock.so";
 
-// What several of them print that run at once on one core.
-std::vector<std::vector<double>> together(const std::string& asked, std::map<std::string, std::string> environment,
+// Runs several probes at once on one core, and returns the numbers that each printed.
+std::vector<std::vector<double>> run_probes(const std::string& mode, std::map<std::string, std::string> environment,
                                           int count = 3, const std::string& also_loaded = {}) {
   Command command;
-  command.arguments = {probe, asked};
+  command.arguments = {probe, mode};
   command.cores = {measuring_core()};
   command.output = Command::Keep::whole;
   command.added = std::move(environment);
@@ -42,37 +42,37 @@ std::vector<std::vector<double>> together(const std::string& asked, std::map<std
 
 class FairClock : public testing::TestWithParam<std::string> {
  protected:
-  // Without rseq it goes by the time since its last look, as with glibc before 2.35.
+  // Without rseq, the clock relies on the time since its last update, as with glibc before 2.35.
   std::map<std::string, std::string> environment_ = {{"GLIBC_TUNABLES", GetParam()}};
 };
 
-TEST_P(FairClock, StandsStillWhileAThreadWaitsForItsProcessor) {
+TEST_P(FairClock, StopsWhileAThreadWaitsForItsProcessor) {
   harness::mark_as_measuring();
-  double kernels = 0, ran = 0;
-  for (const auto& times : together("compute", environment_)) {
+  double kernel_time = 0, ran = 0;
+  for (const auto& times : run_probes("compute", environment_)) {
     ASSERT_EQ(times.size(), 3u);
     EXPECT_NEAR(times[0] / times[1], 1, 0.3);
     ran += times[1];
-    kernels += times[2];
+    kernel_time += times[2];
   }
-  EXPECT_GT(kernels, 1.5 * ran) << "they did not share a core, so this test has seen nothing";
+  EXPECT_GT(kernel_time, 1.5 * ran) << "they did not share a core, so this test has seen nothing";
 }
 
 INSTANTIATE_TEST_SUITE_P(ByLibrary, FairClock, testing::Values("", "glibc.pthread.rseq=0"),
-                         [](const auto& its) { return its.param.empty() ? "WithRseq" : "WithoutRseq"; });
+                         [](const auto& param_info) { return param_info.param.empty() ? "WithRseq" : "WithoutRseq"; });
 
 // The program reads the clock before and after it computes.
-TEST(ReadingsOfTheClock, AreKeptForThoseWhoNameAFile) {
+TEST(ReadingsOfTheClock, AreRecordedIfAFileIsNamed) {
   const TemporaryFolder folder;
   const std::string file = folder.path + "/readings";
-  const auto printed = together("compute", {{fair_clock::readings_variable, file}}, 1);
+  const auto printed = run_probes("compute", {{fair_clock::readings_variable, file}}, 1);
   const std::string bytes = whole_file(file).value_or("");
   std::vector<std::int64_t> intervals_ns(bytes.size() / sizeof(std::int64_t));
   std::memcpy(intervals_ns.data(), bytes.data(), intervals_ns.size() * sizeof(std::int64_t));
   EXPECT_THAT(intervals_ns, testing::ElementsAre(testing::_, std::int64_t(printed.at(0).at(0))));
 }
 
-TEST(TrialsOfTheClock, AreKnownByTheirLengthHoweverOftenTheyAreInterrupted) {
+TEST(TrialsOfTheClock, AreDetectedByTheirLengthDespiteInterruptions) {
   fair_clock::Trials trials;
   std::vector<int> ends;
   int reading = 0;
@@ -88,49 +88,49 @@ TEST(TrialsOfTheClock, AreKnownByTheirLengthHoweverOftenTheyAreInterrupted) {
   EXPECT_THAT(ends, testing::ElementsAre(10'003, 30'006));
 }
 
-// The clock never passes the kernel's by itself. An interruption during the readings hides what the program does.
-TEST(ReadingsOfTheClock, ThatShowHowExactItIsTakeNoHalfSecond) {
+// The clock only gets ahead of the kernel's if it's set forward. An interruption can hide the trial, hence the retries.
+TEST(ReadingsOfTheClock, SetTheClockForwardAfterAResolutionTrial) {
   harness::mark_as_measuring();
   const TemporaryFolder folder;
   const auto is_set_forward = [&] {
-    const auto took_ns = together("resolution", {{fair_clock::readings_variable, folder.path + "/readings"}}, 1).at(0);
+    const auto took_ns = run_probes("resolution", {{fair_clock::readings_variable, folder.path + "/readings"}}, 1).at(0);
     return took_ns.at(0) > took_ns.at(1);
   };
   int tries = 20;
   while (!is_set_forward()) ASSERT_GT(--tries, 0);
 }
 
-// By the kernel's clock the deadline is over before the wait begins.
+// By the kernel's clock, the deadline has passed before the wait begins.
 class Deadlines : public testing::TestWithParam<std::string> {};
-TEST_P(Deadlines, AreThoseOfTheClockThatTheProgramReads) {
-  for (const auto& waited : together(GetParam(), {}, 2)) EXPECT_THAT(waited, testing::ElementsAre(testing::Ge(19e6)));
+TEST_P(Deadlines, FollowTheProgramsClock) {
+  for (const auto& waited : run_probes(GetParam(), {}, 2)) EXPECT_THAT(waited, testing::ElementsAre(testing::Ge(19e6)));
 }
 INSTANTIATE_TEST_SUITE_P(Functions, Deadlines,
                          testing::Values("pthread_cond_timedwait", "pthread_cond_clockwait", "pthread_mutex_clocklock",
                                          "sem_clockwait", "clock_nanosleep", "timerfd_settime", "futex"),
-                         [](const auto& its) { return its.param; });
+                         [](const auto& param_info) { return param_info.param; });
 
 TEST(DeadlinesOfASharedCore, HoldWhenTheThreadWaitsForItsProcessorBeforeTheWaitBegins) {
-  for (const auto& waited : together("pthread_mutex_clocklock", {}, 3, SWARMPERF_BINARIES "/waits_first.so"))
+  for (const auto& waited : run_probes("pthread_mutex_clocklock", {}, 3, SWARMPERF_BINARIES "/waits_first.so"))
     EXPECT_THAT(waited, testing::ElementsAre(testing::Ge(19e6)));
 }
 
-// together() expects that they succeed.
+// run_probes() checks that they succeed.
 TEST(DeadlinesOfASharedCore, AreGivenToTheFunctionThatTheProgramWouldHaveCalled) {
   for (const char* function : {"pthread_cond_timedwait", "timer_settime"})
-    together(function, {}, 2, SWARMPERF_BINARIES "/old_versions.so");
+    run_probes(function, {}, 2, SWARMPERF_BINARIES "/old_versions.so");
 }
 
-TEST(SelfCheckOfASharedCore, SaysNothingIfProgramsCannotWait) {
+TEST(SelfCheckOfASharedCore, ReportsNothingIfTimedWaitsAreBroken) {
   const TemporaryFolder folder;
-  const auto told_with = [&](const std::string& also_loaded) {
+  const auto report_with = [&](const std::string& also_loaded) {
     const std::string file = folder.path + "/told";
     std::ofstream(file).flush();
-    together("silent", {{fair_clock::check_variable, file}}, 1, also_loaded);
+    run_probes("silent", {{fair_clock::check_variable, file}}, 1, also_loaded);
     return whole_file(file).value();
   };
-  EXPECT_NE(told_with(""), "");
-  EXPECT_EQ(told_with(SWARMPERF_BINARIES "/cannot_wait.so"), "");
+  EXPECT_NE(report_with(""), "");
+  EXPECT_EQ(report_with(SWARMPERF_BINARIES "/cannot_wait.so"), "");
 }
 
 }  // namespace

@@ -29,10 +29,10 @@ void add_line(const char* file, std::initializer_list<std::int64_t> numbers) {
     *at++ = ' ';
   }
   at[-1] = '\n';
-  const long to = system_call(SYS_openat, AT_FDCWD, address_of(file), O_WRONLY | O_APPEND | O_CLOEXEC);
-  if (to < 0) return;
-  system_call(SYS_write, to, address_of(line), at - line);
-  system_call(SYS_close, to);
+  const long fd = system_call(SYS_openat, AT_FDCWD, address_of(file), O_WRONLY | O_APPEND | O_CLOEXEC);
+  if (fd < 0) return;
+  system_call(SYS_write, fd, address_of(line), at - line);
+  system_call(SYS_close, fd);
 }
 
 }  // namespace fair_clock

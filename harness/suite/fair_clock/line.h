@@ -1,4 +1,4 @@
-// Adds a line of numbers to a file, in one write, so that those of several processes do not mix.
+// Appends a line of numbers to a file. It uses a single write, so that lines of several processes don't interleave.
 #pragma once
 
 #include <cstdint>

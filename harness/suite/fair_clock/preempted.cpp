@@ -1,7 +1,7 @@
 #include "harness/suite/fair_clock/preempted.h"
 
-// A struct rseq_cs: version, flags, start, length and where to go on after a break. That place has to follow the
-// signature that glibc registers (sys/rseq.h), for the kernel checks it whenever it looks at a section.
+// Defines a struct rseq_cs: version, flags, start, length and abort address. The abort address must follow the
+// signature that glibc registers (sys/rseq.h), because the kernel checks it whenever it inspects a critical section.
 #ifdef __aarch64__
 asm(".pushsection .text\n.balign 4\n1: nop\n.inst 0xd428bc00\n2: brk #0\n.popsection\n"
 #else

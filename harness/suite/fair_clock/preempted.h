@@ -1,9 +1,9 @@
-// Whether a thread was taken off its processor since it last asked, without a system call.
+// Detects, without a system call, whether a thread has been preempted since the last check.
 //
-// Restartable sequences (the kernel's include/uapi/linux/rseq.h) let a thread name a section of its code in the field
-// rseq_cs. When the kernel preempts the thread anywhere else, it sets the field to 0. So this names a section that
-// nobody executes: as long as the field still does, the thread ran without a break. glibc registers the field from 2.35
-// on.
+// Restartable sequences (the kernel's include/uapi/linux/rseq.h) let a thread register a critical section in the field
+// rseq_cs. The kernel clears the field when it preempts the thread outside that section. This file registers a section
+// that is never executed, so the thread has run without a break if the field is still set. It needs glibc 2.35 or
+// later.
 #pragma once
 
 #include <cstddef>
@@ -16,13 +16,13 @@ extern const unsigned int __rseq_size __attribute__((weak));
 
 namespace fair_clock {
 
-// The section: a struct rseq_cs. Its address is all that counts.
+// The struct rseq_cs of that section. Only its address is used.
 extern "C" const char fair_clock_nowhere[] __attribute__((visibility("hidden")));
 
 inline bool can_tell_preemption() { return &__rseq_size != nullptr && __rseq_size != 0; }
 
 inline volatile std::uint64_t& named_section() {
-  constexpr std::ptrdiff_t field = 8;  // of rseq_cs in struct rseq
+  constexpr std::ptrdiff_t field = 8;  // the offset of rseq_cs in struct rseq
   return *reinterpret_cast<volatile std::uint64_t*>(static_cast<char*>(__builtin_thread_pointer()) + __rseq_offset +
                                                     field);
 }

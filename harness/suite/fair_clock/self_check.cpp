@@ -10,18 +10,18 @@
 namespace fair_clock {
 namespace {
 
-constexpr std::int64_t long_enough_ns = 30'000'000;  // for the scheduler to let another one run several times
+constexpr std::int64_t long_enough_ns = 30'000'000;  // lets the scheduler switch processes several times
 
 std::int64_t now_ns(clockid_t clock) {
   timespec now = {};
-  clock_gettime(clock, &now);  // as the program itself would
+  clock_gettime(clock, &now);  // goes through the wrapper, like the program's calls
   return ns_of(now);
 }
 
 __attribute__((constructor)) void check() {
   const char* const file = std::getenv(check_variable);
   if (file == nullptr || !can_wait()) return;
-  // Looking at the kernel's counts takes processor time, and this clock leaves it out. So only the work is counted.
+  // Reading the kernel's counters takes CPU time, which this clock excludes. So only the loop is counted.
   const std::int64_t own_ns = now_ns(CLOCK_MONOTONIC);
   std::int64_t own_now_ns = own_ns, ran_ns = 0;
   while (ran_ns < long_enough_ns) {

@@ -1,12 +1,11 @@
-// A look at whether the clock is right on this machine: a process waits by it, then computes beside others on the same
-// core, and writes how long that took by its own clock and by the kernel's count of its processor time. Both have to
-// agree.
+// Checks that the clock is correct on this machine. A process tests timed waits, then computes while others share its
+// core, and reports the duration both by the fair clock and as CPU time. The two must agree.
 #pragma once
 
 namespace fair_clock {
 
-// Where it is set, any program that loads the library does this before it begins, and adds "OWN PROCESSOR\n", in
-// nanoseconds, to the file that it names. Where waits end wrongly, it adds nothing.
+// If this is set, any program that loads the library runs the check at startup, and appends "OWN PROCESSOR\n", in
+// nanoseconds, to the named file. It appends nothing if timed waits don't work.
 inline constexpr const char* check_variable = "SWARMPERF_CLOCK_CHECK";
 
 }  // namespace fair_clock

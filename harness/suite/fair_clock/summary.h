@@ -1,43 +1,42 @@
-// What this process was seen to do, in one line for whoever measures it: whether its time can be believed beside
-// another version.
+// Summarises the activity of a process's threads in one line, from which the harness decides whether its times are
+// valid on a shared core.
 //
-// A time that begins and ends in one thread can. It cannot if the thread only waits meanwhile for others, of this
-// process or of one that it started: what they waited for the processor is not in its own count.
+// A time is valid if one thread does the work. It isn't if that thread only waits for other threads or child processes,
+// because their waiting for the processor is missing from its own counter.
 //
-// Nothing says which thread measures. It reads the clock before and after the work, but so may the threads that do the
-// work for it, and they compute more. They began later, though, so the oldest thread that reads the clock more than
-// once is taken for it, unless a tool is known to measure in another one. If that thread waits for others without
-// measuring anything, the versions only take turns for nothing.
+// The measuring thread has to be guessed. It reads the clock before and after the work, but worker threads may do so,
+// too, and use more CPU time. They start later, though, so the oldest thread that reads the clock more than once is
+// chosen, unless a tool is known to measure in another one. If that thread waits for others without measuring anything,
+// the only harm is that the versions take turns needlessly.
 #pragma once
 
 #include <cstdint>
 
 namespace fair_clock {
 
-// Names the file to which the process adds "RAN BLOCKED OTHERS\n" when it ends, in nanoseconds: the processor time of
-// the busiest thread that reads the clock, how long the one that measures slept while others computed, and the
-// processor time of all threads but the busiest, and of ended processes that this one started. Without it nothing is
-// counted.
+// Names the file to which the process appends "RAN BLOCKED OTHERS\n" at exit, in nanoseconds: the CPU time of the
+// busiest thread that reads the clock, how long the measuring thread slept while others computed, and the CPU time of
+// all threads but the busiest, plus that of ended child processes. If it's unset, nothing is counted.
 inline constexpr const char* summary_variable = "SWARMPERF_CLOCK_SUMMARY";
 
-// Set to the name of the thread that measures, for a tool that starts one for this.
+// Holds the name of the measuring thread, for tools that start a separate one.
 inline constexpr const char* thread_variable = "SWARMPERF_CLOCK_THREAD";
 
-// Names the file to which the launcher of a whole program adds "RAN OTHERS WAITED\n", in nanoseconds: the processor
-// time of the program's first thread, that of all others and of ended processes that it started, and how long the first
-// one and the launcher waited for a processor.
+// Names the file to which the launcher of a whole program appends "RAN OTHERS WAITED\n", in nanoseconds: the CPU time
+// of the program's main thread, that of all other threads and ended child processes, and how long the main thread and
+// the launcher waited for a processor.
 inline constexpr const char* waiting_variable = "SWARMPERF_WAITING";
 
 struct Seen {
-  std::int64_t ran_ns;      // processor time of one thread that reads the clock
+  std::int64_t ran_ns;  // CPU time of a thread that reads the clock
   std::int64_t blocked_ns;  // how long it slept while others computed
-  bool has_read_before;     // a time needs two readings
+  bool has_read_before;  // a measurement needs two readings
 };
 
 bool is_summed_up();
 void sum_up(const Seen& thread);
 
-// Of all threads, and of ended processes that this one started.
+// Returns the CPU time of all threads and of ended child processes.
 std::int64_t processor_time_ns();
 
 }  // namespace fair_clock

@@ -1,12 +1,12 @@
-// System calls without a C library, for code that runs inside other people's programs: no errno is touched, nothing can
-// be cancelled, and nobody else's wrapper is in the way.
+// Raw system calls, for code that runs inside other people's programs. They don't touch errno, aren't cancellation
+// points, and bypass any wrappers.
 #pragma once
 
 #include <sys/syscall.h>
 
 namespace harness {
 
-// Returns minus an errno if it failed.
+// Returns a negated errno on failure.
 inline long system_call(long number, long a = 0, long b = 0, long c = 0, long d = 0, long e = 0) {
 #ifdef __aarch64__
   register long which asm("x8") = number;

@@ -1,12 +1,11 @@
-// How far the time of a thread is behind the kernel's: by how long it has waited for a processor.
+// Keeps each thread's own time, which lags behind the kernel's by as long as the thread has waited for a processor.
 //
-// Linux counts this wait for each thread: the second number of /proc/thread-self/schedstat (the kernel's
-// Documentation/scheduler/sched-stats.rst). To read it takes microseconds, so it is read only when the thread may have
+// Linux counts this wait for each thread, in the second field of /proc/thread-self/schedstat (see the kernel's
+// Documentation/scheduler/sched-stats.rst). Reading it takes microseconds, so it's only read if the thread may have
 // waited.
 //
-// A thread that computes has a time of its own. One that slept goes on with the time of its process, which is that of
-// the thread that waited most: so a deadline that one thread sets and another waits for stays where it was, to a few
-// milliseconds.
+// A busy thread has its own time. A thread that slept continues with the time of its process, which is that of the
+// thread that waited most. So a deadline that one thread sets and another waits for is right to a few milliseconds.
 #pragma once
 
 #include <cstdint>
@@ -21,16 +20,16 @@ inline timespec time_of(std::int64_t ns) { return {.tv_sec = ns / second_ns, .tv
 // The C library's own clock_gettime(), which costs no system call.
 int kernel_clock(clockid_t clock, timespec* time);
 
-// Whether this clock of the kernel never goes backwards, and so is one to measure and to wait by.
+// Returns whether this kernel clock never goes backwards, so that programs use it for measuring and waiting.
 inline bool is_steady(clockid_t clock) {
   return clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_RAW || clock == CLOCK_MONOTONIC_COARSE ||
          clock == CLOCK_BOOTTIME;
 }
 
-// What a steady clock shows to the calling thread, where the kernel's shows `kernel_ns`.
+// Converts `kernel_ns`, a reading of a steady clock, to the calling thread's own time.
 std::int64_t own_time_ns(clockid_t clock, std::int64_t kernel_ns);
 
-// How far the calling thread is behind now.
+// Returns the calling thread's current lag behind the kernel's clock.
 std::int64_t behind_ns();
 
 // Lets the time of all threads jump forward. Only the main thread may call it.

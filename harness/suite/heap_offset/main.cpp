@@ -4,7 +4,7 @@
 
 namespace {
 
-void* volatile kept;  // the compiler may not drop the call, and leak checkers find the block here
+void* volatile padding_block;  // the compiler may not drop the call, and leak checkers find the block here
 
 __attribute__((constructor)) void move_heap() {
   const char* digit = std::getenv("SWARMPERF_HEAP_OFFSET");
@@ -12,7 +12,7 @@ __attribute__((constructor)) void move_heap() {
   std::size_t bytes = 0;
   // With newer headers, strtoul() is a function that older C libraries don't have.
   for (; *digit != 0; ++digit) bytes = 10 * bytes + std::size_t(*digit - '0');
-  kept = std::malloc(bytes);
+  padding_block = std::malloc(bytes);
 }
 
 }  // namespace

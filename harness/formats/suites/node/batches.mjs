@@ -1,5 +1,5 @@
-// How a function is measured in V8, which compiles it several times while it runs, and at other moments in each process:
-// in batches, until the newest ones agree with those before them. These are the result.
+// Measures a function in batches, until the newest ones agree with those before them; these are the result. V8 recompiles a
+// function several times while it runs, and at different moments in each process.
 import {performance} from "node:perf_hooks";
 import {startBeside} from "./beside.mjs";
 import {startFunctions, trialSeconds} from "./functions.mjs";
@@ -9,10 +9,10 @@ import {isPlain, isQuick, isShort, seconds} from "./question.mjs";
 import {startSummary} from "./shared_core.mjs";
 import {WarmUp, median} from "./warm_up.mjs";
 
-const most = 20;         // batches that count
-const longest = 1.5;     // seconds, after which a function that still changes is taken as it is
-const tolerance = 0.03;  // between the medians of both halves: twice what a busy machine does to them
-// Seconds of the batches that count. In less than a tenth, some would have a collection of garbage and others none.
+const most = 20;  // the number of batches in the result
+const longest = 1.5;  // seconds, after which an unsteady result is accepted
+const tolerance = 0.03;  // between the medians of both halves: twice the noise of a busy machine
+// The total seconds of the batches in the result. Below a tenth, some would include a garbage collection and others none.
 const usualWindow = Math.max(0.1, seconds);
 // A short run leaves the cost of garbage to the plain run. It lasts for three windows at least: code that spends most of
 // its time in V8's built-in functions may be steady for 30 ms before anything is compiled.
@@ -23,7 +23,7 @@ export function isSteady(values) {
   return half === 0 || Math.abs(median(values.slice(-half)) / median(values.slice(0, half)) - 1) <= tolerance;
 }
 
-// In seconds, by the clock that swarmperf gives to programs that share a core.
+// Returns seconds by the fair clock, which swarmperf gives to programs that share a core.
 export const now = () => performance.now() / 1000;
 
 // V8 has two spaces of 16 MB for new objects, and the first use of each page costs a page fault. A short run would be over
@@ -37,26 +37,26 @@ function touchHeap() {
 }
 
 class SteadyBatches {
-  #newest = [];  // seconds of a batch, and operations in it
+  #newest = [];  // the seconds and the number of operations of each batch
   #operations = 1;
   #total = 0;
   #warmUp = new WarmUp();
   #isReady = false;
   #isOtherBusy = startBeside(now);
 
-  // How many operations the next batch has; 0 when there are enough.
+  // Returns the number of operations of the next batch, or 0 at the end.
   next() {
     this.#isReady ||= this.#total > 0 && this.#isEnough();
     return this.#isReady && !this.#isOtherBusy() ? 0 : this.#operations;
   }
 
   add(elapsed) {
-    elapsed = Math.max(elapsed, 1e-9);  // a first call may end within a step of the clock
+    elapsed = Math.max(elapsed, 1e-9);  // a first call may end within one tick of the clock
     this.#total += elapsed;
     this.#warmUp.add(elapsed, this.#operations);
     this.#newest.push([elapsed, this.#operations]);
     if (this.#newest.length > most) this.#newest.shift();
-    // The first calls take longer than all others, so their number grows step by step.
+    // The first calls are slower than later ones, so the batch size grows gradually.
     const wanted = Math.round(window / most / Math.max(elapsed / this.#operations, 1e-10));
     this.#operations = Math.min(Math.max(wanted, 1), 10 * this.#operations);
   }
@@ -97,7 +97,7 @@ export function startBatches() {
   };
 }
 
-// Measures what `take` does with a number of operations. It returns seconds; for measured(), also a promise of them.
+// These measure with `take`, which runs a number of operations and returns the seconds. measured() also accepts a promise.
 export function measuredAtOnce(take) {
   const batches = startBatches();
   for (let operations = batches.next(); operations > 0; operations = batches.next()) batches.add(take(operations));

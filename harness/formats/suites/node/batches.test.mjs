@@ -1,4 +1,4 @@
-// When enough was measured, on scripted times.
+// Tests when batches count as steady, with scripted times.
 import assert from "node:assert/strict";
 import {mkdtempSync, rmSync, writeFileSync} from "node:fs";
 import {tmpdir} from "node:os";
@@ -11,7 +11,7 @@ process.env.SWARMPERF_QUESTION = join(folder, "question");
 writeFileSync(process.env.SWARMPERF_QUESTION, JSON.stringify({wanted: ["x"], seconds: 0.1, answer: join(folder, "answer")}));
 const {isSteady, measuredAtOnce} = await import("./batches.mjs");
 
-// An operation takes what `timeOf` says after so many seconds of work.
+// `timeOf` returns the duration of an operation, given the seconds of work so far.
 function measure(timeOf) {
   let total = 0;
   const result = measuredAtOnce((operations) => {

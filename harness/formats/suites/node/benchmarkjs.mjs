@@ -1,20 +1,20 @@
-// benchmark.js, version 2. It compiles a function's text together with that of its setup, so its own loop is what runs.
+// The hook for benchmark.js 2. The tool compiles a function's text together with its setup, so its own loop has to be used.
 import {measuredAtOnce, now, startBatches} from "./batches.mjs";
 import {failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
 
 const brief = {minTime: 1e-9, maxTime: 0, minSamples: 1, initCount: 1};
 const names = new WeakMap();
 
-// It takes its settings from its options whenever it starts.
+// A benchmark reloads its settings from its options whenever it starts.
 function having(settings, bench) {
   Object.assign(bench.options, settings);
   return Object.assign(bench, settings);
 }
 
-// A copy that tells nobody what it does.
+// Returns a copy without event listeners.
 const silent = (bench, settings) => Object.assign(having(settings, bench.clone()), {events: {}});
 
-// What the tool compiled takes its clock as an argument.
+// The tool's compiled loop takes its clock as an argument.
 const loopOf = (copy) => (operations) => {
   copy.count = operations;
   return copy.compiled.call(copy, globalThis, {ns: process.hrtime}).elapsed;

@@ -1,6 +1,6 @@
-// Both versions of a pair run on one core, so that what slows one down slows the other, too. A process measures one benchmark
-// after the other, each until its times are steady, and soon wouldn't measure the same one as its neighbour. That's why each
-// benchmark goes on until both are ready.
+// Keeps both versions of a pair on the same benchmark. They share a core so that noise affects them alike. But each process
+// measures a benchmark until its times are steady, so the two would soon drift apart. Each benchmark therefore continues until
+// both are ready.
 import {existsSync, writeFileSync} from "node:fs";
 import {dirname, join} from "node:path";
 
@@ -8,14 +8,14 @@ const patience = 2;  // seconds; the other process may have started later, or ha
 const own = dirname(process.env.SWARMPERF_QUESTION ?? "."), other = process.env.SWARMPERF_BESIDE;
 const alone = join(own, "alone");
 
-// The number of the benchmark that is measured now: also those of other threads count.
+// Returns the index of the current benchmark, counting those of other threads, too.
 function number() {
   let found = 0;
   while (existsSync(join(own, `ready-${found}`))) ++found;
   return found;
 }
 
-// Returns what says, whenever it is asked, whether the other version still measures the same benchmark.
+// Returns a function that checks whether the other version is still measuring the same benchmark.
 export function startBeside(now) {
   if (!other) return () => false;
   const mark = `ready-${number()}`;
@@ -27,7 +27,7 @@ export function startBeside(now) {
     }
     if (existsSync(alone) || existsSync(join(other, mark))) return false;
     if (now() - since < patience) return true;
-    writeFileSync(alone, "");  // no benchmark after this one waits again
+    writeFileSync(alone, "");  // later benchmarks don't wait
     return false;
   };
 }

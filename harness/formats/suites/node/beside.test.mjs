@@ -1,4 +1,4 @@
-// When a benchmark has waited enough for the other version, on a scripted clock.
+// Tests how long a benchmark waits for the other version, with a scripted clock.
 import assert from "node:assert/strict";
 import {existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync} from "node:fs";
 import {tmpdir} from "node:os";

@@ -1,5 +1,5 @@
 // Records which functions of the project each benchmark runs, if swarmperf asks for that. V8 counts their calls. A
-// function is identified by its file and its place among the functions there.
+// function is identified by its file and its position among the functions there.
 import {createHash} from "node:crypto";
 import {appendFileSync} from "node:fs";
 import {createRequire} from "node:module";
@@ -31,7 +31,7 @@ const isOfTools = (url) => /^node:|^file:\/\/\/usr\/(lib|share)\/|[\\/](node_mod
 const headOf = (text) => /^(?:(?:async|get|set)?\s*\*?\s*\[[^{]*|[^(=]*)/.exec(text)[0];
 
 class Script {
-  #known = new Map();  // its functions, by where they begin and end
+  #known = new Map();  // its functions, by start and end offset
   #isSorted = true;
 
   constructor(path, source) {
@@ -84,7 +84,7 @@ class Script {
 }
 
 class Functions {
-  #scripts = new Map();  // by V8's number
+  #scripts = new Map();  // by V8's script id
   #told = new Set();
   #texts = {};
   #before = new Set();
@@ -150,7 +150,7 @@ class Functions {
     (this.#texts[id] ??= []).push(name, fromRoot(text.replace(/^\/\/# source.*$/gm, "")));
   }
 
-  // Returns what each report has besides the functions that ran.
+  // Returns the fields that every report has in addition to the functions that ran.
   #details() {
     const idle = {};
     for (const script of this.#scripts.values()) {

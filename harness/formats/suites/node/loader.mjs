@@ -1,5 +1,5 @@
-// Puts a module before each tool that is an ES module: it has the same exports, and observes the tool before the
-// project's own code gets it. It works in the thread of the project, or in one of its own in older versions of Node.
+// Wraps each tool that is an ES module in a module with the same exports, which hooks the tool before the project's code
+// gets it. This runs in the project's thread, or in a separate one in older versions of Node.
 
 // A package may also be a folder of the project that node_modules links to, so only the end of its path is known.
 const mark = "?observed-by-swarmperf";

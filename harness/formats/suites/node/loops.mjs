@@ -1,16 +1,16 @@
-// Loops around what is measured. Each is compiled for one function: V8 remembers what a loop has called, and one that had
-// called others would be slower. What the function returns is kept, so that its work can't be left out.
+// The timing loops. Each is compiled for a single function, because V8 remembers what a loop has called, and one that had
+// called others would be slower. The function's result is kept, so that its work can't be optimised away.
 import {now} from "./batches.mjs";
 import {isInPair} from "./question.mjs";
 
 const AsyncFunction = (async () => {}).constructor;
-const most = 4096;  // sets of arguments that are made at a time
+const most = 4096;  // sets of arguments that are generated at a time
 
 let loops = 0;
 
 function compiled(isAsync, names, body) {
   const Kind = /** @type {FunctionConstructor} */ (isAsync ? AsyncFunction : Function);
-  // Functions with the same text share what V8 remembers. Outside a pair, times have to stay comparable with earlier ones.
+  // Functions with the same text share V8's type feedback. Outside a pair, times have to stay comparable with earlier ones.
   return new Kind(...names, isInPair ? `${body} // ${++loops}` : body);
 }
 const kept = {last: undefined};
@@ -19,7 +19,7 @@ const elapsedOf = (result) => (typeof result.then === "function" ? result.then(k
 
 export const isPromise = (value) => typeof value?.then === "function";
 
-// Calls fn with `self` for `this`, operation after operation.
+// Returns a loop that calls fn with `self` as `this`.
 export function loopAround(fn, self, isAsync) {
   const loop = compiled(isAsync, ["fn", "self", "now", "operations"], `
     let last;
@@ -29,7 +29,7 @@ export function loopAround(fn, self, isAsync) {
   return (operations) => elapsedOf(loop(fn, self, now, operations));
 }
 
-// Times each call by itself: something is done before or after it that does not count, or it says what it took.
+// Times each call separately, for benchmarks that have untimed hooks around it, or that report their own duration.
 export function loopWithBreaks(fn, self, {isAsync, waits, before, after}) {
   const wait = waits ? "await" : "";
   const loop = compiled(waits, ["fn", "self", "now", "operations", "before", "after"], `
@@ -46,7 +46,7 @@ export function loopWithBreaks(fn, self, {isAsync, waits, before, after}) {
   return (operations) => elapsedOf(loop(fn, self, now, operations, before, after));
 }
 
-// Makes the arguments of many calls before it times them.
+// Generates the arguments of many calls before it times them.
 export function loopWithArguments(fn, makers, isAsync) {
   const given = makers.map((_, i) => `given[${i}][i]`).join(", ");
   const loop = compiled(isAsync, ["fn", "now", "operations", "given"], `

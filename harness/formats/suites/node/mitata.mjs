@@ -1,9 +1,9 @@
-// mitata, from version 1 on. Its run() is replaced, and returns what people read from it.
+// The hook for mitata 1 and later. It replaces run(), and returns those parts of the result that suites usually read.
 import {measured, now, startBatches} from "./batches.mjs";
 import {isPromise, loopAround, loopWithArguments} from "./loops.mjs";
 import {failure, inAskedOrder, nameOf, tell, wants} from "./question.mjs";
 
-// All ways to choose one value for each argument, the first one changing fastest.
+// Yields every combination of argument values, with the first argument changing fastest.
 function* choices(lists) {
   const [[name, values], ...others] = [...Object.entries(lists).reverse(), [null, [null]]];
   if (name === null) {
@@ -14,7 +14,7 @@ function* choices(lists) {
   for (const value of values) for (const chosen of choices(rest)) yield {...chosen, [name]: value};
 }
 
-// Arguments that the name does not show stand behind it.
+// Arguments that the name doesn't mention are appended to it.
 function labelOf(name, chosen) {
   let label = name;
   for (const [key, value] of Object.entries(chosen)) {
@@ -25,7 +25,7 @@ function labelOf(name, chosen) {
 
 const isGenerator = (fn) => /Generator/.test(fn.constructor.name);
 
-// (state) => { for (const _ of state) work(); }: the state decides how often.
+// Measures a benchmark of the form (state) => { for (const _ of state) work(); }, whose iterator controls the batches.
 async function measuredIterations(fn, get) {
   const batches = startBatches(), goesOn = {done: false, value: undefined};
   let left = 0, start = 0;
@@ -48,8 +48,8 @@ async function measuredIterations(fn, get) {
   return batches.result();
 }
 
-// What a generator yields: a function, or one with functions that make its arguments. One that is called `manual`
-// returns the nanoseconds that count.
+// Measures what a generator yields: a function, or an object that also has functions to generate its arguments. A function
+// named `manual` returns its own duration in nanoseconds.
 async function measuredYield(made) {
   const fn = typeof made === "function" ? made : made?.bench ?? made?.manual;
   if (typeof fn !== "function") throw new TypeError("the generator yields no function");
@@ -86,7 +86,7 @@ async function measuredTrial(fn, chosen) {
   return measured(loopAround(fn, undefined, isPromise(first)));
 }
 
-// In nanoseconds, as mitata has them.
+// Returns the statistics in nanoseconds, in mitata's format.
 function statisticsOf({values}) {
   const samples = values.map((value) => 1e9 * value).sort((a, b) => a - b);
   const at = (share) => samples[Math.floor(share * (samples.length - 1))];

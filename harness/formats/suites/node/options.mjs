@@ -1,11 +1,11 @@
-// Every Node of a suite has the options that harness/formats/suites/node_options.h explains. Node passes them on to its
-// threads, and to some of the processes that it starts. Here all of them get them.
+// Passes the options that node_options.h explains to every Node process of a suite. By itself, Node passes them on to its
+// threads, but only to some of its child processes.
 import {ChildProcess} from "node:child_process";
 
 const internal = /** @type {any} */ (ChildProcess.prototype);
 
 export function passOnOptions(options) {
-  // Tools hand the options of this process to a Worker, which would refuse these.
+  // Tools pass this process's options to a Worker, which would reject these.
   process.execArgv = process.execArgv.filter((argument) => !options.includes(argument));
   const spawn = internal.spawn;
   internal.spawn = function (started) {

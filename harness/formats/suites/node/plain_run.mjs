@@ -1,10 +1,10 @@
 // One unbroken run of a function, whose result is the mean of all calls. Unlike the median of batches, it includes costs
-// that come rarely, such as a flush or a collection of garbage.
+// that come rarely, such as a flush or a garbage collection.
 import {waitForOther} from "./beside.mjs";
 
 const batchSeconds = 0.005;
 const warmUpSeconds = 0.1;  // as in Vitest; any cost that comes later is part of the result
-const longestShare = 2;  // of the time to measure for, if most of it goes into preparing the calls
+const longestShare = 2;  // limits the run to this multiple of the measuring time, if preparing the calls is slow
 
 export class PlainRun {
   #seconds;

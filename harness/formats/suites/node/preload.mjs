@@ -1,6 +1,6 @@
-// Loaded into every process of Node that a suite starts (NODE_OPTIONS=--import), before anything of the project. Where a
-// benchmarking tool is imported or required, it is observed: it measures what it was asked for, as batches.mjs has it,
-// and nothing of the project changes.
+// The entry point, which every Node process of a suite loads before the project's code (NODE_OPTIONS=--import). It hooks any
+// benchmarking tool that is imported or required, so that the requested benchmarks are measured by batches.mjs without any
+// change to the project.
 import Module from "node:module";
 import {isMainThread} from "node:worker_threads";
 import {observeBenchmarkJs} from "./benchmarkjs.mjs";
@@ -14,7 +14,7 @@ const internal = /** @type {any} */ (Module);
 const packages = /(^|[\\/])(benchmark|tinybench)([\\/]|$)/;
 const observed = new WeakSet();
 
-// Packages of CommonJS come here, also where an ES module imports them.
+// CommonJS packages are loaded through this function, even if an ES module imports them.
 const loadCommon = internal._load;
 internal._load = function (request, ...others) {
   const loaded = loadCommon.call(this, request, ...others);

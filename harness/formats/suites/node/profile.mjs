@@ -1,5 +1,5 @@
-// Where a benchmark spends its time, where swarmperf wants to know: V8 takes samples while batches are measured, and no
-// longer. Each line of the file has a chain of calls, the outermost first, and how often it was met.
+// Profiles a benchmark, if swarmperf asks for that. V8 only takes samples while batches are measured. Each line of the output
+// has a number of samples and a call stack, outermost frame first.
 import {appendFileSync} from "node:fs";
 import {SourceMap, createRequire} from "node:module";
 import {dirname, relative, resolve} from "node:path";
@@ -8,15 +8,15 @@ import {setFlagsFromString} from "node:v8";
 
 const file = process.env.SWARMPERF_PROFILE;
 const interval = 500;  // microseconds
-// V8 builds small functions into their callers, which would be blamed for them.
+// V8 inlines small functions into their callers, which would be blamed for them.
 if (file) for (const engine of ["turbo", "maglev"]) setFlagsFromString(`--no-${engine}-inlining`);
 const ownFolder = new URL(".", import.meta.url).href;
-// These modules, and the tool that they observe.
+// Matches these hooks and the tool that they wrap.
 const isFramework = ({url}) => url.slice(0, url.lastIndexOf("/") + 1) === ownFolder || url.includes("observed-by-swarmperf");
 
 const pathOf = (url) => (url.startsWith("file:") ? fileURLToPath(url) : url);
 
-// A function's place in the source that people wrote: compilers leave maps.
+// Maps a function to its location in the original source, using source maps.
 class Places {
   #maps = new Map();  // by script
 
@@ -40,7 +40,7 @@ class Places {
       try {
         known.map = new SourceMap(JSON.parse(textAt(known.sourceMapURL, pathOf(known.url))));
       } catch {
-        known.map = undefined;  // without it, the place is that in the script that runs
+        known.map = undefined;  // without a map, the location in the generated script is used
       }
     }
     return known?.map;
@@ -55,8 +55,8 @@ function textAt(address, script) {
   return require("node:fs").readFileSync(resolve(dirname(script), address), "utf8");
 }
 
-// Names of the calls that lead to a node. What the engine does by itself is in brackets. Of the framework around the
-// benchmark nothing is told, but what it takes by itself.
+// Returns the names of the frames that lead to a node. The engine's own work is in brackets. The framework's frames around the
+// benchmark are omitted, apart from its self time.
 function chainOf(node, parents, places) {
   const chain = [];
   for (let at = node; at; at = parents.get(at.id)) chain.unshift(at.callFrame);
@@ -93,7 +93,7 @@ function write(session, {nodes}) {
   appendFileSync(file, [...hits].map(([chain, count]) => `${count} ${chain}\n`).join(""));
 }
 
-// Returns what ends it.
+// Starts the profiler, and returns a function that stops it.
 export function startProfile() {
   if (!file) return () => {};
   const {Session} = require("node:inspector");

@@ -1,5 +1,5 @@
-// What swarmperf asks a suite, and where the answer goes: a line of JSON for each benchmark. The environment names the
-// file, since commands such as `npm run bench` pass on nothing else.
+// Reads swarmperf's request, and writes the results as a line of JSON for each benchmark. The request's file is named in the
+// environment, since commands such as `npm run bench` pass on nothing else.
 import {appendFileSync, existsSync, readFileSync} from "node:fs";
 import {tellFunctions} from "./functions.mjs";
 
@@ -7,11 +7,11 @@ const question = JSON.parse(readFileSync(process.env.SWARMPERF_QUESTION, "utf8")
 const {wanted, seconds, answer, is_plain: isPlain, is_short: isShort, is_in_pair: isInPair} = question;
 const left = new Set(wanted), seen = new Map();
 
-// Whether each benchmark runs only once, to show that it is there.
+// Whether each benchmark runs only once, so that it's listed.
 export const isQuick = seconds === 0;
 export {isInPair, isPlain, isShort, seconds};
 
-// The name of a benchmark that the suite declares now. Those of one name stay apart, as in files that are imported.
+// Returns the name of a newly declared benchmark. Duplicates are numbered, as they are in imported files.
 export function nameOf(...parts) {
   const name = parts.filter((part) => part !== undefined && part !== null && part !== "").join("/");
   seen.set(name, (seen.get(name) ?? 0) + 1);
@@ -26,8 +26,8 @@ export function inAskedOrder(benchmarks, nameOfOne) {
   return [...benchmarks].sort((a, b) => wanted.indexOf(nameOfOne(a)) - wanted.indexOf(nameOfOne(b)));
 }
 
-// The process ends with the last answer: what a suite does with its results is for people. Vitest forbids it, and ends
-// soon.
+// Writes a result, and exits after the last one, since the suite's own reporting isn't needed. Vitest forbids exiting, but ends
+// soon anyway.
 export function tell(name, result) {
   hasAnswered = true;
   tellFunctions(name);
@@ -36,7 +36,7 @@ export function tell(name, result) {
   if (wanted.length > 0 && left.size === 0 && !globalThis.__vitest_worker__) process.exit(0);
 }
 
-// A suite may end with an error where its results don't please it, and those of a single run wouldn't.
+// A suite may exit with an error if it dislikes its results, which is likely after a single run. That isn't a failure.
 let hasAnswered = false, isBroken = false;
 process.on("uncaughtExceptionMonitor", () => void (isBroken = true));
 process.on("exit", () => {

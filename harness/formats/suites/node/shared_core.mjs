@@ -1,12 +1,12 @@
-// Whether a benchmark's time is right beside another version on the same core: the clock of harness/suite/fair_clock/
-// leaves out what this thread waits for the core, and not what it waits for other threads. That clock sums up the whole
-// process; here it's done for the batches alone, without the loading of modules.
+// Reports whether a benchmark's time is valid on a shared core. The fair clock excludes the time in which this thread waits for
+// the core, but not the time in which it waits for other threads. The clock's own summary covers the whole process; this one
+// covers only the batches, without the loading of modules.
 import {appendFileSync, readFileSync, readdirSync} from "node:fs";
 import {setFlagsFromString} from "node:v8";
 
 const summary = process.env.SWARMPERF_CLOCK_SUMMARY;
 
-// Several threads would collect young objects, on one core, while this one waits for them. The medians stay as they are.
+// Otherwise several threads would collect young objects on one core, while this one waits. The flag doesn't change the medians.
 if (summary) setFlagsFromString("--no-parallel-scavenge");
 
 // A thread or process may end at any moment.

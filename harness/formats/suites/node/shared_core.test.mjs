@@ -1,4 +1,4 @@
-// Which work of other threads and processes the summary of a benchmark shows.
+// Tests which work of other threads and processes appears in a benchmark's summary.
 import assert from "node:assert/strict";
 import {execFileSync, spawn} from "node:child_process";
 import {once} from "node:events";
@@ -13,7 +13,7 @@ after(() => rmSync(folder, {recursive: true}));
 process.env.SWARMPERF_CLOCK_SUMMARY = join(folder, "summary");
 const {startSummary} = await import("./shared_core.mjs");
 
-// Returns the nanoseconds that others computed.
+// Returns the CPU time of other threads and processes, in nanoseconds.
 async function othersDuring(work) {
   const end = startSummary(() => performance.now() / 1000);
   await work();

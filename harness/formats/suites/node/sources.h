@@ -1,4 +1,4 @@
-// The modules of this folder, as CMake writes them into the program.
+// The JavaScript hooks in this folder. CMake embeds them in the program.
 #pragma once
 
 #include <span>

@@ -1,4 +1,4 @@
-// tinybench, from version 2 on, also as Vitest uses it. A task is measured here, and then run once by the tool, so that it
+// The hook for tinybench 2 and later, also inside Vitest. A task is measured here, and then run once by the tool, so that it
 // has all results that a suite may read.
 import {measured, measuredAtOnce} from "./batches.mjs";
 import {isPromise, loopAround, loopWithBreaks} from "./loops.mjs";
@@ -6,12 +6,12 @@ import {failure, inAskedOrder, isInPair, nameOf, tell, wants} from "./question.m
 import {acceptAnySpeed, isInVitest, nameInVitest} from "./vitest.mjs";
 
 const added = new WeakMap();  // tasks of a Bench, with their names
-const results = new WeakMap();  // of tasks that Vitest made before version 5, which knows their names
+const results = new WeakMap();  // for tasks that Vitest before version 5 created, and names itself
 const waiting = new WeakMap();  // the tasks of each running Bench that haven't had their turn yet
 
 const settingsOf = (bench) => bench.opts ?? bench;  // versions 3 to 5 have them in an object
 
-// The loop that measures a task, by what a first call returned.
+// Chooses the timing loop for a task by what its first call returned.
 function loopOf(task, {fn, options}, first, waits) {
   const {beforeEach: before, afterEach: after} = options;
   const isAsync = isPromise(first), saysItself = Object(first) === first && "overriddenDuration" in first;
@@ -49,8 +49,8 @@ function makeBrief(bench) {
   Object.assign(settingsOf(bench), {time: 0, iterations: 1});
 }
 
-// Returns the tasks to run when the tool comes to this one. If a whole Bench runs in a pair, its first task stands for all
-// of them, so that they run in the order that was asked for.
+// Returns the tasks to run when the tool reaches this one. If a whole Bench runs in a pair, its first task runs all of them,
+// so that they follow the requested order.
 const tasksInTurn = (task) => waiting.get(added.get(task)?.bench)?.splice(0) ?? [task];
 
 function reorderTasks(Bench, method) {
@@ -78,7 +78,7 @@ export function observeTinybench({Bench, Task}) {
     return returned;
   };
 
-  // Batches are taken until they are steady.
+  // No warm-up is needed, because batches are repeated until they're steady.
   Task.prototype.warmup = async function () {};
   Task.prototype.warmupSync = function () {};
 
@@ -119,7 +119,7 @@ export function observeTinybench({Bench, Task}) {
     return this;
   };
 
-  // Vitest writes into its file whatever a result has.
+  // Vitest copies every field of a result into its output file.
   if (!setResult) return;
   Task.prototype.setResult = function (result) {
     setResult.call(this, {...result, swarmperf: results.get(this)});

@@ -1,4 +1,4 @@
-// Suites of the real tools, unchanged, each in a process that loads these modules as swarmperf has it.
+// Runs unchanged suites of the real tools, each in a process that loads the hooks in the same way as under swarmperf.
 import assert from "node:assert/strict";
 import {spawnSync} from "node:child_process";
 import {mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync} from "node:fs";

@@ -1,11 +1,11 @@
-// Vitest from version 5 on, whose benchmarks are parts of its tests. Earlier ones know the names, and write them with the
-// results.
+// Supports Vitest 5 and later, whose benchmarks are parts of its tests. Earlier versions know the names, and write them with
+// the results.
 import {relative, sep} from "node:path";
 import {nameOf} from "./question.mjs";
 
 const worker = () => globalThis.__vitest_worker__;
 
-// In a process that runs tests. It can't be ended from inside.
+// Whether this is a worker that runs tests. Such a process can't exit by itself.
 export const isInVitest = () => worker() !== undefined;
 
 // Returns the name that Vitest shows: "src/parse.bench.ts > group > test > name".
@@ -14,7 +14,7 @@ export function nameInVitest(name) {
   return nameOf([relative(config.root, filepath).split(sep).join("/"), current.fullTestName, name].join(" > "));
 }
 
-// A test may want one benchmark to be faster than another. The tool runs each only once here, which tells nothing.
+// A test may assert that one benchmark is faster than another. That's meaningless here, because the tool runs each only once.
 export function acceptAnySpeed() {
   const accept = function () {
     return {pass: !this.isNot, message: () => ""};

@@ -1,6 +1,6 @@
-// Tells whether a benchmark is small enough for V8 to be done with it early. Steady times alone don't, because they're also
-// steady between two compilations, which may be 30 ms apart. But the more code a benchmark has, the more time it loses in its
-// first calls and in each compilation. It counts as warm when all that it has lost is a small share of its time.
+// Detects whether a benchmark is small enough for V8 to finish compiling it early. Steady times don't prove that, because they're
+// also steady between two compilations, which may be 30 ms apart. But the more code a benchmark has, the more time it loses in
+// its first calls and in each compilation. It counts as warm when the lost time is a small fraction of its total.
 
 const mostLost = 0.1;
 const latest = 20;  // batches that give the current speed; each of the first few may include a compilation

@@ -1,4 +1,4 @@
-// When a short run may end, on scripted times.
+// Tests when a short run may end, with scripted times.
 import assert from "node:assert/strict";
 import test from "node:test";
 import {WarmUp} from "./warm_up.mjs";

@@ -1,6 +1,6 @@
 """Lists or measures benchmarks with asv's runner. It works with Python 3.6 and newer.
 
-Arguments: the folder of the benchmarks, and a file with the benchmarks, the seconds for each and where to write.
+Arguments: the folder of the benchmarks, and a request file with the benchmarks, the seconds for each and the result path.
 """
 import gc
 import itertools
@@ -71,7 +71,7 @@ def measure(name: str) -> Dict[str, Any]:
     if benchmark.params:
         benchmark.set_param_idx(names_of(benchmark).index(name))
 
-    class Limits:  # before the suite's own; its `number` stays, as some functions work only once after their setup
+    class Limits:  # overrides the suite's limits, but not its `number`, as some functions work only once after their setup
         repeat = (3, 100000, seconds)
         warmup_time = min(0.1, seconds / 4)
         sample_time = min(0.01, seconds / (3 * BATCHES))
@@ -137,10 +137,10 @@ def answer_in_fork(name: str) -> None:
 
 
 def answer_all(names: List[str]) -> None:
-    """Like asv, imports the benchmarks once, and forks a process for each, so that none finds what another has left behind.
+    """Like asv, imports the benchmarks once, and forks a process for each, so that none sees the state that another left behind.
 
-    Peak memory would include the imports of other benchmarks, a trial can't follow a fork, and threads and children don't survive one.
-    If a benchmark fails, it gets no answer, and swarmperf asks for it alone.
+    Some need a new interpreter: peak memory would include the imports of other benchmarks, a trial can't follow a fork, and threads and
+    children don't survive one. A benchmark that fails gets no result, and swarmperf then requests it alone.
     """
     is_trial = "SWARMPERF_FUNCTIONS" in given_environment
     apart = [name for name in names if is_trial or name.split("(")[0].split(".")[-1].startswith(("peakmem_", "PeakMem"))]
@@ -156,7 +156,7 @@ def answer_all(names: List[str]) -> None:
 
 
 def enter_new_folder() -> None:
-    """asv's benchmarks have an empty folder to write to."""
+    """Gives the benchmark an empty working folder, as asv does."""
     folder = os.path.join(os.path.dirname(question["answer"]), "asv-%d" % os.getpid())
     os.makedirs(folder, exist_ok=True)
     os.chdir(folder)

@@ -32,7 +32,7 @@ pipes = open_pipes()
 
 
 def wait_for_other(agrees: bool = False) -> bool:
-    """Says that this version is ready for its next benchmark, and waits until the other one is.
+    """Signals that this version is ready for its next benchmark, and waits until the other one is.
 
     Returns whether both agree. A version that runs alone decides by itself.
     """

@@ -21,14 +21,14 @@ def normalised(name: str) -> str:
 
 
 def name_in(requirement: str) -> str:
-    """Returns the package that a line asks for, or "" for an option, or for an address that doesn't tell."""
+    """Returns the package that a line requires, or "" for an option, or for a URL that doesn't name one."""
     found = re.search(r"#egg=([\w.-]+)|/([\w.]+)-[^/]*\.whl\b", requirement) or re.match(r"(\w[\w.-]*)(?![\w.-]*[:/+])", requirement)
     return normalised(found[found.lastindex or 1]) if found else ""
 
 
 @dataclass
 class Declared:
-    """Each table is keyed by the path of a file, from the version's root."""
+    """The dependencies that one version declares. Each table is keyed by a file's path, relative to the version's root."""
 
     root: Path
     pinned: dict[str, list[str]] = field(default_factory=dict)  # requirements.txt, and what it includes
@@ -70,7 +70,7 @@ class Declared:
                 self.read_requirements(target, self.constraints if included[1] in ("-c", "--constraint") else table)
             elif local:
                 # A folder holds the project's own code, which each version has in its tree.
-                # pip looks for an archive in the folder where it runs, which may lie above this file.
+                # pip looks for an archive in its working folder, which may be a parent of this file's folder.
                 places = [folder / local[1].strip() for folder in [Path(next(iter(table))).parent, *Path(file).parents]]
                 archive = next((place for place in places if (self.root / place).is_file()), None)
                 if archive:
@@ -134,7 +134,7 @@ class Declared:
 
 
 def read_declared(root: Path, files: list[str], pyprojects: dict[str, Any], starts: list[str], named: list[str]) -> Declared:
-    """Reads those of `files` that matter to suites which start in the folders `starts`, and whose commands have the paths `named`."""
+    """Reads those of `files` that are relevant to suites that start in the folders `starts` and have the paths `named` in their commands."""
     def nearest(start: str, names: list[str]) -> list[Path]:
         folders = [Path(start), *Path(start).parents]
         return [folder for folder in folders if any(str(folder / name) in files for name in names)][:1]

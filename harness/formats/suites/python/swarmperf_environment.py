@@ -1,7 +1,7 @@
 """Gives each of two versions the Python packages that it declares: swarmperf_environment.py QUESTION ANSWER.
 
-The suite's own Python runs this, and its environment is only read. A version's packages go into a new one. It borrows
-all else from the user's, such as pytest and its plugins, except packages that only the other version depends on.
+The suite's own Python runs this, and its environment isn't modified. A version's packages go into a new environment, which borrows
+everything else from the user's, such as pytest and its plugins, except packages that only the other version depends on.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ Packages = Dict[str, importlib.metadata.Distribution]  # by normalised name
 
 
 class Impossible(Exception):
-    """An environment can't be made. The text says why, or is empty if the installer has printed that."""
+    """An environment can't be created. The message gives the reason, or is empty if the installer has printed it."""
 
 
 def packages_in(folders: list[str]) -> Packages:
@@ -59,7 +59,7 @@ def kept(cache: Path, identity: Any, make: Callable[[Path], None]) -> Path:
 
 
 def call(command: list[str], environment: Path, folder: Path, output: Path | None = None) -> None:
-    """Runs an installer in such a way that no setting of the user sends it to another environment."""
+    """Runs an installer without any user settings that would redirect it to another environment."""
     if not shutil.which(command[0]):
         raise Impossible(f"{command[0]} isn't installed; install it: pipx install {command[0]}")
     unset = "PYTHONPATH", "PIP_TARGET", "PIP_PREFIX", "PIP_ROOT", "PIP_PYTHON", "CONDA_DEFAULT_ENV", "CONDA_PREFIX", "UV_SYSTEM_PYTHON", BORROWED

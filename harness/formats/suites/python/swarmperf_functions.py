@@ -1,7 +1,7 @@
 """Records which functions of the project each benchmark runs, if swarmperf asks for that.
 
-harness/unchanged/ran_functions.h reads the result. A file that's left out of it counts as a whole, so this module leaves
-out whatever it isn't sure about.
+ran_functions.h reads the result. A file that's missing from it is treated as a single unit, so this module omits any file
+that it isn't sure about.
 """
 import contextlib
 import gc
@@ -21,14 +21,14 @@ IMPORTERS = ("<frozen importlib.", "/_pytest/assertion/rewrite.py")
 
 
 class Idle:
-    """Stands in for the recorder while benchmarks are measured."""
+    """A recorder that does nothing, for runs that measure."""
 
     @contextlib.contextmanager
     def benchmark(self, name: str) -> Iterator[None]:
         yield
 
     def forget_children(self) -> None:
-        """Says that the processes that have ended so far ran none of the project's code."""
+        """Ignores the child processes that have ended so far, because they ran none of the project's code."""
 
     def report(self) -> None:
         pass
@@ -114,7 +114,7 @@ class FirstCallsByCounters(Calls):
         self.has_counters = self.state_of(probe.__code__) != unused
 
     def state_of(self, code: CodeType) -> bytes:
-        header = object.__basicsize__  # It has the number of references.
+        header = object.__basicsize__  # The header contains the reference count.
         return self.string_at(id(code) + header, CodeType.__basicsize__ - header)
 
     def load(self, code: CodeType) -> None:
@@ -139,7 +139,7 @@ class FirstCallsByCounters(Calls):
 
 
 class AllCalls(Calls):
-    """Sees each call, so it can tell all benchmarks that run a function. That makes them several times as slow."""
+    """Traces every call, so it finds all benchmarks that run a function. That makes them several times as slow."""
 
     def __init__(self, ran: Codes) -> None:
         super().__init__(ran)

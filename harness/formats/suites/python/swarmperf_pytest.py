@@ -20,13 +20,13 @@ from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, Timer, plain_run, with
 
 SHORTEST_ROUND_S = 1e-4  # reading the clock is then less than a per cent of it
 WARM_UP_SHARE = 0.15  # of the time to measure for
-MOST_RUNS, MOST_RUNS_S = 20, 1.0  # of a test with too few rounds, and the processor time for them
+MOST_RUNS, MOST_RUNS_S = 20, 1.0  # limits for repeating a test with too few rounds: a count, and CPU time
 
 with open(os.environ["SWARMPERF_QUESTION"]) as file:
     question = json.load(file)
 positions = {name: position for position, name in enumerate(question["wanted"])}
 measured: List[Dict[str, Any]] = []
-collects_garbage = True  # whether Python did when the current test began
+collects_garbage = True  # whether the garbage collector was on when the current test began
 
 
 @contextlib.contextmanager
@@ -62,7 +62,7 @@ def add_measured(operations: int, data: List[float]) -> None:
 
 
 def observe_codspeed() -> None:
-    """pytest-codspeed's own file has no single rounds, and its name isn't known before."""
+    """Hooks pytest-codspeed, because its own file has no individual rounds, and its name isn't known in advance."""
     try:
         from pytest_codspeed.instruments.walltime import BenchmarkStats, WallTimeInstrument
     except ImportError:
@@ -94,7 +94,7 @@ def observe_codspeed() -> None:
 
 
 def observe_fixture(fixture_class: Any) -> None:
-    """Marks and options of pytest-benchmark may hide costs, by a clock of processor time or by turning off the garbage collector."""
+    """Hooks pytest-benchmark, whose marks and options may hide costs by using a CPU clock or by turning off the garbage collector."""
     def observed(measure: Callable[..., Any], has_fixed_rounds: bool) -> Callable[..., Any]:
         def observed_measure(*args: Any, **kwargs: Any) -> Any:
             fixture = args[0]
@@ -136,7 +136,7 @@ def calibrate_warm(fixture_class: Any) -> None:
 
 
 def pytest_sessionstart(session: Any) -> None:
-    recorder.forget_children()  # pytest-benchmark has asked git
+    recorder.forget_children()  # pytest-benchmark has run git
     if session.config.getoption("codspeed", False):
         return observe_codspeed()
     from pytest_benchmark.fixture import BenchmarkFixture
@@ -170,7 +170,7 @@ def pytest_collection_modifyitems(items: List[Any]) -> Iterator[None]:
 
 @pytest.hookimpl(hookwrapper=True)
 def pytest_ignore_collect() -> Iterator[None]:
-    """Tells swarmperf's tracer (harness/suite/opened_files.cpp) that pytest looks at a file only to find tests."""
+    """Signals to swarmperf's tracer (opened_files.cpp) that pytest probes a file only to find tests."""
     os.access("/swarmperf/ignore-probes", os.F_OK)
     yield
     os.access("/swarmperf/heed-probes", os.F_OK)
@@ -215,8 +215,8 @@ def pytest_sessionfinish(session: Any) -> None:
             json.dump({"machine_info": {}, "benchmarks": measured}, file)
 
 
-# For its file, pytest-benchmark asks other programs about the machine and the commit. That takes longer than most
-# measurements, and nobody reads it.
+# pytest-benchmark runs other programs to describe the machine and the commit. That takes longer than most measurements,
+# and swarmperf doesn't use the result.
 @pytest.hookimpl(tryfirst=True, optionalhook=True)
 def pytest_benchmark_generate_machine_info(config: Any) -> Dict[str, str]:
     return {}

@@ -89,7 +89,7 @@ class Sources:
                 pass
 
     def texts_of(self, codes: Iterable[Tuple[str, int, str]]) -> Dict[str, Tuple[str, str]]:
-        """Takes the file, first line and name of code objects. Returns the name and hash of their functions by places, such as "lib/parse.py parse#0"."""
+        """Maps code objects (file, first line and name) to the name and hash of their functions, keyed like "lib/parse.py parse#0"."""
         found = {}
         for path, line, name in codes:
             functions = self.functions.get(path)

@@ -1,7 +1,7 @@
-"""Tells swarmperf whether a benchmark gives work to other threads or processes, so that it can't share a core.
+"""Reports to swarmperf whether a benchmark gives work to other threads or processes, in which case it can't share a core.
 
-The clock of harness/suite/fair_clock/ does the same for the whole process, but imports and fixtures shouldn't count. It
-also misses children that are still running, such as those of a pool.
+The fair clock does the same for the whole process, but imports and fixtures shouldn't count. It also misses children that
+are still running, such as those of a pool.
 """
 import contextlib
 import os
@@ -10,7 +10,7 @@ import time
 from typing import Iterator, List, Tuple
 
 summary = os.environ.get("SWARMPERF_CLOCK_SUMMARY", "")
-patience_s = 0.3  # that is left for threads to come to rest
+patience_s = 0.3  # the remaining time for which we wait for threads to become idle
 
 
 def text_of(path: str) -> str:
@@ -41,7 +41,7 @@ def time_of_children() -> float:
 
 
 def let_threads_rest() -> None:
-    """OpenBLAS's threads spin for a while after an import or a fixture, whether or not the benchmark uses them."""
+    """Waits for other threads to become idle. Those of OpenBLAS spin after an import or a fixture, even if the benchmark doesn't use them."""
     global patience_s
     step_s = 0.005
     while patience_s > 0 and sum(text_of(thread + "/stat").rpartition(") ")[2].startswith("R") for thread in threads_of("self")) > 1:

@@ -7,7 +7,7 @@ from typing import Callable, Tuple
 Timer = Callable[[], float]
 
 BATCH_S = 0.005
-LONGEST_SHARE = 2  # of the time to measure for, if most of it goes into preparing the calls
+LONGEST_SHARE = 2  # limits the run to this multiple of the measuring time, if preparing the calls is slow
 HAS_JIT = sys.implementation.name != "cpython"
 JIT_WARM_UP_S = 0.15  # any cost that comes later is part of the result
 SHORTEST_JIT_RUN_S = 0.06
@@ -50,5 +50,5 @@ def is_processor_clock(timer: Timer) -> bool:
 
 
 def with_waiting(timer: Timer) -> Timer:
-    """Replaces a clock of processor time, which would miss sleeps and child processes. Other clocks stay."""
+    """Replaces a CPU clock, which would miss sleeps and child processes, by the wall clock. Other clocks are kept."""
     return time.perf_counter if is_processor_clock(timer) else timer

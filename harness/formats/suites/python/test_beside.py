@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-# Says what it does in a log that both versions share.
+# Records its steps in a log that both versions share.
 SCRIPT = """import sys
 import swarmperf_beside
 

@@ -1,4 +1,4 @@
-"""Which packages a version of a project declares."""
+"""Tests reading the packages that a version of a project declares."""
 import importlib
 import pathlib
 

@@ -1,4 +1,4 @@
-"""Which edits of a Python module the trial of a benchmark notices."""
+"""Tests which edits of a Python module the trial of a benchmark detects."""
 import json
 import os
 import pathlib
@@ -56,14 +56,14 @@ recorder.report()
 @pytest.fixture(params=[{}, {"SWARMPERF_FULL_TRIAL": "1"}], ids=["brief", "full"])
 def trial(tmp_path, request):
     def hashes(module, statement):
-        """Returns the hashes of the module's functions that ran, or None if the trial says nothing about the module."""
+        """Returns the hashes of the module's functions that ran, or None if the trial reports nothing about the module."""
         (tmp_path / "numbers_of_ours.py").write_text(module)
         (tmp_path / "suite.py").write_text(SUITE.format(statement))
-        told = tmp_path / "functions"
-        told.write_text("")
+        report = tmp_path / "functions"
+        report.write_text("")
         subprocess.run([sys.executable, "-B", "suite.py"], cwd=tmp_path, check=True, env=os.environ | request.param | {
-            "PYTHONPATH": str(pathlib.Path(__file__).parent), "SWARMPERF_FUNCTIONS": str(told), "SWARMPERF_ROOT": str(tmp_path.resolve())})
-        texts = [text for line in told.read_text().splitlines() for text in json.loads(line)["texts"].items()]
+            "PYTHONPATH": str(pathlib.Path(__file__).parent), "SWARMPERF_FUNCTIONS": str(report), "SWARMPERF_ROOT": str(tmp_path.resolve())})
+        texts = [text for line in report.read_text().splitlines() for text in json.loads(line)["texts"].items()]
         return {place: text for place, text in texts if place.startswith("numbers_of_ours.py ")} or None
     hashes.is_full = bool(request.param)
     return hashes
@@ -89,7 +89,7 @@ def differ(trial, statement, old, new):
     pytest.param("ours.unused.__code__", "3 * n", "n * 3", id="compiled as by Numba"),
     ("ours.unused.__doc__", "return 3 * n", '"""Triples."""\n    return 3 * n'),
 ])
-def test_what_a_benchmark_depends_on_is_noticed(trial, statement, old, new):
+def test_edits_that_affect_the_benchmark_are_detected(trial, statement, old, new):
     assert differ(trial, statement, old, new)
 
 
@@ -101,7 +101,7 @@ def test_what_a_benchmark_depends_on_is_noticed(trial, statement, old, new):
     ("ours.Box().size", "kept = 5", "kept = 50"),
     ("ours.Box().maker()", "return 6", "return 60"),
 ])
-def test_what_a_benchmark_does_not_run_is_not_noticed(trial, statement, old, new):
+def test_edits_of_code_that_does_not_run_are_ignored(trial, statement, old, new):
     assert not differ(trial, statement, old, new)
 
 

@@ -1,4 +1,4 @@
-"""What swarmperf's plugin changes in the measurements of pytest-benchmark."""
+"""Tests how swarmperf's plugin changes the measurements of pytest-benchmark."""
 import json
 import os
 import pathlib

@@ -1,4 +1,4 @@
-"""Which work of other threads and processes the summary of a benchmark shows, and which clocks miss it."""
+"""Tests which work of other threads and processes appears in a benchmark's summary, and which clocks are replaced."""
 import os
 import pathlib
 import subprocess

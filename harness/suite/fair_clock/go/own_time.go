@@ -1,12 +1,12 @@
 //go:build linux
 
-// Go's programs read the clock without the C library, so nothing can be loaded into them. Instead, `go test -overlay` adds this
-// file to the package "testing" while it builds: benchmarks are timed without the time in which their program waited for a processor.
+// Go programs read the clock without the C library, so preloading doesn't work. Instead, `go test -overlay` adds this file to the
+// package "testing" at build time. It times benchmarks without the time for which their program waited for a processor.
 //
-// A goroutine wanders between threads, so the program counts as one: it waited as long as its threads did (the second number of
-// their schedstat), but no longer than none of them ran. That is exact as long as it has something to do. If it also sleeps, it's
-// only exact with GOMAXPROCS=1: threads that wait at the same time are each counted, and the surplus is taken from the sleep.
-// Nothing here allocates, for benchmarks count allocations.
+// Goroutines move between threads, so waiting is counted for the whole program: it's the sum over all threads (the second field
+// of their schedstat), capped at the time in which none of them ran. That is exact while the program is busy. If it also sleeps,
+// it's only exact with GOMAXPROCS=1: threads that wait at the same time are each counted, and the surplus is taken from the sleep.
+// Reading the clock doesn't allocate, because benchmarks count allocations.
 package testing
 
 import (
@@ -16,25 +16,25 @@ import (
 	"unsafe"
 )
 
-const longestLook = int64(time.Millisecond) // longer ones were interrupted
+const longestLook = int64(time.Millisecond)  // a longer update was interrupted
 const shortestWait = int64(50 * time.Microsecond)
 const mostLooks = 10
-const summaryStep = int64(time.Millisecond) // the summary is never further behind
+const summaryStep = int64(time.Millisecond)  // the summary lags by at most this much
 
-// What a thread did so far, or between two looks, in nanoseconds.
+// threadTime holds a thread's running and waiting time in nanoseconds, in total or between two updates.
 type threadTime struct{ id, ran, waited int64 }
 
 type ownTime struct {
 	isLoaded, isKnown bool
-	behind            int64 // how far it is behind the kernel's clock
-	looked, ran       int64 // when the last look was, and the processor time of all threads up to it
+	behind            int64  // the lag behind the kernel's clock
+	looked, ran       int64  // the time of the last update, and the CPU time of all threads until then
 	toldAt            int64
-	childrenRan       int64 // processor time of the processes that this one started, and that have ended
-	idle, beside      int64 // how long no thread had anything to do; processor time of others than the busiest one
+	childrenRan       int64  // CPU time of child processes that have ended
+	idle, beside      int64  // time in which all threads slept; CPU time of all threads but the busiest
 	threads           [256]threadTime
 	count             int
 	summary           [4096]byte
-	entries           [8192]byte // what the kernel writes of the folder
+	entries           [8192]byte  // buffer for directory entries
 	path              [64]byte
 	text              [96]byte
 }
@@ -66,7 +66,7 @@ func transfer(call, file uintptr, buffer []byte) int {
 	return int(size)
 }
 
-// since returns what the thread of this name did since the last look.
+// since returns the times of the named thread since the last update.
 func (o *ownTime) since(name []byte) threadTime {
 	path := append(append(append(o.path[:0], "/proc/self/task/"...), name...), "/schedstat\x00"...)
 	file := open(&path[0], syscall.O_RDONLY)
@@ -101,7 +101,7 @@ func (o *ownTime) since(name []byte) threadTime {
 	return now
 }
 
-// sinceAll returns how long all threads waited since the last look, and what others than the busiest one ran.
+// sinceAll returns how long all threads waited since the last update, and how long all but the busiest one ran.
 func (o *ownTime) sinceAll() (waited, beside int64) {
 	folder := append(o.path[:0], "/proc/self/task\x00"...)
 	file := open(&folder[0], syscall.O_RDONLY|syscall.O_DIRECTORY)
@@ -146,8 +146,8 @@ func processorTime(whose int) int64 {
 	return used.Utime.Nano() + used.Stime.Nano()
 }
 
-// look returns the time that its numbers belong to. If the thread has to wait between reading the clock and the counts, that wait
-// would be missing from the next interval, and pass for a sleep. So it reads both again.
+// look updates the counters, and returns the time that they belong to. If the thread is preempted between reading the clock and
+// the counters, that wait would be missing from the next interval, and be mistaken for sleep. In that case it reads both again.
 func (o *ownTime) look() time.Time {
 	var at time.Time
 	var waited, beside, ran int64
@@ -155,7 +155,7 @@ func (o *ownTime) look() time.Time {
 		before := ran
 		at, ran = time.Now(), processorTime(syscall.RUSAGE_SELF)
 		if tries > 0 {
-			o.behind += ran - before // the try before this one is no part of the benchmark
+			o.behind += ran - before  // the previous attempt isn't part of the benchmark
 		}
 		moreWaited, moreBeside := o.sinceAll()
 		waited, beside = waited+moreWaited, beside+moreBeside
@@ -165,7 +165,7 @@ func (o *ownTime) look() time.Time {
 	}
 	now, childrenRan := int64(at.Sub(began)), processorTime(syscall.RUSAGE_CHILDREN)
 	if o.isKnown {
-		// The work of a child process is never waiting, even if a thread waited for the processor meanwhile.
+		// A child process's work never counts as waiting, even if a thread waited for the processor meanwhile.
 		off, byChildren := now-o.looked-(ran-o.ran), childrenRan-o.childrenRan
 		if waited > off-byChildren {
 			waited = off - byChildren
@@ -184,7 +184,7 @@ func (o *ownTime) look() time.Time {
 	return at
 }
 
-// tell adds a line as fair_clock/summary.h has it. The last one counts, and nothing is called when the program ends, so there are many.
+// tell appends a line in the format of fair_clock/summary.h. Go has no exit hook, so it's called often; the last line counts.
 func (o *ownTime) tell() {
 	file := open(&o.summary[0], syscall.O_WRONLY|syscall.O_APPEND)
 	if file == ^uintptr(0) {
@@ -207,10 +207,10 @@ func (o *ownTime) tell() {
 	o.toldAt = o.ran + o.idle
 }
 
-// The summary's numbers when the last benchmark ended.
+// ownBefore holds the summary's values at the end of the previous benchmark.
 var ownBefore struct{ ran, idle, beside int64 }
 
-// ownBenchmarkEnded adds a line for one benchmark. In the summary of a process with many, one that uses threads would go unnoticed.
+// ownBenchmarkEnded appends a line for one benchmark. The summary of the whole process could hide a single one that uses threads.
 func ownBenchmarkEnded() {
 	if !own.isLoaded {
 		return
@@ -228,7 +228,7 @@ func ownBenchmarkEnded() {
 
 var began = time.Now()
 
-// ownNow takes the place of time.Now in what times benchmarks, and ownSince that of time.Since.
+// ownNow replaces time.Now in the code that times benchmarks, and ownSince replaces time.Since.
 func ownNow() time.Time {
 	if !own.isLoaded {
 		return time.Now()
@@ -238,7 +238,7 @@ func ownNow() time.Time {
 		own.tell()
 	}
 	behind := own.behind
-	// Nobody is to measure the look itself.
+	// The update itself must not be measured.
 	if looked := int64(time.Since(now)); looked < longestLook {
 		own.behind += looked
 	}

@@ -1,4 +1,4 @@
-// The files that are added to Go's package "testing", as CMake writes them into the program.
+// The files that are added to Go's package "testing". CMake embeds them in the program.
 #pragma once
 
 #include <array>
