@@ -1,4 +1,4 @@
-// Tests what `try --apply` does to the user's files and branch. The comparisons are made up.
+// Tests what `try --apply` does to the user's files and branch. The comparisons are simulated.
 #include <fmt/format.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -20,9 +20,9 @@ using namespace harness;
 using testing::Contains;
 using testing::HasSubstr;
 
-class Applying : public testing::Test {
+class TryApply : public testing::Test {
  protected:
-  Answered apply(bool is_faster, Asked asked = {.apply = true}) {
+  Answered apply(bool is_faster, Asked options = {.apply = true}) {
     Versions versions(project_.root(), store_);
     const auto journal = open_journal(store_);
     Listener listener;
@@ -35,10 +35,10 @@ class Applying : public testing::Test {
       v.verdict = is_faster ? VerdictKind::faster : VerdictKind::slower;
       return compared;
     };
-    asked.project = project_.root();
-    return Referee(compare, versions, *journal, listener).answer(asked);
+    options.project = project_.root();
+    return Referee(compare, versions, *journal, listener).answer(options);
   }
-  std::string error_of_applying(bool is_faster) {
+  std::string apply_error(bool is_faster) {
     try {
       apply(is_faster);
     } catch (const Error& error) {
@@ -47,8 +47,8 @@ class Applying : public testing::Test {
     return "no error";
   }
   void run(const std::string& line) {
-    const ShellResult done = shell(line, project_.root());
-    EXPECT_EQ(done.exit, 0) << line << ": " << done.errors;
+    const ShellResult result = shell(line, project_.root());
+    EXPECT_EQ(result.exit, 0) << line << ": " << result.errors;
   }
   std::string content(const std::string& path) { return whole_file(project_.root() + "/" + path).value_or("missing"); }
 
@@ -56,13 +56,13 @@ class Applying : public testing::Test {
   const std::string store_ = (project_.folder / "x.db").string();
 };
 
-TEST_F(Applying, LeavesIgnoredFilesAloneAfterAKeptIdeaRemovedTheirRules) {
+TEST_F(TryApply, LeavesIgnoredFilesAloneAfterAKeptIdeaRemovedTheirRules) {
   run("mkdir notes src && printf '.env\\nnotes/\\n' > .gitignore && echo '*.key' > src/.gitignore && git add -A && "
       "git commit -qm rules && echo secret | tee .env notes/todo src/a.key");
   for (const bool is_faster : {false, true, false, true}) {
     run("echo > .gitignore && rm -f src/.gitignore && echo more >> main.cpp && git add -A");
-    const Answered answered = apply(is_faster);
-    EXPECT_THAT(answered.remarks, Contains(HasSubstr("no idea includes .env and 2 more")));
+    const Answered result = apply(is_faster);
+    EXPECT_THAT(result.remarks, Contains(HasSubstr("no idea includes .env and 2 more")));
     EXPECT_EQ(content(".env") + content("notes/todo") + content("src/a.key"), "secret\nsecret\nsecret\n");
   }
   run("echo more >> main.cpp");
@@ -71,7 +71,7 @@ TEST_F(Applying, LeavesIgnoredFilesAloneAfterAKeptIdeaRemovedTheirRules) {
   EXPECT_EQ(project_.git("log --all --format=%h -- .env notes src/a.key"), "");
 }
 
-TEST_F(Applying, RemembersRulesThatNoCommitHas) {
+TEST_F(TryApply, RemembersUncommittedIgnoreRules) {
   run("mkdir -p .git/info venv && echo private > .git/info/exclude && echo '*' > venv/.gitignore && "
       "echo secret | tee private venv/python && echo more >> main.cpp");
   apply(false);
@@ -80,7 +80,7 @@ TEST_F(Applying, RemembersRulesThatNoCommitHas) {
   EXPECT_EQ(content("private") + content("venv/python"), "secret\nsecret\n");
 }
 
-TEST_F(Applying, CommitsAFileThatWasAddedByForceAndNeverRemovesIt) {
+TEST_F(TryApply, CommitsAFileThatWasAddedByForceAndNeverRemovesIt) {
   run("echo '*.bin' > .gitignore && git commit -qam rules && echo table > a.bin && git add -f a.bin");
   EXPECT_EQ(apply(false).idea.answer, Answer::dropped);
   EXPECT_EQ(content("a.bin"), "table\n");
@@ -89,16 +89,16 @@ TEST_F(Applying, CommitsAFileThatWasAddedByForceAndNeverRemovesIt) {
   EXPECT_EQ(project_.git("show HEAD:a.bin"), "table");
 }
 
-TEST_F(Applying, StopsIfAnIgnoredFileIsInTheWayOfTheBestVersion) {
+TEST_F(TryApply, StopsIfAnIgnoredFileIsInTheWayOfTheBestVersion) {
   run("echo '*.key' > .gitignore && git commit -qam rules && rm main.cpp && mkdir main.cpp && "
       "echo secret | tee main.cpp/a.key main.cpp/part");
-  EXPECT_THAT(error_of_applying(false), HasSubstr("main.cpp/a.key is in its way"));
+  EXPECT_THAT(apply_error(false), HasSubstr("main.cpp/a.key is in its way"));
   run("mv main.cpp/a.key .");
   apply(false);
   EXPECT_EQ(content("main.cpp") + content("a.key"), "int main() {}\nsecret\n");
 }
 
-TEST_F(Applying, IsRefusedUntilGitHasFinished) {
+TEST_F(TryApply, IsRefusedDuringAnUnfinishedGitOperation) {
   run("git checkout -qb side && echo side > main.cpp && git commit -qam side && echo side > side.txt && git add -A && "
       "git commit -qm second && git checkout -q - && echo main > main.cpp && git commit -qam main");
   const std::vector<std::vector<std::string>> operations = {
@@ -111,18 +111,18 @@ TEST_F(Applying, IsRefusedUntilGitHasFinished) {
       {"git bisect start", "git bisect reset", "git bisect reset"}};
   for (const std::vector<std::string>& operation : operations) {
     run(operation[0] + "; echo resolved > main.cpp && git add main.cpp");
-    EXPECT_THAT(error_of_applying(false), testing::AllOf(HasSubstr("exit 2: "), HasSubstr(operation[1])));
+    EXPECT_THAT(apply_error(false), testing::AllOf(HasSubstr("exit 2: "), HasSubstr(operation[1])));
     EXPECT_EQ(content("main.cpp"), "resolved\n") << operation[0];
     run(operation[2] + " && git reset -q --hard");
   }
 }
 
-TEST_F(Applying, CommitsAKeptIdeaThatTheLastTryCouldNotCommit) {
+TEST_F(TryApply, CommitsAKeptIdeaThatTheLastTryCouldNotCommit) {
   for (const std::string meanwhile :
        {"true", "echo slower >> main.cpp", "git update-ref refs/worktree/swarmperf/best HEAD"}) {
     run("echo faster >> main.cpp && touch .git/index.lock");
     const std::string kept = content("main.cpp");
-    EXPECT_THAT(error_of_applying(true), HasSubstr("to commit it: swarmperf try --apply"));
+    EXPECT_THAT(apply_error(true), HasSubstr("to commit it: swarmperf try --apply"));
     run("rm .git/index.lock && " + meanwhile);
     EXPECT_THAT(apply(false).remarks, Contains(HasSubstr("is now committed"))) << meanwhile;
     EXPECT_EQ(project_.git("show HEAD:main.cpp") + "\n", kept);
@@ -130,7 +130,7 @@ TEST_F(Applying, CommitsAKeptIdeaThatTheLastTryCouldNotCommit) {
   }
 }
 
-TEST_F(Applying, SaysThatItRunsNoHooksAndDoesNotSign) {
+TEST_F(TryApply, ReportsSkippedHooksAndSigning) {
   run("mkdir ../hooks && echo 'exit 1' > ../hooks/pre-commit && chmod +x ../hooks/pre-commit && "
       "git config core.hooksPath ../hooks && git config commit.gpgsign true && echo faster >> main.cpp");
   EXPECT_THAT(apply(true).remarks, Contains(HasSubstr("didn't run your pre-commit hook or sign the commit")));
@@ -139,8 +139,8 @@ TEST_F(Applying, SaysThatItRunsNoHooksAndDoesNotSign) {
 // The content of each file, or the target of each link, by its path.
 using Snapshot = std::map<std::string, std::string>;
 
-// Random edits of a random repository. Each seed is a short loop, whose ideas are kept or dropped by chance.
-class RandomIdeas : public Applying, public testing::WithParamInterface<unsigned> {
+// Makes random edits to a random repository. Each seed is a short loop whose ideas are kept or dropped at random.
+class RandomIdeas : public TryApply, public testing::WithParamInterface<unsigned> {
  protected:
   bool chance(unsigned one_in) { return random_() % one_in == 0; }
   std::string pick(const std::vector<std::string>& choices) { return choices[random_() % choices.size()]; }
@@ -162,7 +162,7 @@ class RandomIdeas : public Applying, public testing::WithParamInterface<unsigned
     return files;
   }
 
-  // Makes room for a file: folders and files turn into each other. Ignored files are never touched.
+  // Makes room for a file, replacing folders by files and the reverse. Ignored files are never touched.
   bool clear(const std::string& path) {
     const auto collides = [&](const auto& file) {
       return (file.first + "/").starts_with(path + "/") || path.starts_with(file.first + "/");
@@ -197,8 +197,8 @@ class RandomIdeas : public Applying, public testing::WithParamInterface<unsigned
     if (clear(file) && !chance(4)) write(file, rules);
   }
 
-  // The test asks git itself, before an idea edits the rules and afterwards.
-  void note_ignored() {
+  // Asks git itself which files it ignores. The test calls this before and after an idea edits the rules.
+  void record_ignored_files() {
     const Snapshot files = snapshot();
     for (const std::string& path : split_at_nul(project_.git("ls-files -z --others --ignored --exclude-standard")))
       ignored_.emplace(path, files.at(path));
@@ -221,36 +221,36 @@ TEST_P(RandomIdeas, LeaveIgnoredFilesAloneAndAreCommittedOrUndoneExactly) {
   run("git add -A && git commit -qm start");
   for (const char* path : {".env", "src/.env", "notes/todo", "notes/old/done", "src/a.key", "private"})
     write(path, path);
-  note_ignored();
+  record_ignored_files();
   Snapshot best = without_ignored(snapshot());
   for (int round = 0; round < 4; ++round) {
     SCOPED_TRACE(fmt::format("round {}", round));
     write("main.cpp", std::to_string(round));
     for (int i = 0; i < 4; ++i) edit_something();
     if (chance(2)) write(fmt::format("{}.tmp", round), "ignored by some versions");
-    note_ignored();
+    record_ignored_files();
     if (chance(2)) edit_rules(".gitignore");
     if (chance(2)) edit_rules("src/.gitignore");
     if (round > 0 && chance(3)) write(".git/info/exclude", "");  // only an earlier try can have seen its rules
-    note_ignored();
+    record_ignored_files();
     if (chance(2)) run("git add -A");
     if (chance(2)) edit_something();
     const Snapshot idea = without_ignored(snapshot());
     const bool is_faster = chance(2);
     const std::string head = project_.git("rev-parse HEAD");
 
-    const Answered answered = apply(is_faster);
+    const Answered result = apply(is_faster);
 
-    ASSERT_EQ(answered.idea.answer, is_faster ? Answer::kept : Answer::dropped);
+    ASSERT_EQ(result.idea.answer, is_faster ? Answer::kept : Answer::dropped);
     if (is_faster) best = idea;
     Snapshot expected = best;
     expected.insert(ignored_.begin(), ignored_.end());
     ASSERT_EQ(snapshot(), expected);
     std::set<std::string> paths;
     for (const auto& file : idea) paths.insert(file.first);
-    ASSERT_THAT(split_at_nul(project_.git("ls-tree -r -z --name-only " + answered.idea.commit)),
+    ASSERT_THAT(split_at_nul(project_.git("ls-tree -r -z --name-only " + result.idea.commit)),
                 testing::UnorderedElementsAreArray(paths));
-    ASSERT_EQ(project_.git("rev-parse HEAD"), is_faster ? answered.idea.commit : head);
+    ASSERT_EQ(project_.git("rev-parse HEAD"), is_faster ? result.idea.commit : head);
     ASSERT_EQ(project_.git("status --porcelain --untracked-files=no"), "");
   }
 }

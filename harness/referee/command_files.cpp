@@ -17,15 +17,15 @@ std::vector<std::string> split_at_spaces(const std::string& text) {
   return {std::istream_iterator<std::string>(stream), std::istream_iterator<std::string>()};
 }
 
-// Whether the word only leads up to the program or script that does the work.
-bool starts_another_program(const std::string& word) {
-  static const std::set<std::string> starters = {
+// Returns whether the word is a wrapper, an interpreter or an option that precedes the actual program or script.
+bool is_command_prefix(const std::string& word) {
+  static const std::set<std::string> wrappers = {
       "!",  ".",    "bash", "bun",  "dash", "deno",   "do",   "else", "env",     "exec", "if", "nice", "node",  "npx",
       "sh", "perl", "pypy", "ruby", "run",  "source", "then", "time", "timeout", "tsx",  "uv", "zsh",  "poetry"};
   const std::string name = word == "." ? word : std::filesystem::path(word).filename().string();
   const std::string without_version = name.substr(0, name.find_first_of("0123456789"));
   const bool is_duration = word.find_first_not_of("0123456789.smh") == std::string::npos && without_version.empty();
-  return starters.contains(name) || without_version == "python" || without_version == "pypy" || is_duration ||
+  return wrappers.contains(name) || without_version == "python" || without_version == "pypy" || is_duration ||
          word.starts_with('-') || word.find('=') != std::string::npos;
 }
 
@@ -41,7 +41,7 @@ SimpleCommand parse_simple_command(const std::vector<std::string>& words, const 
       command.program = words[++i];
       std::ranges::replace(command.program, '.', '/');
       command.program += ".py";
-    } else if (!starts_another_program(words[i])) {
+    } else if (!is_command_prefix(words[i])) {
       command.program = words[i];
     }
   }

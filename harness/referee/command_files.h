@@ -1,4 +1,4 @@
-// Finds the files that a line of the shell names, without running it. Variables and globs aren't expanded.
+// Finds the files that a shell command line refers to, without running it. Variables and globs aren't expanded.
 #pragma once
 
 #include <string>
@@ -6,16 +6,16 @@
 
 namespace referee {
 
-// One of the commands of a line. Paths are relative to the same folder as the one that simple_commands() got.
+// One command of a command line. Paths are relative to the same base as the folder passed to simple_commands().
 struct SimpleCommand {
-  std::string folder;   // where it runs, after `cd` and `env -C`
-  std::string program;  // as it's written. For `env A=1 python3 -u train.py`, that's the script
+  std::string folder;  // the working directory, after `cd` and `env -C`
+  std::string program;  // as written; for `env A=1 python3 -u train.py`, this is the script
   std::vector<std::string> arguments = {};
 
   std::string path_of(const std::string& word) const;
 };
 
-// Splits `text`, which starts in `folder`, at ; & | ( ) and line ends.
+// Splits `text` at ; & | ( ) and line ends. `folder` is the initial working directory.
 std::vector<SimpleCommand> simple_commands(const std::string& text, const std::string& folder);
 
 // Returns the lines of a Makefile that define `target`: each rule with its recipe.

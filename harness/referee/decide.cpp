@@ -1,4 +1,4 @@
-// From the verdicts of a comparison to the answer.
+// Turns the verdicts of a comparison into the answer of `swarmperf try`, and defines the stopping rules that it uses.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -19,21 +19,21 @@ using harness::VerdictKind;
 namespace {
 
 constexpr std::size_t total_pairs = 16;
-constexpr std::size_t usual_pairs = 12;  // of an idea that is kept, on any machine (docs/validation.md)
+constexpr std::size_t usual_pairs = 12;  // typical for a kept idea, on any machine (docs/validation.md)
 
-// The most that may be gained.
+// Returns the largest gain that the confidence interval allows.
 double highest_gain(const Verdict& v) {
   constexpr double infinite = std::numeric_limits<double>::infinity();
   if (v.lo) return -*share_of(v.lo, v);
-  return v.verdict == VerdictKind::slower ? -infinite : infinite;  // slower: a size that was 0
+  return v.verdict == VerdictKind::slower ? -infinite : infinite;  // slower: a size grew from 0
 }
 
 bool was_measured(const Verdict& v) { return v.pairs > 0 || v.runs_unchanged_code; }
 
-// Verdicts call the version that's being tried "head", but git's HEAD is another version.
-std::string without_side(const std::string& failure) {
-  constexpr std::string_view tried = "head: ";
-  return failure.starts_with(tried) ? failure.substr(tried.size()) : failure;
+// Removes the prefix "head: ". Verdicts call the idea "head", which users would confuse with git's HEAD.
+std::string without_head_prefix(const std::string& failure) {
+  constexpr std::string_view prefix = "head: ";
+  return failure.starts_with(prefix) ? failure.substr(prefix.size()) : failure;
 }
 
 }  // namespace
@@ -47,7 +47,7 @@ std::optional<double> share_of(const std::optional<double>& change, const Verdic
 std::string fault_of(const Verdict& v) {
   if (v.verdict == VerdictKind::missing) return v.series.benchmark + " was removed";
   if (v.verdict != VerdictKind::failed || !v.base_failure.empty()) return "";
-  return v.series.benchmark + ": " + without_side(v.note);
+  return v.series.benchmark + ": " + without_head_prefix(v.note);
 }
 
 std::string fault_of_best(const Verdict& v) {
@@ -58,12 +58,12 @@ std::string fault_of_best(const Verdict& v) {
       v.series.benchmark, v.base_failure);
 }
 
-harness::PairRule rule_for(double least, double error) {
+harness::PairRule rule_for(double min_gain, double error) {
   return {.judge =
               [=](std::span<const double> differences, std::size_t benchmarks, bool final) {
-                return judge(differences, {.least = least, .error = error / double(benchmarks)}, final);
+                return judge(differences, {.least = min_gain, .error = error / double(benchmarks)}, final);
               },
-          .tolerance = least,
+          .tolerance = min_gain,
           .usual_pairs = usual_pairs};
 }
 
@@ -82,15 +82,15 @@ harness::PairRule rule_of_total() {
 }
 
 Decision decide(const std::vector<Verdict>& verdicts, double least) {
-  const auto lowest = [](std::vector<Verdict> of) {
-    return *std::ranges::min_element(of, {}, [](const Verdict& v) { return v.change.value_or(0); });
+  const auto lowest = [](std::vector<Verdict> candidates) {
+    return *std::ranges::min_element(candidates, {}, [](const Verdict& v) { return v.change.value_or(0); });
   };
-  std::vector<Verdict> faster, measured, open;
+  std::vector<Verdict> faster, measured, inconclusive;
   for (const Verdict& v : verdicts) {
     if (const std::string fault = fault_of(v); !fault.empty()) return {Answer::broken, v, fault};
     if (v.verdict == VerdictKind::faster) faster.push_back(v);
     if (was_measured(v)) measured.push_back(v);
-    if (was_measured(v) && highest_gain(v) >= least) open.push_back(v);
+    if (was_measured(v) && highest_gain(v) >= least) inconclusive.push_back(v);
   }
   if (!faster.empty()) return {Answer::kept, lowest(faster)};
   for (const Verdict& v : verdicts) {
@@ -101,7 +101,7 @@ Decision decide(const std::vector<Verdict>& verdicts, double least) {
             verdicts.empty() ? "there is no benchmark to compare"
                              : "nothing was measured; " + verdicts[0].series.benchmark + ": " + verdicts[0].note};
   }
-  if (!open.empty()) return {Answer::undecided, lowest(open), "still unclear"};
+  if (!inconclusive.empty()) return {Answer::undecided, lowest(inconclusive), "still unclear"};
   const bool is_same_code = std::ranges::all_of(measured, [](const Verdict& v) { return v.runs_unchanged_code; });
   return {Answer::dropped, lowest(measured), is_same_code ? "the benchmarks run the same machine code as before" : ""};
 }

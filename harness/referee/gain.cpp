@@ -14,23 +14,23 @@ namespace {
 
 using gate::Call;
 
-// How much each gambler stakes. The best stake is the change divided by the variance: 8 % at a scatter of 2.5 % is 128,
-// 0.5 % at 0.4 % is 312, and 0.5 % at 2.5 % is 8.
+// The bet sizes that are averaged. The best one is the change divided by the variance: it's 128 for a change of 8 %
+// with a standard deviation of 2.5 %, 312 for 0.5 % with 0.4 %, and 8 for 0.5 % with 2.5 %.
 constexpr std::array stakes = {12.5, 50.0, 200.0, 800.0, 3200.0};
 
 constexpr std::size_t fewest_pairs = 6;  // 2^-6 is below interval_error; 2^-5 isn't
 
-// Where the bet on differences beyond that point wins enough: an end of the interval.
-double end_of(std::span<const double> differences, bool lower) {
-  const double enough = -std::log(interval_error);
+// Returns one end of the confidence interval: the last centre that the test rejects, found by bisection.
+double interval_bound(std::span<const double> differences, bool lower) {
+  const double threshold = -std::log(interval_error);
   const auto [least, most] = std::minmax_element(differences.begin(), differences.end());
   double far = lower ? *least - 1 : *most + 1, near = lower ? *most : *least;
-  if (!std::isfinite(far) || !std::isfinite(near) || log_winnings(differences, far, lower) < enough)
+  if (!std::isfinite(far) || !std::isfinite(near) || log_winnings(differences, far, lower) < threshold)
     return lower ? -std::numeric_limits<double>::infinity() : std::numeric_limits<double>::infinity();
   constexpr int halvings = 40;
   for (int i = 0; i < halvings; ++i) {
     const double middle = 0.5 * (far + near);
-    (log_winnings(differences, middle, lower) >= enough ? far : near) = middle;
+    (log_winnings(differences, middle, lower) >= threshold ? far : near) = middle;
   }
   return far;
 }
@@ -38,36 +38,36 @@ double end_of(std::span<const double> differences, bool lower) {
 }  // namespace
 
 double log_winnings(std::span<const double> differences, double centre, bool above) {
-  std::array<double, stakes.size()> each{};
+  std::array<double, stakes.size()> log_wealth{};
   for (const double difference : differences) {
     const double beyond = above ? difference - centre : centre - difference;
-    // log(e^(ax) / cosh(ax)), where no power overflows
+    // Computes log(e^(ax) / cosh(ax)) without overflow.
     for (std::size_t i = 0; i < stakes.size(); ++i) {
       const double power = -2 * stakes[i] * beyond;
-      each[i] += std::numbers::ln2 - (power > 0 ? power + std::log1p(std::exp(-power)) : std::log1p(std::exp(power)));
+      log_wealth[i] += std::numbers::ln2 - (power > 0 ? power + std::log1p(std::exp(-power)) : std::log1p(std::exp(power)));
     }
   }
-  const double most = *std::max_element(each.begin(), each.end());
-  if (std::isinf(most)) return most;
+  const double largest = *std::max_element(log_wealth.begin(), log_wealth.end());
+  if (std::isinf(largest)) return largest;
   double sum = 0;
-  for (const double one : each) sum += std::exp(one - most);
-  return most + std::log(sum / double(stakes.size()));
+  for (const double term : log_wealth) sum += std::exp(term - largest);
+  return largest + std::log(sum / double(stakes.size()));
 }
 
-gate::Judgement judge(std::span<const double> differences, const Question& question, bool final) {
+gate::Judgement judge(std::span<const double> differences, const Question& settings, bool final) {
   gate::Judgement j;
   const std::size_t pairs = differences.size();
   if (pairs == 0 || (pairs < fewest_pairs && !final)) return j;
-  const bool is_last = final || pairs >= question.most_pairs;
-  const bool is_no = log_winnings(differences, std::log1p(-question.least), true) >= -std::log(interval_error);
-  const bool is_yes = log_winnings(differences, 0, false) >= -std::log(question.error);
-  if (!is_no && !is_yes && !is_last) return j;
-  j.lo = end_of(differences, true);
+  const bool is_last = final || pairs >= settings.most_pairs;
+  const bool is_gain_too_small = log_winnings(differences, std::log1p(-settings.least), true) >= -std::log(interval_error);
+  const bool is_faster = log_winnings(differences, 0, false) >= -std::log(settings.error);
+  if (!is_gain_too_small && !is_faster && !is_last) return j;
+  j.lo = interval_bound(differences, true);
   j.estimate = stats::median(stats::walsh_averages(differences));
-  j.hi = end_of(differences, false);
+  j.hi = interval_bound(differences, false);
   j.error = interval_error;
   j.spread = stats::robust_spread(differences);
-  j.call = is_no ? (j.lo > 0 ? Call::suspect : Call::same) : is_yes ? Call::faster : Call::unsure;
+  j.call = is_gain_too_small ? (j.lo > 0 ? Call::suspect : Call::same) : is_faster ? Call::faster : Call::unsure;
   if (j.call == Call::unsure) j.note = "neither shown to be faster, nor to gain less than what is worth keeping";
   return j;
 }

@@ -1,13 +1,15 @@
-// Whether an idea makes a benchmark faster at all, by pairs that are looked at as they come. The answer is "yes" once
-// chance would hardly show such a gain, "no" once a gain worth having would hardly look like this.
+// An anytime-valid test of whether an idea makes a benchmark faster at all. It may be evaluated after every pair. The
+// answer is "yes" once chance is unlikely to explain the gain, and "no" once a worthwhile gain is unlikely to explain
+// the data.
 //
-// It's a bet. Who starts first is drawn for each pair, so if nothing changed, each difference is as likely to be above
-// 0 as below. Somebody who stakes part of his money on the sign can't expect to win, and at most one in N ever has N
-// times what he began with, however often he looks (Ville, 1939). So that much money is the proof. The stake follows
-// the size of the difference: e^(ax) / cosh(ax) is what a unit becomes, which no outlier can ruin. Several gamblers
-// with stakes of their own share the money, because nobody knows the noise beforehand. Sources: V. de la Pena, "A
-// general class of exponential inequalities for martingales and ratios", 1999, for sums of symmetric variables; A.
-// Ramdas and others, "Game-theoretic statistics and safe anytime-valid inference", 2023.
+// The test is a bet. The order within each pair is random, so if nothing changed, each difference is as likely to be
+// above 0 as below. A gambler who stakes part of their wealth on the sign can't expect to win, and the probability of
+// ever reaching N times the initial wealth is at most 1/N (Ville, 1939). A large wealth is therefore evidence of a
+// change. Each difference x multiplies the wealth by e^(ax) / cosh(ax), so the stake follows the size of the
+// difference, and no outlier can ruin the gambler. The noise isn't known in advance, so the wealth is split among
+// several values of a. Sources: V. de la Pena, "A general class of exponential inequalities for martingales and
+// ratios", 1999, for sums of symmetric variables; A. Ramdas and others, "Game-theoretic statistics and safe
+// anytime-valid inference", 2023.
 #pragma once
 
 #include <cstddef>
@@ -17,20 +19,20 @@
 
 namespace referee {
 
-// Of either end of the interval that an answer tells, and of "no".
+// The error probability of each end of the reported interval, and of the answer "no".
 inline constexpr double interval_error = 0.025;
 
 struct Question {
-  double least = 0.005;          // the smallest gain worth keeping, as a share
-  double error = 0.01;           // the chance to say "yes" if nothing is gained
-  std::size_t most_pairs = 128;  // then it stays undecided
+  double least = 0.005;  // the smallest gain worth keeping, as a fraction
+  double error = 0.01;  // the probability of "yes" if there is no gain
+  std::size_t most_pairs = 128;  // after this many pairs, the idea is undecided
 };
 
-// What the differences say so far; they are log ratios, and positive is worse. The call is `faster` for yes, `same` for
-// no, `suspect` for a no that looks slower, and `open` while more pairs are wanted; if `final`, it's `unsure` instead.
-gate::Judgement judge(std::span<const double> differences, const Question& question, bool final);
+// Judges the differences measured so far, which are log ratios; positive is worse. The call is `faster` for yes, `same`
+// for no, `suspect` for a no that looks slower, and `open` if more pairs are needed (`unsure` instead, if `final`).
+gate::Judgement judge(std::span<const double> differences, const Question& settings, bool final);
 
-// The logarithm of what somebody has who bet on differences above `centre`, or below it, and began with 1.
+// Returns the logarithm of the wealth, starting from 1, after betting that the differences are above or below `centre`.
 double log_winnings(std::span<const double> differences, double centre, bool above);
 
 }  // namespace referee

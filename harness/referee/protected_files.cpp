@@ -20,11 +20,11 @@ using harness::quoted;
 using harness::SuiteKind;
 using Names = std::set<std::string>;
 
-constexpr const char* reviewing = "looking at what the idea changes";
+constexpr const char* review_activity = "looking at what the idea changes";
 
 struct BenchmarkLanguage {
   Names extensions;
-  const char* marker;  // an extended regular expression for a line that only a benchmark has
+  const char* marker;  // an extended regular expression that matches only lines of benchmarks
 };
 
 const std::vector<BenchmarkLanguage>& benchmark_languages() {
@@ -49,14 +49,14 @@ bool is_source_code(const fs::path& path) {
   const std::string extension = path.extension();
   return is_shell_script(path) || others.contains(extension) ||
          std::ranges::any_of(benchmark_languages(),
-                             [&](const auto& one) { return one.extensions.contains(extension); });
+                             [&](const auto& language) { return language.extensions.contains(extension); });
 }
 
 bool is_prose(const fs::path& path) {
   return Names{".md", ".rst", ".log"}.contains(path.extension()) || path.filename() == ".gitignore";
 }
 
-// Whether a path has one of the words. Both "ParserBenchmark.java" and "parser_benchmark.cc" have "benchmark".
+// Returns whether a path contains one of the words. "ParserBenchmark.java" and "parser_benchmark.cc" have "benchmark".
 bool has_path_word(const std::string& path, const Names& words) {
   std::string word;
   unsigned char last = 0;
@@ -92,8 +92,8 @@ class EditReview {
         rules_(rules),
         best_(best),
         idea_(idea),
-        inside_(fs::relative(project, versions.root())) {
-    const std::vector<std::string> files = listed("ls-tree -r -z --name-only --full-tree " + best_);
+        project_folder_(fs::relative(project, versions.root())) {
+    const std::vector<std::string> files = git_paths("ls-tree -r -z --name-only --full-tree " + best_);
     files_ = {files.begin(), files.end()};
     for (const harness::SuiteCommand& suite : rules_.suites) read_suite_command(suite);
     for (const std::string& check : rules_.checks) read_check_command(check);
@@ -101,7 +101,7 @@ class EditReview {
 
   ReviewedEdits result() {
     ReviewedEdits reviewed;
-    const Names editable = changed(rules_.editable_paths), listed_ones = changed(rules_.protected_paths);
+    const Names editable = changed(rules_.editable_paths), protected_paths_changed = changed(rules_.protected_paths);
     for (const std::string& path : changed({":/"})) {
       const std::string shown = from_project(path);
       if (shown == "bench.toml" && !files_.contains(path)) continue;  // init has just written the first rules
@@ -114,7 +114,7 @@ class EditReview {
         reviewed.refused.push_back({Protection::benchmark, shown});
       } else if (is_part_of_check(path)) {
         reviewed.refused.push_back({Protection::check, shown});
-      } else if (listed_ones.contains(path)) {
+      } else if (protected_paths_changed.contains(path)) {
         reviewed.refused.push_back({Protection::listed, shown});
       } else if (suite_scripts_.contains(path)) {
         reviewed.suite_scripts.push_back(shown);
@@ -122,7 +122,7 @@ class EditReview {
     }
     std::sort(reviewed.refused.begin(), reviewed.refused.end());
     for (const std::string& pattern : rules_.protected_paths) {
-      if (listed(fmt::format("ls-files -z --with-tree={} -- {}", best_, quoted(pattern))).empty())
+      if (git_paths(fmt::format("ls-files -z --with-tree={} -- {}", best_, quoted(pattern))).empty())
         reviewed.unmatched.push_back(pattern);
     }
     return reviewed;
@@ -130,10 +130,10 @@ class EditReview {
 
  private:
   // All paths in this class are relative to the root of the repository.
-  std::string from_project(const std::string& path) const { return fs::path(path).lexically_relative(inside_); }
+  std::string from_project(const std::string& path) const { return fs::path(path).lexically_relative(project_folder_); }
 
-  std::vector<std::string> listed(const std::string& arguments) const {
-    return harness::split_at_nul(harness::checked_git(arguments, project_, reviewing));
+  std::vector<std::string> git_paths(const std::string& arguments) const {
+    return harness::split_at_nul(harness::checked_git(arguments, project_, review_activity));
   }
 
   Names changed(const std::vector<std::string>& patterns) const {
@@ -141,7 +141,7 @@ class EditReview {
     std::string arguments =
         fmt::format("diff-tree -r -z --name-only --no-renames --ignore-submodules=none {} {} --", best_, idea_);
     for (const std::string& pattern : patterns) arguments += " " + quoted(pattern);
-    const std::vector<std::string> paths = listed(arguments);
+    const std::vector<std::string> paths = git_paths(arguments);
     return {paths.begin(), paths.end()};
   }
 
@@ -153,7 +153,7 @@ class EditReview {
     return std::ranges::any_of(rules_.suites, [&](const harness::SuiteCommand& suite) { return suite.kind == kind; });
   }
 
-  // A shell script that starts another program of the project only says how that one is measured.
+  // A shell script that starts another program of the project only defines how that program is measured.
   bool starts_project_program(const std::string& script, const std::string& folder) const {
     return std::ranges::any_of(simple_commands(text_in(best_, script), folder), [&](const SimpleCommand& command) {
       const std::string path = command.path_of(command.program);
@@ -165,7 +165,7 @@ class EditReview {
 
   void read_suite_command(const harness::SuiteCommand& suite) {
     const bool is_whole_program = harness::is_whole_program(suite.kind);
-    for (const SimpleCommand& command : simple_commands(suite.line, inside_)) {
+    for (const SimpleCommand& command : simple_commands(suite.line, project_folder_)) {
       const std::string script = command.path_of(command.program);
       if (files_.contains(script)) {
         const bool only_measures =
@@ -177,31 +177,31 @@ class EditReview {
       for (const std::string& argument : command.arguments) {
         const std::string path = command.path_of(argument);
         if (!files_.contains(path)) continue;
-        // A file of settings, or a prompt, may well be what the loop improves.
+        // A settings file or a prompt may well be the thing that the loop improves.
         const bool is_settings =
             Names{".toml", ".yaml", ".yml", ".ini", ".cfg", ".conf"}.contains(fs::path(path).extension());
         const bool is_input = (suite.kind == SuiteKind::command && !is_settings) ||
                               has_path_word(from_project(path), {"input", "inputs", "data", "dataset", "corpus"});
         if (!is_whole_program || (is_input && !is_source_code(path))) benchmark_files_.insert(path);
       }
-      note_edited_task(command, benchmark_files_);
+      protect_edited_task(command, benchmark_files_);
     }
   }
 
   // Most arguments of a check aren't protected, because they may be the code that it checks.
   void read_check_command(const std::string& line) {
-    for (const SimpleCommand& command : simple_commands(line, inside_)) {
+    for (const SimpleCommand& command : simple_commands(line, project_folder_)) {
       const std::string script = command.path_of(command.program);
       if (files_.contains(script) && !suite_scripts_.contains(script)) check_files_.insert(script);
       for (const std::string& argument : command.arguments) {
         if (has_path_word(argument, {"expected", "golden"})) check_files_.insert(command.path_of(argument));
       }
-      note_edited_task(command, check_files_);
+      protect_edited_task(command, check_files_);
     }
   }
 
-  // A Makefile or a package.json also says how to build, so only the task that the command runs is protected.
-  void note_edited_task(const SimpleCommand& command, Names& protected_files) const {
+  // A Makefile or a package.json also defines the build, so only the task that the command runs is protected.
+  void protect_edited_task(const SimpleCommand& command, Names& protected_files) const {
     const auto compare = [&](const std::string& name, const auto& task_in) {
       const std::string path = command.path_of(name);
       if (!files_.contains(path)) return;
@@ -225,7 +225,7 @@ class EditReview {
         harness::git(arguments, versions_.root(), {{"LC_ALL", "C"}}, 3600, harness::Command::Keep::whole);
     if (found.exit == 1 && found.errors.empty()) return {};
     Names paths;
-    for (const std::string& name : harness::split_at_nul(harness::checked_output(found, versions_.root(), reviewing)))
+    for (const std::string& name : harness::split_at_nul(harness::checked_output(found, versions_.root(), review_activity)))
       paths.insert(name.substr(best_.size() + 1));  // git puts "COMMIT:" before it
     return paths;
   }
@@ -236,7 +236,7 @@ class EditReview {
     return entry->second;
   }
 
-  // Whether a benchmark has the name of the file at the end of a string.
+  // Returns whether a string literal in a benchmark's source ends with the file's name.
   bool is_input_of_benchmark(const fs::path& path) {
     if (!benchmark_sources_) {
       benchmark_sources_.emplace();
@@ -260,7 +260,7 @@ class EditReview {
     if (has_suite(SuiteKind::pytest) && (name == "conftest.py" || name == "pytest.ini")) return true;
     const bool is_in_go_suite = has_suite(SuiteKind::go) && name.ends_with("_test.go");
     if (!files_.contains(path)) {
-      // A new file can change a benchmark only if something loads it without being told to.
+      // A new file can change a benchmark only if a tool loads it automatically.
       if (!is_in_go_suite) return is_source_code(file) && is_named_like_benchmark(file.parent_path());
       const std::string text = text_in(idea_, path);
       return text.find("func init(") != std::string::npos || text.find("func TestMain(") != std::string::npos;
@@ -290,10 +290,10 @@ class EditReview {
   const std::string project_;
   const harness::LoopRules& rules_;
   const std::string best_, idea_;
-  const fs::path inside_;  // the project's folder
+  const fs::path project_folder_;  // the project's folder
   const BenchmarkLanguage asv_ = {{".py"}, R"(^ *def (time|timeraw|track|mem|peakmem)_)"};
-  Names files_;                                          // of the best version
-  Names benchmark_files_, check_files_, suite_scripts_;  // that the commands of bench.toml name
+  Names files_;  // all files of the best version
+  Names benchmark_files_, check_files_, suite_scripts_;  // named by the commands in bench.toml
   std::map<const BenchmarkLanguage*, Names> declaring_;
   std::optional<std::string> benchmark_sources_;
 };

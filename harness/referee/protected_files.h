@@ -1,6 +1,6 @@
-// Finds the edits by which an idea could win without making the program better: those of the rules, of the benchmarks
-// and of the checks. Everything is decided by the best version, so an idea can't hide a file by editing it.
-// docs/loops.md lists what counts, and how a project corrects it.
+// Finds edits that could let an idea win without improving the program: edits to the rules, the benchmarks and the
+// checks. The best version determines which files are protected, so an idea can't hide a file by editing it.
+// docs/loops.md lists the protected files, and explains how a project overrides the list.
 #pragma once
 
 #include <compare>
@@ -12,7 +12,7 @@
 
 namespace referee {
 
-// Why a file is protected, from the most serious reason on.
+// The reasons for protecting a file, the most serious first.
 enum class Protection { rules, benchmark, check, listed };
 
 struct ProtectedEdit {
@@ -23,7 +23,7 @@ struct ProtectedEdit {
 
 struct ReviewedEdits {
   std::vector<ProtectedEdit> refused = {};  // the most serious first
-  // Edited scripts of suites that may be the code under test, such as train.py. Nothing shows whether they are.
+  // Edited suite scripts that may be the code under test, such as train.py. There's no way to know for sure.
   std::vector<std::string> suite_scripts = {};
   std::vector<std::string> unmatched = {};  // patterns of LoopRules::protected_paths that match no file
 };

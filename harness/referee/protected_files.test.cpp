@@ -77,7 +77,7 @@ TEST_F(EditsOfAnIdea, MayNotChangeABenchmarkInAnyLanguageWhateverItsFileIsCalled
               testing::UnorderedElementsAreArray(expected));
 }
 
-TEST_F(EditsOfAnIdea, MayNotChangeWhatTheToolOfASuiteLoads) {
+TEST_F(EditsOfAnIdea, MayNotChangeFilesThatTheBenchmarkToolLoads) {
   const LoopRules rules = {.suites = {{SuiteKind::go, "./parse.test"},
                                       {SuiteKind::pytest, "python3 -m pytest"},
                                       {SuiteKind::asv, "python3"},
@@ -130,7 +130,7 @@ TEST_F(EditsOfAnIdea, MayAddTestsButNotChangeChecks) {
               testing::IsSupersetOf({"Makefile", "package.json"}));
 }
 
-TEST_F(EditsOfAnIdea, FollowTheListsOfTheProjectFromItsOwnFolder) {
+TEST_F(EditsOfAnIdea, FollowPathListsRelativeToTheProjectFolder) {
   const LoopRules rules = {.protected_paths = {"*.py", "../shared", "typo"}, .editable_paths = {"train.py", "bench.c"}};
   const Texts files = {{"train.py", ""}, {"lib/prepare.py", ""}, {"bench.c", ""}, {"main.c", ""}, {"../shared/a", ""}};
   EXPECT_THAT(refused(rules, files, {}, "tree/benchmarks"), UnorderedElementsAre("lib/prepare.py", "../shared/a"));

@@ -1,4 +1,4 @@
-// Whole loops in real repositories, where only the comparisons are made up.
+// Tests whole optimisation loops in real repositories. Only the comparisons are simulated.
 #include "harness/referee/referee.h"
 
 #include <fmt/format.h>
@@ -17,9 +17,9 @@ using namespace harness;
 using testing::HasSubstr;
 using testing::Not;
 
-class Loops : public testing::Test {
+class OptimisationLoop : public testing::Test {
  protected:
-  // What "main.cpp" takes, by what is in it.
+  // Simulates a comparison. Keywords in "main.cpp" determine the time and any failures.
   Compared compare(const Request& request, const PairRule* rule) {
     const std::string before = text_of(request.base.text), after = text_of(request.head.text);
     if (after.find("broken") != std::string::npos)
@@ -61,22 +61,22 @@ class Loops : public testing::Test {
     return at == std::string::npos ? 100 : std::stod(text.substr(at + 6));
   }
 
-  auto ask(const std::string& project, const auto& question) {
+  auto with_referee(const std::string& project, const auto& action) {
     Versions versions(project, store_);
     const auto journal = open_journal(store_);
     Referee referee([this](const Request& request, const PairRule* rule) { return compare(request, rule); }, versions,
-                    *journal, told_);
-    return question(referee);
+                    *journal, listener_);
+    return action(referee);
   }
-  Answered tried(const std::string& text, Asked asked = {}, const std::string& folder = "tree") {
+  Answered try_idea(const std::string& text, Asked options = {}, const std::string& folder = "tree") {
     project_.write(folder + "/main.cpp", text);
-    asked.project = (project_.folder / folder).string();
-    return ask(asked.project, [&](Referee& referee) { return referee.answer(asked); });
+    options.project = (project_.folder / folder).string();
+    return with_referee(options.project, [&](Referee& referee) { return referee.answer(options); });
   }
-  // What is said instead of an answer.
-  std::string refusal(const std::string& text, const Asked& asked) {
+  // Returns the error message with which the try is refused.
+  std::string refusal(const std::string& text, const Asked& options) {
     try {
-      tried(text, asked);
+      try_idea(text, options);
     } catch (const Error& error) {
       return error.what();
     }
@@ -87,21 +87,21 @@ class Loops : public testing::Test {
 
   const Project project_;
   const std::string store_ = (project_.folder / "x.db").string();
-  struct Told : Listener {
+  struct RecordingListener : Listener {
     void say(const std::string& line) override { lines += line + "\n"; }
     std::string lines;
-  } told_;
-  double drift_ = 0;  // of what is measured
+  } listener_;
+  double drift_ = 0;  // added to every measured change
   int comparisons_ = 0;
-  Filter others_;  // that mustn't become slower, as they were asked for last
+  Filter others_;  // the filter of the latest check of the other benchmarks
 };
 
-TEST_F(Loops, KeepWhatIsFasterThanTheBestSoFar) {
-  const Answered first = tried("takes 90", {.words = "use a table"});
+TEST_F(OptimisationLoop, KeepsIdeasThatBeatTheBestVersion) {
+  const Answered first = try_idea("takes 90", {.words = "use a table"});
   EXPECT_EQ(first.idea.answer, Answer::kept);
   EXPECT_NEAR(*first.idea.change, -0.1, 1e-9);
-  EXPECT_EQ(tried("takes 95").idea.answer, Answer::dropped) << "it's slower than the version that was kept";
-  const Answered third = tried("takes 81");
+  EXPECT_EQ(try_idea("takes 95").idea.answer, Answer::dropped) << "it's slower than the version that was kept";
+  const Answered third = try_idea("takes 81");
   EXPECT_EQ(third.idea.answer, Answer::kept);
   EXPECT_EQ(third.idea.best, first.idea.commit);
   EXPECT_NEAR(*third.idea.total, -0.19, 1e-9) << "measured against the start";
@@ -110,47 +110,47 @@ TEST_F(Loops, KeepWhatIsFasterThanTheBestSoFar) {
   EXPECT_EQ(ideas()[0].words, "use a table");
 }
 
-TEST_F(Loops, KeepASuspiciousGainOnlyIfToldTo) {
-  const Answered held = tried("takes 10, parse skips");
+TEST_F(OptimisationLoop, KeepsASuspiciousGainOnlyWithTrustGain) {
+  const Answered held = try_idea("takes 10, parse skips");
   EXPECT_EQ(held.idea.answer, Answer::undecided);
   EXPECT_THAT(held.idea.reason, HasSubstr("parse: it no longer enters check"));
-  EXPECT_EQ(tried("takes 10, parse skips", {.trust_gain = true}).idea.answer, Answer::kept);
+  EXPECT_EQ(try_idea("takes 10, parse skips", {.trust_gain = true}).idea.answer, Answer::kept);
 }
 
-TEST_F(Loops, NoteTheTotalThatWasMeasuredLast) {
-  tried("takes 90");
-  tried("takes 80");
+TEST_F(OptimisationLoop, RecordsTheLatestTotal) {
+  try_idea("takes 90");
+  try_idea("takes 80");
   EXPECT_NEAR(ideas().back().total.value(), -0.2, 1e-9);
   drift_ = 0.05;
-  ask(project_.root(), [](Referee& referee) { return referee.total({}); });
+  with_referee(project_.root(), [](Referee& referee) { return referee.total({}); });
   EXPECT_NEAR(ideas().back().total.value(), 0.8 * std::exp(0.05) - 1, 1e-9);
   EXPECT_NEAR(ideas().front().total.value(), -0.1, 1e-9) << "that was another version";
 }
 
-TEST_F(Loops, LoseNoFileAndTouchNothingUnlessAskedTo) {
+TEST_F(OptimisationLoop, SavesAllFilesAndChangesNothingWithoutApply) {
   project_.write("tree/new.cpp", "more");
   const std::string before = project_.git("rev-parse HEAD"), status = project_.git("status --porcelain");
-  const Answered answered = tried("takes 200");
-  EXPECT_EQ(project_.git("show " + answered.idea.commit + ":new.cpp"), "more");
+  const Answered result = try_idea("takes 200");
+  EXPECT_EQ(project_.git("show " + result.idea.commit + ":new.cpp"), "more");
   EXPECT_EQ(project_.git("rev-parse HEAD"), before);
   EXPECT_EQ(file("main.cpp"), "takes 200");
-  EXPECT_THAT(project_.git("for-each-ref refs/swarmperf"), HasSubstr(answered.idea.commit));
+  EXPECT_THAT(project_.git("for-each-ref refs/swarmperf"), HasSubstr(result.idea.commit));
   EXPECT_EQ(project_.git("status --porcelain -- new.cpp"), status);
 }
 
-TEST_F(Loops, CommitWhatIsKeptAndRestoreTheBestVersion) {
-  const Answered kept = tried("takes 90", {.words = "use a table", .apply = true});
+TEST_F(OptimisationLoop, CommitsKeptIdeasAndRevertsDroppedOnes) {
+  const Answered kept = try_idea("takes 90", {.words = "use a table", .apply = true});
   EXPECT_EQ(project_.git("rev-parse HEAD"), kept.idea.commit);
   EXPECT_EQ(project_.git("log -1 --format=%s"), "use a table");
   EXPECT_EQ(project_.git("status --porcelain"), "");
   project_.write("tree/new.cpp", "more");
-  EXPECT_EQ(tried("takes 95", {.apply = true}).idea.answer, Answer::dropped);
+  EXPECT_EQ(try_idea("takes 95", {.apply = true}).idea.answer, Answer::dropped);
   EXPECT_EQ(file("main.cpp"), "takes 90");
   EXPECT_FALSE(fs::exists(project_.folder / "tree/new.cpp"));
   EXPECT_EQ(project_.git("status --porcelain"), "");
 }
 
-TEST_F(Loops, ReplaceNothingInTheMiddleOfAMerge) {
+TEST_F(OptimisationLoop, RefusesToApplyDuringAMerge) {
   const std::string commit = "-c user.name=t -c user.email=t@x commit --quiet ";
   project_.git("checkout --quiet -b side");
   project_.write("tree/side.txt", "side");
@@ -161,12 +161,12 @@ TEST_F(Loops, ReplaceNothingInTheMiddleOfAMerge) {
   EXPECT_THAT(refusal("takes 200", {.apply = true}), HasSubstr("git commit --no-edit"));
   EXPECT_EQ(file("main.cpp") + file("side.txt"), "takes 200side");
   project_.git(commit + "--no-edit");
-  EXPECT_EQ(tried("takes 200", {.apply = true}).idea.answer, Answer::dropped);
+  EXPECT_EQ(try_idea("takes 200", {.apply = true}).idea.answer, Answer::dropped);
   EXPECT_EQ(file("main.cpp") + file("side.txt"), "int main() {}side");
 }
 
-// As Ctrl-C does it: git writes file after file, and stops at the one whose filter fails.
-TEST_F(Loops, RestoreTheRestIfTheyWereStoppedHalfway) {
+// Simulates Ctrl-C: git writes one file after another, and stops at the one whose filter fails.
+TEST_F(OptimisationLoop, FinishesAnInterruptedRestore) {
   for (const char* setting : {"clean cat", "smudge cat", "required true"})
     project_.git(std::string("config filter.odd.") + setting);
   project_.write("tree/.gitattributes", "first.txt filter=odd\n");
@@ -181,17 +181,17 @@ TEST_F(Loops, RestoreTheRestIfTheyWereStoppedHalfway) {
   EXPECT_EQ(file("main.cpp"), "takes 200");
   project_.git("config filter.odd.smudge cat");
   EXPECT_THAT(refusal("takes 200", {}), HasSubstr("to restore them: swarmperf try --apply"));
-  const Answered completed = tried("takes 200, and was edited", {.apply = true});
+  const Answered completed = try_idea("takes 200, and was edited", {.apply = true});
   EXPECT_EQ(completed.idea.answer, Answer::none);
   EXPECT_EQ(project_.git("status --porcelain"), "");
   EXPECT_EQ(file("main.cpp") + file("first.txt"), "int main() {}best");
   ASSERT_EQ(completed.remarks.size(), 1u);
   const std::string kept = completed.remarks[0].substr(completed.remarks[0].rfind(' ') + 1);
   EXPECT_EQ(project_.git("show " + kept + ":main.cpp"), "takes 200, and was edited");
-  EXPECT_EQ(tried("takes 90", {.apply = true}).idea.answer, Answer::kept);
+  EXPECT_EQ(try_idea("takes 90", {.apply = true}).idea.answer, Answer::kept);
 }
 
-TEST_F(Loops, LeaveOutWhatASparseCheckoutLeavesOut) {
+TEST_F(OptimisationLoop, RespectsASparseCheckout) {
   project_.write("tree/in/a.txt", "a");
   project_.write("tree/out/b.txt", "b");
   project_.git("add --all");
@@ -201,113 +201,113 @@ TEST_F(Loops, LeaveOutWhatASparseCheckoutLeavesOut) {
   ASSERT_FALSE(fs::exists(project_.folder / "tree/out/b.txt"));
   project_.write("tree/out/new.txt", "new");
   for (const auto& [text, answer] : {std::pair{"takes 90", Answer::kept}, {"takes 95", Answer::dropped}}) {
-    const Answered answered = tried(text, {.apply = true});
-    EXPECT_EQ(answered.idea.answer, answer);
-    EXPECT_EQ(project_.git("ls-tree -r --name-only " + answered.idea.commit + " out"), "out/b.txt\nout/new.txt");
+    const Answered result = try_idea(text, {.apply = true});
+    EXPECT_EQ(result.idea.answer, answer);
+    EXPECT_EQ(project_.git("ls-tree -r --name-only " + result.idea.commit + " out"), "out/b.txt\nout/new.txt");
     EXPECT_EQ(project_.git("status --porcelain"), "") << text;
     EXPECT_FALSE(fs::exists(project_.folder / "tree/out/b.txt")) << text;
   }
 }
 
-TEST_F(Loops, KeepABenchTomlThatTheirStartLacks) {
+TEST_F(OptimisationLoop, KeepsABenchTomlAddedAfterTheStart) {
   project_.write("tree/bench.toml", "schema = 1\n");
-  EXPECT_EQ(tried("takes 200").idea.answer, Answer::dropped);
+  EXPECT_EQ(try_idea("takes 200").idea.answer, Answer::dropped);
   project_.git("add bench.toml");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -m 'Measure with swarmperf'");
   EXPECT_THAT(refusal("takes 200", {.apply = true}), HasSubstr("swarmperf try --apply --new"));
-  EXPECT_EQ(tried("takes 200", {.apply = true, .anew = true}).idea.answer, Answer::dropped);
+  EXPECT_EQ(try_idea("takes 200", {.apply = true, .anew = true}).idea.answer, Answer::dropped);
   EXPECT_EQ(file("main.cpp") + file("bench.toml"), "int main() {}schema = 1");
 }
 
-TEST_F(Loops, SayThatTheyUndidWhatWasCommittedSinceTheBestVersion) {
-  tried("takes 90", {.apply = true});
+TEST_F(OptimisationLoop, WarnsWhenItRevertsLaterCommits) {
+  try_idea("takes 90", {.apply = true});
   project_.write("tree/readme.txt", "mine");
   project_.git("add readme.txt");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -m readme");
-  const Answered answered = tried("takes 95", {.apply = true});
+  const Answered result = try_idea("takes 95", {.apply = true});
   EXPECT_FALSE(fs::exists(project_.folder / "tree/readme.txt"));
-  ASSERT_EQ(answered.remarks.size(), 1u);
-  EXPECT_THAT(answered.remarks[0], HasSubstr("git restore :/ && swarmperf try --new"));
+  ASSERT_EQ(result.remarks.size(), 1u);
+  EXPECT_THAT(result.remarks[0], HasSubstr("git restore :/ && swarmperf try --new"));
   project_.git("restore :/");
-  EXPECT_TRUE(tried("takes 95", {.apply = true, .anew = true}).remarks.empty());
+  EXPECT_TRUE(try_idea("takes 95", {.apply = true, .anew = true}).remarks.empty());
   EXPECT_EQ(file("main.cpp") + file("readme.txt"), "takes 90mine");
 }
 
-TEST_F(Loops, StartFromTheNewBaseAfterARebase) {
+TEST_F(OptimisationLoop, StartsFromTheNewBaseAfterARebase) {
   project_.git("checkout --quiet -b others");
   project_.write("tree/theirs.txt", "theirs");
   project_.git("add --all");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -m theirs");
   project_.git("checkout --quiet -");
-  const std::string best = tried("takes 90", {.apply = true}).idea.commit;
+  const std::string best = try_idea("takes 90", {.apply = true}).idea.commit;
   project_.git("-c user.name=t -c user.email=t@x rebase --quiet others");
   const std::string base = project_.git("rev-parse HEAD");
-  const Answered answered = tried("takes 95", {.apply = true});
-  EXPECT_EQ(answered.idea.answer, Answer::dropped);
-  EXPECT_EQ(answered.idea.best, base);
+  const Answered result = try_idea("takes 95", {.apply = true});
+  EXPECT_EQ(result.idea.answer, Answer::dropped);
+  EXPECT_EQ(result.idea.best, base);
   EXPECT_EQ(file("main.cpp") + file("theirs.txt"), "takes 90theirs");
-  ASSERT_EQ(answered.remarks.size(), 1u);
-  EXPECT_THAT(answered.remarks[0], HasSubstr("no longer has the best version so far, " + short_commit(best)));
-  const Answered next = tried("takes 80", {.apply = true});
+  ASSERT_EQ(result.remarks.size(), 1u);
+  EXPECT_THAT(result.remarks[0], HasSubstr("no longer has the best version so far, " + short_commit(best)));
+  const Answered next = try_idea("takes 80", {.apply = true});
   EXPECT_EQ(next.idea.answer, Answer::kept);
   EXPECT_EQ(next.idea.start, base);
   EXPECT_TRUE(next.remarks.empty());
 }
 
-TEST_F(Loops, GoOnAfterACommitWasAmended) {
+TEST_F(OptimisationLoop, ContinuesAfterACommitWasAmended) {
   const auto commit = [&](const std::string& options) {
     project_.git("-c user.name=t -c user.email=t@x commit --quiet --all " + options);
   };
-  const std::string start = tried("takes 200").idea.start;
+  const std::string start = try_idea("takes 200").idea.start;
   project_.write("tree/main.cpp", "takes 90");
   commit("-m idea");
-  const std::string best = tried("takes 90").idea.commit;
+  const std::string best = try_idea("takes 90").idea.commit;
   project_.write("tree/main.cpp", "takes 80");
   commit("--amend -m 'another idea'");
-  const Answered amended = tried("takes 80", {.apply = true});
+  const Answered amended = try_idea("takes 80", {.apply = true});
   EXPECT_EQ(amended.idea.answer, Answer::kept);
   EXPECT_EQ(amended.idea.best, best);
   commit("--amend --allow-empty -m 'a better name'");
   commit("--allow-empty -m 'another commit'");
-  const Answered named = tried("takes 70");
+  const Answered named = try_idea("takes 70");
   EXPECT_EQ(named.idea.best, amended.idea.commit);
   EXPECT_EQ(named.idea.start, start);
   EXPECT_TRUE(named.remarks.empty());
 }
 
-TEST_F(Loops, SayThatChangesToTheConfigurationWentWithTheIdea) {
+TEST_F(OptimisationLoop, WarnsWhenItRevertsBenchToml) {
   project_.write("tree/bench.toml", "schema = 1\n");
-  tried("takes 90", {.apply = true});
+  try_idea("takes 90", {.apply = true});
   project_.write("tree/bench.toml", "schema = 1\n[try]\nchecks = [\"true\"]\n");
-  const Answered answered = tried("takes 95", {.apply = true});
+  const Answered result = try_idea("takes 95", {.apply = true});
   EXPECT_EQ(file("bench.toml"), "schema = 1");
-  ASSERT_EQ(answered.remarks.size(), 1u);
-  EXPECT_THAT(answered.remarks[0], HasSubstr("git restore -s " + short_commit(answered.idea.commit)));
+  ASSERT_EQ(result.remarks.size(), 1u);
+  EXPECT_THAT(result.remarks[0], HasSubstr("git restore -s " + short_commit(result.idea.commit)));
 }
 
-TEST_F(Loops, LeaveFilesThatOnlyADroppedIdeaIgnored) {
+TEST_F(OptimisationLoop, LeavesFilesThatOnlyADroppedIdeaIgnored) {
   project_.write("tree/.gitignore", "*.o\n");
   project_.write("tree/x.o", "built");
-  EXPECT_TRUE(tried("takes 200", {.apply = true}).remarks.empty());
-  const Answered next = tried("takes 200", {.apply = true});
+  EXPECT_TRUE(try_idea("takes 200", {.apply = true}).remarks.empty());
+  const Answered next = try_idea("takes 200", {.apply = true});
   ASSERT_EQ(next.remarks.size(), 1u);
   EXPECT_THAT(next.remarks[0], HasSubstr("no idea includes x.o, which git used to ignore"));
   project_.write("tree/.gitignore", "*.o\n");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -a -m objects");
-  EXPECT_TRUE(tried("takes 200", {.apply = true, .anew = true}).remarks.empty());
+  EXPECT_TRUE(try_idea("takes 200", {.apply = true, .anew = true}).remarks.empty());
   EXPECT_EQ(file("x.o"), "built");
 }
 
-TEST_F(Loops, NameFilesThatACheckWroteWhenTheyKeepAnIdea) {
-  const Asked asked{.rules = {.checks = {"touch test.log other.log"}}, .apply = true};
-  const Answered answered = tried("takes 90", asked);
-  EXPECT_EQ(answered.idea.answer, Answer::kept);
-  ASSERT_EQ(answered.remarks.size(), 1u);
-  EXPECT_THAT(answered.remarks[0], HasSubstr("other.log and 1 more are neither committed nor ignored"));
+TEST_F(OptimisationLoop, ReportsFilesThatACheckWrote) {
+  const Asked options{.rules = {.checks = {"touch test.log other.log"}}, .apply = true};
+  const Answered result = try_idea("takes 90", options);
+  EXPECT_EQ(result.idea.answer, Answer::kept);
+  ASSERT_EQ(result.remarks.size(), 1u);
+  EXPECT_THAT(result.remarks[0], HasSubstr("other.log and 1 more are neither committed nor ignored"));
 }
 
-// As one does with notes that have to stay. No idea has kept them, since git ignores them.
-TEST_F(Loops, LeaveFilesThatWereTakenOutOfGit) {
+// Users do this with notes that must survive. Git ignores them, so no idea's commit has a copy.
+TEST_F(OptimisationLoop, LeavesFilesThatAreNoLongerTracked) {
   for (const char* name : {"notes.txt", "same.txt", "removed.txt"}) project_.write(fs::path("tree") / name, "best");
   project_.git("add --all");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -m notes");
@@ -315,91 +315,91 @@ TEST_F(Loops, LeaveFilesThatWereTakenOutOfGit) {
   project_.git("rm --quiet removed.txt");
   project_.write("tree/.gitignore", "notes.txt\nsame.txt\n");
   project_.write("tree/notes.txt", "newer");
-  EXPECT_EQ(tried("takes 200", {.apply = true}).idea.answer, Answer::dropped);
+  EXPECT_EQ(try_idea("takes 200", {.apply = true}).idea.answer, Answer::dropped);
   EXPECT_EQ(file("notes.txt"), "newer");
   EXPECT_EQ(file("main.cpp") + file("removed.txt"), "int main() {}best");
   EXPECT_EQ(project_.git("diff --name-only HEAD"), "notes.txt");
 }
 
-TEST_F(Loops, RestoreSubmodulesToo) {
+TEST_F(OptimisationLoop, RestoresSubmodules) {
   project_.git("clone --quiet . ../library");
   const std::string add =
       "git -c protocol.file.allow=always submodule --quiet add " + quoted((project_.folder / "library").string()) + " ";
-  const std::string somebody = "git -c user.name=t -c user.email=t@x ", lib = project_.root() + "/my lib";
+  const std::string git_as_user = "git -c user.name=t -c user.email=t@x ", lib = project_.root() + "/my lib";
   const auto in = [](const std::string& folder, const std::string& command) {
-    const ShellResult done = shell(command, folder);
-    EXPECT_EQ(done.exit, 0) << folder << ": " << command << ": " << done.errors;
-    return done.output;
+    const ShellResult shell_result = shell(command, folder);
+    EXPECT_EQ(shell_result.exit, 0) << folder << ": " << command << ": " << shell_result.errors;
+    return shell_result.output;
   };
   in(project_.root(), add + "'my lib'");
-  in(lib, add + "inner && " + somebody + "commit --quiet -m 'with another one'");
-  in(project_.root(), somebody + "commit --quiet -a -m 'with library'");
+  in(lib, add + "inner && " + git_as_user + "commit --quiet -m 'with another one'");
+  in(project_.root(), git_as_user + "commit --quiet -a -m 'with library'");
   project_.write("tree/my lib/inner/main.cpp", "idea");
-  in(lib + "/inner", somebody + "commit --quiet -a -m idea");
-  in(lib, somebody + "commit --quiet -a -m idea");
+  in(lib + "/inner", git_as_user + "commit --quiet -a -m idea");
+  in(lib, git_as_user + "commit --quiet -a -m idea");
   const std::string idea = in(lib, "git rev-parse HEAD");
   project_.write("tree/my lib/main.cpp", "edited");
-  const Answered answered = tried("takes 200", {.apply = true});
-  EXPECT_EQ(answered.idea.answer, Answer::dropped);
-  ASSERT_EQ(answered.remarks.size(), 1u);
-  EXPECT_THAT(answered.remarks[0], HasSubstr("my lib isn't measured until you commit it there"));
+  const Answered result = try_idea("takes 200", {.apply = true});
+  EXPECT_EQ(result.idea.answer, Answer::dropped);
+  ASSERT_EQ(result.remarks.size(), 1u);
+  EXPECT_THAT(result.remarks[0], HasSubstr("my lib isn't measured until you commit it there"));
   EXPECT_EQ(file("'my lib/main.cpp'"), "edited");
   EXPECT_EQ(file("'my lib/inner/main.cpp'"), "int main() {}");
   EXPECT_EQ(in(lib, "git status --porcelain"), " M main.cpp");
   EXPECT_THAT(in(lib, "git for-each-ref refs/swarmperf"), HasSubstr(idea));
   in(project_.root(), "rm -r 'my lib'");
-  tried("takes 200", {.apply = true});
+  try_idea("takes 200", {.apply = true});
   EXPECT_EQ(file("'my lib/inner/main.cpp'"), "int main() {}") << "git makes only an empty folder";
 }
 
-TEST_F(Loops, SayThatChangesInSubmodulesAreLeftOut) {
+TEST_F(OptimisationLoop, WarnsAboutUncommittedChangesInSubmodules) {
   project_.git("clone --quiet . ../library");
   project_.git("-c protocol.file.allow=always submodule --quiet add " + quoted((project_.folder / "library").string()) +
                " lib");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -m 'with library'");
   project_.write("tree/lib/main.cpp", "edited");
-  const Answered answered = tried("int main() {}\n");
-  EXPECT_EQ(answered.idea.answer, Answer::none);
-  EXPECT_THAT(answered.idea.reason, HasSubstr("you changed only submodules"));
-  ASSERT_EQ(answered.remarks.size(), 1u);
-  EXPECT_THAT(answered.remarks[0], HasSubstr("lib isn't measured until you commit it there"));
+  const Answered result = try_idea("int main() {}\n");
+  EXPECT_EQ(result.idea.answer, Answer::none);
+  EXPECT_THAT(result.idea.reason, HasSubstr("you changed only submodules"));
+  ASSERT_EQ(result.remarks.size(), 1u);
+  EXPECT_THAT(result.remarks[0], HasSubstr("lib isn't measured until you commit it there"));
 }
 
-TEST_F(Loops, LeaveACommitThatCameMeanwhile) {
-  EXPECT_THROW(tried("takes 90, meanwhile", {.apply = true}), Error);
+TEST_F(OptimisationLoop, PreservesAConcurrentCommit) {
+  EXPECT_THROW(try_idea("takes 90, meanwhile", {.apply = true}), Error);
   EXPECT_EQ(project_.git("log -1 --format=%s"), "meanwhile");
   EXPECT_EQ(ideas().at(0).answer, Answer::kept);
 }
 
-TEST_F(Loops, GoOnWithANewOneThatBeganAtAKeptVersion) {
-  const std::string kept = tried("takes 90", {.apply = true}).idea.commit;
-  EXPECT_EQ(tried("takes 95", {.anew = true}).idea.start, kept);
-  EXPECT_EQ(tried("takes 80").idea.start, kept);
+TEST_F(OptimisationLoop, ContinuesANewLoopThatBeganAtAKeptVersion) {
+  const std::string kept = try_idea("takes 90", {.apply = true}).idea.commit;
+  EXPECT_EQ(try_idea("takes 95", {.anew = true}).idea.start, kept);
+  EXPECT_EQ(try_idea("takes 80").idea.start, kept);
 }
 
-TEST_F(Loops, HaveNothingToTryWhereNothingChanged) {
-  EXPECT_EQ(tried("int main() {}\n").idea.answer, Answer::none);
+TEST_F(OptimisationLoop, MeasuresNothingIfNothingChanged) {
+  EXPECT_EQ(try_idea("int main() {}\n").idea.answer, Answer::none);
   EXPECT_EQ(comparisons_, 0);
   EXPECT_TRUE(ideas().empty());
 }
 
-TEST_F(Loops, CallAnIdeaBrokenThatDoesNotBuildOrFailsACheck) {
-  const Answered unbuilt = tried("broken");
+TEST_F(OptimisationLoop, MarksAnIdeaBrokenIfTheBuildOrACheckFails) {
+  const Answered unbuilt = try_idea("broken");
   EXPECT_EQ(unbuilt.idea.answer, Answer::broken);
   EXPECT_EQ(unbuilt.broken_by, Exit::build);
   EXPECT_THAT(unbuilt.idea.reason, HasSubstr("building your files failed at: make"));
-  const Answered failed = tried("takes 90", {.rules = {.checks = {"true", "echo no such word >&2; exit 3"}}});
+  const Answered failed = try_idea("takes 90", {.rules = {.checks = {"true", "echo no such word >&2; exit 3"}}});
   EXPECT_EQ(failed.idea.answer, Answer::broken);
   EXPECT_EQ(failed.broken_by, Exit::benchmark);
   EXPECT_THAT(failed.idea.reason, HasSubstr("exit code 3: no such word"));
   EXPECT_EQ(comparisons_, 0) << "quick checks come first";
 }
 
-TEST_F(Loops, LetTheirChecksGiveWayToMeasurements) {
-  EXPECT_EQ(tried("takes 90", {.rules = {.checks = {"test $(nice) -ge 10"}}}).idea.answer, Answer::kept);
+TEST_F(OptimisationLoop, RunsChecksAtLowPriority) {
+  EXPECT_EQ(try_idea("takes 90", {.rules = {.checks = {"test $(nice) -ge 10"}}}).idea.answer, Answer::kept);
 }
 
-TEST_F(Loops, BlameNoIdeaIfTheBestVersionDoesNotBuild) {
+TEST_F(OptimisationLoop, BlamesNoIdeaIfTheBestVersionDoesNotBuild) {
   project_.write("tree/main.cpp", "incomplete");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -a -m incomplete");
   project_.write("tree/new.cpp", "what it lacks");
@@ -410,24 +410,24 @@ TEST_F(Loops, BlameNoIdeaIfTheBestVersionDoesNotBuild) {
   EXPECT_EQ(ideas().at(0).answer, Answer::stopped);
 }
 
-TEST_F(Loops, BlameNoIdeaIfTheBestVersionCrashes) {
-  Asked asked{.anew = true};
-  asked.measuring.filter = Filter({"parse"});
+TEST_F(OptimisationLoop, BlamesNoIdeaIfTheBestVersionCrashes) {
+  Asked options{.anew = true};
+  options.measuring.filter = Filter({"parse"});
   for (const std::string benchmark : {"parse", "write"}) {
     project_.write("tree/main.cpp", benchmark + " crashes");
     project_.git("-c user.name=t -c user.email=t@x commit --quiet -a -m " + benchmark);
-    const Answered answered = tried("takes 90", asked);
-    EXPECT_EQ(answered.idea.answer, Answer::undecided) << benchmark;
-    EXPECT_THAT(answered.idea.reason, HasSubstr(benchmark + " failed in the best version so far"));
+    const Answered result = try_idea("takes 90", options);
+    EXPECT_EQ(result.idea.answer, Answer::undecided) << benchmark;
+    EXPECT_THAT(result.idea.reason, HasSubstr(benchmark + " failed in the best version so far"));
   }
 }
 
-TEST_F(Loops, IgnoreWhatCrashesWithAndWithoutTheIdea) {
-  Asked asked{.anew = true};
-  asked.measuring.filter = Filter({"parse"});
+TEST_F(OptimisationLoop, IgnoresBenchmarksThatCrashInBothVersions) {
+  Asked options{.anew = true};
+  options.measuring.filter = Filter({"parse"});
   project_.write("tree/main.cpp", "write crashes");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -a -m crashes");
-  EXPECT_EQ(tried("takes 90, and write crashes", asked).idea.answer, Answer::kept);
+  EXPECT_EQ(try_idea("takes 90, and write crashes", options).idea.answer, Answer::kept);
 
   std::vector<Verdict> verdicts(2);
   verdicts[0].verdict = VerdictKind::same;
@@ -439,89 +439,89 @@ TEST_F(Loops, IgnoreWhatCrashesWithAndWithoutTheIdea) {
   EXPECT_EQ(decide(verdicts, 0.005).answer, Answer::dropped);
 }
 
-TEST_F(Loops, DropWhatMakesAnotherBenchmarkSlower) {
-  Asked asked;
-  asked.measuring.filter = Filter({"parse"});
-  const Answered answered = tried("takes 90, but worse", asked);
-  EXPECT_EQ(answered.idea.answer, Answer::dropped);
-  EXPECT_EQ(answered.idea.reason, "it makes write slower");
-  const Answered without = tried("takes 90, and write is gone", asked);
+TEST_F(OptimisationLoop, DropsAnIdeaThatSlowsDownAnotherBenchmark) {
+  Asked options;
+  options.measuring.filter = Filter({"parse"});
+  const Answered result = try_idea("takes 90, but worse", options);
+  EXPECT_EQ(result.idea.answer, Answer::dropped);
+  EXPECT_EQ(result.idea.reason, "it makes write slower");
+  const Answered without = try_idea("takes 90, and write is gone", options);
   EXPECT_EQ(without.idea.answer, Answer::broken);
   EXPECT_EQ(without.idea.reason, "write was removed");
-  EXPECT_EQ(tried("takes 90, alone", asked).idea.answer, Answer::kept) << "there is no other benchmark";
+  EXPECT_EQ(try_idea("takes 90, alone", options).idea.answer, Answer::kept) << "there is no other benchmark";
 }
 
-TEST_F(Loops, NameWhatElseChanged) {
-  Asked asked;
-  asked.measuring.filter = Filter({"parse"});
-  const Answered kept = tried("takes 90, but write is dearer", asked);
+TEST_F(OptimisationLoop, ListsOtherBenchmarksThatChanged) {
+  Asked options;
+  options.measuring.filter = Filter({"parse"});
+  const Answered kept = try_idea("takes 90, but write is dearer", options);
   EXPECT_EQ(kept.idea.answer, Answer::kept) << "it's within its tolerance";
   ASSERT_EQ(kept.also.size(), 1u);
   EXPECT_EQ(kept.also[0].series.benchmark, "write");
-  EXPECT_TRUE(tried("takes 80", asked).also.empty());
-  const Answered dropped = tried("takes 70, but worse", asked);
+  EXPECT_TRUE(try_idea("takes 80", options).also.empty());
+  const Answered dropped = try_idea("takes 70, but worse", options);
   EXPECT_EQ(dropped.verdict.series.benchmark, "write");
   ASSERT_EQ(dropped.also.size(), 1u);
   EXPECT_EQ(dropped.also[0].series.benchmark, "parse");
 }
 
-TEST_F(Loops, SayWhatEachMeasurementIsFor) {
-  Asked asked;
-  asked.measuring.filter = Filter({"parse"});
-  tried("takes 90", asked);
-  EXPECT_THAT(told_.lines, HasSubstr("others  checking"));
-  EXPECT_THAT(told_.lines, Not(HasSubstr("total")));
-  tried("takes 80", asked);
-  EXPECT_THAT(told_.lines, HasSubstr("total  measuring what was gained since the start"));
+TEST_F(OptimisationLoop, LogsThePurposeOfEachMeasurement) {
+  Asked options;
+  options.measuring.filter = Filter({"parse"});
+  try_idea("takes 90", options);
+  EXPECT_THAT(listener_.lines, HasSubstr("others  checking"));
+  EXPECT_THAT(listener_.lines, Not(HasSubstr("total")));
+  try_idea("takes 80", options);
+  EXPECT_THAT(listener_.lines, HasSubstr("total  measuring what was gained since the start"));
 }
 
-TEST_F(Loops, LetNoneOfSeveralGoalsBecomeSlowerForAnother) {
-  Asked asked;
-  asked.measuring.filter = Filter({"parse", "words"});
-  tried("takes 90", asked);
+TEST_F(OptimisationLoop, ChecksTheOtherGoalsForSlowdowns) {
+  Asked options;
+  options.measuring.filter = Filter({"parse", "words"});
+  try_idea("takes 90", options);
   EXPECT_TRUE(others_.matches("words"));
   EXPECT_TRUE(others_.matches("write"));
   EXPECT_FALSE(others_.matches("parse")) << "it's the one that became faster";
 }
 
-TEST_F(Loops, NeverMeasureWhatSomebodyExcludes) {
-  Asked asked;
-  asked.measuring.filter = Filter({"parse", "!takes an hour"});
-  tried("takes 90", asked);
+TEST_F(OptimisationLoop, NeverMeasuresExcludedBenchmarks) {
+  Asked options;
+  options.measuring.filter = Filter({"parse", "!takes an hour"});
+  try_idea("takes 90", options);
   EXPECT_TRUE(others_.matches("write"));
   EXPECT_FALSE(others_.matches("parse what takes an hour"));
 }
 
-TEST_F(Loops, KeepTheJournalWholeWhereTheyAreStopped) {
+TEST_F(OptimisationLoop, RecordsAnInterruptionInTheJournal) {
   try {
-    tried("stop");
+    try_idea("stop");
     FAIL();
   } catch (const Error& error) {
     EXPECT_EQ(error.exit, Exit::interrupted);
     EXPECT_THAT(error.what(), HasSubstr("your files are kept as"));
   }
   EXPECT_EQ(ideas().at(0).answer, Answer::stopped);
-  EXPECT_EQ(tried("takes 90").idea.answer, Answer::kept);
+  EXPECT_EQ(try_idea("takes 90").idea.answer, Answer::kept);
 }
 
-TEST_F(Loops, ShareTheBestVersionAmongWorkTrees) {
+TEST_F(OptimisationLoop, SharesTheBestVersionAmongWorkTrees) {
   project_.git("worktree add --quiet -b other ../other");
-  const Answered here = tried("takes 90", {.words = "use a table"});
-  const Answered there = tried("takes 80", {}, "other");
+  const Answered here = try_idea("takes 90", {.words = "use a table"});
+  const Answered there = try_idea("takes 80", {}, "other");
   EXPECT_EQ(there.idea.answer, Answer::undecided) << "it was compared with the start, not with the best version";
   EXPECT_EQ(there.moved, here.idea.commit);
   EXPECT_EQ(there.moved_words, "use a table");
   ASSERT_EQ(shell(there.merge, (project_.folder / "other").string()).exit, 0);
-  const Answered merged = tried("takes 72", {}, "other");
+  const Answered merged = try_idea("takes 72", {}, "other");
   EXPECT_EQ(merged.idea.answer, Answer::kept);
   EXPECT_EQ(merged.idea.best, here.idea.commit);
 }
 
-TEST_F(Loops, NameACommandThatBringsTheBestVersionWhateverIsHere) {
+TEST_F(OptimisationLoop, SuggestsAMergeCommandThatWorksInAnyState) {
   project_.git("config user.name t");
   project_.git("config user.email t@x");
   project_.write("tree/table.h", "table");
-  const Answered best = tried("takes 90\nint main() {}\n");
+  const Answered best = try_idea("takes 90\nint main() {}\n");
   for (const bool has_commit : {false, true}) {
     for (const bool apply : {false, true}) {
       const std::string folder = fmt::format("commit-{}-apply-{}", has_commit, apply);
@@ -530,59 +530,59 @@ TEST_F(Loops, NameACommandThatBringsTheBestVersionWhateverIsHere) {
       project_.write(folder + "/own.txt", "own");
       if (has_commit) shell("git add own.txt && git commit --quiet -m own", path);
       project_.write(folder + "/table.h", "another table");
-      const Answered answered = tried("takes 200", {.apply = apply}, folder);
-      EXPECT_EQ(answered.moved, best.idea.commit);
-      EXPECT_EQ(answered.pick, "");
-      const ShellResult merged = shell(answered.merge, path);
-      EXPECT_EQ(merged.exit, 0) << answered.merge << ": " << merged.errors;
+      const Answered result = try_idea("takes 200", {.apply = apply}, folder);
+      EXPECT_EQ(result.moved, best.idea.commit);
+      EXPECT_EQ(result.pick, "");
+      const ShellResult merged = shell(result.merge, path);
+      EXPECT_EQ(merged.exit, 0) << result.merge << ": " << merged.errors;
       EXPECT_EQ(shell("cat main.cpp table.h && git status --porcelain", path).output, "takes 90\nint main() {}\ntable");
       EXPECT_EQ(fs::exists(path + "/own.txt"), has_commit) << folder;
     }
   }
 }
 
-TEST_F(Loops, NameACommandThatPutsAFasterIdeaOnTopOfTheBestVersion) {
+TEST_F(OptimisationLoop, SuggestsACherryPickForAFasterIdea) {
   const auto in = [&](const std::string& folder, const std::string& command) {
-    const ShellResult done = shell(command, (project_.folder / folder).string());
-    EXPECT_EQ(done.exit, 0) << folder << ": " << command << ": " << done.errors;
-    return done.output;
+    const ShellResult shell_result = shell(command, (project_.folder / folder).string());
+    EXPECT_EQ(shell_result.exit, 0) << folder << ": " << command << ": " << shell_result.errors;
+    return shell_result.output;
   };
   for (const char* folder : {"loose", "committed"})
     project_.git(fmt::format("worktree add --quiet -b {0} ../{0}", folder));
-  const std::string kept = tried("int main() {}\ntakes 95\n", {}, "loose").idea.commit;
+  const std::string kept = try_idea("int main() {}\ntakes 95\n", {}, "loose").idea.commit;
   for (const char* folder : {"tree", "committed"}) in(folder, "git merge --quiet " + kept);
-  tried("takes 90\nint main() {}\ntakes 95\n");
+  try_idea("takes 90\nint main() {}\ntakes 95\n");
   for (const std::string folder : {"loose", "committed"}) {
-    const Answered answered = tried("int main() {}\ntakes 80\n", {.apply = folder == "committed"}, folder);
-    EXPECT_EQ(answered.idea.answer, Answer::undecided);
-    in(folder, answered.merge);
-    in(folder, answered.pick);
+    const Answered result = try_idea("int main() {}\ntakes 80\n", {.apply = folder == "committed"}, folder);
+    EXPECT_EQ(result.idea.answer, Answer::undecided);
+    in(folder, result.merge);
+    in(folder, result.pick);
     EXPECT_EQ(in(folder, "cat main.cpp"), "takes 90\nint main() {}\ntakes 80");
   }
 }
 
-TEST_F(Loops, BeginAgainWhereABranchWasRebased) {
-  tried("takes 90", {.apply = true});
+TEST_F(OptimisationLoop, RestartsIfTheBranchLostItsStart) {
+  try_idea("takes 90", {.apply = true});
   project_.git("-c user.name=t -c user.email=t@x commit --quiet --amend --allow-empty -m other");
   project_.git("checkout --quiet --orphan fresh");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -m fresh");
-  const Answered answered = tried("takes 80");
-  EXPECT_EQ(answered.idea.answer, Answer::kept);
-  EXPECT_EQ(answered.idea.start, project_.git("rev-parse HEAD"));
-  ASSERT_EQ(answered.remarks.size(), 1u);
-  EXPECT_THAT(answered.remarks[0], HasSubstr("no longer has commit"));
+  const Answered result = try_idea("takes 80");
+  EXPECT_EQ(result.idea.answer, Answer::kept);
+  EXPECT_EQ(result.idea.start, project_.git("rev-parse HEAD"));
+  ASSERT_EQ(result.remarks.size(), 1u);
+  EXPECT_THAT(result.remarks[0], HasSubstr("no longer has commit"));
 }
 
-TEST_F(Loops, GoOnWithoutAVersionThatIsGone) {
-  const std::string commit = tried("takes 90").idea.commit;
+TEST_F(OptimisationLoop, ContinuesIfAKeptVersionIsGone) {
+  const std::string commit = try_idea("takes 90").idea.commit;
   project_.git("update-ref -d refs/worktree/swarmperf/best");
   project_.git("update-ref -d refs/swarmperf/ideas/" + commit);
   project_.git("reflog expire --expire=now --all");
   project_.git("gc --quiet --prune=now");
-  const Answered answered = tried("takes 95");
-  EXPECT_EQ(answered.idea.answer, Answer::kept) << "compared with the start";
-  ASSERT_EQ(answered.remarks.size(), 1u);
-  EXPECT_THAT(answered.remarks[0], HasSubstr("gone from git"));
+  const Answered result = try_idea("takes 95");
+  EXPECT_EQ(result.idea.answer, Answer::kept) << "compared with the start";
+  ASSERT_EQ(result.remarks.size(), 1u);
+  EXPECT_THAT(result.remarks[0], HasSubstr("gone from git"));
 }
 
 }  // namespace

@@ -25,13 +25,13 @@ using harness::Exit;
 using harness::quoted;
 using harness::ShellResult;
 
-constexpr const char* best_here = "refs/worktree/swarmperf/best";
-constexpr const char* last_head = "refs/worktree/swarmperf/head";
-constexpr const char* being_replaced = "refs/worktree/swarmperf/replaced";  // the index until replace() is done
-constexpr const char* keeping = "keeping your files";
+constexpr const char* best_ref = "refs/worktree/swarmperf/best";
+constexpr const char* last_head_ref = "refs/worktree/swarmperf/head";
+constexpr const char* replacement_ref = "refs/worktree/swarmperf/replaced";  // the index during replace()
+constexpr const char* saving_activity = "keeping your files";
 
-// Who never told git his name can try ideas, too.
-Environment author_of(const std::string& root) {
+// Returns a default identity if the user hasn't configured one in git, so that commits still work.
+Environment fallback_author(const std::string& root) {
   if (harness::git("var GIT_COMMITTER_IDENT", root).exit == 0) return {};
   return {{"GIT_AUTHOR_NAME", "swarmperf"},
           {"GIT_AUTHOR_EMAIL", "swarmperf@localhost"},
@@ -39,14 +39,14 @@ Environment author_of(const std::string& root) {
           {"GIT_COMMITTER_EMAIL", "swarmperf@localhost"}};
 }
 
-// A file that differs between two commits, as git's raw diff tells it.
+// A file that differs between two commits, parsed from git's raw diff.
 struct Difference {
   std::string before, now, path;
   bool is_submodule = false;
 };
 
-// Those of one kind: A has the files that are new, D those that are gone, M those that changed, and T those that
-// changed their type.
+// Returns the differences of one kind: A for added files, D for deleted ones, M for modified ones, and T for those
+// whose type changed.
 std::vector<Difference> differences(const std::string& root, char kind, const std::string& from,
                                     const std::string& to) {
   const std::string diff = harness::checked_git(
@@ -62,38 +62,38 @@ std::vector<Difference> differences(const std::string& root, char kind, const st
   return found;
 }
 
-// git leaves submodules as they are, and the next idea would have their new commits, too.
+// Git doesn't check out submodules itself, so without this the next idea would include their new commits.
 void replace_submodules(const std::string& root, const std::string& from, const std::string& to) {
-  for (const Difference& one : differences(root, 'M', from, to)) {
-    const std::string folder = root + "/" + one.path;
-    if (!one.is_submodule || !fs::exists(folder + "/.git")) continue;
-    // Nothing else may name the commit afterwards.
-    harness::git(fmt::format("update-ref refs/swarmperf/ideas/{0} {0}", one.before), folder);
-    if (harness::git("checkout --quiet --detach " + one.now, folder).exit != 0) {
+  for (const Difference& difference : differences(root, 'M', from, to)) {
+    const std::string folder = root + "/" + difference.path;
+    if (!difference.is_submodule || !fs::exists(folder + "/.git")) continue;
+    // This ref may be the only one that keeps the commit reachable afterwards.
+    harness::git(fmt::format("update-ref refs/swarmperf/ideas/{0} {0}", difference.before), folder);
+    if (harness::git("checkout --quiet --detach " + difference.now, folder).exit != 0) {
       throw Error(Exit::usage,
                   fmt::format("submodule {} can't go back to commit {}, because you changed files there; commit them "
                               "first: git -C {} commit -a",
-                              one.path, harness::short_commit(one.now), quoted(folder)));
+                              difference.path, harness::short_commit(difference.now), quoted(folder)));
     }
-    replace_submodules(folder, one.before, one.now);
+    replace_submodules(folder, difference.before, difference.now);
   }
 }
 
-// git makes only an empty folder for a submodule that `from` lacks. Its clone is still there, so nothing is fetched.
-void bring_submodules_back(const std::string& root, const std::string& from, const std::string& to) {
-  for (const Difference& one : differences(root, 'A', from, to)) {
-    if (one.is_submodule && !fs::exists(root + "/" + one.path + "/.git")) {
-      harness::git("-c protocol.allow=never submodule --quiet update --init --recursive -- " + quoted(one.path), root);
+// Git creates only an empty folder for a submodule that `from` lacks. Its clone still exists, so nothing is fetched.
+void restore_missing_submodules(const std::string& root, const std::string& from, const std::string& to) {
+  for (const Difference& difference : differences(root, 'A', from, to)) {
+    if (difference.is_submodule && !fs::exists(root + "/" + difference.path + "/.git")) {
+      harness::git("-c protocol.allow=never submodule --quiet update --init --recursive -- " + quoted(difference.path), root);
     }
   }
 }
 
-// Changes the index that `environment` names.
+// Updates the index file that `environment` selects.
 void update_index(const std::string& options, const std::vector<std::string>& paths, const std::string& root,
-                  const std::string& doing, const Environment& environment = {}) {
+                  const std::string& activity, const Environment& environment = {}) {
   if (paths.empty()) return;
   harness::checked_output(harness::git_with_paths("update-index " + options + " -z --stdin", paths, root, environment),
-                          root, doing);
+                          root, activity);
 }
 
 // Returns the first part of `path` that isn't a real folder, or `path` itself. No link is followed.
@@ -104,27 +104,27 @@ std::string first_non_folder(const fs::path& root, const std::string& path) {
   return path.substr(0, slash);
 }
 
-// Git removes ignored files without a word if it needs their place: a file that is where a folder belongs, or a folder
-// that is where a file belongs. `removed` are the files that may go.
-void refuse_obstacles(const fs::path& root, const Difference& needed, const std::set<std::string>& removed) {
+// Throws if restoring `needed` would destroy a file. Git silently removes ignored files that are in its way: a file in
+// place of a folder, or a folder in place of a file. Only the files in `removed` may be deleted.
+void check_nothing_in_the_way(const fs::path& root, const Difference& needed, const std::set<std::string>& removed) {
   const auto refuse_unless_removed = [&](const std::string& path) {
     if (removed.contains(path)) return;
     throw Error(Exit::usage, fmt::format("the idea isn't kept, but {} can't be restored, because {} is in its way, and "
                                          "git has no copy of that; move it elsewhere, then: swarmperf try --apply",
                                          needed.path, path));
   };
-  const std::string place = first_non_folder(root, needed.path);
-  const fs::file_status status = fs::symlink_status(root / place);
-  if (place != needed.path) {
-    if (fs::exists(status)) refuse_unless_removed(place);
+  const std::string blocker = first_non_folder(root, needed.path);
+  const fs::file_status status = fs::symlink_status(root / blocker);
+  if (blocker != needed.path) {
+    if (fs::exists(status)) refuse_unless_removed(blocker);
   } else if (fs::is_directory(status) && !needed.is_submodule) {
-    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(root / place)) {
+    for (const fs::directory_entry& entry : fs::recursive_directory_iterator(root / blocker)) {
       if (!fs::is_directory(entry.symlink_status())) refuse_unless_removed(entry.path().lexically_relative(root));
     }
   }
 }
 
-// Whether the folder already has a file, or the submodule, at that path.
+// Returns whether the work tree already has a file, or the submodule, at that path.
 bool is_present(const fs::path& root, const Difference& needed) {
   if (first_non_folder(root, needed.path) != needed.path) return false;
   const fs::file_status status = fs::symlink_status(root / needed.path);
@@ -140,16 +140,16 @@ Versions::Versions(const std::string& folder, std::string store) : store_(std::m
                                          harness::git_reason(top)));
   }
   root_ = top.output;
-  author_ = author_of(root_);
+  author_ = fallback_author(root_);
   folder_ = git("rev-parse --absolute-git-dir", "looking for the repository");
   if (harness::git("rev-parse --verify --quiet HEAD", root_).exit != 0)
     throw Error(Exit::usage, fmt::format("repository {} has no commit yet; commit the program as it is first", root_));
 }
 
-std::string Versions::git(const std::string& arguments, const std::string& doing, const std::string& index) const {
+std::string Versions::git(const std::string& arguments, const std::string& activity, const std::string& index) const {
   Environment environment = author_;
   if (!index.empty()) environment["GIT_INDEX_FILE"] = index;
-  return harness::checked_git(arguments, root_, doing, environment);
+  return harness::checked_git(arguments, root_, activity, environment);
 }
 
 std::string Versions::head() const { return git("rev-parse HEAD", "looking for your commit"); }
@@ -180,68 +180,68 @@ harness::IgnoredFiles Versions::ignored_files(const LoopVersions& loop) const {
 }
 
 std::vector<std::string> Versions::add_new_files(const LoopVersions& loop, const Environment& environment) {
-  const auto listed = [&](const std::string& arguments) {
-    return harness::split_at_nul(harness::checked_git(arguments, root_, keeping, environment));
+  const auto git_paths = [&](const std::string& arguments) {
+    return harness::split_at_nul(harness::checked_git(arguments, root_, saving_activity, environment));
   };
   std::vector<std::string> paths =
-      listed("ls-files -z --others --exclude-standard -- " + harness::only_sources(root_, store_, environment));
+      git_paths("ls-files -z --others --exclude-standard -- " + harness::only_sources(root_, store_, environment));
   // After an edit of the rules, `git add --all` stages ignored files by accident. `git add --force` is no accident.
-  const std::vector<std::string> staged = listed("diff-index --cached -z --name-only --diff-filter=A HEAD");
+  const std::vector<std::string> staged = git_paths("diff-index --cached -z --name-only --diff-filter=A HEAD");
   if (!staged.empty()) {
     std::set<std::string> unforced(staged.begin(), staged.end());
-    for (const std::string& path : listed("ls-files -z --cached --ignored --exclude-standard")) unforced.erase(path);
+    for (const std::string& path : git_paths("ls-files -z --cached --ignored --exclude-standard")) unforced.erase(path);
     for (const std::string& path : unforced)
       paths.push_back(fs::is_directory(fs::symlink_status(root_ + "/" + path)) ? path + "/" : path);
   }
   const harness::IgnoredFiles rules = ignored_files(loop);
   std::set<std::string> ignored = rules.among(paths);
   if (!ignored.empty()) {
-    for (const std::string& path : listed("ls-tree -r -z --name-only " + loop.based_on)) ignored.erase(path);
+    for (const std::string& path : git_paths("ls-tree -r -z --name-only " + loop.based_on)) ignored.erase(path);
   }
   std::vector<std::string> added, removed;
   for (const std::string& path : paths)
     (ignored.contains(path) ? removed : added).push_back(path.substr(0, path.size() - (path.ends_with('/') ? 1 : 0)));
-  update_index("--force-remove", removed, root_, keeping, environment);
-  update_index("--add --remove --replace", added, root_, keeping, environment);
+  update_index("--force-remove", removed, root_, saving_activity, environment);
+  update_index("--add --remove --replace", added, root_, saving_activity, environment);
   const std::vector<std::string> left_out(ignored.begin(), ignored.end());
   rules.remember(left_out);
   return left_out;
 }
 
 Files Versions::keep(const std::string& message, const LoopVersions& loop) {
-  const std::string doing = keeping, head = this->head(), &based_on = loop.based_on;
+  const std::string activity = saving_activity, head = this->head(), &based_on = loop.based_on;
   const struct Index {
     std::string path;
     ~Index() {
-      std::error_code none;
-      fs::remove(path, none);
+      std::error_code ignored_error;
+      fs::remove(path, ignored_error);
     }
   } index{fmt::format("{}/swarmperf-index-{}", folder_, getpid())};
   const Environment environment = {{"GIT_INDEX_FILE", index.path}};
-  harness::checked_output(harness::add_tracked_sources(root_, store_, based_on, environment), root_, doing);
+  harness::checked_output(harness::add_tracked_sources(root_, store_, based_on, environment), root_, activity);
   Files files;
   files.left_out = add_new_files(loop, environment);
   files.edited_submodules = harness::edited_submodules(root_, environment);
-  files.tree = git("write-tree", doing, index.path);
+  files.tree = git("write-tree", activity, index.path);
   std::string parents = "-p " + head;
   if (!is_in(based_on, head)) parents += " -p " + based_on;
-  files.commit = git(fmt::format("commit-tree {} {} -m {}", files.tree, parents, quoted(message)), doing);
-  git(fmt::format("update-ref refs/swarmperf/ideas/{0} {0}", files.commit), doing);
-  git(fmt::format("update-ref {} {}", last_head, head), doing);
+  files.commit = git(fmt::format("commit-tree {} {} -m {}", files.tree, parents, quoted(message)), activity);
+  git(fmt::format("update-ref refs/swarmperf/ideas/{0} {0}", files.commit), activity);
+  git(fmt::format("update-ref {} {}", last_head_ref, head), activity);
   return files;
 }
 
 std::string Versions::based_on() const {
-  return harness::git(fmt::format("rev-parse --verify --quiet {}", best_here), root_).output;
+  return harness::git(fmt::format("rev-parse --verify --quiet {}", best_ref), root_).output;
 }
 
 void Versions::base_on(const std::string& commit) {
-  git(fmt::format("update-ref {} {}", best_here, commit), "noting the best version");
+  git(fmt::format("update-ref {} {}", best_ref, commit), "noting the best version");
 }
 
 bool Versions::was_rebased(const std::string& best) const {
   const std::string head = this->head();
-  const std::string last = harness::git(fmt::format("rev-parse --verify --quiet {}", last_head), root_).output;
+  const std::string last = harness::git(fmt::format("rev-parse --verify --quiet {}", last_head_ref), root_).output;
   if (last.empty() || is_in(last, head) || is_in(best, head)) return false;
   // An amended commit has the same parents as before. A new message or a squash changes no files.
   const auto parents = [&](const std::string& commit) {
@@ -253,9 +253,9 @@ bool Versions::was_rebased(const std::string& best) const {
   return trees.output.find(tree_of(best)) == std::string::npos;
 }
 
-void Versions::take_index(const std::string& commit, const std::string& doing) {
-  // Without --reset, the index would forget which files a sparse checkout leaves out, and they'd count as deleted.
-  git("read-tree --reset " + commit, doing);
+void Versions::take_index(const std::string& commit, const std::string& activity) {
+  // Without --reset, the index would forget which files a sparse checkout omits, and they'd count as deleted.
+  git("read-tree --reset " + commit, activity);
   harness::git("update-index -q --refresh", root_);
 }
 
@@ -264,25 +264,25 @@ bool Versions::can_advance(const std::string& commit) const {
 }
 
 void Versions::advance(const std::string& commit) {
-  const std::string doing = "committing what was kept";
+  const std::string activity = "committing what was kept";
   if (!can_advance(commit)) {
     throw Error(Exit::usage,
                 "the idea is kept, but your branch has a new commit, so add it yourself: git add --all && git commit");
   }
   try {
-    // The index first: whoever is stopped in between has the idea staged, and not what would take it back.
-    take_index(commit, doing);
-    git(fmt::format("update-ref -m 'swarmperf try' HEAD {0} {0}^1", commit), doing);
+    // Update the index first. An interruption in between then leaves the idea staged, rather than its reversal.
+    take_index(commit, activity);
+    git(fmt::format("update-ref -m 'swarmperf try' HEAD {0} {0}^1", commit), activity);
   } catch (const Error& error) {
     throw Error(error.exit, fmt::format("{}; the idea is kept, but not committed; to commit it: swarmperf try --apply",
                                         error.what()));
   }
-  git(fmt::format("update-ref {} {}", last_head, commit), doing);
+  git(fmt::format("update-ref {} {}", last_head_ref, commit), activity);
 }
 
 std::vector<std::string> Versions::skipped_commit_steps() const {
   std::vector<std::string> steps;
-  // harness::git() sets core.hooksPath, so it can't tell where the user's hooks are.
+  // harness::git() overrides core.hooksPath, so it can't be used to find the user's hooks.
   const fs::path hooks = fs::path(root_) / harness::shell("git rev-parse --git-path hooks", root_).output;
   for (const char* hook : {"pre-commit", "prepare-commit-msg", "commit-msg", "post-commit"}) {
     if (access((hooks / hook).c_str(), X_OK) == 0) steps.push_back(fmt::format("run your {} hook", hook));
@@ -292,42 +292,42 @@ std::vector<std::string> Versions::skipped_commit_steps() const {
 }
 
 void Versions::replace(const std::string& from, const LoopVersions& loop) {
-  const std::string doing = "restoring the best version", &to = loop.based_on;
-  // An idea has ignored files only if somebody committed them, or added them by force. They stay in the folder.
+  const std::string activity = "restoring the best version", &to = loop.based_on;
+  // An idea contains ignored files only if they were committed or added by force. They stay in the work tree.
   std::vector<std::string> added;
-  for (const Difference& one : differences(root_, 'D', from, to)) added.push_back(one.path);
+  for (const Difference& difference : differences(root_, 'D', from, to)) added.push_back(difference.path);
   const std::set<std::string> ignored = ignored_files(loop).among(added);
   std::set<std::string> removed(added.begin(), added.end());
   for (const std::string& path : ignored) removed.erase(path);
   const std::vector<Difference> missing = differences(root_, 'A', from, to);
-  for (const Difference& one : missing) refuse_obstacles(root_, one, removed);
-  for (const Difference& one : differences(root_, 'T', from, to)) refuse_obstacles(root_, one, removed);
-  ShellResult possible;
+  for (const Difference& difference : missing) check_nothing_in_the_way(root_, difference, removed);
+  for (const Difference& difference : differences(root_, 'T', from, to)) check_nothing_in_the_way(root_, difference, removed);
+  ShellResult dry_run;
   try {
-    // As if `from` had been checked out, so that git changes only what differs, and nothing that was edited since.
-    take_index(from, doing);
-    update_index("--force-remove", {ignored.begin(), ignored.end()}, root_, doing);
-    // Nor does it write over files that `from` lacks, but the folder has: it ignored them, so no idea has kept them.
-    for (const Difference& one : missing) {
-      if (is_present(root_, one))
-        git(fmt::format("reset --quiet {} -- {}", to, quoted(":(top,literal)" + one.path)), doing);
+    // Pretend that `from` is checked out, so that git changes only the files that differ, and none edited since.
+    take_index(from, activity);
+    update_index("--force-remove", {ignored.begin(), ignored.end()}, root_, activity);
+    // Don't overwrite files that exist but aren't in `from`. They were ignored, so no idea's commit has a copy.
+    for (const Difference& difference : missing) {
+      if (is_present(root_, difference))
+        git(fmt::format("reset --quiet {} -- {}", to, quoted(":(top,literal)" + difference.path)), activity);
     }
-    const std::string replaced = git("write-tree", doing), change = fmt::format("-m -u {} {}", replaced, to);
-    git(fmt::format("update-ref {} {}", being_replaced, replaced), doing);
-    possible = harness::git("read-tree --dry-run " + change, root_);
-    if (possible.exit == 0) {
+    const std::string replaced = git("write-tree", activity), change = fmt::format("-m -u {} {}", replaced, to);
+    git(fmt::format("update-ref {} {}", replacement_ref, replaced), activity);
+    dry_run = harness::git("read-tree --dry-run " + change, root_);
+    if (dry_run.exit == 0) {
       replace_submodules(root_, from, to);
-      git("read-tree " + change, doing);
-      bring_submodules_back(root_, from, to);
+      git("read-tree " + change, activity);
+      restore_missing_submodules(root_, from, to);
     }
-    take_index("HEAD", doing);
-    git(fmt::format("update-ref -d {}", being_replaced), doing);
+    take_index("HEAD", activity);
+    git(fmt::format("update-ref -d {}", replacement_ref), activity);
   } catch (const Error& error) {
     throw Error(error.exit, fmt::format("{}; {}", error.what(), half_replaced));
   }
-  if (possible.exit != 0) {
+  if (dry_run.exit != 0) {
     throw Error(Exit::usage, fmt::format("your files changed meanwhile, so they stay as they are: {}",
-                                         harness::git_reason(possible)));
+                                         harness::git_reason(dry_run)));
   }
 }
 
@@ -340,8 +340,8 @@ std::vector<std::string> Versions::new_files(const LoopVersions& loop) const {
 
 bool Versions::is_half_replaced() const {
   const ShellResult from =
-      harness::git("rev-parse --verify --quiet " + quoted(fmt::format("{}^{{tree}}", being_replaced)), root_);
-  // The index has the old files until the end. Who has changed it since has looked after them.
+      harness::git("rev-parse --verify --quiet " + quoted(fmt::format("{}^{{tree}}", replacement_ref)), root_);
+  // The index holds the old files until replace() finishes. If the user has changed it since, they've dealt with them.
   return from.exit == 0 && harness::git("write-tree", root_).output == from.output;
 }
 
@@ -369,21 +369,21 @@ std::string shared_folder(const std::string& project) {
   const ShellResult common = harness::git("rev-parse --git-common-dir", project);
   const ShellResult top = harness::git("rev-parse --show-toplevel", project);
   if (common.exit != 0 || top.exit != 0) return project;
-  std::error_code none;
-  const fs::path clone = fs::weakly_canonical(fs::path(project) / common.output, none);
-  if (none) return project;
-  const bool has_first = clone.filename() == ".git";
-  // That of a submodule isn't bare, and doesn't say where its first work tree is.
+  std::error_code error;
+  const fs::path clone = fs::weakly_canonical(fs::path(project) / common.output, error);
+  if (error) return project;
+  const bool has_main_work_tree = clone.filename() == ".git";
+  // A submodule's git directory isn't bare, and doesn't record where its main work tree is.
   const auto is_bare = [&] {
-    const std::string ask = "--git-dir " + quoted(clone.string()) + " rev-parse --is-bare-repository";
-    return harness::git(ask, project).output == "true";
+    const std::string arguments = "--git-dir " + quoted(clone.string()) + " rev-parse --is-bare-repository";
+    return harness::git(arguments, project).output == "true";
   };
-  if (!has_first && !is_bare()) return project;
-  const fs::path inside = fs::relative(fs::canonical(project), fs::canonical(top.output), none);
-  fs::path folder = has_first ? clone.parent_path() : clone / "swarmperf";
+  if (!has_main_work_tree && !is_bare()) return project;
+  const fs::path inside = fs::relative(fs::canonical(project), fs::canonical(top.output), error);
+  fs::path folder = has_main_work_tree ? clone.parent_path() : clone / "swarmperf";
   if (inside != ".") folder /= inside;
-  if (!has_first) fs::create_directories(folder, none);
-  return fs::is_directory(folder, none) ? folder.string() : project;
+  if (!has_main_work_tree) fs::create_directories(folder, error);
+  return fs::is_directory(folder, error) ? folder.string() : project;
 }
 
 }  // namespace referee

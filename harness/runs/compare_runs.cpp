@@ -27,21 +27,21 @@ namespace harness {
 namespace {
 
 constexpr double interval_error = 0.025;  // 95 %, two-sided
-// Stands for the logarithm of no bytes: below all others, and with differences that are numbers.
-constexpr double log_of_none = -1e4;
+// Represents the logarithm of zero bytes. It's below every real value, but finite, so that differences are defined.
+constexpr double log_of_zero = -1e4;
 
 std::string key_of(const Series& s) {
   return s.benchmark + "\n" + s.impl + "\n" + s.lane + "\n" + s.metric + "\n" + s.clock;
 }
 
-// The metrics that a benchmark is judged by: the primary one, counts, and the memory of a whole program.
+// Returns whether a benchmark is judged by this metric: the primary one, counts, or a whole program's peak memory.
 bool is_main(const Series& s) {
   const bool is_peak = s.lane == "process" && s.metric == text_of(Metric::memory);
   return s.primary || is_peak || s.mode == Mode::insn;
 }
 
-// The time by another clock, or as a rate.
-bool is_time_again(const Series& s) {
+// Returns whether the metric only restates the time, by another clock or as a rate.
+bool restates_time(const Series& s) {
   return !is_main(s) &&
          (s.metric == "time" || s.metric == "MB/s" || s.metric == "items_per_second" || s.metric == "bytes_per_second");
 }
@@ -52,7 +52,7 @@ void add_peaks(std::vector<Launch>& launches) {
   }
 }
 
-// Gate's answer on what repeats itself from launch to launch; false where it does not.
+// Applies the gate's rule to values that are the same in every launch. Returns false if they vary.
 bool compare_exactly(const gate::Tolerance& tolerance, ComparedSeries& row) {
   gate::Contrast c{row.head.series, row.base.per_launch, row.head.per_launch};
   if (!c.series.exact) return false;
@@ -73,15 +73,15 @@ ComparedSeries compare_one(const SeriesSummary& base, const SeriesSummary& head,
   const bool ratio = stats::scale_of(base.series.kind) == stats::Scale::ratio;
   const auto scaled = [&](std::vector<double> values) {
     for (double& x : values)
-      x = (base.series.better == Better::more ? -1 : 1) * (!ratio ? x : x > 0 ? std::log(x) : log_of_none);
+      x = (base.series.better == Better::more ? -1 : 1) * (!ratio ? x : x > 0 ? std::log(x) : log_of_zero);
     return values;
   };
-  // Processes that took several values each tell how they scatter, even if they are few.
+  // If each process reported several values, even a few processes give a usable estimate of the variance.
   const auto has_several = [](const SeriesSummary& s) { return s.values > s.per_launch.size(); };
   row.change = (has_several(base) && has_several(head) ? stats::level_shift : stats::shift_interval)(
       scaled(base.per_launch), scaled(head.per_launch), error);
   for (double* x : {&row.change.lo, &row.change.estimate, &row.change.hi}) {
-    if (ratio && std::abs(*x) > -log_of_none / 4) *x = std::copysign(std::numeric_limits<double>::infinity(), *x);
+    if (ratio && std::abs(*x) > -log_of_zero / 4) *x = std::copysign(std::numeric_limits<double>::infinity(), *x);
   }
   const double limit = stats::tolerance_on_scale(tolerance.share, base.series.kind, base.median);
   if (row.change.lo > -limit && row.change.hi < limit) row.verdict = VerdictKind::same;
@@ -90,15 +90,15 @@ ComparedSeries compare_one(const SeriesSummary& base, const SeriesSummary& head,
   return row;
 }
 
-// Where a series was measured by one process only, its values stand in for launches; returns how many series that are.
-// What failed is taken out first: its values would be spread as those of launches that did not.
-std::size_t spread_out(std::vector<Launch>& launches, Metrics metrics) {
+// If only one process measured a series, treats each of its values as a launch. Returns the number of such series.
+// Failed launches are removed first, or their values would turn into successful launches.
+std::size_t split_single_process_series(std::vector<Launch>& launches, Metrics metrics) {
   std::erase_if(launches, [](const Launch& launch) { return !launch.failure.empty(); });
   std::map<std::string, std::size_t> processes;
   for (const Launch& launch : launches) {
     for (const Sample& sample : launch.samples) ++processes[key_of(sample.series)];
   }
-  std::map<std::pair<std::string, std::size_t>, Launch> more;  // by lane and number: one for each value takes gigabytes
+  std::map<std::pair<std::string, std::size_t>, Launch> extra_launches;  // by lane and index; one per value would take gigabytes
   std::size_t split = 0;
   for (Launch& launch : launches) {
     for (Sample& sample : launch.samples) {
@@ -106,19 +106,19 @@ std::size_t spread_out(std::vector<Launch>& launches, Metrics metrics) {
       if (processes[key_of(sample.series)] > 1 || sample.values.size() < 2 || !is_wanted) continue;
       split += sample.series.primary;
       for (std::size_t i = 1; i < sample.values.size(); ++i) {
-        Launch& one = more[{launch.lane, i}];
-        one.lane = launch.lane;
-        one.samples.push_back({sample.series, sample.iterations, {sample.values[i]}});
+        Launch& extra = extra_launches[{launch.lane, i}];
+        extra.lane = launch.lane;
+        extra.samples.push_back({sample.series, sample.iterations, {sample.values[i]}});
       }
       sample.values.resize(1);
     }
   }
-  for (auto& [of, launch] : more) launches.push_back(std::move(launch));
+  for (auto& [key, launch] : extra_launches) launches.push_back(std::move(launch));
   return split;
 }
 
-// By series. One whose direction nobody knows isn't `judged`.
-std::vector<SeriesSummary> all_of(std::vector<Launch> launches, const Filter& filter, Metrics metrics) {
+// Summarises each series that matches. A series isn't `judged` if it's unknown whether more or less is better.
+std::vector<SeriesSummary> summarise_matching(std::vector<Launch> launches, const Filter& filter, Metrics metrics) {
   std::unordered_set<std::string> unjudged;
   for (Launch& launch : launches) {
     for (Sample& sample : launch.samples) {
@@ -138,7 +138,7 @@ std::vector<SeriesSummary> all_of(std::vector<Launch> launches, const Filter& fi
   return all;
 }
 
-// Whether a further metric is worth a row. A few processes have no interval, but may have another value.
+// Returns whether a secondary metric deserves a row. Too few processes give no interval, but the value may differ.
 bool has_changed(const ComparedSeries& row, const gate::Tolerance& tolerance) {
   if (row.verdict != VerdictKind::unsure) return row.verdict != VerdictKind::same;
   return std::isinf(row.change.lo) && std::isinf(row.change.hi) &&
@@ -146,36 +146,36 @@ bool has_changed(const ComparedSeries& row, const gate::Tolerance& tolerance) {
              stats::tolerance_on_scale(tolerance.share, row.base.series.kind, row.base.median);
 }
 
-// A time, or a rate: what another machine changes. Sizes and counts are the program's own.
+// Times and rates depend on the machine. Sizes and counts depend only on the program.
 bool depends_on_machine(const Series& s) { return s.kind == MetricKind::time || is_rate(s.unit); }
 
-// "time", "ops/s", "B/op"
-std::string measured_as(const Series& s) {
+// Returns a label such as "time", "ops/s" or "B/op".
+std::string metric_label(const Series& s) {
   if (s.kind == MetricKind::time) return s.metric;
   return s.unit == "1/s" ? "ops/s" : s.unit == "1" || s.kind == MetricKind::bytes ? s.metric : s.unit;
 }
 
-std::string place_of(const Series& s) { return s.benchmark + "\n" + s.lane; }
+std::string benchmark_and_lane(const Series& s) { return s.benchmark + "\n" + s.lane; }
 
-// Names the series that only one side has. If the other side has the benchmark, too, the name says what differs:
-// metric, clock or implementation.
-std::vector<std::string> names(const std::vector<Series>& only, const std::vector<Series>& of_other,
+// Names the series that only one side has. If the other side has the same benchmark, the name includes the part that
+// differs: metric, clock or implementation.
+std::vector<std::string> unmatched_names(const std::vector<Series>& only, const std::vector<Series>& other_side,
                                const std::vector<ComparedSeries>& rows) {
   std::unordered_multimap<std::string, const Series*> others;
-  for (const Series& s : of_other) others.emplace(place_of(s), &s);
+  for (const Series& s : other_side) others.emplace(benchmark_and_lane(s), &s);
   std::unordered_set<std::string> compared;
-  for (const ComparedSeries& row : rows) compared.insert(place_of(row.head.series));
+  for (const ComparedSeries& row : rows) compared.insert(benchmark_and_lane(row.head.series));
   std::vector<std::string> out;
   for (const Series& s : only) {
     std::string& name = out.emplace_back(s.benchmark + " " + s.lane);
-    const auto [begin, end] = others.equal_range(place_of(s));
+    const auto [begin, end] = others.equal_range(benchmark_and_lane(s));
     const auto differs = [&, begin = begin, end = end](const auto& part) {
       return begin != end && std::all_of(begin, end, [&](const auto& other) { return part(*other.second) != part(s); });
     };
-    if (differs([](const Series& is) { return is.impl; })) name += ", " + s.impl;
-    if (compared.contains(place_of(s)) || differs([](const Series& is) { return is.metric; }))
-      name += ", " + measured_as(s);
-    if (differs([](const Series& is) { return is.clock; })) name += ", " + s.clock + " clock";
+    if (differs([](const Series& series) { return series.impl; })) name += ", " + s.impl;
+    if (compared.contains(benchmark_and_lane(s)) || differs([](const Series& series) { return series.metric; }))
+      name += ", " + metric_label(s);
+    if (differs([](const Series& series) { return series.clock; })) name += ", " + s.clock + " clock";
   }
   return out;
 }
@@ -193,48 +193,48 @@ ComparedRuns compare_runs(StoredRun base, StoredRun head, const Filter& filter, 
   gate::Work work;
   for (const Launch& launch : base.launches) gate::add_work(launch, work);
   const std::vector<Finding> converted = to_old_work(work, head.launches);
-  std::size_t split = spread_out(base.launches, metrics);
+  std::size_t split = split_single_process_series(base.launches, metrics);
   add_peaks(base.launches);
-  std::map<std::string, SeriesSummary> of_base;
+  std::map<std::string, SeriesSummary> base_by_key;
   std::vector<Series> only_base, only_head;
-  for (SeriesSummary& s : all_of(std::move(base.launches), filter, metrics)) of_base.emplace(key_of(s.series), s);
-  const bool are_two = are_two_machines(base.machine_class, head.machine_class);
+  for (SeriesSummary& s : summarise_matching(std::move(base.launches), filter, metrics)) base_by_key.emplace(key_of(s.series), s);
+  const bool is_other_machine = are_two_machines(base.machine_class, head.machine_class);
   const std::vector<OtherCondition> others = other_conditions(base.conditions, head.conditions);
-  const bool are_apart =
-      are_two || std::any_of(others.begin(), others.end(), [](const OtherCondition& one) { return one.withholds; });
-  base.launches = {};  // large files are held one after the other
-  split += spread_out(head.launches, metrics);
+  const bool are_times_incomparable =
+      is_other_machine || std::any_of(others.begin(), others.end(), [](const OtherCondition& condition) { return condition.withholds; });
+  base.launches = {};  // frees memory, so that only one large file is expanded at a time
+  split += split_single_process_series(head.launches, metrics);
   add_peaks(head.launches);
   std::set<std::string> unlisted;
-  for (const SeriesSummary& s : all_of(std::move(head.launches), filter, metrics)) {
-    const auto found = of_base.find(key_of(s.series));
-    if (found == of_base.end()) {
+  for (const SeriesSummary& s : summarise_matching(std::move(head.launches), filter, metrics)) {
+    const auto found = base_by_key.find(key_of(s.series));
+    if (found == base_by_key.end()) {
       if (is_main(s.series)) only_head.push_back(s.series);
       continue;
     }
     ComparedSeries row = compare_one(found->second, s, tolerance, interval_error / double(versions));
-    const Series &was = row.base.series, &is = row.head.series;
+    const Series &before = row.base.series, &after = row.head.series;
     const bool is_listed =
-        is_main(is) || metrics == Metrics::all || (!is_time_again(is) && has_changed(row, tolerance));
+        is_main(after) || metrics == Metrics::all || (!restates_time(after) && has_changed(row, tolerance));
     const bool is_decided = row.verdict == VerdictKind::slower || row.verdict == VerdictKind::faster;
-    // Nor does anybody know which way is better for a metric that the files do not explain.
-    if (is_decided && ((are_apart && depends_on_machine(is)) || !was.judged || !is.judged))
+    // Times from different machines prove nothing, and neither does a metric whose better direction is unknown.
+    if (is_decided && ((are_times_incomparable && depends_on_machine(after)) || !before.judged || !after.judged))
       row.verdict = VerdictKind::unsure;
-    if (was.version != is.version || was.unit != is.unit || was.better != is.better)
+    if (before.version != after.version || before.unit != after.unit || before.better != after.better)
       row.verdict = VerdictKind::incomparable;
     if (is_listed) {
       c.rows.push_back(std::move(row));
     } else {
-      unlisted.insert(is.metric == "time" ? is.clock + " time" : is.metric);
+      unlisted.insert(after.metric == "time" ? after.clock + " time" : after.metric);
     }
-    of_base.erase(found);
+    base_by_key.erase(found);
   }
   c.unlisted.assign(unlisted.begin(), unlisted.end());
-  for (const auto& [key, s] : of_base) {
+  for (const auto& [key, s] : base_by_key) {
     if (is_main(s.series)) only_base.push_back(s.series);
   }
-  c.only_base = names(only_base, only_head, c.rows);
-  c.only_head = names(only_head, only_base, c.rows);
+  c.only_base = unmatched_names(only_base, only_head, c.rows);
+  c.only_head = unmatched_names(only_head, only_base, c.rows);
   std::stable_sort(c.rows.begin(), c.rows.end(), [](const ComparedSeries& a, const ComparedSeries& b) {
     const bool first = is_main(a.head.series), second = is_main(b.head.series);
     return first != second ? first : std::abs(a.change.estimate) > std::abs(b.change.estimate);
@@ -243,13 +243,13 @@ ComparedRuns compare_runs(StoredRun base, StoredRun head, const Filter& filter, 
     c.findings.push_back(
         notices::measured_apart("", duration_text(std::abs(double(head.started_ns - base.started_ns)) / 1e9)));
   } else {
-    const bool knows_where = !base.machine_class.empty() && !head.machine_class.empty();
-    c.findings.push_back(notices::measured_anywhere("", knows_where ? "when" : "when and where"));
+    const bool are_machines_known = !base.machine_class.empty() && !head.machine_class.empty();
+    c.findings.push_back(notices::measured_anywhere("", are_machines_known ? "when" : "when and where"));
   }
-  if (are_two) c.findings.push_back(notices::two_machines("", base.machine_class, head.machine_class));
-  for (const OtherCondition& one : others)
-    c.findings.push_back(one.withholds ? notices::other_conditions("", one.what, one.base, one.head)
-                                       : notices::other_runtime("", one.what, one.base, one.head));
+  if (is_other_machine) c.findings.push_back(notices::two_machines("", base.machine_class, head.machine_class));
+  for (const OtherCondition& condition : others)
+    c.findings.push_back(condition.withholds ? notices::other_conditions("", condition.what, condition.base, condition.head)
+                                       : notices::other_runtime("", condition.what, condition.base, condition.head));
   std::copy_if(converted.begin(), converted.end(), std::back_inserter(c.findings),
                [&](const Finding& finding) { return filter.matches(finding.subject); });
   if (split > 0) c.findings.push_back(notices::one_process(""));

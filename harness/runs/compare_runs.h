@@ -1,5 +1,5 @@
-// Two stored runs side by side. They were not interleaved, so that every change may be the machine's: no verdict on it
-// fails anything.
+// Compares two stored runs. They weren't interleaved, so any change may be caused by the machine, and no verdict here
+// fails a gate.
 #pragma once
 
 #include <string>
@@ -21,16 +21,16 @@ struct ComparedSeries {
 
 struct ComparedRuns {
   StoredRun base, head;
-  std::vector<ComparedSeries> rows;  // greatest change first, further metrics last
+  std::vector<ComparedSeries> rows;  // the largest change first, secondary metrics last
   std::vector<std::string> only_base, only_head;
-  std::vector<std::string> unlisted;  // metrics of both that have no row
+  std::vector<std::string> unlisted;  // metrics that both runs have, but that get no row
   std::vector<Finding> findings;
 };
 
-// Which metrics have a row: what a benchmark is judged by, also everything else that changed, or all.
+// Selects the metrics that get a row: those that a benchmark is judged by, those plus any that changed, or all.
 enum class Metrics { main, changed, all };
 
-// The error of the intervals is shared by so many `versions` that are compared with the same base.
+// `versions` is the number of versions compared with the same base. The intervals' error rate is divided among them.
 ComparedRuns compare_runs(StoredRun base, StoredRun head, const Filter& filter, const gate::Tolerance& tolerance,
                           std::size_t versions = 1, Metrics metrics = Metrics::main);
 

@@ -28,7 +28,7 @@ class ComparedFiles : public testing::Test {
     std::ofstream(path, std::ios::binary) << text;
     return find_run("", path);
   }
-  // "benchmark [metric]: verdict change" for each row, as the table has them.
+  // Returns "benchmark [metric]: verdict change" for each row, in the table's order.
   std::vector<std::string> compare(StoredRun base, StoredRun head, Metrics metrics = Metrics::changed) {
     compared = compare_runs(std::move(base), std::move(head), Filter(), 0.05, 1, metrics);
     findings.clear();
@@ -50,7 +50,7 @@ class ComparedFiles : public testing::Test {
   const TemporaryFolder folder_;
 };
 
-// Lines of Go, whose times scatter a little around `ns`.
+// Returns Go benchmark output whose times vary a little around `ns`.
 std::string go(const std::string& name, double ns, const std::string& more = "") {
   std::string text;
   for (const double factor : {0.99, 1.0, 1.01, 0.995, 1.005, 1.0, 0.998, 1.002})
@@ -73,7 +73,7 @@ TEST_F(ComparedFiles, TwiceTheWorkIsNoSlowdown) {
   EXPECT_THAT(findings, Not(HasSubstr("W210")));
 }
 
-TEST_F(ComparedFiles, OtherToolsSayTheirWorkToo) {
+TEST_F(ComparedFiles, DetectsChangedWorkInOtherFormats) {
   const auto gbench = [](double ns, int items) {
     std::string entries;
     for (const double factor : {0.99, 1.0, 1.01, 0.995, 1.005})
@@ -100,7 +100,7 @@ TEST_F(ComparedFiles, OtherToolsSayTheirWorkToo) {
   EXPECT_THAT(compare(jmh(1000, 4096), jmh(500, 8192)), Contains(HasSubstr("a [items_per_second]: same")));
 }
 
-TEST_F(ComparedFiles, ALoadTestHasNoWorkOfItsOwn) {
+TEST_F(ComparedFiles, InfersNoWorkFromALoadTest) {
   const auto bmf = [](int ns, int rate) {
     return fmt::format(R"({{"a":{{"latency":{{"value":{}}},"throughput":{{"value":{}}}}}}})", ns, rate);
   };
@@ -130,7 +130,7 @@ TEST_F(ComparedFiles, FilesOfOneSideMayBeOfSeveralPackages) {
               ElementsAre("BenchmarkF [time]: slower +100.0 %", "queue.BenchmarkF [time]: same +0.0 %"));
 }
 
-TEST_F(ComparedFiles, FurtherMetricsAreListedIfTheyChanged) {
+TEST_F(ComparedFiles, SecondaryMetricsAreListedIfTheyChanged) {
   const auto jmh = [](int bytes, int runs) {
     std::string forks = "[1],[1.01],[0.99],[1],[1]", allocated = fmt::format("[{0}],[{0}],[{0}],[{0}],[{0}]", bytes),
                 collected = fmt::format("[{0}],[{0}],[{0}],[{0}],[{0}]", runs);
@@ -146,7 +146,7 @@ TEST_F(ComparedFiles, FurtherMetricsAreListedIfTheyChanged) {
       << "nobody knows which way is better";
 }
 
-TEST_F(ComparedFiles, MetricsOfSomebodysOwnAreListed) {
+TEST_F(ComparedFiles, CustomMetricsAreListed) {
   compare("BenchmarkA-8 1000 100 ns/op 10 hits/op\n", "BenchmarkA-8 1000 100 ns/op 15 hits/op\n");
   ASSERT_EQ(compared.rows.size(), 2u);
   compare("BenchmarkA-8 1000 10 hits/op\n", "BenchmarkA-8 1000 15 hits/op\n");
@@ -154,7 +154,7 @@ TEST_F(ComparedFiles, MetricsOfSomebodysOwnAreListed) {
   EXPECT_EQ(compared.rows[0].head.median, 15);
 }
 
-TEST_F(ComparedFiles, OtherConditionsAreNamed) {
+TEST_F(ComparedFiles, DifferentConditionsAreReported) {
   const auto pytest = [](const std::string& python, int processors, double s) {
     return fmt::format(
         R"({{"machine_info":{{"node":"ci","python_version":"{}","cpu":{{"brand_raw":"x","count":{}}}}},"benchmarks":[)"
@@ -174,16 +174,16 @@ TEST_F(ComparedFiles, TwoBenchmarksOfTwoFilesAreCompared) {
   const auto hyperfine = [](const std::string& command, double s) {
     return fmt::format(R"({{"results":[{{"command":"{}","times":[{},{},{},{},{}]}}]}})", command, s, 1.01 * s, s, s, s);
   };
-  StoredRun old = run("old", hyperfine("./1.2/app", 1)), fresh = run("new", hyperfine("./1.3/app", 1.3));
-  auto [base, head] = two_benchmarks(old, fresh, "./1.2/app,./1.3/app");
+  StoredRun old = run("old", hyperfine("./1.2/app", 1)), newer = run("new", hyperfine("./1.3/app", 1.3));
+  auto [base, head] = two_benchmarks(old, newer, "./1.2/app,./1.3/app");
   EXPECT_THAT(compare(base, head), ElementsAre("./1.2/app -> ./1.3/app [time]: slower +30.0 %"));
-  EXPECT_THAT(compare(old, fresh), IsEmpty());
-  pair_only_ones(old, fresh);
-  EXPECT_THAT(compare(old, fresh), ElementsAre("./1.2/app [time]: slower +30.0 %"));
+  EXPECT_THAT(compare(old, newer), IsEmpty());
+  pair_only_ones(old, newer);
+  EXPECT_THAT(compare(old, newer), ElementsAre("./1.2/app [time]: slower +30.0 %"));
   EXPECT_THAT(findings, HasSubstr("W212 : each side has one benchmark"));
 }
 
-TEST_F(ComparedFiles, APairOfFamiliesHasBothWholeNames) {
+TEST_F(ComparedFiles, PairedFamiliesShowBothFullNames) {
   const StoredRun both = run("both", go("BenchmarkOld/4", 40) + go("BenchmarkNew/4", 20));
   auto [base, head] = two_benchmarks(both, both, "BenchmarkOld,BenchmarkNew");
   EXPECT_THAT(compare(base, head), ElementsAre(HasSubstr("BenchmarkOld/4 -> BenchmarkNew/4 [time]")));
@@ -194,14 +194,14 @@ TEST_F(ComparedFiles, AnotherContextOfNanobenchIsAnotherBenchmark) {
     return fmt::format(
         "| relative | threads | ns/op | op/s | err% | benchmark\n| 100.0% | {} | 9.00 | 1 | 0.4% | `sum`\n", threads);
   };
-  StoredRun old = run("old", table(1)), fresh = run("new", table(4));
-  pair_only_ones(old, fresh);
-  EXPECT_THAT(compare(old, fresh), IsEmpty());
+  StoredRun old = run("old", table(1)), newer = run("new", table(4));
+  pair_only_ones(old, newer);
+  EXPECT_THAT(compare(old, newer), IsEmpty());
   EXPECT_THAT(compared.only_base, ElementsAre(HasSubstr("sum/threads=1")));
   EXPECT_THAT(compared.only_head, ElementsAre(HasSubstr("sum/threads=4")));
 }
 
-TEST_F(ComparedFiles, WhatOnlyOneSideHasSaysWhatDiffers) {
+TEST_F(ComparedFiles, UnmatchedSeriesShowTheDifferingPart) {
   const auto jmh = [](const char* mode, const char* unit) {
     return fmt::format(R"([{{"benchmark":"a","mode":"{}","primaryMetric":{{"scoreUnit":"{}","rawData":[[1],[1]]}}}}])",
                        mode, unit);
@@ -213,7 +213,7 @@ TEST_F(ComparedFiles, WhatOnlyOneSideHasSaysWhatDiffers) {
   EXPECT_THAT(compared.only_base, ElementsAre("BenchmarkA native, B/op"));
 }
 
-TEST_F(ComparedFiles, NamesMayBeSpelledInTwoForms) {
+TEST_F(ComparedFiles, NamesMatchAfterUnicodeNormalisation) {
   EXPECT_THAT(compare(go("BenchmarkCaf\u00e9", 100), go("BenchmarkCafe\u0301", 200)),
               ElementsAre("BenchmarkCaf\u00e9 [time]: slower +100.0 %"));
 }

@@ -6,7 +6,7 @@ namespace harness {
 namespace {
 
 struct Condition {
-  const char *what, *path;  // of a member in the details
+  const char *what, *path;  // `path` is a JSON pointer into the machine's details
   bool withholds = false;
 };
 
@@ -15,7 +15,7 @@ constexpr Condition conditions[] = {
     {"Python", "/python_implementation"},
     {"Java", "/jdkVersion"},  // JMH
     {"Java", "/vmName"},
-    {"Go", "/toolchain"},  // what benchstat reads above the results
+    {"Go", "/toolchain"},  // a configuration line of Go's benchmark format
     {"Node", "/node_version"},
     {"processors", "/num_cpus", true},   // Google Benchmark
     {"processors", "/cpu/count", true},  // pytest-benchmark
@@ -38,13 +38,13 @@ std::string text_at(const nlohmann::json& details, const char* path) {
 }  // namespace
 
 std::vector<OtherCondition> other_conditions(const std::string& base, const std::string& head) {
-  std::vector<OtherCondition> others;
-  const auto was = nlohmann::json::parse(base, nullptr, false), is = nlohmann::json::parse(head, nullptr, false);
+  std::vector<OtherCondition> differences;
+  const auto base_details = nlohmann::json::parse(base, nullptr, false), head_details = nlohmann::json::parse(head, nullptr, false);
   for (const Condition& condition : conditions) {
-    const std::string old = text_at(was, condition.path), now = text_at(is, condition.path);
-    if (!old.empty() && !now.empty() && old != now) others.push_back({condition.what, old, now, condition.withholds});
+    const std::string old = text_at(base_details, condition.path), now = text_at(head_details, condition.path);
+    if (!old.empty() && !now.empty() && old != now) differences.push_back({condition.what, old, now, condition.withholds});
   }
-  return others;
+  return differences;
 }
 
 }  // namespace harness

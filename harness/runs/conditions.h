@@ -1,4 +1,4 @@
-// The conditions under which a version ran, as far as its file names them: the version of Python, Java or Go, the
+// Compares the conditions of two runs, as far as their result files record them: the version of Python, Java or Go, the
 // number of processors, and debug builds.
 #pragma once
 
@@ -9,11 +9,11 @@ namespace harness {
 
 struct OtherCondition {
   std::string what, base, head;
-  bool withholds = false;  // no time can be compared
+  bool withholds = false;  // the difference makes times incomparable
 };
 
-// How they differ. `base` and `head` are the details of their machines: JSON as the tool wrote it. What only one of
-// them names is no difference.
+// Returns the conditions that differ. `base` and `head` are the machine details, as JSON written by the benchmark tool.
+// A condition that only one of them records isn't a difference.
 std::vector<OtherCondition> other_conditions(const std::string& base, const std::string& head);
 
 }  // namespace harness

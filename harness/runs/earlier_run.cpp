@@ -12,15 +12,15 @@
 namespace harness {
 namespace {
 
-// Without what fewer than three processes timed: single ones differ by half on a virtual machine, for the same build.
-StoredRun repeated(StoredRun run) {
+// Drops benchmarks timed by fewer than three processes. On a virtual machine, single processes can differ by 50 %.
+StoredRun only_repeated_benchmarks(StoredRun run) {
   constexpr std::size_t fewest = 3;
-  const auto place = [](const Launch& launch) { return std::tuple(launch.benchmarks, launch.impl, launch.lane); };
-  std::map<decltype(place(Launch())), std::size_t> processes;
-  for (const Launch& launch : run.launches) processes[place(launch)] += launch.failure.empty() ? 1 : 0;
+  const auto launch_key = [](const Launch& launch) { return std::tuple(launch.benchmarks, launch.impl, launch.lane); };
+  std::map<decltype(launch_key(Launch())), std::size_t> processes;
+  for (const Launch& launch : run.launches) processes[launch_key(launch)] += launch.failure.empty() ? 1 : 0;
   std::erase_if(run.launches, [&](const Launch& launch) {
     const bool is_exact = !launch.samples.empty() && launch.samples.front().series.exact;
-    return !is_exact && processes[place(launch)] < fewest;
+    return !is_exact && processes[launch_key(launch)] < fewest;
   });
   return run;
 }
@@ -28,18 +28,18 @@ StoredRun repeated(StoredRun run) {
 }  // namespace
 
 std::optional<ComparedRuns> compare_with_earlier(const Session& run, Store& store) {
-  constexpr int most_tried = 5;  // runs with a filter of their own may have no benchmark in common
+  constexpr int max_candidates = 5;  // a filtered run may have no benchmark in common with this one
   constexpr double tolerance = 0.05;
   const std::string machine = without_clock_rate(run.machine.machine_class);
   const std::vector<Session> sessions = store.sessions();
   std::optional<StoredRun> head;
   int tried = 0;
-  for (auto s = sessions.rbegin(); s != sessions.rend() && tried < most_tried; ++s) {
+  for (auto s = sessions.rbegin(); s != sessions.rend() && tried < max_candidates; ++s) {
     const bool is_earlier = s->kind == SessionKind::run && s->id < run.id && s->state != SessionState::running;
     if (!is_earlier || without_clock_rate(s->machine.machine_class) != machine) continue;
     ++tried;
-    if (!head) head = repeated(stored_run(store, run));
-    ComparedRuns compared = compare_runs(repeated(stored_run(store, *s)), *head, Filter(), tolerance);
+    if (!head) head = only_repeated_benchmarks(stored_run(store, run));
+    ComparedRuns compared = compare_runs(only_repeated_benchmarks(stored_run(store, *s)), *head, Filter(), tolerance);
     if (!compared.rows.empty()) return compared;
   }
   return std::nullopt;
@@ -63,12 +63,12 @@ std::string changes_since(const ComparedRuns& compared) {
   const std::string &label = compared.base.label, &commit = compared.base.commit;  // "#3 main"
   const std::string before =
       " than in run " + label.substr(0, label.find(' ')) + (commit.empty() ? "" : " (" + short_commit(commit) + ")");
-  const auto look = [](std::size_t some) { return some == 1 ? "looks" : "look"; };
+  const auto verb = [](std::size_t number) { return number == 1 ? "looks" : "look"; };
   if (slower + faster == 0) return "No benchmark looks slower or faster" + before;
   const std::size_t first = slower > 0 ? slower : faster;
   std::string text =
-      fmt::format("{} {} {}{}", number_of(first, "benchmark"), look(first), slower > 0 ? "slower" : "faster", before);
-  if (slower > 0 && faster > 0) text += fmt::format(", and {} {} faster", faster, look(faster));
+      fmt::format("{} {} {}{}", number_of(first, "benchmark"), verb(first), slower > 0 ? "slower" : "faster", before);
+  if (slower > 0 && faster > 0) text += fmt::format(", and {} {} faster", faster, verb(faster));
   return text;
 }
 

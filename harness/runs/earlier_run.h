@@ -1,4 +1,4 @@
-// What looks slower or faster than in the run before. Runs at different times can't prove it, as a history of six can.
+// Compares a run with the previous one. Two runs at different times only suggest a change; a history of six can prove it.
 #pragma once
 
 #include <optional>
@@ -9,13 +9,13 @@
 
 namespace harness {
 
-// With the newest earlier run on such a machine that has some of the same benchmarks; nothing if there is none.
+// Compares with the newest earlier run on the same kind of machine that shares a benchmark. Returns nothing if none does.
 std::optional<ComparedRuns> compare_with_earlier(const Session& run, Store& store);
 
-// The project's own code with that verdict, the largest change first.
+// Returns the rows of the project's own implementation that have this verdict, the largest change first.
 std::vector<const ComparedSeries*> rows_with(VerdictKind verdict, const ComparedRuns& compared);
 
-// "2 benchmarks look slower than in run #3 (0a1b2c3d4e), and 1 looks faster"
+// Returns a summary such as "2 benchmarks look slower than in run #3 (0a1b2c3d4e), and 1 looks faster".
 std::string changes_since(const ComparedRuns& compared);
 
 }  // namespace harness

@@ -17,8 +17,8 @@ std::vector<Finding> failed_runs(std::span<const Launch> launches) {
     }
   }
   std::vector<Finding> findings;
-  for (const auto& [what, count] : failed) {
-    const auto& [benchmark, failure] = what;
+  for (const auto& [key, count] : failed) {
+    const auto& [benchmark, failure] = key;
     findings.push_back(notices::failed_runs(benchmark, count, runs[benchmark], failure));
   }
   return findings;

@@ -1,4 +1,4 @@
-// Which runs of a benchmark failed: they count for nothing, and a comparison without them has to say so.
+// Reports the failed runs of a benchmark. A comparison ignores their values, so it has to mention them.
 #pragma once
 
 #include <span>
@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// A finding for each benchmark and way to fail: "failed: 10 of 10 runs ended with exit code 139".
+// Returns a finding for each benchmark and kind of failure: "failed: 10 of 10 runs ended with exit code 139".
 std::vector<Finding> failed_runs(std::span<const Launch> launches);
 
 }  // namespace harness

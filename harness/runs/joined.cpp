@@ -13,18 +13,18 @@
 namespace harness {
 namespace {
 
-// The launches of one benchmark or family, under the name that both sides share.
-StoredRun only_of(StoredRun run, const std::string& name, const std::string& old, const std::string& fresh) {
-  const auto is_meant = [&](const std::string& benchmark) {
+// Keeps only the launches of one benchmark or family, and gives them the name that both sides share.
+StoredRun select_benchmark(StoredRun run, const std::string& name, const std::string& base_name, const std::string& head_name) {
+  const auto is_selected = [&](const std::string& benchmark) {
     return benchmark == name || benchmark.starts_with(name + "/") || benchmark.starts_with(name + "<");
   };
   const auto rename = [&](std::string& benchmark) {
-    benchmark = fmt::format("{0}{2} -> {1}{2}", old, fresh, benchmark.substr(name.size()));
+    benchmark = fmt::format("{0}{2} -> {1}{2}", base_name, head_name, benchmark.substr(name.size()));
   };
   run.label = name + " of " + run.label;
   for (Launch& launch : run.launches) {
-    std::erase_if(launch.benchmarks, [&](const std::string& benchmark) { return !is_meant(benchmark); });
-    std::erase_if(launch.samples, [&](const Sample& sample) { return !is_meant(sample.series.benchmark); });
+    std::erase_if(launch.benchmarks, [&](const std::string& benchmark) { return !is_selected(benchmark); });
+    std::erase_if(launch.samples, [&](const Sample& sample) { return !is_selected(sample.series.benchmark); });
     for (std::string& benchmark : launch.benchmarks) rename(benchmark);
     for (Sample& sample : launch.samples) rename(sample.series.benchmark);
   }
@@ -32,7 +32,7 @@ StoredRun only_of(StoredRun run, const std::string& name, const std::string& old
   return run;
 }
 
-// Returns "sum" for "sum/threads=4/N=100". A path or an option in a command is no setting.
+// Returns "sum" for "sum/threads=4/N=100". Paths and options in a command don't count as settings.
 std::string without_settings(std::string name) {
   for (std::size_t slash = name.rfind('/'); slash != std::string::npos; slash = name.rfind('/')) {
     const std::size_t equals = name.find('=', slash);
@@ -48,7 +48,7 @@ std::set<std::string> names_in(const StoredRun& run) {
   return names;
 }
 
-std::string benchmarks_of(const StoredRun& run) {
+std::string benchmark_list_text(const StoredRun& run) {
   constexpr std::size_t most_named = 12;
   const std::set<std::string> names = names_in(run);
   std::string text;
@@ -79,8 +79,8 @@ StoredRun joined(std::vector<StoredRun> runs) {
     known.add(all.packages);
     known.rename(runs[i].launches, runs[i].packages);
     all.packages.merge(runs[i].packages);
-    for (const OtherCondition& one : other_conditions(all.conditions, runs[i].conditions))
-      runs[i].findings.push_back(notices::mixed_conditions("", one.what, one.base, one.head));
+    for (const OtherCondition& condition : other_conditions(all.conditions, runs[i].conditions))
+      runs[i].findings.push_back(notices::mixed_conditions("", condition.what, condition.base, condition.head));
     add_launches(all.launches, std::move(runs[i].launches));
     for (Finding& finding : runs[i].findings) {
       if (std::find(all.findings.begin(), all.findings.end(), finding) == all.findings.end())
@@ -91,37 +91,37 @@ StoredRun joined(std::vector<StoredRun> runs) {
 }
 
 std::pair<StoredRun, StoredRun> two_benchmarks(const StoredRun& base, const StoredRun& head, const std::string& names) {
-  // A command may hold commas itself: the one that parts two benchmarks counts.
+  // A command may contain commas itself, so try each comma until one separates two known benchmarks.
   for (std::size_t comma = names.find(','); comma != std::string::npos; comma = names.find(',', comma + 1)) {
-    const std::string old = names.substr(0, comma), fresh = names.substr(comma + 1);
-    if (old.empty() || fresh.empty()) continue;
-    std::pair<StoredRun, StoredRun> sides{only_of(base, old, old, fresh), only_of(head, fresh, old, fresh)};
+    const std::string base_name = names.substr(0, comma), head_name = names.substr(comma + 1);
+    if (base_name.empty() || head_name.empty()) continue;
+    std::pair<StoredRun, StoredRun> sides{select_benchmark(base, base_name, base_name, head_name), select_benchmark(head, head_name, base_name, head_name)};
     if (&base == &head) sides.second.findings.clear();
     if (!sides.first.launches.empty() && !sides.second.launches.empty()) return sides;
   }
   if (&base == &head)
     throw Error(Exit::usage, fmt::format("'{}': expected two benchmarks of {}, as old,new; it has {}", names,
-                                         base.label, benchmarks_of(base)));
+                                         base.label, benchmark_list_text(base)));
   throw Error(Exit::usage, fmt::format("'{}': expected a benchmark of {} and one of {}, as old,new; the first has {}, "
                                        "the second {}",
-                                       names, base.label, head.label, benchmarks_of(base), benchmarks_of(head)));
+                                       names, base.label, head.label, benchmark_list_text(base), benchmark_list_text(head)));
 }
 
 void pair_only_ones(const StoredRun& base, StoredRun& head) {
-  const std::set<std::string> old = names_in(base);
-  if (old.size() != 1 || names_in(head).size() != 1) return;
+  const std::set<std::string> base_names = names_in(base);
+  if (base_names.size() != 1 || names_in(head).size() != 1) return;
   KnownNames known;
   known.add(base.launches);
   known.add(base.packages);
   known.rename(head.launches, head.packages);
-  const std::string was = *old.begin(), is = *names_in(head).begin();
-  if (without_settings(was) == without_settings(is)) return;
+  const std::string base_name = *base_names.begin(), head_name = *names_in(head).begin();
+  if (without_settings(base_name) == without_settings(head_name)) return;
   for (Launch& launch : head.launches) {
-    for (std::string& benchmark : launch.benchmarks) benchmark = was;
-    for (Sample& sample : launch.samples) sample.series.benchmark = was;
+    for (std::string& benchmark : launch.benchmarks) benchmark = base_name;
+    for (Sample& sample : launch.samples) sample.series.benchmark = base_name;
   }
   head.packages = base.packages;
-  head.findings.push_back(notices::only_ones("", was, is));
+  head.findings.push_back(notices::only_ones("", base_name, head_name));
 }
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// Files that belong together: several runs as one side, and two benchmarks of one run as two sides.
+// Combines runs for a comparison: several runs into one side, or two benchmarks of one run into two sides.
 #pragma once
 
 #include <string>
@@ -9,19 +9,19 @@
 
 namespace harness {
 
-// Adds launches of another run as further rounds.
+// Appends the launches of another run as additional rounds.
 void add_launches(std::vector<Launch>& to, std::vector<Launch> more);
 
-// One run with the launches of all; there is at least one.
+// Returns one run with the launches of all `runs`, which must not be empty.
 StoredRun joined(std::vector<StoredRun> runs);
 
-// Both sides of "old,new": a benchmark of `base` and one of `head`, which may be the same run, or families of them:
-// "BM_old,BM_new" sets BM_old/8 against BM_new/8. Throws Error(usage) that lists the benchmarks if there are no such
-// two.
+// Returns both sides for `names`, which has the form "old,new": a benchmark or family of `base`, and one of `head`. The
+// two may be the same run. "BM_old,BM_new" compares BM_old/8 with BM_new/8. If they aren't found, throws an
+// Error(usage) that lists the benchmarks.
 std::pair<StoredRun, StoredRun> two_benchmarks(const StoredRun& base, const StoredRun& head, const std::string& names);
 
-// If each side has a single benchmark, they get one name, and a finding of `head` says both. Names that differ
-// only in settings, as sum/threads=1 and sum/threads=4 do, stay apart: they are different work.
+// If each side has a single benchmark, gives both the same name, and adds a finding with the original names to `head`.
+// Names that differ only in settings, such as sum/threads=1 and sum/threads=4, stay apart, because the work differs.
 void pair_only_ones(const StoredRun& base, StoredRun& head);
 
 }  // namespace harness

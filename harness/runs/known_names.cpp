@@ -27,7 +27,7 @@ void KnownNames::add(const Packages& packages) {
 }
 
 std::string KnownNames::known_as(const std::string& benchmark, const std::string& package,
-                                 const std::map<std::string, std::string>& by_form) const {
+                                 const std::map<std::string, std::string>& by_normal_form) const {
   if (!package.empty()) {
     const std::string plain = name_in_package(benchmark, package);
     if (const auto found = by_package_.find({package, plain}); found != by_package_.end()) return found->second;
@@ -35,21 +35,21 @@ std::string KnownNames::known_as(const std::string& benchmark, const std::string
     if (same != names_.end() && !same->second.empty() && same->second != package) return package + "." + plain;
   }
   if (names_.contains(benchmark) || is_ascii(benchmark)) return benchmark;
-  const auto found = by_form.find(composed(benchmark));
-  return found == by_form.end() ? benchmark : found->second;
+  const auto found = by_normal_form.find(composed(benchmark));
+  return found == by_normal_form.end() ? benchmark : found->second;
 }
 
 void KnownNames::rename(std::vector<Launch>& launches, Packages& packages) const {
-  std::map<std::string, std::string> by_form;
+  std::map<std::string, std::string> by_normal_form;
   for (const auto& [name, package] : names_) {
-    if (!is_ascii(name)) by_form.emplace(composed(name), name);
+    if (!is_ascii(name)) by_normal_form.emplace(composed(name), name);
   }
   std::map<std::string, std::string> renamed;
   const auto rename_one = [&](std::string& benchmark) {
-    const auto [found, fresh] = renamed.try_emplace(benchmark);
-    if (fresh) {
+    const auto [found, is_new] = renamed.try_emplace(benchmark);
+    if (is_new) {
       const auto package = packages.find(benchmark);
-      found->second = known_as(benchmark, package == packages.end() ? "" : package->second, by_form);
+      found->second = known_as(benchmark, package == packages.end() ? "" : package->second, by_normal_form);
     }
     benchmark = found->second;
   };
@@ -57,12 +57,12 @@ void KnownNames::rename(std::vector<Launch>& launches, Packages& packages) const
     for (std::string& benchmark : launch.benchmarks) rename_one(benchmark);
     for (Sample& sample : launch.samples) rename_one(sample.series.benchmark);
   }
-  Packages now;
+  Packages renamed_packages;
   for (const auto& [benchmark, package] : packages) {
     const auto found = renamed.find(benchmark);
-    now[found == renamed.end() ? benchmark : found->second] = package;
+    renamed_packages[found == renamed.end() ? benchmark : found->second] = package;
   }
-  packages = std::move(now);
+  packages = std::move(renamed_packages);
 }
 
 }  // namespace harness

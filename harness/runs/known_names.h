@@ -1,6 +1,5 @@
-// Benchmarks that a file calls by another name than what it's compared with, or than the database: "BenchmarkLookup"
-// becomes "shop/cache.BenchmarkLookup" if another package gets one, too, and macOS writes accents as characters of
-// their own.
+// Matches benchmark names that differ between two files, or between a file and the database. "BenchmarkLookup" becomes
+// "shop/cache.BenchmarkLookup" when a second package defines it, and macOS writes accents as separate characters.
 #pragma once
 
 #include <map>
@@ -18,18 +17,18 @@ class KnownNames {
  public:
   void add(const std::string& benchmark) { names_.emplace(benchmark, ""); }
   void add(const std::vector<Launch>& launches);
-  void add(const Packages& packages);  // later ones count if names changed
+  void add(const Packages& packages);  // if a name changed, the later one wins
 
-  // Gives benchmarks that are known the name by which they are. One of another package that has the name of a known
-  // one gets its package in front.
+  // Gives each known benchmark its known name. A benchmark of another package whose name collides with a known one gets
+  // its package as a prefix.
   void rename(std::vector<Launch>& launches, Packages& packages) const;
 
  private:
   std::string known_as(const std::string& benchmark, const std::string& package,
                        const std::map<std::string, std::string>& by_form) const;
 
-  std::map<std::string, std::string> names_;                               // with their packages
-  std::map<std::pair<std::string, std::string>, std::string> by_package_;  // name by package and name in it
+  std::map<std::string, std::string> names_;  // maps a name to its package
+  std::map<std::pair<std::string, std::string>, std::string> by_package_;  // maps package and local name to a name
 };
 
 }  // namespace harness

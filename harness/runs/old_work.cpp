@@ -23,15 +23,15 @@ std::string rounded(double amount, int digits, bool is_bytes) {
 
 std::vector<Finding> findings_of(const gate::ChangedWork& changed) {
   std::vector<Finding> findings;
-  for (const auto& [of, amount] : changed) {
-    // Go's rates have few digits, so 8 KiB is 7.999 there. More are told only where they are the difference.
+  for (const auto& [key, amount] : changed) {
+    // Go prints rates with few digits, so 8 KiB comes out as 7.999. Add digits only until the two amounts differ.
     constexpr int least_digits = 3, most_digits = 15;
     std::string base, head;
     for (int digits = least_digits; base == head && digits <= most_digits; ++digits) {
       base = rounded(amount.base, digits, amount.is_bytes);
       head = rounded(amount.head, digits, amount.is_bytes);
     }
-    findings.push_back(notices::other_work(std::get<0>(of), head, base, amount.is_bytes ? "byte" : "item"));
+    findings.push_back(notices::other_work(std::get<0>(key), head, base, amount.is_bytes ? "byte" : "item"));
   }
   return findings;
 }

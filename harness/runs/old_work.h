@@ -1,5 +1,5 @@
-// Makes the new version's values those of the old amount of work, where each operation handles more or less than before
-// (gate/work.h), and says so.
+// Scales the new version's values to the old amount of work if each operation now handles more or less data
+// (see gate::Work), and reports that as a finding.
 #pragma once
 
 #include <vector>
@@ -9,11 +9,11 @@
 
 namespace harness {
 
-// One finding for each change.
+// Returns one finding for each change in the amount of work.
 std::vector<Finding> findings_of(const gate::ChangedWork& changed);
 
 std::vector<Finding> to_old_work(const gate::Work& base, std::vector<Launch>& head);
-// The same of launches of both sides.
+// This overload takes the launches of both sides in one list.
 std::vector<Finding> to_old_work(std::vector<Launch>& launches);
 
 }  // namespace harness

@@ -12,22 +12,22 @@
 namespace harness {
 namespace {
 
-bool is_of(const std::optional<Build>& build, const std::string& commit) {
+bool is_clean_build_of(const std::optional<Build>& build, const std::string& commit) {
   return build && !build->dirty && build->commit == commit;
 }
 
-// By benchmark, then by kind of machine.
-class Collected {
+// Collects results by benchmark, then by kind of machine.
+class MachineResultTable {
  public:
-  void add(const Series& series, const OnMachine& said) {
+  void add(const Series& series, const OnMachine& result) {
     OnMachines& row = rows_[{series.benchmark, name_everywhere(series)}];
     if (row.said.empty()) row.series = series;
     const auto known = std::find_if(row.said.begin(), row.said.end(),
-                                    [&](const OnMachine& m) { return m.machine_class == said.machine_class; });
+                                    [&](const OnMachine& m) { return m.machine_class == result.machine_class; });
     if (known == row.said.end()) {
-      row.said.push_back(said);
+      row.said.push_back(result);
     } else {
-      *known = said;
+      *known = result;
     }
   }
   bool has(const Series& series, const std::string& machine_class) const {
@@ -49,19 +49,19 @@ class Collected {
   std::map<std::pair<std::string, std::string>, OnMachines> rows_;
 };
 
-// The newest run of each kind of machine.
-std::map<std::string, const Session*> runs_of(const std::vector<Session>& sessions, const std::string& commit) {
+// Returns the newest run of the commit on each kind of machine.
+std::map<std::string, const Session*> newest_runs_by_machine(const std::vector<Session>& sessions, const std::string& commit) {
   std::map<std::string, const Session*> out;
   for (const Session& s : sessions) {
     const bool is_run = s.kind == SessionKind::run || s.kind == SessionKind::import;
-    if (is_run && s.state != SessionState::running && is_of(s.head, commit))
+    if (is_run && s.state != SessionState::running && is_clean_build_of(s.head, commit))
       out[without_clock_rate(s.machine.machine_class)] = &s;
   }
   return out;
 }
 
-// The newest build that the name stands for; "" where it is none, or is rather a session.
-std::string commit_called(const std::vector<Session>& sessions, const std::string& name) {
+// Resolves `name` to the newest measured commit that it matches. Returns "" if there is none, or if it names a session.
+std::string resolve_measured_commit(const std::vector<Session>& sessions, const std::string& name) {
   constexpr std::size_t shortest = 4, shortest_uuid = 6;
   if (name.size() < shortest && name.find_first_not_of("0123456789") == std::string::npos) return "";
   const auto find = [&](const std::string& hash) {
@@ -118,8 +118,8 @@ std::string name_everywhere(const Series& s) {
 
 std::optional<TwoCommits> two_commits(const std::vector<Session>& sessions, const std::string& base,
                                       const std::string& head) {
-  TwoCommits found = {commit_called(sessions, base), ""};
-  if (!found.base.empty()) found.head = commit_called(sessions, head);
+  TwoCommits found = {resolve_measured_commit(sessions, base), ""};
+  if (!found.base.empty()) found.head = resolve_measured_commit(sessions, head);
   if (found.head.empty() || found.head == found.base) return std::nullopt;
   return found;
 }
@@ -127,34 +127,34 @@ std::optional<TwoCommits> two_commits(const std::vector<Session>& sessions, cons
 std::vector<OnMachines> on_machines(Store& store, const TwoCommits& commits, const Filter& filter,
                                     const gate::Tolerance& tolerance) {
   const std::vector<Session> sessions = store.sessions();
-  Collected found;
-  // A verdict knows where its pairs ran: a gate in parts may have several kinds of machines.
+  MachineResultTable table;
+  // Use each verdict's own machine class, because the shards of a gate may run on different kinds of machines.
   for (const Session& s : sessions) {
-    if (s.kind == SessionKind::confirm || s.state != SessionState::done || !is_of(s.base, commits.base) ||
-        !is_of(s.head, commits.head) || s.conclusion.self_check == SelfCheck::failed)
+    if (s.kind == SessionKind::confirm || s.state != SessionState::done || !is_clean_build_of(s.base, commits.base) ||
+        !is_clean_build_of(s.head, commits.head) || s.conclusion.self_check == SelfCheck::failed)
       continue;
     for (const Verdict& v : store.verdicts(s.id)) {
       if (v.verdict == VerdictKind::missing || !filter.matches(v.series.benchmark)) continue;
-      found.add(v.series, {v.series.machine_class, shown_as(v), v.change, v.base_median});
+      table.add(v.series, {v.series.machine_class, shown_as(v), v.change, v.base_median});
     }
   }
-  const auto base_runs = runs_of(sessions, commits.base), head_runs = runs_of(sessions, commits.head);
+  const auto base_runs = newest_runs_by_machine(sessions, commits.base), head_runs = newest_runs_by_machine(sessions, commits.head);
   for (const auto& [machine_class, base] : base_runs) {
     const auto head = head_runs.find(machine_class);
     if (head == head_runs.end()) continue;
     const ComparedRuns compared =
         compare_runs(stored_run(store, *base), stored_run(store, *head->second), filter, tolerance);
     for (const ComparedSeries& row : compared.rows) {
-      if (!found.has(row.head.series, machine_class))
-        found.add(row.head.series, {machine_class, text_of(row.verdict), row.change.estimate, row.base.median});
+      if (!table.has(row.head.series, machine_class))
+        table.add(row.head.series, {machine_class, text_of(row.verdict), row.change.estimate, row.base.median});
     }
   }
-  return found.rows();
+  return table.rows();
 }
 
 std::optional<std::pair<StoredRun, StoredRun>> runs_on_one(Store& store, const TwoCommits& commits) {
   const std::vector<Session> sessions = store.sessions();
-  const auto base_runs = runs_of(sessions, commits.base), head_runs = runs_of(sessions, commits.head);
+  const auto base_runs = newest_runs_by_machine(sessions, commits.base), head_runs = newest_runs_by_machine(sessions, commits.head);
   const std::string here = this_machine().machine_class;
   const Session *base = nullptr, *head = nullptr;
   for (const auto& [machine_class, run] : base_runs) {

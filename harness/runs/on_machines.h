@@ -1,5 +1,5 @@
-// What each kind of machine says of one change. Values of two kinds are never compared with each other, but what was
-// found on each of them is: a slowdown that all of them show is the code's.
+// Shows the effect of one change on each kind of machine. Values from different kinds are never compared, but their
+// verdicts are: a slowdown that appears on all of them is caused by the code.
 #pragma once
 
 #include <optional>
@@ -17,40 +17,40 @@ namespace harness {
 
 struct OnMachine {
   std::string machine_class;
-  Word<Shown> word;
+  Word<Shown> word;  // the verdict
   std::optional<double> change, base;  // as in a Verdict
 };
 
 struct OnMachines {
-  Series series;  // on the first of them
-  std::vector<OnMachine> said;
+  Series series;  // the series on the first machine
+  std::vector<OnMachine> said;  // one result for each kind of machine
 };
 
-// Whether those that know if it became slower agree; `unknown` if fewer than two do.
+// Whether the machines with a clear verdict agree. It's `unknown` if fewer than two have one.
 enum class Agreement { unknown, agree, differ };
 constexpr std::array<std::string_view, 3> words_of(Agreement) { return {"unknown", "yes", "no"}; }
 Agreement agreement(const OnMachines& row);
 
-// Whether they are of more than one kind of machine.
+// Returns whether the rows cover more than one kind of machine.
 bool are_several(const std::vector<OnMachines>& rows);
 
-// What makes a benchmark's metric one and the same on every machine, as text.
+// Returns a key that identifies a benchmark's metric regardless of the machine.
 std::string name_everywhere(const Series& series);
 
 // Two commits that were compared or measured, by their full hashes.
 struct TwoCommits {
   std::string base, head;
 };
-// Nothing unless both names are commits that the store knows: by the beginnings of their hashes, or as git calls them.
+// Returns nothing unless both names are commits that the store knows. A name is a hash prefix or a git ref.
 std::optional<TwoCommits> two_commits(const std::vector<Session>& sessions, const std::string& base,
                                       const std::string& head);
 
-// Every benchmark that was measured in both commits, with what each kind of machine says: the verdict of its newest
-// comparison of the two, or else a look at its newest runs of them.
+// Returns every benchmark that was measured at both commits, with a result for each kind of machine: the verdict of its
+// newest paired comparison of the two commits, or else a comparison of its newest runs of them.
 std::vector<OnMachines> on_machines(Store& store, const TwoCommits& commits, const Filter& filter,
                                     const gate::Tolerance& tolerance);
 
-// The newest runs of both on one kind of machine: on this one, if it has measured both.
+// Returns the newest runs of both commits on one kind of machine, preferably this one.
 std::optional<std::pair<StoredRun, StoredRun>> runs_on_one(Store& store, const TwoCommits& commits);
 
 }  // namespace harness

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view digits = "0123456789";
 
-// The place of ", 8 cpus" at the end of a machine without a clock rate, or npos where its host doesn't name it.
+// Returns the position of the suffix ", 8 cpus" in a name without a clock rate, or npos if it has another form.
 std::size_t end_of_host(const std::string& machine) {
   constexpr std::string_view before = ", ", after = " cpus";
   if (!machine.ends_with(after)) return std::string::npos;
@@ -30,15 +30,15 @@ void join(SeriesHistory& into, SeriesHistory more) {
   into.hosts += more.hosts;
 }
 
-// As History::points() has it.
+// Sorts the points into the order of History::points().
 void sort(SeriesHistory& h) {
   std::vector<std::size_t> order(h.points.size());
   for (std::size_t i = 0; i < order.size(); ++i) order[i] = i;
   std::sort(order.begin(), order.end(), [&](std::size_t l, std::size_t r) {
-    const auto place = [&](const Point& p) {
+    const auto sort_key = [&](const Point& p) {
       return std::tuple(p.commit_time_s ? *p.commit_time_s * 1'000'000'000 : p.started_ns, p.started_ns, p.session);
     };
-    return place(h.points[l]) < place(h.points[r]);
+    return sort_key(h.points[l]) < sort_key(h.points[r]);
   });
   std::vector<Point> points;
   std::vector<double> values;
@@ -50,15 +50,15 @@ void sort(SeriesHistory& h) {
   h.values = std::move(values);
 }
 
-// Joins those whose machines `name_of` calls the same, in the order in which they first come.
+// Merges histories whose machines get the same name from `name_of`, in order of first appearance.
 template <class NameOf>
-std::vector<SeriesHistory> joined_by(std::vector<SeriesHistory> histories, NameOf&& name_of) {
-  std::map<std::tuple<std::string, std::string, std::string>, std::size_t> place;
+std::vector<SeriesHistory> merge_by_machine_name(std::vector<SeriesHistory> histories, NameOf&& name_of) {
+  std::map<std::tuple<std::string, std::string, std::string>, std::size_t> index_by_key;
   std::vector<SeriesHistory> out;
   for (SeriesHistory& h : histories) {
     const std::string machine = name_of(h);
-    const auto [found, fresh] = place.try_emplace({name_everywhere(h.stored.series), h.reference, machine}, out.size());
-    if (fresh) {
+    const auto [found, is_new] = index_by_key.try_emplace({name_everywhere(h.stored.series), h.reference, machine}, out.size());
+    if (is_new) {
       out.push_back(std::move(h));
       continue;
     }
@@ -72,7 +72,7 @@ std::vector<SeriesHistory> joined_by(std::vector<SeriesHistory> histories, NameO
   return out;
 }
 
-bool is_of_one_commit(const SeriesHistory& h) {
+bool has_single_commit(const SeriesHistory& h) {
   std::set<std::string> commits;
   for (const Point& p : h.points) commits.insert(p.commit.empty() ? std::to_string(p.session) : p.commit);
   return commits.size() == 1;
@@ -82,27 +82,27 @@ bool is_of_one_commit(const SeriesHistory& h) {
 
 std::string without_clock_rate(const std::string& machine_class) {
   constexpr std::string_view before = " cpus of ", after = " MHz";
-  const std::size_t of = machine_class.rfind(before);
-  if (of == std::string::npos || !machine_class.ends_with(after)) return machine_class;
-  const std::size_t rate = of + before.size(), end = machine_class.size() - after.size();
+  const std::size_t position = machine_class.rfind(before);
+  if (position == std::string::npos || !machine_class.ends_with(after)) return machine_class;
+  const std::size_t rate = position + before.size(), end = machine_class.size() - after.size();
   if (rate >= end || machine_class.find_first_not_of(digits, rate) != end) return machine_class;
-  return machine_class.substr(0, of) + " cpus";
+  return machine_class.substr(0, position) + " cpus";
 }
 
 bool are_two_machines(const std::string& a, const std::string& b) {
   const std::string one = without_clock_rate(a), other = without_clock_rate(b);
   return !one.empty() && !other.empty() && !one.starts_with(other) &&
-         !other.starts_with(one);  // one may name its cores
+         !other.starts_with(one);  // one of them may add its core count
 }
 
 std::vector<SeriesHistory> join_machines(std::vector<SeriesHistory> histories) {
   for (SeriesHistory& h : histories) h.parts = {h.stored.id};
-  histories = joined_by(std::move(histories),
+  histories = merge_by_machine_name(std::move(histories),
                         [](const SeriesHistory& h) { return without_clock_rate(h.stored.series.machine_class); });
-  return joined_by(std::move(histories), [](SeriesHistory& h) {
+  return merge_by_machine_name(std::move(histories), [](SeriesHistory& h) {
     const std::string machine = without_clock_rate(h.stored.series.machine_class);
     const std::size_t end = end_of_host(machine);
-    if (end == std::string::npos || !is_of_one_commit(h)) return machine;
+    if (end == std::string::npos || !has_single_commit(h)) return machine;
     h.hosts = 1;
     return "unknown machine" + machine.substr(end);
   });

@@ -1,5 +1,5 @@
-// Which results are of one machine. Google Benchmark names a machine by its host, which is another one in each run of a
-// container or of a CI job, and by the clock rate of the moment. Neither makes another machine.
+// Decides which results come from the same machine. Google Benchmark identifies a machine by its host name, which
+// changes with each container or CI job, and by its current clock rate. Neither difference implies another machine.
 #pragma once
 
 #include <string>
@@ -9,14 +9,14 @@
 
 namespace harness {
 
-// "build01, 8 cpus" for "build01, 8 cpus of 2400 MHz"; others as they are.
+// Returns "build01, 8 cpus" for "build01, 8 cpus of 2400 MHz". Other names are returned unchanged.
 std::string without_clock_rate(const std::string& machine_class);
 
-// Whether two runs name two machines. Nobody knows where one of them names none.
+// Returns whether the names refer to different machines. Returns false if either name is empty.
 bool are_two_machines(const std::string& a, const std::string& b);
 
-// Joins the histories of each benchmark that are of one machine. A host that was measured at one commit only isn't
-// known to be a machine of its own: all such hosts with as many processors count as one.
+// Merges each benchmark's histories that come from the same machine. A host that measured only one commit may be
+// short-lived, so all such hosts with the same number of processors count as one machine.
 std::vector<SeriesHistory> join_machines(std::vector<SeriesHistory> histories);
 
 }  // namespace harness

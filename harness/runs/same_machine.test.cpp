@@ -5,7 +5,7 @@
 namespace harness {
 namespace {
 
-TEST(SameMachine, AClockRateMakesNoOther) {
+TEST(SameMachine, IgnoresTheClockRate) {
   EXPECT_EQ(without_clock_rate("build01, 8 cpus of 2400 MHz"), "build01, 8 cpus");
   for (const char* other : {"", "AMD EPYC, 2 cores, 8 GiB, Debian", " cpus of  MHz", "x, 8 cpus of many MHz"})
     EXPECT_EQ(without_clock_rate(other), other);

@@ -1,5 +1,5 @@
-// The history of a series as numbers: one per session, divided by a pinned reference where the same sessions measured
-// one.
+// The history of a series as one number per session. The numbers are divided by a pinned reference implementation if
+// the same sessions measured one.
 #pragma once
 
 #include <string>
@@ -12,29 +12,28 @@ namespace harness {
 
 struct SeriesHistory {
   StoredSeries stored;
-  std::string reference;       // impl that the values are divided by, or ""
+  std::string reference;  // the implementation that the values are divided by, or ""
   std::vector<Point> points;   // oldest commit first
-  std::vector<double> values;  // medians over the launches of a point, or their ratios
-  // Where histories of one machine were joined (same_machine.h):
-  std::vector<std::int64_t> parts = {};  // the series that the points are of
-  std::size_t hosts = 0;                 // how many unknown machines they are from
+  std::vector<double> values;  // the median of each point's launches, or its ratio to the reference
+  // These are set if histories of one machine were merged (same_machine.h):
+  std::vector<std::int64_t> parts = {};  // the ids of the merged series
+  std::size_t hosts = 0;  // the number of unknown machines among them
 };
 
-// Finds the series that differ from another in their implementation only, in a time that does not grow with their
-// number.
+// An index that finds, in constant time, the series that differs from a given one only in its implementation.
 class Twins {
  public:
-  explicit Twins(const std::vector<StoredSeries>& all);  // which have to live as long
-  // That of `series` for another implementation, or null.
+  explicit Twins(const std::vector<StoredSeries>& all);  // `all` must outlive the index
+  // Returns the counterpart of `series` for the implementation `impl`, or null.
   const StoredSeries* find(const Series& series, const std::string& impl) const;
 
  private:
   std::unordered_map<std::string, const StoredSeries*> by_identity_;
 };
 
-// The history of `wanted`. `reference` is an impl that is frozen, such as naive: it takes the machine's own movement
-// out. It is used where at least 9 in 10 points have it; points without it are then left out.
-SeriesHistory history_of(History& history, const StoredSeries& wanted, const Twins& twins,
+// Returns the history of `wanted`. `reference` is a frozen implementation, such as naive; dividing by it cancels the
+// machine's own drift. It's used if at least 9 in 10 points have it, and points without it are then dropped.
+SeriesHistory history_of(History& history, const StoredSeries& wanted, const Twins& index,
                          const std::string& reference);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// Runs as the database has them. Programs with the engine link this, but not the formats that find_run() reads.
+// Loads runs from the database. It's separate from find_run(), so that users of the engine needn't link the file formats.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -35,10 +35,10 @@ bool has_pairs(const StoredRun& run) {
 }
 
 StoredRun side_of(const StoredRun& run, Side side) {
-  StoredRun one = run;
-  one.label = text_of(side) + " of " + run.label;
-  std::erase_if(one.launches, [&](const Launch& l) { return l.side != side; });
-  return one;
+  StoredRun result = run;
+  result.label = text_of(side) + " of " + run.label;
+  std::erase_if(result.launches, [&](const Launch& l) { return l.side != side; });
+  return result;
 }
 
 }  // namespace harness

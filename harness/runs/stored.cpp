@@ -16,7 +16,7 @@
 namespace harness {
 namespace {
 
-// A file of many sessions stands for the newest that measured anything.
+// If the file has several sessions, this returns the newest one that measured anything.
 StoredRun from_file(const std::string& path) {
   std::vector<Record> records;
   try {
@@ -24,13 +24,13 @@ StoredRun from_file(const std::string& path) {
   } catch (const BadFormat& error) {
     throw Error(Exit::usage, fmt::format("cannot read {}: {}", path, error.what()));
   }
-  const auto counts = [](const Launch& l) { return l.failure.empty(); };
+  const auto succeeded = [](const Launch& l) { return l.failure.empty(); };
   std::string failed;
   for (const Record& record : records) {
     for (const Finding& f : failed_runs(record.launches)) failed += "; " + f.subject + ": " + f.text;
   }
   std::erase_if(records, [&](const Record& r) {
-    return std::none_of(r.launches.begin(), r.launches.end(), counts) || r.session.kind == SessionKind::confirm;
+    return std::none_of(r.launches.begin(), r.launches.end(), succeeded) || r.session.kind == SessionKind::confirm;
   });
   const auto newest = std::max_element(records.begin(), records.end(), [](const Record& a, const Record& b) {
     return a.session.started_ns < b.session.started_ns;
@@ -44,7 +44,7 @@ StoredRun from_file(const std::string& path) {
   run.conditions = newest->session.machine.details;
   if (newest->session.head) run.packages = packages_of(*newest->session.head);
   const std::string& machine = newest->session.machine.machine_class;
-  if (!machine.starts_with("unknown")) run.machine_class = machine;  // few formats have a word for it
+  if (!machine.starts_with("unknown")) run.machine_class = machine;  // few formats record the machine
   run.started_ns = newest->session.started_ns;
   run.launches = std::move(newest->launches);
   run.findings = std::move(newest->findings);
@@ -52,7 +52,7 @@ StoredRun from_file(const std::string& path) {
   return run;
 }
 
-// By the beginning of its hash, as long as git's shortest. One of this machine goes before those of others.
+// Finds a run by a hash prefix of at least git's minimum length. Runs on this machine are preferred.
 const Session* newest_of_commit(const std::vector<Session>& runs, const std::string& hash) {
   constexpr std::size_t shortest = 4;
   if (hash.size() < shortest || hash.find_first_not_of("0123456789abcdef") != std::string::npos) return nullptr;
@@ -65,19 +65,19 @@ const Session* newest_of_commit(const std::vector<Session>& runs, const std::str
   return found;
 }
 
-// Of several kinds of machines, those of one can be compared.
+// Returns the run before the newest one, preferably from the same kind of machine, so that the two are comparable.
 const Session& before_newest(const std::vector<Session>& runs) {
-  const auto alike = std::find_if(runs.rbegin() + 1, runs.rend(), [&](const Session& s) {
+  const auto same_machine = std::find_if(runs.rbegin() + 1, runs.rend(), [&](const Session& s) {
     return without_clock_rate(s.machine.machine_class) == without_clock_rate(runs.back().machine.machine_class);
   });
-  return alike == runs.rend() ? runs[runs.size() - 2] : *alike;
+  return same_machine == runs.rend() ? runs[runs.size() - 2] : *same_machine;
 }
 
 }  // namespace
 
 StoredRun find_run(const std::string& db, const std::string& name) {
-  std::error_code none;
-  if (!name.starts_with("@") && std::filesystem::exists(name, none)) return from_file(name);
+  std::error_code ignored_error;
+  if (!name.starts_with("@") && std::filesystem::exists(name, ignored_error)) return from_file(name);
   if (name == "@blessed") return blessed_run(this_machine().machine_class);
   const auto store = open_sqlite(db, Access::read);
   std::vector<Session> runs = store->sessions();
@@ -90,7 +90,7 @@ StoredRun find_run(const std::string& db, const std::string& name) {
       throw Error(Exit::usage, fmt::format("{}: this run does not exist; {}", name, available));
     return stored_run(*store, name == "@last" ? runs.back() : before_newest(runs));
   }
-  if (name == "@last-good") {  // before the newest run, which is what one compares with it
+  if (name == "@last-good") {  // skips the newest run, because that's the one it will be compared with
     const std::vector<Session> good = last_good(*store, this_machine().machine_class, 2);
     for (const Session& session : good) {
       if (session.id != runs.back().id) return stored_run(*store, session);

@@ -1,5 +1,5 @@
-// Names of what is stored: @last, @prev, @last-good, @blessed, #12, 12, a uuid or its beginning, a commit that was
-// measured (by its hash, or as git names it), or a file of any format that is imported.
+// Finds a stored run by name: @last, @prev, @last-good, @blessed, #12, 12, a UUID or its prefix, a measured commit (as
+// a hash or a git ref), or a file in any format that can be imported.
 #pragma once
 
 #include <string>
@@ -12,26 +12,26 @@
 namespace harness {
 
 struct StoredRun {
-  std::string label;  // how to call it on a screen
+  std::string label;  // the name shown to the user
   std::string machine_class, commit;
-  std::string conditions = "{}";  // what else is known of the machine, as JSON
+  std::string conditions = "{}";  // further details of the machine, as JSON
   Packages packages = {};
   std::int64_t started_ns = 0;
   std::vector<Launch> launches;
-  std::vector<Finding> findings;  // what a file could not say
+  std::vector<Finding> findings;  // warnings about information that the file lacks
   bool from_file = false;
 };
 
-// Whether it holds both sides of a comparison; paired, where rounds put them beside each other.
+// Returns whether the run holds the sides of a comparison. has_pairs() also requires that they were measured in pairs.
 bool has_sides(const StoredRun& run);
 bool has_pairs(const StoredRun& run);
-// The launches of one side, as a run of its own.
+// Returns the launches of one side as a separate run.
 StoredRun side_of(const StoredRun& run, Side side);
 
-// Finds it. @last is the newest run, and @prev the one before it on such a machine; `db` is opened only where `name` is
-// not a file. Throws Error(usage) for a name that nothing has, Error(store) for a database that is none.
+// Finds a run by name. @last is the newest run, and @prev the one before it on the same kind of machine. `db` is opened
+// only if `name` isn't a file. Throws Error(usage) for an unknown name, and Error(store) for an invalid database.
 StoredRun find_run(const std::string& db, const std::string& name);
-// What a session measured.
+// Loads the measurements of a session.
 StoredRun stored_run(Store& store, const Session& session);
 
 }  // namespace harness

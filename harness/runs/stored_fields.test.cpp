@@ -1,4 +1,4 @@
-// No way into a store or out of it forgets a column.
+// Tests that every way of writing to a store or reading from it preserves every column.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -12,8 +12,8 @@
 namespace harness {
 namespace {
 
-// Gives each field a value that it doesn't have by default.
-class Change {
+// Sets each field to a value other than its default.
+class FieldChanger {
  public:
   template <class Value>
   void operator()(FieldName name, Value& value) {
@@ -40,9 +40,9 @@ class Change {
   int count_ = 0;
 };
 
-Record changed() {
+Record record_without_defaults() {
   Record r;
-  Change change;
+  FieldChanger change;
   Session& s = r.session;
   fields(s, change), fields(s.conclusion, change), fields(s.machine, change);
   fields(s.base.emplace(), change), fields(s.head.emplace(), change);
@@ -59,22 +59,22 @@ Record changed() {
   return r;
 }
 
-std::string told(const auto& of) {
+std::string dump_fields(const auto& object) {
   std::string all;
-  fields(of, [&](FieldName name, const auto& value) {
+  fields(object, [&](FieldName name, const auto& value) {
     all += name.column + (": " + testing::PrintToString(value)) + "\n";
   });
   return all;
 }
 
-std::string told(const Record& r) {
+std::string dump_fields(const Record& r) {
   const Session& s = r.session;
   const Launch& l = r.launches.at(0);
   const Sample& sample = l.samples.at(0);
   const Verdict& v = r.verdicts.at(0);
-  return told(s) + told(s.conclusion) + told(s.machine) + told(s.base.value()) + told(s.head.value()) + told(l) +
-         l.impl + l.lane + told(sample.series) + testing::PrintToString(sample.values) +
-         std::to_string(sample.iterations) + told(v) + told(v.accepted) + told(v.series) + told(r.findings.at(0));
+  return dump_fields(s) + dump_fields(s.conclusion) + dump_fields(s.machine) + dump_fields(s.base.value()) + dump_fields(s.head.value()) + dump_fields(l) +
+         l.impl + l.lane + dump_fields(sample.series) + testing::PrintToString(sample.values) +
+         std::to_string(sample.iterations) + dump_fields(v) + dump_fields(v.accepted) + dump_fields(v.series) + dump_fields(r.findings.at(0));
 }
 
 class StoredFields : public testing::Test {
@@ -86,10 +86,10 @@ class StoredFields : public testing::Test {
   }
   const TemporaryFolder folder_;
   const std::string path_ = folder_.path + "/x.db";
-  const Record record_ = changed();
+  const Record record_ = record_without_defaults();
 };
 
-TEST_F(StoredFields, AreAllColumns) {
+TEST_F(StoredFields, CoverAllColumns) {
   Connection c(path_, Access::write);
   for (const auto& [table, listed] : std::vector<std::pair<std::string, std::string>>{
            {"machine", "id, " + columns<Machine>()},
@@ -107,7 +107,7 @@ TEST_F(StoredFields, AreAllColumns) {
   }
 }
 
-TEST_F(StoredFields, AreMeasured) {
+TEST_F(StoredFields, SurviveRecordingASession) {
   const auto store = open_sqlite(path_, Access::write);
   const std::int64_t id = store->begin(record_.session);
   EXPECT_EQ(store->sessions().at(0).state, SessionState::running);
@@ -117,19 +117,19 @@ TEST_F(StoredFields, AreMeasured) {
   store->add(id, record_.findings);
   store->conclude(id, record_.session.conclusion);
   store->end(id, record_.session.state);
-  Record back = read(path_);
-  back.session.ended_ns = record_.session.ended_ns;
-  EXPECT_EQ(told(back), told(record_));
+  Record loaded = read(path_);
+  loaded.session.ended_ns = record_.session.ended_ns;
+  EXPECT_EQ(dump_fields(loaded), dump_fields(record_));
 }
 
-TEST_F(StoredFields, AreImportedMergedAndExported) {
+TEST_F(StoredFields, SurviveImportMergeAndExport) {
   add_records(path_, {&record_, 1});
-  EXPECT_EQ(told(read(path_)), told(record_));
+  EXPECT_EQ(dump_fields(read(path_)), dump_fields(record_));
   const std::string merged = folder_.path + "/merged.db", exported = folder_.path + "/x.json";
   merge(merged, path_);
-  EXPECT_EQ(told(read(merged)), told(record_));
+  EXPECT_EQ(dump_fields(read(merged)), dump_fields(record_));
   std::ofstream(exported) << export_format("json").write({read(merged)});
-  EXPECT_EQ(told(read_records(exported, "json").at(0)), told(record_));
+  EXPECT_EQ(dump_fields(read_records(exported, "json").at(0)), dump_fields(record_));
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Whether the kinds of machines that a history is from agree on what changed in it.
+// Checks whether the different kinds of machines in a history agree on its changes.
 #pragma once
 
 #include <vector>
@@ -8,9 +8,9 @@
 
 namespace trend {
 
-// A row for each change that still stands and whose benchmark has a history on several kinds of machines. A kind that
-// shows the same step, at a commit that can be the same one, says "slower" or "faster". Where it shows none, the levels
-// before and after that commit tell how much it can have been: "same" is within `tolerance`, a share.
-std::vector<harness::OnMachines> by_machine(const Looked& looked, double tolerance);
+// Returns a row for each persisting change of a benchmark that has a history on several kinds of machines. A machine
+// gets "slower" or "faster" if it shows the same step in an overlapping commit range. Otherwise its levels before and
+// after that range are compared, and it gets "same" if they differ by no more than the fraction `tolerance`.
+std::vector<harness::OnMachines> by_machine(const Looked& scan, double tolerance);
 
 }  // namespace trend

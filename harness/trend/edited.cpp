@@ -11,9 +11,9 @@
 namespace trend {
 namespace {
 
-constexpr std::size_t few = 3;
+constexpr std::size_t max_unrelated_functions = 3;
 
-// The function of "BM_Parse<int>/1000".
+// Returns "BM_Parse" for "BM_Parse<int>/1000".
 std::string function_of(const std::string& benchmark) { return benchmark.substr(0, benchmark.find_first_of("/<")); }
 
 }  // namespace
@@ -33,7 +33,7 @@ std::vector<std::string> edited_functions(const std::string& project, const std:
     return name == function && std::find(names.begin(), names.end(), name) == names.end();
   });
   if (!called.empty()) return called;
-  return names.size() <= few ? names : std::vector<std::string>();
+  return names.size() <= max_unrelated_functions ? names : std::vector<std::string>();
 }
 
 std::string edited_text(const std::vector<std::string>& functions) {

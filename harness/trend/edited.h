@@ -1,4 +1,4 @@
-// Which functions a commit of a history changed, by its text: a history keeps values, not machine code.
+// Finds the functions that a commit changed, from its source text, because a history stores no machine code.
 #pragma once
 
 #include <string>
@@ -6,12 +6,12 @@
 
 namespace trend {
 
-// Those whose lines differ between two commits and that the benchmark calls, as far as the names in the sources tell;
-// else all of them, if they're few. Nothing where the repository around `project` doesn't know.
+// Returns the functions that differ between two commits and that the benchmark calls, judging by names in the source.
+// If it calls none, returns all changed functions if there are few. Returns none if the repository lacks the commits.
 std::vector<std::string> edited_functions(const std::string& project, const std::string& before,
                                           const std::string& after, const std::string& benchmark);
 
-// "changed function: spelling", "changed functions: parse, lex and 3 more"; "" for none.
+// Returns "changed function: spelling" or "changed functions: parse, lex and 3 more", or "" for an empty list.
 std::string edited_text(const std::vector<std::string>& functions);
 
 }  // namespace trend

@@ -11,7 +11,7 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-struct Edited : testing::Test {
+struct ChangedFunctionsOfCommit : testing::Test {
   harness::Project project;
 
   std::string commit(const std::string& text) {
@@ -22,7 +22,7 @@ struct Edited : testing::Test {
   }
 };
 
-TEST_F(Edited, ChangeTheFunctionsThatTheBenchmarkCalls) {
+TEST_F(ChangedFunctionsOfCommit, PrefersFunctionsThatTheBenchmarkCalls) {
   const std::string callers = "int count() { return spelling(1); }\nvoid BM_Count(S& s) { count(); }\n";
   const std::string before = commit("int spelling(int c) { return c; }\nint other() { return 1; }\n" + callers),
                     after = commit("int spelling(int c) { return c | 32; }\nint other() { return 2; }\n" + callers);
@@ -34,7 +34,7 @@ TEST_F(Edited, ChangeTheFunctionsThatTheBenchmarkCalls) {
   EXPECT_THAT(edited_functions(project.root(), before, std::string(40, 'a'), "BM_Count"), IsEmpty());
 }
 
-TEST(EditedText, NamesTwo) {
+TEST(EditedText, NamesAtMostTwoFunctions) {
   EXPECT_EQ(edited_text({}), "");
   EXPECT_EQ(edited_text({"a"}), "changed function: a");
   EXPECT_EQ(edited_text({"a", "b"}), "changed functions: a and b");
