@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""The store under fire: processes that write to it are killed at random points, and its disk is full at every write.
+"""Stress-tests the store: processes that write to it are killed at random points, and its disk fills up at every write.
 
-What `import` has acknowledged, by its answer and exit code 0, must be in the store afterwards, whole. Prints a line of
-counts, and exits with 1 where anything was lost or the database is damaged. The full disk needs root, for a tmpfs.
+Every session that `import` acknowledged, by its output and exit code 0, must be in the store afterwards, and complete. Prints a line of
+counts, and exits with 1 if anything was lost or the database is damaged. The full disk needs root, for a tmpfs.
 """
 import argparse
 import json
@@ -17,7 +17,7 @@ import time
 from pathlib import Path
 
 TOOL = Path(__file__).resolve().parent.parent / "build/release/swarmperf"
-VALUES = 2000  # of each session: more than one page of the database
+VALUES = 2000  # per session: more than one database page
 PAGE = 4096
 
 
@@ -33,13 +33,13 @@ def start_import(file: Path, db: Path) -> "subprocess.Popen[str]":
 
 
 def acknowledged(process: "subprocess.Popen[str]") -> list[str]:
-    """The sessions that it said it has stored."""
+    """Returns the sessions that the process reported as stored."""
     out, _ = process.communicate()
     return [row["uuid"] for row in json.loads(out)["results"]] if process.returncode == 0 else []
 
 
-def lost(db: Path, uuids: list[str]) -> list[str]:
-    """What is wrong with the store, by one line each."""
+def find_problems(db: Path, uuids: list[str]) -> list[str]:
+    """Returns one line for each problem in the store."""
     with sqlite3.connect(db) as store:
         damage = [row[0] for row in store.execute("PRAGMA integrity_check") if row[0] != "ok"]
         kept = dict(store.execute("SELECT s.uuid, sum(length(m.data)) / 8 FROM session s JOIN launch l ON l.session = s.id "
@@ -47,8 +47,8 @@ def lost(db: Path, uuids: list[str]) -> list[str]:
     return damage + [f"session {uuid} has {kept.get(uuid, 0)} of {VALUES} values" for uuid in uuids if kept.get(uuid) != VALUES]
 
 
-def kill(folder: Path, kills: int, seconds: float, chance: random.Random) -> tuple[int, int, list[str]]:
-    """Returns how many were killed, how many sessions were acknowledged, and what is wrong."""
+def kill(folder: Path, kills: int, seconds: float, rng: random.Random) -> tuple[int, int, list[str]]:
+    """Returns the number of kills, the number of acknowledged sessions, and the problems."""
     db, uuids, killed, number = folder / "killed.db", [], 0, 0
     started = time.monotonic()
     uuids += acknowledged(start_import(write_result(folder, number), db))
@@ -58,17 +58,17 @@ def kill(folder: Path, kills: int, seconds: float, chance: random.Random) -> tup
         file = write_result(folder, number)
         process = start_import(file, db)
         try:
-            process.wait(chance.uniform(0, 1.2 * usual_s))
+            process.wait(rng.uniform(0, 1.2 * usual_s))
         except subprocess.TimeoutExpired:
             process.send_signal(signal.SIGKILL)
         uuids += acknowledged(process)
         killed += process.returncode == -signal.SIGKILL
         file.unlink()
-    return killed, len(uuids), lost(db, uuids)
+    return killed, len(uuids), find_problems(db, uuids)
 
 
 def fill(folder: Path) -> tuple[int, int, list[str]]:
-    """Leaves one page more at a time, until an import fits; returns failed and acknowledged imports, and what is wrong."""
+    """Frees one more page at a time, until an import fits. Returns the numbers of failed and acknowledged imports, and the problems."""
     disk = folder / "disk"
     disk.mkdir()
     subprocess.run(["mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", str(disk)], check=True)
@@ -86,7 +86,7 @@ def fill(folder: Path) -> tuple[int, int, list[str]]:
             if fresh:
                 break
         filler.unlink()
-        return failed, len(uuids), lost(db, uuids)
+        return failed, len(uuids), find_problems(db, uuids)
     finally:
         subprocess.run(["umount", "--lazy", str(disk)], check=True)
 
@@ -98,16 +98,16 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as scratch:
-        killed, stored, wrong = kill(Path(scratch), options.kills, options.seconds, random.Random(options.seed))
-        print(f"{killed} kills: {stored} sessions acknowledged, {len(wrong)} lost or damaged; seed {options.seed}", flush=True)
+        killed, stored, problems = kill(Path(scratch), options.kills, options.seconds, random.Random(options.seed))
+        print(f"{killed} kills: {stored} sessions acknowledged, {len(problems)} lost or damaged; seed {options.seed}", flush=True)
         if os.geteuid() == 0:
             failed, stored, more = fill(Path(scratch))
             print(f"{failed} full disks: {stored} sessions acknowledged, {len(more)} lost or damaged")
-            wrong += more
+            problems += more
         else:
             print("full disks: not tried, as only root may mount one")
-    print("".join(line + "\n" for line in wrong), end="")
-    return 1 if wrong else 0
+    print("".join(line + "\n" for line in problems), end="")
+    return 1 if problems else 0
 
 
 if __name__ == "__main__":

@@ -1,10 +1,10 @@
-// What every kernel of floats makes of bad input: NaN, infinity and a denormal number among whole vectors and in the
-// tail, no values and one, one float off any alignment. A kernel's own test says by a formula what must come out:
+// Tests how float kernels handle bad input: NaN, infinity and denormals in full vectors and in the tail, lengths 0 and
+// 1, and arrays that are misaligned by one float. Each kernel's test supplies a formula for the expected output:
 //
 //   INSTANTIATE_TEST_SUITE_P(Relu, BadInput, ::testing::Values(Case{"relu", map(relu), each(relu_of)}));
 //
-// bad_input.test.cpp does the rest, on every instruction set. The matrix product, which has many paths, has bad input
-// of its own in gemm.test.cpp.
+// bad_input.test.cpp runs the cases on every instruction set. The matrix product has many code paths, so it has its
+// own tests of bad input in gemm.test.cpp.
 #pragma once
 
 #include <algorithm>
@@ -23,22 +23,22 @@ struct Case {
   const char* name;
   std::function<Doubles(Isa, const float* x, std::size_t n)> run;
   std::function<Doubles(const Doubles& x)> want;
-  bool any_not_finite = false;  // where infinity is wanted NaN will do, and the reverse
+  bool any_not_finite = false;  // accepts NaN where infinity is expected, and vice versa
 };
 // Printed instead of the bytes of the struct.
 inline void PrintTo(const Case& c, std::ostream* out) { *out << c.name; }
 
 class BadInput : public ::testing::TestWithParam<Case> {};
 
-inline constexpr std::size_t columns_max = 3000;  // of rows that exceed the second-level cache
+inline constexpr std::size_t columns_max = 3000;  // enough for the rows to exceed the L2 cache
 
-// Other operands are all a half, one float off alignment.
+// Returns an array for the other operands. It's filled with 0.5, and misaligned by one float.
 inline const float* halves() {
   static const std::vector<float> all(columns_max * 128 + 1, 0.5f);
   return all.data() + 1;
 }
 
-// What `write` leaves in n floats that held a half, one float off alignment.
+// Calls `write` on n misaligned floats that hold 0.5, checks that it stays in bounds, and returns the result.
 template <class Write>
 Doubles written(std::size_t n, Write write) {
   std::vector<float> y(n + 2, 0.5f);
@@ -61,7 +61,7 @@ auto map(const Function& kernel) {
   return
       [&kernel](Isa isa, const float* x, std::size_t n) { return written(n, [&](float* y) { kernel[isa](x, y, n); }); };
 }
-// Three streams, of which the first is the input.
+// Averages three streams, of which the first is the input.
 template <class Mean>
 auto mean_of_three(Mean mean) {
   return [mean](Isa isa, const float* x, std::size_t n) {
@@ -72,7 +72,7 @@ auto mean_of_three(Mean mean) {
 
 inline double or_zero(double x) { return std::isfinite(x) ? x : 0; }
 inline double total(const Doubles& x) { return std::accumulate(x.begin(), x.end(), 0.0); }
-// The greatest that is no NaN.
+// Returns the maximum, ignoring NaN.
 inline double greatest(const Doubles& x) {
   return std::accumulate(x.begin(), x.end(), -HUGE_VAL, [](double a, double b) { return std::fmax(a, b); });
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""What scripts/elsewhere runs on another system, as the user that starts it: the archive, unpacked and used. A line for each check
-has its name, the versions that it used, and "right", "not there" or what was wrong. Twice the work always has to be found."""
+"""The checks that scripts/elsewhere runs on another system, as the user that starts it. They unpack the archive and use it. Each check
+prints its name, the versions that it used, and "right", "not there" or the error. A doubling of the work must always be detected."""
 from __future__ import annotations
 
 import json
@@ -11,8 +11,8 @@ import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
-GIVEN = Path(__file__).resolve().parent  # with the archive, the suites of ci/studies/fixture and tools that no package has
-SUITES = GIVEN / "fixture"
+HERE = Path(__file__).resolve().parent  # holds the archive, the suites from ci/studies/fixture, and tools that aren't packaged
+SUITES = HERE / "fixture"
 CPP = "c++ -std=c++17 -O2"
 CONFIG = """schema = 1
 [build]
@@ -39,19 +39,19 @@ directory = "/usr/share/cargo/registry"
 """
 
 
-class Wrong(Exception):
-    """Its text says what."""
+class CheckFailed(Exception):
+    """A check has failed."""
 
 
-class Missing(Exception):
-    """What a check needs isn't on this system."""
+class MissingRequirement(Exception):
+    """A check needs something that this system lacks."""
 
 
-def run(*command: str | Path, ends: int = 0) -> str:
-    done = subprocess.run([str(word) for word in command], capture_output=True, text=True, stdin=subprocess.DEVNULL, timeout=1500)
-    if done.returncode != ends:
-        raise Wrong(f"{' '.join(map(str, command[:3]))} ended with {done.returncode}: {(done.stderr or done.stdout).strip()[-500:]}")
-    return done.stdout
+def run(*command: str | Path, expected_code: int = 0) -> str:
+    process = subprocess.run([str(word) for word in command], capture_output=True, text=True, stdin=subprocess.DEVNULL, timeout=1500)
+    if process.returncode != expected_code:
+        raise CheckFailed(f"{' '.join(map(str, command[:3]))} ended with {process.returncode}: {(process.stderr or process.stdout).strip()[-500:]}")
+    return process.stdout
 
 
 def shell(line: str) -> str:
@@ -59,17 +59,17 @@ def shell(line: str) -> str:
 
 
 def package(name: str) -> str:
-    """Its version, without what Debian adds."""
-    done = subprocess.run(["dpkg-query", "--show", "--showformat", "${db:Status-Abbrev}${Version}", name], capture_output=True, text=True)
-    if not done.stdout.startswith("ii"):
-        raise Missing(name)
-    return done.stdout[2:].strip().split(":")[-1].split("-")[0].split("+")[0]
+    """Returns a Debian package's upstream version."""
+    process = subprocess.run(["dpkg-query", "--show", "--showformat", "${db:Status-Abbrev}${Version}", name], capture_output=True, text=True)
+    if not process.stdout.startswith("ii"):
+        raise MissingRequirement(name)
+    return process.stdout[2:].strip().split(":")[-1].split("-")[0].split("+")[0]
 
 
 def slower(answer: str) -> None:
     rows = json.loads(answer)["results"]
     if not rows or any(row["verdict"] != "slower" for row in rows):
-        raise Wrong(f"twice the work: {[(row['benchmark'], row['verdict'], row.get('failure')) for row in rows]}")
+        raise CheckFailed(f"twice the work: {[(row['benchmark'], row['verdict'], row.get('failure')) for row in rows]}")
 
 
 def ab(kind: str, command: str, only: str = "*umbers*") -> None:
@@ -89,32 +89,32 @@ def google() -> str:
 
 
 def gate() -> str:
-    """Both versions are built from commits."""
+    """Runs a gate that builds both versions from commits."""
     shell(f"cp {SUITES}/google.cpp {SUITES}/work.h . && git init -q . && git config user.name t && git config user.email t@example.org")
     Path("bench.toml").write_text(CONFIG)
     Path(".gitignore").write_text("/google\n/swarmperf.db*\n")
     more = "git commit -q --allow-empty -m more"
     shell(f"git add . && git commit -q -m first && {more} && {more} && {more} && git tag before")
     shell(f"sed -i 's/i < 200/i < 2000/' work.h && git commit -q -a -m 'Do ten times the work' && {more} && {more}")
-    slower(run("swarmperf", "gate", "--base", "before", "--filter", "BM_numbers", "--json", ends=1))
+    slower(run("swarmperf", "gate", "--base", "before", "--filter", "BM_numbers", "--json", expected_code=1))
     return "g++ " + package("g++") + ", git " + package("git")
 
 
 def report() -> None:
     run("swarmperf", "report", "--out", "report.html")
     if "BM_numbers" not in Path("report.html").read_text():
-        raise Wrong("the page doesn't have the benchmark")
+        raise CheckFailed("the page doesn't have the benchmark")
 
 
 def trend() -> None:
-    """Three commits before the change, and three from it on. A busy machine can hide twice the work from so few runs."""
+    """Measures three commits before the change and three from it on. With so few runs, a busy machine can hide a doubling of the work."""
     run("swarmperf", "backfill", "HEAD~6..HEAD", "--filter", "BM_numbers")
     answer = json.loads(run("swarmperf", "trend", "--json"))
     slow = shell("git log --format=%H --grep='Do ten times'").strip()
     if [change["commit_after"] for change in answer["results"] if change["class"] == "step"] != [slow]:
-        if answer.get("too_noisy"):  # it says so itself
-            raise Missing("a machine that is quiet enough")
-        raise Wrong(f"{slow} is slower, and trend says: {answer}")
+        if answer.get("too_noisy"):  # trend reports this itself
+            raise MissingRequirement("a machine that is quiet enough")
+        raise CheckFailed(f"{slow} is slower, and trend says: {answer}")
 
 
 def catch2() -> str:
@@ -145,16 +145,16 @@ def go() -> str:
 def tinybench() -> str:
     used = package("nodejs")
     if int(used.split(".")[0]) < 18:
-        raise Missing(f"Node 18; there is {used}")
+        raise MissingRequirement(f"Node 18; there is {used}")
     Path("work.mjs").write_text(TINYBENCH)
-    shell(f"cp -r {GIVEN}/node_modules .")
+    shell(f"cp -r {HERE}/node_modules .")
     ab("tinybench", "node work.mjs")
     return json.loads(Path("node_modules/tinybench/package.json").read_text())["version"] + ", Node " + used
 
 
 def criterion() -> str:
-    used, built = package("librust-criterion-dev"), GIVEN / "criterion"
-    if not built.exists():  # by root, who comes first: it takes minutes
+    used, built = package("librust-criterion-dev"), HERE / "criterion"
+    if not built.exists():  # built once, by root, who runs first, because it takes minutes
         shell(f"cp -r {SUITES}/rust/* . && mkdir .cargo")
         Path(".cargo/config.toml").write_text(CRATES)
         shell(f"sed -i 's/version = \"0.3\"/version = \"{used.rpartition('.')[0]}\"/' Cargo.toml")
@@ -166,9 +166,9 @@ def criterion() -> str:
 
 def jmh() -> str:
     package("default-jdk-headless")
-    jars = sorted((GIVEN / "jmh").glob("*.jar"))
+    jars = sorted((HERE / "jmh").glob("*.jar"))
     if not jars:
-        raise Missing("JMH")
+        raise MissingRequirement("JMH")
     path = ":".join(map(str, jars))
     shell(f"mkdir classes && javac -cp {path} -processor org.openjdk.jmh.generators.BenchmarkProcessor -d classes {SUITES}/jmh/Work.java")
     ab("jmh", f"java -cp classes:{path} org.openjdk.jmh.Main")
@@ -177,25 +177,25 @@ def jmh() -> str:
 
 
 def postgresql() -> str:
-    """A server of one's own, on a socket in this folder."""
+    """Starts a private server on a socket in this folder, and copies a database to it."""
     if os.getuid() == 0:
-        raise Missing("an ordinary user, which the server wants")
+        raise MissingRequirement("an ordinary user, which the server wants")
     programs = sorted(Path("/usr/lib/postgresql").glob("*/bin"))
     if not programs:
-        raise Missing("postgresql")
-    place, address = Path.cwd(), f"postgresql:///postgres?host={Path.cwd()}"
-    run(programs[-1] / "initdb", "--pgdata", place / "data")
-    shell(f"{programs[-1]}/pg_ctl --pgdata data --wait --options \"-k {place} -c listen_addresses=\" start > log 2>&1")
+        raise MissingRequirement("postgresql")
+    directory, address = Path.cwd(), f"postgresql:///postgres?host={Path.cwd()}"
+    run(programs[-1] / "initdb", "--pgdata", directory / "data")
+    shell(f"{programs[-1]}/pg_ctl --pgdata data --wait --options \"-k {directory} -c listen_addresses=\" start > log 2>&1")
     try:
         run("swarmperf", "db", "copy", "../gate/swarmperf.db", address)
         if json.loads(run("swarmperf", "log", "--json", "--db", address)) != json.loads(run("swarmperf", "log", "--json", "--db", "../gate/swarmperf.db")):
-            raise Wrong("what arrived is something else")
+            raise CheckFailed("what arrived is something else")
     finally:
-        run(programs[-1] / "pg_ctl", "--pgdata", place / "data", "--mode", "fast", "stop")
+        run(programs[-1] / "pg_ctl", "--pgdata", directory / "data", "--mode", "fast", "stop")
     return programs[-1].parent.name
 
 
-# By the name that the table shows; some go on in the folder of another one.
+# Maps the name in the table to the check and its folder. Some checks continue in the folder of an earlier one.
 CHECKS: dict[str, tuple[Callable[[], str | None], str]] = {
     "the program": (version, "version"), "ab, Google Benchmark": (google, "google"), "gate, with builds": (gate, "gate"),
     "report": (report, "gate"), "trend": (trend, "gate"), "Catch2": (catch2, "catch2"), "pytest-benchmark": (pytest, "pytest"), "Go": (go, "golang"),
@@ -207,21 +207,21 @@ def main() -> None:
     if unknown := [name for name in sys.argv[1:] if name not in CHECKS]:
         sys.exit(f"elsewhere: there's no check '{unknown[0]}'; there are: {', '.join(CHECKS)}")
     with tempfile.TemporaryDirectory() as folder:
-        place = Path(folder)
+        directory = Path(folder)
         os.environ.update(HOME=folder, NO_COLOR="1", LC_ALL="C.UTF-8")
-        run("tar", "--extract", "--file", next(GIVEN.glob("swarmperf-*.tar.xz")), "--directory", place)
-        os.environ["PATH"] = f"{next(place.glob('swarmperf-*'))}/bin:{os.environ['PATH']}"
-        for name, (check, own) in CHECKS.items():
+        run("tar", "--extract", "--file", next(HERE.glob("swarmperf-*.tar.xz")), "--directory", directory)
+        os.environ["PATH"] = f"{next(directory.glob('swarmperf-*'))}/bin:{os.environ['PATH']}"
+        for name, (check, subfolder) in CHECKS.items():
             if sys.argv[1:] and name not in sys.argv[1:]:
                 continue
-            (place / own).mkdir(exist_ok=True)
-            os.chdir(place / own)
+            (directory / subfolder).mkdir(exist_ok=True)
+            os.chdir(directory / subfolder)
             used = ""
             try:
                 used, result = check() or "", "right"
-            except Missing as missing:
+            except MissingRequirement as missing:
                 result = f"not there: {missing}"
-            except (Wrong, subprocess.TimeoutExpired, OSError, ValueError) as error:
+            except (CheckFailed, subprocess.TimeoutExpired, OSError, ValueError) as error:
                 result = "WRONG: " + " ".join(str(error).split())
             print(name, used, result, sep="\t", flush=True)
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Installs the packages of a release on a clean Debian or Ubuntu, as root, and compares two small scripts with each, of which one
-# does twice the work. Says how many seconds it took from the package to the verdict. Ends with 1 if one is wrong.
+# Installs each package of a release on a clean Debian or Ubuntu, as root, and uses it to compare two small scripts, one of which
+# does twice the work. Prints the seconds from the package to the verdict. The exit code is 1 if any package fails.
 #   packaging/first_verdict.sh FOLDER [archive|script|deb|pip|npm|dev ...]      default: all
 set -euo pipefail
 packages=$(readlink -f "${1:?which folder has the packages?}")
@@ -15,7 +15,7 @@ for name in old:100000 new:200000; do
   echo "i=0; while [ \$i -lt ${name#*:} ]; do i=\$((i + 1)); done" > "$place/${name%:*}.sh"
 done
 
-needs() { # What a user of this kind of package has already.
+needs() { # Installs the tools that a user of this kind of package already has.
   { apt-get update && apt-get install --yes --no-install-recommends "$@"; } > "$place/log" 2>&1
 }
 
@@ -63,7 +63,7 @@ for kind in "${kinds[@]}"; do
     echo "dev: left out, because it needs glibc 2.36"
     continue
   fi
-  # shellcheck disable=SC2086 # words are wanted
+  # shellcheck disable=SC2086 # word splitting is intended
   [[ ! ${before[$kind]} ]] || needs ${before[$kind]} || {
     echo "$kind: cannot install ${before[$kind]}"
     tail -n 20 "$place/log"
@@ -72,7 +72,7 @@ for kind in "${kinds[@]}"; do
   begin=$SECONDS
   mkdir "$place/$kind"
   cp "$place"/*.sh "$place/$kind"
-  # A subshell of its own: in a condition, bash ignores set -e.
+  # This runs in a background subshell, because bash ignores set -e inside a condition.
   (set -e && cd "$place/$kind" && try "$kind") > "$place/log" 2>&1 &
   if wait $!; then
     echo "$kind: right, after $((SECONDS - begin)) s"

@@ -1,7 +1,7 @@
 #!/bin/sh
-# Installs swarmperf @VERSION@ for the user who runs it, without root: the program in ~/.local/share/swarmperf, and a link to it
-# in ~/.local/bin. "sh -s -- FOLDER" instead of "sh" takes another folder than ~/.local, and SWARMPERF_FROM another address to
-# download from, such as that of a mirror.
+# Installs swarmperf @VERSION@ for the current user, without root. The program goes to ~/.local/share/swarmperf, and a link to it
+# to ~/.local/bin. Use "sh -s -- FOLDER" instead of "sh" for a prefix other than ~/.local. Set SWARMPERF_FROM to download from
+# another address, such as a mirror.
 set -eu
 from=${SWARMPERF_FROM:-@FROM@}
 

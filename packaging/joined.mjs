@@ -1,5 +1,5 @@
-// Scripts joined into one file for each that is loaded by itself, so that a page has to ask its server for three files and not
-// for twelve. No bundler is needed to build the package: the runtime's scripts import by name, and export what they declare.
+// Joins scripts into one file for each entry point, so that a page requests three files instead of twelve. Building the package
+// needs no bundler, because the runtime's scripts use only named imports, and export only their own declarations.
 import {readFileSync} from "node:fs";
 import {join} from "node:path";
 
@@ -9,16 +9,16 @@ const declaration = /^export ((?:async )?function|class|const) (\w+)/gm;
 
 const libraryName = (name) => `library_${name.replaceAll("-", "_")}`;
 
-// Throws where a script has a form that would get lost.
+// Throws if a script has an import or export that can't be joined.
 function assertKnown(name, text) {
   const left = text.match(/^(import .* from ["'](?!node:)|import ["']|export (\*|default|\{)).*/m);
   if (left) throw new Error(`${name}.mjs: cannot join scripts with: ${left[0]}`);
 }
 
-// A script's text with the names that it imports taken from the scripts that stand before it.
+// Rewrites a script's imports to refer to the scripts that precede it in the joined file.
 const linked = (text) => text.replace(staticImport, (_, names, from) => `const {${names.replaceAll(" as ", ": ")}} = $${from};\n`);
 
-// Returns the scripts of a library in the form of the runtime's own, for `replaced`. They're found by their imports, starting from `names`.
+// Converts a library's scripts to the runtime's style, for `replaced`. They're found by following imports, starting from `names`.
 export function libraryScripts(folder, names) {
   const scripts = {}, wanted = new Set(names);
   for (const name of wanted) {
@@ -32,7 +32,7 @@ export function libraryScripts(folder, names) {
   return scripts;
 }
 
-// `replaced`: texts that stand in the place of files. Returns the text of each joined script by its name, without ending.
+// `replaced` holds texts to use instead of files. Returns the text of each joined script, keyed by its name without the extension.
 export function joinedScripts(folder, roots, replaced = {}) {
   const read = (name) => replaced[name] ?? readFileSync(join(folder, `${name}.mjs`), "utf8");
   const results = new Map();

@@ -1,8 +1,8 @@
-// Puts the npm package together: the scripts that its entry points lead to (joined.mjs), the modules under names that have
-// their hash, and a package.json made of the repository's. Prints what it comes to.
+// Assembles the npm package: the scripts that its entry points need (joined.mjs), the WebAssembly modules with their hashes in
+// their names, and a package.json derived from the repository's. Prints the sizes.
 //   node packaging/npm.mjs MODULES PACKAGE [TOOL PROGRAM]
-// With TOOL, the unpacked archive of a release, `npx swarmperf` works: PROGRAM becomes a package with the program alone, which
-// npm installs beside the other one on machines that can run it. Neither the runtime nor a web page needs those 12 MB.
+// TOOL is the unpacked archive of a release, and makes `npx swarmperf` work. PROGRAM then becomes a separate package with only the
+// program, which npm installs on machines that can run it. Neither the runtime nor a web page needs those 12 MB.
 import {createHash} from "node:crypto";
 import {chmodSync, cpSync, mkdirSync, readFileSync, rmSync, writeFileSync} from "node:fs";
 import {basename, join, resolve} from "node:path";
@@ -16,11 +16,11 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 const source = join(root, "workloads/runtime/js");
 const [from, to, tool, program] = process.argv.slice(2).map((path) => resolve(path));
 const forProgram = "@swarmperf/linux-x64";
-const packed = "./build/npm/swarmperf/";  // what package.json says for installations from git
+const packed = "./build/npm/swarmperf/";  // the prefix that package.json uses for installations from git
 
 function moduleList() {
   const variants = {};
-  const sizes = new Map();  // by file: several variants may be one
+  const sizes = new Map();  // keyed by file, because several variants may share one
   const compressed = {};
   for (const [name, files] of Object.entries(modules)) {
     variants[name] = {};
@@ -34,7 +34,7 @@ function moduleList() {
       if (variant === "simd") compressed[name] = {gzip: gzipSync(content, {level: 9}).length, brotli: brotliCompressSync(content).length};
     }
   }
-  // Bundlers copy what is named in this form, and no other.
+  // Bundlers only copy assets that are referenced in exactly this form.
   const entry = ({file, integrity}) => `{url: new URL("./wasm/${file}", import.meta.url), integrity: "${integrity}"}`;
   const lines = Object.entries(variants).map(([name, files]) =>
     `  ${name}: {\n${Object.entries(files).map(([variant, file]) => `    ${variant}: ${entry(file)},\n`).join("")}  },\n`);
@@ -51,7 +51,7 @@ function withValidator() {
   return {...library, library_validate: `/*!\n${notice}*/\n${library.library_validate}`, schema};
 }
 
-// npm takes a package from a workflow only if it names the workflow's repository.
+// npm only accepts a package from a workflow if the package names the workflow's repository.
 const project = process.env.SWARMPERF_PROJECT;
 const repository = project && {repository: {type: "git", url: `git+${project}.git`}};
 
@@ -83,7 +83,7 @@ const manual = readFileSync(join(source, "README.md"), "utf8");
 writeFileSync(join(to, "README.md"), tool ? `${readFileSync(join(root, "packaging/npm_tool.md"), "utf8")}\n${manual.replace(/^# /, "## ")}` : manual);
 if (tool) packProgram({version, license});
 cpSync(join(source, "example"), join(to, "example"), {recursive: true});
-cpSync(join(root, "docs/examples/digits"), join(to, "example"), {recursive: true});  // the images, and whose they are
+cpSync(join(root, "docs/examples/digits"), join(to, "example"), {recursive: true});  // the images, and their attribution
 writePackage(to, {
   name: "swarmperf", version, description, license, type, engines, exports: inPackage,
   ...(tool && {bin: {swarmperf: "command.sh"}, optionalDependencies: {[forProgram]: version}}), sideEffects: ["./worker.mjs", "./node_worker.mjs"],

@@ -1,6 +1,6 @@
 #!/bin/sh
-# `npx swarmperf`: starts the program, which is a package of its own (npm.mjs). npm, pnpm and yarn put that beside this one, or
-# into a folder above.
+# `npx swarmperf`: starts the program, which is a separate package (npm.mjs). npm, pnpm and yarn install that next to this one, or
+# in a parent folder.
 machine=$(uname -sm)
 if [ "$machine" != "Linux x86_64" ]; then
   echo "swarmperf: the command is for Linux on x86_64, and this machine is $machine; the rest of the package works here" >&2

@@ -1,4 +1,4 @@
-# What CPack makes of the components; scripts/package runs it.
+# CPack settings for the packages. scripts/package runs CPack.
 set(CPACK_PACKAGE_NAME swarmperf)
 set(CPACK_PACKAGE_VENDOR swarmperf)
 set(CPACK_PACKAGE_CONTACT "the maintainers of swarmperf")
@@ -15,15 +15,15 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION devel)
 set(CPACK_DEBIAN_COMPRESSION_TYPE xz)
 set(CPACK_DEBIAN_TOOL_PACKAGE_NAME swarmperf)
-# Nothing that apt would install unasked: two executables are compared without any of these.
+# These are only suggested, so that apt doesn't install them by default. Comparing two executables needs none of them.
 set(CPACK_DEBIAN_TOOL_PACKAGE_SUGGESTS "git, nodejs, python3-matplotlib, valgrind, ninja-build, lld")
 set(CPACK_COMPONENT_TOOL_DESCRIPTION "Compares two versions of a program on one machine and says slower, faster, same or unsure.")
-# Earlier versions had the report in a package of its own, which this one takes the place of.
+# Earlier versions had a separate package for the report, which this one replaces.
 foreach(relation PROVIDES REPLACES BREAKS)
   set(CPACK_DEBIAN_TOOL_PACKAGE_${relation} swarmperf-report)
 endforeach()
 set(CPACK_DEBIAN_DEV_PACKAGE_NAME libswarmperf-dev)
-# Its archives are linked to the C library of whoever uses them, which must not be older than the one they were compiled with.
+# Users link the static libraries against their own C library, which must not be older than the one used to compile them.
 execute_process(COMMAND getconf GNU_LIBC_VERSION OUTPUT_VARIABLE c_library OUTPUT_STRIP_TRAILING_WHITESPACE)
 string(REPLACE "glibc " "" c_library "${c_library}")
 set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS "libbenchmark-dev, libc6-dev (>= ${c_library})")

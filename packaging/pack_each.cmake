@@ -1,4 +1,4 @@
-# Read by CPack once for each kind of package. The archive is for people without root: all that runs, in one folder.
+# CPack reads this once for each kind of package. The archive is for users without root, and has the whole tool in one folder.
 if(CPACK_GENERATOR STREQUAL "TXZ")
   set(CPACK_COMPONENTS_ALL tool)
   set(CPACK_ARCHIVE_COMPONENT_INSTALL ON)

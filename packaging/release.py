@@ -40,7 +40,7 @@ FILES = {"archive": "swarmperf-*.tar.xz", "deb": "swarmperf_*.deb", "wheel": "*.
 
 
 def version() -> str:
-    """As the build has it; the npm package and the changelog must name the same."""
+    """Returns the version in CMakeLists.txt, after checking that package.json and the changelog agree with it."""
     match = re.search(r"project\(swarmperf VERSION ([\d.]+)", (ROOT / "CMakeLists.txt").read_text())
     assert match
     other = json.loads((ROOT / "package.json").read_text())["version"]
@@ -51,7 +51,7 @@ def version() -> str:
 
 
 def changes(number: str) -> str:
-    """What CHANGELOG.md says of a version, without its heading."""
+    """Returns a version's section of CHANGELOG.md, without its heading."""
     match = re.search(rf"^## {re.escape(number)}\n+(.*?)\s*(?=^## |\Z)", (ROOT / "CHANGELOG.md").read_text(), re.MULTILINE | re.DOTALL)
     if not match or not match[1]:
         sys.exit(f"release.py: CHANGELOG.md says nothing under the heading '## {number}'")
@@ -63,7 +63,7 @@ def write(folder: Path, project: str) -> None:
     names = {key: next(folder.glob(pattern)).name for key, pattern in FILES.items()}
     address = f"{project}/releases/download/v{number}" if project else folder.resolve().as_uri()
     text = changes(number)
-    if project:  # a link of the repository leads nowhere on the page of a release
+    if project:  # relative links don't work on a release page
         text = re.sub(r"\]\((?![a-z]+:|#)", f"]({project}/blob/v{number}/", text)
     (folder / "RELEASE.md").write_text(PAGE.format(changes=text, address=address, **names))
     script = (ROOT / "packaging/install.sh").read_text()

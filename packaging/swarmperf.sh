@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts the program, wherever the folder lies; on a machine that cannot run it, says so.
+# Starts the program from wherever it's installed, or prints an error if this machine can't run it.
 program=$0
 [ ! -L "$program" ] || program=$(readlink -f "$program")
 machine=$(uname -sm)

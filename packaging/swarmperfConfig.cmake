@@ -1,11 +1,11 @@
-# find_package(swarmperf COMPONENTS ...): agents, bench, harness, runtime. Each brings the targets swarmperf::<component>,
-# and bench also swarmperf::bench_main; agents also swarmperf::agents_<...> for what needs a library more.
+# find_package(swarmperf COMPONENTS ...): agents, bench, harness, runtime. Each provides the target swarmperf::<component>.
+# bench also provides swarmperf::bench_main, and agents provides swarmperf::agents_<...> for parts that need another library.
 set(_swarmperf_is_default FALSE)
 if(NOT swarmperf_FIND_COMPONENTS)
   set(swarmperf_FIND_COMPONENTS bench)
   set(_swarmperf_is_default TRUE)
 endif()
-# Adds `library` to what a component lacks, unless it is found.
+# Looks for `library`, and adds it to the component's missing dependencies if it isn't found.
 macro(_swarmperf_needs library)
   if(NOT ${library}_FOUND)
     find_package(${library} QUIET)
@@ -45,13 +45,13 @@ foreach(component ${swarmperf_FIND_COMPONENTS})
         include(${CMAKE_CURRENT_LIST_DIR}/swarmperf-agents.cmake)
       endif()
       include(${CMAKE_CURRENT_LIST_DIR}/swarmperf-${component}.cmake)
-      if(component STREQUAL "runtime")  # who links agents has all that agents do together
+      if(component STREQUAL "runtime")  # linking swarmperf::agents then also brings in the parts for cooperating agents
         set_property(TARGET swarmperf::agents APPEND PROPERTY INTERFACE_LINK_LIBRARIES swarmperf::agents_together)
       endif()
       set(swarmperf_${component}_FOUND TRUE)
     endif()
   endif()
-  # Those named by OPTIONAL_COMPONENTS may be missing.
+  # Components listed under OPTIONAL_COMPONENTS may be missing.
   if(NOT swarmperf_${component}_FOUND AND (swarmperf_FIND_REQUIRED_${component} OR _swarmperf_is_default))
     set(swarmperf_FOUND FALSE)
     set(swarmperf_NOT_FOUND_MESSAGE "${_swarmperf_why}")

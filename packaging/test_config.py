@@ -1,4 +1,4 @@
-"""What find_package(swarmperf) says of components that are there, that lack a library, and that nobody knows."""
+"""Tests how find_package(swarmperf) reports components that are present, that lack a library, or that are unknown."""
 
 import pathlib
 import shutil
@@ -22,7 +22,7 @@ message("found ${{swarmperf_FOUND}}, bench ${{swarmperf_bench_FOUND}}, harness $
     ("REQUIRED COMPONENTS nonsense", "has no component 'nonsense'"),
 ])
 def test_only_required_components_have_to_be_there(tmp_path, arguments, said):
-    """The package has bench alone, as the one of a system that lacks the others."""
+    """The package has only the bench component, as on a system that lacks the others."""
     shutil.copy(CONFIG, tmp_path)
     (tmp_path / "swarmperf-bench.cmake").write_text("add_library(swarmperf::bench INTERFACE IMPORTED)\n")
     (tmp_path / "CMakeLists.txt").write_text(PROJECT.format(arguments=arguments))

@@ -1,5 +1,5 @@
-"""What is installed works by itself: in a folder with blanks, moved, and with the sources out of sight; and other projects
-take the libraries in by every way that CMake has."""
+"""Tests that an installation is self-contained: it works after a move, in a folder with spaces, and with the sources hidden. Also tests
+that other projects can use the libraries in every way that CMake offers."""
 import os
 import shutil
 import subprocess
@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parent.parent
-PACKED = ROOT / "build/package/packages"  # by scripts/package, which a scheduled job runs; other runs pack this build
+PACKED = ROOT / "build/package/packages"  # written by scripts/package in a scheduled job; other runs package this build
 BUILD = ROOT / "build/release" if (ROOT / "build/release/swarmperf").exists() else ROOT / "build/package"
 KINDS = ["build", "archive", *(["deb"] if list(PACKED.glob("*.deb")) else [])]
-# Projects that take the libraries in are always built in the same places: the compiler's cache goes by paths.
+# Consumer projects are always built in the same folders, because the compiler cache depends on paths.
 CONSUMERS = ROOT / "build/consumers"
 CACHED = {"CMAKE_CXX_COMPILER_LAUNCHER": "ccache", "CCACHE_BASEDIR": str(ROOT), "CCACHE_NOHASHDIR": "1"} if shutil.which("ccache") else {}
 
@@ -23,22 +23,22 @@ def run(*command, **options):
 
 def build_installed(folder: Path, *components: str):
     for component in components:
-        done = run("cmake", "--install", BUILD, "--prefix", folder, "--component", component)
-        assert done.returncode == 0, done.stderr
+        result = run("cmake", "--install", BUILD, "--prefix", folder, "--component", component)
+        assert result.returncode == 0, result.stderr
 
 
 def archive_in(folder: Path) -> Path:
-    """The archive that scripts/package made, or one of this build."""
-    if made := sorted(PACKED.glob("swarmperf-*.tar.xz")):
-        return made[-1]
-    done = run("cpack", "--config", BUILD / "CPackConfig.cmake", "-G", "TXZ", "-B", folder)
-    assert done.returncode == 0, done.stdout + done.stderr
+    """Returns the archive from scripts/package, or creates one from this build."""
+    if archives := sorted(PACKED.glob("swarmperf-*.tar.xz")):
+        return archives[-1]
+    result = run("cpack", "--config", BUILD / "CPackConfig.cmake", "-G", "TXZ", "-B", folder)
+    assert result.returncode == 0, result.stdout + result.stderr
     return next(folder.glob("swarmperf-*.tar.xz"))
 
 
 @pytest.fixture(scope="module", params=KINDS)
 def installed(request, tmp_path_factory):
-    """The folder of an installation: from a build, from the archive, and from the Debian packages where they were made."""
+    """Returns the folder of an installation from the build, from the archive, or from the Debian packages if they exist."""
     first = tmp_path_factory.mktemp("first")
     if request.param == "build":
         build_installed(first, "tool")
@@ -55,7 +55,7 @@ def installed(request, tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def call(installed, tmp_path_factory):
-    """Runs the installed program where the sources cannot be seen, if this machine lets us hide them."""
+    """Runs the installed program with the sources hidden, if this machine allows hiding them."""
     hide = ["unshare", "--mount", "--map-root-user", "sh", "-c", 'mount -t tmpfs none "$0" && exec "$@"', str(ROOT)]
     hides = run(*hide, "true").returncode == 0
     folder = tmp_path_factory.mktemp("elsewhere")
@@ -83,34 +83,34 @@ def test_the_program_starts_through_a_link(installed, tmp_path):
     assert run(tmp_path / "a link", "--version").stdout.startswith("swarmperf ")
 
 
-def test_another_architecture_is_named(installed, tmp_path):
+def test_an_unsupported_architecture_is_reported(installed, tmp_path):
     (tmp_path / "uname").write_text("#!/bin/sh\necho Linux aarch64\n")
     (tmp_path / "uname").chmod(0o755)
-    done = run(installed / "bin/swarmperf", "--version", env={"PATH": f"{tmp_path}:/usr/bin:/bin"})
-    assert done.returncode == 126 and done.stdout == "" and done.stderr.count("\n") == 1
-    assert "this machine is Linux aarch64" in done.stderr and "scripts/build tool" in done.stderr
+    result = run(installed / "bin/swarmperf", "--version", env={"PATH": f"{tmp_path}:/usr/bin:/bin"})
+    assert result.returncode == 126 and result.stdout == "" and result.stderr.count("\n") == 1
+    assert "this machine is Linux aarch64" in result.stderr and "scripts/build tool" in result.stderr
 
 
 def test_two_executables_are_compared(call, installed, tmp_path):
-    """The self-checks are suites as any other; equal work is compared here, for no test depends on a time."""
+    """The self-checks are ordinary suites. This compares one with itself, because no test may depend on timing."""
     suite = tmp_path / "my suite"
     shutil.copy(installed / "libexec/swarmperf/swarmperf-control", suite)
-    done = call("swarmperf", "ab", str(suite), str(suite), "--filter", "control/compute", "--budget", "20s", "--json")
-    assert '"control/compute"' in done.stdout, done.stderr
-    assert "C503" not in done.stdout, "the self-checks are found"
+    result = call("swarmperf", "ab", str(suite), str(suite), "--filter", "control/compute", "--budget", "20s", "--json")
+    assert '"control/compute"' in result.stdout, result.stderr
+    assert "C503" not in result.stdout, "the self-checks are found"
     for options in [], ["--figures", "figures"]:
         report = call("swarmperf", "report", *options)
         assert report.returncode == 0, report.stderr
 
 
 def test_a_teams_database_needs_nothing_else(call):
-    """No server is there, as the library for PostgreSQL says itself."""
-    done = call("swarmperf", "log", "--db", "postgresql://me@/results?host=/nowhere")
-    assert "/nowhere" in done.stderr and "without PostgreSQL" not in done.stderr
+    """There is no server, so the error comes from the PostgreSQL library itself."""
+    result = call("swarmperf", "log", "--db", "postgresql://me@/results?host=/nowhere")
+    assert "/nowhere" in result.stderr and "without PostgreSQL" not in result.stderr
 
 
 def test_no_path_of_the_build_is_in_the_archive(installed):
-    """If the clone is at /src, as in many containers, paths in other people's libraries have that, too."""
+    """Looks for our own subfolders, because a clone at /src, as in many containers, would also match paths in third-party libraries."""
     own = [f"{ROOT}/{folder}/".encode() for folder in ("build", "harness", "kernels", "workloads")]
     for program in (installed / "libexec/swarmperf").iterdir():
         if program.is_file():
@@ -120,7 +120,7 @@ def test_no_path_of_the_build_is_in_the_archive(installed):
 
 @pytest.fixture(scope="module")
 def package():
-    """The libraries as a CMake package, of the build that is there."""
+    """Installs the libraries of the current build as a CMake package."""
     folder = CONSUMERS / "lib raries"
     shutil.rmtree(folder, ignore_errors=True)
     build_installed(folder, "dev")
@@ -128,16 +128,16 @@ def package():
 
 
 def consume(way: str, components: str, **settings) -> Path:
-    """Returns the folder of the programs."""
+    """Builds the consumer project, and returns the folder with its programs."""
     folder = CONSUMERS / f"{way} {components}".replace(";", " ")
     shutil.rmtree(folder, ignore_errors=True)
     shutil.copytree(ROOT / "packaging/fixture/consumer", folder / "source")
     defined = [f"-D{name}={value}" for name, value in settings.items()]
-    done = run("cmake", "-G", "Ninja", "-S", folder / "source", "-B", folder / "build", f"-DWAY={way}", f"-DCOMPONENTS={components}", *defined,
+    result = run("cmake", "-G", "Ninja", "-S", folder / "source", "-B", folder / "build", f"-DWAY={way}", f"-DCOMPONENTS={components}", *defined,
                env=os.environ | CACHED)
-    assert done.returncode == 0, done.stderr
-    done = run("cmake", "--build", folder / "build", "--parallel", "2", env=os.environ | CACHED)
-    assert done.returncode == 0, done.stdout
+    assert result.returncode == 0, result.stderr
+    result = run("cmake", "--build", folder / "build", "--parallel", "2", env=os.environ | CACHED)
+    assert result.returncode == 0, result.stdout
     return folder / "build"
 
 
@@ -155,7 +155,7 @@ def test_find_package(package, tmp_path):
 
 @pytest.mark.parametrize("way", ["package", "subdirectory"])
 def test_agents_alone(package, way):
-    """Without kernels, Google Benchmark and the libraries of other parts."""
+    """The agents component needs neither the kernels, nor Google Benchmark, nor the libraries of other parts."""
     settings = {"package": {"CMAKE_PREFIX_PATH": package}, "subdirectory": {"SOURCE": ROOT, "SWARMPERF_PARTS": "agents"}}
     build = consume(way, "agents", **settings[way])
     assert run(build / "use_agents", timeout=60).stdout == "hello\n"
@@ -164,13 +164,13 @@ def test_agents_alone(package, way):
 
 def test_a_project_may_have_targets_of_the_same_names(tmp_path):
     """fixture/consumer has its own `agents`, `bench`, `kernels`, `runtime` and `workloads`."""
-    done = run("cmake", "-G", "Ninja", "-S", ROOT / "packaging/fixture/consumer", "-B", tmp_path, "-DWAY=subdirectory",
+    result = run("cmake", "-G", "Ninja", "-S", ROOT / "packaging/fixture/consumer", "-B", tmp_path, "-DWAY=subdirectory",
                f"-DSOURCE={ROOT}", "-DSWARMPERF_PARTS=agents;bench;runtime")
-    assert done.returncode == 0, done.stderr
+    assert result.returncode == 0, result.stderr
 
 
 def test_fetch_content():
-    """It clones the project and takes the clone in by add_subdirectory()."""
+    """FetchContent clones the project, and includes the clone with add_subdirectory()."""
     commit = run("git", "rev-parse", "HEAD", cwd=ROOT).stdout.strip()
     build = consume("fetch", "bench", SOURCE=f"file://{ROOT}", TAG=commit)
     assert run(build / "use_bench", "--benchmark_list_tests").stdout == "consumer/sum\n"

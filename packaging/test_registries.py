@@ -1,4 +1,4 @@
-"""The program as pip, npm and a job on GitHub bring it: without a network, into a clean folder."""
+"""Tests installing the program with pip, npm and the GitHub action, without a network and into a clean folder."""
 import hashlib
 import json
 import os
@@ -29,30 +29,30 @@ def unpacked(archive, tmp_path_factory):
     return folder
 
 
-def compares(program, folder, unpacked):
-    """A suite against itself: no test depends on a time."""
+def assert_can_compare(program, folder, unpacked):
+    """Compares a suite with itself, because no test may depend on timing."""
     suite = unpacked / "libexec/swarmperf/swarmperf-control"
     environment = {"PATH": "/usr/bin:/bin", "HOME": str(folder)}
-    done = run(*program, "ab", suite, suite, "--filter", "control/compute", "--budget", "20s", "--json", cwd=folder, env=environment)
-    assert [one["benchmark"] for one in json.loads(done.stdout)["results"]] == ["control/compute"], done.stderr
-    assert "C503" not in done.stdout, "the self-checks are found"
+    result = run(*program, "ab", suite, suite, "--filter", "control/compute", "--budget", "20s", "--json", cwd=folder, env=environment)
+    assert [one["benchmark"] for one in json.loads(result.stdout)["results"]] == ["control/compute"], result.stderr
+    assert "C503" not in result.stdout, "the self-checks are found"
 
 
 def test_the_wheel(archive, unpacked, tmp_path):
-    made = sorted(PACKED.glob("*.whl")) or [tmp_path / run(ROOT / "packaging/wheel.py", archive, tmp_path).stdout.strip()]
+    files = sorted(PACKED.glob("*.whl")) or [tmp_path / run(ROOT / "packaging/wheel.py", archive, tmp_path).stdout.strip()]
     python = tmp_path / "a venv/bin/python"
     assert run(sys.executable, "-m", "venv", python.parents[1]).returncode == 0
-    done = run(python, "-m", "pip", "install", "--no-index", made[-1])
-    assert done.returncode == 0, done.stderr
+    result = run(python, "-m", "pip", "install", "--no-index", files[-1])
+    assert result.returncode == 0, result.stderr
     assert run(python, "-m", "swarmperf", "--version").stdout.startswith("swarmperf ")
-    compares([python.with_name("swarmperf")], tmp_path, unpacked)
+    assert_can_compare([python.with_name("swarmperf")], tmp_path, unpacked)
     assert run(python, "-m", "pip", "check").returncode == 0
     assert run(python, "-m", "pip", "uninstall", "--yes", "swarmperf").returncode == 0
     assert not list(python.parents[1].glob("lib/*/site-packages/swarmperf*"))
 
 
 def modules_in(folder):
-    """The runtime's modules, or if they aren't built yet empty files in their places: the program needs none."""
+    """Returns a folder with the runtime's modules. If they aren't built yet, it has empty files instead, because the program needs none."""
     code = f'import {{modules}} from "{ROOT.as_uri()}/workloads/runtime/js/modules.mjs"; ' \
            'for (const one of Object.values(modules)) for (const {url} of Object.values(one)) console.log(url.pathname.split("/").at(-1));'
     names = run("node", "--input-type=module", "--eval", code).stdout.split()
@@ -66,18 +66,18 @@ def modules_in(folder):
 
 @pytest.fixture(scope="module")
 def npm_packages(unpacked, tmp_path_factory):
-    """The runtime's, and that of the program."""
+    """Returns the runtime's package and the program's package."""
     if not shutil.which("npm"):
         pytest.skip("npm is missing")
-    made = sorted(PACKED.glob("*.tgz"))
-    if not made:
+    files = sorted(PACKED.glob("*.tgz"))
+    if not files:
         folder = tmp_path_factory.mktemp("npm")
-        done = run("node", ROOT / "packaging/npm.mjs", modules_in(folder / "modules"), folder / "runtime", unpacked, folder / "program")
-        assert done.returncode == 0, done.stderr
-        made = [folder / name for name in run("npm", "pack", "--silent", "./runtime", "./program", cwd=folder).stdout.split()]
-    program = [one for one in made if "linux" in one.name]
-    assert len(made) == 2 and len(program) == 1, made
-    return next(one for one in made if one != program[0]), program[0]
+        result = run("node", ROOT / "packaging/npm.mjs", modules_in(folder / "modules"), folder / "runtime", unpacked, folder / "program")
+        assert result.returncode == 0, result.stderr
+        files = [folder / name for name in run("npm", "pack", "--silent", "./runtime", "./program", cwd=folder).stdout.split()]
+    program = [one for one in files if "linux" in one.name]
+    assert len(files) == 2 and len(program) == 1, files
+    return next(one for one in files if one != program[0]), program[0]
 
 
 def npm_user(tmp_path, *packages):
@@ -85,8 +85,8 @@ def npm_user(tmp_path, *packages):
     user.mkdir()
     (user / "package.json").write_text('{"private": true}')
     npm = {**os.environ, "npm_config_offline": "true", "npm_config_audit": "false"}
-    done = run("npm", "install", *packages, cwd=user, env=npm)
-    assert done.returncode == 0, done.stderr
+    result = run("npm", "install", *packages, cwd=user, env=npm)
+    assert result.returncode == 0, result.stderr
     code = 'import {support} from "swarmperf"; console.log(typeof support().variant)'
     assert run("node", "--input-type=module", "--eval", code, cwd=user).stdout == "string\n"
     return user, npm
@@ -96,26 +96,26 @@ def test_the_npm_packages(npm_packages, unpacked, tmp_path):
     """The runtime and the program work from one installation."""
     user, npm = npm_user(tmp_path, *npm_packages)
     assert run("npx", "swarmperf", "--version", cwd=user, env=npm).stdout.startswith("swarmperf ")
-    compares([user / "node_modules/.bin/swarmperf"], user, unpacked)
+    assert_can_compare([user / "node_modules/.bin/swarmperf"], user, unpacked)
 
 
 def test_the_npm_package_without_the_program(npm_packages, tmp_path):
-    """As on machines that the program isn't for: it's small, and the command says what is missing."""
+    """On machines that can't run the program, the installation is small, and the command explains what is missing."""
     user, npm = npm_user(tmp_path, npm_packages[0])
     installed = [path for path in (user / "node_modules").rglob("*") if path.is_file()]
     assert sum(path.stat().st_size for path in installed) < 2_000_000
-    done = run("npx", "swarmperf", "--version", cwd=user, env=npm)
-    assert done.returncode == 127 and "npm install --save-dev @swarmperf/linux-x64" in done.stderr
+    result = run("npx", "swarmperf", "--version", cwd=user, env=npm)
+    assert result.returncode == 127 and "npm install --save-dev @swarmperf/linux-x64" in result.stderr
 
 
 @pytest.fixture
 def action():
-    """Its steps by name."""
+    """Returns the action's steps, keyed by name."""
     yaml = pytest.importorskip("yaml")
     return {step.get("name"): step for step in yaml.safe_load((ROOT / "action.yml").read_text())["runs"]["steps"]}
 
 
-def called(step, folder, **values):
+def run_step(step, folder, **values):
     environment = {**os.environ, "RUNNER_TEMP": str(folder), "GITHUB_PATH": str(folder / "path"), "HOME": str(folder),
                    "GITHUB_STEP_SUMMARY": str(folder / "summary"), "ACTION": str(ROOT), **values}
     return subprocess.run(["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", step["run"]], env=environment, cwd=folder,
@@ -129,29 +129,29 @@ def test_the_action_installs_the_release_of_its_version(action, tmp_path):
     (tmp_path / "swarmperf-x/bin/swarmperf").write_text("#!/bin/sh\necho called\n")
     release.mkdir()
     assert run("tar", "--create", "--xz", "--file", release / NAME, "--directory", tmp_path, "swarmperf-x").returncode == 0
-    sum_of_it = hashlib.sha256((release / NAME).read_bytes()).hexdigest()
-    (release / "SHA256SUMS").write_text(f"{'0' * 64}  another\n{sum_of_it}  {NAME}\n")
+    checksum = hashlib.sha256((release / NAME).read_bytes()).hexdigest()
+    (release / "SHA256SUMS").write_text(f"{'0' * 64}  another\n{checksum}  {NAME}\n")
     work = tmp_path / "work"
     work.mkdir()
     values = {"RELEASES": f"file://{tmp_path}", "ARCHIVE": "", "SHA256": ""}
-    done = called(install, work, **values)
-    assert done.returncode == 0, done.stderr
+    result = run_step(install, work, **values)
+    assert result.returncode == 0, result.stderr
     assert Path((work / "path").read_text().strip(), "swarmperf").is_file()
-    assert called(install, work, **values | {"SHA256": "0" * 64}).returncode != 0, "another archive is not installed"
+    assert run_step(install, work, **values | {"SHA256": "0" * 64}).returncode != 0, "another archive is not installed"
     (release / "SHA256SUMS").write_text("")
-    assert called(install, work, **values).returncode != 0, "nor one that the release does not name"
+    assert run_step(install, work, **values).returncode != 0, "nor one that the release does not name"
 
 
 @pytest.mark.parametrize("name, folder, artefact", [("", ".", "performance"), ("", "libs/a b", "performance-libs-a-b"), ("mine", "x", "mine")])
 def test_the_action_names_an_artefact_for_each_folder(action, tmp_path, name, folder, artefact):
-    """A workflow run has room for one of each name."""
+    """Artefact names must be unique within a workflow run."""
     output = tmp_path / "output"
-    assert called(action["name the artefact"], tmp_path, NAME=name, FOLDER=folder, GITHUB_OUTPUT=str(output)).returncode == 0
+    assert run_step(action["name the artefact"], tmp_path, NAME=name, FOLDER=folder, GITHUB_OUTPUT=str(output)).returncode == 0
     assert output.read_text() == f"name={artefact}\n"
 
 
 def test_the_action_gates_the_change(action, tmp_path):
-    """With a program that says how it was called: what a gate says is tested elsewhere."""
+    """Uses a fake program that records its arguments. The gate's output is tested elsewhere."""
     gate = action["gate"]
     program = tmp_path / "bin/swarmperf"
     program.parent.mkdir()
@@ -162,7 +162,7 @@ def test_the_action_gates_the_change(action, tmp_path):
                     ["commit", "-q", "--allow-empty", "-m", "change"], ["update-ref", "refs/remotes/origin/main", "main"]):
         assert run(*git, *command, cwd=tmp_path).returncode == 0
     base = run("git", "rev-parse", "main", cwd=tmp_path).stdout.strip()
-    done = called(gate, tmp_path, BASE="", GITHUB_BASE_REF="main", PATH=f"{program.parent}:{os.environ['PATH']}")
-    assert done.returncode == 1, done.stderr
+    result = run_step(gate, tmp_path, BASE="", GITHUB_BASE_REF="main", PATH=f"{program.parent}:{os.environ['PATH']}")
+    assert result.returncode == 1, result.stderr
     first = (tmp_path / "calls").read_text().splitlines()[0]
     assert first.startswith(f"gate --base {base} --head HEAD") and "--summary" in first and "--sarif performance/result.sarif" in first

@@ -1,4 +1,4 @@
-"""What a release has besides its packages, and where a build says that it came from."""
+"""Tests a release's page and install script, and the origin that a build records."""
 import hashlib
 import re
 import subprocess
@@ -20,7 +20,7 @@ def run(*command, **options):
 
 @pytest.fixture
 def packages(tmp_path):
-    """An archive with a program that says that it was called; the others are empty."""
+    """Creates an archive with a program that prints its first argument. The other packages are empty."""
     folder = tmp_path / "packages"
     folder.mkdir()
     for name in NAMES:
@@ -56,9 +56,9 @@ def test_the_script_installs_the_archive_without_root(packages, tmp_path):
     home = tmp_path / "a home"
     home.mkdir()
     for _ in "first", "over the one that is there":
-        done = run("sh", packages / "install.sh", env={"HOME": str(home), "PATH": "/usr/bin:/bin"})
-        assert done.returncode == 0, done.stderr
-        assert done.stdout.startswith("called --version\n") and f'export PATH="{home}/.local/bin:$PATH"' in done.stdout
+        result = run("sh", packages / "install.sh", env={"HOME": str(home), "PATH": "/usr/bin:/bin"})
+        assert result.returncode == 0, result.stderr
+        assert result.stdout.startswith("called --version\n") and f'export PATH="{home}/.local/bin:$PATH"' in result.stdout
     assert run(home / ".local/bin/swarmperf", "again").stdout == "called again\n"
     assert [path.name for path in (home / ".local/share").iterdir()] == ["swarmperf"]
 
@@ -68,24 +68,24 @@ def test_the_script_installs_into_a_bin_folder_that_is_a_link(packages, tmp_path
     (tmp_path / "tools").mkdir()
     (tmp_path / "dotfiles/bin").mkdir(parents=True)
     (tmp_path / "tools/bin").symlink_to("../dotfiles/bin")
-    done = run("sh", packages / "install.sh", "tools", cwd=tmp_path, env={"HOME": str(tmp_path), "PATH": "/usr/bin:/bin"})
-    assert done.returncode == 0 and f'export PATH="{tmp_path}/tools/bin:$PATH"' in done.stdout, done.stderr
+    result = run("sh", packages / "install.sh", "tools", cwd=tmp_path, env={"HOME": str(tmp_path), "PATH": "/usr/bin:/bin"})
+    assert result.returncode == 0 and f'export PATH="{tmp_path}/tools/bin:$PATH"' in result.stdout, result.stderr
     assert run(tmp_path / "tools/bin/swarmperf", "again").stdout == "called again\n"
 
 
 def test_the_script_refuses_another_archive(packages, tmp_path):
     release.write(packages, "")
-    sum_of_it = hashlib.sha256((packages / NAMES[0]).read_bytes()).hexdigest()
-    assert sum_of_it in (packages / "install.sh").read_text()
+    checksum = hashlib.sha256((packages / NAMES[0]).read_bytes()).hexdigest()
+    assert checksum in (packages / "install.sh").read_text()
     (packages / NAMES[0]).write_bytes(b"something else")
-    done = run("sh", packages / "install.sh", tmp_path / "tools", env={"HOME": str(tmp_path), "PATH": "/usr/bin:/bin"})
-    assert done.returncode == 1 and "another checksum" in done.stderr
+    result = run("sh", packages / "install.sh", tmp_path / "tools", env={"HOME": str(tmp_path), "PATH": "/usr/bin:/bin"})
+    assert result.returncode == 1 and "another checksum" in result.stderr
     assert not list((tmp_path / "tools/bin").iterdir()) and not list((tmp_path / "tools/share").iterdir())
 
 
 @pytest.fixture
 def clone(tmp_path):
-    """A repository with a commit, and a function that says what a build of it knows."""
+    """Returns a repository, a function that commits to it, and a function that returns the origin that a build of it records."""
     git = ["git", "-C", tmp_path, "-c", "user.name=t", "-c", "user.email=t@example.org"]
     run("git", "init", "-q", tmp_path)
 
@@ -93,13 +93,13 @@ def clone(tmp_path):
         assert run(*git, "commit", "-q", "--allow-empty", "-m", "more").returncode == 0
         return run(*git, "rev-parse", "HEAD").stdout.strip()
 
-    def known(address=None):
+    def recorded_origin(address=None):
         if address is not None:
             run(*git, "config", "remote.origin.url", address)
         file = tmp_path / "built_from.cpp"
         assert run("cmake", "-D", f"SOURCE={tmp_path}", "-D", f"FILE={file}", "-P", ROOT / "cmake/built_from.cmake").returncode == 0
         return re.findall(r'"([^"]*)"', file.read_text().split("built_from = ")[1])
-    return tmp_path, commit, known
+    return tmp_path, commit, recorded_origin
 
 
 @pytest.mark.parametrize("origin, address", [
@@ -110,14 +110,14 @@ def clone(tmp_path):
     ("http://127.0.0.1:8080/a/b", ""), ("ssh://git@localhost/a/b", ""),
     ("/a/path", ""), ("file:///a/path", ""), ("../a", ""), ("https://example.org/$(id)", ""), ("", "")])
 def test_a_build_knows_the_address_of_its_clone_without_credentials(clone, origin, address):
-    _, commit, known = clone
+    _, commit, recorded_origin = clone
     first = commit()
-    assert known(origin) == [address, first if address else ""]
+    assert recorded_origin(origin) == [address, first if address else ""]
 
 
 def test_a_build_names_a_commit_that_others_can_fetch(clone):
-    folder, commit, known = clone
+    folder, commit, recorded_origin = clone
     published = commit()
     run("git", "-C", folder, "update-ref", "refs/remotes/origin/main", published)
     commit()
-    assert known("https://example.org/a/b") == ["https://example.org/a/b", published]
+    assert recorded_origin("https://example.org/a/b") == ["https://example.org/a/b", published]

@@ -15,9 +15,9 @@ import tarfile
 import zipfile
 from pathlib import Path
 
-# The program is linked without shared libraries, so it runs beside any C library.
+# The program is linked statically, so it runs with any C library.
 PLATFORM = "manylinux2014_x86_64.musllinux_1_1_x86_64"
-EARLIEST = (1980, 1, 1, 0, 0, 0)  # a zip knows no earlier day. The same archive gives the same wheel
+EARLIEST = (1980, 1, 1, 0, 0, 0)  # the earliest date in a zip file; a fixed date makes the wheel reproducible
 
 START = '''"""Starts swarmperf, which lies beside this file."""
 import os
@@ -56,17 +56,17 @@ It measures suites of pytest-benchmark, Google Benchmark, criterion, Go, JMH, Ca
 
 
 def files_in(archive: Path) -> dict[str, tuple[bytes, bool]]:
-    """The content of each file by its path below the archive's folder, and whether it is a program."""
-    found = {}
+    """Maps each file's path below the archive's top folder to its content and whether it's executable."""
+    contents = {}
     with tarfile.open(archive) as tar:
         for member in tar:
             content = tar.extractfile(member) if member.isfile() else None
             if content:
-                found[member.name.partition("/")[2]] = content.read(), bool(member.mode & stat.S_IXUSR)
-    return found
+                contents[member.name.partition("/")[2]] = content.read(), bool(member.mode & stat.S_IXUSR)
+    return contents
 
 
-def made_of(archive: Path, folder: Path) -> Path:
+def build_wheel(archive: Path, folder: Path) -> Path:
     match = re.fullmatch(r"swarmperf-(.+)-linux-x86_64\.tar\.xz", archive.name)
     if not match:
         sys.exit(f"wheel.py: {archive.name} is no archive for Linux on x86-64")
@@ -100,4 +100,4 @@ def made_of(archive: Path, folder: Path) -> Path:
 if __name__ == "__main__":
     if len(sys.argv) != 3:
         sys.exit(__doc__)
-    print(made_of(Path(sys.argv[1]), Path(sys.argv[2])).name)
+    print(build_wheel(Path(sys.argv[1]), Path(sys.argv[2])).name)

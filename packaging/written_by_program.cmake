@@ -1,4 +1,4 @@
-# Run by `cmake --install`: the manual and the completions, as the program that was just installed writes them.
+# Run by `cmake --install`. It calls the program that was just installed to generate the manual and the shell completions.
 set(root "$ENV{DESTDIR}${CMAKE_INSTALL_PREFIX}")
 set(program "${root}/${program_folder}/swarmperf")
 execute_process(COMMAND "${program}" man --out "${root}/share/man/man1" OUTPUT_QUIET COMMAND_ERROR_IS_FATAL ANY)

@@ -1,4 +1,4 @@
-"""Figures for papers, as PDF and SVG, from the facts of a report: `swarmperf report --figures FOLDER` calls this.
+"""Draws figures for papers, as PDF and SVG, from a report's data. `swarmperf report --figures FOLDER` calls this.
 
     python3 reports/figures.py facts.json FOLDER
 
@@ -21,21 +21,21 @@ from matplotlib.axes import Axes  # noqa: E402
 
 COLOURS = {"worse": "#b04a00", "better": "#1a5fa8", "": "#1b1f23"}
 BAND = "#ebedf0"
-MOST = 40  # of each kind; what changed comes first
+MAX_FIGURES = 40  # figures of each kind; benchmarks that changed come first
 
 
 def plain(text: str) -> str:
-    """Returns the text without any formulas: names may have dollars."""
+    """Escapes dollar signs, which matplotlib would take for a formula."""
     return text.replace("$", r"\$")
 
 
-def scaled(of: dict, numbers: Sequence[int | None]) -> list[float]:
-    """Returns the numbers of a history or of runs in their unit."""
-    return [float("nan") if number is None else number / 10 ** of["decimals"] for number in numbers]
+def scaled(series: dict, numbers: Sequence[int | None]) -> list[float]:
+    """Converts the fixed-point numbers of a history or of runs to their unit."""
+    return [float("nan") if number is None else number / 10 ** series["decimals"] for number in numbers]
 
 
 def values_of(line: dict) -> list[int | None]:
-    """Returns the values of a line, which has the first and then differences."""
+    """Decodes the values of a line, which are stored as differences from the previous value."""
     last, values = 0, []
     for step in line["values"]:
         last += step or 0
@@ -44,7 +44,7 @@ def values_of(line: dict) -> list[int | None]:
 
 
 def history(plot: Axes, benchmark: dict, runs: dict) -> None:
-    """Draws medians with their 95 % intervals, a line for each kind of machine, and what changed."""
+    """Draws medians with their 95 % intervals, a line for each kind of machine, and markers for the changes."""
     days = [datetime.fromtimestamp(second, timezone.utc) for second in itertools.accumulate(runs["time"])]
     if "tolerance" in benchmark:
         plot.axhspan(*scaled(benchmark, [benchmark["tolerance"]["low"], benchmark["tolerance"]["high"]]), color=BAND, label=benchmark["tolerance"]["text"])
@@ -62,7 +62,7 @@ def history(plot: Axes, benchmark: dict, runs: dict) -> None:
 
 
 def pairs(plot: Axes, result: dict) -> None:
-    """Draws the change of each pair beside the tolerance, the estimate and its interval."""
+    """Draws the change of each pair, with the tolerance, the estimate and its interval."""
     plot.axhspan(-result["tolerance"], result["tolerance"], color=BAND, label="tolerance")
     plot.axhline(0, color="#59626d", linewidth=0.6)
     ends = [result["low"], result["high"]]
@@ -73,8 +73,8 @@ def pairs(plot: Axes, result: dict) -> None:
     plot.set_ylabel(f"change{', per cent' if result['unit'] == ' %' else ' in' + result['unit']}")
 
 
-def shares(plot: Axes, result: dict) -> None:
-    """Draws which share of the runs of each version was at or below a value."""
+def distribution(plot: Axes, result: dict) -> None:
+    """Draws the cumulative distribution of each version's runs."""
     launches = result["launches"]
     for side, style in (("before", "--"), ("after", "-")):
         values = sorted(scaled(launches, launches[side]))
@@ -84,7 +84,7 @@ def shares(plot: Axes, result: dict) -> None:
 
 
 def growth(plot: Axes, chart: dict) -> None:
-    """Draws throughput against the number of agents, beside linear growth."""
+    """Draws throughput against the number of agents, compared with linear growth."""
     for line in chart["lines"]:
         name = plain(line["name"] or chart["title"])
         drawn, = plot.plot([p[0] for p in line["points"]], [p[1] for p in line["points"]], marker="o", markersize=3, label=name)
@@ -95,7 +95,7 @@ def growth(plot: Axes, chart: dict) -> None:
 
 
 def peers(plot: Axes, bars: list[dict]) -> None:
-    """Draws how many times as fast own code is as each other implementation."""
+    """Draws the speed-up of our code over each other implementation."""
     bars = sorted(bars, key=lambda bar: bar["times"])
     plot.barh([plain(f"{bar['name']} {bar['platform']}, {bar['against']}") for bar in bars], [bar["times"] for bar in bars], color=COLOURS[""])
     plot.axvline(1, color=COLOURS["worse"], linewidth=0.8)
@@ -103,10 +103,10 @@ def peers(plot: Axes, bars: list[dict]) -> None:
     plot.set_xlabel("times as fast")
 
 
-def write(folder: Path, name: str, title: str, draw, *what: object, height: float = 2.6) -> None:
-    """Writes one figure as PDF and SVG, as wide as a column of two."""
+def write(folder: Path, name: str, title: str, draw, *arguments: object, height: float = 2.6) -> None:
+    """Writes one figure as PDF and SVG, sized for a two-column layout."""
     figure, plot = pyplot.subplots(figsize=(5.2, height), layout="constrained")
-    draw(plot, *what)
+    draw(plot, *arguments)
     plot.set_title(plain(title[:80]), fontsize=8)
     if plot.get_legend_handles_labels()[0]:
         plot.legend(fontsize=6, frameon=False)
@@ -116,24 +116,24 @@ def write(folder: Path, name: str, title: str, draw, *what: object, height: floa
 
 
 def main(facts: dict, folder: Path) -> int:
-    """Writes every figure that these facts hold, and returns how many."""
+    """Writes every figure for which there is data, and returns their number."""
     folder.mkdir(parents=True, exist_ok=True)
     pyplot.rcParams.update({"font.size": 7, "svg.hashsalt": "swarmperf"})
-    made = 0
-    for benchmark in facts.get("benchmarks", [])[:MOST]:
+    count = 0
+    for benchmark in facts.get("benchmarks", [])[:MAX_FIGURES]:
         write(folder, f"history-{benchmark['id']}", benchmark["name"], history, benchmark, facts["runs"])
-        made += 1
-    for result in [one for one in facts.get("results", []) if one["pairs"]][:MOST]:
+        count += 1
+    for result in [one for one in facts.get("results", []) if one["pairs"]][:MAX_FIGURES]:
         write(folder, f"pairs-{result['id']}", result["name"], pairs, result)
-        write(folder, f"runs-{result['id']}", result["name"], shares, result)
-        made += 2
-    for number, chart in enumerate(facts.get("growth", [])[:MOST], 1):
+        write(folder, f"runs-{result['id']}", result["name"], distribution, result)
+        count += 2
+    for number, chart in enumerate(facts.get("growth", [])[:MAX_FIGURES], 1):
         write(folder, f"growth-{number}", chart["title"], growth, chart)
-        made += 1
+        count += 1
     if bars := facts.get("peers"):
         write(folder, "peers", "Own code against others", peers, bars, height=0.6 + 0.14 * len(bars))
-        made += 1
-    return made
+        count += 1
+    return count
 
 
 if __name__ == "__main__":

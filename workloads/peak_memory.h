@@ -1,4 +1,4 @@
-// The most memory that a program has used, for benchmarks that report it.
+// Reads the peak memory of this process, for benchmarks that report it.
 #pragma once
 
 #include <cmath>

@@ -14,18 +14,18 @@ from languages import beside
 from planted import BUILD, PLANTED_IN
 from study import arguments, call, keep, names, read, runs_left
 
-# name of the kind: added per cent of work, cores, is the machine busy?
+# Maps each kind of gate to the added work in per cent, the number of cores (0: all), and whether the machine is busy.
 KINDS = {"equal, quiet": (0, 0, False), "equal, busy": (0, 0, True), "+6 %, all cores": (6, 0, False), "+10 %, all cores": (10, 0, False),
          "+6 %, one core": (6, 1, False), "+10 %, one core": (10, 1, False)}
-# How many times its limit a gate may take, and by how many points slowdowns may be found less often than on one core.
-LATE, POINTS = 1.1, 2
+# The allowed ratio of a gate's time to its limit, and the allowed drop in detection rate from one core to all, in percentage points.
+MAX_OVERRUN, MAX_DROP = 1.1, 2
 LIMIT = re.compile(r"(?:at most|limit of) (?:(\d+) h ?)?(?:(\d+) m(?:in)? ?)?(?:([\d.]+) s)?")
 
 
-def limit_s(said: str) -> float:
-    """The limit that a gate announced."""
-    found = LIMIT.search(next(line for line in said.splitlines() if line.startswith("plan ")))
-    assert found, said
+def limit_s(output: str) -> float:
+    """Returns the time limit that a gate announced."""
+    found = LIMIT.search(next(line for line in output.splitlines() if line.startswith("plan ")))
+    assert found, output
     hours, minutes, seconds = (float(part or 0) for part in found.groups())
     return 3600 * hours + 60 * minutes + seconds
 
@@ -72,10 +72,10 @@ def report(runs: list[dict]) -> int:
         times = sorted(run["took_s"] for run in of_kind)
         print(f"| {kind} | {len(of_kind)} | {sum(run['results'] for run in of_kind)} | {count['slower']} | {count['faster']} | {count['unsure']} "
               f"| {f'{found[kind]:.0f} %' if planted else ''} | {times[len(times) // 2]:.0f} s | {late:.2f} |")
-        bad |= count["slower"] + count["faster"] > 0 or late > LATE
+        bad |= count["slower"] + count["faster"] > 0 or late > MAX_OVERRUN
     for percent in "+6 %", "+10 %":
         all_cores, one = f"{percent}, all cores", f"{percent}, one core"
-        bad |= all_cores in found and one in found and found[all_cores] < found[one] - POINTS
+        bad |= all_cores in found and one in found and found[all_cores] < found[one] - MAX_DROP
     return int(bad)
 
 

@@ -23,10 +23,10 @@ SUBMODULES = {"third_party/benchmark": "google/benchmark", "third_party/googlete
 @dataclass(frozen=True)
 class Project:
     repository: str
-    plain: tuple[str, ...]  # commits that change no speed, the newest first
-    described: dict[str, str] = field(default_factory=dict)  # commits whose text describes a change of speed, with a filter or ""
-    head_files: str = ""  # benchmarks that came with the commits, so that the old versions lack them
-    cmake: tuple[str, ...] = ()  # what a machine needs that has no network: packages instead of downloads
+    plain: tuple[str, ...]  # commits that don't affect speed, newest first
+    described: dict[str, str] = field(default_factory=dict)  # commits that describe a change of speed, with a filter or ""
+    head_files: str = ""  # benchmarks that the commits added, which the old versions lack
+    cmake: tuple[str, ...] = ()  # options to use packages instead of downloads, for machines without a network
 
 
 PROJECTS = [
@@ -42,7 +42,7 @@ PROJECTS = [
     Project("google/re2", ("6598a8ec", "826ad10e", "2c25a64a")),
     Project("jupp0r/prometheus-cpp", ("8de5a69", "d647b6f"), {},
             cmake=("-DUSE_THIRDPARTY_LIBRARIES=OFF", "-DENABLE_PULL=OFF", "-DENABLE_PUSH=OFF")),
-    # Give it --cmake=-DFETCHCONTENT_SOURCE_DIR_GOOGLEBENCHMARK=FOLDER, and the same of GOOGLETEST.
+    # Pass --cmake=-DFETCHCONTENT_SOURCE_DIR_GOOGLEBENCHMARK=FOLDER, and likewise for GOOGLETEST.
     Project("rapidfuzz/rapidfuzz-cpp", ("6c10b68", "cbdf843"), {"eedcf8f": "", "4e6ab4a": ""}),
     Project("rapidfuzz/rapidfuzz-cpp", (), {"2b63a95": "LCS_SIMD"}, "bench"),
     Project("rapidfuzz/rapidfuzz-cpp", (), {"f4939dd": ""}, "bench"),
@@ -81,8 +81,8 @@ def gate_options(project: Project, commit: str) -> list[str]:
     return [f"--{option}={value}" for option, value in values.items() if value]
 
 
-def gated(options, folder: Path, cache: Path, commit: str, project: Project) -> dict:
-    """What the gate of one commit says."""
+def run_gate(options, folder: Path, cache: Path, commit: str, project: Project) -> dict:
+    """Runs the gate on one commit, and returns a summary of its result."""
     more = gate_options(project, commit)
     code, out, err, seconds = called(options, folder, "gate", "--base", f"{commit}~1", "--head", commit, "--json", *more, SWARMPERF_CACHE=str(cache))
     result = {"exit": code, "seconds": round(seconds), "subject": git(folder, "log", "-1", "--format=%s", commit)}
@@ -120,7 +120,7 @@ def main(projects: list[Project], description: str) -> int:
             print(out.split("\nnext\n")[0] + err[-500:], flush=True)
             for commit in left:
                 kind = "described" if commit in project.described else "plain"
-                answer = gated(options, folder, Path(parent) / "cache", commit, project)
+                answer = run_gate(options, folder, Path(parent) / "cache", commit, project)
                 keep(options, project=project.repository, commit=commit, kind=kind, **answer)
     return report(read(options))
 

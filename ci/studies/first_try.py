@@ -23,7 +23,7 @@ class Commit:
     language: str
     repository: str
     commit: str
-    says: str  # what the commit describes: faster, same, or nothing about speed
+    says: str  # the speed change that the commit describes: "faster", "same" or "nothing"
     folder: str = "."
 
 
@@ -48,7 +48,7 @@ NINE = [
     Commit("autotools", "freedesktop/pixman", "02906e5", "same"),
 ]
 
-# Chosen by their histories before swarmperf saw any of them: none is replaced.
+# These were chosen from their histories before swarmperf ran on any of them, and none was replaced afterwards.
 TWELVE = [
     Commit("C, CMake, Google Benchmark", "HdrHistogram/HdrHistogram_c", "643d6b4", "same"),
     Commit("C, CMake, Google Benchmark", "HdrHistogram/HdrHistogram_c", "3dcb1b1", "faster"),
@@ -77,10 +77,10 @@ TWELVE = [
 ]
 
 
-def tried(one: Commit, options, parent: Path) -> dict:
+def run_case(case: Commit, options, parent: Path) -> dict:
     clone = parent / "clone"
-    subprocess.run(["git", "clone", "--quiet", f"{options.sources}/{one.repository}", str(clone)], check=True)
-    subprocess.run(["git", "checkout", "--quiet", "-B", "studied", one.commit], cwd=clone, check=True)
+    subprocess.run(["git", "clone", "--quiet", f"{options.sources}/{case.repository}", str(clone)], check=True)
+    subprocess.run(["git", "checkout", "--quiet", "-B", "studied", case.commit], cwd=clone, check=True)
     environment = {"SWARMPERF_CACHE": str(parent / "cache"), "NO_COLOR": "1"}
     if options.crates:
         cargo = parent / "cargo"
@@ -88,20 +88,21 @@ def tried(one: Commit, options, parent: Path) -> dict:
         source = f'[source.crates-io]\nreplace-with = "debian"\n[source.debian]\ndirectory = "{options.crates}"\n'
         (cargo / "config.toml").write_text(source + "[net]\noffline = true\n")
         environment["CARGO_HOME"] = str(cargo)
-    folder = clone / one.folder
+    folder = clone / case.folder
     code, out, err, seconds = called(options, folder, "init", "--no-ci", **environment)
-    result = {"language": one.language, "project": one.repository, "commit": one.commit, "says": one.says, "init": code, "init_seconds": seconds,
+    result = {"language": case.language, "project": case.repository, "commit": case.commit, "says": case.says, "init": code, "init_seconds": seconds,
               "left_out": re.findall(r"^.*left out: .*$", out, re.M), "said": err[-500:] if code else ""}
     if code:
         return result
-    code, out, err, seconds = called(options, folder, "gate", "--base", f"{one.commit}~1", "--head", one.commit, "--json", *options.gate.split(), **environment)
+    code, out, err, seconds = called(options, folder, "gate", "--base", f"{case.commit}~1", "--head", case.commit, "--json", *options.gate.split(),
+                                     **environment)
     answer: dict = {"results": [], **(json.loads(out) if out.startswith("{") else {})}
     return result | {"gate": code, "gate_seconds": seconds, "results": len(answer["results"]), "said": "" if answer["results"] else err[-500:],
                      **{verdict: names(answer, verdict) for verdict in ("slower", "faster", "same", "unsure")}}
 
 
 def is_right(run: dict) -> bool:
-    """Nothing is slower in any of these commits."""
+    """None of these commits is a slowdown, so any `slower` verdict is wrong."""
     return run.get("gate") == 0 and not run["slower"] and bool(run["faster"]) == (run["says"] == "faster")
 
 
@@ -114,11 +115,11 @@ def main() -> int:
     parser.add_argument("--only", nargs="*", default=[""], help="parts of names")
     options = parser.parse_args()
     done = {(run["project"], run["commit"]) for run in read(options)}
-    for one in TWELVE if options.twelve else NINE:
-        if (one.repository, one.commit) in done or not any(part in one.repository for part in options.only):
+    for case in TWELVE if options.twelve else NINE:
+        if (case.repository, case.commit) in done or not any(part in case.repository for part in options.only):
             continue
         with tempfile.TemporaryDirectory() as parent:
-            keep(options, kind=one.language, **tried(one, options, Path(parent)))
+            keep(options, kind=case.language, **run_case(case, options, Path(parent)))
     print("\n| language | project | commit | describes | init | benchmarks | slower | faster | unsure | right | seconds |")
     print("|---|---|---|---|--:|--:|--:|--:|--:|---|--:|")
     runs = read(options)

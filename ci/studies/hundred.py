@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Compares 100 small benchmarks of tinybench with themselves, beside an endless loop on one core. Nothing may be called slower, and 10 % may be
-unsure."""
+"""Compares 100 small tinybench benchmarks with themselves, while a busy loop runs on one core. None may be called slower, and at most 10 % may
+be unsure."""
 import os
 import sys
 import tempfile

@@ -56,7 +56,7 @@ def compare(options: argparse.Namespace, project: Project, work: Path) -> None:
     repository.clone_from(f"{options.sources}/{project.repository}", project.newest)
     (repository.folder / "bench.toml").write_text(configuration(project))
     commits = repository.shell(f"git log --first-parent --reverse --format=%h -{options.runs + 1} -- {project.paths}").split()
-    # Go has a cache of its own. A fresh build starts with one that only has the standard library, which would take long to compile each time.
+    # Go has its own cache. A fresh build starts with only the standard library in it, which would be slow to compile each time.
     repository.environment["GOCACHE"] = str(work / "go_cache")
     (work / "go_cache").mkdir()
     if project.build.startswith("go "):

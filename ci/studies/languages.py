@@ -23,7 +23,7 @@ from study import ROOT, arguments, call, keep, names, read
 SUITES = ROOT / "ci/studies/fixture"
 PLANTED = (0, 5, 10)
 PYTHON = "/usr/bin/python3"  # which has Debian's packages
-# By the kind that --kind takes: the program whose absence leaves it out, and how it is built in the folder of the study.
+# Makes cargo use Debian's packaged crates.
 DEBIAN_CRATES = """[source.crates-io]
 replace-with = "debian"
 [source.debian]
@@ -71,7 +71,7 @@ while True:
 
 @contextlib.contextmanager
 def beside(load: str, seed: int):
-    """`neighbour`: one on each core, because only swarmperf knows where it measures. `loops`: two endless loops for each core."""
+    """Runs background load. `neighbour`: one on each core, because only swarmperf knows where it measures. `loops`: two busy loops per core."""
     cores = os.sched_getaffinity(0)
     commands: dict[str, list[list[str]]] = {
         "quiet": [],
@@ -87,19 +87,19 @@ def beside(load: str, seed: int):
             program.wait()
 
 
-def built(options, folder: Path) -> dict[str, Suite]:
-    """Those that can be had, built in `folder`."""
+def build_suites(options, folder: Path) -> dict[str, Suite]:
+    """Builds the suites in `folder`, and returns those that could be built."""
     (folder / "crates.toml").write_text(DEBIAN_CRATES)
-    found = {}
+    available = {}
     for name, suite in suites(options).items():
         if options.only and name not in options.only.split(","):
             continue
-        done = subprocess.run(suite.build, shell=True, cwd=folder, capture_output=True, text=True) if shutil.which(suite.needs) else None
-        if done is None or done.returncode:
-            print(f"left out: {name} ({suite.needs} is missing)" if done is None else f"left out: {name}: {done.stderr.strip()[-300:]}")
+        process = subprocess.run(suite.build, shell=True, cwd=folder, capture_output=True, text=True) if shutil.which(suite.needs) else None
+        if process is None or process.returncode:
+            print(f"left out: {name} ({suite.needs} is missing)" if process is None else f"left out: {name}: {process.stderr.strip()[-300:]}")
         else:
-            found[name] = suite
-    return found
+            available[name] = suite
+    return available
 
 
 def main() -> int:
@@ -113,8 +113,8 @@ def main() -> int:
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as scratch:
         folder = Path(scratch)
-        found = built(options, folder)
-        cases = [(name, int(planted), load, pairing) for name in found for planted in options.planted.split(",")
+        available = build_suites(options, folder)
+        cases = [(name, int(planted), load, pairing) for name in available for planted in options.planted.split(",")
                  for load in options.loads.split(",") for pairing in options.pairing.split(",")]
         for run in range(options.runs):
             random.Random(run).shuffle(cases)
@@ -122,7 +122,7 @@ def main() -> int:
                 kind = f"{name} +{planted} % {load} {pairing}"
                 if sum(one["kind"] == kind for one in read(options)) > run:
                     continue
-                suite, started_s = found[name], time.monotonic()
+                suite, started_s = available[name], time.monotonic()
                 with beside(load, run):
                     answer = call(options, folder, "ab", "--kind", suite.kind, "--pairing", pairing, "--db", str(folder / "store.db"),
                                   "--base-suite", f"env PLANTED=0 {suite.command}", "--head-suite", f"env PLANTED={planted} {suite.command}")

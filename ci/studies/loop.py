@@ -14,7 +14,7 @@ from languages import beside
 from study import arguments, call, keep, read
 
 EMPTY, GAINS = 100, 30
-STEPS = 60_000_000  # of the first version, some 30 ms
+STEPS = 60_000_000  # in the first version; takes about 30 ms
 BENCH_TOML = """schema = 1
 [build]
 commands = ["cc -O2 work.c -o work"]
@@ -24,7 +24,7 @@ name = "work"
 kind = "command"
 command = "./work"
 """
-# The second function is never called: what it has in it moves the rest, as any edit does.
+# The second function is never called. Its contents shift the rest of the code, as any edit does.
 PROGRAM = """#include <stdio.h>
 int main(void) {{
   unsigned long x = 1;
@@ -45,11 +45,11 @@ def program(steps: float, idea: int) -> str:
 
 
 def ideas(empty: int, gains: int) -> list[float]:
-    """How much faster each makes the program, as a share."""
+    """Returns the speed-up of each idea, as a fraction."""
     draw = random.Random(1)
-    all_of_them = [0.0] * empty + [draw.uniform(0.01, 0.08) for _ in range(gains)]
-    draw.shuffle(all_of_them)
-    return all_of_them
+    speedups = [0.0] * empty + [draw.uniform(0.01, 0.08) for _ in range(gains)]
+    draw.shuffle(speedups)
+    return speedups
 
 
 def main() -> int:
@@ -66,13 +66,13 @@ def main() -> int:
         (folder / "work.c").write_text(program(steps, -1))
         for command in ("init -q", "add -A", "-c user.name=study -c user.email=study@example.org commit -qm start"):
             subprocess.run(["git", *command.split()], cwd=folder, check=True)
-        own = dict(SWARMPERF_CACHE=str(folder / ".git/cache"), SWARMPERF_DB=str(folder / ".git/store.db"), GIT_AUTHOR_NAME="study",
+        environment = dict(SWARMPERF_CACHE=str(folder / ".git/cache"), SWARMPERF_DB=str(folder / ".git/store.db"), GIT_AUTHOR_NAME="study",
                    GIT_AUTHOR_EMAIL="study@example.org", GIT_COMMITTER_NAME="study", GIT_COMMITTER_EMAIL="study@example.org")
         left = list(enumerate(ideas(options.empty, options.gains)))[len(read(options)):]
         for idea, gain in left:
             (folder / "work.c").write_text(program(steps * (1 - gain), idea))
             with beside("neighbour", idea):
-                answer = call(options, folder, "try", "--apply", "--idea", f"idea {idea}", **own)
+                answer = call(options, folder, "try", "--apply", "--idea", f"idea {idea}", **environment)
             keep(options, kind="loop", gain=round(gain, 4), answer=answer["answer"], change=answer["change"], pairs=answer["pairs"],
                  seconds=answer["seconds"])
             steps *= 1 - gain * (answer["answer"] == "kept")

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""How long would a comparison take on a machine with more cores? The pairs that it stored are given to so many cores again, round by round, as
-a session does: each core takes the next pair when it's free, and one core is left to the system if there are three or more.
+"""How long would a comparison take on a machine with more cores? This replays its stored pairs round by round, and schedules them as a session
+does: each core takes the next pair when it's free, and one core is left to the system if there are three or more.
 
-This leaves out what cores do to each other, such as sharing memory.
+It ignores interference between cores, such as contention for memory.
 """
 from __future__ import annotations
 

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""How many benchmarks of public projects are measured without a need, over their last commits?
+"""How many benchmarks of public projects are measured needlessly, over their last commits?
 
 Builds each commit and compares the code of its benchmarks with that of the commit before, as gates do. Nothing is timed.
-Callgrind then says which functions each differing benchmark executes. If it executes none of those that changed, before
-or after, there was no need to measure it. FOLDER holds checkouts of the projects, by their names."""
+Callgrind then lists the functions that each differing benchmark executes. If it executes none of the changed ones, before
+or after, measuring it was needless. FOLDER holds checkouts of the projects, under their names."""
 from __future__ import annotations
 
 import argparse
@@ -16,8 +16,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-FLAGS = "-falign-functions=64 -ffunction-sections -fdata-sections"  # as gates build refs
-# Debian's Google Benchmark in place of a sub-module.
+FLAGS = "-falign-functions=64 -ffunction-sections -fdata-sections"  # the flags that gates build with
+# Replaces a submodule with Debian's Google Benchmark.
 INSTALLED = """find_package(benchmark REQUIRED)
 add_library(benchmark_main INTERFACE)
 target_link_libraries(benchmark_main INTERFACE benchmark::benchmark_main)
@@ -29,7 +29,7 @@ class Project:
     name: str
     target: str
     options: list[str]
-    files: dict[str, str] = field(default_factory=dict)  # that git does not have
+    files: dict[str, str] = field(default_factory=dict)  # files that aren't in git
 
 
 PROJECTS = [
@@ -41,9 +41,9 @@ PROJECTS = [
 
 
 @dataclass
-class Built:
+class Build:
     commit: str
-    folder: Path  # of its objects and its executable
+    folder: Path  # holds its object files and its executable
     objects: list[Path]
     benchmarks: list[str]
 
@@ -52,29 +52,30 @@ def text_of(command: list, folder: Path) -> str:
     return subprocess.run(command, cwd=folder, check=True, capture_output=True, text=True).stdout
 
 
-def build(project: Project, sources: Path, commit: str, kept: Path) -> Built | None:
+def build(project: Project, sources: Path, commit: str, kept: Path) -> Build | None:
     subprocess.run(["git", "checkout", "-qf", commit], cwd=sources, check=True)
     for name, text in project.files.items():
         (sources / name).parent.mkdir(parents=True, exist_ok=True)
         if not (sources / name).exists():
             (sources / name).write_text(text)
-    made = sources / "build"
-    configure = ["cmake", "-S", ".", "-B", str(made), "-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_COMPILER_LAUNCHER=ccache", *project.options]
+    build_folder = sources / "build"
+    configure = ["cmake", "-S", ".", "-B", str(build_folder), "-G", "Ninja", "-DCMAKE_BUILD_TYPE=Release", "-DCMAKE_CXX_COMPILER_LAUNCHER=ccache",
+                 *project.options]
     variables = dict(os.environ, CXXFLAGS=FLAGS, CFLAGS=FLAGS)
-    for command in (configure, ["ninja", "-C", str(made), "-j", "2", project.target]):
+    for command in (configure, ["ninja", "-C", str(build_folder), "-j", "2", project.target]):
         done = subprocess.run(command, cwd=sources, env=variables, capture_output=True, text=True)
         if done.returncode != 0:
             print(f"{project.name} {commit}: {(done.stderr or done.stdout)[-300:]}", flush=True)
             return None
-    link = text_of(["ninja", "-t", "commands", project.target], made).splitlines()[-1]
+    link = text_of(["ninja", "-t", "commands", project.target], build_folder).splitlines()[-1]
     shutil.rmtree(kept, ignore_errors=True)
     kept.mkdir(parents=True)
     objects = []
     for number, word in enumerate(word for word in link.split() if word.endswith((".o", ".a"))):
         objects.append(kept / f"{number}{Path(word).suffix}")
-        shutil.copy(made / word, objects[-1])
-    shutil.copy(made / project.target, kept / "program")
-    return Built(commit, kept, objects, text_of([kept / "program", "--benchmark_list_tests"], sources).splitlines())
+        shutil.copy(build_folder / word, objects[-1])
+    shutil.copy(build_folder / project.target, kept / "program")
+    return Build(commit, kept, objects, text_of([kept / "program", "--benchmark_list_tests"], sources).splitlines())
 
 
 def plain(function: str) -> str:
@@ -95,21 +96,21 @@ def plain(function: str) -> str:
     return name[begin:]
 
 
-def executed(built: Built, benchmark: str, sources: Path) -> set[str]:
-    """The functions that one process of the benchmark executes, those of its start included."""
+def executed(built: Build, benchmark: str, sources: Path) -> set[str]:
+    """Returns the functions that one process of the benchmark executes, including its start-up."""
     report = built.folder / "calls"
     subprocess.run(["valgrind", "--tool=callgrind", f"--callgrind-out-file={report}", "--compress-strings=no", built.folder / "program",
                     f"--benchmark_filter=^{re.escape(benchmark)}$", "--benchmark_min_time=0.000001"], cwd=sources, capture_output=True, timeout=300)
     return {plain(name) for name in re.findall(r"^c?fn=(.*)$", report.read_text(), re.M)}
 
 
-def compared(before: Built, after: Built, tool: Path, sources: Path) -> dict:
+def compare_builds(before: Build, after: Build, tool: Path, sources: Path) -> dict:
     both = [name for name in after.benchmarks if name in before.benchmarks]
     rows = text_of([tool, ",".join(map(str, before.objects)), ",".join(map(str, after.objects)), *both], sources).splitlines()
     measured = {name: functions for name, *functions in (row.split("\t") for row in rows)}
     needless, runs = [], {}
     for name, functions in measured.items():
-        function = name.split("/")[0]  # which all its arguments share, as they share the code
+        function = name.split("/")[0]  # a benchmark has the same code for all its arguments
         if function not in runs:
             runs[function] = executed(after, name, sources) | executed(before, name, sources)
         if functions and not runs[function] & set(functions):
@@ -121,7 +122,7 @@ def study(project: Project, options: argparse.Namespace, known: set[tuple[str, s
     sources = options.folder / project.name
     first = text_of(["git", "rev-parse", options.until.get(project.name, "origin/HEAD")], sources).strip()
     line = text_of(["git", "rev-list", "--first-parent", "--reverse", f"-n{options.commits + 1}", first], sources).split()
-    before: Built | None = None
+    before: Build | None = None
     done = {line[0], *(commit for name, commit in known if name == project.name)}
     for commit, following in zip(line, [*line[1:], ""]):
         if commit in done and following in done:
@@ -132,7 +133,7 @@ def study(project: Project, options: argparse.Namespace, known: set[tuple[str, s
             continue  # the next one is compared with the last that was built
         if before is not None and commit not in done:
             with options.out.open("a") as out:
-                print(json.dumps({"project": project.name, "commit": commit, **compared(before, after, options.tool, sources)}), file=out)
+                print(json.dumps({"project": project.name, "commit": commit, **compare_builds(before, after, options.tool, sources)}), file=out)
         before = after
 
 
@@ -144,10 +145,10 @@ def show(rows: list[dict]) -> float:
     print("\n| project | commits | that reach a benchmark | pairs of commit and benchmark | measured | without a need |\n|---|--:|--:|--:|--:|--:|")
     share = 0.0
     for name in [*dict.fromkeys(row["project"] for row in rows), "all"]:
-        its = [row for row in rows if name in (row["project"], "all")]
-        pairs, needless = sum(row["benchmarks"] for row in its), sum(len(row["needless"]) for row in its)
+        own = [row for row in rows if name in (row["project"], "all")]
+        pairs, needless = sum(row["benchmarks"] for row in own), sum(len(row["needless"]) for row in own)
         share = needless / max(pairs, 1)
-        print(f"| {name} | {len(its)} | {sum(bool(row['measured']) for row in its)} | {pairs} | {sum(len(row['measured']) for row in its)} "
+        print(f"| {name} | {len(own)} | {sum(bool(row['measured']) for row in own)} | {pairs} | {sum(len(row['measured']) for row in own)} "
               f"| {needless} ({100 * share:.1f} %) |")
     return share
 

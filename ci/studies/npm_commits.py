@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""As commits.py, for public projects of JavaScript and the benchmarks that they have: a fresh clone, `init` at the newest commit of the list, and
+"""Like commits.py, but for public JavaScript projects and their own benchmarks: a fresh clone, `init` at the newest commit of the list, and
 `gate` of each commit against the one before it, with default settings and nothing edited.
 
 The packages come from npm. --sources says where the repositories are: a folder that has them as OWNER/NAME, or the address of a host.

@@ -25,8 +25,8 @@ class Project:
     kind: str
     repository: str
     commit: str
-    benchmarks: list[str] = field(default_factory=list)  # a few that the change reaches; without them all are measured
-    file: str = ""  # that is made slower, where `old` is replaced by `new`
+    benchmarks: list[str] = field(default_factory=list)  # a few that the change affects; if empty, all are measured
+    file: str = ""  # the file that is made slower, by replacing `old` with `new`
     old: str = ""
     new: str = ""
     options: list[str] = field(default_factory=list)  # for init
@@ -92,7 +92,7 @@ CODSPEED = [
 ]
 
 
-def called(options, until_s: float, folder: Path, *command: str) -> tuple[int, str, str, float]:
+def run_tool(options, until_s: float, folder: Path, *command: str) -> tuple[int, str, str, float]:
     started_s = time.monotonic()
     process = subprocess.Popen([*options.around.split(), TOOL, *command], cwd=folder, text=True, stdin=subprocess.DEVNULL,
                                stdout=subprocess.PIPE, stderr=subprocess.PIPE,
@@ -100,49 +100,49 @@ def called(options, until_s: float, folder: Path, *command: str) -> tuple[int, s
     try:
         out, err = process.communicate(timeout=max(1, until_s - started_s))
     except subprocess.TimeoutExpired:
-        process.terminate()  # swarmperf ends what it has started
+        process.terminate()  # swarmperf then stops its child processes
         out, err = process.communicate()
         err += "\nstopped by the study, because the project takes too long"
     return process.returncode, out, err, round(time.monotonic() - started_s, 1)
 
 
-def gated(options, until_s: float, clone: Path, one: Project, *more: str) -> dict:
-    few = [word for pattern in one.benchmarks for word in ("--filter", pattern)]
-    code, out, err, seconds = called(options, until_s, clone, "gate", *more, *few, "--budget", options.budget, "--json")
+def run_gate(options, until_s: float, clone: Path, project: Project, *more: str) -> dict:
+    filters = [word for pattern in project.benchmarks for word in ("--filter", pattern)]
+    code, out, err, seconds = run_tool(options, until_s, clone, "gate", *more, *filters, "--budget", options.budget, "--json")
     answer: dict = {"results": [], **(json.loads(out) if out.startswith("{") else {})}
     return {"code": code, "seconds": seconds, "results": len(answer["results"]), "said": "" if answer["results"] else err[-800:],
             **{verdict: names(answer, verdict) for verdict in ("slower", "faster", "same", "unsure")}}
 
 
-def set_up(one: Project, options, until_s: float, clone: Path) -> dict:
-    """A clone with bench.toml, whose tag `slower` is the changed commit."""
+def set_up(project: Project, options, until_s: float, clone: Path) -> dict:
+    """Creates a clone with a bench.toml. Its tag `slower` points to the changed commit."""
     git = ["git", "-C", str(clone), "-c", "user.name=study", "-c", "user.email=study@example.org", "-c", "advice.detachedHead=false"]
-    subprocess.run(["git", "clone", "--quiet", "--no-checkout", f"{options.sources}/{one.repository}", str(clone)], check=True)
-    subprocess.run([*git, "checkout", "--quiet", one.commit], check=True)
-    if one.file:
-        path = clone / one.file
+    subprocess.run(["git", "clone", "--quiet", "--no-checkout", f"{options.sources}/{project.repository}", str(clone)], check=True)
+    subprocess.run([*git, "checkout", "--quiet", project.commit], check=True)
+    if project.file:
+        path = clone / project.file
         text = path.read_text()
-        assert one.old in text, f"{one.repository}: {one.file} has another text"
-        path.write_text(text.replace(one.old, one.new, 1))
-        subprocess.run([*git, "commit", "--quiet", "--no-verify", "--message", "slower", one.file], check=True)
+        assert project.old in text, f"{project.repository}: {project.file} has another text"
+        path.write_text(text.replace(project.old, project.new, 1))
+        subprocess.run([*git, "commit", "--quiet", "--no-verify", "--message", "slower", project.file], check=True)
         subprocess.run([*git, "tag", "slower"], check=True)
-        subprocess.run([*git, "checkout", "--quiet", one.commit], check=True)
-    code, out, err, seconds = called(options, until_s, clone, "init", "--no-ci", *one.options, *options.init)
-    return {"project": one.repository, "commit": one.commit, "init": code, "init_seconds": seconds, "said": (out + err)[-800:]}
+        subprocess.run([*git, "checkout", "--quiet", project.commit], check=True)
+    code, out, err, seconds = run_tool(options, until_s, clone, "init", "--no-ci", *project.options, *options.init)
+    return {"project": project.repository, "commit": project.commit, "init": code, "init_seconds": seconds, "said": (out + err)[-800:]}
 
 
-def tried(one: Project, options, parent: Path) -> dict:
+def run_project(project: Project, options, parent: Path) -> dict:
     until_s = time.monotonic() + options.limit
     parent.mkdir(parents=True, exist_ok=True)
     known, clone = parent / "init.json", parent / "clone"
     if not known.exists():
         shutil.rmtree(clone, ignore_errors=True)
-        known.write_text(json.dumps(set_up(one, options, until_s, clone)))
+        known.write_text(json.dumps(set_up(project, options, until_s, clone)))
     result = json.loads(known.read_text())
     if result["init"] == 0:
-        result["unchanged"] = gated(options, until_s, clone, one, "--base", "HEAD", "--head", "HEAD", "--all")
-    if result["init"] == 0 and one.file:
-        result["changed"] = gated(options, until_s, clone, one, "--base", "HEAD", "--head", "slower")
+        result["unchanged"] = run_gate(options, until_s, clone, project, "--base", "HEAD", "--head", "HEAD", "--all")
+    if result["init"] == 0 and project.file:
+        result["changed"] = run_gate(options, until_s, clone, project, "--base", "HEAD", "--head", "slower")
     return result
 
 
@@ -164,12 +164,12 @@ def main() -> int:
     options = parser.parse_args()
     for group, projects in ("kinds", KINDS), ("CodSpeed", CODSPEED):
         done = {run["project"] for run in read(options) if run["group"] == group}
-        for one in projects:
-            if one.repository in done or not any(part in one.repository for part in options.only):
+        for project in projects:
+            if project.repository in done or not any(part in project.repository for part in options.only):
                 continue
             with tempfile.TemporaryDirectory() as temporary:
-                parent = (options.work or Path(temporary)) / one.repository
-                keep(options, group=group, kind=one.kind, **tried(one, options, parent))
+                parent = (options.work or Path(temporary)) / project.repository
+                keep(options, group=group, kind=project.kind, **run_project(project, options, parent))
     print("\n| for | kind | project | commit | benchmarks | unchanged: same, slower, faster, unsure | changed: slower, unsure | right |")
     print("|---|---|---|---|--:|--:|--:|---|")
     for run in read(options):

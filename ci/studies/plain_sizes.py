@@ -22,7 +22,7 @@ from repository import NANOSECONDS, BrokenCase, Repository, work_folder
 
 
 def build(repository: Repository, clone: Path, config: dict, programs: list[str], orders: int) -> None:
-    """Leaves PROGRAM.1 to PROGRAM.N beside each program. lld shuffles the sections that the compiler made, and keeps their alignment."""
+    """Writes PROGRAM.1 to PROGRAM.N next to each program. lld shuffles the compiler's sections, and keeps their alignment."""
     for order in range(1, orders + 1):
         flags = shlex.quote(f"-DCMAKE_EXE_LINKER_FLAGS=-fuse-ld=lld -Wl,--shuffle-sections=.text*={order}")
         for command in config["build"]["commands"]:
@@ -32,7 +32,7 @@ def build(repository: Repository, clone: Path, config: dict, programs: list[str]
 
 
 def plain_times(repository: Repository, clone: Path, suite: dict, order: int, rows: list[dict]) -> dict[str, float]:
-    """Returns the nanoseconds of those of the gate's results that are in this suite, by the clock that the gate judged."""
+    """Returns the time in nanoseconds of each gate result that belongs to this suite, by the clock that the gate used."""
     prefix = suite.get("prefix", "")
     clocks = {row["benchmark"]: "cpu_time" if row["metric"] == "cpu_time" else "real_time" for row in rows}
     pattern = "|".join(re.sub(r"[][\\.^$*+?(){}|]", r"\\\g<0>", name.removeprefix(prefix)) for name in clocks)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Edits code that benchmarks run, and asks whether the comparison of code sees it.
+"""Mutates code that benchmarks run, and checks whether swarmperf's comparison of machine code detects it.
 
 Nothing is measured. An edit counts if it changes the machine code of a line that benchmarks execute (by gcov), or what
 one of them computes. Where the comparison says that one of those benchmarks is unchanged, the program is linked and run:
@@ -24,21 +24,21 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 DRIVERS = ROOT / "ci/studies/reach"
 FLAGS = ["-std=c++20", "-w", f"-I{DRIVERS}"]
-AS_BUILT = ["-O2", "-ffunction-sections", "-fdata-sections"]  # as gates build refs
+AS_BUILT = ["-O2", "-ffunction-sections", "-fdata-sections"]  # the flags that gates build with
 
 
 @dataclass
 class Project:
     name: str
     include: str
-    sources: str  # a pattern; each is compiled by itself
+    sources: str  # a glob pattern; each file is compiled separately
     benchmarks: list[str]
-    share: int  # of all edits
+    share: int  # the project's weight in the total number of edits
     objects: dict[str, Path] = field(default_factory=dict)
     outputs: dict[str, str] = field(default_factory=dict)
-    users: dict[str, set[str]] = field(default_factory=dict)  # of a file, by its path: the sources that include it
-    executed: dict[tuple[str, int], set[str]] = field(default_factory=dict)  # by line: the benchmarks that run it
-    places: list[tuple[str, int, str]] = field(default_factory=list)  # file, line, what it belongs to
+    users: dict[str, set[str]] = field(default_factory=dict)  # maps a file's path to the sources that include it
+    executed: dict[tuple[str, int], set[str]] = field(default_factory=dict)  # maps a line to the benchmarks that run it
+    places: list[tuple[str, int, str]] = field(default_factory=list)  # file, line, and kind of code
 
 
 PROJECTS = [
@@ -52,18 +52,18 @@ OPERATORS = {"+=": "-=", "++": "--", " + ": " - ", " - ": " + ", " * ": " + ", "
 TOKEN = re.compile("|".join(re.escape(word) for word in OPERATORS) + r"|'[^'\\]'|\"(?:[^\"\\]|\\.)+\"|(?<![\w.])(?:0[xX][0-9a-fA-F]+|\d+)(?![\w.]*\.)")
 
 
-def compiled(sources: Path, project: Project, into: Path, flags: list[str], only: set[str] | None = None) -> dict[str, Path] | None:
-    """The objects by their sources; nothing where one of them does not compile. `only` are those that changed."""
+def compile_sources(sources: Path, project: Project, into: Path, flags: list[str], only: set[str] | None = None) -> dict[str, Path] | None:
+    """Returns the object file of each source, or None if one doesn't compile. `only` restricts this to the changed sources."""
     files = [DRIVERS / f"{project.name}_benchmarks.cpp", *(sorted(sources.glob(project.sources)) if project.sources else [])]
     objects = {}
     for file in files:
         if only is not None and file.name not in only:
             continue
-        made = into / f"{file.stem}.o"
-        if subprocess.run(["g++", *FLAGS, *flags, f"-I{sources / project.include}", "-c", file, "-o", made], capture_output=True,
+        object_file = into / f"{file.stem}.o"
+        if subprocess.run(["g++", *FLAGS, *flags, f"-I{sources / project.include}", "-c", file, "-o", object_file], capture_output=True,
                           timeout=300).returncode != 0:
             return None
-        objects[file.name] = made
+        objects[file.name] = object_file
     return objects
 
 
@@ -73,11 +73,11 @@ def limits() -> None:
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
 
 
-def printed(program: Path, benchmark: str) -> str:
-    """What it computes; how it ended where it does not come to that."""
+def run_benchmark(program: Path, benchmark: str) -> str:
+    """Returns the benchmark's checksum, or how it ended if it printed none."""
     try:
-        done = subprocess.run([program, benchmark], capture_output=True, text=True, timeout=20, preexec_fn=limits)
-        return done.stdout or f"ended with {done.returncode}"
+        process = subprocess.run([program, benchmark], capture_output=True, text=True, timeout=20, preexec_fn=limits)
+        return process.stdout or f"ended with {process.returncode}"
     except subprocess.TimeoutExpired:
         return "did not end"
 
@@ -91,7 +91,7 @@ def owner_of(function: str, plain: str, virtual: set[str], weak: set[str]) -> st
 
 
 def covered_by(program: Path, benchmark: str, objects: dict[str, Path], folder: Path) -> list[Path]:
-    """The reports of gcov on one run of one benchmark."""
+    """Runs one benchmark, and returns gcov's reports."""
     for old in (*folder.glob("*.gcda"), *folder.glob("*.gcov.json.gz")):
         old.unlink()
     subprocess.run([program, benchmark], check=True, capture_output=True)
@@ -100,8 +100,8 @@ def covered_by(program: Path, benchmark: str, objects: dict[str, Path], folder: 
 
 
 def find_places(project: Project, sources: Path, folder: Path) -> None:
-    """The lines that any benchmark runs, and those of constants and tables beside the functions."""
-    objects = compiled(sources, project, folder, ["-O0", "--coverage", "-fdata-sections"])
+    """Finds the lines that any benchmark runs, and the lines of constants and tables in the same files."""
+    objects = compile_sources(sources, project, folder, ["-O0", "--coverage", "-fdata-sections"])
     assert objects, f"{project.name} does not compile"
     program = folder / "covered"
     subprocess.run(["g++", "--coverage", *objects.values(), "-o", program], check=True)
@@ -141,17 +141,17 @@ def prepare(project: Project, checkouts: Path, folder: Path) -> None:
     for part in ("covered", "base"):
         (folder / part).mkdir(parents=True)
     find_places(project, sources, folder / "covered")
-    project.objects = compiled(sources, project, folder / "base", [*AS_BUILT, "-MMD"]) or {}
-    for source, made in project.objects.items():
-        for file in made.with_suffix(".d").read_text().replace("\\\n", " ").split():
+    project.objects = compile_sources(sources, project, folder / "base", [*AS_BUILT, "-MMD"]) or {}
+    for source, object_file in project.objects.items():
+        for file in object_file.with_suffix(".d").read_text().replace("\\\n", " ").split():
             if Path(file).resolve().is_relative_to(sources.resolve()):
                 project.users.setdefault(str(Path(file).resolve().relative_to(sources.resolve())), set()).add(source)
     subprocess.run(["g++", *project.objects.values(), "-o", folder / "base/program"], check=True)
-    project.outputs = {name: printed(folder / "base/program", name) for name in project.benchmarks}
+    project.outputs = {name: run_benchmark(folder / "base/program", name) for name in project.benchmarks}
 
 
-def edited(token: str, draw: random.Random) -> tuple[str, str]:
-    """What stands there after the edit, and its kind."""
+def mutate(token: str, draw: random.Random) -> tuple[str, str]:
+    """Returns the mutated token, and the kind of mutation."""
     if token in OPERATORS:
         return OPERATORS[token], "operator"
     if token[0] in "'\"":
@@ -161,7 +161,7 @@ def edited(token: str, draw: random.Random) -> tuple[str, str]:
 
 
 def attempt(project: Project, checkouts: Path, tool: Path, seed: str) -> dict | None:
-    """One edit; nothing where it proves nothing, or does not compile."""
+    """Tries one edit. Returns None if it proves nothing or doesn't compile."""
     draw = random.Random(seed)
     file, number, owner = draw.choice(project.places)
     lines = (checkouts / project.name / file).read_text().split("\n")
@@ -170,17 +170,17 @@ def attempt(project: Project, checkouts: Path, tool: Path, seed: str) -> dict | 
     if not tokens or code.lstrip().startswith(("#", "*", "/*")):
         return None
     token = draw.choice(tokens)
-    after, kind = edited(token[0], draw)
+    after, kind = mutate(token[0], draw)
     lines[number - 1] = code[:token.start()] + after + code[token.end():]
     with tempfile.TemporaryDirectory() as place:
         folder = Path(place)
         sources = folder / "sources"
         shutil.copytree(checkouts / project.name, sources, ignore=shutil.ignore_patterns(".git", "test*", "docs"))
         (sources / file).write_text("\n".join(lines))
-        made = compiled(sources, project, folder, AS_BUILT, project.users.get(file, set()))
-        if not made or all(path.read_bytes() == project.objects[source].read_bytes() for source, path in made.items()):
+        recompiled = compile_sources(sources, project, folder, AS_BUILT, project.users.get(file, set()))
+        if not recompiled or all(path.read_bytes() == project.objects[source].read_bytes() for source, path in recompiled.items()):
             return None
-        objects = {**project.objects, **made}
+        objects = {**project.objects, **recompiled}
         before, now = (",".join(str(path) for path in side.values()) for side in (project.objects, objects))
         rows = subprocess.run([tool, before, now, *project.benchmarks], capture_output=True, text=True, check=True).stdout.splitlines()
         seen = {row.split("\t")[0] for row in rows}
@@ -190,7 +190,7 @@ def attempt(project: Project, checkouts: Path, tool: Path, seed: str) -> dict | 
             program = folder / "program"
             if subprocess.run(["g++", *objects.values(), "-o", program], capture_output=True).returncode != 0:
                 return None
-            reached = [name for name in project.benchmarks if printed(program, name) != project.outputs[name]]
+            reached = [name for name in project.benchmarks if run_benchmark(program, name) != project.outputs[name]]
             if not reached:
                 return None
         return {"project": project.name, "seed": seed, "file": file, "line": number, "owner": owner, "kind": kind, "before": token[0],
@@ -201,10 +201,10 @@ def show(edits: list[dict]) -> None:
     print("\n| project | edits | function | inline function | virtual function | constructor | template | data | missed |")
     print("|---|--:|--:|--:|--:|--:|--:|--:|--:|")
     for name in [*(project.name for project in PROJECTS), "all"]:
-        its = [edit for edit in edits if name in (edit["project"], "all")]
-        owners = [sum(edit["owner"] == owner for edit in its)
+        project_edits = [edit for edit in edits if name in (edit["project"], "all")]
+        owners = [sum(edit["owner"] == owner for edit in project_edits)
                   for owner in ("function", "inline function", "virtual function", "constructor", "template", "data")]
-        print(f"| {name} | {len(its)} | {' | '.join(map(str, owners))} | {sum(bool(edit['missed']) for edit in its)} |")
+        print(f"| {name} | {len(project_edits)} | {' | '.join(map(str, owners))} | {sum(bool(edit['missed']) for edit in project_edits)} |")
     kinds = {kind: sum(edit["kind"] == kind for edit in edits) for kind in ("operator", "constant", "text")}
     print(f"\nof all: {', '.join(f'{count} of kind {kind}' for kind, count in kinds.items())}")
 
@@ -226,12 +226,12 @@ def main() -> int:
     parser.add_argument("--jobs", type=int, default=2, help="compilers at a time (default: 2)")
     options = parser.parse_args()
     edits = [json.loads(line) for line in options.out.read_text().splitlines()] if options.out.exists() else []
-    tried: dict[str, int] = {}  # how many edits of each project, those without effect included
+    tried: dict[str, int] = {}  # edits tried in each project, including those without effect
     with tempfile.TemporaryDirectory() as place, ThreadPoolExecutor(options.jobs) as pool, options.out.open("a") as out:
         list(pool.map(lambda project: prepare(project, options.folder, Path(place) / project.name), PROJECTS))
         owners = {(project.name, file, line): owner for project in PROJECTS for file, line, owner in project.places}
         edits = [edit | {"owner": owners.get((edit["project"], edit["file"], edit["line"]), edit["owner"])} for edit in edits]
-        # In turns, so that whoever stops it has edits of every project.
+        # The projects alternate, so that an interrupted study has edits from each.
         while left := [project for project in PROJECTS if count_of(edits, project) < wanted_of(project, options.edits)]:
             for project in left:
                 number = tried.get(project.name, max((int(edit["seed"].rsplit("-")[-1]) + 1 for edit in edits if edit["project"] == project.name), default=0))

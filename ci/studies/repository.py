@@ -21,11 +21,11 @@ GIT = "git -c user.name=study -c user.email=study@example.org -c commit.gpgsign=
 
 
 class BrokenCase(Exception):
-    """The study couldn't set up or run a case, so the case says nothing about swarmperf."""
+    """The study couldn't set up or run a case, so the case is no evidence about swarmperf."""
 
 
 class Repository:
-    """The repository is a folder in `work`, with its own cache and database beside it."""
+    """The repository is a folder in `work`, next to its own cache and database."""
 
     def __init__(self, work: Path, name: str = "shop", needs_python: bool = False) -> None:
         self.work = work
@@ -36,11 +36,11 @@ class Repository:
             self.environment["PATH"] = f"{python_environment(work / 'venv')}:{os.environ['PATH']}"
 
     def shell(self, command: str, folder: Path | None = None) -> str:
-        done = subprocess.run(command, shell=True, cwd=folder or self.folder, env=os.environ | self.environment, text=True, errors="replace",
+        process = subprocess.run(command, shell=True, cwd=folder or self.folder, env=os.environ | self.environment, text=True, errors="replace",
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-        if done.returncode != 0:
-            raise BrokenCase(f"`{command}` ended with {done.returncode}:\n{done.stdout[-3000:]}")
-        return done.stdout
+        if process.returncode != 0:
+            raise BrokenCase(f"`{command}` ended with {process.returncode}:\n{process.stdout[-3000:]}")
+        return process.stdout
 
     def commit(self, subject: str) -> None:
         self.shell(f"git add --all && {GIT} commit --quiet -m '{subject}'")
@@ -60,7 +60,7 @@ class Repository:
             raise BrokenCase(f"init ended with {code}:\n{out}{err}")
 
     def gate(self, options: argparse.Namespace, base: str, head: str, *arguments: str) -> dict[str, Any]:
-        """Returns the gate's JSON, with its exit `code`, its `seconds`, and what it `said` meanwhile."""
+        """Returns the gate's JSON, plus its exit `code`, its duration in `seconds`, and its standard error as `said`."""
         code, out, err, seconds = study.called(options, self.folder, "gate", "--base", base, "--head", head, "--json", *arguments, **self.environment)
         return {"results": [], **(json.loads(out) if out.startswith("{") else {}), "code": code, "seconds": seconds, "said": err}
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Does `swarmperf init` fit projects that know nothing of it? For each public CMake project: a fresh clone, `init`, `list`,
+"""Does `swarmperf init` work on third-party projects? For each public CMake project: a fresh clone, `init`, `list`,
 and for those that --gate names a `gate` of the last commit, with nothing edited in between.
 
 Their dependencies are those that Debian packages. --sources says where the repositories are: a folder that has them as
@@ -21,8 +21,8 @@ from study import arguments, called, keep, read
 class Project:
     repository: str
     commit: str
-    cmake: tuple[str, ...] = ()  # what a machine needs that has no network: packages instead of downloads
-    filter: str = ""  # of its gate
+    cmake: tuple[str, ...] = ()  # options to use packages instead of downloads, for machines without a network
+    filter: str = ""  # passed to its gate
 
 
 PROJECTS = [
@@ -39,7 +39,7 @@ PROJECTS = [
 ]
 
 
-def tried(project: Project, options, folder: Path) -> dict:
+def run_project(project: Project, options, folder: Path) -> dict:
     subprocess.run(["git", "clone", "--quiet", f"{options.sources}/{project.repository}", str(folder)], check=True)
     subprocess.run(["git", "checkout", "--quiet", "-B", "studied", project.commit], cwd=folder, check=True)
     code, out, err, seconds = called(options, folder, "init", "--no-ci", *(f"--cmake={each}" for each in project.cmake))
@@ -70,7 +70,7 @@ def main() -> int:
         if project.repository in done or not any(part in project.repository for part in options.only or [""]):
             continue
         with tempfile.TemporaryDirectory() as parent:
-            keep(options, **tried(project, options, Path(parent) / "clone"))
+            keep(options, **run_project(project, options, Path(parent) / "clone"))
     print("\n| project | commit | options given and found | suites | benchmarks | gate |\n|---|---|---|--:|--:|---|")
     for run in read(options):
         print(f"| {run['project']} | {run['commit']} | {' '.join(run['switches'])} | {run['suites']} | {run['benchmarks']} | "

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""How soon `swarmperf trend` sees a step in a short history, and how often it sees one where there is none.
+"""Measures how soon `swarmperf trend` detects a step in a short history, and how often it raises a false alarm.
 
-Writes databases whose runs have several processes, as `run` and `backfill` do, with the scatter of the processes and,
-beyond it, that of the runs. Ends with 1 where fewer than 95 % of the steps are found, or more than 1 % of the unchanged
-histories alarm.
+Writes databases whose runs have several processes, as `run` and `backfill` do, with noise between processes and additional
+noise between runs. Exits with 1 if fewer than 95 % of the steps are found, or more than 1 % of the unchanged
+histories raise an alarm.
 """
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ PROCESSES = 6
 
 @dataclass(frozen=True)
 class Case:
-    """One kind of history. Shares are of the value."""
+    """One kind of history. The step and the noise are fractions of the value."""
 
     points: int
     at: int = 0            # first point after the step; 0: nothing changes
     step: float = 0.4
-    noise: float = 0.01    # of processes
-    between: float = 0.0   # of runs, beyond that
+    noise: float = 0.01  # between processes
+    between: float = 0.0  # additional noise between runs
     days: bool = False     # a day from each run to the next, instead of an hour
 
     @property
@@ -71,10 +71,10 @@ def alarms(case: Case, count: int, random: np.random.Generator) -> int:
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "x.db"
         write(path, case, count, random)
-        done = subprocess.run([TOOL, "trend", "--dry-run", "--json", "--db", path], cwd=folder, text=True, capture_output=True, check=False)
-    if done.returncode != 0:
-        raise SystemExit(f"swarmperf trend ended with {done.returncode}: {done.stderr}")
-    found = {one["benchmark"] for one in json.loads(done.stdout)["results"]
+        process = subprocess.run([TOOL, "trend", "--dry-run", "--json", "--db", path], cwd=folder, text=True, capture_output=True, check=False)
+    if process.returncode != 0:
+        raise SystemExit(f"swarmperf trend ended with {process.returncode}: {process.stderr}")
+    found = {one["benchmark"] for one in json.loads(process.stdout)["results"]
              if one["class"] in ("step", "drift") and (not case.at or one["session"] == case.at + 1)}
     return len(found)
 

@@ -1,4 +1,4 @@
-// Two accounts, a transfer that its owner has signed, and the same transfer again.
+// Opens two accounts, applies a transfer that the owner has signed, and shows that a replay of it is rejected.
 //   example_bank FILE
 #include "workloads/runtime/economy/bank.h"
 
@@ -12,7 +12,7 @@ int main(int argc, char** argv) {
     std::cerr << "example_bank: want the name of a journal, which is made if it is missing\n";
     return 2;
   }
-  const auto ann = keys_from({1}), bob = keys_from({2});  // a real seed is random
+  const auto ann = keys_from({1}), bob = keys_from({2});  // use random seeds in real code
   try {
     Bank bank("north", argv[1]);
     if (bank.ledger().accounts() == 0) {

@@ -1,4 +1,4 @@
-// A chat with a language model. Ctrl-C cancels an answer, and the conversation goes on. An empty line ends it.
+// A chat with a language model. Ctrl-C cancels an answer, and the conversation continues. An empty line ends it.
 //   example_chat http://127.0.0.1:8080/v1
 #include <csignal>
 #include <iostream>
@@ -9,7 +9,7 @@ using namespace workloads::agents;
 
 std::atomic<bool> is_interrupted{false};
 
-// A signal handler may do little more than set this variable, so an agent looks at it.
+// A signal handler can safely do little more than set a flag, so this agent polls it.
 Agent watch_for_interrupts(Context& self, System* system, Address chat) {
   for (;;) {
     co_await self.sleep(std::chrono::milliseconds{50});
@@ -25,9 +25,9 @@ Agent chat(Context& self, LanguageModel model) {
   const auto show = [](const std::string& piece) { std::cout << piece << std::flush; };
   Conversation talk(self, model, {.hear = show});
   for (;;) {
-    const std::string question = co_await self.elsewhere(read);  // it blocks a thread, and no agent
+    const std::string question = co_await self.elsewhere(read);  // blocks another thread, not the agents
     if (question.empty()) co_return;
-    self.stay();  // Ctrl-C has asked this agent to end
+    self.stay();  // withdraws the dismissal that Ctrl-C caused
     try {
       co_await talk.ask(question);
     } catch (const ModelError& e) {

@@ -1,5 +1,5 @@
-// Four agents agree on values. In several processes each would make one Group, with its own secret key, and reach the
-// others by Remote::address_of().
+// Four agents agree on values. With several processes, each would create one Group with its own secret key, and reach
+// the others through Remote::address_of().
 #include "workloads/runtime/agreement/group.h"
 
 #include <iostream>
@@ -12,7 +12,7 @@ int main() {
   System system;
   std::vector<Membership> members(4);
   for (unsigned i = 0; i < 4; ++i) {
-    const auto keys = workloads::daa::crypto::keys_from({std::uint8_t(i + 1)});  // a real seed is random
+    const auto keys = workloads::daa::crypto::keys_from({std::uint8_t(i + 1)});  // use random seeds in real code
     for (Membership& member : members) member.keys.push_back(keys.open);
     members[i].name = "example";
     members[i].own = i;
@@ -27,9 +27,9 @@ int main() {
   for (const Group& group : groups) group.meet(addresses);
 
   system.spawn([&](Context& self) -> Agent {
-    const std::uint64_t place = co_await groups[0].propose(self, "blue", 5s);
-    const std::string value = co_await groups[3].read(self, place, 5s);
-    std::cout << "value " << place << " is " << value << '\n';
+    const std::uint64_t index = co_await groups[0].propose(self, "blue", 5s);
+    const std::string value = co_await groups[3].read(self, index, 5s);
+    std::cout << "value " << index << " is " << value << '\n';
   });
   system.run();
 }

@@ -1,5 +1,5 @@
-// An agent that other processes ask by its name, and one whose messages and state outlive it.
-//   example_remote_agents           starts a NATS server of its own, and both sides in this process
+// Shows an agent that other processes reach by name, and one whose messages and state outlive its process.
+//   example_remote_agents           starts its own NATS server, and runs both sides in this process
 //   example_remote_agents URL       uses the server at that address
 #include <iostream>
 
@@ -17,7 +17,7 @@ Agent count_visits(Context& self, Remote remote) {
   Journal journal = co_await Journal::stand_by(self, remote, "visits");
   for (int count = journal.state().empty() ? 0 : std::stoi(journal.state());;) {
     co_await journal.next(self);                           // waits for a message
-    co_await journal.save(self, std::to_string(++count));  // from now on no kill takes it back
+    co_await journal.save(self, std::to_string(++count));  // now the count survives a kill
     self.send(remote.address_of("door"), "visit " + std::to_string(count));
   }
 }
@@ -27,10 +27,10 @@ Agent visit(Context& self, Remote remote, System* system) {
   std::cout << (answer ? answer.body() : "no answer") << '\n';
 
   remote.share("door", self.address());
-  co_await remote.post(self, "visits", "", 5s);  // stored when this returns, whether or not anybody reads it now
+  co_await remote.post(self, "visits", "", 5s);  // stored on return, even if nobody is reading yet
   const Message count = co_await self.receive(5s);
   std::cout << (count ? count.body() : "nobody counts") << '\n';
-  system->stop();  // who shares an agent would wait for more messages
+  system->stop();  // a system with a shared agent would keep waiting for messages
 }
 
 int main(int argc, char** argv) {
@@ -39,7 +39,7 @@ int main(int argc, char** argv) {
     if (argc < 2) own.emplace();
     const std::string server = own ? own->url() : argv[1];
 
-    System one, other;  // would be two processes, or two machines
+    System one, other;  // in real use, two processes or two machines
     const Remote remote(one, {.server = server});
     remote.share("echo", one.spawn(echo));
     one.spawn(count_visits, remote);

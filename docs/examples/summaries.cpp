@@ -1,5 +1,5 @@
-// An agent for each file asks a language model for a summary. Kill the program in the middle and start it again: it
-// asks only for what is missing.
+// One agent for each file asks a language model for a summary. If you kill the program and start it again, it only
+// requests the missing summaries.
 //   example_summaries http://127.0.0.1:8080/v1 FILE...
 #include <fstream>
 #include <iostream>
@@ -11,16 +11,16 @@ using namespace workloads::agents;
 using namespace std::chrono_literals;
 
 Agent summarise(Context& self, LanguageModel model, std::string file) {
-  std::optional<std::string> summary = self.saved();  // by an earlier process
+  std::optional<std::string> summary = self.saved();  // set if an earlier process saved one
   if (!summary) {
     const auto read = [&file] {
       std::ifstream stream(file);
       return std::string(std::istreambuf_iterator<char>(stream), {});
     };
-    const std::string text = co_await self.elsewhere(read);  // reading blocks a thread, and no agent
+    const std::string text = co_await self.elsewhere(read);  // blocks another thread, not the agents
     const Prompt prompt{.said = {{"user", "Summarise this in one sentence:\n" + text}}};
     const Completion answer = co_await model.ask(self, prompt, 5min);
-    co_await self.save(answer.text);  // from now on no kill takes it back
+    co_await self.save(answer.text);  // now the summary survives a kill
     summary = answer.text;
   }
   std::cout << file + ": " + *summary + "\n" << std::flush;

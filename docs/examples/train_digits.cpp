@@ -1,9 +1,9 @@
-// Four processes learn handwritten digits together, and one of them is killed on the way.
+// Four processes train a classifier for handwritten digits together, and one of them is killed during the training.
 //   example_train_digits docs/examples/digits/digits.csv.gz
 //
-// Each process has a quarter of the images and computes gradients on them. One of them also leads: it adds the
-// gradients up, moves the model, and saves it after each round. If the leader is killed, another process takes the
-// saved model over.
+// Each process computes gradients on a quarter of the images. One of them is also the leader: it averages the
+// gradients, updates the model, and saves it after each round. If the leader is killed, another process continues from
+// the saved model.
 #include <unistd.h>
 #include <zlib.h>
 
@@ -30,7 +30,7 @@ struct Images {
   std::vector<std::uint32_t> digits;
 };
 
-// Every row whose number leaves this remainder; the first `held_out` rows are for nobody to learn from.
+// Reads every `step`-th row from `begin` up to `end`. The first `held_out` rows are reserved for testing.
 Images read(const std::string& file, std::size_t begin, std::size_t end, std::size_t step) {
   const gzFile rows = gzopen(file.c_str(), "r");
   Images images;
@@ -47,7 +47,7 @@ Images read(const std::string& file, std::size_t begin, std::size_t end, std::si
   return images;
 }
 
-// A model, or a gradient: the round, and all weights.
+// A model or a gradient, with the number of its round.
 struct Numbers {
   std::uint32_t round = 0;
   std::vector<float> values = {};
@@ -88,14 +88,14 @@ class Network {
     }
     return all;
   }
-  double share_right(const Images& images) {
-    const float* chances = net_.forward(images.pixels.data(), images.digits.size());
-    std::size_t right = 0;
+  double accuracy(const Images& images) {
+    const float* probabilities = net_.forward(images.pixels.data(), images.digits.size());
+    std::size_t correct = 0;
     for (const std::uint32_t digit : images.digits) {
-      right += std::max_element(chances, chances + 10) == chances + digit;
-      chances += 10;
+      correct += std::max_element(probabilities, probabilities + 10) == probabilities + digit;
+      probabilities += 10;
     }
-    return double(right) / double(images.digits.size());
+    return double(correct) / double(images.digits.size());
   }
 
  private:
@@ -105,14 +105,14 @@ class Network {
   kernels::Mlp net_;
 };
 
-void tell(const Ended& ended) {
+void report_failure(const Ended& ended) {
   if (ended.how != End::finished)
     std::cerr << "an agent of process " << getpid() << " has failed: " << ended.why << '\n';
 }
 
 std::string learner_of(std::size_t process) { return "learner-" + std::to_string(process); }
 
-// Answers a model with the gradient on this process's images.
+// Replies to each model with its gradient on this process's images.
 Agent learn(Context& self, const Images* images) {
   Network network(images->digits.size());
   while (Message message = co_await self.receive()) {
@@ -123,7 +123,7 @@ Agent learn(Context& self, const Images* images) {
   }
 }
 
-// Hands in one learner's gradient, or nothing if the learner is gone or too slow.
+// Forwards one learner's gradient to the leader, or an empty message if the learner is gone or too slow.
 Agent ask(Context& self, Address learner, Numbers model, Address leader) {
   Message answer = co_await self.ask(learner, model, 1s);
   self.send(leader, answer ? answer.take() : "");
@@ -148,18 +148,18 @@ Agent lead(Context& self, Remote remote) {
             model.values[i] -= rate / float(gradients.size()) * gradient.values[i];
         }
         ++model.round;
-        co_await journal.save(self, model);  // from now on no kill takes the round back
+        co_await journal.save(self, model);  // now the round survives a kill
         self.send(remote.address_of("teacher"), Report{getpid(), model});
       }
       co_return;
-    } catch (const Superseded&) {  // this process was taken for dead
+    } catch (const Superseded&) {  // another process took over, because this one seemed dead
     }
   }
 }
 
 int work(const std::string& server, const std::string& file, std::size_t process) {
   const Images images = read(file, held_out + process, std::size_t(-1), processes);
-  System system({.on_end = tell});
+  System system({.on_end = report_failure});
   const Remote remote(system, {.server = server});
   remote.share(learner_of(process), system.spawn(learn, &images));
   system.spawn(lead, remote);
@@ -167,7 +167,7 @@ int work(const std::string& server, const std::string& file, std::size_t process
   return 0;
 }
 
-// Hears of each round, and kills the leader after one of them.
+// Receives a report after each round, and kills the leader once.
 Agent teach(Context& self, System* system, const Images* images, std::function<void(pid_t)> restart) {
   Network network(images->digits.size());
   std::uint32_t last = 0;
@@ -186,7 +186,7 @@ Agent teach(Context& self, System* system, const Images* images, std::function<v
     last = model.round;
     network.set_weights(model.values);
     if (last % killed_after == 0)
-      std::cout << "round " << last << ": " << int(100 * network.share_right(*images))
+      std::cout << "round " << last << ": " << int(100 * network.accuracy(*images))
                 << " % of the held-out images are right\n";
     if (last == killed_after) {
       victim = leader;
@@ -204,7 +204,7 @@ int main(int argc, char** argv) {
     if (argc != 2) return std::cerr << "usage: example_train_digits docs/examples/digits/digits.csv.gz\n", 2;
     const Images images = read(argv[1], 0, held_out, 1);
     const LocalServer server;
-    System system({.on_end = tell});
+    System system({.on_end = report_failure});
     const Remote remote(system, {.server = server.url()});
     std::array<pid_t, processes> children;
     const auto start = [&](std::size_t i) {

@@ -1,5 +1,5 @@
-// Thirty questions to a service that takes 50 ms for each: by one agent, one after the other, and by thirty agents that
-// wait at the same time. The service listens on this machine, in the same program.
+// Sends thirty requests to a service that takes 50 ms for each: first from one agent, sequentially, and then from
+// thirty agents that wait concurrently. The service runs in the same program, on loopback.
 #include <cstdio>
 
 #include "workloads/runtime/agents/net.h"

@@ -1,6 +1,6 @@
-// The NEON pass is the SSE4 pass of the same sources: SIMDe has each SSE function in NEON's instructions. This header
-// gives them SSE's names and tells xsimd that they are there; the headers that it then includes are empty ones
-// (kernels/CMakeLists.txt).
+// The NEON build compiles the same sources as the SSE4 build, with SIMDe implementing each SSE function in NEON. This
+// header enables the SSE names, and defines the macros by which xsimd detects SSE. The intrinsics headers that xsimd
+// then includes are empty (see kernels/CMakeLists.txt).
 #pragma once
 
 #include <cmath>
@@ -13,7 +13,7 @@
 #pragma GCC diagnostic ignored "-Wshadow"
 #include <simde/x86/sse4.2.h>
 
-// SIMDe's macros of these take neither a pack of arguments nor what converts to a register; xsimd passes both.
+// SIMDe's macros for these accept neither parameter packs nor types that convert to a register, and xsimd passes both.
 #undef _mm_setr_ps
 #undef _mm_setr_pd
 static inline __m128 _mm_setr_ps(float a, float b, float c, float d) { return simde_mm_setr_ps(a, b, c, d); }

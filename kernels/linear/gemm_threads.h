@@ -1,13 +1,13 @@
-// Whom gemm(g) asks first whether a product is worth more than the calling thread. Nobody, unless a program wants it:
-// workloads/runtime/tuning/tuned_gemm.h measures that, and says it here. gemm(g, team) never asks.
+// A hook that lets gemm(g) run a product on several threads. By default there is none. A program can install one, as
+// workloads/runtime/tuning/tuned_gemm.h does from measurements. gemm(g, team) never calls the hook.
 #pragma once
 
 #include "kernels/linear/gemm.h"
 
 namespace kernels {
 
-// Any thread, at the same time. Performs the product and returns true, or returns false and the calling thread does it.
+// Must be thread-safe. It computes the product and returns true, or returns false to leave it to the calling thread.
 using ShareOut = bool (*)(const Gemm& g);
-void share_gemm_by(ShareOut share_out);  // nullptr: nobody
+void share_gemm_by(ShareOut share_out);  // nullptr removes the hook
 
 }  // namespace kernels

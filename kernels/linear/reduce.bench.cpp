@@ -1,4 +1,4 @@
-// A sum of many, against a plain loop.
+// Benchmarks the sum of an array, compared with a plain loop.
 #include "kernels/linear/reduce.h"
 
 #include "harness/bench/bench.h"

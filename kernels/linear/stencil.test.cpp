@@ -7,7 +7,7 @@ namespace {
 
 using namespace testing;
 
-TEST(Stencil, EveryPointIsWhatItsNeighboursMakeOfIt) {
+TEST(Stencil, MatchesTheScalarFormula) {
   for (const std::size_t rows : {0, 1, 2, 3, 5, 8}) {
     for (const std::size_t columns : {0, 1, 2, 3, 4, 17, 18, 19, 33, 65, 130}) {
       const std::vector<float> x = random_floats(rows * columns, 4);
@@ -30,7 +30,7 @@ TEST(Stencil, EveryPointIsWhatItsNeighboursMakeOfIt) {
   }
 }
 
-Doubles stencil_of(const Doubles& x) {  // three rows of which the input is the middle one, the others all a half
+Doubles stencil_of(const Doubles& x) {  // the input is the middle of three rows; the others hold 0.5
   Doubles y = x;
   for (std::size_t i = 1; i + 1 < x.size(); ++i) y[i] = 0.5 * x[i] + 0.25 * (1 + (x[i - 1] + x[i + 1]));
   return y;

@@ -63,7 +63,7 @@ TEST(ActivationGradient, IsWithinItsStatedErrorOfTheFormula) {
   });
 }
 
-// The derivative by finite differences of the activation itself, not of the formula.
+// Checks against finite differences of the activation itself, independently of the derivative's formula.
 TEST(ActivationGradient, AgreesWithFiniteDifferences) {
   for (const Activation activation : {Activation::relu, Activation::sigmoid, Activation::tanh}) {
     for (const double x : {-3.0, -0.4, 0.3, 2.0}) {
@@ -91,25 +91,25 @@ TEST(ColumnSums, AgreeWithDouble) {
   });
 }
 
-auto biased(Activation how) {
-  return [how](Isa isa, const float* x, std::size_t n) {
-    return written(n, [&](float* y) { bias_activation[isa](x, halves(), y, 1, n, n, how); });
+auto biased(Activation activation) {
+  return [activation](Isa isa, const float* x, std::size_t n) {
+    return written(n, [&](float* y) { bias_activation[isa](x, halves(), y, 1, n, n, activation); });
   };
 }
 
-// The gradient, or the values it is computed from, is the input; the other is all a half.
-auto gradient_in(Activation how) {
-  return [how](Isa isa, const float* x, std::size_t n) {
+// The input is either the gradient or the activations that it's computed from. The other operand is filled with 0.5.
+auto gradient_in(Activation activation) {
+  return [activation](Isa isa, const float* x, std::size_t n) {
     return written(n, [&](float* y) {
       std::copy_n(x, n, y);
-      activation_gradient[isa](halves(), y, n, how);
+      activation_gradient[isa](halves(), y, n, activation);
     });
   };
 }
 
-auto values_in(Activation how) {
-  return [how](Isa isa, const float* x, std::size_t n) {
-    return written(n, [&](float* y) { activation_gradient[isa](x, y, n, how); });
+auto values_in(Activation activation) {
+  return [activation](Isa isa, const float* x, std::size_t n) {
+    return written(n, [&](float* y) { activation_gradient[isa](x, y, n, activation); });
   };
 }
 
@@ -133,7 +133,7 @@ const Case cases[] = {
 };
 INSTANTIATE_TEST_SUITE_P(Activation, BadInput, ::testing::ValuesIn(cases));
 
-TEST(ActivationDeathTest, MistakesEndTheProgramOnEveryIsa) {
+TEST(ActivationDeathTest, InvalidArgumentsAbortOnEveryIsa) {
   float y[4] = {};
   for_each_isa([&](Isa isa) {
     EXPECT_DEATH(column_sums[isa](halves(), y, 2, 4, 3), "column_sums: the rows are longer than the stride");

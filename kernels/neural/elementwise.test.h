@@ -1,5 +1,5 @@
-// Functions of each element: accuracy against double over the whole range, awkward lengths, special values. A kernel's
-// own test says which function, against what, and by how many units in the last place it may be off:
+// Tests element-wise functions: accuracy against double over the whole range, awkward lengths and special values. Each
+// kernel's test supplies the function, a reference, and the allowed error in units in the last place (ULP):
 //
 //   INSTANTIATE_TEST_SUITE_P(Relu, Elementwise, ::testing::Values(Function{"relu", relu, relu_of, 0}));
 #pragma once

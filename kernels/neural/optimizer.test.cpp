@@ -29,13 +29,13 @@ TEST(Optimisers, AxpyMomentumAndAdamAgreeWithDouble) {
       w = w0;
       m = m0;
       auto v = v0;
-      const Adam how = {.rate = 0.01f, .step = 3};
-      adam_step[isa](how, g.data(), m.data(), v.data(), w.data(), n);
+      const Adam settings = {.rate = 0.01f, .step = 3};
+      adam_step[isa](settings, g.data(), m.data(), v.data(), w.data(), n);
       for (std::size_t i = 0; i < n; ++i) {
-        const double b1 = how.b1, b2 = how.b2, mm = b1 * m0[i] + (1 - b1) * g[i],
+        const double b1 = settings.b1, b2 = settings.b2, mm = b1 * m0[i] + (1 - b1) * g[i],
                      vv = b2 * v0[i] + (1 - b2) * g[i] * g[i];
         const double want =
-            w0[i] - how.rate * (mm / (1 - b1 * b1 * b1)) / (std::sqrt(vv / (1 - b2 * b2 * b2)) + how.epsilon);
+            w0[i] - settings.rate * (mm / (1 - b1 * b1 * b1)) / (std::sqrt(vv / (1 - b2 * b2 * b2)) + settings.epsilon);
         ASSERT_NEAR(w[i], want, 1e-4 * std::abs(want - w0[i]) + 2e-7) << n << " " << i;
       }
       EXPECT_EQ(v[n], v0[n]);
@@ -66,7 +66,7 @@ TEST(Norm, AgreesWithDoubleWhateverTheScaleAndSize) {
 }
 
 double squares(const Doubles& x) { return std::inner_product(x.begin(), x.end(), x.begin(), 0.0); }
-Doubles adam_of(const Doubles& x) {  // memories and weights start as a half
+Doubles adam_of(const Doubles& x) {  // the moments and the weights start at 0.5
   Doubles w(x.size());
   for (std::size_t i = 0; i < x.size(); ++i) {
     const double first = 0.9 * 0.5 + 0.1 * x[i], second = 0.999 * 0.5 + 0.001 * x[i] * x[i];
@@ -97,7 +97,7 @@ const Case cases[] = {
 };
 INSTANTIATE_TEST_SUITE_P(Optimisers, BadInput, ::testing::ValuesIn(cases));
 
-TEST(OptimisersDeathTest, MistakesEndTheProgramOnEveryIsa) {
+TEST(OptimisersDeathTest, InvalidArgumentsAbortOnEveryIsa) {
   float y[4] = {}, first[4] = {}, second[4] = {};
   for_each_isa([&](Isa isa) {
     EXPECT_DEATH(adam_step[isa]({.step = 0}, halves(), first, second, y, 4), "adam_step: steps count from 1");

@@ -1,4 +1,4 @@
-// The plain loop that impl=naive measures. Frozen: a better loop is a different yardstick.
+// The plain loop that impl=naive measures. Keep it as it is: a faster loop would change the baseline.
 #include "kernels/neural/sigmoid.h"
 
 #include <cmath>

@@ -59,21 +59,21 @@ TEST(Softmax, GradientAgreesWithFiniteDifferences) {
   });
 }
 
-TEST(Softmax, OfNoColumnsReadsAndWritesNothing) {
+TEST(Softmax, ZeroColumnsTouchNoMemory) {
   for_each_isa([](Isa isa) {
     softmax[isa](nullptr, nullptr, 8, 0);
     softmax_gradient[isa](nullptr, nullptr, 8, 0);
   });
 }
 
-// Rows that may be worked on side by side, some more than fill the lanes; in place, and nothing written behind them.
+// Narrow rows may be processed one per SIMD lane. This covers leftover rows, in-place use and writes past the end.
 TEST(Softmax, NarrowRowsAndTheirGradientsAgreeWithDouble) {
   for_each_isa([](Isa isa) {
     for (std::size_t columns = 1; columns <= 34; ++columns) {
       for (const std::size_t rows : {1, 4, 5, 16, 19, 37}) {
         auto x = random_floats(rows * columns + 1, 1, -20, 20);
         x[rows * columns] = 42.0f;
-        const std::size_t broken = rows / 2;  // one row of NaN spoils no other
+        const std::size_t broken = rows / 2;  // a row of NaN must not affect the others
         std::fill_n(x.begin() + std::ptrdiff_t(broken * columns), columns, std::numeric_limits<float>::quiet_NaN());
         auto y = x;
         softmax[isa](y.data(), y.data(), rows, columns);

@@ -1,4 +1,4 @@
-// What scripts/try compares: built twice, as it was and with a change that makes one of its two benchmarks 10 % slower.
+// The sample that scripts/try compares. It's built twice, once with a change that makes one benchmark 10 % slower.
 #include <algorithm>
 #include <cstdint>
 #include <string>

@@ -1,6 +1,6 @@
-// libpq can log in by Kerberos and look up servers by LDAP. Debian has no archives of the libraries for that, so a
-// program without shared libraries answers that neither is there: libpq then goes on with passwords, certificates and
-// addresses.
+// Replaces the Kerberos and LDAP functions that libpq uses to log in and to look up servers. Debian has no static
+// libraries for them, so a static program reports both as unavailable. libpq then falls back to passwords, certificates
+// and explicit addresses.
 extern "C" {
 
 using Status = unsigned;
@@ -8,7 +8,7 @@ constexpr Status unavailable = 16U << 16;  // GSS_S_UNAVAILABLE, RFC 2744
 extern const void* const GSS_C_NT_HOSTBASED_SERVICE;
 const void* const GSS_C_NT_HOSTBASED_SERVICE = nullptr;
 
-// All of them begin by the place for the mechanism's own error.
+// The first parameter of each function receives the mechanism's minor status code.
 #define NO_KERBEROS(function)         \
   Status function(Status* minor) {    \
     if (minor != nullptr) *minor = 0; \

@@ -1,5 +1,5 @@
-# libpq for a program without shared libraries. Two archives that it is made of are in Debian's postgresql-server-dev-15,
-# which wants all of LLVM as well: scripts/build takes only them out of it, into POSTGRESQL_ARCHIVES.
+# Finds libpq for a static program. Two of its static libraries are in Debian's postgresql-server-dev-15, which depends on all of
+# LLVM, so scripts/build extracts only those two into POSTGRESQL_ARCHIVES.
 set(POSTGRESQL_ARCHIVES ${PROJECT_BINARY_DIR}/postgresql CACHE PATH "folder with libpgcommon.a and libpgport.a")
 file(GLOB installed_archives /usr/lib/postgresql/*/lib)
 set(POSTGRESQL_LIBRARY)

@@ -1,5 +1,5 @@
 # SWARMPERF_STATIC links a program that needs no shared library, and so runs on any Linux of its architecture. Debian has
-# archives of all libraries but fmt and toml++, which are compiled here.
+# static versions of all libraries except fmt and toml++, which are compiled here.
 option(SWARMPERF_STATIC "Link the program without shared libraries" OFF)
 if(SWARMPERF_STATIC)
   foreach(archive libbz2.a libc.a libdw.a libelf.a liblzma.a libsqlite3.a libutf8proc.a libxxhash.a libz.a)

@@ -1,6 +1,6 @@
-// Products of sizes that tuning has not seen, on as many threads as it chooses, and always on `against` threads
-// (impl=fixed): one operation is one product of each size. The tuner measures for itself when the benchmark is made;
-// model_error is how far its models are off for what they were not fitted to.
+// Benchmarks matrix products of sizes that the tuner hasn't seen, with the thread count that it chooses, and with a
+// fixed count of `against` (impl=fixed). One operation is one product of each size. The tuner calibrates itself during
+// setup. model_error is the error of its models on held-out shapes.
 #include <algorithm>
 #include <cmath>
 #include <cstdint>
@@ -20,7 +20,7 @@ using kernels::Buffer;
 using workloads::tuning::Shape, workloads::tuning::TunedGemm;
 
 constexpr std::size_t side_max = 1024;
-constexpr Shape unseen[] = {{20, 20, 20},    {48, 48, 48},    {100, 100, 100}, {200, 200, 200},
+constexpr Shape unseen_shapes[] = {{20, 20, 20},    {48, 48, 48},    {100, 100, 100}, {200, 200, 200},
                             {400, 400, 400}, {700, 700, 700}, {8, 500, 500}};
 
 struct Products {
@@ -58,11 +58,11 @@ template <class Multiply>
 auto products_case(Multiply multiply) {
   auto products = std::make_shared<Products>();
   return op([=] {
-           for (const Shape& shape : unseen) products->run(shape, multiply);
+           for (const Shape& shape : unseen_shapes) products->run(shape, multiply);
          })
-      .items(double(std::size(unseen)))
+      .items(double(std::size(unseen_shapes)))
       .expect([=]() -> std::string {
-        for (const Shape& shape : unseen) {
+        for (const Shape& shape : unseen_shapes) {
           products->run(shape, multiply);
           if (const std::string problem = products->problem(shape); !problem.empty()) return problem;
         }
@@ -70,7 +70,7 @@ auto products_case(Multiply multiply) {
       });
 }
 
-// Against each number of threads that never changes: what adapting gives is what it gives over the better of them.
+// Tuning is compared with each fixed thread count. Its real gain is the gain over the better of them.
 BENCH({.name = "core/tuning",
        .params = grid("against", {1, 2}),
        .clock = Clock::wall,
@@ -92,27 +92,27 @@ BENCH({.name = "core/tuning",
          });
        }});
 
-// For each product the number of threads that was faster, from the better of five tries each: what no tuner can beat.
+// The upper bound for any tuner: each product uses the thread count that was faster, by the best of five tries each.
 BENCH({.name = "core/tuning",
        .params = grid("against", {1, 2}),
        .clock = Clock::wall,
        .impl = "best",
        .make = [](const Params&) -> std::unique_ptr<Work> {
          auto team = std::make_shared<kernels::Team>(2);
-         auto shares = std::make_shared<std::map<std::size_t, bool>>();  // by the work of a shape
-         const auto multiply = [team, shares](const kernels::Gemm& g) {
-           (*shares)[g.m * g.n * g.k] ? kernels::gemm(g, *team) : kernels::gemm(g);
+         auto use_team = std::make_shared<std::map<std::size_t, bool>>();  // keyed by m * n * k
+         const auto multiply = [team, use_team](const kernels::Gemm& g) {
+           (*use_team)[g.m * g.n * g.k] ? kernels::gemm(g, *team) : kernels::gemm(g);
          };
          Products products;
-         for (const Shape& shape : unseen) {
-           std::uint64_t least_ns[2] = {UINT64_MAX, UINT64_MAX};
+         for (const Shape& shape : unseen_shapes) {
+           std::uint64_t min_ns[2] = {UINT64_MAX, UINT64_MAX};
            for (int i = 0; i < 10; ++i) {
-             (*shares)[shape.m * shape.n * shape.k] = i % 2 == 1;
+             (*use_team)[shape.m * shape.n * shape.k] = i % 2 == 1;
              const std::uint64_t start_ns = workloads::now_ns();
              products.run(shape, multiply);
-             least_ns[i % 2] = std::min(least_ns[i % 2], workloads::now_ns() - start_ns);
+             min_ns[i % 2] = std::min(min_ns[i % 2], workloads::now_ns() - start_ns);
            }
-           (*shares)[shape.m * shape.n * shape.k] = least_ns[1] < least_ns[0];
+           (*use_team)[shape.m * shape.n * shape.k] = min_ns[1] < min_ns[0];
          }
          return products_case(multiply);
        }});

@@ -1,6 +1,6 @@
-// Ten agents get four thousand prompts of chats: one operation is the whole series, from empty memories that have room
-// for a tenth of it. impl=random sends each prompt to any agent. The metric is the share of tokens that nobody computes
-// again.
+// Benchmarks the routing of 4,000 chat prompts to ten agents. One operation is the whole series, starting from empty
+// caches that hold a tenth of it. impl=random picks a random agent for each prompt. The metric is the fraction of
+// tokens that needn't be recomputed.
 #include "harness/bench/bench.h"
 #include "workloads/runtime/prompts/chats.h"
 #include "workloads/runtime/prompts/router.h"
@@ -18,21 +18,21 @@ std::unique_ptr<Work> series(bool is_routed) {
     std::vector<Prompt> trace = chats(prompts, 400, 1);
     double saved = 0;
   };
-  auto made = std::make_shared<Series>();
+  auto state = std::make_shared<Series>();
   return op([=] {
            Router router(is_routed ? agents : 0, tokens_each);
-           std::vector<Router> alone(is_routed ? 0 : agents, Router(1, tokens_each));
+           std::vector<Router> caches(is_routed ? 0 : agents, Router(1, tokens_each));
            std::mt19937 random(1);
-           std::uint64_t saved = 0, all = 0;
-           for (const Prompt& prompt : made->trace) {
-             saved += (is_routed ? router : alone[random() % agents]).route(prompt)->saved_tokens;
-             all += prompt.tokens;
+           std::uint64_t saved = 0, total = 0;
+           for (const Prompt& prompt : state->trace) {
+             saved += (is_routed ? router : caches[random() % agents]).route(prompt)->saved_tokens;
+             total += prompt.tokens;
            }
-           made->saved = double(saved) / double(all);
-           return made->saved;
+           state->saved = double(saved) / double(total);
+           return state->saved;
          })
       .items(double(prompts))
-      .metric("saved", [made] { return made->saved; })
+      .metric("saved", [state] { return state->saved; })
       .expect([](double saved) -> std::string { return saved > 0 && saved < 1 ? "" : "it saves nothing"; });
 }
 

@@ -21,7 +21,7 @@ using Strand = asio::strand<asio::io_context::executor_type>;
 // The thread that runs the handlers. The main thread waits until they call end().
 struct Loop {
   ~Loop() {
-    stays.reset();
+    work_guard.reset();
     thread.join();
   }
   void end() {
@@ -30,11 +30,11 @@ struct Loop {
   }
   std::atomic<std::uint64_t> left{0};
   asio::io_context io{1};
-  asio::executor_work_guard<asio::io_context::executor_type> stays = asio::make_work_guard(io);
+  asio::executor_work_guard<asio::io_context::executor_type> work_guard = asio::make_work_guard(io);
   std::thread thread{[this] { io.run(); }};
 };
 
-// Sends each number back, less one.
+// Decrements each number, and sends it back.
 class Player {
  public:
   explicit Player(Loop& loop) : loop_(loop), strand_(asio::make_strand(loop.io)) {}
@@ -59,9 +59,9 @@ struct Letters : Loop {
 class Answerer {
  public:
   explicit Answerer(Loop& loop) : strand_(asio::make_strand(loop.io)) {}
-  template <class Then>
-  void ask(std::uint64_t question, const Strand& asker, Then then) {
-    asio::post(strand_, [question, &asker, then] { asio::post(asker, [question, then] { then(question); }); });
+  template <class Callback>
+  void ask(std::uint64_t question, const Strand& asker, Callback callback) {
+    asio::post(strand_, [question, &asker, callback] { asio::post(asker, [question, callback] { callback(question); }); });
   }
 
  private:
@@ -71,7 +71,7 @@ class Answerer {
 class Asker {
  public:
   explicit Asker(Loop& loop) : loop_(loop), strand_(asio::make_strand(loop.io)), other_(loop) {}
-  // A question and its answer are two messages of the `count`.
+  // A question and its answer count as two messages.
   void ask(std::uint64_t count) {
     if (count == 0) return loop_.end();
     other_.ask(count, strand_, [this](std::uint64_t answer) { ask(answer - 2); });
@@ -88,7 +88,7 @@ struct Asks : Loop {
   Asker asker{*this};
 };
 
-// Starts the next one, whose number is one less, and ends.
+// Starts the next object with a number that is one less, and ends.
 class Starter {
  public:
   Starter(Loop& loop, std::uint64_t number) : loop_(loop), strand_(asio::make_strand(loop.io)), number_(number) {}
@@ -111,14 +111,14 @@ struct Starts : Loop {
   void begin(std::uint64_t count) { Starter::start(*this, count); }
 };
 
-template <class Played>
+template <class Scenario>
 std::unique_ptr<Work> play(const Params&) {
-  auto played = std::make_shared<Played>();
-  return cases::letters_case([played](std::uint64_t count) {
-    played->left = count;
-    played->begin(count);
-    played->left.wait(count);
-    return count - played->left;
+  auto scenario = std::make_shared<Scenario>();
+  return cases::letters_case([scenario](std::uint64_t count) {
+    scenario->left = count;
+    scenario->begin(count);
+    scenario->left.wait(count);
+    return count - scenario->left;
   });
 }
 

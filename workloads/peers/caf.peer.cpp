@@ -10,9 +10,9 @@ namespace {
 
 using namespace bench;
 
-// The referee waits until an actor sends it 0: no messages are left.
+// The referee waits until an actor sends it 0, which means that no messages are left.
 
-// Sends each number back, less one.
+// Decrements each number, and sends it back.
 caf::behavior player(caf::event_based_actor* self) {
   return {[self](std::uint64_t left, const caf::actor& referee) {
     if (left == 0) {
@@ -50,7 +50,7 @@ class Asker : public caf::event_based_actor {
   caf::actor other_, referee_;
 };
 
-// Starts the next one, and ends, because it has no behaviour.
+// Starts the next actor, and then ends, because it has no behaviour.
 void start_next(caf::event_based_actor* self, std::uint64_t left, const caf::actor& referee) {
   if (left == 1) {
     self->send(referee, std::uint64_t(0));

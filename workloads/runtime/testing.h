@@ -1,4 +1,4 @@
-// A folder for tests, benchmarks and studies, which is removed when they end.
+// A temporary folder for tests, benchmarks and studies. The destructor removes it.
 #pragma once
 
 #include <cstdlib>
@@ -11,17 +11,17 @@ namespace workloads {
 
 class TemporaryFolder {
  public:
-  TemporaryFolder() : path(made()) {}
+  TemporaryFolder() : path(create_folder()) {}
   TemporaryFolder(const TemporaryFolder&) = delete;
   TemporaryFolder& operator=(const TemporaryFolder&) = delete;
   ~TemporaryFolder() {
-    std::error_code none;
-    std::filesystem::remove_all(path, none);
+    std::error_code ignored;
+    std::filesystem::remove_all(path, ignored);
   }
   const std::string path;
 
  private:
-  static std::string made() {
+  static std::string create_folder() {
     std::string name = (std::filesystem::temp_directory_path() / "test-XXXXXX").string();
     if (mkdtemp(name.data()) == nullptr) throw std::runtime_error("no folder can be made at " + name);
     return name;

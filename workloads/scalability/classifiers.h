@@ -1,5 +1,5 @@
-// Agents that answer images by one network, and who asks them: what the benchmarks of starting, recovery and the soak
-// have in common.
+// Agents that classify images with one shared network, and the clients that query them. The spawn, recovery and soak
+// benchmarks use these.
 #pragma once
 
 #include <algorithm>
@@ -17,27 +17,27 @@ namespace workloads::classifiers {
 
 using namespace agents;
 using Network = std::shared_ptr<const swarm::Model>;
-// The network that all agents of a crew share.
+// Creates the network that all agents of a crew share.
 inline Network make_network() {
   return std::make_shared<swarm::Model>(std::vector<std::size_t>{784, 256, 128, 10}, std::uint64_t(7));
 }
 
-// Numbers as messages carry them.
+// Encodes numbers as a message body.
 inline std::string text_of(const std::vector<float>& values) {
   return {reinterpret_cast<const char*>(values.data()), values.size() * sizeof(float)};
 }
-// Returns the probabilities of an image. `scratch`: Model::scratch_floats() to work in.
+// Returns the class probabilities for an image. `scratch` must hold Model::scratch_floats() values.
 inline std::string classify(const swarm::Model& network, const std::string& image, float* scratch) {
   std::string answer(network.outputs() * sizeof(float), '\0');
   network.forward(reinterpret_cast<const float*>(image.data()), scratch, reinterpret_cast<float*>(answer.data()));
   return answer;
 }
 
-// A crew that gets many questions at once. An agent can be told to fail: it does so with a question in hand. That comes
-// back at once and is asked again, and Care has started the agent again by then.
+// A group of agents that gets many requests at once. An agent can be made to fail while it holds a request. That
+// request bounces immediately and is retried, by which time the agent has been restarted (SpawnOptions::restarts).
 class Crew {
  public:
-  // Starts `wanted` agents; those stay that get `own_bytes` of the memory that the plan gives to all.
+  // Starts `wanted` agents. Only those that can allocate `own_bytes` within the plan's memory budget keep running.
   Crew(Plan plan, std::size_t wanted, std::size_t own_bytes = 0) : members_(wanted), system_(std::move(plan)) {
     std::vector<float> scratch(network_->scratch_floats());
     want_ = classify(*network_, image_, scratch.data());
@@ -48,7 +48,7 @@ class Crew {
     system_.run();
   }
 
-  // Asks so many questions at once, all agents in turn; returns how many were answered rightly.
+  // Sends this many requests at once, round-robin over the agents. Returns the number of correct answers.
   std::size_t ask(std::size_t questions) {
     right_ = 0;
     for (Member& member : members_) member.has_answered = false;
@@ -62,15 +62,15 @@ class Crew {
     system_.run();
     return right_;
   }
-  // Has the agent of this number fail at its next question.
+  // Makes the agent with this number fail on its next request.
   void fail(std::size_t number) { members_[number].fails = true; }
 
-  // How many members answer questions now.
+  // Returns the number of members that are serving requests.
   std::size_t at_work() const { return count(&Member::is_at_work); }
-  // Different agents that answered when last asked.
+  // Returns the number of distinct agents that answered in the last ask().
   std::size_t answered() const { return count(&Member::has_answered); }
   std::size_t failures() const { return failures_; }
-  // The longest from asking until everything that had come back was answered.
+  // Returns the longest time from the start of ask() until a retried request was answered.
   std::uint64_t recovery_ns() const { return recovery_ns_; }
 
  private:
@@ -99,22 +99,22 @@ class Crew {
   }
 
   Agent ask_until_answered(Context& self, Member& member, std::uint64_t start_ns) {
-    for (int times = 1; times < 10; ++times) {
+    for (int attempt = 1; attempt < 10; ++attempt) {
       const Message answer = co_await self.ask(member.address, image_, std::chrono::seconds{10});
       if (!answer) continue;
       right_ += answer.body() == want_;
       member.has_answered = true;
-      if (times == 1) co_return;
-      const std::uint64_t took_ns = now_ns() - start_ns;
-      for (std::uint64_t most = recovery_ns_; took_ns > most && !recovery_ns_.compare_exchange_weak(most, took_ns);) {
+      if (attempt == 1) co_return;
+      const std::uint64_t elapsed_ns = now_ns() - start_ns;
+      for (std::uint64_t longest = recovery_ns_; elapsed_ns > longest && !recovery_ns_.compare_exchange_weak(longest, elapsed_ns);) {
       }
       co_return;
     }
   }
 
-  std::size_t count(std::atomic<bool> Member::*is) const {
+  std::size_t count(std::atomic<bool> Member::*flag) const {
     return std::size_t(
-        std::count_if(members_.begin(), members_.end(), [is](const Member& m) { return (m.*is).load(); }));
+        std::count_if(members_.begin(), members_.end(), [flag](const Member& m) { return (m.*flag).load(); }));
   }
 
   const Network network_ = make_network();
@@ -123,7 +123,7 @@ class Crew {
   std::vector<Member> members_;
   std::atomic<std::size_t> right_{0}, failures_{0};
   std::atomic<std::uint64_t> recovery_ns_{0};
-  System system_;  // last: its agents use the rest
+  System system_;  // declared last, because its agents use the other members
 };
 
 }  // namespace workloads::classifiers

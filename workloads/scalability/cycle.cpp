@@ -17,13 +17,13 @@ struct Cycle::Parts {
         x(plan.columns),
         sums(plan.rows),
         y(plan.rows),
-        // With places to spare, agents that are started together are at home with one worker.
+        // With spare agent slots, agents that are started together are assigned to the same worker.
         system({.workers = plan.workers, .agents = plan.agents + 64, .caller_works = true}) {
     Random random(plan.seed);
     for (std::vector<float>* values : {&a, &x}) {
       for (float& value : *values) value = float(std::int64_t(random.next()) >> 40) * 0x1p-24f;
     }
-    // Cut at different places, so no subtask is empty.
+    // The cuts are distinct, so no subtask is empty.
     while (cuts.size() < plan.subtasks + 1) {
       const std::size_t cut = random.next() % plan.rows;
       if (std::find(cuts.begin(), cuts.end(), cut) == cuts.end()) cuts.push_back(cut);
@@ -52,7 +52,7 @@ struct Cycle::Parts {
       self.reply(subtask, "");
     }
   }
-  // Hands the subtasks out, and waits until all are done.
+  // Distributes the subtasks, and waits until all are done.
   agents::Agent lead(agents::Context& self) {
     while (co_await self.receive()) {
       owners = hand_out(costs, crew.size(), plan.handout);
@@ -65,11 +65,11 @@ struct Cycle::Parts {
   const CyclePlan plan;
   std::vector<float> a, x, sums, y;
   std::vector<std::size_t> cuts = {0, plan.rows}, owners;
-  std::vector<std::uint64_t> costs;  // rows
+  std::vector<std::uint64_t> costs;  // in rows
   std::vector<agents::Address> crew;
   agents::Address leader = agents::nobody;
   std::size_t joined = 0;
-  agents::System system;  // last: its agents use the rest
+  agents::System system;  // declared last, because its agents use the other members
 };
 
 Cycle::Cycle(const CyclePlan& plan) {

@@ -1,7 +1,7 @@
-// A job of 1 to 20 parts for five agents: a layer of a network, y = tanh(A x), of which a part is some rows. One agent
-// hands the parts out by their size (runtime/scheduler/handout.h) and waits until all are done. `subtasks` is how many
-// came back; `balance` how even the agents' rows are; `overhead` what handing out and joining takes of the whole, both
-// times taken in turn.
+// Benchmarks a job of 1 to 20 subtasks on five agents. The job is a network layer, y = tanh(A x), and a subtask is a
+// range of rows. One agent distributes the subtasks by size (runtime/scheduler/handout.h), and waits for all of them.
+// `subtasks` counts those that came back, `balance` shows how evenly the rows are spread, and `overhead` is the
+// fraction of the time spent on distributing and joining, from runs with and without agents in alternation.
 #include "workloads/scalability/cycle.h"
 
 #include <algorithm>
@@ -15,37 +15,37 @@ using namespace bench;
 using workloads::now_ns;
 using namespace workloads::swarm;
 
-// Twenty jobs at a time, because some clocks are coarse.
+// Times twenty jobs at once, because some clocks are coarse.
 double overhead(Cycle& job) {
-  std::vector<double> shares;
+  std::vector<double> fractions;
   for (int turn = 0; turn < 15; ++turn) {
     const std::uint64_t start = now_ns();
     for (int i = 0; i < 20; ++i) job.run();
     const std::uint64_t between = now_ns();
     for (int i = 0; i < 20; ++i) job.run_alone();
-    shares.push_back(1 - double(now_ns() - between) / double(between - start));
+    fractions.push_back(1 - double(now_ns() - between) / double(between - start));
   }
-  std::nth_element(shares.begin(), shares.begin() + 7, shares.end());
-  return shares[7];
+  std::nth_element(fractions.begin(), fractions.begin() + 7, fractions.end());
+  return fractions[7];
 }
 
-std::unique_ptr<Work> cycle(const Params& p, Handout how) {
-  const CyclePlan plan = {.subtasks = std::size_t(p["subtasks"]), .workers = int(p["workers"]), .handout = how};
+std::unique_ptr<Work> cycle(const Params& p, Handout handout) {
+  const CyclePlan plan = {.subtasks = std::size_t(p["subtasks"]), .workers = int(p["workers"]), .handout = handout};
   auto job = std::make_shared<Cycle>(plan);
-  // By another job, so that what the agents leave out is missing in theirs.
-  Cycle alone(plan);
-  alone.run_alone();
-  auto done = std::make_shared<std::pair<double, double>>();  // parts, jobs
+  // A separate job computes the expected result, so that rows that the agents skip stay missing in theirs.
+  Cycle reference(plan);
+  reference.run_alone();
+  auto totals = std::make_shared<std::pair<double, double>>();  // subtasks, jobs
   auto jobs = op([=] {
                 const std::size_t joined = job->run();
-                done->first += double(joined);
-                done->second += 1;
+                totals->first += double(joined);
+                totals->second += 1;
                 return joined;
               })
                   .items(double(plan.subtasks))
-                  .metric("subtasks", [done] { return done->first / done->second; })
+                  .metric("subtasks", [totals] { return totals->first / totals->second; })
                   .metric("balance", [job] { return job->balance(); })
-                  .expect([=, want = alone.result()](std::size_t joined) -> std::string {
+                  .expect([=, want = reference.result()](std::size_t joined) -> std::string {
                     if (joined != plan.subtasks) return std::to_string(joined) + " parts came back";
                     return job->result() == want ? "" : "a row is not what one alone finds";
                   });
@@ -60,13 +60,13 @@ const std::vector<Metric> metrics = {
 const std::vector<Metric> with_overhead = {
     metrics[0], metrics[1], {.name = "overhead", .unit = "1", .kind = bench::Kind::share}};
 
-Spec on_one_worker(std::string impl, Handout how) {
+Spec on_one_worker(std::string impl, Handout handout) {
   return {.name = "scalability/cycle",
           .version = 2,
           .params = grid("subtasks", {1, 5, 10, 20}) * grid("workers", {1}),
           .metrics = with_overhead,
           .impl = std::move(impl),
-          .make = [how](const Params& p) { return cycle(p, how); }};
+          .make = [handout](const Params& p) { return cycle(p, handout); }};
 }
 
 BENCH(on_one_worker("own", Handout::largest_first));

@@ -9,7 +9,7 @@ namespace {
 
 constexpr Handout all_handouts[] = {Handout::in_turn, Handout::least_loaded, Handout::largest_first};
 
-TEST(Cycle, GivesWhatOneAloneGives) {
+TEST(Cycle, MatchesTheSequentialResult) {
   for (const std::size_t subtasks : {1, 2, 7, 20, 64}) {
     for (const std::size_t agents : {1, 3, 50}) {
       for (const Handout how : all_handouts) {
@@ -26,9 +26,9 @@ TEST(Cycle, GivesWhatOneAloneGives) {
   }
 }
 
-TEST(Cycle, IsBalancedBeforeTheFirst) { EXPECT_EQ(Cycle({.rows = 8, .columns = 8, .subtasks = 4}).balance(), 1); }
+TEST(Cycle, IsBalancedBeforeTheFirstRun) { EXPECT_EQ(Cycle({.rows = 8, .columns = 8, .subtasks = 4}).balance(), 1); }
 
-TEST(CycleDeathTest, RefusesPlansThatAreNone) {
+TEST(CycleDeathTest, RejectsInvalidPlans) {
   EXPECT_DEATH(Cycle({.subtasks = 0}), "subtasks");
   EXPECT_DEATH(Cycle({.rows = 4, .subtasks = 5}), "subtasks");
   EXPECT_DEATH(Cycle({.agents = 0}), "agents");

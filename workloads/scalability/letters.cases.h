@@ -1,6 +1,6 @@
-// A message between two agents: one operation is twenty thousand of them, to and fro, each with a number of eight
-// bytes. Every runtime has one thread for its agents beside the one that waits for the end. asks and starts count to
-// the same number: ten thousand questions and their answers, and twenty thousand agents.
+// The shared case for messages between two agents. One operation is 20,000 messages back and forth, each with an
+// eight-byte number. Every runtime has one thread for its agents, plus the one that waits for the end. The benchmarks
+// `asks` and `starts` use the same count: 10,000 requests with their replies, and 20,000 agents.
 #pragma once
 
 #include "harness/bench/bench.h"
@@ -9,13 +9,13 @@ namespace cases {
 
 inline constexpr std::uint64_t letters = 20'000;
 
-// `play(count)` has two agents send so many messages and returns how many have come.
+// `play(count)` makes two agents exchange `count` messages, and returns how many arrived.
 template <class Play>
 std::unique_ptr<bench::Work> letters_case(Play play) {
   return bench::op([play] { return play(letters); })
       .items(double(letters))
-      .expect([](std::uint64_t came) -> std::string {
-        return came == letters ? "" : std::to_string(came) + " of " + std::to_string(letters) + " have come";
+      .expect([](std::uint64_t received) -> std::string {
+        return received == letters ? "" : std::to_string(received) + " of " + std::to_string(letters) + " have come";
       });
 }
 

@@ -1,5 +1,5 @@
-// Messages between two agents that are coroutines, and between two that are objects of the coordinator (impl=plain):
-// the difference is what coroutines, owned messages and the watch over agents cost. asks: questions with a deadline.
+// Benchmarks messages between two coroutine agents, and between two plain objects of the coordinator (impl=plain). The
+// difference is the cost of coroutines, owned messages and supervision. `asks` measures requests with a deadline.
 #include <cstring>
 
 #include "workloads/runtime/agents/system.h"
@@ -19,17 +19,17 @@ std::uint64_t number_of(const std::string& text) {
   return number;
 }
 
-// Sends each number back, less one.
+// Decrements each number, and sends it back.
 agents::Agent return_balls(agents::Context& self) {
   while (agents::Message ball = co_await self.receive()) self.send(ball.from(), text_of(number_of(ball.body()) - 1));
 }
 
-agents::Agent play(agents::Context& self, agents::Address other, std::uint64_t count, std::uint64_t* came) {
+agents::Agent play(agents::Context& self, agents::Address other, std::uint64_t count, std::uint64_t* received) {
   for (std::uint64_t left = count; left > 0;) {
     self.send(other, text_of(left - 1));
     const agents::Message ball = co_await self.receive();
     left = number_of(ball.body());
-    *came += 2;
+    *received += 2;
   }
 }
 
@@ -37,10 +37,10 @@ agents::Agent answer(agents::Context& self) {
   while (agents::Message question = co_await self.receive()) self.reply(question, question.body());
 }
 
-agents::Agent ask(agents::Context& self, agents::Address other, std::uint64_t count, std::uint64_t* came) {
+agents::Agent ask(agents::Context& self, agents::Address other, std::uint64_t count, std::uint64_t* received) {
   for (std::uint64_t i = 0; i < count; i += 2) {
-    const agents::Message found = co_await self.ask(other, text_of(i), std::chrono::seconds{10});
-    if (found && number_of(found.body()) == i) *came += 2;
+    const agents::Message reply = co_await self.ask(other, text_of(i), std::chrono::seconds{10});
+    if (reply && number_of(reply.body()) == i) *received += 2;
   }
 }
 
@@ -49,25 +49,25 @@ std::unique_ptr<Work> match(Other other, Player player) {
   auto system = std::make_shared<agents::System>(agents::Plan{.workers = 1, .agents = 64});
   const agents::Address partner = system->spawn(other);
   return cases::letters_case([=](std::uint64_t count) {
-    std::uint64_t came = 0;
-    system->spawn(player, partner, count, &came);
+    std::uint64_t received = 0;
+    system->spawn(player, partner, count, &received);
     system->run();
-    return came;
+    return received;
   });
 }
 
 BENCH(cases::letters_spec("own", [](const Params&) { return match(return_balls, play); }));
 BENCH({.name = "scalability/asks", .clock = Clock::wall, .make = [](const Params&) { return match(answer, ask); }});
 
-// Sends the one ball back until it has counted down.
+// Returns the same ball until its counter reaches zero.
 class Player : public swarm::Receiver {
  public:
   struct Ball : swarm::MessageHeader {
-    std::uint64_t left = 0, came = 0;
+    std::uint64_t left = 0, received = 0;
   };
   void receive(swarm::MessageHeader& message, swarm::Coordinator& coordinator) override {
     Ball& ball = static_cast<Ball&>(message);
-    ++ball.came;
+    ++ball.received;
     if (--ball.left == 0) return;
     std::swap(ball.from, ball.to);
     coordinator.send(ball);
@@ -85,7 +85,7 @@ BENCH(cases::letters_spec("plain", [](const Params&) {
     ball.left = count;
     coordinator->send(ball);
     coordinator->run();
-    return ball.came;
+    return ball.received;
   });
 }));
 

@@ -1,8 +1,8 @@
-// Letters between two ends of a socket. The payload is what agents tell each other about their state, a line of text
-// with a few numbers that change: it shrinks to about a third when many are compressed together.
+// Benchmarks messages between the two ends of a socket. The payload is an agent's status: a line of text with a few
+// changing numbers, which compresses to about a third in large batches.
 //
-// One operation is 256 letters at once, until the last one has arrived, on one thread. impl=single sends each in a
-// frame and a system call of its own, uncompressed; impl=batches gathers them and compresses nothing.
+// One operation sends 256 messages at once and waits for the last one, on one thread. impl=single uses a frame and a
+// system call for each message, without compression. impl=batches batches them, also without compression.
 #include <sys/socket.h>
 
 #include <array>
@@ -40,21 +40,21 @@ struct Burst {
   explicit Burst(const Batching& batching) : ends(sockets()), here(ends[0], batching), there(ends[1], {}) {
     for (unsigned i = 0; i < letters; ++i) payloads.push_back(state_line(i % 50, i));
   }
-  // Returns how many arrived as they were sent.
+  // Returns the number of messages that arrived intact.
   unsigned run() {
-    unsigned right = 0, came = 0;
+    unsigned intact = 0, received = 0;
     for (unsigned i = 0; i < letters; ++i) here.send({.from = i, .to = 1, .kind = 2, .payload = payloads[i]}, 0);
     here.flush();
-    while (came < letters && there.state() == Channel::State::open) {
+    while (received < letters && there.state() == Channel::State::open) {
       here.turn(0, [](const Letter&) {});
       there.turn(0, [&](const Letter& letter) {
-        const Bytes& want = payloads[came];
-        right += letter.from == came && letter.payload.size() == want.size() &&
+        const Bytes& want = payloads[received];
+        intact += letter.from == received && letter.payload.size() == want.size() &&
                  std::memcmp(letter.payload.data(), want.data(), want.size()) == 0;
-        ++came;
+        ++received;
       });
     }
-    return right;
+    return intact;
   }
 
   std::array<int, 2> ends;
@@ -67,14 +67,14 @@ std::unique_ptr<Work> burst(const Batching& batching) {
   auto written = std::make_shared<std::uint64_t>(0);
   return op([burst, written] {
            const std::uint64_t before = burst->here.written_bytes();
-           const unsigned right = burst->run();
+           const unsigned intact = burst->run();
            *written = burst->here.written_bytes() - before;
-           return right;
+           return intact;
          })
       .items(Burst::letters)
       .metric("written_bytes", [written] { return double(*written); })
-      .expect([](unsigned right) -> std::string {
-        return right == Burst::letters ? "" : std::to_string(right) + " of 256 letters arrived as they were sent";
+      .expect([](unsigned intact) -> std::string {
+        return intact == Burst::letters ? "" : std::to_string(intact) + " of 256 letters arrived as they were sent";
       });
 }
 

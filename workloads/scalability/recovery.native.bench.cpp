@@ -1,6 +1,6 @@
-// What becomes of a crew of agents to which something happens. recovery: one operation is 200 questions at once to 10
-// or 50 agents of which every fifth fails with a question in hand and is started again; no process is killed. degraded:
-// 200 questions to the few agents that memory allows, of 50 that were wanted.
+// Benchmarks a group of agents under faults. In `recovery`, one operation is 200 concurrent requests to 10 or 50
+// agents, of which every fifth fails during a request and is restarted; no process is killed. In `degraded`, 200
+// requests go to the few agents, out of 50, that fit into memory.
 #include "harness/bench/bench.h"
 #include "workloads/scalability/classifiers.h"
 
@@ -9,29 +9,29 @@ namespace {
 using namespace bench;
 using workloads::classifiers::Crew;
 
-constexpr std::size_t asked = 200;
+constexpr std::size_t request_count = 200;
 
-std::string all_right(std::size_t right) {
-  return right == asked ? "" : std::to_string(right) + " of 200 questions were answered rightly";
+std::string check_all_correct(std::size_t correct) {
+  return correct == request_count ? "" : std::to_string(correct) + " of 200 questions were answered rightly";
 }
 
 std::unique_ptr<Work> recovery(const Params& p) {
   const auto agents = std::size_t(p["agents"]);
   auto crew =
       std::make_shared<Crew>(workloads::agents::Plan{.workers = 1, .agents = 512, .caller_works = true}, agents);
-  auto ended = std::make_shared<std::size_t>(0);
+  auto failures = std::make_shared<std::size_t>(0);
   return op([=] {
            const std::size_t before = crew->failures();
            for (std::size_t i = 0; i < agents; i += 5) crew->fail(i);
-           const std::size_t right = crew->ask(asked);
-           *ended = crew->failures() - before;
-           return right;
+           const std::size_t correct = crew->ask(request_count);
+           *failures = crew->failures() - before;
+           return correct;
          })
-      .items(double(asked))
+      .items(double(request_count))
       .metric("recovery_ns", [crew] { return double(crew->recovery_ns()); })
-      .expect([=](std::size_t right) -> std::string {
-        if (*ended != agents / 5) return std::to_string(*ended) + " agents failed, not every fifth";
-        return all_right(right);
+      .expect([=](std::size_t correct) -> std::string {
+        if (*failures != agents / 5) return std::to_string(*failures) + " agents failed, not every fifth";
+        return check_all_correct(correct);
       });
 }
 
@@ -42,13 +42,13 @@ std::unique_ptr<Work> degraded(const Params&) {
           .workers = 1, .agents = 512, .memory = {.budget_bytes = 8 * own_bytes}, .caller_works = true},
       wanted, own_bytes);
   auto last = std::make_shared<std::size_t>(0);
-  return op([=] { return *last = crew->ask(asked); })
-      .items(double(asked))
-      .metric("answered", [last] { return double(*last) / double(asked); })
+  return op([=] { return *last = crew->ask(request_count); })
+      .items(double(request_count))
+      .metric("answered", [last] { return double(*last) / double(request_count); })
       .metric("agents", [crew] { return double(crew->at_work()); })
-      .expect([crew](std::size_t right) -> std::string {
+      .expect([crew](std::size_t correct) -> std::string {
         if (crew->at_work() >= wanted / 2) return "memory was not short";
-        return all_right(right);
+        return check_all_correct(correct);
       });
 }
 

@@ -1,6 +1,6 @@
-// Questions of agents to an agent of another process, by way of a NATS server on loopback, beside the same by the NATS
-// library alone (impl=libnats): its own request function, called by as many threads as there are agents. Both ask over
-// one connection and answer over another.
+// Benchmarks requests from agents to a remote agent through a NATS server on loopback. impl=libnats uses only the NATS
+// library's own request function, with one thread in place of each agent. Both send requests over one connection, and
+// replies over another.
 #include <nats/nats.h>
 
 #include <thread>
@@ -99,12 +99,12 @@ struct Library {
   std::atomic<int> answered{0};
 };
 
-template <class Office>
+template <class Endpoints>
 std::unique_ptr<Work> asks(const Params& p) {
   if (!LocalServer::is_installed())
     return op([] { return 0; }).expect([](int) -> std::string { return "the package nats-server is missing"; });
-  auto office = std::make_shared<Office>(Size{int(p["askers"]), std::size_t(p["bytes"])});
-  return op([office] { return office->ask_all(); }).items(questions).expect([](int answered) -> std::string {
+  auto endpoints = std::make_shared<Endpoints>(Size{int(p["askers"]), std::size_t(p["bytes"])});
+  return op([endpoints] { return endpoints->ask_all(); }).items(questions).expect([](int answered) -> std::string {
     return answered == questions ? "" : std::to_string(answered) + " questions were answered";
   });
 }

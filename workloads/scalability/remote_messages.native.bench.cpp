@@ -1,7 +1,7 @@
-// Messages of 10 or 50 agents to an agent of another process, by way of a NATS server on loopback, at a steady rate
-// whatever becomes of them (an open loop). A latency runs from the instant at which a message was to be sent, not from
-// when its agent came to it: an agent that is late cannot make its messages look fast (G. Tene, "How not to measure
-// latency", 2013). `written` is what both processes write to their sockets.
+// Benchmarks messages from 10 or 50 agents to a remote agent through a NATS server on loopback, at a fixed rate (an
+// open loop). Latency is measured from the time at which a message was due, not from when it was sent, so a late agent
+// can't make its messages look fast (G. Tene, "How not to measure latency", 2013). `written` counts the bytes that both
+// ends write to their sockets.
 #include <dirent.h>
 #include <linux/tcp.h>
 #include <netinet/in.h>
@@ -21,7 +21,7 @@ using namespace bench;
 using namespace workloads::agents;
 using workloads::now_ns, workloads::percentile;
 
-// What this process has written to TCP sockets that are open.
+// Returns the bytes that this process has written to its open TCP sockets.
 std::uint64_t written_bytes() {
   std::uint64_t bytes = 0;
   DIR* files = opendir("/proc/self/fd");
@@ -35,7 +35,7 @@ std::uint64_t written_bytes() {
   return bytes;
 }
 
-// What agents tell each other about their state: about 84 bytes.
+// Returns an agent's status message, of about 84 bytes.
 std::string state_line(unsigned number, unsigned agent) {
   char text[160];
   const unsigned mixed = (agent * 7919 + number) * 2654435761u;
@@ -46,31 +46,31 @@ std::string state_line(unsigned number, unsigned agent) {
   return {text, std::size_t(size)};
 }
 
-class Pace {
+class PacedSenders {
  public:
   static constexpr std::uint64_t period_ns = 200'000'000;
-  Pace(unsigned agents, unsigned rate) : agents_(agents), messages_(agents * rate * period_ns / 1'000'000'000) {
+  PacedSenders(unsigned agents, unsigned rate) : agents_(agents), messages_(agents * rate * period_ns / 1'000'000'000) {
     const Remote remote(there_, {.server = server_.url()});
     remote.share("reader", there_.spawn([this](Context& self) { return read(self); }));
     reader_ = Remote(here_, {.server = server_.url()}).address_of("reader");
   }
 
-  // Returns how many of the messages came as they were sent.
+  // Returns the number of messages that arrived intact.
   std::uint64_t run() {
     latencies_ns.clear();
-    right_ = 0;
+    intact_ = 0;
     const std::uint64_t written_before = written_bytes();
     start_ns_ = now_ns() + 1'000'000;
     for (unsigned agent = 0; agent < agents_; ++agent)
       here_.spawn([this, agent](Context& self) { return write(self, agent); });
     here_.run();
-    const bool all_came = all_came_.try_acquire_for(std::chrono::seconds{10});
+    const bool all_arrived = all_arrived_.try_acquire_for(std::chrono::seconds{10});
     elapsed_ns = now_ns() - start_ns_;
     written = written_bytes() - written_before;
-    return all_came ? right_ : 0;
+    return all_arrived ? intact_ : 0;
   }
   std::uint64_t messages() const { return messages_; }
-  double a_second(double of_all) const { return of_all * 1e9 / double(elapsed_ns); }
+  double per_second(double total) const { return total * 1e9 / double(elapsed_ns); }
 
   std::vector<std::uint64_t> latencies_ns;
   std::uint64_t elapsed_ns = 1, written = 0;
@@ -90,16 +90,16 @@ class Pace {
       const std::uint64_t now = now_ns();
       unsigned number = 0;
       if (std::sscanf(message.body().c_str(), "task=%u", &number) != 1) continue;
-      right_ += message.body() == state_line(number, number % agents_);
+      intact_ += message.body() == state_line(number, number % agents_);
       latencies_ns.push_back(now - due_ns(number));
-      if (latencies_ns.size() == messages_) all_came_.release();
+      if (latencies_ns.size() == messages_) all_arrived_.release();
     }
   }
 
   const unsigned agents_;
   const std::uint64_t messages_;
-  std::uint64_t start_ns_ = 0, right_ = 0;
-  std::binary_semaphore all_came_{0};
+  std::uint64_t start_ns_ = 0, intact_ = 0;
+  std::binary_semaphore all_arrived_{0};
   Address reader_ = nobody;
   LocalServer server_;
   System there_{{.workers = 1, .agents = 64}}, here_{{.workers = 1, .agents = 64}};
@@ -108,18 +108,18 @@ class Pace {
 std::unique_ptr<Work> paced(const Params& p) {
   if (!LocalServer::is_installed())
     return op([] { return 0; }).expect([](int) -> std::string { return "the package nats-server is missing"; });
-  auto pace = std::make_shared<Pace>(unsigned(p["agents"]), unsigned(p["rate"]));
+  auto pace = std::make_shared<PacedSenders>(unsigned(p["agents"]), unsigned(p["rate"]));
   const double agents = double(p["agents"]);
   return op([pace] { return pace->run(); })
       .items(double(pace->messages()))
       .metric("latency_p99_ns", [pace] { return percentile(pace->latencies_ns, 0.99); })
       .metric("latency_p50_ns", [pace] { return percentile(pace->latencies_ns, 0.50); })
-      .metric("written", [pace] { return pace->a_second(double(pace->written)); })
+      .metric("written", [pace] { return pace->per_second(double(pace->written)); })
       .metric("letters_of_an_agent",
-              [pace, agents] { return pace->a_second(double(pace->latencies_ns.size()) / agents); })
-      .expect([pace](std::uint64_t right) -> std::string {
-        return right == pace->messages() ? ""
-                                         : std::to_string(right) + " messages of " + std::to_string(pace->messages());
+              [pace, agents] { return pace->per_second(double(pace->latencies_ns.size()) / agents); })
+      .expect([pace](std::uint64_t intact) -> std::string {
+        return intact == pace->messages() ? ""
+                                         : std::to_string(intact) + " messages of " + std::to_string(pace->messages());
       });
 }
 

@@ -31,54 +31,54 @@ struct Rounds::Parts {
       : members(count), system({.workers = workers, .agents = count, .caller_works = true}) {
     for (std::size_t i = 0; i < count; ++i) {
       members[i].address = system.spawn([this, i, topology](Context& self) {
-        return topology == Topology::mesh ? tell_everyone(self, members[i]) : add_up(self, i);
+        return topology == Topology::mesh ? sum_over_mesh(self, members[i]) : sum_over_tree(self, i);
       });
     }
   }
 
-  agents::Agent tell_everyone(Context& self, Member& own) {
+  agents::Agent sum_over_mesh(Context& self, Member& own) {
     std::uint64_t sum = 0;
-    std::size_t heard = 0;
+    std::size_t received = 0;
     while (agents::Message value = co_await self.receive()) {
       sum += value_of(value);
-      // Its own comes from run(). With several workers, others may have told theirs before.
+      // The agent's own value comes from run(). With several workers, other agents' values may arrive before it.
       if (value.from() == agents::nobody) {
         for (const Member& to : members) {
-          if (&to != &own) tell(self, own, to, value_of(value));
+          if (&to != &own) send_value(self, own, to, value_of(value));
         }
       }
-      if (++heard < members.size()) continue;
-      learn(own, sum);
-      sum = heard = 0;
+      if (++received < members.size()) continue;
+      store_total(own, sum);
+      sum = received = 0;
     }
   }
-  // Sums go up, and the result comes down.
-  agents::Agent add_up(Context& self, std::size_t number) {
+  // Partial sums go up the tree, and the total comes back down.
+  agents::Agent sum_over_tree(Context& self, std::size_t number) {
     Member& own = members[number];
     const TreePlace place(number, members.size());
     while (agents::Message value = co_await self.receive()) {
       std::uint64_t sum = value_of(value);
-      for (std::size_t heard = 0; heard < place.children; ++heard) sum += value_of(co_await self.receive());
+      for (std::size_t received = 0; received < place.children; ++received) sum += value_of(co_await self.receive());
       if (number > 0) {
-        tell(self, own, members[place.parent], sum);
+        send_value(self, own, members[place.parent], sum);
         sum = value_of(co_await self.receive());
       }
       for (std::size_t child = 0; child < place.children; ++child)
-        tell(self, own, members[place.first_child + child], sum);
-      learn(own, sum);
+        send_value(self, own, members[place.first_child + child], sum);
+      store_total(own, sum);
     }
   }
-  static void tell(Context& self, Member& from, const Member& to, std::uint64_t value) {
+  static void send_value(Context& self, Member& from, const Member& to, std::uint64_t value) {
     self.send(to.address, text_of(value));
     ++from.sent;
   }
-  static void learn(Member& member, std::uint64_t sum) {
+  static void store_total(Member& member, std::uint64_t sum) {
     member.sum = sum;
     member.is_informed = true;
   }
 
   std::vector<Member> members;
-  agents::System system;  // last: its agents use the rest
+  agents::System system;  // declared last, because its agents use the other members
 };
 
 Rounds::Rounds(std::size_t agents, int workers, Topology topology) {

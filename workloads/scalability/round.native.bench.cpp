@@ -1,5 +1,5 @@
-// A round in which 5 to 100 agents learn the sum of what all hold (runtime/scheduler/topology.h): by the topology that
-// suits so many, by a mesh, by a tree.
+// Benchmarks a round in which 5 to 100 agents all learn the sum of their values (runtime/scheduler/topology.h), with
+// the topology that suits their number, with a mesh, and with a tree.
 #include "workloads/scalability/round.h"
 
 #include <numeric>
@@ -29,7 +29,7 @@ std::unique_ptr<Work> round_case(std::size_t agents, Topology topology) {
       });
 }
 
-Spec by(std::string impl, Topology (*topology)(std::size_t agents)) {
+Spec round_spec(std::string impl, Topology (*topology)(std::size_t agents)) {
   return {.name = "scalability/round",
           .version = 2,
           .params = grid("agents", {5, 10, 20, 50, 100}),
@@ -41,8 +41,8 @@ Spec by(std::string impl, Topology (*topology)(std::size_t agents)) {
           }};
 }
 
-BENCH(by("own", workloads::swarm::topology_for));
-BENCH(by("mesh", [](std::size_t) { return Topology::mesh; }));
-BENCH(by("tree", [](std::size_t) { return Topology::tree; }));
+BENCH(round_spec("own", workloads::swarm::topology_for));
+BENCH(round_spec("mesh", [](std::size_t) { return Topology::mesh; }));
+BENCH(round_spec("tree", [](std::size_t) { return Topology::tree; }));
 
 }  // namespace

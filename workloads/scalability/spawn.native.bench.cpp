@@ -1,5 +1,5 @@
-// Starting agents: one operation has that many agents start, each answer its first question by a network, and end. They
-// share a network that was made beforehand; with impl=cold each agent makes its own.
+// Benchmarks starting agents. In one operation, each agent starts, answers one request with a neural network, and ends.
+// They share a network that was created beforehand. With impl=cold, each agent creates its own.
 #include <cmath>
 
 #include "harness/bench/bench.h"
@@ -13,7 +13,7 @@ using namespace workloads::classifiers;
 
 class Crowd {
  public:
-  Crowd(std::size_t agents, bool shares) : network_(shares ? make_network() : nullptr), visitors_(agents) {
+  Crowd(std::size_t agents, bool shares_network) : network_(shares_network ? make_network() : nullptr), visitors_(agents) {
     kernels::Mlp net({784, 256, 128, 10}, 1, kernels::Activation::relu, 7);
     for (std::size_t i = 0; i < agents; ++i) {
       std::vector<float> image(784);
@@ -25,16 +25,16 @@ class Crowd {
     host_ = system_.spawn([this](Context& self) { return receive_visitors(self); });
   }
 
-  // Returns how many have answered.
-  std::size_t come_answer_and_go() {
-    came_ = 0;
+  // Returns the number of agents that answered.
+  std::size_t spawn_and_query() {
+    answered_ = 0;
     system_.send(host_, "");
     system_.run();
-    return came_;
+    return answered_;
   }
 
-  std::string problem(std::size_t came) const {
-    if (came != visitors_.size()) return std::to_string(came) + " agents of " + std::to_string(visitors_.size());
+  std::string problem(std::size_t answered) const {
+    if (answered != visitors_.size()) return std::to_string(answered) + " agents of " + std::to_string(visitors_.size());
     if (system_.agents() != 1) return "agents that do not end";
     for (const Visitor& visitor : visitors_) {
       const auto* got = reinterpret_cast<const float*>(visitor.answer.data());
@@ -65,7 +65,7 @@ class Crowd {
         visitor.address = self.spawn(answer_once, network_);
         self.send(visitor.address, visitor.image);
       }
-      for (; came_ < visitors_.size(); ++came_) {
+      for (; answered_ < visitors_.size(); ++answered_) {
         Message answer = co_await self.receive(std::chrono::seconds{10});
         if (!answer) break;
         const auto is_sender = [&answer](const Visitor& one) { return one.address == answer.from(); };
@@ -76,16 +76,16 @@ class Crowd {
 
   const Network network_;
   std::vector<Visitor> visitors_;
-  std::size_t came_ = 0;
+  std::size_t answered_ = 0;
   Address host_ = nobody;
-  System system_{{.workers = 1, .agents = 64, .caller_works = true}};  // last: its agents use the rest
+  System system_{{.workers = 1, .agents = 64, .caller_works = true}};  // last, because its agents use the rest
 };
 
-std::unique_ptr<Work> spawn(const Params& p, bool shares) {
-  auto crowd = std::make_shared<Crowd>(std::size_t(p["agents"]), shares);
-  return op([crowd] { return crowd->come_answer_and_go(); })
+std::unique_ptr<Work> spawn(const Params& p, bool shares_network) {
+  auto crowd = std::make_shared<Crowd>(std::size_t(p["agents"]), shares_network);
+  return op([crowd] { return crowd->spawn_and_query(); })
       .items(double(p["agents"]))
-      .expect([crowd](std::size_t came) { return crowd->problem(came); });
+      .expect([crowd](std::size_t answered) { return crowd->problem(answered); });
 }
 
 BENCH({.name = "scalability/spawn", .version = 2, .params = grid("agents", {1, 10, 50}), .make = [](const Params& p) {

@@ -1,5 +1,5 @@
-// What an agent's network costs to send: all of it, against text as many programs send it; and what has changed of it,
-// a hundredth. `sent` is the payload's size.
+// Benchmarks sending an agent's network weights: in full, compared with JSON text, which many programs use, and as a
+// delta in which 1 % of the values changed. `sent` is the payload's size.
 #include "workloads/runtime/state/tensor.h"
 
 #include <cstring>
@@ -28,7 +28,7 @@ struct Message {
   std::vector<float> values, after, back;
   Bytes payload;
   std::string text;
-  bool right = true;
+  bool ok = true;
 };
 
 template <class Run, class Want>
@@ -39,21 +39,21 @@ auto message_case(Run run, Want want) {
       .items(double(count))
       .metric("sent", [message] { return double(std::max(message->payload.size(), message->text.size())); })
       .expect([=]() -> std::string {
-        if (!message->right) return "refused";
+        if (!message->ok) return "refused";
         return std::memcmp(message->back.data(), want(*message).data(), 4 * count) == 0 ? ""
                                                                                         : "a value came back otherwise";
       });
 }
-const auto all = [](const Message& message) -> const std::vector<float>& { return message.values; };
+const auto all_values = [](const Message& message) -> const std::vector<float>& { return message.values; };
 
 BENCH({.name = "scalability/tensor", .metrics = {sent}, .make = [](const Params&) -> std::unique_ptr<Work> {
          return message_case(
              [](Message& message) {
                message.payload.clear();
-               message.right =
+               message.ok =
                    write_tensor(message.values, message.payload) && read_tensor(message.payload, message.back);
              },
-             all);
+             all_values);
        }});
 BENCH({.name = "scalability/tensor",
        .metrics = {sent},
@@ -64,9 +64,9 @@ BENCH({.name = "scalability/tensor",
                message.text = nlohmann::json(message.values).dump();
                message.back = nlohmann::json::parse(message.text).get<std::vector<float>>();
              },
-             all);
+             all_values);
        }});
-// Without LZ4, which has no arms: what vectors do for the codec.
+// Shows what SIMD gains in the codec. LZ4 is left out, because it has no variants for different instruction sets.
 BENCH({.name = "scalability/tensor/planes", .make = [](const Params&) -> std::unique_ptr<Work> {
          return message_case(
              [](Message& message) {
@@ -75,7 +75,7 @@ BENCH({.name = "scalability/tensor/planes", .make = [](const Params&) -> std::un
                kernels::split_planes(reinterpret_cast<const std::uint8_t*>(message.values.data()), planes, count);
                kernels::join_planes(planes, reinterpret_cast<std::uint8_t*>(message.back.data()), count);
              },
-             all);
+             all_values);
        }});
 
 BENCH({.name = "scalability/delta", .metrics = {sent}, .make = [](const Params&) -> std::unique_ptr<Work> {
@@ -83,7 +83,7 @@ BENCH({.name = "scalability/delta", .metrics = {sent}, .make = [](const Params&)
              [](Message& message) {
                message.payload.clear();
                message.back = message.values;
-               message.right = write_delta(message.values, message.after, message.payload) &&
+               message.ok = write_delta(message.values, message.after, message.payload) &&
                                apply_delta(message.payload, message.back);
              },
              [](const Message& message) -> const std::vector<float>& { return message.after; });

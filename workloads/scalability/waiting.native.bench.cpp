@@ -1,6 +1,6 @@
-// Agents that wait. service: one operation is 200 questions of 20 agents to a service on loopback that takes 20 ms for
-// each; `speedup` is how many times as long a single agent takes, by ten of its questions. timers: ten thousand agents
-// wait ten seconds each, again and again, for a second.
+// Benchmarks agents that wait. In `service`, one operation is 200 requests from 20 agents to a loopback service that
+// takes 20 ms for each. `speedup` compares that with a single agent, extrapolated from ten requests. `timers` runs for
+// one second, while 10,000 agents repeatedly sleep for ten seconds.
 #include <unistd.h>
 
 #include <ctime>
@@ -43,9 +43,9 @@ Agent ask(Context& self, std::uint16_t port, int count, int* answered) {
   }
 }
 
-struct Office {
-  Office() { server.spawn(serve, listener); }
-  // Returns how many questions were answered.
+struct SlowService {
+  SlowService() { server.spawn(serve, listener); }
+  // Returns the number of requests that were answered.
   int ask_all(int agents, int each) {
     std::vector<int> answered(std::size_t(agents), 0);
     for (int& count : answered) clients.spawn(ask, listener.port(), each, &count);
@@ -69,10 +69,10 @@ BENCH({.name = "scalability/waiting/service",
        .clock = Clock::wall,
        .metrics = {{.name = "speedup", .unit = "1", .better = Better::more}},
        .make = [](const Params&) -> std::unique_ptr<Work> {
-         auto office = std::make_shared<Office>();
-         return op([office] { return office->ask_all(askers, questions / askers); })
+         auto service = std::make_shared<SlowService>();
+         return op([service] { return service->ask_all(askers, questions / askers); })
              .items(questions)
-             .metric("speedup", [office] { return office->speedup(); })
+             .metric("speedup", [service] { return service->speedup(); })
              .expect([](int answered) -> std::string {
                return answered == questions ? "" : std::to_string(answered) + " questions were answered";
              });
@@ -85,7 +85,7 @@ double resident_bytes() {
   return resident * double(sysconf(_SC_PAGESIZE));
 }
 
-// Their first waits are shorter, so that they wake evenly over the ten seconds.
+// The first sleeps are staggered, so that the agents wake up evenly over the ten seconds.
 struct Sleepers {
   static constexpr int count = 10'000;
   Sleepers() {
@@ -102,7 +102,7 @@ struct Sleepers {
     system->run();
     bytes = resident_bytes() - before;
   }
-  std::uint64_t second() {
+  std::uint64_t run_one_second() {
     const std::uint64_t before = woken, start_ns = now_ns();
     const std::clock_t used = std::clock();
     std::this_thread::sleep_for(1s);
@@ -111,7 +111,7 @@ struct Sleepers {
   }
   std::atomic<std::uint64_t> woken{0};
   double bytes = 0, core = 0;
-  std::unique_ptr<System> system;  // last: its agents use the rest
+  std::unique_ptr<System> system;  // declared last, because its agents use the other members
 };
 
 BENCH({.name = "scalability/waiting/timers",
@@ -121,7 +121,7 @@ BENCH({.name = "scalability/waiting/timers",
                    {.name = "core", .unit = "1", .kind = bench::Kind::share}},
        .make = [](const Params&) -> std::unique_ptr<Work> {
          auto sleepers = std::make_shared<Sleepers>();
-         return op([sleepers] { return sleepers->second(); })
+         return op([sleepers] { return sleepers->run_one_second(); })
              .items(Sleepers::count)
              .metric("resident", [sleepers] { return sleepers->bytes; })
              .metric("core", [sleepers] { return sleepers->core; })

@@ -1,5 +1,5 @@
-// What watching a running system costs: one operation is ten samples of its gauges, a second's worth, while 50 agents
-// wait for messages and each has memory of its own.
+// Benchmarks the cost of monitoring a running system. One operation is ten samples of its gauges, a second's worth,
+// while 50 agents, each with its own memory, wait for messages.
 #include "harness/bench/bench.h"
 #include "workloads/runtime/latency.h"
 #include "workloads/runtime/monitor/gauges.h"
@@ -9,8 +9,8 @@ namespace {
 using namespace bench;
 using namespace workloads::agents;
 
-struct Watched {
-  Watched() {
+struct MonitoredSystem {
+  MonitoredSystem() {
     watch(system, monitor);
     for (int i = 0; i < 50; ++i) {
       system.spawn([](Context& self) -> Agent {
@@ -20,7 +20,7 @@ struct Watched {
     }
     system.run();
   }
-  std::size_t second() {
+  std::size_t sample_ten_times() {
     for (int i = 0; i < 10; ++i) monitor.sample(workloads::now_ns());
     return monitor.gauges().size();
   }
@@ -29,11 +29,11 @@ struct Watched {
 };
 
 BENCH({.name = "scalability/watch", .make = [](const Params&) -> std::unique_ptr<Work> {
-         auto watched = std::make_shared<Watched>();
-         return op([watched] { return watched->second(); })
+         auto monitored = std::make_shared<MonitoredSystem>();
+         return op([monitored] { return monitored->sample_ten_times(); })
              .items(10)
-             .expect([watched](std::size_t gauges) -> std::string {
-               for (const auto& gauge : watched->monitor.gauges()) {
+             .expect([monitored](std::size_t gauges) -> std::string {
+               for (const auto& gauge : monitored->monitor.gauges()) {
                  if (gauge.name == "agents" && gauge.value != 50) return std::to_string(gauge.value) + " agents";
                }
                return gauges == 4 ? "" : std::to_string(gauges) + " gauges";

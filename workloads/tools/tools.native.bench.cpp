@@ -1,6 +1,6 @@
-// Agents that use tools, and a model's server in the same process, which always takes the same time to answer, and
-// calls both tools. steps: one operation is five steps of each agent, saved as in any program. restart: the agents were
-// killed after five steps; one operation copies and opens their file, has each make its next step, and closes the file.
+// Benchmarks agents that use tools. A fake model server in the same process answers after a fixed delay, and always
+// calls both tools. In `steps`, one operation is five saved steps of each agent. In `restart`, the agents were killed
+// after five steps; one operation copies and opens their file, lets each take its next step, and closes the file.
 //
 // The files are in memory, so the speed of the disk doesn't matter.
 #include <atomic>
@@ -29,19 +29,19 @@ struct Order {
   int count = 1;
 };
 
-// Asks until there are this many steps, including those of an earlier process. Adds 1 to `right` if none is missing.
-Agent assistant(Context& self, LanguageModel model, int steps, bool forgets, std::atomic<int>* right) {
+// Runs for `steps` steps in total, counting those of an earlier process. Increments `completed` if none is missing.
+Agent assistant(Context& self, LanguageModel model, int steps, bool forgets, std::atomic<int>* completed) {
   const std::vector<Tool> tools = {
       tool("weather", "Tells the weather in a city.", [](const City& city) { return "snow in " + city.name; },
            {.repeatable = true}),
       tool("order", "Orders something for the shop.", [](const Order& order) { return order.count; })};
-  Conversation talk(self, model, {.tools = tools, .limits = {.steps = steps}});
+  Conversation conversation(self, model, {.tools = tools, .limits = {.steps = steps}});
   try {
-    co_await talk.ask("If it's cold in Oslo, order tea.");
+    co_await conversation.ask("If it's cold in Oslo, order tea.");
   } catch (const LimitReached&) {  // the model never stops calling tools
   }
-  *right += int(talk.said().size()) == 1 + 3 * steps;  // the question; for each step, an answer and two results
-  if (forgets) co_await talk.forget();
+  *completed += int(conversation.said().size()) == 1 + 3 * steps;  // the question; per step, an answer and two results
+  if (forgets) co_await conversation.forget();
 }
 
 // Faster than a StandIn, which parses and keeps every question, and closes every connection.
@@ -78,8 +78,8 @@ class Server {
 
 struct Folder {
   Folder() {
-    for (const fs::path& place : {fs::path("/dev/shm"), fs::temp_directory_path()}) {
-      std::string name = place / "tools-XXXXXX";
+    for (const fs::path& parent : {fs::path("/dev/shm"), fs::temp_directory_path()}) {
+      std::string name = parent / "tools-XXXXXX";
       if (path.empty() && mkdtemp(name.data()) != nullptr) path = name;
     }
   }
@@ -93,45 +93,45 @@ struct Program {
   Program(const fs::path& folder, const Server& server)
       : system({.workers = 2, .agents = 256, .records = (folder / "agents.db").string()}),
         model(system, {.url = server.url(), .calls = 64}) {}
-  // Returns how many agents have as many steps as they should.
+  // Returns the number of agents that have the expected number of steps.
   int run(int agents, int steps, bool forget) {
-    std::atomic<int> right{0};
-    for (int i = 0; i < agents; ++i) system.spawn({.record = i}, assistant, model, steps, forget, &right);
+    std::atomic<int> completed{0};
+    for (int i = 0; i < agents; ++i) system.spawn({.record = i}, assistant, model, steps, forget, &completed);
     system.run();
-    return right;
+    return completed;
   }
   System system;
   const LanguageModel model;
 };
 
-struct AtWork {
-  explicit AtWork(Duration delay) : server(delay) {}
+struct RunningProgram {
+  explicit RunningProgram(Duration delay) : server(delay) {}
   Folder folder;
   Server server;
   Program program{folder.path, server};
 };
 
-struct Killed {
-  explicit Killed(int count) : agents(count) {
-    fs::create_directory(now);
-    Program program(now, server);
+struct KilledProgram {
+  explicit KilledProgram(int count) : agents(count) {
+    fs::create_directory(live_folder);
+    Program program(live_folder, server);
     program.run(agents, steps_each, false);
-    fs::copy(now, left);  // while it's open: after a kill, the latest steps are in a file beside it, too
+    fs::copy(live_folder, snapshot);  // while it's open: after a kill, the latest steps are in a second file
   }
-  int go_on() {
-    fs::remove_all(now);
-    fs::copy(left, now);
-    return Program(now, server).run(agents, steps_each + 1, false);
+  int resume() {
+    fs::remove_all(live_folder);
+    fs::copy(snapshot, live_folder);
+    return Program(live_folder, server).run(agents, steps_each + 1, false);
   }
   const int agents;
   const Folder folder;
-  const fs::path now = folder.path / "now", left = folder.path / "left";
+  const fs::path live_folder = folder.path / "now", snapshot = folder.path / "left";
   const Server server{Duration(0)};
 };
 
-auto all_of(int agents) {
-  return [agents](int right) -> std::string {
-    return right == agents ? "" : std::to_string(right) + " of " + std::to_string(agents) + " agents made their steps";
+auto expect_all_completed(int agents) {
+  return [agents](int completed) -> std::string {
+    return completed == agents ? "" : std::to_string(completed) + " of " + std::to_string(agents) + " agents made their steps";
   };
 }
 
@@ -141,18 +141,18 @@ BENCH({.name = "tools/steps",
        .metrics = {{.name = "resident_bytes", .unit = "B", .kind = bench::Kind::bytes}},
        .make = [](const Params& p) -> std::unique_ptr<Work> {
          const int agents = int(p["agents"]);
-         auto at_work = std::make_shared<AtWork>(std::chrono::milliseconds{p["delay_ms"]});
-         return op([=] { return at_work->program.run(agents, steps_each, true); })
+         auto running = std::make_shared<RunningProgram>(std::chrono::milliseconds{p["delay_ms"]});
+         return op([=] { return running->program.run(agents, steps_each, true); })
              .items(agents * steps_each)
              .metric("resident_bytes", workloads::peak_memory_bytes)
-             .expect(all_of(agents));
+             .expect(expect_all_completed(agents));
        }});
 BENCH({.name = "tools/restart",
        .params = grid("agents", {1, 10, 50}),
        .clock = Clock::wall,
        .make = [](const Params& p) -> std::unique_ptr<Work> {
-         auto killed = std::make_shared<Killed>(int(p["agents"]));
-         return op([killed] { return killed->go_on(); }).items(killed->agents).expect(all_of(killed->agents));
+         auto killed = std::make_shared<KilledProgram>(int(p["agents"]));
+         return op([killed] { return killed->resume(); }).items(killed->agents).expect(expect_all_completed(killed->agents));
        }});
 
 }  // namespace

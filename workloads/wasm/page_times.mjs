@@ -1,4 +1,4 @@
-// What the npm package takes in a page, and what a second worker gives, in Chromium and under Node. Prints a table.
+// Measures the npm package's start-up time in a page, and the speed-up from a second worker in Chromium and under Node. Prints a table.
 //   scripts/package_npm && node workloads/wasm/page_times.mjs [ROUNDS]
 import {cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync} from "node:fs";
 import {tmpdir} from "node:os";
@@ -15,8 +15,8 @@ const isolation = {"Cross-Origin-Opener-Policy": "same-origin", "Cross-Origin-Em
 const median = (values) => values.slice().sort((a, b) => a - b)[values.length >> 1];
 const row = (what, values, unit) => console.log(`${what.padEnd(64)} ${median(values).toFixed(1).padStart(7)} ${unit}   least ${Math.min(...values).toFixed(1)}, most ${Math.max(...values).toFixed(1)}`);
 
-// Times of the same work on one worker and on two, in turns: [one, two] in milliseconds for each round. It runs here and, as
-// text, in a page.
+// Times the same work alternately on one worker and on two, and returns [one, two] in milliseconds for each round. It runs here and,
+// converted to text, in a page.
 async function workers({createAgents, createMultiplier}, script, count) {
   const tasks = 32, work = 4_000_000;
   const teams = [];
@@ -38,7 +38,7 @@ async function workers({createAgents, createMultiplier}, script, count) {
       agentTimes.push(await timed(() => Promise.all(Array.from({length: tasks}, (_, task) => team.ask(ids[task % 2], work)))));
     }
     for (const product of products) productTimes.push(await timed(() => product.run()));
-    if (i === 0) continue;  // compiled meanwhile
+    if (i === 0) continue;  // warm-up, during which the code is compiled
     times.agents.push(agentTimes);
     times.products.push(productTimes);
   }

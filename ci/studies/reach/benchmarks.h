@@ -1,4 +1,4 @@
-// What reach_edits.py needs of a benchmark: the type by which it is known, and a program that says what it computes.
+// A minimal benchmark framework for reach_edits.py: the type that identifies a benchmark, and a checksum of its work.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ struct Named {
   void (*run)(benchmark::State&);
 };
 
-// Runs the one that is named, and prints what it computed.
+// Runs the benchmark that the first argument names, and prints its checksum.
 template <std::size_t count>
 int run_named(const Named (&all)[count], int arguments, char** values) {
   for (const Named& one : all) {

@@ -1,4 +1,4 @@
-// Numbers as text and back: tables of powers, constants, operators.
+// Converts numbers to text and back, which exercises tables of powers, constants and operators.
 #include <cstring>
 
 #include "benchmarks.h"

@@ -1,4 +1,4 @@
-// Hash tables that are templates.
+// Exercises hash tables, whose code is all templates.
 #include <string>
 
 #include "benchmarks.h"

@@ -1,4 +1,4 @@
-// Reading, changing and writing XML: virtual functions, constructors, tables of entities.
+// Reads, changes and writes XML, which exercises virtual functions, constructors and tables of entities.
 #include "benchmarks.h"
 #include "tinyxml2.h"
 

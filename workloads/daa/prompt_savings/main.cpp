@@ -1,6 +1,6 @@
-// prompt_savings TRACE...: what ten agents save on published traces of requests, by the size of their memory. A trace
-// has one JSON object a line, with input_length and hash_ids: an id for each 512 tokens, as the Mooncake project has
-// them.
+// prompt_savings TRACE...: prints how many tokens ten agents save on published request traces, for several cache sizes.
+// A trace is in the Mooncake project's format: one JSON object per line, with input_length and hash_ids (one id for
+// each 512 tokens).
 #include <cstdio>
 #include <fstream>
 #include <nlohmann/json.hpp>
@@ -11,7 +11,7 @@ namespace {
 
 using workloads::prompts::Prompt;
 
-std::vector<Prompt> read(const char* file) {
+std::vector<Prompt> read_trace(const char* file) {
   std::ifstream lines(file);
   if (!lines) throw std::runtime_error("cannot be read");
   std::vector<Prompt> trace;
@@ -30,17 +30,17 @@ std::vector<Prompt> read(const char* file) {
   return trace;
 }
 
-void print(const char* file) {
-  const std::vector<Prompt> trace = read(file);
+void print_savings(const char* file) {
+  const std::vector<Prompt> trace = read_trace(file);
   std::printf("%s: %zu requests; per cent of their tokens that are not computed again, by ten agents\n\n", file,
               trace.size());
   std::printf(
       "| memory of all, million tokens | never forgotten | one shared memory | routed | at random | busiest agent |\n");
   std::printf("|--:|--:|--:|--:|--:|--:|\n");
   for (const std::uint64_t millions : {1, 4, 16, 64}) {
-    const auto found = workloads::prompts::savings(trace, 10, millions * 1'000'000);
-    std::printf("| %d | %.1f | %.1f | %.1f | %.1f | %.2f of the average |\n", int(millions), 100 * found.most,
-                100 * found.shared, 100 * found.routed, 100 * found.random, found.busiest);
+    const auto result = workloads::prompts::savings(trace, 10, millions * 1'000'000);
+    std::printf("| %d | %.1f | %.1f | %.1f | %.1f | %.2f of the average |\n", int(millions), 100 * result.most,
+                100 * result.shared, 100 * result.routed, 100 * result.random, result.busiest);
   }
 }
 
@@ -53,7 +53,7 @@ int main(int count, char** arguments) {
   }
   for (int i = 1; i < count; ++i) {
     try {
-      print(arguments[i]);
+      print_savings(arguments[i]);
     } catch (const std::runtime_error& error) {
       std::fprintf(stderr, "prompt_savings: %s: %s\n", arguments[i], error.what());
       return 2;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Agents with tools: steps a second, processor time and memory of the runtime, beside LangGraph.js.
+"""Agents with tools: steps a second, processor time and memory of the runtime, compared with LangGraph.js.
 
 Every agent makes 20 steps with a tool, on a server that answers after a known delay, and saves each step. To have LangGraph.js in the
 same run, install it anywhere, and name that folder:
@@ -22,7 +22,7 @@ STEPS = 20
 
 @dataclass
 class Run:
-    """What a process took."""
+    """The resources that one process used, and its output."""
     elapsed_s: float
     processor_s: float
     memory_mb: float
@@ -34,14 +34,14 @@ def run(command: list[str], kill_after_s: float | None = None) -> Run:
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as process:
         if kill_after_s is not None:
             time.sleep(kill_after_s)
-            os.kill(process.pid, signal.SIGKILL)  # send_signal() would take the exit code of one that has ended, which wait4() reads
+            os.kill(process.pid, signal.SIGKILL)  # send_signal() would reap a process that has ended, and wait4() needs its status
         assert process.stdout is not None
         output = process.stdout.read()
-        _, status, used = os.wait4(process.pid, 0)
+        _, status, usage = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
     if process.returncode != 0 and kill_after_s is None:
         raise SystemExit(f"{command[0]} has failed with {process.returncode}")
-    return Run(time.monotonic() - start, used.ru_utime + used.ru_stime, used.ru_maxrss / 1000, output)
+    return Run(time.monotonic() - start, usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1000, output)
 
 
 def main() -> None:
@@ -61,11 +61,11 @@ def main() -> None:
             for agents in arguments.agents:
                 for name, command in contenders.items():
                     with tempfile.TemporaryDirectory() as folder:
-                        rest = [str(arguments.packages.resolve())] if name == "LangGraph.js" else []
-                        took = run([*command, url, str(agents), str(STEPS), f"{folder}/steps", *rest])
+                        extra_arguments = [str(arguments.packages.resolve())] if name == "LangGraph.js" else []
+                        result = run([*command, url, str(agents), str(STEPS), f"{folder}/steps", *extra_arguments])
                     steps = agents * STEPS
-                    rate, cost = steps / took.elapsed_s, 1e3 * took.processor_s / steps
-                    print(f"| {agents} | {name} | {rate:.0f} | {cost:.2f} ms | {took.memory_mb:.0f} MB |", flush=True)
+                    rate, cost = steps / result.elapsed_s, 1e3 * result.processor_s / steps
+                    print(f"| {agents} | {name} | {rate:.0f} | {cost:.2f} ms | {result.memory_mb:.0f} MB |", flush=True)
             with tempfile.TemporaryDirectory() as folder:
                 command = [*contenders["C++"], url, "50", str(STEPS), f"{folder}/steps"]
                 run(command, kill_after_s=STEPS * arguments.delay / 2000)

@@ -1,4 +1,4 @@
-// The work of tool_load by LangGraph.js, whose packages are in the folder PACKAGES: langgraph.mjs URL AGENTS STEPS FILE PACKAGES
+// The workload of tool_load in LangGraph.js, which is installed in the folder PACKAGES: langgraph.mjs URL AGENTS STEPS FILE PACKAGES
 /// <reference types="node" />
 import {createRequire} from "node:module";
 import {pathToFileURL} from "node:url";

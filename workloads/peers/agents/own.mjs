@@ -1,4 +1,4 @@
-// The work of tool_load by the JavaScript runtime: own.mjs URL AGENTS STEPS FILE
+// The workload of tool_load in our JavaScript runtime: own.mjs URL AGENTS STEPS FILE
 /// <reference types="node" />
 import {createConversation, createModel, openSteps} from "../../runtime/js/node_models.mjs";
 

@@ -1,5 +1,5 @@
-// A stand-in for a model's server, with a known delay: server.mjs DELAY_MS. Prints its address.
-// It calls the tool `weather` as often as the model's name says, "steps-20" for 19 calls and an answer.
+// A fake model server with a fixed delay: server.mjs DELAY_MS. It prints its address.
+// The model's name sets how often it calls the tool `weather`: "steps-20" means 19 calls and an answer.
 /// <reference types="node" />
 import {createServer} from "node:http";
 

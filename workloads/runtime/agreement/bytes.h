@@ -1,5 +1,5 @@
-// Numbers and texts in a row of bytes, little-endian, and back out of bytes that need not be any: for what is signed or
-// stored. What agents send each other can be a struct (agents/typed.h).
+// Serialises numbers and strings as little-endian bytes, and parses them from untrusted input. It's meant for data that
+// is signed or stored. Messages between agents can be structs instead (agents/typed.h).
 #pragma once
 
 #include <array>
@@ -10,10 +10,10 @@
 
 namespace workloads::agreement {
 
-// Appends values; each call returns the writer, so that several make one line.
+// Appends values. Each method returns the writer, so that calls can be chained.
 class Writer {
  public:
-  // As many bytes as the type has.
+  // Writes sizeof(Number) bytes.
   template <class Number>
   requires std::is_integral_v<Number> Writer& number(Number value) {
     text_.append(reinterpret_cast<const char*>(&value), sizeof value);
@@ -24,24 +24,24 @@ class Writer {
     text_.append(reinterpret_cast<const char*>(value.data()), size);
     return *this;
   }
-  // Its length as four bytes, then the text.
+  // Writes a four-byte length, then the text.
   Writer& text(std::string_view value) {
     number(std::uint32_t(value.size()));
     text_ += value;
     return *this;
   }
-  // All that was written; the writer is empty then.
+  // Returns the bytes, and leaves the writer empty.
   std::string take() { return std::move(text_); }
 
  private:
   std::string text_;
 };
 
-// Each returns 0, or nothing, where the bytes have ended; ended_well() says at last whether they have.
+// A read past the end returns zeros or an empty string. Call ended_well() after the last read to detect that.
 class Reader {
  public:
   explicit Reader(std::string_view text) : left_(text) {}
-  // What Writer::number() wrote, of the same type.
+  // Reads a number that Writer::number() wrote with the same type.
   template <class Number>
   Number number() {
     Number value{};
@@ -54,10 +54,11 @@ class Reader {
     if (const std::string_view part = take(size); !part.empty()) std::memcpy(value.data(), part.data(), size);
     return value;
   }
-  // What Writer::text() wrote. It lasts as long as the bytes.
+  // Reads a string that Writer::text() wrote. The result points into the input.
   std::string_view text() { return take(number<std::uint32_t>()); }
-  // Whether more was asked for than there is.
+  // Returns whether a read went past the end.
   bool is_short() const { return is_short_; }
+  // Returns whether the reads consumed exactly the whole input.
   bool ended_well() const { return !is_short_ && left_.empty(); }
 
  private:

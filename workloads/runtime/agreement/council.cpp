@@ -12,22 +12,22 @@ namespace {
 using namespace swarm::consensus;
 using daa::crypto::message_of, daa::crypto::Signature;
 
-// Kinds of messages beside the protocol's. call: begin this height, and here is what I want. ask: tell me how this
-// height was decided.
+// Message kinds in addition to the protocol's. A call starts a height, and carries the sender's pending values. An ask
+// requests the certificate of a height.
 constexpr std::uint16_t call_message = 32, ask_message = 33;
 
-constexpr std::uint64_t say_again_after_us = 200'000, ask_again_after_us = 20'000;
-constexpr std::size_t id_bytes = 16, said_max = 8;
-// What others ask for while they are a little behind.
+constexpr std::uint64_t resend_interval_us = 200'000, ask_interval_us = 20'000;
+constexpr std::size_t id_bytes = 16, resend_queue_max = 8;
+// Recent decisions stay in memory, because members that lag a little ask for them.
 constexpr std::size_t decisions_kept = 64;
-// Of what a hostile member may have others keep.
+// These limit the memory that a hostile member can make the others use.
 constexpr std::size_t values_max = 4096, wanted_max = 16384;
 constexpr int rounds_ahead_max = 64;
-// Each round waits longer than the one before: even of 1 ms, so many take three weeks. A journal that tells of more is
-// not a member's, and all of them would have to be kept.
+// Each round waits longer than the previous one, so even with a 1 ms timeout, this many take three weeks. A journal
+// with a higher round wasn't written by a member, and restoring it would allocate state for every round.
 constexpr int rounds_max = 1 << 16;
-// Of the values of one decision: what NATS carries by default is a megabyte.
-constexpr std::size_t together_bytes_max = 512 * 1024;
+// Limits the total size of one decision's values, because a NATS message holds at most a megabyte by default.
+constexpr std::size_t decision_bytes_max = 512 * 1024;
 
 daa::crypto::Bytes32 digest_of(std::string_view text) {
   daa::crypto::Bytes32 digest;
@@ -36,11 +36,11 @@ daa::crypto::Bytes32 digest_of(std::string_view text) {
   return digest;
 }
 
-// Values with their ids, as a proposal holds them. Nothing for other bytes.
-std::optional<std::vector<Council::Entry>> entries_of(std::string_view text) {
+// Parses the values and ids of a proposal. Returns nullopt if the input is malformed.
+std::optional<std::vector<Council::Entry>> parse_entries(std::string_view text) {
   Reader reader(text);
   std::vector<Council::Entry> entries;
-  for (std::uint32_t left = reader.number<std::uint32_t>(); left > 0 && !reader.is_short(); --left) {
+  for (std::uint32_t remaining = reader.number<std::uint32_t>(); remaining > 0 && !reader.is_short(); --remaining) {
     const std::string_view id = reader.text(), value = reader.text();
     if (id.size() != id_bytes || value.size() > value_bytes_max) return std::nullopt;
     entries.push_back({std::string(id), std::string(value)});
@@ -55,11 +55,11 @@ std::array<char, id_bytes> id_of(const Council::Entry& entry) {
   return id;
 }
 
-std::string text_of(const std::deque<Council::Entry>& entries) {
+std::string serialise_entries(const std::deque<Council::Entry>& entries) {
   std::size_t count = 0, bytes = 0;
   for (; count < entries.size(); ++count) {
     bytes += entries[count].value.size() + id_bytes + 8;
-    if (bytes > together_bytes_max && count > 0) break;
+    if (bytes > decision_bytes_max && count > 0) break;
   }
   Writer writer;
   writer.number(std::uint32_t(count));
@@ -85,12 +85,12 @@ std::string Council::statement(const Parts& parts) const {
 
 std::string Council::pack(Parts parts) const {
   parts.from = std::uint8_t(members_.own);
-  const std::string said = statement(parts);
+  const std::string signed_text = statement(parts);
   Writer writer;
   writer.number(parts.from).number(parts.kind).number(parts.height).number(parts.round).number(parts.valid_round);
   writer.bytes(parts.digest).text(parts.text).number(std::uint8_t(parts.proof.size()));
-  for (const auto& [who, signature] : parts.proof) writer.number(who).bytes(signature);
-  return writer.bytes(daa::crypto::sign(message_of(said), members_.secret)).take();
+  for (const auto& [member, signature] : parts.proof) writer.number(member).bytes(signature);
+  return writer.bytes(daa::crypto::sign(message_of(signed_text), members_.secret)).take();
 }
 
 bool Council::unpack(std::string_view message, Parts& parts) {
@@ -102,22 +102,22 @@ bool Council::unpack(std::string_view message, Parts& parts) {
   parts.valid_round = reader.number<std::int32_t>();
   parts.digest = reader.bytes<32>();
   parts.text = reader.text();
-  for (std::uint8_t left = reader.number<std::uint8_t>(); left > 0 && !reader.is_short(); --left) {
-    const std::uint8_t who = reader.number<std::uint8_t>();
-    parts.proof.emplace_back(who, reader.bytes<64>());
+  for (std::uint8_t remaining = reader.number<std::uint8_t>(); remaining > 0 && !reader.is_short(); --remaining) {
+    const std::uint8_t member = reader.number<std::uint8_t>();
+    parts.proof.emplace_back(member, reader.bytes<64>());
   }
   parts.signature = reader.bytes<64>();
   return reader.ended_well() && parts.round >= 0 && (parts.text.empty() || digest_of(parts.text) == parts.digest);
 }
 
-// Who has voted so for the value of a message, by the signatures that it shows.
+// Verifies the votes attached to a message, and adds their signers to `voters`. Returns whether they form a quorum.
 bool Council::proves(const Parts& parts, std::uint16_t kind, int round, Voters& voters) {
   const std::string vote =
       statement({.kind = kind, .height = parts.height, .round = round, .valid_round = -1, .digest = parts.digest});
-  for (const auto& [who, signature] : parts.proof) {
-    if (who >= members_.keys.size() || !daa::crypto::verify(message_of(vote), signature, members_.keys[who]))
+  for (const auto& [member, signature] : parts.proof) {
+    if (member >= members_.keys.size() || !daa::crypto::verify(message_of(vote), signature, members_.keys[member]))
       return false;
-    voters.add(who);
+    voters.add(member);
   }
   return voters.count() >= quorum_of(participants());
 }
@@ -131,7 +131,7 @@ std::uint32_t Council::number_of(const Digest& digest) {
 }
 
 bool Council::is_valid(std::string_view text) const {
-  const auto entries = entries_of(text);
+  const auto entries = parse_entries(text);
   if (!entries) return false;
   std::set<std::string_view> seen;
   return std::all_of(entries->begin(), entries->end(),
@@ -139,7 +139,7 @@ bool Council::is_valid(std::string_view text) const {
 }
 
 void Council::add_wanted(std::string_view text) {
-  const auto entries = entries_of(text);
+  const auto entries = parse_entries(text);
   if (!entries) return;
   for (const Entry& entry : *entries) {
     if (wanted_.size() == wanted_max) return;
@@ -159,9 +159,9 @@ std::string Council::want(std::string value, std::uint64_t now_us) {
   return id;
 }
 
-// Tells the others what is wanted: whose turn it is proposes it.
+// Broadcasts the pending values, so that the round's proposer can propose them.
 void Council::call() {
-  const std::string text = text_of(wanted_);
+  const std::string text = serialise_entries(wanted_);
   send_all(pack({.kind = call_message, .height = height_, .digest = digest_of(text), .text = text}));
   begin();
 }
@@ -170,14 +170,14 @@ void Council::greet() { send_all(pack({.kind = ask_message, .height = height_}))
 
 void Council::begin() {
   if (participant_) return;
-  say_again_us_ = now_us_ + say_again_after_us;
+  say_again_us_ = now_us_ + resend_interval_us;
   participant_.emplace(static_cast<Table&>(*this), members_.own);
   if (locked_round_ >= 0) participant_->lock(locked_, locked_round_, locked_by_);
   participant_->start(voted_round_ + 1);
 }
 
 std::uint32_t Council::proposal_of(unsigned) {
-  std::string text = text_of(wanted_);
+  std::string text = serialise_entries(wanted_);
   const std::uint32_t value = number_of(digest_of(text));
   values_[value - 1].text = std::move(text);
   values_[value - 1].is_valid = true;
@@ -187,41 +187,41 @@ std::uint32_t Council::proposal_of(unsigned) {
 void Council::broadcast(Message message) {
   Parts parts{.kind = message.kind, .height = height_, .round = message.round, .valid_round = message.valid_round};
   if (message.value != nothing) parts.digest = values_[message.value - 1].digest;
-  const bool shows = message.kind == proposal || message.kind == certificate;
-  if (shows) {
+  const bool has_proof = message.kind == proposal || message.kind == certificate;
+  if (has_proof) {
     parts.text = values_[message.value - 1].text;
     const std::uint16_t kind = message.kind == proposal ? prevote : precommit;
     const int round = message.kind == proposal ? message.valid_round : message.round;
-    for (unsigned who = 0; who < members_.keys.size(); ++who) {
-      if ((message.proof[who / 64] >> who % 64 & 1) == 0) continue;
-      parts.proof.emplace_back(std::uint8_t(who), votes_.at({kind, round, message.value, who}));
+    for (unsigned member = 0; member < members_.keys.size(); ++member) {
+      if ((message.proof[member / 64] >> member % 64 & 1) == 0) continue;
+      parts.proof.emplace_back(std::uint8_t(member), votes_.at({kind, round, message.value, member}));
     }
   }
   std::string packed = pack(parts);
   if (message.kind == certificate) {
     certificate_ = packed;
   } else {
-    if (!shows) {
+    if (!has_proof) {
       Signature& own = votes_[{message.kind, message.round, message.value, members_.own}];
       std::copy_n(packed.end() - 64, 64, own.begin());
     }
     if (message.kind == precommit && message.value != nothing) records_.push_back("l" + lock_on(message));
     records_.push_back(Writer().number('v').number(height_).number(message.round).take());
     said_.push_back(packed);
-    if (said_.size() > said_max) said_.pop_front();
+    if (said_.size() > resend_queue_max) said_.pop_front();
   }
   send_all(packed);
 }
 
-// The value that this member is bound to from now on, with the votes that show it to be one: whoever starts again with
-// that can propose it again, where nobody else may have kept it.
+// Serialises the value that this member is now locked on, with the prevotes that justify it. After a restart the member
+// can then propose it again, even if no other member has kept it.
 std::string Council::lock_on(const Message& vote) const {
   const Value& value = values_[vote.value - 1];
   Parts parts{
       .kind = proposal, .height = height_, .valid_round = vote.round, .digest = value.digest, .text = value.text};
-  for (unsigned who = 0; who < members_.keys.size(); ++who) {
-    const auto cast = votes_.find({prevote, vote.round, vote.value, who});
-    if (cast != votes_.end()) parts.proof.emplace_back(std::uint8_t(who), cast->second);
+  for (unsigned member = 0; member < members_.keys.size(); ++member) {
+    const auto cast = votes_.find({prevote, vote.round, vote.value, member});
+    if (cast != votes_.end()) parts.proof.emplace_back(std::uint8_t(member), cast->second);
   }
   return pack(std::move(parts));
 }
@@ -240,7 +240,7 @@ void Council::receive(std::string_view message, std::uint64_t now_us) {
   now_us_ = now_us;
   Parts parts;
   if (!unpack(message, parts) || parts.from >= members_.keys.size()) return;
-  if (parts.kind == certificate) {  // which whoever sends it has from others, maybe from this one
+  if (parts.kind == certificate) {  // a certificate may be relayed, and may even have come from this member
     Voters voters;
     if (parts.height != height_ || parts.text.empty() || !proves(parts, precommit, parts.round, voters)) return;
     finish(parts.text, std::string(message));
@@ -249,13 +249,13 @@ void Council::receive(std::string_view message, std::uint64_t now_us) {
   }
   if (parts.from == members_.own) return;
   if (!daa::crypto::verify(message_of(statement(parts)), parts.signature, members_.keys[parts.from])) return;
-  if (parts.height < height_) {  // one vote more than was needed calls for nothing
+  if (parts.height < height_) {  // a surplus vote needs no reply
     if (parts.kind >= call_message) messages_.push_back({parts.from, certificate_of(parts.height)});
     return;
   }
   if (parts.height > height_) {
     if (now_us < asked_us_) return;
-    asked_us_ = now_us + ask_again_after_us;
+    asked_us_ = now_us + ask_interval_us;
     return messages_.push_back({parts.from, pack({.kind = ask_message, .height = height_})});
   }
   if (parts.kind == ask_message) return;
@@ -263,37 +263,37 @@ void Council::receive(std::string_view message, std::uint64_t now_us) {
   begin();
   keep_up(parts.from, parts.round);
   if (parts.kind <= precommit && parts.round <= participant_->round() + rounds_ahead_max) {
-    Message heard{.from = parts.from, .kind = parts.kind, .round = parts.round, .valid_round = parts.valid_round};
+    Message incoming{.from = parts.from, .kind = parts.kind, .round = parts.round, .valid_round = parts.valid_round};
     if (values_.size() >= values_max) return;
-    if (parts.digest != Digest{}) heard.value = number_of(parts.digest);
+    if (parts.digest != Digest{}) incoming.value = number_of(parts.digest);
     if (parts.kind == proposal) {
-      if (heard.value == nothing || parts.text.empty() || parts.valid_round >= parts.round) return;
+      if (incoming.value == nothing || parts.text.empty() || parts.valid_round >= parts.round) return;
       Voters voters;
       if (parts.valid_round >= 0 && !proves(parts, prevote, parts.valid_round, voters)) return;
-      heard.proof = voters.bits;
-      for (const auto& [who, signature] : parts.proof)
-        votes_[{prevote, parts.valid_round, heard.value, who}] = signature;
-      Value& value = values_[heard.value - 1];
+      incoming.proof = voters.bits;
+      for (const auto& [member, signature] : parts.proof)
+        votes_[{prevote, parts.valid_round, incoming.value, member}] = signature;
+      Value& value = values_[incoming.value - 1];
       value.is_valid = is_valid(parts.text);
       value.text = std::move(parts.text);
     } else {
       if (parts.valid_round != -1) return;  // its signature would prove nothing to others
-      votes_[{parts.kind, parts.round, heard.value, parts.from}] = parts.signature;
+      votes_[{parts.kind, parts.round, incoming.value, parts.from}] = parts.signature;
     }
-    participant_->receive(heard);
+    participant_->receive(incoming);
   }
   go_on();
 }
 
-// Goes to the round that as many others have reached as cannot all be faulty. The protocol's own rule counts those in
-// the same round; members that were killed begin in different ones.
-void Council::keep_up(unsigned who, int round) {
+// Skips to the highest round that enough members have reached for one of them to be honest. The protocol's own rule
+// only counts members in the same round, but restarted members resume in different rounds.
+void Council::keep_up(unsigned member, int round) {
   rounds_.resize(members_.keys.size(), 0);
-  rounds_[who] = std::max(rounds_[who], round);
+  rounds_[member] = std::max(rounds_[member], round);
   std::vector<int> sorted = rounds_;
-  const std::size_t few = (members_.keys.size() - 1) / 3;
-  std::nth_element(sorted.begin(), sorted.begin() + std::ptrdiff_t(few), sorted.end(), std::greater<>());
-  if (sorted[few] > participant_->round()) participant_->start(sorted[few]);
+  const std::size_t max_faulty = (members_.keys.size() - 1) / 3;
+  std::nth_element(sorted.begin(), sorted.begin() + std::ptrdiff_t(max_faulty), sorted.end(), std::greater<>());
+  if (sorted[max_faulty] > participant_->round()) participant_->start(sorted[max_faulty]);
 }
 
 void Council::go_on() {
@@ -312,7 +312,7 @@ void Council::go_on() {
 }
 
 void Council::finish(const std::string& text, std::string certificate) {
-  std::vector<Entry> entries = entries_of(text).value_or(std::vector<Entry>{});
+  std::vector<Entry> entries = parse_entries(text).value_or(std::vector<Entry>{});
   for (const Entry& entry : entries) {
     ids_.insert(id_of(entry));
     if (wanted_ids_.erase(entry.id) > 0)
@@ -341,21 +341,21 @@ std::string Council::certificate_of(std::uint64_t height) const {
   return height < first ? older_(height).substr(1) : last_[height - first].certificate;
 }
 
-Council::Entry Council::entry(std::uint64_t place) const {
-  // The last decision that begins there or before; one may have no values.
-  const auto after = std::upper_bound(begins_.begin(), begins_.end(), place);
+Council::Entry Council::entry(std::uint64_t index) const {
+  // Finds the last decision that starts at or before the index. A decision may have no values.
+  const auto after = std::upper_bound(begins_.begin(), begins_.end(), index);
   const std::uint64_t height = std::uint64_t(after - begins_.begin()) - 1, first = height_ - last_.size();
-  const std::size_t nth = place - begins_[height];
-  if (height >= first) return last_[height - first].entries[nth];
+  const std::size_t offset = index - begins_[height];
+  if (height >= first) return last_[height - first].entries[offset];
   Parts parts;
   unpack(certificate_of(height), parts);
-  return entries_of(parts.text).value()[nth];
+  return parse_entries(parts.text).value()[offset];
 }
 
 void Council::ring(std::uint64_t now_us) {
   now_us_ = now_us;
   if (participant_ && now_us >= say_again_us_) {
-    say_again_us_ = now_us + say_again_after_us;
+    say_again_us_ = now_us + resend_interval_us;
     for (const std::string& message : said_) send_all(message);
     call();
   }
@@ -380,12 +380,12 @@ void Council::restore(std::string_view record) {
   } else if (!unpack(message, parts) || parts.height != height_) {
     return;
   } else if (record[0] == record_of_decision) {
-    finish(parts.text, std::string(message));  // which this member had verified then
+    finish(parts.text, std::string(message));  // the certificate was verified before it was recorded
   } else if (proves(parts, prevote, parts.valid_round, voters)) {
     locked_ = number_of(parts.digest);
     locked_round_ = parts.valid_round;
     locked_by_ = voters;
-    for (const auto& [who, signature] : parts.proof) votes_[{prevote, locked_round_, locked_, who}] = signature;
+    for (const auto& [member, signature] : parts.proof) votes_[{prevote, locked_round_, locked_, member}] = signature;
     values_[locked_ - 1].is_valid = is_valid(parts.text);
     values_[locked_ - 1].text = std::move(parts.text);
   }

@@ -1,10 +1,10 @@
-// One member of a group that agrees on values, and on their order, whatever fewer than a third of the members do: the
-// quorum protocol of participant.h with bytes for values, one decision after the other. It neither sends nor waits by
-// itself, so the same code runs over a real network (group.h) and over a simulated one.
+// One member of a group that agrees on an ordered log of values, as long as fewer than a third of the members are
+// faulty. It runs the protocol of participant.h once for each decision (or "height"), with byte strings as values. It
+// does no I/O and never blocks, so the same code runs over a real network (group.h) and a simulated one.
 //
-// A decision is about all values that members have asked for until then. Every message is signed by its sender. A
-// certificate, the value with the signatures of a quorum, convinces whoever was away. What a member must not forget,
-// its decisions and what it has voted, it hands out as records before the messages that depend on them.
+// A decision covers all values that members have submitted so far. Every message is signed by its sender. A member that
+// was offline catches up through certificates: a value with the signatures of a quorum. Decisions and votes must
+// survive a restart, so they're returned as records, to be stored before the messages that depend on them are sent.
 #pragma once
 
 #include <array>
@@ -24,13 +24,13 @@
 
 namespace workloads::agreement {
 
-// Who belongs to a group, in the same order for everybody.
+// The members of a group. All members must list the keys in the same order.
 struct Membership {
-  std::string name;                          // messages of other groups do not count
-  std::vector<daa::crypto::PublicKey> keys;  // 1 to 128; four bear one faulty member, seven two
-  unsigned own = 0;                          // which of them this one is
+  std::string name;  // messages from other groups are ignored
+  std::vector<daa::crypto::PublicKey> keys;  // 1 to 128; four members tolerate one faulty one, seven two
+  unsigned own = 0;  // this member's index in `keys`
   daa::crypto::SecretKey secret = {};
-  std::uint64_t timeout_us = 50'000;  // after which a silent member's turn goes to the next
+  std::uint64_t timeout_us = 50'000;  // after this time, the next member replaces a silent proposer
 };
 
 // The longest value that can be proposed.
@@ -38,12 +38,12 @@ inline constexpr std::size_t value_bytes_max = 256 * 1024;
 
 class Council final : swarm::consensus::Table {
  public:
-  // A message for another member, who is named by its place in the membership.
+  // A message for another member. `to` is an index in Membership::keys.
   struct Outgoing {
     unsigned to;
-    std::string letter;  // the message; programs know it by this name
+    std::string letter;  // the message's bytes
   };
-  // A value that was agreed on, with the name that its proposer gave it.
+  // A decided value, with the id that its proposer gave it.
   struct Entry {
     std::string id, value;
   };
@@ -51,29 +51,29 @@ class Council final : swarm::consensus::Table {
   explicit Council(Membership membership);
   Council(const Council&) = delete;
 
-  // What an earlier process of this member had recorded, in that order, before anything else.
+  // Replays a record from this member's previous process. Pass all records in order, before any other call.
   void restore(std::string_view record);
-  // Asks the others what they have decided meanwhile.
+  // Asks the other members for decisions that this one has missed.
   void greet();
-  // Wants a value in the log, and returns the id with which it will stand there, once.
+  // Submits a value, and returns the id under which it will appear in the log, exactly once.
   std::string want(std::string value, std::uint64_t now_us);
-  // A message of any origin.
+  // Handles a message, which may come from an untrusted source.
   void receive(std::string_view message, std::uint64_t now_us);
-  // To be called when due_us() has come.
+  // Fires expired timers. Call it when the time reaches due_us().
   void ring(std::uint64_t now_us);
   std::uint64_t due_us() const;
 
-  // What has to be recorded, and then what has to be sent.
+  // Store the records first, then send the outgoing messages ("letters").
   std::vector<std::string> take_records() { return std::exchange(records_, {}); }
   std::vector<Outgoing> take_letters() { return std::exchange(messages_, {}); }
-  // The values that the group has agreed on, the same at all sound members as far as they are: how many, and the one at
-  // a place.
+  // size() is the number of decided values, and entry() returns one of them. All honest members have the same log,
+  // although some may lag behind.
   std::uint64_t size() const { return size_; }
-  Entry entry(std::uint64_t place) const;
-  // How many decisions they are of. Each one is a record that begins with record_of_decision.
+  Entry entry(std::uint64_t index) const;
+  // Returns the number of decisions so far. Each one is a record that starts with record_of_decision.
   std::uint64_t decisions() const { return height_; }
   static constexpr char record_of_decision = 'd';
-  // From now on keeps the last decisions alone, and asks for the records of the others by their numbers.
+  // From now on, keeps only recent decisions in memory, and calls `record` with a decision's number to load older ones.
   void find_older_by(std::function<std::string(std::uint64_t)> record) { older_ = std::move(record); }
 
  private:
@@ -82,10 +82,10 @@ class Council final : swarm::consensus::Table {
   using Digest = daa::crypto::Bytes32;
   struct Value {
     Digest digest;
-    std::string text = {};  // "" while only votes for it have come
+    std::string text = {};  // empty while only votes for it have arrived
     bool is_valid = false;
   };
-  // What a message says. A vote's signature is a proof of it for others.
+  // The fields of a parsed message. A vote's signature can be passed on to others as proof.
   struct Parts {
     std::uint8_t from = 0;
     std::uint16_t kind = 0;
@@ -118,7 +118,7 @@ class Council final : swarm::consensus::Table {
   void go_on();
   void finish(const std::string& text, std::string certificate);
   std::string lock_on(const Message& vote) const;
-  void keep_up(unsigned who, int round);
+  void keep_up(unsigned member, int round);
   void send_all(const std::string& message);
 
   std::string certificate_of(std::uint64_t height) const;
@@ -135,24 +135,24 @@ class Council final : swarm::consensus::Table {
 
   const Membership members_;
   std::uint64_t now_us_ = 0, height_ = 0;
-  std::optional<swarm::consensus::Participant> participant_;  // of this height, once it has begun
-  std::vector<Value> values_;                                 // of this height; numbers count from 1
+  std::optional<swarm::consensus::Participant> participant_;  // for the current height, once it has started
+  std::vector<Value> values_;  // for the current height; value numbers start at 1
   std::map<std::tuple<std::uint16_t, int, std::uint32_t, unsigned>, daa::crypto::Signature> votes_;
   std::uint32_t decided_ = 0;
-  std::string certificate_;  // of that decision
+  std::string certificate_;  // for decided_
   std::multimap<std::uint64_t, Message> timers_;
-  std::deque<std::string> said_;  // at this height, to be said again where nothing comes of it
+  std::deque<std::string> said_;  // sent at this height; resent if there's no progress
   std::uint64_t say_again_us_ = 0, asked_us_ = 0;
-  // From an earlier process: where it had voted at this height, and for what.
+  // Restored from the previous process: its last vote and its lock at this height.
   int voted_round_ = -1, locked_round_ = -1;
   std::uint32_t locked_ = 0;
   swarm::consensus::Voters locked_by_;
-  std::vector<int> rounds_;  // that the others have reached at this height
+  std::vector<int> rounds_;  // the highest round that each member has reached at this height
   std::deque<Entry> wanted_;
   std::set<std::string, std::less<>> wanted_ids_;
-  std::unordered_set<Id, HashOfId> ids_;  // that stand in the log
-  std::deque<Decision> last_;             // of the decisions
-  std::vector<std::uint64_t> begins_;     // by height: the place of its first value
+  std::unordered_set<Id, HashOfId> ids_;  // ids that are already in the log
+  std::deque<Decision> last_;  // the most recent decisions
+  std::vector<std::uint64_t> begins_;  // for each height, the log index of its first value
   std::uint64_t size_ = 0;
   std::function<std::string(std::uint64_t)> older_;
   std::vector<std::string> records_;

@@ -1,4 +1,4 @@
-// Members around a network in virtual time that delays, reorders and loses messages.
+// Tests Council on a simulated network that runs in virtual time, and delays, reorders and drops messages.
 #include "workloads/runtime/agreement/council.h"
 
 #include <gmock/gmock.h>
@@ -11,109 +11,109 @@
 namespace workloads::agreement {
 namespace {
 
-class World {
+class SimulatedNetwork {
  public:
-  struct Place {
+  struct Node {
     unsigned member;
-    unsigned speaks_to;  // a bit for each member: a two-faced one has two places
+    unsigned recipients;  // one bit for each member; a two-faced member has two nodes
     std::unique_ptr<Council> council;
     std::vector<std::string> records = {};
   };
 
-  World(unsigned members, double loss, std::uint64_t seed)
+  SimulatedNetwork(unsigned members, double loss, std::uint64_t seed)
       : memberships_(members_of(members)), loss_(loss), random_(seed) {}
-  void add(unsigned member, unsigned speaks_to = ~0u) {
-    places.push_back({member, speaks_to, std::make_unique<Council>(memberships_[member])});
+  void add(unsigned member, unsigned recipients = ~0u) {
+    nodes.push_back({member, recipients, std::make_unique<Council>(memberships_[member])});
   }
-  void want(std::size_t place, const std::string& value) {
-    places[place].council->want(value, now_us);
-    send_from(places[place]);
+  void want(std::size_t node, const std::string& value) {
+    nodes[node].council->want(value, now_us);
+    send_from(nodes[node]);
   }
-  void kill(std::size_t place) { places[place].council.reset(); }
-  void start(std::size_t place) {
-    Place& own = places[place];
-    own.council = std::make_unique<Council>(memberships_[own.member]);
-    for (const std::string& record : own.records) own.council->restore(record);
-    own.council->greet();
-    send_from(own);
+  void kill(std::size_t node) { nodes[node].council.reset(); }
+  void start(std::size_t node) {
+    Node& restarted = nodes[node];
+    restarted.council = std::make_unique<Council>(memberships_[restarted.member]);
+    for (const std::string& record : restarted.records) restarted.council->restore(record);
+    restarted.council->greet();
+    send_from(restarted);
   }
-  // Until `done`; false where that does not come in ten virtual minutes.
+  // Runs until `done` returns true. Returns false if that takes more than ten virtual minutes.
   template <class Done>
   bool run(Done done) {
     for (const std::uint64_t end_us = now_us + 600'000'000; !done();) {
-      std::uint64_t next_us = under_way_.empty() ? ~std::uint64_t(0) : under_way_.begin()->first;
-      for (const Place& place : places) {
-        if (place.council) next_us = std::min(next_us, place.council->due_us());
+      std::uint64_t next_us = in_flight_.empty() ? ~std::uint64_t(0) : in_flight_.begin()->first;
+      for (const Node& node : nodes) {
+        if (node.council) next_us = std::min(next_us, node.council->due_us());
       }
       if (next_us > end_us) return false;
       now_us = std::max(now_us, next_us);
-      while (!under_way_.empty() && under_way_.begin()->first <= now_us) {
-        const Council::Outgoing message = std::move(under_way_.begin()->second);
-        under_way_.erase(under_way_.begin());
-        for (Place& place : places) {
-          if (place.member != message.to || !place.council) continue;
-          place.council->receive(message.letter, now_us);
-          send_from(place);
+      while (!in_flight_.empty() && in_flight_.begin()->first <= now_us) {
+        const Council::Outgoing message = std::move(in_flight_.begin()->second);
+        in_flight_.erase(in_flight_.begin());
+        for (Node& node : nodes) {
+          if (node.member != message.to || !node.council) continue;
+          node.council->receive(message.letter, now_us);
+          send_from(node);
         }
       }
-      for (Place& place : places) {
-        if (!place.council || place.council->due_us() > now_us) continue;
-        place.council->ring(now_us);
-        send_from(place);
+      for (Node& node : nodes) {
+        if (!node.council || node.council->due_us() > now_us) continue;
+        node.council->ring(now_us);
+        send_from(node);
       }
     }
     return true;
   }
-  std::vector<std::string> log_of(std::size_t place) const {
+  std::vector<std::string> log_of(std::size_t node) const {
     std::vector<std::string> values;
-    const Council& council = *places[place].council;
+    const Council& council = *nodes[node].council;
     for (std::uint64_t i = 0; i < council.size(); ++i) values.push_back(council.entry(i).value);
     return values;
   }
 
-  std::vector<Place> places;
+  std::vector<Node> nodes;
   std::uint64_t now_us = 0;
-  unsigned cut_off = 0;  // members whom nothing reaches, and who reach nobody
+  unsigned cut_off = 0;  // bit mask of the members that can neither send nor receive
 
  private:
-  void send_from(Place& from) {
+  void send_from(Node& from) {
     for (std::string& record : from.council->take_records()) from.records.push_back(std::move(record));
     for (Council::Outgoing& message : from.council->take_letters()) {
       const bool passes =
-          (from.speaks_to >> message.to & 1) != 0 && ((cut_off >> message.to | cut_off >> from.member) & 1) == 0;
+          (from.recipients >> message.to & 1) != 0 && ((cut_off >> message.to | cut_off >> from.member) & 1) == 0;
       if (passes && double(random_()) >= loss_ * 4294967296.0)
-        under_way_.emplace(now_us + 200 + random_() % 2000, std::move(message));
+        in_flight_.emplace(now_us + 200 + random_() % 2000, std::move(message));
     }
   }
   std::vector<Membership> memberships_;
   double loss_;
   std::mt19937 random_;
-  std::multimap<std::uint64_t, Council::Outgoing> under_way_;
+  std::multimap<std::uint64_t, Council::Outgoing> in_flight_;
 };
 
-// Everybody's values, ten of each, stand in the one log once.
-void expect_agreement(World& world, const std::vector<std::size_t>& sound, const std::string& what) {
+// Submits ten values from each honest member, and expects each to appear exactly once in the common log.
+void expect_agreement(SimulatedNetwork& network, const std::vector<std::size_t>& honest, const std::string& label) {
   std::vector<std::string> wanted;
   for (int i = 0; i < 10; ++i) {
-    for (const std::size_t place : sound) {
-      wanted.push_back(what + " " + std::to_string(place) + ":" + std::to_string(i));
-      world.want(place, wanted.back());
+    for (const std::size_t node : honest) {
+      wanted.push_back(label + " " + std::to_string(node) + ":" + std::to_string(i));
+      network.want(node, wanted.back());
     }
   }
   const auto has_all = [&] {
-    return std::all_of(sound.begin(), sound.end(), [&](std::size_t place) {
-      const std::vector<std::string> log = world.log_of(place);
+    return std::all_of(honest.begin(), honest.end(), [&](std::size_t node) {
+      const std::vector<std::string> log = network.log_of(node);
       return std::all_of(wanted.begin(), wanted.end(),
                          [&](const std::string& value) { return std::count(log.begin(), log.end(), value) > 0; });
     });
   };
-  ASSERT_TRUE(world.run(has_all)) << what;
-  const std::vector<std::string> first = world.log_of(sound[0]);
-  for (const std::string& value : wanted) EXPECT_EQ(std::count(first.begin(), first.end(), value), 1) << what;
-  for (const std::size_t place : sound) {
-    const std::vector<std::string> log = world.log_of(place);
+  ASSERT_TRUE(network.run(has_all)) << label;
+  const std::vector<std::string> first = network.log_of(honest[0]);
+  for (const std::string& value : wanted) EXPECT_EQ(std::count(first.begin(), first.end(), value), 1) << label;
+  for (const std::size_t node : honest) {
+    const std::vector<std::string> log = network.log_of(node);
     const std::size_t common = std::min(log.size(), first.size());
-    EXPECT_TRUE(std::equal(log.begin(), log.begin() + std::ptrdiff_t(common), first.begin())) << what;
+    EXPECT_TRUE(std::equal(log.begin(), log.begin() + std::ptrdiff_t(common), first.begin())) << label;
   }
 }
 
@@ -121,95 +121,95 @@ TEST(Council, AgreesOnValuesAndTheirOrder) {
   for (const unsigned members : {1u, 2u, 4u, 7u}) {
     for (const double loss : {0.0, 0.1}) {
       for (std::uint64_t seed = 1; seed <= 3; ++seed) {
-        World world(members, loss, seed);
+        SimulatedNetwork network(members, loss, seed);
         std::vector<std::size_t> all;
         for (unsigned i = 0; i < members; ++i) {
-          world.add(i);
+          network.add(i);
           all.push_back(i);
         }
-        expect_agreement(world, all, std::to_string(members) + " members, seed " + std::to_string(seed));
+        expect_agreement(network, all, std::to_string(members) + " members, seed " + std::to_string(seed));
       }
     }
   }
 }
 
-// One member is two complete ones that share a key and want different things; each speaks to one half of the others.
+// The faulty member is two nodes that share a key and submit different values. Each talks to half of the others.
 TEST(Council, AgreesInSpiteOfATwoFacedMember) {
   for (unsigned faulty = 0; faulty < 4; ++faulty) {
     for (std::uint64_t seed = 1; seed <= 5; ++seed) {
-      World world(4, 0.05, seed);
-      std::vector<std::size_t> sound;
+      SimulatedNetwork network(4, 0.05, seed);
+      std::vector<std::size_t> honest;
       for (unsigned i = 0; i < 4; ++i) {
         if (i == faulty) continue;
-        sound.push_back(world.places.size());
-        world.add(i);
+        honest.push_back(network.nodes.size());
+        network.add(i);
       }
-      world.add(faulty, 0b0101);
-      world.add(faulty, 0b1010);
-      world.want(3, "one");
-      world.want(4, "other");
-      expect_agreement(world, sound, "member " + std::to_string(faulty) + ", seed " + std::to_string(seed));
+      network.add(faulty, 0b0101);
+      network.add(faulty, 0b1010);
+      network.want(3, "one");
+      network.want(4, "other");
+      expect_agreement(network, honest, "member " + std::to_string(faulty) + ", seed " + std::to_string(seed));
     }
   }
 }
 
-TEST(Council, GoesOnWithoutAMemberAndBringsItUpToDate) {
-  World world(4, 0, 1);
-  for (unsigned i = 0; i < 4; ++i) world.add(i);
-  expect_agreement(world, {0, 1, 2, 3}, "all");
-  world.cut_off = 1u << 2;
-  const std::uint64_t cut_us = world.now_us;
-  expect_agreement(world, {0, 1, 3}, "without one");
-  EXPECT_LT(world.now_us - cut_us, 500'000u);
-  EXPECT_LT(world.log_of(2).size(), world.log_of(0).size());
-  world.cut_off = 0;
-  expect_agreement(world, {0, 1, 2, 3}, "all again");
+TEST(Council, ContinuesWithoutAMemberAndLetsItCatchUp) {
+  SimulatedNetwork network(4, 0, 1);
+  for (unsigned i = 0; i < 4; ++i) network.add(i);
+  expect_agreement(network, {0, 1, 2, 3}, "all");
+  network.cut_off = 1u << 2;
+  const std::uint64_t cut_us = network.now_us;
+  expect_agreement(network, {0, 1, 3}, "without one");
+  EXPECT_LT(network.now_us - cut_us, 500'000u);
+  EXPECT_LT(network.log_of(2).size(), network.log_of(0).size());
+  network.cut_off = 0;
+  expect_agreement(network, {0, 1, 2, 3}, "all again");
 }
 
 TEST(Council, DecidesNothingWithoutAQuorumAndLosesNothing) {
-  World world(4, 0, 1);
-  for (unsigned i = 0; i < 4; ++i) world.add(i);
-  world.cut_off = 0b1100;
-  world.want(0, "value");
-  const std::uint64_t end_us = world.now_us + 5'000'000;
-  world.run([&] { return world.now_us > end_us; });
-  EXPECT_TRUE(world.log_of(0).empty());
-  world.cut_off = 0;
-  EXPECT_TRUE(world.run([&] { return world.log_of(3) == std::vector<std::string>{"value"}; }));
+  SimulatedNetwork network(4, 0, 1);
+  for (unsigned i = 0; i < 4; ++i) network.add(i);
+  network.cut_off = 0b1100;
+  network.want(0, "value");
+  const std::uint64_t end_us = network.now_us + 5'000'000;
+  network.run([&] { return network.now_us > end_us; });
+  EXPECT_TRUE(network.log_of(0).empty());
+  network.cut_off = 0;
+  EXPECT_TRUE(network.run([&] { return network.log_of(3) == std::vector<std::string>{"value"}; }));
 }
 
-// All are killed at any moment, one after the other and together, and start again with their records.
-TEST(Council, KeepsWhatItHasDecidedWhenEverybodyIsKilled) {
+// Members are killed at random times, singly and all at once, and restart from their records.
+TEST(Council, KeepsDecisionsWhenAllMembersAreKilled) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-    World world(4, 0.05, seed);
+    SimulatedNetwork network(4, 0.05, seed);
     std::mt19937 random{std::uint32_t(seed)};
-    for (unsigned i = 0; i < 4; ++i) world.add(i);
+    for (unsigned i = 0; i < 4; ++i) network.add(i);
     std::vector<std::string> decided;
     for (int turn = 0; turn < 20; ++turn) {
-      world.want(random() % 4, std::to_string(turn));
-      const std::uint64_t end_us = world.now_us + random() % 8000;
-      world.run([&] { return world.now_us >= end_us; });
-      for (std::size_t place = 0; place < 4; ++place) {
-        const std::vector<std::string> log = world.log_of(place);
+      network.want(random() % 4, std::to_string(turn));
+      const std::uint64_t end_us = network.now_us + random() % 8000;
+      network.run([&] { return network.now_us >= end_us; });
+      for (std::size_t node = 0; node < 4; ++node) {
+        const std::vector<std::string> log = network.log_of(node);
         const std::size_t common = std::min(log.size(), decided.size());
         ASSERT_TRUE(std::equal(log.begin(), log.begin() + std::ptrdiff_t(common), decided.begin())) << seed;
         if (log.size() > decided.size()) decided = log;
       }
       const unsigned killed = turn % 5 == 4 ? 0b1111 : 1u << random() % 4;
-      for (std::size_t place = 0; place < 4; ++place) {
-        if ((killed >> place & 1) != 0) world.kill(place);
+      for (std::size_t node = 0; node < 4; ++node) {
+        if ((killed >> node & 1) != 0) network.kill(node);
       }
-      for (std::size_t place = 0; place < 4; ++place) {
-        if ((killed >> place & 1) != 0) world.start(place);
+      for (std::size_t node = 0; node < 4; ++node) {
+        if ((killed >> node & 1) != 0) network.start(node);
       }
     }
-    expect_agreement(world, {0, 1, 2, 3}, "seed " + std::to_string(seed));
-    const std::vector<std::string> log = world.log_of(0);
+    expect_agreement(network, {0, 1, 2, 3}, "seed " + std::to_string(seed));
+    const std::vector<std::string> log = network.log_of(0);
     EXPECT_TRUE(std::equal(decided.begin(), decided.end(), log.begin())) << seed;
   }
 }
 
-TEST(Council, TakesNoHarmFromRecordsThatItDidNotWrite) {
+TEST(Council, IgnoresMalformedRecords) {
   const auto vote_of = [](std::int32_t round) {
     return Writer().number('v').number(std::uint64_t(0)).number(round).take();
   };
@@ -224,9 +224,9 @@ TEST(Council, TakesNoHarmFromRecordsThatItDidNotWrite) {
   }
 }
 
-TEST(Council, TakesNoHarmFromBytesThatAreNoMessages) {
-  World world(4, 0, 1);
-  for (unsigned i = 0; i < 4; ++i) world.add(i);
+TEST(Council, IgnoresMalformedMessages) {
+  SimulatedNetwork network(4, 0, 1);
+  for (unsigned i = 0; i < 4; ++i) network.add(i);
   std::mt19937 random(3);
   std::vector<Council::Outgoing> real;
   Council writer(members_of(4)[1]);
@@ -235,11 +235,11 @@ TEST(Council, TakesNoHarmFromBytesThatAreNoMessages) {
     for (int i = 0; i < 2000; ++i) {
       std::string bytes = message.letter.substr(0, random() % (message.letter.size() + 1));
       if (!bytes.empty() && i % 2 == 0) bytes[random() % bytes.size()] ^= char(1 + random() % 255);
-      if (bytes != message.letter) world.places[0].council->receive(bytes, 0);
+      if (bytes != message.letter) network.nodes[0].council->receive(bytes, 0);
     }
   }
-  EXPECT_TRUE(world.places[0].council->take_letters().empty()) << "nothing of it was signed by a member";
-  expect_agreement(world, {0, 1, 2, 3}, "after that");
+  EXPECT_TRUE(network.nodes[0].council->take_letters().empty()) << "nothing of it was signed by a member";
+  expect_agreement(network, {0, 1, 2, 3}, "after that");
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// The member's agent: it alone has the council, and hears of everything by messages. Those of other members are
-// messages; agents of its own process ask it questions, which it answers when the group has decided.
+// The agent behind a Group. It owns the Council, and gets all its input as messages: protocol messages from other
+// members, and requests from agents in its own process, which it answers once the group has decided.
 #include "workloads/runtime/agreement/group.h"
 
 #include <map>
@@ -15,8 +15,8 @@ using namespace agents;
 
 namespace {
 
-// How a message to a member begins.
-constexpr char of_member = 'm', to_propose = 'p', to_read = 'r', to_begin = 'b';
+// The first byte of a message gives its type.
+constexpr char protocol_tag = 'm', propose_tag = 'p', read_tag = 'r', start_tag = 'b';
 
 std::uint64_t now_us() { return now_ns() / 1000; }
 
@@ -26,20 +26,20 @@ struct Group::Member {
   Member(const Membership& membership, const std::string& path) : council(membership) {
     if (path.empty()) return;
     council.find_older_by([this](std::uint64_t number) { return file->read(decisions[number]); });
-    file = std::make_unique<RecordFile>(path, [this](std::string_view record, std::uint64_t place) {
+    file = std::make_unique<RecordFile>(path, [this](std::string_view record, std::uint64_t offset) {
       council.restore(record);
-      if (council.decisions() > decisions.size()) decisions.push_back(place);
+      if (council.decisions() > decisions.size()) decisions.push_back(offset);
     });
   }
-  void keep(const std::string& record) {
+  void store_record(const std::string& record) {
     if (!file) return;
-    const std::uint64_t place = file->append(record);
-    if (record[0] == Council::record_of_decision) decisions.push_back(place);
+    const std::uint64_t offset = file->append(record);
+    if (record[0] == Council::record_of_decision) decisions.push_back(offset);
   }
   Council council;
   std::unique_ptr<RecordFile> file;
-  std::vector<std::uint64_t> decisions;  // where they lie in the file
-  std::vector<Address> members;          // there once has_met is set
+  std::vector<std::uint64_t> decisions;  // file offsets of the decision records
+  std::vector<Address> members;  // valid once has_met is set
   std::atomic<bool> has_met{false};
   Address agent = nobody;
   System* system = nullptr;
@@ -58,49 +58,49 @@ Address Group::address() const { return member_->agent; }
 void Group::meet(std::vector<Address> members) const {
   member_->members = std::move(members);
   member_->has_met = true;
-  member_->system->send(member_->agent, {to_begin});
+  member_->system->send(member_->agent, {start_tag});
 }
 
-Task<std::uint64_t> Group::propose(Context& self, std::string value, Duration within) const {
+Task<std::uint64_t> Group::propose(Context& self, std::string value, Duration timeout) const {
   if (value.size() > value_bytes_max)
     throw std::invalid_argument("a group agrees on values of " + std::to_string(value_bytes_max) + " bytes at most");
-  std::string question = to_propose + value;
-  const Message answer = co_await self.ask(member_->agent, std::move(question), within);
+  std::string request = propose_tag + value;
+  const Message answer = co_await self.ask(member_->agent, std::move(request), timeout);
   if (!answer) throw Undecided();
   co_return Reader(answer.body()).number<std::uint64_t>();
 }
 
-Task<std::string> Group::read(Context& self, std::uint64_t place, Duration within) const {
-  std::string question = Writer().number(to_read).number(place).take();
-  Message answer = co_await self.ask(member_->agent, std::move(question), within);
+Task<std::string> Group::read(Context& self, std::uint64_t index, Duration timeout) const {
+  std::string request = Writer().number(read_tag).number(index).take();
+  Message answer = co_await self.ask(member_->agent, std::move(request), timeout);
   if (!answer) throw Undecided();
   co_return answer.take();
 }
 
 Agent Group::take_part(Context& self, std::shared_ptr<Member> member) {
   Council& council = member->council;
-  std::map<std::string, Message, std::less<>> proposers;  // by the id of the value
-  std::multimap<std::uint64_t, Message> readers;          // by the place
-  std::size_t told = 0;
-  bool has_begun = false;
+  std::map<std::string, Message, std::less<>> proposers;  // keyed by the value's id
+  std::multimap<std::uint64_t, Message> readers;  // keyed by log index
+  std::size_t delivered = 0;
+  bool has_started = false;
   for (;;) {
-    // What was voted and decided is recorded before anybody hears of it.
-    for (const std::string& record : council.take_records()) member->keep(record);
+    // Votes and decisions are stored before any message that depends on them is sent.
+    for (const std::string& record : council.take_records()) member->store_record(record);
     for (Council::Outgoing& message : council.take_letters()) {
       if (member->has_met && message.to < member->members.size())
-        self.send(member->members[message.to], of_member + message.letter);
+        self.send(member->members[message.to], protocol_tag + message.letter);
     }
-    for (; told < council.size(); ++told) {
+    for (; delivered < council.size(); ++delivered) {
       if (proposers.empty() && readers.empty()) {
-        told = council.size();
+        delivered = council.size();
         break;
       }
-      const Council::Entry entry = council.entry(told);
+      const Council::Entry entry = council.entry(delivered);
       if (const auto proposer = proposers.find(entry.id); proposer != proposers.end()) {
-        self.reply(proposer->second, Writer().number(std::uint64_t(told)).take());
+        self.reply(proposer->second, Writer().number(std::uint64_t(delivered)).take());
         proposers.erase(proposer);
       }
-      for (auto [reader, end] = readers.equal_range(told); reader != end; reader = readers.erase(reader))
+      for (auto [reader, end] = readers.equal_range(delivered); reader != end; reader = readers.erase(reader))
         self.reply(reader->second, entry.value);
     }
 
@@ -110,22 +110,22 @@ Agent Group::take_part(Context& self, std::shared_ptr<Member> member) {
     Message message = co_await self.receive(wait);
     if (message.missing() == Missing::dismissed) co_return;
     const std::string_view body = message ? std::string_view(message.body()) : std::string_view();
-    const bool is_of_here = message && swarm::Coordinator::place_of(message.from()) < self.core().places();
-    if (!has_begun && member->has_met) {
-      has_begun = true;
+    const bool is_local = message && swarm::Coordinator::place_of(message.from()) < self.core().places();
+    if (!has_started && member->has_met) {
+      has_started = true;
       council.greet();
     }
-    if (body.starts_with(of_member)) {
+    if (body.starts_with(protocol_tag)) {
       council.receive(body.substr(1), now_us());
-    } else if (is_of_here && body.starts_with(to_propose)) {
+    } else if (is_local && body.starts_with(propose_tag)) {
       std::string id = council.want(std::string(body.substr(1)), now_us());
       proposers.emplace(std::move(id), std::move(message));
-    } else if (is_of_here && body.starts_with(to_read)) {
-      const std::uint64_t place = Reader(body.substr(1)).number<std::uint64_t>();
-      if (place < council.size()) {
-        self.reply(message, council.entry(place).value);
+    } else if (is_local && body.starts_with(read_tag)) {
+      const std::uint64_t index = Reader(body.substr(1)).number<std::uint64_t>();
+      if (index < council.size()) {
+        self.reply(message, council.entry(index).value);
       } else {
-        readers.emplace(place, std::move(message));
+        readers.emplace(index, std::move(message));
       }
     }
     if (now_us() >= council.due_us()) council.ring(now_us());

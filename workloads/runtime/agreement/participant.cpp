@@ -2,7 +2,7 @@
 
 namespace workloads::swarm::consensus {
 
-// Lines 11 to 21.
+// Lines 11 to 21. Line numbers refer to algorithm 1 of the paper cited in participant.h.
 void Participant::start(int round) {
   round_ = round;
   step_ = Step::propose;
@@ -64,7 +64,7 @@ void Participant::say(Kind kind, std::uint32_t value, int valid_round) {
                         .value = value,
                         .proof = valid_round < 0 ? Voters{}.bits : at(valid_round).prevotes.of(value).bits};
   table_.broadcast(message);
-  table_.wake(message, 0);  // to itself, at once
+  table_.wake(message, 0);  // delivers it to this participant, too
 }
 
 void Participant::wait(Kind kind) {
@@ -87,44 +87,44 @@ void Participant::decide(std::uint32_t value, int round) {
                     .proof = at(round).precommits.of(value).bits});
 }
 
-// Applies every rule that what came for `round` may have made true.
+// Applies every rule that a new message for `round` may have enabled.
 void Participant::consider(int round) {
-  const unsigned quorum = quorum_, few = table_.participants() - quorum + 1;
+  const unsigned quorum = quorum_, min_with_one_honest = table_.participants() - quorum + 1;
   Round& past = at(round);
   // Lines 49 to 54.
   if (past.value != nothing && past.precommits.count(past.value) >= quorum) return decide(past.value, round);
   // Lines 55 and 56.
-  if (round > round_ && past.heard.count() >= few) return start(round);
-  Round& now = at(round_);
-  if (step_ == Step::propose && now.value != nothing) {
+  if (round > round_ && past.heard.count() >= min_with_one_honest) return start(round);
+  Round& current = at(round_);
+  if (step_ == Step::propose && current.value != nothing) {
     // Lines 22 to 27, and 28 to 33 for a value that an earlier round had found valid.
-    const bool fresh = now.valid_round < 0;
-    if (fresh || (now.valid_round < round_ && at(now.valid_round).prevotes.count(now.value) >= quorum)) {
-      const bool free = locked_value_ == now.value || (fresh ? locked_round_ < 0 : locked_round_ <= now.valid_round);
-      vote(prevote, free && table_.is_a_proposal(now.value) ? now.value : nothing);
+    const bool fresh = current.valid_round < 0;
+    if (fresh || (current.valid_round < round_ && at(current.valid_round).prevotes.count(current.value) >= quorum)) {
+      const bool is_allowed = locked_value_ == current.value || (fresh ? locked_round_ < 0 : locked_round_ <= current.valid_round);
+      vote(prevote, is_allowed && table_.is_a_proposal(current.value) ? current.value : nothing);
     }
   }
-  const unsigned for_value = now.value != nothing ? now.prevotes.count(now.value) : 0;
+  const unsigned prevotes_for_value = current.value != nothing ? current.prevotes.count(current.value) : 0;
   // Lines 36 to 43.
-  if (for_value >= quorum && step_ != Step::propose && !now.seen_valid) {
-    now.seen_valid = true;
-    valid_value_ = now.value;
+  if (prevotes_for_value >= quorum && step_ != Step::propose && !current.seen_valid) {
+    current.seen_valid = true;
+    valid_value_ = current.value;
     valid_round_ = round_;
     if (step_ == Step::prevote) {
-      locked_value_ = now.value;
+      locked_value_ = current.value;
       locked_round_ = round_;
-      vote(precommit, now.value);
+      vote(precommit, current.value);
     }
   }
   // Lines 44 to 46, then 34 and 35.
-  if (step_ == Step::prevote && now.prevotes.count(nothing) >= quorum) vote(precommit, nothing);
-  if (step_ == Step::prevote && !now.prevote_timer && now.prevotes.anyone.count() >= quorum) {
-    now.prevote_timer = true;
+  if (step_ == Step::prevote && current.prevotes.count(nothing) >= quorum) vote(precommit, nothing);
+  if (step_ == Step::prevote && !current.prevote_timer && current.prevotes.anyone.count() >= quorum) {
+    current.prevote_timer = true;
     wait(prevote_timeout);
   }
   // Lines 47 and 48.
-  if (!now.precommit_timer && now.precommits.anyone.count() >= quorum) {
-    now.precommit_timer = true;
+  if (!current.precommit_timer && current.precommits.anyone.count() >= quorum) {
+    current.precommit_timer = true;
     wait(precommit_timeout);
   }
 }

@@ -1,8 +1,8 @@
-// One participant of the quorum protocol, whatever carries its messages: rounds of proposal, prevote and precommit. The
-// rules are those of algorithm 1 of Buchman, Kwon and Milosevic, "The latest gossip on BFT consensus" (2018); each says
-// its lines. Messages count as signed: nobody can speak for another, and a certificate, the precommits of a quorum, can
-// be shown to others. A simulation (scalability/consensus/quorum.cpp) and groups of real processes (council.h) run this
-// same code.
+// One participant in the quorum protocol, independent of the transport: rounds of proposal, prevote and precommit. It
+// follows algorithm 1 of Buchman, Kwon and Milosevic, "The latest gossip on BFT consensus" (2018), and the code cites
+// its line numbers. Messages are assumed to be signed, so nobody can impersonate another participant, and a certificate
+// (the precommits of a quorum) can be passed on. Both the simulation (scalability/consensus/quorum.cpp) and groups of
+// real processes (council.h) run this code.
 #pragma once
 
 #include <array>
@@ -15,19 +15,19 @@
 
 namespace workloads::swarm::consensus {
 
-// What participants send, whatever the protocol.
+// A message between participants, in any of the protocols.
 struct Message {
   std::uint64_t due_us = 0;
-  std::uint32_t number = 0;  // messages that are due at once come in the order in which they were sent
+  std::uint32_t number = 0;  // sequence number: messages that are due at the same time arrive in sending order
   std::uint16_t from = 0, to = 0;
   std::uint16_t kind = 0;
   std::int32_t round = 0, valid_round = -1;
   std::uint32_t value = 0;
-  std::array<std::uint64_t, 2> proof{};  // whose votes it shows, a bit for each
+  std::array<std::uint64_t, 2> proof{};  // one bit for each participant whose vote is attached
 };
 using Letter = Message;  // its name in earlier versions
 
-// What a message says, and what a participant has itself reminded of.
+// The types of messages, and of the timeouts that a participant schedules for itself.
 enum Kind : std::uint16_t {
   proposal,
   prevote,
@@ -37,35 +37,35 @@ enum Kind : std::uint16_t {
   prevote_timeout,
   precommit_timeout
 };
-constexpr std::uint32_t nothing = 0;  // the vote for no value; values are numbers that a Table gives
+constexpr std::uint32_t nothing = 0;  // the nil vote; real values are numbers that a Table assigns
 
-// More than two thirds: any two such sets have a sound participant in common if fewer than a third are faulty.
+// A quorum is more than two thirds. If fewer than a third are faulty, any two quorums share an honest participant.
 constexpr unsigned quorum_of(unsigned participants) { return 2 * participants / 3 + 1; }
 
 // A set of up to 128 participants.
 struct Voters {
   std::array<std::uint64_t, 2> bits{};
-  // One of them, or all of another set.
-  void add(unsigned who) { bits[who / 64] |= std::uint64_t(1) << who % 64; }
+  // Adds one participant, or all members of another set.
+  void add(unsigned voter) { bits[voter / 64] |= std::uint64_t(1) << voter % 64; }
   void add(const Voters& others) {
     for (std::size_t i = 0; i < bits.size(); ++i) bits[i] |= others.bits[i];
   }
   unsigned count() const { return unsigned(kernels::vote_count(bits.data(), 128)); }
 };
 
-// Votes of one kind in one round. Sound participants vote once, so there are few values.
+// Votes of one kind in one round. Honest participants vote once, so there are few distinct values.
 struct Tally {
   Voters anyone;
   std::vector<std::pair<std::uint32_t, Voters>> by_value;
   // Counts the vote of one participant, or of a set.
-  template <class Who>
-  void add(std::uint32_t value, const Who& who) {
-    anyone.add(who);
+  template <class VoterOrSet>
+  void add(std::uint32_t value, const VoterOrSet& voter) {
+    anyone.add(voter);
     for (auto& [known, voters] : by_value) {
-      if (known == value) return voters.add(who);
+      if (known == value) return voters.add(voter);
     }
     by_value.push_back({value, {}});
-    by_value.back().second.add(who);
+    by_value.back().second.add(voter);
   }
   Voters of(std::uint32_t value) const {
     for (const auto& [known, voters] : by_value) {
@@ -76,29 +76,29 @@ struct Tally {
   unsigned count(std::uint32_t value) const { return of(value).count(); }
 };
 
-// What a participant heard in a round.
+// The proposal and votes that a participant has received in one round.
 struct Round {
   Tally prevotes, precommits;
   Voters heard;
-  std::uint32_t value = nothing;  // the proposal, the first that came
+  std::uint32_t value = nothing;  // the first proposal that arrived
   int valid_round = -1;
   bool prevote_timer = false, precommit_timer = false, seen_valid = false;
 };
 
-// What a participant needs of the world.
+// A participant's environment: membership, values, transport and timers.
 class Table {
  public:
-  // How many there are, and who proposes in a round.
+  // These return the number of participants, and the proposer of a round.
   virtual unsigned participants() const = 0;
   virtual unsigned proposer(int round) const = 0;
-  // What this participant proposes where it is free to.
+  // Returns the value that this participant proposes if no earlier round binds it.
   virtual std::uint32_t proposal_of(unsigned id) = 0;
   virtual bool is_a_proposal(std::uint32_t value) const = 0;
-  // How long the first round waits for others, the second twice as long, and so on.
+  // Returns the first round's timeout. The second round waits twice as long, the third three times, and so on.
   virtual std::uint64_t timeout_us() const = 0;
   // Sends to all others.
   virtual void broadcast(Message message) = 0;
-  // Has a message come back to its sender after so long.
+  // Delivers a message back to its sender after a delay.
   virtual void wake(Message message, std::uint64_t delay_us) = 0;
   virtual void decided(std::uint32_t value, int round) = 0;
 
@@ -110,9 +110,9 @@ class Participant {
  public:
   Participant(Table& table, unsigned id) : table_(table), id_(id), quorum_(quorum_of(table.participants())) {}
 
-  // Begins a round: the first one, or the one after those in which it may have voted before it was killed.
+  // Starts a round: the first one or, after a restart, the one after the last in which it may have voted.
   void start(int round);
-  // The value that it had precommitted last then, and who had voted for it before.
+  // After a restart, restores the last precommitted value and the prevotes for it.
   void lock(std::uint32_t value, int round, const Voters& prevotes) {
     locked_value_ = valid_value_ = value;
     locked_round_ = valid_round_ = round;

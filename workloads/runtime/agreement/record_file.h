@@ -1,6 +1,6 @@
-// Records in a file, one after the other, that a kill of the process does not take back once append() has returned.
-// Nothing waits for the disk: after a power failure the last ones may be missing. A record that was being written then
-// is left out. Banks and groups use it. Agents save their state with Context::save().
+// An append-only file of records. Once append() has returned, the record survives a kill of the process. There's no
+// fsync, so a power failure may lose the last records, and a partly written one is dropped. Banks and groups use this
+// class. Agents save their state with Context::save().
 #pragma once
 
 #include <cstdint>
@@ -12,20 +12,20 @@ namespace workloads::agreement {
 
 class RecordFile {
  public:
-  // Opens or makes the file, and hands out what is in it. Throws std::system_error where that fails, or another process
-  // has it open, and std::runtime_error if a record is damaged that others follow; then the file stays as it is.
+  // Opens or creates the file, and passes each record to `restore`. Throws std::system_error if that fails or another
+  // process has it open. If intact records follow a damaged one, throws std::runtime_error and leaves the file as is.
   RecordFile(const std::string& path, const std::function<void(std::string_view)>& restore);
-  // Tells also where each record lies, for read().
-  RecordFile(const std::string& path, const std::function<void(std::string_view, std::uint64_t place)>& restore);
-  // Returns where the record lies. Throws std::system_error where the disk is full, say.
+  // This overload also passes each record's offset, for read().
+  RecordFile(const std::string& path, const std::function<void(std::string_view, std::uint64_t offset)>& restore);
+  // Returns the record's offset. Throws std::system_error if the write fails, for example on a full disk.
   std::uint64_t append(std::string_view record);
-  // The record at a place that was told. Throws std::system_error where the file has changed since.
-  std::string read(std::uint64_t place) const;
+  // Reads the record at an offset from append() or `restore`. Throws std::system_error if the file was modified since.
+  std::string read(std::uint64_t offset) const;
 
  private:
-  bool try_read(std::uint64_t place, std::uint64_t end, std::string& record) const;
-  bool has_record_behind(std::uint64_t place, std::uint64_t end) const;
-  struct File {  // closed where the constructor throws, too
+  bool try_read(std::uint64_t offset, std::uint64_t end, std::string& record) const;
+  bool has_record_behind(std::uint64_t offset, std::uint64_t end) const;
+  struct File {  // closes the descriptor even if RecordFile's constructor throws
     explicit File(int opened) : number(opened) {}
     ~File();
     File(const File&) = delete;

@@ -1,4 +1,4 @@
-"""Four processes agree whatever happens to one of them."""
+"""Tests that four processes still agree when one of them is killed, suspended or two-faced."""
 import re
 import shutil
 import subprocess
@@ -14,11 +14,11 @@ pytestmark = pytest.mark.skipif(not STUDY.exists() or not shutil.which("nats-ser
 
 @pytest.mark.parametrize(("how", "times"), [("kill", 3), ("freeze", 1), ("two-faced", 3)])
 def test_processes_agree(how, times):
-    done = subprocess.run([STUDY, how, str(times)], capture_output=True, text=True, timeout=120)
-    assert done.returncode == 0, done.stderr
-    assert int(re.match(rf"{how} {times} times: (\d+) values acknowledged, all there", done.stdout)[1]) >= 10
+    result = subprocess.run([STUDY, how, str(times)], capture_output=True, text=True, timeout=120)
+    assert result.returncode == 0, result.stderr
+    assert int(re.match(rf"{how} {times} times: (\d+) values acknowledged, all there", result.stdout)[1]) >= 10
 
 
-def test_says_what_it_wants():
-    done = subprocess.run([STUDY, "hit"], capture_output=True, text=True, timeout=20)
-    assert (done.returncode, done.stderr) == (2, "group_study: want kill, freeze or two-faced, and how many times\n")
+def test_unknown_mode_prints_usage():
+    result = subprocess.run([STUDY, "hit"], capture_output=True, text=True, timeout=20)
+    assert (result.returncode, result.stderr) == (2, "group_study: want kill, freeze or two-faced, and how many times\n")

@@ -1,4 +1,4 @@
-// For tests and studies: the members of a group whose processes are all ours, so that everybody may know their keys.
+// Creates group memberships for tests and studies. All processes are ours, so the keys needn't be secret.
 #pragma once
 
 #include <cstdint>

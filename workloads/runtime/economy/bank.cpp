@@ -11,8 +11,8 @@ namespace {
 using namespace daa;
 using agreement::Reader, agreement::Writer, crypto::message_of;
 
-// What a record begins with.
-constexpr std::uint8_t opening = 'a', batch = 't';
+// The first byte of a journal record gives its type.
+constexpr std::uint8_t open_account_tag = 'a', batch_tag = 't';
 
 std::string statement(const std::string& bank, const Transfer& transfer, std::uint64_t number) {
   return Writer()
@@ -25,11 +25,11 @@ std::string statement(const std::string& bank, const Transfer& transfer, std::ui
       .take();
 }
 
-// Why the ledger refuses is what follows the bank's own reasons.
+// Verdict lists the ledger's refusals in the same order, after the bank's own reasons.
 Verdict verdict_of(Refusal refusal) {
-  constexpr int own = int(Verdict::unknown_account) - int(Refusal::unknown_account);
-  static_assert(int(Refusal::overflow) + own == int(Verdict::overflow));
-  return refusal == Refusal::none ? Verdict::done : Verdict(int(refusal) + own);
+  constexpr int offset = int(Verdict::unknown_account) - int(Refusal::unknown_account);
+  static_assert(int(Refusal::overflow) + offset == int(Verdict::overflow));
+  return refusal == Refusal::none ? Verdict::done : Verdict(int(refusal) + offset);
 }
 
 }  // namespace
@@ -55,26 +55,26 @@ std::uint64_t Bank::last_number(AccountId account) const {
 
 std::optional<AccountId> Bank::open(const crypto::PublicKey& owner, Amount balance) {
   if (!ledger_.has_room_for(balance)) return std::nullopt;
-  journal_->append(Writer().number(opening).bytes(owner).number(balance).take());
+  journal_->append(Writer().number(open_account_tag).bytes(owner).number(balance).take());
   owners_.push_back({owner});
   return ledger_.open(balance);
 }
 
 std::vector<bool> Bank::are_signed(std::span<const Order> orders) {
   std::vector<std::string> statements;
-  std::vector<crypto::Signed> all;
-  std::vector<std::size_t> places;
+  std::vector<crypto::Signed> signed_messages;
+  std::vector<std::size_t> order_indexes;
   std::vector<bool> result(orders.size(), false);
   statements.reserve(orders.size());
   for (std::size_t i = 0; i < orders.size(); ++i) {
     const Order& order = orders[i];
     if (order.transfer.from >= owners_.size()) continue;
     statements.push_back(statement(name_, order.transfer, order.number));
-    all.push_back({message_of(statements.back()), order.signature, owners_[order.transfer.from].key});
-    places.push_back(i);
+    signed_messages.push_back({message_of(statements.back()), order.signature, owners_[order.transfer.from].key});
+    order_indexes.push_back(i);
     result[i] = true;
   }
-  for (const std::size_t wrong : verifier_.invalid(all)) result[places[wrong]] = false;
+  for (const std::size_t wrong : verifier_.invalid(signed_messages)) result[order_indexes[wrong]] = false;
   return result;
 }
 
@@ -88,10 +88,10 @@ Verdict Bank::perform(const Order& order) {
 std::vector<Verdict> Bank::apply(std::span<const Order> orders) {
   const std::vector<bool> is_signed = are_signed(orders);
   std::vector<Verdict> verdicts(orders.size(), Verdict::forged);
-  std::vector<std::size_t> taken;
-  std::map<AccountId, std::uint64_t> last_numbers;  // with the orders of this batch
+  std::vector<std::size_t> accepted;
+  std::map<AccountId, std::uint64_t> last_numbers;  // includes the orders of this batch
   Writer record;
-  record.number(batch);
+  record.number(batch_tag);
   for (std::size_t i = 0; i < orders.size(); ++i) {
     const Order& order = orders[i];
     if (order.transfer.from >= owners_.size()) verdicts[i] = Verdict::unknown_account;
@@ -102,25 +102,25 @@ std::vector<Verdict> Bank::apply(std::span<const Order> orders) {
       continue;
     }
     last = order.number;
-    taken.push_back(i);
+    accepted.push_back(i);
     record.number(order.transfer.from).number(order.transfer.to).number(order.transfer.amount);
     record.number(order.number).bytes(order.signature);
   }
-  if (taken.empty()) return verdicts;
+  if (accepted.empty()) return verdicts;
   journal_->append(record.take());
-  for (const std::size_t i : taken) verdicts[i] = perform(orders[i]);
+  for (const std::size_t i : accepted) verdicts[i] = perform(orders[i]);
   return verdicts;
 }
 
-// The signatures are verified again: a checksum finds damage, and not who changes the journal.
+// Signatures are verified again, because a checksum detects damage but not tampering.
 void Bank::replay(std::string_view record) {
   Reader reader(record);
   const std::uint8_t kind = reader.number<std::uint8_t>();
-  bool is_whole = kind == opening || kind == batch;
-  if (kind == opening) {
+  bool is_valid = kind == open_account_tag || kind == batch_tag;
+  if (kind == open_account_tag) {
     owners_.push_back({reader.bytes<32>()});
-    is_whole = ledger_.open(reader.number<Amount>()).has_value() && reader.ended_well();
-  } else if (is_whole) {
+    is_valid = ledger_.open(reader.number<Amount>()).has_value() && reader.ended_well();
+  } else if (is_valid) {
     std::vector<Order> orders;
     while (!reader.ended_well() && !reader.is_short()) {
       Order& order = orders.emplace_back();
@@ -131,12 +131,12 @@ void Bank::replay(std::string_view record) {
       order.signature = reader.bytes<64>();
     }
     const std::vector<bool> is_signed = are_signed(orders);
-    for (std::size_t i = 0; i < orders.size() && is_whole; ++i) {
-      is_whole = !reader.is_short() && is_signed[i] && orders[i].number > last_number(orders[i].transfer.from);
-      if (is_whole) perform(orders[i]);
+    for (std::size_t i = 0; i < orders.size() && is_valid; ++i) {
+      is_valid = !reader.is_short() && is_signed[i] && orders[i].number > last_number(orders[i].transfer.from);
+      if (is_valid) perform(orders[i]);
     }
   }
-  if (!is_whole) throw std::runtime_error("the journal of the bank " + name_ + " is not as it was written");
+  if (!is_valid) throw std::runtime_error("the journal of the bank " + name_ + " is not as it was written");
 }
 
 }  // namespace workloads::economy

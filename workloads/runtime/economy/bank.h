@@ -1,6 +1,6 @@
-// Accounts whose owners sign their transfers. Orders are verified many at once (signatures/batch_verifier.h), written
-// to a journal, and then applied by the ledger in that order: whoever opens the journal after a kill has the same
-// balances, and every order that apply() has answered is in it.
+// Accounts whose owners sign their transfers. Orders are verified in batches (signatures/batch_verifier.h), written to
+// a journal, and then applied to the ledger in that order. Reopening the journal after a kill restores the same
+// balances, including every order for which apply() has returned.
 //
 //   Bank bank("north", "north.journal");
 //   const auto account = *bank.open(keys.open, 1000);
@@ -21,31 +21,31 @@ namespace workloads::economy {
 
 struct Order {
   daa::Transfer transfer;
-  std::uint64_t number;  // higher than that of the account's order before, so that none counts twice
+  std::uint64_t number;  // must exceed the number of the account's previous order, which prevents replays
   daa::crypto::Signature signature;
 };
-// For that bank alone.
+// Signs a transfer. The signature is valid only at the named bank.
 Order sign_order(const std::string& bank, const daa::Transfer& transfer, std::uint64_t number,
                  const daa::crypto::SecretKey& owner);
 
-// What became of an order. A forged or repeated one leaves no trace; one that the ledger refuses has used its number.
+// The outcome of an order. A forged or repeated order leaves no trace; one that the ledger refuses uses up its number.
 enum class Verdict { done, forged, repeated, unknown_account, self_transfer, overdraft, overflow };
 const char* name_of(Verdict verdict);
 
 class Bank {
  public:
-  // Opens the journal or makes it. Throws std::system_error where it cannot be used, and std::runtime_error where it is
-  // damaged, or somebody has changed it.
+  // Opens or creates the journal. Throws std::system_error if it can't be used, and std::runtime_error if it's damaged
+  // or was tampered with.
   Bank(std::string name, const std::string& journal);
 
-  // A new account; nothing where the ledger has no room for so much.
+  // Opens an account. Returns nullopt if the ledger has no room for the balance.
   std::optional<daa::AccountId> open(const daa::crypto::PublicKey& owner, daa::Amount balance);
-  // One verdict for each. Throws std::system_error where the journal cannot be written, and then has applied none.
+  // Returns a verdict for each order. If the journal can't be written, throws std::system_error and applies none.
   std::vector<Verdict> apply(std::span<const Order> orders);
 
   const daa::Ledger& ledger() const { return ledger_; }
-  std::uint64_t orders() const { return orders_; }  // in the journal
-  // The number of an account's last order, 0 before the first.
+  std::uint64_t orders() const { return orders_; }  // the number of orders in the journal
+  // Returns the number of the account's last order, or 0 if it has none.
   std::uint64_t last_number(daa::AccountId account) const;
 
  private:
@@ -60,9 +60,9 @@ class Bank {
   const std::string name_;
   daa::crypto::BatchVerifier verifier_;
   daa::Ledger ledger_;
-  std::vector<Owner> owners_;  // by account
+  std::vector<Owner> owners_;  // indexed by account
   std::uint64_t orders_ = 0;
-  std::optional<agreement::RecordFile> journal_;  // last: opening it uses the rest
+  std::optional<agreement::RecordFile> journal_;  // declared last, because replaying it uses the other members
 };
 
 }  // namespace workloads::economy

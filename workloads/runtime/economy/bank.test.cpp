@@ -38,7 +38,7 @@ std::vector<Amount> balances_of(const Bank& bank) {
   return balances;
 }
 
-TEST_F(Banks, DoWhatTheOwnerHasSignedOnce) {
+TEST_F(Banks, ApplyEachSignedOrderOnce) {
   {
     Bank bank("test", journal_);
     for (AccountId account = 0; account < 3; ++account) EXPECT_EQ(bank.open(keys_of(account).open, 100), account);
@@ -69,7 +69,7 @@ TEST_F(Banks, DoWhatTheOwnerHasSignedOnce) {
   EXPECT_EQ(again.last_number(2), 5u);
 }
 
-TEST_F(Banks, NoticeAJournalThatIsNotTheirs) {
+TEST_F(Banks, RejectAForeignJournal) {
   {
     Bank bank("test", journal_);
     bank.open(keys_of(0).open, 100);
@@ -81,8 +81,8 @@ TEST_F(Banks, NoticeAJournalThatIsNotTheirs) {
   EXPECT_THROW(Bank("test", journal_), std::runtime_error);
 }
 
-// An order beside others is verified with them, and alone when the journal is read: both have to say the same.
-TEST_F(Banks, OpenAgainWhateverAnOwnerHasSigned) {
+// An order is verified in a batch when it's applied, but alone when the journal is replayed. Both must agree.
+TEST_F(Banks, ReopenAfterUnusualButValidSignatures) {
   const crypto::ShiftedSigner odd({7}, false, true);
   const auto odd_order = [&](std::uint64_t number) {
     Order order{{0, 1, 10}, number, {}};
@@ -102,8 +102,8 @@ TEST_F(Banks, OpenAgainWhateverAnOwnerHasSigned) {
     bank.open(odd.open(), 100);
     bank.open(keys_of(1).open, 100);
     EXPECT_THAT(bank.apply({{order_of(1, 0, 1, 1)}}), testing::ElementsAre(Verdict::done));
-    const std::vector<Order> beside_a_repeated_one = {odd_order(1), order_of(1, 0, 1, 1)};
-    EXPECT_THAT(bank.apply(beside_a_repeated_one), testing::ElementsAre(Verdict::done, Verdict::repeated));
+    const std::vector<Order> with_repeated_order = {odd_order(1), order_of(1, 0, 1, 1)};
+    EXPECT_THAT(bank.apply(with_repeated_order), testing::ElementsAre(Verdict::done, Verdict::repeated));
     EXPECT_THAT(bank.apply({{odd_order(2)}}), testing::ElementsAre(Verdict::done));
   }
   EXPECT_THAT(balances_of(Bank("test", journal_)), testing::ElementsAre(81, 119));
@@ -111,7 +111,7 @@ TEST_F(Banks, OpenAgainWhateverAnOwnerHasSigned) {
 
 constexpr std::size_t accounts = 50, batch_size = 16;
 
-// The same orders in every process: the transfers of a seeded batch, numbered on.
+// Returns the same orders in every process: a seeded batch of transfers, numbered from `first` + 1.
 std::vector<Order> orders_from(std::uint64_t first) {
   std::vector<Order> orders;
   std::uint64_t number = first;
@@ -120,36 +120,36 @@ std::vector<Order> orders_from(std::uint64_t first) {
   return orders;
 }
 
-// BANK_KILLS sets how many processes are killed at their work.
+// BANK_KILLS sets how many processes are killed while they apply orders.
 TEST_F(Banks, HaveTheSameBalancesAfterAKill) {
   std::vector<Amount> balances = random_balances(accounts, 1);
   {
     Bank bank("test", journal_);
     for (AccountId account = 0; account < accounts; ++account) bank.open(keys_of(account).open, balances[account]);
   }
-  const char* wanted = std::getenv("BANK_KILLS");
-  const int kills = wanted != nullptr ? std::atoi(wanted) : 4;
+  const char* kills_setting = std::getenv("BANK_KILLS");
+  const int kills = kills_setting != nullptr ? std::atoi(kills_setting) : 4;
   std::mt19937 random(7);
   std::uint64_t replayed = 0, acknowledged = 0;
   for (int kill_number = 0; kill_number < kills; ++kill_number) {
-    int ends[2];
-    ASSERT_EQ(pipe(ends), 0);
+    int pipe_ends[2];
+    ASSERT_EQ(pipe(pipe_ends), 0);
     const pid_t child = fork();
     if (child == 0) {
       Bank bank("test", journal_);
       for (;;) {
         bank.apply(orders_from(bank.orders()));
         const std::uint64_t orders = bank.orders();
-        if (write(ends[1], &orders, sizeof orders) != sizeof orders) _exit(1);
+        if (write(pipe_ends[1], &orders, sizeof orders) != sizeof orders) _exit(1);
       }
     }
-    close(ends[1]);
+    close(pipe_ends[1]);
     const unsigned reports = 1 + unsigned(random() % 50);
-    for (unsigned i = 0; i < reports; ++i) ASSERT_EQ(read(ends[0], &acknowledged, sizeof acknowledged), 8);
+    for (unsigned i = 0; i < reports; ++i) ASSERT_EQ(read(pipe_ends[0], &acknowledged, sizeof acknowledged), 8);
     kill(child, SIGKILL);
-    while (read(ends[0], &acknowledged, sizeof acknowledged) == sizeof acknowledged) {
+    while (read(pipe_ends[0], &acknowledged, sizeof acknowledged) == sizeof acknowledged) {
     }
-    close(ends[0]);
+    close(pipe_ends[0]);
     waitpid(child, nullptr, 0);
 
     const Bank bank("test", journal_);

@@ -1,4 +1,4 @@
-// Agents with code of their own, on worker threads: the same under Node and in browsers.
+// Agents that run user code on worker threads. They work the same way under Node and in browsers.
 //
 // A script exports one function for each kind of agent. It is called when an agent starts, and returns the function that
 // answers its messages (index.d.ts documents both).
@@ -20,12 +20,12 @@ function planOf(plan = {}, {cores, base}) {
   return {script: script === null ? null : new URL(String(script), base()).href, worker, size, turnLimit};
 }
 
-const forgotten = new FinalizationRegistry((team) => team.close());
+const finalizer = new FinalizationRegistry((team) => team.close());
 
 class Agents {
   #team;
 
-  // Resolves when every worker has read the script.
+  // Resolves when every worker has loaded the script.
   static async start(platform, plan) {
     const team = new Team(platform.startWorker, plan);
     try {
@@ -39,7 +39,7 @@ class Agents {
 
   constructor(team) {
     this.#team = team;
-    forgotten.register(this, team, this);
+    finalizer.register(this, team, this);
   }
 
   get workers() { return this.#team.size; }
@@ -60,9 +60,9 @@ class Agents {
 
   retire(agent) { return this.#team.retire(agent); }
 
-  // Ends the workers; what was not answered is rejected.
+  // Stops the workers, and rejects all pending requests.
   async close() {
-    forgotten.unregister(this);
+    finalizer.unregister(this);
     await this.#team.close();
   }
 

@@ -1,4 +1,4 @@
-// Agents on worker threads. The same file of agents runs in Chromium (package.test.mjs).
+// Tests agents on worker threads. The same agent script also runs in Chromium (package.test.mjs).
 import assert from "node:assert/strict";
 import {spawnSync} from "node:child_process";
 import {test} from "node:test";

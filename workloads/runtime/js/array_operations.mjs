@@ -1,4 +1,4 @@
-// The package's operations on whole arrays: those of compute.mjs, and merging and voting of daa.mjs.
+// The package's operations on whole arrays: those from compute.mjs, plus merging and voting from daa.mjs.
 import {assertOptions} from "./arrays.mjs";
 import {dispose} from "./closing.mjs";
 import {Compute} from "./compute.mjs";

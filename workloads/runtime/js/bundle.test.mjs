@@ -1,4 +1,4 @@
-// The package bundled by Vite, and served from a folder below the root.
+// Tests the package when it's bundled by Vite and served from a subfolder.
 import assert from "node:assert/strict";
 import {mkdirSync, readdirSync, writeFileSync} from "node:fs";
 import {join} from "node:path";

@@ -1,5 +1,5 @@
-// What the objects of the package have in common. They give their memory back by close(), which may be called
-// again, and by `using`. Who forgets both leaves it to the garbage collector, because each object has an instance of its own.
+// Helpers that the package's objects share. An object frees its memory in close(), which is idempotent, or through `using`.
+// Otherwise the garbage collector frees it, because each object has its own WebAssembly instance.
 import {assertOptions} from "./arrays.mjs";
 
 export const dispose = Symbol.dispose ?? Symbol.for("Symbol.dispose");  // older engines have no such symbol
@@ -17,7 +17,7 @@ export const closing = (Base) => class extends Base {
   [dispose]() { this.close(); }
 };
 
-// To a module, a seed that is no number would be 0.
+// Validates the seed, because a WebAssembly module would silently treat a non-number as 0.
 /** @param {any} plan @param {string[]} known */
 export function planWithSeed(plan = {}, known) {
   assertOptions(plan, [...known, "seed"], "plan");

@@ -1,19 +1,19 @@
-// A conversation with a language model that may call tools, until it answers. Every answer, call and result is saved before
-// the next step begins. A program that is started again asks the same questions, gets what was saved, and goes on from there.
+// A conversation with a language model that may call tools before it answers. Every answer, call and result is saved before
+// the next step begins. A restarted program asks the same questions, gets the saved answers, and continues from there.
 import {assertOptions} from "./arrays.mjs";
 import {ModelError} from "./model_client.mjs";
 import {parseArguments} from "./schema.mjs";
 
 /**
  * @typedef {import("./models.d.ts").ConversationPlan} ConversationPlan
- * @typedef {import("./models.d.ts").Limits & {signal?: AbortSignal, hear?: (piece: string) => void}} Options of a question
+ * @typedef {import("./models.d.ts").Limits & {signal?: AbortSignal, hear?: (piece: string) => void}} Options for one question
  * @typedef {Required<import("./models.d.ts").Tool> & {name: string}} Tool
  * @typedef {import("./models.d.ts").Said & {role: "user" | "assistant" | "tool", tokens?: number}} Said
  * @typedef {import("./models.d.ts").Step | {question: string, key?: string} | {begun: number[]}} Step as it is saved
  * @typedef {{begun: boolean, result: {text: string, failed: boolean} | null, running?: Promise<void>}} OpenCall
  */
 
-// One of the limits was reached. What was said until then is kept: ask again with higher limits, or ask something else.
+// Thrown when a limit is reached. The conversation so far is kept: ask again with higher limits, or ask something else.
 export class LimitReached extends ModelError {
   /** @param {string} message */
   constructor(message) {
@@ -22,23 +22,23 @@ export class LimitReached extends ModelError {
   }
 }
 
-const timerMax = 2 ** 31 - 1;  // milliseconds; longer ones would be over at once
+const timerMax = 2 ** 31 - 1;  // milliseconds; a longer timer would fire immediately
 const outcomeUnknown = "Error: This call was interrupted, so nobody knows whether it was carried out. It was not repeated.";
 const givenUp = "Error: Nobody waited for the result of this call.";
 /** @type {import("./models.d.ts").Steps} */
 const noSteps = {read: async () => [], append: async () => {}, forget: async () => {}};
 
-/** The text of what a tool has thrown. fetch() throws "fetch failed", and only the cause of that has the reason. @param {unknown} problem */
+/** Describes what a tool threw. fetch() only throws "fetch failed", and puts the reason in `cause`. @param {unknown} problem */
 function reasonOf(problem) {
   const {message = problem, cause} = /** @type {{message?: unknown, cause?: {message?: string, code?: string}}} */ (Object(problem));
   const text = String(message), why = cause?.message || cause?.code || "";
   return text.includes(why) ? text : `${text}: ${why}`;
 }
 
-/** A tool's result as the model gets it. @param {unknown} result */
+/** Converts a tool's result to text for the model. @param {unknown} result */
 function textOf(result) {
   if (typeof result === "string") return result;
-  if (result instanceof Uint8Array) return new TextDecoder().decode(result);  // what readFile() returns
+  if (result instanceof Uint8Array) return new TextDecoder().decode(result);  // for example from readFile()
   try {
     return JSON.stringify(result, (_, value) => (typeof value === "bigint" ? String(value) : value)) ?? "done";
   } catch (problem) {
@@ -47,7 +47,7 @@ function textOf(result) {
 }
 
 /** @param {string} text @param {number} most */
-const beginningOf = (text, most) => (text.length <= most ? text : `${text.slice(0, most)}\n[These are the first ${most} of ${text.length} characters. Ask for less.]`);
+const truncate = (text, most) => (text.length <= most ? text : `${text.slice(0, most)}\n[These are the first ${most} of ${text.length} characters. Ask for less.]`);
 
 /**
  * Throws if a limit isn't a number. NaN would allow everything, and Number() returns it if a setting is missing. null, "" and false would
@@ -75,12 +75,12 @@ class Conversation {
   #plan;
   #tools;
   /** @type {Said[]} */
-  #said = [];
-  /** Of the last answer's calls, until all have a result. @type {OpenCall[]} */
+  #messages = [];
+  /** The calls of the last answer, until all have a result. @type {OpenCall[]} */
   #open = [];
   #rows = 0;
-  #next = 0;  // the place of the next question
-  #key = "";  // no other conversation has it
+  #next = 0;  // index of the next question
+  #key = "";  // unique to this conversation
   #busy = false;
 
   /** @param {Required<Omit<ConversationPlan, "onStep">> & {onStep: ConversationPlan["onStep"] | null}} plan */
@@ -89,8 +89,8 @@ class Conversation {
     this.#tools = toolsOf(plan.tools);
   }
 
-  get said() { return this.#said.map(({role, text, calls = []}) => ({role, text, calls})); }
-  get tokens() { return this.#said.reduce((sum, {tokens = 0}) => sum + tokens, 0); }
+  get said() { return this.#messages.map(({role, text, calls = []}) => ({role, text, calls})); }
+  get tokens() { return this.#messages.reduce((sum, {tokens = 0}) => sum + tokens, 0); }
 
   async read() {
     const steps = /** @type {Step[]} */ (await this.#plan.steps.read(this.#plan.record));
@@ -100,9 +100,9 @@ class Conversation {
   /** @param {Step} step */
   #apply(step) {
     ++this.#rows;
-    const calls = this.#said.at(-1)?.calls ?? [];
+    const calls = this.#messages.at(-1)?.calls ?? [];
     const close = () => {
-      this.#open.forEach(({result}, i) => this.#said.push({role: "tool", call: calls[i].id, ...(result ?? {text: givenUp, failed: true})}));
+      this.#open.forEach(({result}, i) => this.#messages.push({role: "tool", call: calls[i].id, ...(result ?? {text: givenUp, failed: true})}));
       this.#open = [];
     };
     if ("begun" in step) {
@@ -111,13 +111,13 @@ class Conversation {
       this.#open[step.call].result = {text: step.result, failed: step.failed ?? false};
       if (this.#open.every(({result}) => result)) close();
     } else {
-      close();  // a model wants a result for each call
+      close();  // models require a result for each call
       if ("question" in step) {
-        if (this.#said.length === 0) this.#key = step.key ?? "";
-        this.#said.push({role: "user", text: step.question});
+        if (this.#messages.length === 0) this.#key = step.key ?? "";
+        this.#messages.push({role: "user", text: step.question});
       }
       if ("answer" in step) {
-        this.#said.push({role: "assistant", text: step.answer, calls: step.calls ?? [], tokens: step.tokens, thoughts: step.thoughts});
+        this.#messages.push({role: "assistant", text: step.answer, calls: step.calls ?? [], tokens: step.tokens, thoughts: step.thoughts});
         this.#open = (step.calls ?? []).map(() => ({begun: false, result: null}));
       }
     }
@@ -130,17 +130,17 @@ class Conversation {
     for (const step of steps) this.#apply(step);
   }
 
-  /** Only after all that was saved together is applied, because onStep may throw. @param {Step[]} steps */
-  #tell(...steps) {
+  /** Call this only after all steps that were saved together are applied, because onStep may throw. @param {Step[]} steps */
+  #notify(...steps) {
     const {onStep} = this.#plan;
     for (const step of steps) {
       if (onStep && ("answer" in step || "result" in step)) onStep(step);
     }
   }
 
-  #isAnswered() { return this.#said.at(-1)?.role === "assistant" && this.#open.length === 0; }
+  #isAnswered() { return this.#messages.at(-1)?.role === "assistant" && this.#open.length === 0; }
 
-  /** The answer. After an error, the same question goes on where it was. @param {string} question @param {Options} options */
+  /** Returns the answer. After an error, asking the same question again resumes it. @param {string} question @param {Options} options */
   async ask(question, options = {}) {
     assertOptions(options, ["steps", "tokens", "time", "signal", "hear"], "options");
     const {limits} = this.#plan, {steps = limits.steps, tokens = limits.tokens, time = limits.time ?? Infinity, signal, hear} = options;
@@ -164,49 +164,49 @@ class Conversation {
 
   /** @param {string} question @param {Options & {signal: AbortSignal}} options */
   async #answer(question, options) {
-    const there = this.#said[this.#next];
-    const next = this.#said.findIndex(({role}, i) => role === "user" && i > this.#next);
-    if (there && there.text !== question && (next >= 0 || this.#isAnswered())) {
-      throw new Error(`the record "${this.#plan.record}" has "${there.text}" where "${question}" is asked; use another record, forget() this one, or goToEnd() first`);
+    const recorded = this.#messages[this.#next];
+    const next = this.#messages.findIndex(({role}, i) => role === "user" && i > this.#next);
+    if (recorded && recorded.text !== question && (next >= 0 || this.#isAnswered())) {
+      throw new Error(`the record "${this.#plan.record}" has "${recorded.text}" where "${question}" is asked; use another record, forget() this one, or goToEnd() first`);
     }
-    if (there?.text === question && next >= 0) {  // answered by an earlier process, or given up
+    if (recorded?.text === question && next >= 0) {  // answered or abandoned by an earlier process
       this.#next = next;
-      const last = this.#said[next - 1];
+      const last = this.#messages[next - 1];
       if (last.role !== "assistant") throw new ModelError(`there was no answer to "${question}" before`);
       return last.text;
     }
-    if (there?.text !== question) {
-      await this.#save({question, ...(this.#said.length === 0 && {key: `-${Math.random().toString(36).slice(2)}`})});
-      this.#next = this.#said.length - 1;
+    if (recorded?.text !== question) {
+      await this.#save({question, ...(this.#messages.length === 0 && {key: `-${Math.random().toString(36).slice(2)}`})});
+      this.#next = this.#messages.length - 1;
     }
     while (!this.#isAnswered()) {
       options.signal.throwIfAborted();
       if (this.#open.length > 0) await this.#runCalls(options.signal);
       else await this.#step(options);
     }
-    this.#next = this.#said.length;
-    return /** @type {Said} */ (this.#said.at(-1)).text;
+    this.#next = this.#messages.length;
+    return /** @type {Said} */ (this.#messages.at(-1)).text;
   }
 
   /** @param {Options} options */
   async #step({steps = 50, tokens = Infinity, signal, hear}) {
-    const since = this.#said.slice(this.#next), {model, instructions, answerTokens} = this.#plan;
+    const since = this.#messages.slice(this.#next), {model, instructions, answerTokens} = this.#plan;
     const taken = since.filter(({role}) => role === "assistant").length, spent = since.reduce((sum, one) => sum + (one.tokens ?? 0), 0);
     if (taken >= steps) throw new LimitReached(`the model has taken ${taken} steps and has not answered (steps); ask again with more, or ask something else`);
     if (spent >= tokens) throw new LimitReached(`the question has taken ${spent} tokens and has no answer (tokens); ask again with more, or ask something else`);
     /** @type {import("./models.d.ts").Said[]} */
-    const said = instructions ? [{role: "system", text: instructions}, ...this.#said] : this.#said;
+    const said = instructions ? [{role: "system", text: instructions}, ...this.#messages] : this.#messages;
     const answer = await model.ask({said, tools: this.#tools, tokens: answerTokens, hear, signal});
     if (answer.cut) throw new LimitReached(`the answer is longer than ${answerTokens} tokens; set answerTokens higher`);
-    const letters = said.reduce((sum, {text}) => sum + text.length, answer.text.length);
-    const step = {answer: answer.text, tokens: answer.tokens || Math.ceil(letters / 4), thoughts: answer.thoughts, ...(answer.calls.length > 0 && {calls: answer.calls})};
+    const characters = said.reduce((sum, {text}) => sum + text.length, answer.text.length);
+    const step = {answer: answer.text, tokens: answer.tokens || Math.ceil(characters / 4), thoughts: answer.thoughts, ...(answer.calls.length > 0 && {calls: answer.calls})};
     await this.#save(step);
-    this.#tell(step);
+    this.#notify(step);
   }
 
   /** @param {AbortSignal} signal */
   async #runCalls(signal) {
-    const {calls = []} = /** @type {Said} */ (this.#said.at(-1));
+    const {calls = []} = /** @type {Said} */ (this.#messages.at(-1));
     /** @type {Step[]} */
     const ready = [];
     /** @type {[number, Tool][]} */
@@ -225,29 +225,29 @@ class Conversation {
         if (!tool.repeatable) begun.push(i);
       }
     }
-    const place = this.#said.length - 1;
+    const place = this.#messages.length - 1;
     if (ready.length > 0) await this.#save(...ready);
-    this.#tell(...ready);  // onStep may throw, and no call has begun
+    this.#notify(...ready);  // onStep may throw, so it runs before any call starts
     if (begun.length > 0) await this.#save({begun});
-    for (const [i] of toRun) this.#open[i].begun = false;  // that's saved, but they begin below
+    for (const [i] of toRun) this.#open[i].begun = false;  // they're saved as begun, but only start below
     if (signal.aborted) return;  // #answer() rejects
-    // Each result is saved as it comes, one after the other, because each has its number.
+    // Results are saved as they arrive, but one at a time, because steps are numbered consecutively.
     let saved = Promise.resolve();
     const done = await Promise.allSettled(toRun.map(async ([i, tool]) => {
       this.#open[i].begun = true;
       const {result, ...rest} = await this.#run(tool, calls[i].input, `${this.#plan.record}${this.#key}/${place}/${i}`, signal, this.#open[i]);
-      const step = {result: beginningOf(result, this.#plan.resultLength), ...rest, call: i};
-      saved = saved.catch(() => {}).then(() => this.#save(step));  // even if the one before couldn't be saved
+      const step = {result: truncate(result, this.#plan.resultLength), ...rest, call: i};
+      saved = saved.catch(() => {}).then(() => this.#save(step));  // even if the previous save failed
       await saved;
-      this.#tell(step);
+      this.#notify(step);
     }));
     const failed = done.find(({status}) => status === "rejected");
     if (failed) throw /** @type {PromiseRejectedResult} */ (failed).reason;
   }
 
   /**
-   * Returns what the model hears of a call. Rejects only if the question is cancelled. The tool may still run for a while then. If the call
-   * is repeated, it begins when the first one has ended, because both have the same key.
+   * Runs a call, and returns its result for the model. Rejects only if the question is cancelled, in which case the tool may keep running
+   * for a while. A repeated call waits for the first one to end, because both have the same key.
    * @param {Tool} tool @param {string} text @param {string} call @param {AbortSignal} signal @param {OpenCall} open
    */
   async #run({name, schema, run, repeatable, within}, text, call, signal, open) {
@@ -282,18 +282,18 @@ class Conversation {
     }
   }
 
-  // For people who go on with an earlier conversation: the next question comes after all that was said. Returns the one that has
-  // no answer, or null.
+  // Skips to the end of a saved conversation, so that a user can continue it without repeating its questions. Returns the last
+  // question if it's unanswered, and null otherwise.
   goToEnd() {
-    this.#next = this.#said.length;
+    this.#next = this.#messages.length;
     if (this.#next === 0 || this.#isAnswered()) return null;
-    this.#next = this.#said.map(({role}) => role).lastIndexOf("user");
-    return this.#said[this.#next].text;
+    this.#next = this.#messages.map(({role}) => role).lastIndexOf("user");
+    return this.#messages[this.#next].text;
   }
 
   async forget() {
     await this.#plan.steps.forget(this.#plan.record);
-    this.#said = [];
+    this.#messages = [];
     this.#open = [];
     this.#rows = this.#next = 0;
   }
@@ -308,7 +308,7 @@ export async function createConversation(plan) {
   assertOptions(limits, ["steps", "tokens", "time"], "limits");
   assertLimits({...limits, time: limits.time ?? Infinity}, "limits.");
   assertLimits({answerTokens, resultLength});
-  const talk = new Conversation({model, tools, instructions, steps, record, limits, answerTokens, resultLength, onStep});
-  await talk.read();
-  return talk;
+  const conversation = new Conversation({model, tools, instructions, steps, record, limits, answerTokens, resultLength, onStep});
+  await conversation.read();
+  return conversation;
 }

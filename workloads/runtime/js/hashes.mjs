@@ -1,4 +1,4 @@
-// The package's hashes: those of crypto.mjs, and of single messages.
+// The package's hash functions: those from crypto.mjs, plus sha256() for a single message.
 import {closing} from "./closing.mjs";
 import {Sha256} from "./crypto.mjs";
 import {instanceOf} from "./instance.mjs";

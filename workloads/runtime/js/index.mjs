@@ -1,7 +1,7 @@
 // `import "swarmperf"` in a browser. Modules are fetched as streams, and checked against the hashes in modules.mjs.
 import {entry} from "./entry.mjs";
 
-// fetch() names no reason where the hash differs, so the file is asked for again to find one.
+// fetch() gives no reason when the integrity check fails, so this requests the file again to find the cause.
 async function reason(url, name) {
   const again = await fetch(url, {cache: "reload"}).catch(() => null);
   if (again === null) return "the server cannot be reached, or does not let this page read the file";
@@ -17,12 +17,12 @@ async function compile(url, integrity, name) {
   } catch (problem) {
     throw new Error(`swarmperf cannot load ${url.href}: ${await reason(url, name)}`, {cause: problem});
   }
-  // A server that does not know the type of the file is no obstacle: only the stream is lost.
+  // Streaming compilation needs the right MIME type. If the server doesn't send it, the file is buffered instead.
   const streams = (response.headers.get("content-type") || "").startsWith("application/wasm");
   return streams ? WebAssembly.compileStreaming(response) : WebAssembly.compile(await response.arrayBuffer());
 }
 
-const lastMessagesMs = 1000;  // one that cannot be loaded sends none
+const lastMessagesMs = 1000;  // a fallback, because a worker that fails to load never answers the ping
 
 function startWorker(own, hear, ended) {
   let worker;
@@ -31,8 +31,8 @@ function startWorker(own, hear, ended) {
   } catch (problem) {
     throw new Error(`swarmperf cannot start a worker: ${problem.message}`, {cause: problem});
   }
-  // A worker whose script has thrown goes on in a browser, and ends under Node. Here it ends in both, but only when its last
-  // messages are there: the answer to a ping comes after them.
+  // After an uncaught exception, a worker keeps running in a browser, but exits under Node. This makes it end in browsers, too, but
+  // only after its last messages have arrived, which the answer to a ping confirms.
   let reason = null;
   worker.addEventListener("message", ({data}) => {
     hear(data);

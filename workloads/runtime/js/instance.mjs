@@ -1,5 +1,5 @@
-// An instance of one of the runtime's modules. They are reactors that ask the system for nothing: every system call they
-// import is answered with "not supported", and a module that ends itself becomes an exception.
+// Instantiates the runtime's WebAssembly modules. They are WASI reactors that need no system calls, so every imported call
+// returns "not supported", and an exit becomes an exception.
 
 const notSupported = 52;  // WASI's ENOSYS
 
@@ -12,7 +12,7 @@ export function importsFor(module) {
   return imports;
 }
 
-// Returns the exports of a new, initialised instance; of one that is there, its own.
+// Returns the initialised exports of a new instance of `module`, or of `module` itself if it's already an instance.
 /** @returns {any} */
 export function instantiate(module) {
   const instance = module instanceof WebAssembly.Instance ? module : new WebAssembly.Instance(module, importsFor(module));
@@ -21,9 +21,9 @@ export function instantiate(module) {
   return exports;
 }
 
-// An instance, made asynchronously, as a page may have to for a large module.
+// Instantiates asynchronously, which browsers may require for a large module.
 export const instanceOf = (module) => WebAssembly.instantiate(module, importsFor(module));
 
-// What stands in the place of an instance's exports once its owner is closed: whatever is asked of it is an error by name.
-// Memory that was given back would answer all the same.
+// Replaces an instance's exports once its owner is closed, so that any access throws an error that names the owner. Otherwise,
+// calls on freed memory would appear to work.
 export const closed = (owner) => new Proxy({}, {get() { throw new Error(`this ${owner} is closed`); }});

@@ -1,5 +1,5 @@
-// Tools of a server that speaks the Model Context Protocol, for a conversation. The protocol's own package connects to the server:
-// this takes its client, and so needs no package itself.
+// Makes the tools of a Model Context Protocol server available to a conversation. The caller connects with the protocol's own
+// package and passes in the client, so this file doesn't depend on that package.
 import {nameOf} from "./model_client.mjs";
 
 /**
@@ -8,13 +8,13 @@ import {nameOf} from "./model_client.mjs";
  * @typedef {{content?: Part[], structuredContent?: object, isError?: boolean}} Result
  */
 
-/** Texts, resources and links, and a word for anything else, such as an image. @param {Result} result */
+/** Converts text, resources and links to text. Other parts, such as images, become the name of their type. @param {Result} result */
 function textOf({content = [], structuredContent}) {
   if (content.length === 0 && structuredContent) return JSON.stringify(structuredContent);
   return content.map((part) => part.text ?? (part.resource ? JSON.stringify(part.resource) : part.type === "resource_link" ? JSON.stringify(part) : `(${part.type})`)).join("\n");
 }
 
-/** FNV-1a, in eight digits. @param {string} text */
+/** Returns the FNV-1a hash as eight hex digits. @param {string} text */
 const hashOf = (text) => new TextEncoder().encode(text).reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193) >>> 0, 0x811c9dc5).toString(16).padStart(8, "0");
 
 /**
@@ -26,13 +26,13 @@ const hashOf = (text) => new TextEncoder().encode(text).reduce((hash, byte) => M
 function uniqueName(name, all) {
   const known = nameOf(name);
   if (known === name || all.filter((other) => nameOf(other) === known).length === 1) return known;
-  return `${known.slice(0, 55)}_${hashOf(name)}`;  // OpenAI's server takes 64 characters
+  return `${known.slice(0, 55)}_${hashOf(name)}`;  // OpenAI's server allows at most 64 characters
 }
 
 /** @param {import("./models.d.ts").McpClient} client @returns {Promise<Record<string, Tool>>} */
 export async function mcpTools(client) {
   if (typeof client?.listTools !== "function") throw new TypeError("client: want a Client of @modelcontextprotocol/sdk that is connected");
-  /** By their names, because pages may overlap. @type {Map<string, Tool>} */
+  /** Keyed by name, because pages may overlap. @type {Map<string, Tool>} */
   const tools = new Map();
   /** @type {string | undefined} */
   let cursor;

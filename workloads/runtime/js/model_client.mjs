@@ -1,5 +1,5 @@
-// Asks a language model over HTTP: servers that speak OpenAI's chat completions, as vLLM, llama.cpp and Ollama do, and
-// Anthropic's messages. Every part of a conversation is {role, text, calls, call, failed}, in both forms.
+// An HTTP client for language models. It supports OpenAI's chat completions API, which vLLM, llama.cpp and Ollama also serve, and
+// Anthropic's messages API. For both, a message is represented as {role, text, calls, call, failed}.
 import {assertOneOf, assertOptions} from "./arrays.mjs";
 
 /**
@@ -10,7 +10,7 @@ import {assertOneOf, assertOptions} from "./arrays.mjs";
  * @typedef {NonNullable<Question["tools"]>} Tools
  * @typedef {{text: string, calls: (Call & {index?: number})[], tokens: number, refusal: string, whole: boolean, cut: boolean, nameless?: boolean,
  *   ended?: boolean, broken?: string, input?: number, output?: number, block?: string, paused?: boolean, container?: string, parts: AnthropicBlock[],
- *   thoughts?: Record<string, string> | AnthropicBlock[]}} Answer as far as it has come
+ *   thoughts?: Record<string, string> | AnthropicBlock[]}} Answer the part that has arrived so far
  * @typedef {Pick<Answer, "text" | "tokens" | "parts" | "thoughts" | "container">} Begun what Anthropic's server had sent when it paused
  * @typedef {{path: string, headers: (key: string) => Record<string, string>, read: (event: any, answer: Answer, isEvent: boolean) => void,
  *   body: (said: Said[], tools: Tools, tokens: number) => Record<string, unknown>}} Form
@@ -31,7 +31,7 @@ import {assertOneOf, assertOptions} from "./arrays.mjs";
  *   delta?: AnthropicEnd & {text?: string, partial_json?: string, thinking?: string, signature?: string, citation?: object}}} AnthropicEvent
  */
 
-// There is no answer, and the message says why. `status` is HTTP's; 0: no answer at all.
+// Thrown when the model gives no answer. `status` is the HTTP status, or 0 if there was no response.
 export class ModelError extends Error {
   /** @param {string} message @param {ErrorOptions} [options] */
   constructor(message, status = 0, options = undefined) {
@@ -42,54 +42,54 @@ export class ModelError extends Error {
 }
 
 /** @param {number} status */
-const mayPass = (status) => status === 0 || status === 408 || status === 425 || status === 429 || (status >= 500 && status !== 501);
+const isTransient = (status) => status === 0 || status === 408 || status === 425 || status === 429 || (status >= 500 && status !== 501);
 /** @param {string} text */
 const parsed = (text) => { try { return JSON.parse(text); } catch { return null; } };
-/** A model may call a tool with something else. Sent back, that makes vLLM and llama.cpp refuse the whole conversation. @param {string} text */
+/** A model may pass a non-object as a tool's arguments. If that's sent back, vLLM and llama.cpp reject the conversation. @param {string} text */
 const isObject = (text) => { const value = parsed(text); return value !== null && typeof value === "object" && !Array.isArray(value); };
 /** Servers refuse other characters in names and ids. @param {string} name */
 export const nameOf = (name) => name.replace(/[^\w-]/gu, "_");
 /** If the model made a tool up, servers may also refuse its name for its length. @param {string} name @param {Tools} tools */
 const toolName = (name, tools) => (tools.some((tool) => tool.name === name) ? name : nameOf(name).slice(0, 64));
 /** Servers refuse requests that contain an answer without text or calls, so it's left out. @param {Said} said */
-const saysSomething = ({role, text, calls = []}) => role !== "assistant" || calls.length > 0 || text.trim() !== "";
-/** Servers have different words for why an answer has ended. The model has finished it: */
-const turnEnds = new Set(["stop", "end_turn", "stop_sequence", "eos", "eos_token"]);
-/** The answer was cut off because it reached a limit: */
-const cuts = new Set(["length", "model_length", "max_tokens", "model_context_window_exceeded"]);
-/** The server failed in the middle of the answer: */
-const breaks = new Set(["error", "abort", "aborted", "insufficient_system_resource"]);
-/** Anthropic's server may pause this often in one answer. */
-const pausesMost = 10;
+const hasContent = ({role, text, calls = []}) => role !== "assistant" || calls.length > 0 || text.trim() !== "";
+/** Servers name the reasons why an answer ended differently. These mean that the model has finished. */
+const finishReasons = new Set(["stop", "end_turn", "stop_sequence", "eos", "eos_token"]);
+/** These mean that the answer was cut off at a limit. */
+const truncationReasons = new Set(["length", "model_length", "max_tokens", "model_context_window_exceeded"]);
+/** These mean that the server failed in the middle of the answer. */
+const failureReasons = new Set(["error", "abort", "aborted", "insufficient_system_resource"]);
+/** The maximum number of times that Anthropic's server may pause in one answer. */
+const maxPauses = 10;
 /** Servers refuse a text that was cut in the middle of a character. @param {string} _ @param {unknown} value */
 const wellFormed = (_, value) => (typeof value === "string" ? value.replace(/\p{Surrogate}/gu, "\ufffd") : value);
 /** @param {string} text */
 const errorOf = (text) => { const {error} = parsed(text) ?? {}; return String(error?.message ?? (typeof error === "string" ? error : text)).slice(0, 300); };
 
 /**
- * Whether an error forbids a model's thoughts in messages. Servers also mention reasoning if thoughts are missing, or if a setting doesn't fit a
- * model that reasons. llm/language_model.cpp does the same. @param {string} text
+ * Returns whether an error rejects reasoning in messages. The word alone isn't enough: servers also mention reasoning if it's missing, or if a
+ * setting doesn't suit a reasoning model. llm/language_model.cpp does the same. @param {string} text
  */
 const refusesThoughts = (text) => /\breasoning_content\b|['"`.]reasoning['"`\\:]/.test(text)
   && /unsupported|(not|n't) support|unknown|unrecogni[sz]ed|unexpected|not (permitted|allowed)|forbidden|remove/i.test(text);
 
-/** Some models answer in parts, and some of these are thoughts. @param {OpenaiPart["content"]} content */
+/** Extracts the text. Some models answer with a list of parts, some of which are reasoning. @param {OpenaiPart["content"]} content */
 const textIn = (content) => (Array.isArray(content) ? content.map(({text}) => (typeof text === "string" ? text : "")).join("") : content ?? "");
 
-/** Members of a message. Older versions saved the text alone. @param {unknown} thoughts @returns {Record<string, string>} */
+/** Returns a message's reasoning fields. Older versions saved only the text. @param {unknown} thoughts @returns {Record<string, string>} */
 const thoughtsIn = (thoughts) => (typeof thoughts === "string" ? {reasoning_content: thoughts} : Array.isArray(thoughts) ? {} : /** @type {Record<string, string>} */ (thoughts));
 
 /**
- * Whether a piece belongs to another call, although it has the same index. Ollama's server gives each call an id. Gemini's has none, but
- * sends each call in one piece. @param {Call} piece @param {Call} known
+ * Returns whether a chunk starts a new call, although it has the same index. Ollama's server gives each call an id. Gemini's doesn't, but
+ * sends each call in one chunk. @param {Call} piece @param {Call} known
  */
-function beginsAnother(piece, known) {
+function startsNewCall(piece, known) {
   if (piece.id && known.id) return piece.id !== known.id;
   if (!piece.name || !known.name) return false;
   return piece.name !== known.name || (piece.input !== "" && isObject(known.input));
 }
 
-/** Waits, or rejects when the signal says so. @param {number} ms @param {AbortSignal} [signal] */
+/** Waits, and rejects if the signal is aborted. @param {number} ms @param {AbortSignal} [signal] */
 const pause = (ms, signal) => new Promise((resolve, reject) => {
   const stop = () => { clearTimeout(timer); reject(signal?.reason); };
   const timer = setTimeout(() => { signal?.removeEventListener("abort", stop); resolve(null); }, ms);
@@ -115,7 +115,7 @@ const openai = {
     const choice = event.choices?.[0];
     if (event.usage) answer.tokens = (event.usage.prompt_tokens ?? 0) + (event.usage.completion_tokens ?? 0);
     if (!choice) return;
-    // The whole answer at once. Perplexity's server also adds what has come so far to each piece.
+    // `message` holds a complete answer. It's ignored in streamed chunks, where Perplexity's server uses it for the text so far.
     const message = isEvent && choice.delta ? null : choice.message, part = message ?? choice.delta ?? {};
     answer.text += textIn(part.content);
     answer.refusal += part.refusal ?? "";
@@ -124,21 +124,21 @@ const openai = {
       const thoughts = /** @type {Record<string, string>} */ (answer.thoughts ??= {});
       thoughts[name] = (thoughts[name] ?? "") + part[name];
     }
-    /** The older form has one. @type {OpenaiCall[]} */
+    /** The older API has a single function_call. @type {OpenaiCall[]} */
     const calls = part.function_call && !part.tool_calls?.length ? [{function: part.function_call}] : part.tool_calls ?? [];
     for (const [place, {index = place, id = "", function: {name = "", arguments: given = ""} = {}}] of calls.entries()) {
       const input = typeof given === "string" ? given : given ? JSON.stringify(given) : "";
       let call = [...answer.calls].reverse().find((one) => one.index === index);
-      if (!call || beginsAnother({id, name, input}, call)) answer.calls.push(call = {index, id: "", name: "", input: ""});
+      if (!call || startsNewCall({id, name, input}, call)) answer.calls.push(call = {index, id: "", name: "", input: ""});
       call.id ||= id;
       call.name ||= name;
       call.input += input;
     }
-    const reason = choice.finish_reason === "null" ? "" : choice.finish_reason ?? "";  // some servers write that while the answer goes on
+    const reason = choice.finish_reason === "null" ? "" : choice.finish_reason ?? "";  // some servers send "null" while streaming
     answer.whole ||= Boolean(message || reason);
-    answer.ended ||= Boolean(message ?? choice.delta) && turnEnds.has(reason);
-    answer.cut ||= cuts.has(reason);
-    if (breaks.has(reason)) answer.broken = reason;
+    answer.ended ||= Boolean(message ?? choice.delta) && finishReasons.has(reason);
+    answer.cut ||= truncationReasons.has(reason);
+    if (failureReasons.has(reason)) answer.broken = reason;
     if (reason === "content_filter") answer.refusal ||= "a content filter has stopped its answer";
     if (reason === "tool_calls" || reason === "function_call") answer.nameless = answer.calls.length === 0;
   },
@@ -148,13 +148,13 @@ const openai = {
 const anthropic = {
   path: "/messages",
   headers: (key) => ({"anthropic-version": "2023-06-01", ...(key && {"x-api-key": key})}),
-  // Results of tools are said by the user there, together with what follows them.
+  // In this API, tool results are part of a user message, together with whatever follows them.
   body(said, tools, tokens) {
     /** @type {{role: string, content: AnthropicBlock[]}[]} */
     const messages = [];
     /** Each call needs a different id. If the conversation began with another server, some may be the same. @type {Set<string>} */
     const ids = new Set();
-    /** The new id of the last call that had this one. @type {Map<string | undefined, string>} */
+    /** Maps an original id to the new id of the last call that had it. @type {Map<string | undefined, string>} */
     const sent = new Map();
     /** @param {string} id */
     const newId = (id) => {
@@ -167,7 +167,7 @@ const anthropic = {
     for (const {role, text, calls = [], call, failed, thoughts} of said.filter((one) => one.role !== "system")) {
       /** @type {AnthropicBlock[]} */
       const content = role === "tool" ? [{type: "tool_result", tool_use_id: sent.get(call), content: text, ...(failed && {is_error: true})}]
-        : text.trim() ? [{type: "text", text}] : [];  // a blank one is refused
+        : text.trim() ? [{type: "text", text}] : [];  // the server rejects blank text
       if (Array.isArray(thoughts)) content.unshift(...thoughts);
       content.push(...calls.map(/** @returns {AnthropicBlock} */ ({id, name, input}) => ({type: "tool_use", id: newId(id), name: toolName(name, tools), input: isObject(input) ? JSON.parse(input) : {}})));
       const by = role === "assistant" ? role : "user", last = messages.at(-1);
@@ -207,14 +207,14 @@ const anthropic = {
     if (container) answer.container = container.id;
     answer.paused ||= stop === "pause_turn";
     answer.whole ||= event.type === "message_stop" || event.type === "message";
-    answer.ended ||= turnEnds.has(stop ?? "");
-    answer.cut ||= cuts.has(stop ?? "");
+    answer.ended ||= finishReasons.has(stop ?? "");
+    answer.cut ||= truncationReasons.has(stop ?? "");
     if (stop === "refusal") answer.refusal ||= "it gives no reason";
   },
 };
 
 /**
- * Calls `hear` with each data line of the events, or once with the whole text if they're none. Then it returns the text.
+ * Calls `hear` for each data line of an event stream, and returns "". If the body isn't an event stream, passes it whole, and returns it.
  * @param {Response} response @param {(data: string, isEvent: boolean) => void} hear
  */
 async function eachEvent(response, hear) {
@@ -234,7 +234,7 @@ async function eachEvent(response, hear) {
       if (done) break;
     }
   } finally {
-    reader.cancel().catch(() => {});  // if `hear` has thrown, the server needn't go on
+    reader.cancel().catch(() => {});  // if `hear` has thrown, the server can stop generating
   }
   if (has) return "";
   hear(plain, false);
@@ -257,17 +257,17 @@ class Model {
 
   /** @param {Question} question */
   async ask({said, tools = [], tokens = 4096, hear, signal}) {
-    await this.#turn(signal);
+    await this.#acquireSlot(signal);
     try {
-      return await this.#insist({said, tools, tokens, hear, signal});
+      return await this.#askWithRetries({said, tools, tokens, hear, signal});
     } finally {
       const next = this.#waiting.shift();
       if (next) next(); else ++this.#free;
     }
   }
 
-  /** Resolves when one of `calls` is free. @param {AbortSignal} [signal] */
-  async #turn(signal) {
+  /** Resolves when fewer than `calls` requests are active. @param {AbortSignal} [signal] */
+  async #acquireSlot(signal) {
     if (this.#free > 0) { --this.#free; return; }
     await new Promise((resolve, reject) => {
       this.#waiting.push(resolve);
@@ -280,43 +280,43 @@ class Model {
   }
 
   /** @param {Question & {tools: Tools, tokens: number}} question */
-  async #insist(question) {
+  async #askWithRetries(question) {
     const {url, tries} = this.#plan, {signal} = question;
     /** @type {Begun} */
     let begun = {text: "", tokens: 0, parts: []};
     for (let tried = 1, pauses = 0; ; ++tried) {
-      const {answer, paused, why, status, after = 0, learned} = await this.#once(question, begun);
+      const {answer, paused, why, status, after = 0, learned} = await this.#askOnce(question, begun);
       if (answer) return answer;
-      if (paused && ++pauses > pausesMost) throw new ModelError(`${url} gives no answer: it paused more than ${pausesMost} times to run tools; ask for less at once`, status);
+      if (paused && ++pauses > maxPauses) throw new ModelError(`${url} gives no answer: it paused more than ${maxPauses} times to run tools; ask for less at once`, status);
       begun = paused ?? begun;
       if (learned || paused) { --tried; continue; }
       const whole = `${url} gives no answer: ${why}`;
-      if (!mayPass(status)) throw new ModelError(whole, status);
+      if (!isTransient(status)) throw new ModelError(whole, status);
       if (tried >= tries) throw new ModelError(`${whole}; ${tried} tries`, status);
       await pause(Math.max(after, Math.min(30_000, 500 * 2 ** (tried - 1)) * (0.5 + Math.random() / 2)), signal);
     }
   }
 
   /** @param {Question & {tools: Tools, tokens: number}} question @param {Begun} begun */
-  async #once({said, tools, tokens, hear, signal}, begun) {
+  async #askOnce({said, tools, tokens, hear, signal}, begun) {
     const {url, key, name, settings, form} = this.#plan, known = new Set(this.#refused);
     /** @type {Record<string, unknown>} */
-    const body = {...settings, ...(name && {model: name}), ...form.body(said.filter(saysSomething), tools, tokens)};
-    if (Array.isArray(settings.tools) && tools.length > 0) body.tools = [...settings.tools, .../** @type {object[]} */ (body.tools)];  // that the server runs itself
+    const body = {...settings, ...(name && {model: name}), ...form.body(said.filter(hasContent), tools, tokens)};
+    if (Array.isArray(settings.tools) && tools.length > 0) body.tools = [...settings.tools, .../** @type {object[]} */ (body.tools)];  // adds the server-side tools
     const thinking = /** @type {Record<string, unknown>[]} */ (body.messages).filter((message) => "reasoning" in message || "reasoning_content" in message);
     if (known.has("reasoning")) thinking.forEach((message) => { delete message.reasoning; delete message.reasoning_content; });
-    if (!known.has("stream")) {  // also if nobody hears it: Node waits no more than five minutes for an answer's beginning
+    if (!known.has("stream")) {  // streams even without a listener, because Node waits at most five minutes for a response to start
       body.stream = true;
-      if (form === openai && !known.has("stream_options")) body.stream_options = {include_usage: true};  // or nobody counts the tokens
+      if (form === openai && !known.has("stream_options")) body.stream_options = {include_usage: true};  // otherwise no token counts are sent
     }
     if (known.has("max_tokens") || "max_completion_tokens" in settings) { body.max_completion_tokens ??= body.max_tokens; delete body.max_tokens; }
-    const parts = begun.parts.filter((part) => part.type !== "text" || part.text.trim());  // a blank one is refused
+    const parts = begun.parts.filter((part) => part.type !== "text" || part.text.trim());  // the server rejects blank text
     if (parts.length > 0) /** @type {object[]} */ (body.messages).push({role: "assistant", content: parts});
     if (begun.container) body.container = typeof settings.container === "object" ? {...settings.container, id: begun.container} : begun.container;
     /** @type {Answer} */
     const answer = {...begun, parts: [...begun.parts], calls: [], tokens: 0, refusal: "", whole: false, cut: false};
     let problem = "", heard = false, status = 0, problemStatus = 200;
-    /** What `hear` has thrown, if it has. @type {unknown[]} */
+    /** The exception from `hear`, if any. @type {unknown[]} */
     const thrown = [];
     try {
       const response = await fetch(url + form.path, {method: "POST", signal, body: JSON.stringify(body, wellFormed), headers: {"Content-Type": "application/json", ...form.headers(key)}});
@@ -326,7 +326,7 @@ class Model {
         const refused = ["max_completion_tokens", "stream_options", "stream", "reasoning"].find((word) => (status === 400 || status === 422)
           && (word === "reasoning" ? refusesThoughts(text) : new RegExp(`\\b${word}`).test(text)));
         const part = refused === "max_completion_tokens" ? "max_tokens" : refused;
-        const learned = part !== undefined && (part === "reasoning" ? thinking.length > 0 : part in body) && !known.has(part);  // others may learn it at the same time
+        const learned = part !== undefined && (part === "reasoning" ? thinking.length > 0 : part in body) && !known.has(part);  // a concurrent request may learn the same
         if (learned) this.#refused.add(part);
         return {why: `it answered ${status}: ${errorOf(text)}`, status, after, learned};
       }
@@ -335,11 +335,11 @@ class Model {
         if (event === null || typeof event !== "object") {
           answer.whole ||= data.includes("[DONE]");
           if (!isEvent || !data.startsWith("{")) return;
-          problem = `it said: ${data.slice(0, 300)}, which isn't JSON`;  // without this piece, the answer would say something else
+          problem = `it said: ${data.slice(0, 300)}, which isn't JSON`;  // skipping this chunk would change the answer
           problemStatus = 0;
           return;
         }
-        if (event.error) {  // it may be too busy, which only a few servers say in numbers
+        if (event.error) {  // this may be an overload, for which few servers give a numeric code
           problem = `it said: ${errorOf(data)}`;
           problemStatus = Number(event.error.code) || 0;
         }
@@ -379,8 +379,8 @@ export function createModel(plan) {
   assertOptions(plan, ["url", "key", "name", "form", "settings", "calls", "tries"], "plan");
   const {url, key = "", name = "", form = "openai", settings = {}, calls = 16, tries = 5} = plan;
   if (!/^https?:\/\//.test(url)) throw new TypeError(`url: ${url}; want https://host/v1 or the like`);
-  const isHere = /^http:\/\/(127\.0\.0\.1|localhost|\[::1\])(:|\/|$)/.test(url);
-  if (key && url.startsWith("http://") && !isHere) throw new TypeError(`url: all could read the key on its way to ${url}; use https://`);
+  const isLoopback = /^http:\/\/(127\.0\.0\.1|localhost|\[::1\])(:|\/|$)/.test(url);
+  if (key && url.startsWith("http://") && !isLoopback) throw new TypeError(`url: all could read the key on its way to ${url}; use https://`);
   assertOneOf(["openai", "anthropic"], form, "form");
   if (!(calls >= 1 && tries >= 1)) throw new RangeError("calls, tries: want at least 1");
   return new Model({url: url.replace(/\/+$/, ""), key, name, settings, calls, tries, form: form === "openai" ? openai : anthropic});

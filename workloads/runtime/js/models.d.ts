@@ -1,35 +1,36 @@
-// What `import "swarmperf/models"` gives: language models that call tools, and go on after a kill.
+// Types for `import "swarmperf/models"`: language models that call tools, in conversations that resume after a kill.
 
 export interface ModelPlan {
-  /** Up to, and without, /chat/completions or /messages. */
+  /** The base URL, without /chat/completions or /messages. */
   url: string;
-  /** Refused for http:// to another machine, where all could read it. */
+  /** The API key. It's refused for http:// to another machine, because it would be sent unencrypted. */
   key?: string;
-  /** Of the model. */
+  /** The model's name. */
   name?: string;
-  /** What requests and answers look like. Default: "openai", as vLLM, llama.cpp and Ollama have it, too. */
+  /** The API format. Default: "openai", which vLLM, llama.cpp and Ollama also use. */
   form?: "openai" | "anthropic";
-  /** Further members of each request, such as {temperature: 0}. */
+  /** Extra fields for each request, such as {temperature: 0}. */
   settings?: Record<string, unknown>;
-  /** Questions at the same time; others wait. Default: 16. */
+  /** The maximum number of concurrent requests. Others wait. Default: 16. */
   calls?: number;
-  /** Of each question, if the server is too busy or breaks off. Default: 5. */
+  /** The maximum number of attempts for each request, if the server is overloaded or the answer breaks off. Default: 5. */
   tries?: number;
 }
 export interface Call {
   id: string;
   name: string;
-  /** JSON. */
+  /** The arguments, as JSON. */
   input: string;
 }
+/** One message of a conversation. */
 export interface Said {
   role: "system" | "user" | "assistant" | "tool";
   text: string;
   calls?: Call[];
-  /** Of a tool: the id of the call that has this result. */
+  /** For a tool message: the id of the call that produced this result. */
   call?: string;
   failed?: boolean;
-  /** Of an assistant: those that ask() returned, which servers want back. */
+  /** For an assistant message: the reasoning that ask() returned. Servers expect to get it back. */
   thoughts?: unknown;
 }
 export interface Model {
@@ -41,20 +42,20 @@ export interface Model {
 export function createModel(plan: ModelPlan): Model;
 
 export interface Tool {
-  /** What it does, for the model. */
+  /** A description for the model. */
   about?: string;
-  /** The JSON schema of its arguments. Calls that don't fit it are refused, and the model hears why. */
+  /** The JSON schema of the arguments. A call that doesn't match it is refused, and the model gets the reason. */
   schema?: object;
-  /** Gets the arguments. What it returns, or throws, the model hears. `call` is different for each call, and the same if one is
-   *  repeated: give it to a service that must not do the same thing twice. `signal` tells when nobody waits any more. */
+  /** Runs the tool. The model gets its return value or exception. `call` is unique to each call, but stays the same if the call is
+   *  repeated, so it can serve as an idempotency key. `signal` is aborted when the result is no longer needed. */
   run(input: any, about: {signal: AbortSignal; call: string}): unknown;
-  /** If the program is killed during a call, the next one repeats it only then. Of other tools, the model hears that nobody knows
-   *  whether the call was carried out. */
+  /** Whether a call that was interrupted by a kill is repeated after the restart. If not, the model is informed that the call's
+   *  outcome is unknown. */
   repeatable?: boolean;
-  /** Milliseconds for one call. Default: 300000. */
+  /** The timeout for one call, in milliseconds. Default: 300000. */
   within?: number;
 }
-/** What mcpTools() calls of a Client. */
+/** The methods of an MCP Client that mcpTools() uses. */
 export interface McpClient {
   listTools(page: {cursor?: string}): Promise<{
     tools: {name: string; description?: string; inputSchema: object; annotations?: {readOnlyHint?: boolean; idempotentHint?: boolean}}[];
@@ -62,17 +63,17 @@ export interface McpClient {
   }>;
   callTool(call: {name: string; arguments?: any}, schema?: undefined, options?: {signal?: AbortSignal}): Promise<any>;
 }
-/** The tools of an MCP server, by their names. `client` is a Client of @modelcontextprotocol/sdk that is connected to it. A tool counts
- *  as repeatable if the server says that it only reads, or that a second call changes nothing. How long a call may take is up to the
- *  Client: a minute, if nobody has changed that. */
+/** Returns the tools of an MCP server, keyed by name. `client` is a connected Client from @modelcontextprotocol/sdk. A tool is
+ *  repeatable if the server marks it as read-only or idempotent. The Client sets the timeout of a call, which is one minute by
+ *  default. */
 export function mcpTools(client: McpClient): Promise<Record<string, Tool>>;
 
 export interface Limits {
-  /** Answers of the model for one question, those that call tools included. Default: 50. */
+  /** The maximum number of model responses for one question, including those that call tools. Default: 50. */
   steps?: number;
-  /** That the model reads and writes for one question. */
+  /** The maximum number of input and output tokens for one question. */
   tokens?: number;
-  /** Milliseconds. */
+  /** The time limit, in milliseconds. */
   time?: number;
 }
 export type Step = {answer: string; calls?: Call[]; tokens: number; thoughts?: unknown} | {result: string; call: number; failed?: boolean};
@@ -80,31 +81,31 @@ export type Step = {answer: string; calls?: Call[]; tokens: number; thoughts?: u
 export interface ConversationPlan {
   model: Model;
   tools?: Record<string, Tool>;
-  /** What the model hears first. */
+  /** The system prompt. */
   instructions?: string;
-  /** Where steps are saved, and under which name. Without, nothing is saved. */
+  /** The store for the steps; `record` is the name under which they're saved. Without a store, nothing is saved. */
   steps?: Steps;
   record?: string;
   limits?: Limits;
-  /** Of each answer, at most. Default: 4096. */
+  /** The maximum number of tokens in each answer. Default: 4096. */
   answerTokens?: number;
-  /** How many characters of a tool's result the model gets, at most. If there are more, it hears how many. A result that's too long
-   *  for the model would end the conversation, because it's sent again with every question. Default: 400000. */
+  /** Tool results are truncated to this many characters, with a note of their full length. A result that's too long for the model
+   *  would end the conversation, because it's sent again with every question. Default: 400000. */
   resultLength?: number;
-  /** Gets each answer and result that is new, once it's saved. */
+  /** Called with each new answer and result, once it's saved. */
   onStep?: (step: Step) => void;
 }
 export interface Conversation {
   /** Resolves with the model's answer, "" if it has nothing to add. Rejects with a ModelError if there is none, LimitReached, the
    *  signal's reason, what `hear` or `onStep` throws, or an Error if this question differs from the one that was saved in its place.
-   *  Then the same question goes on where it was. */
+   *  Asking the same question again then resumes it. */
   ask(question: string, options?: Limits & {signal?: AbortSignal; hear?: (piece: string) => void}): Promise<string>;
-  /** For people who go on with an earlier conversation, and don't repeat its questions. Returns the one that has no answer. */
+  /** Skips to the end of a saved conversation, so that you needn't repeat its questions. Returns the unanswered question, if any. */
   goToEnd(): string | null;
   readonly said: {role: "user" | "assistant" | "tool"; text: string; calls: Call[]}[];
-  /** That all of it took. */
+  /** The tokens that the whole conversation has used. */
   readonly tokens: number;
-  /** Removes what was saved. The next question begins anew. */
+  /** Deletes the saved steps. The next question starts a new conversation. */
   forget(): Promise<void>;
 }
 export function createConversation(plan: ConversationPlan): Promise<Conversation>;
@@ -117,10 +118,10 @@ export interface Steps {
 /** Under Node, the path of a file that one program at a time uses; in browsers, the name of a database. */
 export function openSteps(name: string): Promise<Steps & {close(): void | Promise<void>}>;
 
-/** There is no answer, and the message says why. */
+/** Thrown when the model gives no answer. */
 export class ModelError extends Error {
-  /** Of HTTP; 0: no answer at all. */
+  /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
 }
-/** What was said until then is kept: ask again with higher limits, or ask something else. */
+/** Thrown when a limit is reached. The conversation so far is kept: ask again with higher limits, or ask something else. */
 export class LimitReached extends ModelError {}

@@ -18,7 +18,7 @@ class Steps {
   constructor(database) { this.#database = database; }
 
   /**
-   * What `work` asks of the store is written as a whole, or not at all.
+   * Runs `work` in one transaction, so that its writes are atomic.
    * @template T @param {IDBTransactionMode} mode @param {(store: IDBObjectStore) => T | Promise<T>} work @returns {Promise<T>}
    */
   async #within(mode, work) {
@@ -36,7 +36,7 @@ class Steps {
   #all(record) { return IDBKeyRange.bound([record, 0], [record, Infinity]); }
   /** @param {string} record */
   read(record) { return this.#within("readonly", (store) => done(store.getAll(this.#all(record)))); }
-  /** Fails if another page has added the same ones. @param {string} record @param {number} first @param {unknown[]} steps */
+  /** Fails if another page has already added steps with these numbers. @param {string} record @param {number} first @param {unknown[]} steps */
   async append(record, first, steps) {
     try {
       await this.#within("readwrite", (store) => steps.forEach((step, i) => store.add(step, [record, first + i])));

@@ -18,9 +18,9 @@ after(async () => {
   rmSync(folder, {recursive: true});
 });
 
-// A stand-in for a model's server. `answer(request, number)` returns a message, {status, body, headers}, or {events}. With `gone`,
-// more events seem to follow; it's called when the client has gone. `broken` follows the events as it is. Once `lost` resolves, the
-// connection breaks.
+// A fake model server. `answer(request, number)` returns a message, {status, body, headers}, or {events}. With `gone`, the stream
+// stays open, and `gone` is called when the client disconnects. `broken` is sent verbatim after the events. Once `lost` resolves, the
+// connection is dropped.
 async function serve(answer) {
   const asked = [];
   const server = createServer(async (request, response) => {
@@ -67,7 +67,7 @@ test("a model calls tools at the same time, and answers; the next program gets t
     assert.equal(talk.tokens, 30);
     assert.match(talk.said[3].text, /^tea-\w+\/1\/1$/);
     await steps.close();
-    if (program === 1) appendFileSync(path, '["tea",6,{"quest');  // what a kill may leave
+    if (program === 1) appendFileSync(path, '["tea",6,{"quest');  // a partial line, as a kill may leave
   }
   assert.equal(orders, 1);
   const request = server.asked[1];
@@ -173,7 +173,7 @@ test("an answer that was whole before the connection broke isn't asked for again
 
 test("an answer in another form is one clear error, and the conversation goes on", async () => {
   const forms = /** @type {const} */ ([
-    [{message: {role: "assistant", content: "hello"}, done: true}, /does not answer as a model's server does: {"message"/],  // Ollama's own
+    [{message: {role: "assistant", content: "hello"}, done: true}, /does not answer as a model's server does: {"message"/],  // Ollama's native API
     ["<html>Sign in</html>", /does not answer as a model's server does: .*Sign in/],
     [{choices: [{message: {content: null}, finish_reason: "tool_calls"}]}, /it calls a tool that it does not name/],
     [{choices: [{message: {tool_calls: [{id: "x", function: {arguments: "{}"}}]}}]}, /it calls a tool that it does not name/],
@@ -427,7 +427,7 @@ test("a program has a file of steps open once", async () => {
   for (const turn of ["first", "second"]) await assert.rejects(openSteps(path), /damaged in line 1/, turn);
 });
 
-// The other program comes when this one has begun to write its lock, or is about to remove the old one.
+// The other program arrives just when this one has begun to write its lock, or is about to remove the stale one.
 for (const call of /** @type {const} */ (["writeFile", "rm"])) test(`one of two programs takes over the file of a killed one: ${call}`, async (t) => {
   const path = join(folder, `${call}.steps`);
   writeFileSync(`${path}.lock`, "999999999");

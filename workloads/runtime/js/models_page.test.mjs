@@ -1,4 +1,4 @@
-// Steps in a browser's database, by the scripts of the package, in a page that forbids eval.
+// Tests that the packaged scripts save steps in a browser's database, in a page that forbids eval.
 import assert from "node:assert/strict";
 import {test} from "node:test";
 

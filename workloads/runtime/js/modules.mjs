@@ -1,8 +1,8 @@
-// Where the modules lie in this repository, after scripts/build wasm. scripts/package_npm writes the package's own list,
-// with the hash of each file.
+// The locations of the WebAssembly modules in this repository, after `scripts/build wasm`. scripts/package_npm writes a separate
+// list for the package, with the hash of each file.
 const built = (name) => ({url: new URL(`../../../build/wasm/modules/${name}.wasm`, import.meta.url), integrity: ""});
 const each = (name) => ({relaxed: built(`${name}_relaxed`), simd: built(name), scalar: built(`${name}_scalar`)});
-// What multiplies and adds nothing gains nothing by doing both at once.
+// A module without multiply-adds gains nothing from relaxed SIMD.
 const unfused = (name) => ({...each(name), relaxed: built(name)});
 const plain = (name) => ({relaxed: built(name), simd: built(name), scalar: built(name)});
 

@@ -1,7 +1,7 @@
-// Products of large matrices on several threads, under Node and in browsers. The matrices are in memory that all threads share.
-// Blocks of rows are handed out one by one, so that a thread whose core is taken holds nobody up, and one that dies loses
-// only a block, which is computed again. The calling thread stays free. (matmul_team.mjs is for Node: it computes on the
-// calling thread, too, and needs no turn of the event loop.)
+// Multiplies large matrices on several threads, under Node and in browsers. The matrices are in shared memory. Blocks of rows are
+// handed out one at a time, so a thread whose core is busy delays no others, and one that dies loses only a block, which is
+// recomputed. The calling thread stays free. (matmul_team.mjs is for Node: it also computes on the calling thread, and doesn't
+// need the event loop.)
 import {Team} from "./agent_team.mjs";
 import {bytesMax} from "./allocate.mjs";
 import {assertOptions, isWhole} from "./arrays.mjs";

@@ -1,4 +1,4 @@
-// A thread of multiplier.mjs, as an agent: computes the block of rows that it is sent.
+// The agent that runs on each thread of multiplier.mjs. It computes the blocks of rows that it receives.
 import {Multiplier} from "./matmul_share.mjs";
 
 export function multiplier(job) {

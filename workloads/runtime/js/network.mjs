@@ -1,4 +1,4 @@
-// The package's networks: those of mlp.mjs, which take as many rows as there are, pack their weights by themselves, and can be
+// The package's networks. They wrap mlp.mjs, and also accept any number of rows, pack their weights automatically, and can be
 // saved.
 import {assertNumbers, assertOptions} from "./arrays.mjs";
 import {dispose, planWithSeed} from "./closing.mjs";
@@ -6,7 +6,7 @@ import {instanceOf} from "./instance.mjs";
 import {Mlp} from "./mlp.mjs";
 import {networkOf, savedNetwork} from "./saved_network.mjs";
 
-const packAfter = 2;  // predictions without training between them: packing costs as much as one that packs by itself
+const packAfter = 2;  // predictions without training in between; packing costs as much as one prediction with unpacked weights
 
 class Network {
   #net;
@@ -39,7 +39,7 @@ class Network {
     return outputs;
   }
 
-  // Packed weights only save time, so a network that has no room for them does without.
+  // Packing is only an optimisation, so it's skipped if there isn't enough memory.
   #pack() {
     try {
       this.#net.pack();

@@ -17,24 +17,24 @@ async function compile(url, _, name) {
   return WebAssembly.compile(bytes);
 }
 
-// Node 20 and 21 have relaxed SIMD, and it's switched off. Other programs that call themselves so may have no such switch.
+// Node 20 and 21 have relaxed SIMD behind a flag. Other runtimes that report these versions may not have the flag.
 function allowRelaxed() {
   if (!/^2[01]\./.test(process.versions.node)) return;
   try {
     setFlagsFromString("--experimental-wasm-relaxed-simd");
   } catch {
-    // Then there is plain SIMD.
+    // Plain SIMD is used instead.
   }
 }
 
 function startWorker(own, hear, ended) {
   const worker = own ? own() : new Worker(new URL("./node_worker.mjs", import.meta.url), {workerData: "swarmperf agents"});
   worker.on("message", hear);
-  // An error may be told before the last messages, and the exit comes after them.
+  // The error event may arrive before the last messages, but the exit event comes after them.
   let reason = null;
   worker.once("error", (problem) => { reason = problem; });
   worker.once("exit", (code) => ended(reason || new Error(`it ended with code ${code}`)));
-  worker.unref();  // a program that forgets close() ends all the same
+  worker.unref();  // lets a program exit even if it doesn't call close()
   return {post: (message) => worker.postMessage(message), stop: () => worker.terminate(), hold: () => worker.ref(), release: () => worker.unref()};
 }
 

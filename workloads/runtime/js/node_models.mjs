@@ -9,15 +9,15 @@ import {createModel as connect, ModelError as Problem} from "./model_client.mjs"
 export const createConversation = converse, createModel = connect, LimitReached = Limit, mcpTools = toolsOf, ModelError = Problem;
 
 /** @param {number} pid */
-const lives = (pid) => {
+const isAlive = (pid) => {
   try { return pid > 0 && pid !== process.pid && process.kill(pid, 0); } catch (problem) { return /** @type {NodeJS.ErrnoException} */ (problem).code === "EPERM"; }
 };
 
-/** The process that holds a lock: 0 if it's gone, null if there is no lock. @param {string} path */
+/** Returns the pid of a lock's owner, 0 if that process is gone, or null if there is no lock. @param {string} path */
 async function ownerOf(path) {
   try {
     const pid = Number(await readFile(path, "utf8"));
-    return lives(pid) ? pid : 0;
+    return isAlive(pid) ? pid : 0;
   } catch (problem) {
     const {code, message} = /** @type {NodeJS.ErrnoException} */ (problem);
     if (code === "ENOENT") return null;
@@ -25,7 +25,7 @@ async function ownerOf(path) {
   }
 }
 
-/** Throws EEXIST if there is one. A lock is never empty: another program would take it for a killed one's. @param {string} path */
+/** Throws EEXIST if the lock exists. It's created with its contents, because an empty lock would look stale. @param {string} path */
 async function writeLock(path) {
   const whole = `${path}.${process.pid}`;
   await writeFile(whole, String(process.pid));
@@ -33,15 +33,15 @@ async function writeLock(path) {
     await link(whole, path);
   } catch (problem) {
     if (/** @type {NodeJS.ErrnoException} */ (problem).code === "EEXIST") throw problem;
-    await writeFile(path, String(process.pid), {flag: "wx"});  // some disks have no links, such as those with exFAT
+    await writeFile(path, String(process.pid), {flag: "wx"});  // some file systems, such as exFAT, have no hard links
   } finally {
     await rm(whole, {force: true});
   }
 }
 
 /**
- * One program at a time writes to a file. A killed program leaves its lock, and the next one removes it. That takes a lock, too:
- * if two programs found the old lock at the same moment, the slower one would remove the new lock of the other.
+ * Only one program may write to a file. A killed program leaves a stale lock, which the next one removes. The removal needs its own lock:
+ * if two programs found the stale lock at the same moment, the slower one would remove the other's new lock.
  * @param {string} path @returns {Promise<void>}
  */
 async function lock(path) {
@@ -73,20 +73,20 @@ async function release(path) {
 }
 
 /**
- * @typedef {Map<string, unknown[]>} Records the steps of each, by its name
+ * @typedef {Map<string, unknown[]>} Records each record's steps, keyed by its name
  * @typedef {[record: string, number: number, step: unknown] | [forgotten: string]} Line
  */
 
-// A line for each step: [record, number, step]. [record] alone: it was forgotten.
+// The file has one line for each step: [record, number, step]. A line with only [record] deletes that record.
 class Steps {
   #file;
   #path;
   #records;
-  /** Until the next write. @type {{text: string, resolve: (written: null) => void, reject: (problem: Error) => void}[]} */
-  #wanted = [];
+  /** Lines that wait for the next write. @type {{text: string, resolve: (written: null) => void, reject: (problem: Error) => void}[]} */
+  #pending = [];
   /** @type {Promise<void> | null} */
   #writes = null;
-  /** The last line may be there in part then, so nothing may follow it. @type {unknown} */
+  /** After a failed write, the last line may be incomplete, so nothing more may be appended. @type {unknown} */
   #failure = null;
   /** A second close() would remove the lock of whoever has opened the file since. @type {Promise<void> | null} */
   #closed = null;
@@ -98,18 +98,18 @@ class Steps {
     this.#records = records;
   }
 
-  /** All that is wanted at the same time is written at once. @param {Line[]} lines */
+  /** Queues lines. Concurrent requests are combined into one write. @param {Line[]} lines */
   #write(lines) {
     return new Promise((resolve, reject) => {
-      this.#wanted.push({text: lines.map((line) => `${JSON.stringify(line)}\n`).join(""), resolve, reject});
+      this.#pending.push({text: lines.map((line) => `${JSON.stringify(line)}\n`).join(""), resolve, reject});
       this.#writes ??= this.#drain();
     });
   }
 
   async #drain() {
     await null;
-    while (this.#wanted.length > 0) {
-      const now = this.#wanted.splice(0);
+    while (this.#pending.length > 0) {
+      const now = this.#pending.splice(0);
       try {
         if (this.#failure) throw this.#failure;
         await this.#file.appendFile(now.map(({text}) => text).join(""));
@@ -147,7 +147,7 @@ class Steps {
   }
 }
 
-/** What a killed program was writing last may be there in part: such a line isn't counted. @param {string} text @param {string} path */
+/** Parses the file. Ignores an incomplete last line, which a killed program may have left. @param {string} text @param {string} path */
 function recordsOf(text, path) {
   /** @type {Records} */
   const records = new Map();
@@ -175,7 +175,7 @@ export async function openSteps(name) {
   try {
     const text = await readFile(path, "utf8").catch((problem) => { if (problem.code === "ENOENT") return ""; throw problem; });
     const records = recordsOf(text, path);
-    // What was forgotten, or is there in part, goes.
+    // Compacts the file, dropping deleted records and an incomplete last line.
     const kept = [...records].flatMap(([record, steps]) => steps.map((step, i) => `${JSON.stringify([record, i, step])}\n`)).join("");
     if (kept !== text) {
       await writeFile(`${path}.new`, kept);

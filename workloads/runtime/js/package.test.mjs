@@ -1,4 +1,4 @@
-// The package under Node, as a user has it: installed into a project, with the examples of its README, and its types.
+// Tests the package under Node as a user gets it: installed into a project, with its README's examples and its types.
 import assert from "node:assert/strict";
 import {spawnSync} from "node:child_process";
 import {existsSync, readFileSync, readdirSync, statSync, writeFileSync} from "node:fs";
@@ -61,7 +61,7 @@ test("the manual says what esbuild doesn't copy: all that a page loads by its ad
   for (const name of readdirSync(installed).filter((file) => file.endsWith(".mjs") && !file.startsWith("node"))) {
     const text = readFileSync(join(installed, name), "utf8");
     const loaded = [...text.matchAll(/new URL\("\.\/([\w.]+)/g)];
-    if (copied.includes(name)) loaded.push(...text.matchAll(/\bimport\("\.\/([\w.]+)"/g));  // the others' are in the bundle
+    if (copied.includes(name)) loaded.push(...text.matchAll(/\bimport\("\.\/([\w.]+)"/g));  // the other scripts' imports are in the bundle
     for (const [, file] of loaded) assert.ok(copied.includes(file), `${name} loads ${file}`);
   }
 });

@@ -1,4 +1,4 @@
-// The package in Chromium, from a plain server of files and a folder below its root.
+// Tests the package in Chromium, served from a subfolder by a plain file server.
 import assert from "node:assert/strict";
 import {cpSync, mkdirSync, writeFileSync} from "node:fs";
 import {join} from "node:path";
@@ -25,7 +25,7 @@ after(async () => {
   remove();
 });
 
-// Runs `work` in a page; `change` alters what the server answers. Returns what it returned and what was asked for.
+// Runs `work` in a page. `change` alters the server's responses. Returns the result of `work`, and the requests that were made.
 async function inPage(work, change) {
   const server = await serveFolder(site, change);
   const page = await (await browser.newContext()).newPage();

@@ -1,6 +1,6 @@
-// A network as a file: safetensors (https://github.com/huggingface/safetensors), which Python reads by
-// safetensors.numpy.load_file(). Eight bytes have the length of a header in JSON, which names the tensors behind it.
-// layers.0.weight has a row for each input, layers.0.bias a value for each output. What training remembers is not saved.
+// Saves and loads networks in the safetensors format (https://github.com/huggingface/safetensors), which Python reads with
+// safetensors.numpy.load_file(). The first eight bytes hold the length of a JSON header, which describes the tensors that follow.
+// layers.0.weight has a row for each input, and layers.0.bias a value for each output. The optimiser's state isn't saved.
 import {assertOneOf} from "./arrays.mjs";
 
 const kind = "swarmperf network";
@@ -53,7 +53,7 @@ function tensor({header, data}, name) {
   return {shape, values: new Float32Array(data.slice(begin, end).buffer)};
 }
 
-// Returns {plan: {widths, hidden}, layers: [{weights, bias}]}, or throws a RangeError that says what is wrong.
+// Returns {plan: {widths, hidden}, layers: [{weights, bias}]}, or throws a RangeError that describes the problem.
 export function networkOf(given) {
   const isView = ArrayBuffer.isView(given);
   if (!isView && !(given instanceof ArrayBuffer)) throw new TypeError("bytes: want a Uint8Array or an ArrayBuffer, as save() returned or a file has it");

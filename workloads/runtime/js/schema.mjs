@@ -15,7 +15,7 @@ function prepareSchema(given) {
   for (const part of Object.values(parts)) {
     if (typeof part !== "object") continue;
     if (typeof part.$dynamicRef === "string") throw new Error("$dynamicRef isn't supported; use $ref");
-    // In draft 4 and OpenAPI 3.0, these two keywords are flags for the limit beside them.
+    // In draft 4 and OpenAPI 3.0, these two keywords are flags that modify `minimum` and `maximum`.
     for (const [exclusive, limit] of [["exclusiveMinimum", "minimum"], ["exclusiveMaximum", "maximum"]]) {
       if (typeof part[exclusive] === "boolean") part[exclusive] = part[exclusive] ? part[limit] : undefined;
     }
@@ -33,7 +33,7 @@ function violationsOf(given, value) {
   }
 }
 
-// These only repeat that a part is wrong, and another violation says how.
+// These keywords only report that a nested part is invalid. Another violation has the details.
 const summaries = new Set(["properties", "items", "prefixItems", "allOf", "$ref", "false"]);
 const reasonsMax = 5;
 

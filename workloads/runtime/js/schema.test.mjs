@@ -4,7 +4,7 @@ import {test} from "node:test";
 
 import {createConversation} from "./node_models.mjs";
 
-// Returns what the model hears after it has called a tool whose one argument has this schema.
+// Returns the result that the model gets for calling a tool whose only argument has this schema.
 async function resultOf(value, json) {
   const schema = Object.freeze({type: "object", properties: {value}, required: ["value"], $defs: {whole: {type: "integer"}}});
   const model = {ask: async ({said}) => ({text: "", calls: said.length === 1 ? [{id: "a", name: "refund", input: `{"value": ${json}}`}] : [], tokens: 1})};

@@ -1,24 +1,24 @@
-// A worker's side of agent_team.mjs: makes agents, and has each answer one message after the other.
+// The worker's side of agent_team.mjs. It creates agents, and passes each its messages one at a time.
 
-// `port`: {post, hear} of the thread. `kinds`: what the script exports, or null where a message names the script.
+// `port` is the thread's {post, hear}. `kinds` holds the script's exports, or is null if a message will name the script.
 export function serveAgents(port, kinds = null) {
-  const agents = new Map();  // {answer, current, last}; current: the message that the agent works on, 0 for none
+  const agents = new Map();  // agent -> {answer, current, last}; `current` is the id of the message being handled, or 0
   const asked = new Map();
   let next = 1;
-  let made = kinds === null ? null : Promise.resolve(kinds);
+  let loadedKinds = kinds === null ? null : Promise.resolve(kinds);
 
   const settled = ({id, agent}, given) => {
-    const place = agents.get(agent);
-    if (place?.current === id) place.current = 0;
+    const state = agents.get(agent);
+    if (state?.current === id) state.current = 0;
     try {
       port.post({kind: "answer", id, agent, ...given});
-    } catch (problem) {  // a function, say, which no thread can send to another
+    } catch (problem) {  // the answer can't be cloned, for example because it's a function
       port.post({kind: "answer", id, agent, error: new Error(`the answer cannot be sent: ${problem.message}`)});
     }
   };
   const asError = (problem) => (problem instanceof Error ? problem : new Error(String(problem)));
 
-  // What an agent knows of the world around it.
+  // Returns the `self` argument for an agent (Self in index.d.ts).
   const contextOf = (agent, saved) => ({
     agent,
     saved,
@@ -31,9 +31,9 @@ export function serveAgents(port, kinds = null) {
   });
 
   async function begin(script) {
-    made ??= script === null ? import("./multiplier_agent.mjs") : import(/* @vite-ignore */ script);
+    loadedKinds ??= script === null ? import("./multiplier_agent.mjs") : import(/* @vite-ignore */ script);
     try {
-      await made;
+      await loadedKinds;
       port.post({kind: "ready"});
     } catch (problem) {
       port.post({kind: "failed to begin", error: asError(problem)});
@@ -42,16 +42,16 @@ export function serveAgents(port, kinds = null) {
 
   async function spawn(message) {
     const {id, agent, name, data, saved} = message;
-    const place = {answer: null, current: id, last: null};
-    agents.set(agent, place);
-    place.last = (async () => {
-      const all = await made;
+    const state = {answer: null, current: id, last: null};
+    agents.set(agent, state);
+    state.last = (async () => {
+      const all = await loadedKinds;
       if (typeof all[name] !== "function") throw new RangeError(`kind: "${name}"; the script exports ${Object.keys(all).join(", ") || "nothing"}`);
-      place.answer = await all[name](data, contextOf(agent, saved));
-      if (typeof place.answer !== "function") throw new TypeError(`${name}() returned no function that answers messages`);
+      state.answer = await all[name](data, contextOf(agent, saved));
+      if (typeof state.answer !== "function") throw new TypeError(`${name}() returned no function that answers messages`);
     })();
     try {
-      await place.last;
+      await state.last;
       settled(message, {});
     } catch (problem) {
       settled(message, {error: asError(problem)});
@@ -60,15 +60,15 @@ export function serveAgents(port, kinds = null) {
 
   async function answer(message) {
     const {id, agent, value} = message;
-    const place = agents.get(agent);
-    const before = place.last;
+    const state = agents.get(agent);
+    const before = state.last;
     const turn = (async () => {
-      await before.catch(() => {});  // a message that failed is no reason not to answer the next
-      place.current = id;
-      if (place.answer === null) await before;  // which says why there is no agent
-      return place.answer(value);
+      await before.catch(() => {});  // a failed message doesn't block the next one
+      state.current = id;
+      if (state.answer === null) await before;  // rethrows the error that prevented the agent's creation
+      return state.answer(value);
     })();
-    place.last = turn;
+    state.last = turn;
     try {
       settled(message, {value: await turn});
     } catch (problem) {
@@ -78,10 +78,10 @@ export function serveAgents(port, kinds = null) {
 
   function receive(message) {
     const {agent, ring = null} = message;
-    const place = agents.get(agent);
-    if (place === undefined) {
+    const state = agents.get(agent);
+    if (state === undefined) {
       settled(message, {error: new Error(`agent ${agent} has not started yet`)});
-    } else if (ring !== null && ring.during === place.current) {
+    } else if (ring !== null && ring.during === state.current) {
       settled(message, {error: new Error(`agent ${ring.asker} asks agent ${agent}, which waits for its answer`)});
     } else {
       answer(message);

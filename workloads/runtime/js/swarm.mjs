@@ -1,4 +1,4 @@
-// The package's swarm: that of coordination.mjs.
+// The package's swarm, which wraps Swarm from coordination.mjs.
 import {closing, planWithSeed} from "./closing.mjs";
 import {Swarm} from "./coordination.mjs";
 import {instanceOf} from "./instance.mjs";

@@ -1,4 +1,4 @@
 import type {Kind} from "./index.js";
 
-/** Answers for the agents of a worker that createAgents({worker}) has started. */
+/** Runs the agents in a worker that createAgents({worker}) has started. */
 export function serve(kinds: Record<string, Kind>): void;

@@ -1,5 +1,5 @@
-// `import {serve} from "swarmperf/worker"` in a browser: for a worker whose script a bundler has put together. Started by
-// itself, this is the worker of agents whose script is loaded by its address.
+// `import {serve} from "swarmperf/worker"` in a browser, for a worker whose script is bundled. When this file is itself the
+// worker's script, it serves agents from a script that is loaded by URL.
 import {serveAgents} from "./serve.mjs";
 
 const port = {

@@ -1,10 +1,10 @@
-// What a running system shows a Monitor (monitor.h):
+// The gauges that a running system provides to a Monitor (monitor.h):
 //
-//   memory_share              what agents have of Plan::memory
-//   coordination_latency_ns   how long a message took to its turn, or waits for it by now; measured four times
+//   memory_share              the fraction of SystemOptions::memory that agents use
+//   coordination_latency_ns   how long a message waited to be handled, or has waited so far; measured four times
 //                             a second
-//   agents                    that there are
-//   failures                  agents that have failed or hung since the system began
+//   agents                    the number of agents
+//   failures                  the number of agents that have failed or hung since the system started
 #pragma once
 
 #include "workloads/runtime/agents/system.h"
@@ -12,8 +12,8 @@
 
 namespace workloads::agents {
 
-// The system must outlive the monitor's last sample. An agent may take the samples: sleep in between, with
-// Care::background.
+// Registers the gauges. The system must outlive the monitor's last sample. An agent may take the samples: spawn it with
+// SpawnOptions::background, and let it sleep in between.
 void watch(System& system, swarm::Monitor& monitor);
 
 }  // namespace workloads::agents

@@ -13,21 +13,21 @@ using namespace std::chrono_literals;
 using workloads::swarm::Monitor, workloads::swarm::Alert;
 
 double gauge(const Monitor& monitor, const std::string& name) {
-  for (const auto& one : monitor.gauges()) {
-    if (one.name == name) return one.value;
+  for (const auto& candidate : monitor.gauges()) {
+    if (candidate.name == name) return candidate.value;
   }
   return -1;
 }
 
 TEST(Gauges, ShowARunningSystem) {
   System system({.workers = 1, .turn_limit = 1min, .memory = {.budget_bytes = 1 << 20}});
-  Monitor monitor({workloads::swarm::usual_rules().front()});  // of memory_share
+  Monitor monitor({workloads::swarm::usual_rules().front()});  // the rule for memory_share
   watch(system, monitor);
   EXPECT_TRUE(monitor.sample(workloads::now_ns()).empty());
   EXPECT_EQ(gauge(monitor, "agents"), 0);
 
   const Address hoarder = system.spawn([](Context& self) -> Agent {
-    std::pmr::vector<char> most(950'000, 'x', &self.heap());
+    std::pmr::vector<char> large_block(950'000, 'x', &self.heap());
     Message message = co_await self.receive();
     co_await self.reply(message, "has it");
     co_await self.receive();
@@ -44,7 +44,7 @@ TEST(Gauges, ShowARunningSystem) {
   EXPECT_EQ(monitor.sample(workloads::now_ns()).size(), 1u) << "the alert has ended";
   EXPECT_EQ(gauge(monitor, "failures"), 1);
 
-  // While the only worker is busy, whoever writes to an agent waits.
+  // While the only worker is busy, messages to agents have to wait.
   std::atomic<bool> seen{false};
   system.spawn([&seen](Context&) -> Agent {
     while (!seen) std::this_thread::sleep_for(1ms);

@@ -22,23 +22,23 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t samples_kept = 240;  // two minutes of half seconds: what a page's charts are wide enough for
+constexpr std::size_t samples_kept = 240;  // two minutes at two samples a second, which fills the page's charts
 
-constexpr std::size_t names_most = 100;
+constexpr std::size_t max_names = 100;
 
-// What the system gives the process, whoever has asked for it.
+// Returns the resident memory of the whole process, not only that of its agents.
 std::size_t process_bytes() {
   std::size_t all = 0, resident = 0;
   std::ifstream("/proc/self/statm") >> all >> resident;
   return resident * std::size_t(sysconf(_SC_PAGESIZE));
 }
 
-// The process that writes this file and is running, or 0.
+// Returns the id of the running process that writes this file, or 0 if there's none.
 pid_t writer_of(const std::string& path) {
   std::ifstream file(path);
-  const json said = json::parse(file, nullptr, false);
-  if (!said.is_object() || said.value("state", "") != "running" || !said.value("process", json()).is_number()) return 0;
-  const pid_t process = said["process"];
+  const json status = json::parse(file, nullptr, false);
+  if (!status.is_object() || status.value("state", "") != "running" || !status.value("process", json()).is_number()) return 0;
+  const pid_t process = status["process"];
   return std::filesystem::exists("/proc/" + std::to_string(process)) ? process : 0;
 }
 
@@ -48,7 +48,7 @@ std::int64_t wall_ns() {
   return std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()).count();
 }
 
-// What is drawn over time.
+// One point in the page's charts.
 struct Sample {
   std::size_t agents = 0;
   double wakeups_per_s = 0, latency_ns = 0, memory_share = 0;
@@ -57,8 +57,8 @@ struct Sample {
 }  // namespace
 
 struct StatusFile::Parts {
-  Parts(System& of, Plan&& how) : core(of.core()), plan(std::move(how)), monitor(plan.rules) {
-    watch(of, monitor);
+  Parts(System& system, Plan&& settings) : core(system.core()), plan(std::move(settings)), monitor(plan.rules) {
+    watch(system, monitor);
     for (const Shown& gauge : plan.gauges) monitor.watch(gauge.name, gauge.read);
   }
 
@@ -69,31 +69,31 @@ struct StatusFile::Parts {
     return swarm::replace_file(path(), text(state, now));
   }
 
-  // Of several processes with the same path, the one with the lowest number has it. The others write beside it.
+  // If several processes have the same path, the one with the lowest id uses it. The others add their id to the name.
   std::string path() {
     const pid_t own = getpid(), other = writer_of(plan.path);
     const std::filesystem::path given(plan.path);
-    const std::string beside =
+    const std::string own_path =
         given.parent_path() / (given.stem().string() + "-" + std::to_string(own) + given.extension().string());
-    const bool is_beside = other != 0 && other < own;
-    if (was_beside && !is_beside) std::remove(beside.c_str());
-    was_beside = is_beside;
-    return is_beside ? beside : plan.path;
+    const bool uses_own_path = other != 0 && other < own;
+    if (used_own_path && !uses_own_path) std::remove(own_path.c_str());
+    used_own_path = uses_own_path;
+    return uses_own_path ? own_path : plan.path;
   }
 
   std::string text(const char* state, std::uint64_t now) {
     const std::vector<Core::Load> load = core.load();
-    const double passed_s = before_ns == 0 ? 0 : double(now - before_ns) / 1e9;
+    const double elapsed_s = previous_ns == 0 ? 0 : double(now - previous_ns) / 1e9;
     json workers = json::array();
     double wakeups_per_s = 0;
     wakeups.resize(load.size());
     for (std::size_t i = 0; i < load.size(); ++i) {
-      const double rate = passed_s > 0 ? double(load[i].wakeups - wakeups[i]) / passed_s : 0;
+      const double rate = elapsed_s > 0 ? double(load[i].wakeups - wakeups[i]) / elapsed_s : 0;
       workers.push_back({{"waiting", load[i].waiting}, {"wakeups_per_s", rate}});
       wakeups_per_s += rate;
       wakeups[i] = load[i].wakeups;
     }
-    before_ns = now;
+    previous_ns = now;
     samples.push_back({core.agents(), wakeups_per_s, double(core.latency_ns()), core.memory_share()});
     if (samples.size() > samples_kept) samples.pop_front();
 
@@ -109,15 +109,15 @@ struct StatusFile::Parts {
                 {"process_bytes", process_bytes()},
                 {"names", json::array()}};
     for (const auto& [name, named] : core.named()) {
-      if (out["names"].size() == names_most) break;
+      if (out["names"].size() == max_names) break;
       out["names"].push_back({{"name", name}, {"agents", named.agents}, {"unread_letters", named.unread_messages}});
     }
     json& history = out["history"];
-    for (const Sample& one : samples) {
-      history["agents"].push_back(one.agents);
-      history["wakeups_per_s"].push_back(one.wakeups_per_s);
-      history["latency_ns"].push_back(one.latency_ns);
-      history["memory_share"].push_back(one.memory_share);
+    for (const Sample& sample : samples) {
+      history["agents"].push_back(sample.agents);
+      history["wakeups_per_s"].push_back(sample.wakeups_per_s);
+      history["latency_ns"].push_back(sample.latency_ns);
+      history["memory_share"].push_back(sample.memory_share);
     }
     out["gauges"] = out["alerts"] = out["suggestions"] = out["failures"] = json::array();
     for (const swarm::Gauge& gauge : monitor.gauges())
@@ -127,14 +127,14 @@ struct StatusFile::Parts {
       shown["for_s"] = double(now - alert.since_ns) / 1e9;
       out["alerts"].push_back(std::move(shown));
     }
-    for (const swarm::Suggestion& one : monitor.suggestions()) out["suggestions"].push_back(one.action);
-    for (const Core::Failure& one : core.last_failures())
-      out["failures"].push_back({{"agent", one.ended.agent},
-                                 {"name", one.ended.name},
-                                 {"how", name_of(one.ended.how)},
-                                 {"why", one.ended.why},
-                                 {"restarts", one.ended.restarts},
-                                 {"ago_s", double(now - std::min(now, one.at_ns)) / 1e9}});
+    for (const swarm::Suggestion& suggestion : monitor.suggestions()) out["suggestions"].push_back(suggestion.action);
+    for (const Core::Failure& failure : core.last_failures())
+      out["failures"].push_back({{"agent", failure.ended.agent},
+                                 {"name", failure.ended.name},
+                                 {"how", name_of(failure.ended.how)},
+                                 {"why", failure.ended.why},
+                                 {"restarts", failure.ended.restarts},
+                                 {"ago_s", double(now - std::min(now, failure.at_ns)) / 1e9}});
     return out.dump(-1, ' ', false, json::error_handler_t::replace);
   }
 
@@ -142,10 +142,10 @@ struct StatusFile::Parts {
   const Plan plan;
   swarm::Monitor monitor;
   const std::uint64_t started_ns = now_ns();
-  std::uint64_t before_ns = 0;
-  std::vector<std::uint64_t> wakeups;  // by each worker, until then
+  std::uint64_t previous_ns = 0;
+  std::vector<std::uint64_t> wakeups;  // each worker's count at the previous sample
   std::deque<Sample> samples;
-  bool was_beside = false;
+  bool used_own_path = false;
 };
 
 StatusFile::StatusFile(System& system, Plan plan) : parts_(std::make_unique<Parts>(system, std::move(plan))) {

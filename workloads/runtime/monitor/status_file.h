@@ -1,13 +1,13 @@
-// Shows a running system to others. A thread writes every half second what the system does to a file, which
-// `swarmperf watch --http` makes a live page of:
+// Publishes the status of a running system. Twice a second, a thread writes it to a file, from which
+// `swarmperf watch --http` renders a live page:
 //
 //   System system;
 //   const StatusFile status(system);  // agents.json in this folder
 //
-// The names are those of Care::name. Further processes that are given the same path write beside it, to
-// agents-PID.json, and the page shows them all.
+// Agents are listed by SpawnOptions::name. Further processes with the same path write to agents-PID.json in the same
+// folder, and the page shows them all.
 //
-// The same thread watches the system by the rules of a monitor (monitor.h), and says what changes:
+// The same thread checks the rules of a monitor (monitor.h), and reports alerts when they change:
 //
 //   const StatusFile status(system, {.tell = [&](const auto& alerts) { channels.tell(alerts); }});
 #pragma once
@@ -26,7 +26,7 @@ namespace workloads::agents {
 
 class StatusFile {
  public:
-  // A figure of the program's own; read by the thread.
+  // A custom gauge. The status thread calls `read`.
   struct Shown {
     std::string name;
     std::function<double()> read;
@@ -34,16 +34,16 @@ class StatusFile {
   struct Plan {
     std::string path = "agents.json";
     std::vector<swarm::Rule> rules = swarm::usual_rules();
-    std::vector<Shown> gauges = {};                                           // beside those of gauges.h
-    std::function<void(const std::vector<swarm::Alert>& changed)> tell = {};  // called by the thread
+    std::vector<Shown> gauges = {};  // in addition to those in gauges.h
+    std::function<void(const std::vector<swarm::Alert>& changed)> tell = {};  // called on the status thread
     Duration every = std::chrono::milliseconds{500};
   };
 
-  // Writes the file for the first time. Throws std::system_error where that fails; later ones are tried again. The
-  // system must outlive this.
+  // Writes the file for the first time, and throws std::system_error if that fails. Later writes that fail are retried.
+  // The system must outlive this object.
   explicit StatusFile(System& system) : StatusFile(system, Plan{}) {}
   StatusFile(System& system, Plan plan);
-  // Leaves a file that says that the system has ended.
+  // Writes the file a last time, with the state "ended".
   ~StatusFile();
   StatusFile(const StatusFile&) = delete;
 
@@ -52,7 +52,7 @@ class StatusFile {
   void run();
 
   std::unique_ptr<Parts> parts_;
-  std::mutex mutex_;  // of what follows
+  std::mutex mutex_;  // guards the members below
   std::condition_variable changed_;
   bool ends_ = false;
   std::thread thread_;

@@ -9,7 +9,7 @@ std::size_t Cache::remembered(std::span<const Block> prompt) const {
 }
 
 void Cache::keep(std::span<const Block> prompt) {
-  // Backwards: without its beginning, the rest of a prompt is worth nothing.
+  // Iterates backwards, so that the start is evicted last: the rest of a prompt is useless without it.
   for (std::size_t i = prompt.size(); i-- > 0;) {
     if (const auto known = places_.find(prompt[i]); known != places_.end()) {
       newest_first_.splice(newest_first_.begin(), newest_first_, known->second);

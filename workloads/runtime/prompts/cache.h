@@ -1,7 +1,7 @@
-// The beginnings of prompts that one agent remembers. A language model keeps what it computed for a prompt, and need
-// not compute it again for a later prompt that begins alike. A prompt is a row of blocks, as paged key-value caches
-// have it (W. Kwon et al., "Efficient Memory Management for Large Language Model Serving with PagedAttention", 2023):
-// equal ids mean that two prompts are equal up to the end of that block.
+// The prompt prefixes that one agent has cached. A language model keeps what it computed for a prompt, and reuses it
+// for a later prompt with the same prefix. A prompt is a sequence of blocks, as in paged key-value caches
+// (W. Kwon et al., "Efficient Memory Management for Large Language Model Serving with PagedAttention", 2023).
+// Equal block ids mean that two prompts are equal up to the end of that block.
 #pragma once
 
 #include <cstddef>
@@ -18,9 +18,9 @@ class Cache {
  public:
   explicit Cache(std::size_t blocks) : capacity_(blocks) {}
 
-  // How many blocks from the beginning on are remembered.
+  // Returns the length of the prompt's cached prefix, in blocks.
   std::size_t remembered(std::span<const Block> prompt) const;
-  // Remembers the prompt. What was not used for the longest time goes, the end of a prompt before its beginning.
+  // Caches the prompt. The least recently used blocks are evicted, and a prompt's end before its start.
   void keep(std::span<const Block> prompt);
   void clear();
   std::size_t size() const { return places_.size(); }

@@ -1,5 +1,5 @@
-// Seeded prompts for tests and benchmarks: chats that go on for some turns, each prompt the whole chat so far, all with
-// the same first block.
+// Generates seeded prompts for tests and benchmarks. They model chats of several turns: each prompt is the whole chat
+// so far, and all share the first block.
 #pragma once
 
 #include <random>

@@ -6,9 +6,9 @@
 namespace workloads::prompts {
 namespace {
 
-// Tokens that an agent may have to compute more for each token that it is busier. On the published traces 0.001 to 0.05
-// all save at least 98 % of what one shared memory does, with loads that differ by 3 %; at 0.2 it is 94 %. It also lets
-// a beginning that all prompts share draw them to no single agent.
+// The extra tokens of computation that are accepted to avoid one token of load imbalance. On the published traces, any
+// value from 0.001 to 0.05 saves at least 98 % as much as one shared cache, with loads that differ by 3 %; 0.2 saves
+// 94 %. It also keeps a prefix that all prompts share from attracting them all to one agent.
 constexpr double price_of_load = 0.01;
 
 }  // namespace
@@ -36,10 +36,10 @@ std::optional<Routed> Router::route(const Prompt& prompt) {
   for (std::size_t i = 0; i < agents_.size(); ++i) {
     const Agent& agent = agents_[i];
     if (!agent.is_here) continue;
-    const std::uint32_t found = saved(agent, prompt);
-    const double cost = price_of_load * (agent.load - least) - found;
+    const std::uint32_t cached_tokens = saved(agent, prompt);
+    const double cost = price_of_load * (agent.load - least) - cached_tokens;
     if (best && cost >= best_cost) continue;
-    best = {i, found};
+    best = {i, cached_tokens};
     best_cost = cost;
   }
   if (!best) return best;

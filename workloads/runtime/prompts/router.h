@@ -1,7 +1,7 @@
-// Sends each prompt to the agent that remembers most of its beginning, so that the memories of several agents save
-// nearly as much as one shared memory of their joint size. build/release/prompt_savings prints how nearly.
+// Routes each prompt to the agent that has cached its longest prefix, so that the caches of several agents save nearly
+// as much as one shared cache of the same total size. build/release/prompt_savings prints how close they come.
 //
-// What is saved is computation. The prompt is still sent as a whole.
+// This saves computation, not transfer: the whole prompt is still sent.
 #pragma once
 
 #include <cstddef>
@@ -19,32 +19,32 @@ struct Prompt {
   std::vector<Block> blocks = {};  // the last one may be shorter than a block
 };
 
-// Where a prompt goes.
+// The agent that was chosen for a prompt.
 struct Routed {
   std::size_t agent = 0;
-  std::uint32_t saved_tokens = 0;  // that this agent remembers
+  std::uint32_t saved_tokens = 0;  // tokens that this agent has cached
 };
 
-// For one thread: the one that hands out the work.
+// A router isn't thread-safe. Use it from the thread that distributes the work.
 class Router {
  public:
-  // `tokens_each`: what an agent has memory for.
+  // `tokens_each` is the capacity of each agent's cache.
   Router(std::size_t agents, std::uint64_t tokens_each, std::uint32_t block_tokens = 512);
 
-  // Nothing if there is no agent.
+  // Returns nullopt if there's no agent.
   std::optional<Routed> route(const Prompt& prompt);
-  // The agent is gone, and with it what it remembered. join() takes it in again.
+  // Removes the agent, and clears its cache. join() adds it again.
   void leave(std::size_t agent);
   void join(std::size_t agent);
 
-  // Tokens that the agent had to compute.
+  // Returns the number of tokens that the agent had to compute.
   std::uint64_t computed_tokens(std::size_t agent) const { return agents_[agent].computed; }
 
  private:
   struct Agent {
     Cache cache;
     std::uint64_t computed = 0;
-    double load = 0;  // as `computed`, but it begins with that of the least busy when the agent joins
+    double load = 0;  // like `computed`, but starts at the lowest current load when the agent joins
     bool is_here = true;
   };
   std::uint32_t saved(const Agent& agent, const Prompt& prompt) const;

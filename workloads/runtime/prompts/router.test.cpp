@@ -10,7 +10,7 @@ namespace {
 
 using namespace workloads::prompts;
 
-TEST(PromptCache, RemembersABeginningOnlyWithoutAGap) {
+TEST(PromptCache, MatchesOnlyAContiguousPrefix) {
   Cache cache(8);
   cache.keep(std::vector<Block>{1, 2, 3});
   EXPECT_EQ(cache.remembered(std::vector<Block>{1, 2, 4}), 2U);
@@ -18,7 +18,7 @@ TEST(PromptCache, RemembersABeginningOnlyWithoutAGap) {
   EXPECT_EQ(cache.remembered(std::vector<Block>{1, 2, 3, 5}), 3U);
 }
 
-TEST(PromptCache, ForgetsTheEndOfAPromptBeforeItsBeginning) {
+TEST(PromptCache, EvictsTheEndOfAPromptFirst) {
   Cache cache(4);
   cache.keep(std::vector<Block>{1, 2, 3});
   cache.keep(std::vector<Block>{7, 8});
@@ -29,7 +29,7 @@ TEST(PromptCache, ForgetsTheEndOfAPromptBeforeItsBeginning) {
   EXPECT_EQ(cache.remembered(std::vector<Block>{1, 2, 3, 4, 5, 6}), 4U) << "one prompt may be larger than the memory";
 }
 
-TEST(PromptRouter, SendsWhatBeginsAlikeToTheSameAgent) {
+TEST(PromptRouter, RoutesASharedPrefixToTheSameAgent) {
   Router router(3, 100 * 512);
   const Prompt first{1500, {1, 2, 3}}, other{1500, {7, 8, 9}};
   const std::size_t agent = router.route(first)->agent;
@@ -40,7 +40,7 @@ TEST(PromptRouter, SendsWhatBeginsAlikeToTheSameAgent) {
   EXPECT_EQ(router.route(first)->saved_tokens, 1500U) << "no more than there are";
 }
 
-TEST(PromptRouter, GoesOnWithoutAnAgentThatLeaves) {
+TEST(PromptRouter, ContinuesWhenAnAgentLeaves) {
   Router router(2, 100 * 512);
   const Prompt prompt{1024, {1, 2}};
   const std::size_t agent = router.route(prompt)->agent;
@@ -54,21 +54,21 @@ TEST(PromptRouter, GoesOnWithoutAnAgentThatLeaves) {
   EXPECT_EQ(router.route(prompt)->saved_tokens, 0U) << "what it remembered is gone";
 }
 
-TEST(PromptRouter, SavesNearlyWhatOneSharedMemoryDoes) {
+TEST(PromptRouter, SavesNearlyAsMuchAsOneSharedCache) {
   for (const std::uint32_t seed : {1U, 2U, 3U}) {
     const auto trace = chats(3000, 300, seed);
-    const Savings found = savings(trace, 10, 2000 * 512);
-    EXPECT_GT(found.most, found.shared);
-    EXPECT_GT(found.routed, 0.95 * found.shared) << seed;
-    EXPECT_LT(found.random, 0.5 * found.shared) << seed;
-    EXPECT_LT(found.busiest, 1.1) << seed;
+    const Savings result = savings(trace, 10, 2000 * 512);
+    EXPECT_GT(result.most, result.shared);
+    EXPECT_GT(result.routed, 0.95 * result.shared) << seed;
+    EXPECT_LT(result.random, 0.5 * result.shared) << seed;
+    EXPECT_LT(result.busiest, 1.1) << seed;
   }
 }
 
 TEST(PromptRouter, AnEmptyTraceSavesNothing) {
-  const Savings found = savings({}, 10, 512);
-  EXPECT_EQ(found.most, 0);
-  EXPECT_EQ(found.routed, 0);
+  const Savings result = savings({}, 10, 512);
+  EXPECT_EQ(result.most, 0);
+  EXPECT_EQ(result.routed, 0);
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// What ten agents save on a trace of prompts, beside what else could be done with the same memory.
+// Computes how many tokens routing saves on a trace of prompts, compared with other uses of the same memory.
 #pragma once
 
 #include <cstdint>
@@ -8,16 +8,16 @@
 
 namespace workloads::prompts {
 
-// Each as a share of the prompts' tokens.
+// Savings are fractions of all tokens in the prompts.
 struct Savings {
-  double most;     // if nothing was ever forgotten
-  double shared;   // by one memory of the whole size
-  double routed;   // by the router, the memory split among the agents
-  double random;   // by the same memories, each prompt to any agent
-  double busiest;  // tokens that the busiest agent computed, in those of an average one, with the router
+  double most;  // with an unbounded cache
+  double shared;  // with one cache of the total size
+  double routed;  // with the router, and the memory split among the agents
+  double random;  // with the same caches, and random assignment
+  double busiest;  // with the router: tokens that the busiest agent computed, relative to the average
 };
 
-Savings savings(std::span<const Prompt> trace, std::size_t agents, std::uint64_t tokens_of_all,
+Savings savings(std::span<const Prompt> trace, std::size_t agents, std::uint64_t total_capacity,
                 std::uint32_t block_tokens = 512);
 
 }  // namespace workloads::prompts

@@ -1,5 +1,5 @@
-// Signs as nobody honest does, for tests: with R, the key or both shifted by a point of small order. Verifiers that
-// compare without the cofactor refuse such signatures, and those that verify batches by a sum accept them.
+// A dishonest signer for tests: it shifts R, the key or both by a point of small order. Cofactorless verifiers reject
+// such signatures, but batch verifiers that check a sum accept them.
 #pragma once
 
 #include "workloads/runtime/signatures/libsodium.h"
@@ -26,11 +26,11 @@ class ShiftedSigner {
  private:
   static Point times_base(const Scalar& scalar, bool shifts) {
     constexpr std::size_t multiples = 8;
-    constexpr Bytes32 of_order_eight = {0xc7, 0x17, 0x6a, 0x70, 0x3d, 0x4d, 0xd8, 0x4f, 0xba, 0x3c, 0x0b,
+    constexpr Bytes32 order_eight_point = {0xc7, 0x17, 0x6a, 0x70, 0x3d, 0x4d, 0xd8, 0x4f, 0xba, 0x3c, 0x0b,
                                         0x76, 0x0d, 0x10, 0x67, 0x0f, 0x2a, 0x20, 0x53, 0xfa, 0x2c, 0x39,
                                         0xcc, 0xc6, 0x4e, 0xc7, 0xfd, 0x77, 0x92, 0xac, 0x03, 0x7a};
     const std::vector<Addend> base = odd_multiples(base_point(), multiples),
-                              small = odd_multiples(*decode(of_order_eight), multiples);
+                              small = odd_multiples(*decode(order_eight_point), multiples);
     Scalar once{};
     once[0] = 1;
     MultiScalar terms;

@@ -14,8 +14,8 @@ namespace {
 using namespace agents;
 using daa::crypto::message_of;
 
-// What the voters are asked, and what they answer.
-struct Call {
+// The request that voters receive, and their reply.
+struct VoteRequest {
   std::uint64_t poll = 0;
 };
 struct Vote {
@@ -29,24 +29,24 @@ std::string statement(std::uint64_t poll, std::size_t voter, bool is_for) {
 
 }  // namespace
 
-// Where the voters of this poll are: agents and images are of one process.
+// Shares the current poll's voters with the agents, which run in the same process as the training images.
 struct Ballot::Booth {
-  std::shared_mutex mutex;  // of what follows; an agent holds it while it votes
+  std::shared_mutex mutex;  // guards the members below; an agent holds it while it votes
   std::uint64_t poll = 0;
-  std::span<daa::Voter> voters;  // none between polls
+  std::span<daa::Voter> voters;  // empty between polls
 };
 
 Agent Ballot::vote(Context& self, std::shared_ptr<Booth> booth, std::size_t number, daa::crypto::SecretKey secret) {
   while (Message question = co_await self.receive()) {
-    const std::optional<Call> call = question.as<Call>();
+    const std::optional<VoteRequest> request = question.as<VoteRequest>();
     bool is_for = false;
     {
       const std::shared_lock lock(booth->mutex);
-      if (!call || call->poll != booth->poll || number >= booth->voters.size()) continue;
+      if (!request || request->poll != booth->poll || number >= booth->voters.size()) continue;
       is_for = booth->voters[number].votes_for_it();
     }
-    const std::string said = statement(call->poll, number, is_for);
-    self.reply(question, Vote{is_for, daa::crypto::sign(message_of(said), secret)});
+    const std::string signed_text = statement(request->poll, number, is_for);
+    self.reply(question, Vote{is_for, daa::crypto::sign(message_of(signed_text), secret)});
   }
 }
 
@@ -67,29 +67,29 @@ daa::Poll Ballot::poll() {
 }
 
 std::uint64_t Ballot::hold(std::span<daa::Voter> voters) {
-  struct Open {
-    Open(Booth& where, std::span<daa::Voter> who) : booth(where) {
+  struct OpenPoll {
+    OpenPoll(Booth& shared_booth, std::span<daa::Voter> poll_voters) : booth(shared_booth) {
       const std::lock_guard lock(booth.mutex);
       ++booth.poll;
-      booth.voters = who;
+      booth.voters = poll_voters;
     }
-    // Waits for agents that are late and still vote: the campaign changes the model next.
-    ~Open() {
+    // Waits for late agents that are still voting, because the campaign changes the model next.
+    ~OpenPoll() {
       const std::lock_guard lock(booth.mutex);
       booth.voters = {};
     }
     Booth& booth;
   };
-  const Open open(*booth_, voters);
+  const OpenPoll open(*booth_, voters);
   const std::uint64_t poll = booth_->poll, begin_ns = clock_();
   const std::size_t count = std::min(voters.size(), agents_.size());
-  std::vector<std::future<std::optional<Vote>>> asked;
+  std::vector<std::future<std::optional<Vote>>> replies;
   for (std::size_t number = 0; number < count; ++number) {
     auto answer = std::make_shared<std::promise<std::optional<Vote>>>();
-    asked.push_back(answer->get_future());
+    replies.push_back(answer->get_future());
     const auto ask = [to = agents_[number], within = within_, clock = clock_, poll, begin_ns,
                       answer](Context& self) -> Agent {
-      const Message message = co_await self.ask(to, Call{poll}, within);
+      const Message message = co_await self.ask(to, VoteRequest{poll}, within);
       const bool is_late = Duration(clock() - begin_ns) >= within;  // ask() itself may wait a little longer
       answer->set_value(is_late ? std::nullopt : message.as<Vote>());
     };
@@ -97,20 +97,20 @@ std::uint64_t Ballot::hold(std::span<daa::Voter> voters) {
   }
   if (system_.core().caller_works()) system_.run();
   std::vector<std::string> statements(count);
-  std::vector<daa::crypto::Signed> all;
+  std::vector<daa::crypto::Signed> signed_votes;
   std::uint64_t ballots = 0;
   std::vector<std::size_t> signers;
   for (std::size_t number = 0; number < count; ++number) {
-    const std::optional<Vote> vote = asked[number].get();
+    const std::optional<Vote> vote = replies[number].get();
     if (!vote) continue;
     statements[number] = statement(poll, number, vote->is_for);
-    all.push_back({message_of(statements[number]), vote->signature, keys_[number]});
+    signed_votes.push_back({message_of(statements[number]), vote->signature, keys_[number]});
     signers.push_back(number);
     ballots |= std::uint64_t(vote->is_for) << number;
   }
-  const std::vector<std::size_t> forged = verifier_.invalid(all);
+  const std::vector<std::size_t> forged = verifier_.invalid(signed_votes);
   for (const std::size_t wrong : forged) ballots &= ~(std::uint64_t(1) << signers[wrong]);
-  votes_ += all.size() - forged.size();
+  votes_ += signed_votes.size() - forged.size();
   return ballots;
 }
 

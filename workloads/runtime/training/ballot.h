@@ -1,5 +1,5 @@
-// Votes of a campaign (campaign.h), cast by agents: each finds out for itself whether a step is one, and signs what
-// it says. Votes are verified together. Whoever signs wrongly, is late or ends has not voted for the step.
+// Lets agents cast the votes of a campaign (campaign.h). Each checks for itself whether a step is an improvement, and
+// signs its vote. Votes are verified in a batch. A bad signature, a late vote or an ended agent counts as a no.
 //
 //   Ballot ballot(system, 10);
 //   daa::Campaign campaign({.federation = {.agents = 10}, .poll = ballot.poll()}, 1, now_ns);
@@ -14,13 +14,13 @@ namespace workloads::economy {
 
 class Ballot {
  public:
-  // One agent for each voter. `within`: how long a vote may take by `clock`, which any thread may read. One that takes
-  // longer doesn't count, but the poll lasts until the agent is done with it, because it still uses the model.
+  // Spawns one agent for each voter. `within` is a vote's time limit, measured by `clock`, which any thread may call. A
+  // late vote doesn't count, but the poll lasts until the agent has finished, because the agent still uses the model.
   Ballot(agents::System& system, std::size_t voters, agents::Duration within = std::chrono::seconds{10},
          daa::Campaign::Clock clock = now_ns);
-  // Must not outlive the ballot.
+  // The returned function must not outlive the ballot.
   daa::Poll poll();
-  std::uint64_t votes() const { return votes_; }  // that counted so far, for and against
+  std::uint64_t votes() const { return votes_; }  // valid votes so far, for and against
 
  private:
   struct Booth;

@@ -7,7 +7,7 @@
 namespace workloads::economy {
 namespace {
 
-daa::CampaignPlan small(std::size_t hostile) {
+daa::CampaignPlan small_campaign(std::size_t hostile) {
   return {.federation = {.widths = {64, 32, 5},
                          .agents = 5,
                          .interval = 10,
@@ -20,42 +20,42 @@ daa::CampaignPlan small(std::size_t hostile) {
           .rounds_max = 20};
 }
 
-// Agents of the runtime decide as the same voters do in turn.
+// Agents reach the same decisions as the same voters do when they're called sequentially.
 TEST(Ballot, IsCastByAgents) {
   for (const std::size_t hostile : {0u, 1u, 2u}) {
     agents::System system({.workers = 2});
     Ballot ballot(system, 5);
-    daa::CampaignPlan plan = small(hostile);
-    const daa::CampaignOutcome alone = daa::Campaign(plan, 1, now_ns).run();
+    daa::CampaignPlan plan = small_campaign(hostile);
+    const daa::CampaignOutcome sequential = daa::Campaign(plan, 1, now_ns).run();
     plan.poll = ballot.poll();
     const daa::CampaignOutcome outcome = daa::Campaign(plan, 1, now_ns).run();
-    EXPECT_EQ(outcome.accepted, alone.accepted);
-    EXPECT_EQ(outcome.score.loss, alone.score.loss);
+    EXPECT_EQ(outcome.accepted, sequential.accepted);
+    EXPECT_EQ(outcome.score.loss, sequential.score.loss);
     EXPECT_EQ(ballot.votes(), 5 * outcome.rounds);
     EXPECT_EQ(outcome.finished, hostile < 2) << "two of five have more than a third of the stake";
   }
 }
 
-TEST(Ballot, AVoteThatIsMissingIsOneAgainst) {
+TEST(Ballot, AMissingVoteCountsAgainst) {
   agents::System system({.workers = 2});
-  Ballot ballot(system, 3);  // for five voters
-  daa::CampaignPlan plan = small(0);
+  Ballot ballot(system, 3);  // only three agents for five voters
+  daa::CampaignPlan plan = small_campaign(0);
   plan.rounds_max = 3;
   plan.poll = ballot.poll();
   EXPECT_EQ(daa::Campaign(plan, 1, now_ns).run().accepted, 0u);
 }
 
-// An hour passes whenever somebody looks.
-std::uint64_t hurried_ns() {
+// A clock that advances by an hour on every call.
+std::uint64_t fast_clock_ns() {
   static std::atomic<std::uint64_t> now{0};
   return now += 3'600'000'000'000;
 }
 
-TEST(Ballot, AVoteThatIsLateIsOneAgainst) {
+TEST(Ballot, ALateVoteCountsAgainst) {
   for (const bool is_limited : {true, false}) {
     agents::System system({.workers = 2});
-    Ballot ballot(system, 5, is_limited ? agents::Duration(std::chrono::minutes{10}) : agents::forever, hurried_ns);
-    daa::CampaignPlan plan = small(0);
+    Ballot ballot(system, 5, is_limited ? agents::Duration(std::chrono::minutes{10}) : agents::forever, fast_clock_ns);
+    daa::CampaignPlan plan = small_campaign(0);
     plan.rounds_max = 3;
     plan.poll = ballot.poll();
     const daa::CampaignOutcome outcome = daa::Campaign(plan, 1, now_ns).run();
@@ -66,10 +66,10 @@ TEST(Ballot, AVoteThatIsLateIsOneAgainst) {
   }
 }
 
-// The campaign changes the model afterwards. What a voter finds out then would replace what refuse() has set.
-TEST(Ballot, LastsUntilNobodyVotesAnyMore) {
-  daa::FederationPlan plan = small(0).federation;
-  plan.images = 10'000;  // so that each vote takes much longer than it may
+// The campaign changes the model after the poll. A vote that was still running would overwrite what refuse() has set.
+TEST(Ballot, WaitsForLateVoters) {
+  daa::FederationPlan plan = small_campaign(0).federation;
+  plan.images = 10'000;  // makes each vote take much longer than its time limit
   daa::Federation federation(plan, 1);
   std::vector<daa::Voter> voters;
   for (std::size_t agent = 0; agent < plan.agents; ++agent) voters.emplace_back(federation, agent, false);

@@ -9,30 +9,30 @@
 namespace workloads::tuning {
 namespace {
 
-// The least of at most nine turns of a fifth of a millisecond or more, in a hundredth of a second or little more.
+// Returns the minimum time per call over up to nine samples of at least 0.2 ms each. Stops after about 10 ms.
 template <class Run>
-double least_ns(const Run& run) {
-  double least = 1e30;
+double min_time_ns(const Run& run) {
+  double minimum = 1e30;
   const std::uint64_t begin = now_ns();
-  for (int turn = 0; turn < 9 && now_ns() - begin < 10'000'000; ++turn) {
+  for (int sample = 0; sample < 9 && now_ns() - begin < 10'000'000; ++sample) {
     std::size_t count = 0;
     const std::uint64_t start = now_ns();
-    std::uint64_t passed = 0;
+    std::uint64_t elapsed = 0;
     do {
       run();
       ++count;
-      passed = now_ns() - start;
-    } while (passed < 200'000);
-    least = std::min(least, double(passed) / double(count));
+      elapsed = now_ns() - start;
+    } while (elapsed < 200'000);
+    minimum = std::min(minimum, double(elapsed) / double(count));
   }
-  return least;
+  return minimum;
 }
 
 }  // namespace
 
-TunedGemm::TunedGemm(std::size_t threads_most) {
+TunedGemm::TunedGemm(std::size_t max_threads) {
   std::vector<std::size_t> threads = {1};
-  while (threads.back() * 2 <= threads_most) {
+  while (threads.back() * 2 <= max_threads) {
     threads.push_back(threads.back() * 2);
     teams_.push_back(std::make_unique<kernels::Team>(threads.back()));
   }
@@ -51,7 +51,7 @@ TunedGemm::TunedGemm(std::size_t threads_most) {
                              .b_stride = s.n,
                              .c = c.data(),
                              .c_stride = s.n};
-    return least_ns([&] { multiply(g, count); });
+    return min_time_ns([&] { multiply(g, count); });
   });
 }
 
@@ -59,7 +59,7 @@ void TunedGemm::multiply(const kernels::Gemm& g, std::size_t threads) {
   for (const std::unique_ptr<kernels::Team>& team : teams_) {
     if (team->threads() == threads) return kernels::gemm(g, *team);
   }
-  kernels::gemm(g);  // one thread, or a build without any others
+  kernels::gemm(g);  // one thread, or a build without threads
 }
 
 bool TunedGemm::share_out(const kernels::Gemm& g) {
@@ -76,18 +76,18 @@ void TunedGemm::operator()(const kernels::Gemm& g) {
 
 namespace {
 
-TunedGemm& of_program() {
+TunedGemm& global_tuned_gemm() {
   static TunedGemm tuned(std::max(1u, std::thread::hardware_concurrency()));
   return tuned;
 }
 
 }  // namespace
 
-void gemm(const kernels::Gemm& g) { of_program()(g); }
+void gemm(const kernels::Gemm& g) { global_tuned_gemm()(g); }
 
 void tune_gemm() {
-  of_program();  // its own products stay on the threads that it times
-  kernels::share_gemm_by([](const kernels::Gemm& g) { return of_program().share_out(g); });
+  global_tuned_gemm();  // tunes first, so that the timed products aren't redistributed to other threads
+  kernels::share_gemm_by([](const kernels::Gemm& g) { return global_tuned_gemm().share_out(g); });
 }
 
 }  // namespace workloads::tuning

@@ -1,7 +1,7 @@
-// Matrix products on as many threads as are worth it on this machine, which it finds out by timing some
-// (product_tuner.h):
+// Runs matrix products on the number of threads that is fastest on this machine, which it finds by timing sample
+// products (product_tuner.h):
 //
-//   workloads::tuning::tune_gemm();  // once; from here on kernels::gemm(g) asks
+//   workloads::tuning::tune_gemm();  // call once; kernels::gemm(g) then uses the tuner
 #pragma once
 
 #include <atomic>
@@ -16,25 +16,25 @@ namespace workloads::tuning {
 
 class TunedGemm {
  public:
-  // Chooses from 1, 2, 4 ... `threads_most` threads. Takes a tenth to a third of a second for each number.
-  explicit TunedGemm(std::size_t threads_most);
-  // Any thread. While one product is shared out, others stay on the threads that ask for them.
+  // Chooses among 1, 2, 4 ... `max_threads` threads. Tuning takes 0.1 to 0.3 seconds for each thread count.
+  explicit TunedGemm(std::size_t max_threads);
+  // Any thread may call this. While one product runs in parallel, others run on their calling threads.
   void operator()(const kernels::Gemm& g);
-  // Does nothing and returns false where one thread is best, or another product is shared out.
+  // Runs the product in parallel. Does nothing and returns false if one thread is best, or the threads are in use.
   bool share_out(const kernels::Gemm& g);
   const ProductTuner& tuner() const { return *tuner_; }
 
  private:
   void multiply(const kernels::Gemm& g, std::size_t threads);
 
-  std::vector<std::unique_ptr<kernels::Team>> teams_;  // of 2, 4 ... threads
+  std::vector<std::unique_ptr<kernels::Team>> teams_;  // with 2, 4 ... threads
   std::atomic<bool> is_shared_out_{false};
   std::unique_ptr<ProductTuner> tuner_;
 };
 
-// By the one of this program, which is made at the first call, for as many threads as there are cores.
+// Multiplies with the global TunedGemm, which the first call creates for as many threads as there are cores.
 void gemm(const kernels::Gemm& g);
-// Has kernels::gemm(g) ask that one from now on, whoever calls it: networks and agents, too.
+// Makes every later call of kernels::gemm(g) use the global TunedGemm, including calls from networks and agents.
 void tune_gemm();
 
 }  // namespace workloads::tuning

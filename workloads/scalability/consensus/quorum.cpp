@@ -1,4 +1,4 @@
-// Participants (participant.h) around a network in virtual time, sound and two-faced ones.
+// Simulates honest and two-faced participants (participant.h) on a network that runs in virtual time.
 #include "workloads/runtime/agreement/participant.h"
 #include "workloads/scalability/consensus/network.h"
 #include "workloads/scalability/consensus/protocols.h"
@@ -6,24 +6,24 @@
 namespace workloads::swarm::consensus {
 namespace {
 
-struct Meeting final : Table {
-  explicit Meeting(const ConsensusPlan& wanted) : plan(wanted), network(wanted.loss, wanted.seed) {}
+struct QuorumSimulation final : Table {
+  explicit QuorumSimulation(const ConsensusPlan& wanted) : plan(wanted), network(wanted.loss, wanted.seed) {}
   unsigned participants() const override { return plan.participants; }
   std::uint64_t timeout_us() const override { return 20'000; }
-  // Drawn, so that a band cannot have the turns one after the other.
+  // The proposer is pseudo-random, so that colluding participants can't hold consecutive rounds.
   unsigned proposer(int round) const override {
-    const std::uint64_t drawn = (plan.seed + 1) * 0x9e3779b97f4a7c15u + std::uint64_t(round) * 0xd1342543de82ef95u;
-    return unsigned((drawn >> 40) % plan.participants);
+    const std::uint64_t hash = (plan.seed + 1) * 0x9e3779b97f4a7c15u + std::uint64_t(round) * 0xd1342543de82ef95u;
+    return unsigned((hash >> 40) % plan.participants);
   }
   bool faulty(unsigned who) const { return who < plan.faulty; }
-  void broadcast(Letter letter) override {
+  void broadcast(Letter message) override {
     for (unsigned to = 0; to < plan.participants; ++to) {
-      letter.to = std::uint16_t(to);
-      if (to != letter.from) network.send(letter);
+      message.to = std::uint16_t(to);
+      if (to != message.from) network.send(message);
     }
   }
-  void wake(Letter letter, std::uint64_t delay_us) override { network.wake(letter, delay_us); }
-  // Each participant proposes a value of its own, a faulty one also a second.
+  void wake(Letter message, std::uint64_t delay_us) override { network.wake(message, delay_us); }
+  // Each participant proposes its own value, and a faulty one also proposes a second.
   std::uint32_t proposal_of(unsigned id) override { return id + 1; }
   bool is_a_proposal(std::uint32_t value) const override {
     return value >= 1 && value <= plan.participants + plan.faulty;
@@ -38,34 +38,34 @@ struct Meeting final : Table {
   Minutes minutes;
 };
 
-// One of a band: proposes one value to one half and another to the other; and whatever a fellow proposes it seconds to
-// each half, where a sound participant proposes it seconds that to one half and no value to the other.
+// A colluding participant. It proposes different values to the two halves of the group, and votes for an accomplice's
+// values in the same way. If an honest participant proposes, it sends one half a vote for that, and the other nil.
 class TwoFaced {
  public:
-  TwoFaced(Meeting& meeting, unsigned id) : meeting_(meeting), id_(id) {}
-  void receive(const Letter& letter) {
-    if (letter.round < next_ || letter.kind > precommit) return;
-    next_ = letter.round + 1;
-    const unsigned proposer = meeting_.proposer(letter.round);
-    const bool fellow = meeting_.faulty(proposer);
-    const std::uint32_t even = fellow ? proposer + 1 : letter.value;
-    const std::uint32_t odd = fellow ? meeting_.plan.participants + proposer + 1 : nothing;
-    if (proposer == id_) tell(proposal, letter.round, even, odd);
-    for (const Kind kind : {prevote, precommit}) tell(kind, letter.round, even, odd);
+  TwoFaced(QuorumSimulation& simulation, unsigned id) : simulation_(simulation), id_(id) {}
+  void receive(const Letter& message) {
+    if (message.round < next_ || message.kind > precommit) return;
+    next_ = message.round + 1;
+    const unsigned proposer = simulation_.proposer(message.round);
+    const bool is_accomplice = simulation_.faulty(proposer);
+    const std::uint32_t even = is_accomplice ? proposer + 1 : message.value;
+    const std::uint32_t odd = is_accomplice ? simulation_.plan.participants + proposer + 1 : nothing;
+    if (proposer == id_) send_to_halves(proposal, message.round, even, odd);
+    for (const Kind kind : {prevote, precommit}) send_to_halves(kind, message.round, even, odd);
   }
 
  private:
-  void tell(Kind kind, int round, std::uint32_t even, std::uint32_t odd) {
-    for (unsigned to = 0; to < meeting_.plan.participants; ++to) {
+  void send_to_halves(Kind kind, int round, std::uint32_t even, std::uint32_t odd) {
+    for (unsigned to = 0; to < simulation_.plan.participants; ++to) {
       if (to == id_) continue;
-      meeting_.network.send({.from = std::uint16_t(id_),
+      simulation_.network.send({.from = std::uint16_t(id_),
                              .to = std::uint16_t(to),
                              .kind = kind,
                              .round = round,
                              .value = to % 2 == 0 ? even : odd});
     }
   }
-  Meeting& meeting_;
+  QuorumSimulation& simulation_;
   unsigned id_;
   int next_ = 0;
 };
@@ -73,26 +73,26 @@ class TwoFaced {
 }  // namespace
 
 Decision decide_by_quorum(const ConsensusPlan& plan) {
-  Meeting meeting(plan);
-  std::vector<Participant> sound;
+  QuorumSimulation simulation(plan);
+  std::vector<Participant> honest;
   std::vector<TwoFaced> two_faced;
   for (unsigned id = 0; id < plan.participants; ++id) {
-    sound.emplace_back(meeting, id);
-    two_faced.emplace_back(meeting, id);
+    honest.emplace_back(simulation, id);
+    two_faced.emplace_back(simulation, id);
   }
-  for (unsigned id = plan.faulty; id < plan.participants; ++id) sound[id].start(0);
-  if (plan.fault == Fault::two_faced && meeting.faulty(meeting.proposer(0))) two_faced[meeting.proposer(0)].receive({});
-  Letter letter;
-  while (meeting.minutes.decision.decided < plan.participants - plan.faulty &&
-         meeting.network.next(letter, minute_us)) {
-    if (!meeting.faulty(letter.to)) {
-      sound[letter.to].receive(letter);
+  for (unsigned id = plan.faulty; id < plan.participants; ++id) honest[id].start(0);
+  if (plan.fault == Fault::two_faced && simulation.faulty(simulation.proposer(0))) two_faced[simulation.proposer(0)].receive({});
+  Letter message;
+  while (simulation.minutes.decision.decided < plan.participants - plan.faulty &&
+         simulation.network.next(message, minute_us)) {
+    if (!simulation.faulty(message.to)) {
+      honest[message.to].receive(message);
     } else if (plan.fault == Fault::two_faced) {
-      two_faced[letter.to].receive(letter);
+      two_faced[message.to].receive(message);
     }
   }
-  meeting.minutes.decision.letters = meeting.network.letters();
-  return meeting.minutes.decision;
+  simulation.minutes.decision.letters = simulation.network.letters();
+  return simulation.minutes.decision;
 }
 
 }  // namespace workloads::swarm::consensus

@@ -1,4 +1,4 @@
-// Agents that each make so many steps with a tool, and save them; compare.py measures the process.
+// Runs agents that each take and save a given number of steps with a tool. compare.py measures the process.
 //   tool_load URL AGENTS STEPS FILE      prints when the first new step was saved, in ms since the start
 #include <atomic>
 #include <cstdio>
@@ -25,9 +25,9 @@ Agent assistant(Context& self, LanguageModel model, int steps) {
     std::uint64_t none = 0;
     first_ns.compare_exchange_strong(none, workloads::now_ns());
   };
-  Conversation talk(self, model, {.tools = tools, .limits = {.steps = steps + 1}, .on_step = on_step});
-  co_await talk.ask("How is the weather?");
-  finished += int(talk.said().size()) == 2 * steps;
+  Conversation conversation(self, model, {.tools = tools, .limits = {.steps = steps + 1}, .on_step = on_step});
+  co_await conversation.ask("How is the weather?");
+  finished += int(conversation.said().size()) == 2 * steps;
 }
 
 }  // namespace

@@ -1,11 +1,11 @@
-// Four processes agree on values by way of a NATS server, while one of them is disturbed again and again.
+// Four processes agree on values through a NATS server, while faults are injected into one of them at a time.
 //
-//   group_study kill [TIMES]       kills one, and starts it again with its file
-//   group_study freeze [TIMES]     stops one for a second, as if it were cut off, and lets it go on
-//   group_study two-faced [TIMES]  one says different things to the others all the time; waits TIMES * 10 decisions
+//   group_study kill [TIMES]       kills one, and restarts it from its file
+//   group_study freeze [TIMES]     suspends one for a second, as in a network partition, and resumes it
+//   group_study two-faced [TIMES]  one keeps sending conflicting messages; runs for TIMES * 10 decisions
 //
-// Every process proposes values without a pause and reports the places that it was given. Exits with 1 where two
-// processes name different values for a place, or one that was acknowledged is gone.
+// Every process proposes values continuously, and reports their log indexes. The exit code is 1 if two processes
+// report different values for an index, or if an acknowledged value is lost.
 #include <signal.h>
 #include <unistd.h>
 
@@ -38,7 +38,7 @@ constexpr unsigned processes = 4;
 
 std::string name_of(const char* what, unsigned member) { return what + std::to_string(member); }
 
-void tell(const Ended& ended) {
+void report_failure(const Ended& ended) {
   if (ended.how != End::finished) std::fprintf(stderr, "group_study: an agent has failed: %s\n", ended.why.c_str());
 }
 
@@ -46,19 +46,19 @@ Agent propose(Context& self, Remote remote, Group group, unsigned own) {
   const Address clerk = remote.address_of("clerk");
   for (int i = 0;; ++i) {
     const std::string value = std::to_string(own) + "/" + std::to_string(getpid()) + "/" + std::to_string(i);
-    const std::uint64_t place = co_await group.propose(self, value);
-    self.send(clerk, std::to_string(own) + " " + std::to_string(place) + " " + value);
+    const std::uint64_t index = co_await group.propose(self, value);
+    self.send(clerk, std::to_string(own) + " " + std::to_string(index) + " " + value);
   }
 }
 
-Agent read_aloud(Context& self, Group group) {
+Agent serve_reads(Context& self, Group group) {
   while (Message message = co_await self.receive()) {
     std::string value = co_await group.read(self, std::stoull(message.body()), 10s);
     self.reply(message, std::move(value));
   }
 }
 
-// Both halves of a two-faced member hear everything.
+// Forwards every message to both halves of a two-faced member.
 Agent forward(Context& self, std::vector<Address> to) {
   for (;;) {
     const Message message = co_await self.receive();
@@ -66,8 +66,8 @@ Agent forward(Context& self, std::vector<Address> to) {
   }
 }
 
-int work(const std::string& server, unsigned own, const std::string& file) {
-  System system({.on_end = tell});
+int run_worker(const std::string& server, unsigned own, const std::string& file) {
+  System system({.on_end = report_failure});
   const Remote remote(system, {.server = server});
   std::vector<Address> members;
   for (unsigned i = 0; i < processes; ++i) members.push_back(remote.address_of(name_of("member-", i)));
@@ -75,9 +75,9 @@ int work(const std::string& server, unsigned own, const std::string& file) {
     std::vector<Address> halves;
     for (unsigned half = 0; half < 2; ++half) {
       const Group group(system, members_of(processes)[own]);
-      std::vector<Address> heard_by = members;
-      for (unsigned i = half; i < processes; i += 2) heard_by[i] = nobody;
-      group.meet(heard_by);
+      std::vector<Address> recipients = members;
+      for (unsigned i = half; i < processes; i += 2) recipients[i] = nobody;
+      group.meet(recipients);
       halves.push_back(group.address());
       system.spawn(propose, remote, group, own);
     }
@@ -85,7 +85,7 @@ int work(const std::string& server, unsigned own, const std::string& file) {
   } else {
     const Group group(system, members_of(processes)[own], file);
     remote.share(name_of("member-", own), group.address());
-    remote.share(name_of("log-", own), system.spawn(read_aloud, group));
+    remote.share(name_of("log-", own), system.spawn(serve_reads, group));
     group.meet(members);
     system.spawn(propose, remote, group, own);
   }
@@ -93,66 +93,66 @@ int work(const std::string& server, unsigned own, const std::string& file) {
   return 1;
 }
 
-struct Books {
+struct Acknowledgements {
   std::mutex mutex;
-  std::map<std::uint64_t, std::string> values;    // by place
-  std::array<std::uint64_t, processes> places{};  // that each member was given
-  std::string mistake;
+  std::map<std::uint64_t, std::string> values;  // keyed by log index
+  std::array<std::uint64_t, processes> counts{};  // number of values acknowledged to each member
+  std::string error;
 };
 
-Agent keep_books(Context& self, Books* books, unsigned liar) {
+Agent collect_acknowledgements(Context& self, Acknowledgements* acks, unsigned liar) {
   for (;;) {
     const Message message = co_await self.receive();
     std::istringstream report(message.body());
     unsigned member = 0;
-    std::uint64_t place = 0;
+    std::uint64_t index = 0;
     std::string value;
-    report >> member >> place >> value;
+    report >> member >> index >> value;
     if (member == liar) continue;
-    const std::lock_guard lock(books->mutex);
-    ++books->places.at(member);
-    const auto [known, is_new] = books->values.emplace(place, value);
-    if (!is_new && known->second != value) books->mistake = "place " + std::to_string(place) + " has two values";
+    const std::lock_guard lock(acks->mutex);
+    ++acks->counts.at(member);
+    const auto [known, is_new] = acks->values.emplace(index, value);
+    if (!is_new && known->second != value) acks->error = "place " + std::to_string(index) + " has two values";
   }
 }
 
-int study(const std::string& how, int times) {
-  const bool kills = how == "kill";
-  const unsigned liar = how == "two-faced" ? 3 : processes;
+int study(const std::string& fault, int times) {
+  const bool kills = fault == "kill";
+  const unsigned liar = fault == "two-faced" ? 3 : processes;
   const workloads::TemporaryFolder folder;
   const LocalServer server;
-  Books books;
-  System system({.on_end = tell});
+  Acknowledgements acks;
+  System system({.on_end = report_failure});
   const Remote remote(system, {.server = server.url()});
-  remote.share("clerk", system.spawn(keep_books, &books, liar));
+  remote.share("clerk", system.spawn(collect_acknowledgements, &acks, liar));
   const auto start = [&](unsigned own) {
     const std::string file = own == liar ? "two-faced" : folder.path + "/" + std::to_string(own);
     return start_child("/proc/self/exe", {"--work", server.url(), std::to_string(own), file});
   };
   std::array<pid_t, processes> workers{};
   for (unsigned i = 0; i < processes; ++i) workers[i] = start(i);
-  // Whether all but these are given more places, so many that each member's turn has come meanwhile.
-  const auto goes_on = [&](unsigned without) {
+  // Waits until every honest member except `without` has made enough progress for each member to have been proposer.
+  const auto makes_progress = [&](unsigned without) {
     std::array<std::uint64_t, processes> before{};
     {
-      const std::lock_guard lock(books.mutex);
-      before = books.places;
+      const std::lock_guard lock(acks.mutex);
+      before = acks.counts;
     }
-    return wait_until(books, [&] {
+    return wait_until(acks, [&] {
       for (unsigned i = 0; i < processes; ++i) {
-        if (i != without && i != liar && books.places[i] <= before[i] + processes) return false;
+        if (i != without && i != liar && acks.counts[i] <= before[i] + processes) return false;
       }
       return true;
     });
   };
-  if (!goes_on(liar)) return std::fprintf(stderr, "group_study: the processes do not agree on anything\n"), 1;
+  if (!makes_progress(liar)) return std::fprintf(stderr, "group_study: the processes do not agree on anything\n"), 1;
 
   std::mt19937 random(7);
   std::vector<std::uint64_t> pauses_ns;
   for (int i = 0; i < times; ++i) {
     if (liar < processes) {
       const std::size_t wanted = std::size_t(i + 1) * 10;
-      if (!wait_until(books, [&] { return books.values.size() >= wanted; })) break;
+      if (!wait_until(acks, [&] { return acks.values.size() >= wanted; })) break;
       continue;
     }
     std::this_thread::sleep_for(std::chrono::milliseconds{50 + random() % 100});
@@ -163,7 +163,7 @@ int study(const std::string& how, int times) {
     } else {
       kill(workers[victim], SIGSTOP);
     }
-    if (!goes_on(victim)) return std::fprintf(stderr, "group_study: nothing is decided any more\n"), 1;
+    if (!makes_progress(victim)) return std::fprintf(stderr, "group_study: nothing is decided any more\n"), 1;
     pauses_ns.push_back(now_ns() - start_ns);
     if (kills) {
       workers[victim] = start(victim);
@@ -171,30 +171,30 @@ int study(const std::string& how, int times) {
       std::this_thread::sleep_for(1s);
       kill(workers[victim], SIGCONT);
     }
-    if (!goes_on(processes)) return std::fprintf(stderr, "group_study: member %u does not come back\n", victim), 1;
+    if (!makes_progress(processes)) return std::fprintf(stderr, "group_study: member %u does not come back\n", victim), 1;
   }
 
   std::map<std::uint64_t, std::string> values;
   {
-    const std::lock_guard lock(books.mutex);
-    values = books.values;
+    const std::lock_guard lock(acks.mutex);
+    values = acks.values;
   }
   const Address log = remote.address_of("log-0");
-  std::size_t gone = 0;
+  std::size_t lost = 0;
   system.spawn([&](Context& self) -> Agent {
-    for (const auto& [place, value] : values) {
-      std::string question = std::to_string(place);
-      const Message answer = co_await self.ask(log, std::move(question), 10s);
-      gone += !answer || answer.body() != value;
+    for (const auto& [index, value] : values) {
+      std::string request = std::to_string(index);
+      const Message answer = co_await self.ask(log, std::move(request), 10s);
+      lost += !answer || answer.body() != value;
     }
     system.stop();
   });
   system.run();
   for (const pid_t worker : workers) kill_child(worker);
-  const std::lock_guard lock(books.mutex);
-  if (!books.mistake.empty()) return std::fprintf(stderr, "group_study: %s\n", books.mistake.c_str()), 1;
-  if (gone > 0) return std::fprintf(stderr, "group_study: %zu values are gone\n", gone), 1;
-  std::printf("%s %d times: %zu values acknowledged, all there, the same for all", how.c_str(), times, values.size());
+  const std::lock_guard lock(acks.mutex);
+  if (!acks.error.empty()) return std::fprintf(stderr, "group_study: %s\n", acks.error.c_str()), 1;
+  if (lost > 0) return std::fprintf(stderr, "group_study: %zu values are gone\n", lost), 1;
+  std::printf("%s %d times: %zu values acknowledged, all there, the same for all", fault.c_str(), times, values.size());
   if (!pauses_ns.empty()) {
     std::printf("; the others went on after %.0f ms (median), %.0f ms at most",
                 workloads::percentile(pauses_ns, 0.5) / 1e6, workloads::percentile(pauses_ns, 1) / 1e6);
@@ -209,7 +209,7 @@ int main(int argc, char** argv) {
   const std::vector<std::string> arguments(argv + 1, argv + argc);
   try {
     if (arguments.size() == 4 && arguments[0] == "--work")
-      return work(arguments[1], unsigned(std::atoi(arguments[2].c_str())), arguments[3]);
+      return run_worker(arguments[1], unsigned(std::atoi(arguments[2].c_str())), arguments[3]);
     const int times = arguments.size() == 2 ? std::atoi(arguments[1].c_str()) : 100;
     const bool is_known =
         !arguments.empty() && (arguments[0] == "kill" || arguments[0] == "freeze" || arguments[0] == "two-faced");

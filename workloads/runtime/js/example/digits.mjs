@@ -1,4 +1,4 @@
-// The images that the page learns from: 8 x 8 pixels from 0 to 16 and a digit in each line of digits.csv.gz.
+// Loads the page's training images. Each line of digits.csv.gz has 8 x 8 pixels from 0 to 16, and then the digit.
 
 export const pixels = 64;
 const heldOut = 357;
@@ -7,7 +7,7 @@ async function read(url) {
   const response = await fetch(url);
   if (!response.ok) throw new Error(`${url.href}: the server answered ${response.status}`);
   const bytes = new Uint8Array(await response.arrayBuffer());
-  // Some servers call a .gz file a packed .csv, and the browser then unpacks it.
+  // Some servers send a .gz file as a compressed .csv, which the browser decompresses itself.
   if (bytes[0] !== 0x1f) return new TextDecoder().decode(bytes);
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).text();
 }
@@ -25,8 +25,8 @@ export async function digits() {
   return {test: images(rows.slice(0, heldOut)), learn: images(rows.slice(heldOut))};
 }
 
-// A drawing as these images were made: the digit's box scaled to 32 x 32 points, of which each pixel counts 4 x 4.
-// Returns null for an empty one.
+// Converts a drawing in the way the training images were made: scales the digit's bounding box to 32 x 32 points, and counts the ink
+// in each block of 4 x 4. Returns null for an empty drawing.
 export function pixelsOf(canvas) {
   const size = canvas.width;
   const {data} = canvas.getContext("2d").getImageData(0, 0, size, size);
@@ -38,7 +38,7 @@ export function pixelsOf(canvas) {
     }
   }
   if (right < 0) return null;
-  const [width, height] = [Math.max(right - left + 1, (bottom - top + 1) / 2), bottom - top + 1];  // a one stays thin
+  const [width, height] = [Math.max(right - left + 1, (bottom - top + 1) / 2), bottom - top + 1];  // keeps the digit 1 narrow
   const begin = (left + right + 1 - width) / 2;
   const found = new Float32Array(pixels);
   for (let y = 0; y < 32; ++y) {

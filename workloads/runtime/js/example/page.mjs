@@ -1,5 +1,5 @@
-// The page: lets both networks learn in turns, and shows how far they are. A turn takes as long for one as for the other, and a
-// rate counts only the time in which a network learned.
+// The demo page: trains both networks alternately, and shows their progress. Both get time slices of the same length, and a
+// network's rate counts only the time that it spent training.
 import {createNetwork, support} from "../index.mjs";
 import {digits, pixels, pixelsOf} from "./digits.mjs";
 import {PlainNetwork} from "./plain_network.mjs";
@@ -19,7 +19,7 @@ function report(problem) {
   throw problem;
 }
 
-// One of the two that learn. Both see the same batches in the same order.
+// One of the two competing networks. Both see the same batches in the same order.
 class Side {
   images = 0;
   ms = 0;

@@ -1,11 +1,11 @@
-// What the page compares with: the same network in plain JavaScript, written as one would for speed. Typed arrays, no memory
-// taken while it learns, and loops that read and write their arrays in order.
+// The page's baseline: the same network in plain JavaScript, written for speed. It uses typed arrays, allocates nothing during
+// training, and accesses memory sequentially.
 
 export class PlainNetwork {
   #widths;
   #layers;
 
-  // `layers`: [{weights, bias}], copied; weights have a row for each input.
+  // `layers` is [{weights, bias}], and is copied. The weights have a row for each input.
   constructor(widths, layers, batchMax) {
     this.#widths = widths;
     this.#layers = layers.map(({weights, bias}, i) => ({
@@ -15,7 +15,7 @@ export class PlainNetwork {
     }));
   }
 
-  // Probabilities; a view that the next call overwrites.
+  // Returns the probabilities, as a view that the next call overwrites.
   predict(inputs) {
     const rows = inputs.length / this.#widths[0];
     let x = inputs;

@@ -1,4 +1,4 @@
-// The channel that starts a command for each record.
+// An alert channel that runs a command for each record.
 #include <signal.h>
 #include <spawn.h>
 #include <sys/mman.h>
@@ -18,10 +18,10 @@ using namespace std::chrono_literals;
 
 class Command : public Channel {
  public:
-  Command(std::string command, std::chrono::milliseconds within) : command_(std::move(command)), within_(within) {}
+  Command(std::string command, std::chrono::milliseconds timeout) : command_(std::move(command)), timeout_(timeout) {}
 
   bool send(const std::string& record) override {
-    // A file in memory, so that a command that does not read holds nobody.
+    // The input is an in-memory file rather than a pipe, so that a command that doesn't read it can't block the sender.
     const int input = memfd_create("alert", MFD_CLOEXEC);
     if (input < 0) return false;
     const std::string line = record + "\n";
@@ -33,7 +33,7 @@ class Command : public Channel {
   }
 
  private:
-  // In a group of its own, which is ended as a whole.
+  // Starts the command in its own process group, so that a timeout kills its children, too.
   pid_t start(int input) const {
     posix_spawn_file_actions_t files;
     posix_spawnattr_t attributes;
@@ -52,21 +52,21 @@ class Command : public Channel {
 
   bool succeeds(pid_t process) const {
     int status = 0;
-    for (const Clock::time_point until = Clock::now() + within_; waitpid(process, &status, WNOHANG) == 0;) {
-      if (Clock::now() > until) kill(-process, SIGKILL);
+    for (const Clock::time_point deadline = Clock::now() + timeout_; waitpid(process, &status, WNOHANG) == 0;) {
+      if (Clock::now() > deadline) kill(-process, SIGKILL);
       std::this_thread::sleep_for(5ms);
     }
     return WIFEXITED(status) && WEXITSTATUS(status) == 0;
   }
 
   const std::string command_;
-  const std::chrono::milliseconds within_;
+  const std::chrono::milliseconds timeout_;
 };
 
 }  // namespace
 
-std::unique_ptr<Channel> command_channel(const std::string& command, std::chrono::milliseconds within) {
-  return std::make_unique<Command>(command, within);
+std::unique_ptr<Channel> command_channel(const std::string& command, std::chrono::milliseconds timeout) {
+  return std::make_unique<Command>(command, timeout);
 }
 
 }  // namespace workloads::swarm

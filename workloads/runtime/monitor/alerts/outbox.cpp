@@ -8,11 +8,11 @@
 namespace workloads::swarm {
 namespace {
 
-// The store keeps texts by number: the first says what waits, "NAME FIRST AFTER"; each record has one of the others.
-constexpr AgentId head = 0;
-AgentId place_of(std::uint64_t number) { return AgentId(1 + number % Outbox::waiting_most); }
+// The store maps numbers to strings. Key 0 holds the queue's state, "NAME FIRST AFTER", and each other key one record.
+constexpr AgentId queue_state_key = 0;
+AgentId record_key(std::uint64_t number) { return AgentId(1 + number % Outbox::waiting_most); }
 
-std::string drawn_name() {
+std::string random_outbox_name() {
   std::random_device random;
   char text[20];
   std::snprintf(text, sizeof text, "%08x%08x", random(), random());
@@ -24,11 +24,11 @@ std::string drawn_name() {
 Outbox::Outbox(const std::string& path, std::unique_ptr<Channel> to, Retries retries)
     : to_(std::move(to)), retries_(retries), store_(path) {
   char name[20];
-  const std::string known = load(head).value_or("");
-  if (std::sscanf(known.c_str(), "%16s %" SCNu64 " %" SCNu64, name, &first_, &after_) == 3) {
+  const std::string saved_state = load(queue_state_key).value_or("");
+  if (std::sscanf(saved_state.c_str(), "%16s %" SCNu64 " %" SCNu64, name, &first_, &after_) == 3) {
     name_ = name;
   } else {
-    name_ = drawn_name();
+    name_ = random_outbox_name();
   }
   thread_ = std::thread([this] { run(); });
 }
@@ -48,11 +48,11 @@ std::optional<std::string> Outbox::load(AgentId number) const {
   return std::string(reinterpret_cast<const char*>(bytes->data()), bytes->size());
 }
 
-// A record and what waits now, together or not at all.
+// Saves a record and the queue's state atomically.
 bool Outbox::save(std::uint64_t number, const std::string& record) {
-  const std::string waits = name_ + ' ' + std::to_string(first_) + ' ' + std::to_string(after_);
-  const StateChange changes[] = {{place_of(number), std::as_bytes(std::span(record))},
-                                 {head, std::as_bytes(std::span(waits))}};
+  const std::string queue_state = name_ + ' ' + std::to_string(first_) + ' ' + std::to_string(after_);
+  const StateChange changes[] = {{record_key(number), std::as_bytes(std::span(record))},
+                                 {queue_state_key, std::as_bytes(std::span(queue_state))}};
   return store_.save(changes);
 }
 
@@ -78,15 +78,15 @@ void Outbox::run() {
     changed_.wait(lock, [this] { return ends_ || first_ < after_; });
     if (ends_) return;
     const std::uint64_t number = first_;
-    const std::optional<std::string> record = load(place_of(number));
+    const std::optional<std::string> record = load(record_key(number));
     lock.unlock();
     const bool arrived = !record || to_->send(*record);
     lock.lock();
     if (arrived) {
       pause = retries_.first;
-      if (first_ != number) continue;  // it has given way meanwhile
+      if (first_ != number) continue;  // the record was evicted in the meantime
       ++first_;
-      save(number, "");  // where that fails, it arrives again after the next start
+      save(number, "");  // if this fails, the record is sent again after a restart
     } else {
       changed_.wait_for(lock, pause, [this] { return ends_; });
       pause = std::min(2 * pause, retries_.most);

@@ -1,10 +1,10 @@
-// A channel in front of another one that loses no record when nobody takes it, nor when the program is killed: records
-// wait in a file (state/store.h), and a thread sends each, in order, until it has arrived.
+// A durable queue in front of another channel. No record is lost if the receiver is down or the program is killed:
+// records wait in a file (state/store.h), and a thread sends them in order, and retries each until it's delivered.
 //
 //   channels.add(std::make_unique<Outbox>("alerts.db", webhook_channel("127.0.0.1", 8080, "/alerts")));
 //
-// Every record arrives at least once. Where the program is killed after a record has arrived and before that is noted,
-// it arrives again after the next start, with the same "id": by this the receiver knows it.
+// Delivery is at least once. If the program is killed after a delivery but before it has recorded that, the record is
+// sent again after the restart. It has the same "id", so the receiver can detect the duplicate.
 #pragma once
 
 #include <chrono>
@@ -20,28 +20,28 @@
 
 namespace workloads::swarm {
 
-// How long to wait after a record did not arrive: twice as long each time.
+// The back-off after a failed delivery. It starts at `first`, and doubles up to `most`.
 struct Retries {
   std::chrono::milliseconds first = std::chrono::seconds{1}, most = std::chrono::minutes{1};
 };
 
 class Outbox : public Channel {
  public:
-  // Makes the file, or goes on with what waits in it. One program at a time uses it.
+  // Creates the file, or resumes sending the records in it. Only one program may use it at a time.
   Outbox(const std::string& path, std::unique_ptr<Channel> to, Retries retries = {});
-  // Waits for a record that is being sent; the others stay in the file.
+  // Waits for a delivery in progress. The other records stay in the file.
   ~Outbox() override;
 
-  // Returns whether the record is in the file, where a kill cannot lose it. A record is a JSON object with at least one
-  // key, as record_of() makes it. Never waits for the receiver.
+  // Returns whether the record was stored in the file, where it survives a kill. A record is a JSON object with at
+  // least one key, such as record_of() returns. This never waits for the receiver.
   bool send(const std::string& record) override;
 
-  // How many records were not taken yet.
+  // Returns the number of undelivered records.
   std::size_t waiting() const;
-  // Of records that wait there are so many at most: the oldest gives way to a new one, and is counted.
+  // The queue's capacity. When it's full, a new record evicts the oldest, which dropped() counts.
   static constexpr std::size_t waiting_most = 1024;
   std::uint64_t dropped() const;
-  // What is wrong with the file, "" if nothing.
+  // Returns the file's error message, or "" if there's none.
   std::string problem() const;
 
  private:
@@ -51,11 +51,11 @@ class Outbox : public Channel {
 
   const std::unique_ptr<Channel> to_;
   const Retries retries_;
-  mutable std::mutex mutex_;  // of what follows
+  mutable std::mutex mutex_;  // guards the members below
   std::condition_variable changed_;
   StateStore store_;
-  std::string name_;                     // drawn when the file was made: ids of two files differ
-  std::uint64_t first_ = 0, after_ = 0;  // numbers of those that wait
+  std::string name_;  // random, so that ids from two files differ
+  std::uint64_t first_ = 0, after_ = 0;  // the queued records have the numbers [first_, after_)
   std::uint64_t dropped_ = 0;
   bool ends_ = false;
   std::thread thread_;

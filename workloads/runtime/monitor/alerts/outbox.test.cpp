@@ -17,11 +17,11 @@ namespace {
 using namespace std::chrono_literals;
 using testing::ElementsAre;
 
-constexpr Retries soon = {1ms, 4ms};
+constexpr Retries fast_retries = {1ms, 4ms};
 
 class OutboxTest : public testing::Test {
  protected:
-  // (id, value) of each record that has arrived.
+  // Returns the id and value of each delivered record.
   std::vector<std::pair<std::string, int>> arrived() const {
     std::vector<std::pair<std::string, int>> all;
     std::ifstream file(received);
@@ -44,10 +44,10 @@ class OutboxTest : public testing::Test {
   const std::string folder = temporary.path, path = folder + "/alerts.db", received = folder + "/received.jsonl";
 };
 
-// Refuses the first so many.
-class Refusing : public Channel {
+// Rejects the first `refusals` records, and forwards the rest.
+class RefusingChannel : public Channel {
  public:
-  Refusing(int refusals, std::unique_ptr<Channel> to) : refusals_(refusals), to_(std::move(to)) {}
+  RefusingChannel(int refusals, std::unique_ptr<Channel> to) : refusals_(refusals), to_(std::move(to)) {}
   bool send(const std::string& record) override { return refusals_-- <= 0 && to_->send(record); }
 
  private:
@@ -56,18 +56,18 @@ class Refusing : public Channel {
 };
 
 TEST_F(OutboxTest, SendsAgainUntilItArrivesAndKeepsTheOrder) {
-  Outbox outbox(path, std::make_unique<Refusing>(5, file_channel(received)), soon);
+  Outbox outbox(path, std::make_unique<RefusingChannel>(5, file_channel(received)), fast_retries);
   for (int i = 0; i < 3; ++i) EXPECT_TRUE(outbox.send(record(i)));
   wait_until_empty(outbox);
   EXPECT_THAT(values(), ElementsAre(0, 1, 2));
 }
 
-TEST_F(OutboxTest, WhatNobodyTookBeforeAKillArrivesAfterTheRestart) {
+TEST_F(OutboxTest, UndeliveredRecordsSurviveAKill) {
   int saved[2];
   ASSERT_EQ(pipe(saved), 0);
   const pid_t child = fork();
   if (child == 0) {
-    Outbox outbox(path, std::make_unique<Refusing>(1 << 30, nullptr), soon);
+    Outbox outbox(path, std::make_unique<RefusingChannel>(1 << 30, nullptr), fast_retries);
     const bool all = outbox.send(record(1)) && outbox.send(record(2));
     if (!all || write(saved[1], "", 1) != 1) _exit(1);
     for (;;) pause();
@@ -79,24 +79,24 @@ TEST_F(OutboxTest, WhatNobodyTookBeforeAKillArrivesAfterTheRestart) {
   kill(child, SIGKILL);
   waitpid(child, nullptr, 0);
 
-  Outbox outbox(path, file_channel(received), soon);
+  Outbox outbox(path, file_channel(received), fast_retries);
   EXPECT_TRUE(outbox.send(record(3)));
   wait_until_empty(outbox);
   EXPECT_THAT(values(), ElementsAre(1, 2, 3));
 }
 
-// Is killed when the record has arrived and nothing has noted it.
-TEST_F(OutboxTest, WhatArrivesTwiceHasOneId) {
+// The process is killed after the delivery, but before it has recorded it.
+TEST_F(OutboxTest, ARedeliveredRecordKeepsItsId) {
   const pid_t child = fork();
   if (child == 0) {
-    Outbox outbox(path, command_channel("cat >> " + received + "; kill -9 " + std::to_string(getpid())), soon);
+    Outbox outbox(path, command_channel("cat >> " + received + "; kill -9 " + std::to_string(getpid())), fast_retries);
     outbox.send(record(7));
     for (;;) pause();
   }
   int status = 0;
   waitpid(child, &status, 0);
   EXPECT_TRUE(WIFSIGNALED(status));
-  Outbox outbox(path, file_channel(received), soon);
+  Outbox outbox(path, file_channel(received), fast_retries);
   EXPECT_TRUE(outbox.send(record(8)));
   wait_until_empty(outbox);
   ASSERT_THAT(values(), ElementsAre(7, 7, 8));
@@ -104,14 +104,14 @@ TEST_F(OutboxTest, WhatArrivesTwiceHasOneId) {
   EXPECT_NE(arrived()[1].first, arrived()[2].first);
 }
 
-TEST_F(OutboxTest, TheOldestGivesWay) {
+TEST_F(OutboxTest, EvictsTheOldestRecordWhenFull) {
   {
-    Outbox outbox(path, std::make_unique<Refusing>(1 << 30, nullptr), Retries{1h, 1h});
+    Outbox outbox(path, std::make_unique<RefusingChannel>(1 << 30, nullptr), Retries{1h, 1h});
     for (int i = 0; i < int(Outbox::waiting_most) + 3; ++i) ASSERT_TRUE(outbox.send(record(i)));
     EXPECT_EQ(outbox.dropped(), 3u);
     EXPECT_EQ(outbox.waiting(), Outbox::waiting_most);
   }
-  Outbox outbox(path, file_channel(received), soon);
+  Outbox outbox(path, file_channel(received), fast_retries);
   wait_until_empty(outbox);
   EXPECT_EQ(values().size(), Outbox::waiting_most);
   EXPECT_EQ(values().front(), 3);
@@ -120,14 +120,14 @@ TEST_F(OutboxTest, TheOldestGivesWay) {
   EXPECT_EQ(ids.size(), Outbox::waiting_most);
 }
 
-TEST_F(OutboxTest, AFileThatCannotBeUsedTakesNothing) {
-  Outbox outbox(folder + "/none/alerts.db", file_channel(received), soon);
+TEST_F(OutboxTest, SendFailsIfTheFileIsUnusable) {
+  Outbox outbox(folder + "/none/alerts.db", file_channel(received), fast_retries);
   EXPECT_FALSE(outbox.send(record(1)));
   EXPECT_NE(outbox.problem(), "");
   EXPECT_EQ(outbox.waiting(), 0u);
 }
 
-TEST_F(OutboxTest, ACommandSucceedsOrIsEnded) {
+TEST_F(OutboxTest, CommandChannelReportsFailuresAndTimeouts) {
   EXPECT_TRUE(command_channel("cat > " + received)->send(record(4)));
   std::ifstream file(received);
   EXPECT_EQ(std::string(std::istreambuf_iterator<char>(file), {}), record(4) + "\n");
