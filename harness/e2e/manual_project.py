@@ -1,5 +1,5 @@
-"""The project that the manual speaks of, for tests that type its commands: its tags, benchmarks, results and files are there,
-and all times are made up."""
+"""Creates the project that the manual's examples refer to, with its tags, benchmarks, results and files, so that tests can run those
+commands. All times are synthetic."""
 
 import json
 import os
@@ -14,23 +14,23 @@ PAIRS = "benchmark,side,round,value,unit\n" + "".join(
 
 
 def results(time):
-    """What Google Benchmark writes."""
+    """Returns a result file in Google Benchmark's format."""
     return json.dumps({"context": {}, "benchmarks": [
         {"name": "BM_Parse", "run_type": "iteration", "iterations": 9, "real_time": time + i, "cpu_time": time + i, "time_unit": "ns"} for i in range(3)]})
 
 
-def runs_of(*commands):
-    """What hyperfine writes."""
+def hyperfine_results(*commands):
+    """Returns a result file in hyperfine's format."""
     return json.dumps({"results": [{"command": command, "times": [0.1, 0.11, 0.12], "exit_codes": [0, 0, 0]} for command in commands]})
 
 
 def write_files(folder):
-    """All that the examples name, beside what they compare."""
+    """Writes the files that the examples name, other than the commits that they compare."""
     times = {"result.json": 800, "results.json": 900, "old.json": 800, "new.json": 900, "a1.json": 801, "a2.json": 802, "b1.json": 901,
              "b2.json": 902}
     for name, time in times.items():
         (folder / name).write_text(results(time))
-    for name, text in {"two.json": runs_of("./old", "./new"), "pairs.csv": PAIRS, "old.txt": "b\na\n", "new.txt": "a\nb\n"}.items():
+    for name, text in {"two.json": hyperfine_results("./old", "./new"), "pairs.csv": PAIRS, "old.txt": "b\na\n", "new.txt": "a\nb\n"}.items():
         (folder / name).write_text(text)
     (folder / "series.json").write_text(json.dumps({"name": "x", "values": [1, 1.01] * 10 + [2, 2.01] * 10}))
     for name, planted in ("old_bench", 0), ("new_bench", 10):
@@ -39,7 +39,7 @@ def write_files(folder):
 
 
 def make(project):
-    """v1.2 and main are before a change that makes everything slower; the work tree is after it."""
+    """Creates the history: v1.2 and main precede a change that slows everything down, and the work tree includes it."""
     commits = scripted.row(project, [1000, 1000])
     times = dict.fromkeys(BENCHMARKS, 1000)
     (project.folder / "bench").mkdir()
@@ -59,6 +59,6 @@ def make(project):
 
 
 def typed(project, command):
-    """Has a shell run a line as a reader types it."""
+    """Runs a command line in a shell, as a reader would type it."""
     environment = project.environment | project.lock() | {"PATH": f"{project.tool.parent}:{os.environ['PATH']}"}
     return subprocess.run(["bash", "-c", command], cwd=project.folder, env=environment, capture_output=True, text=True, stdin=subprocess.DEVNULL, timeout=300)

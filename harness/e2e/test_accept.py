@@ -1,4 +1,4 @@
-"""accept: a slowdown that is intended gets its entry by the command that the failed gate names."""
+"""Tests `accept`: the command that a failed gate suggests adds an entry for an intended slowdown."""
 
 import datetime
 import shlex
@@ -11,8 +11,8 @@ SLOWER = BASE | {"agents/spawn": 1200}
 FILE = "baselines/acknowledged.toml"
 
 
-def failed(project):
-    """A gate that failed; returns what it prints."""
+def run_failing_gate(project):
+    """Runs a gate that fails, and returns its output."""
     base = commit(project, BASE)
     commit(project, SLOWER)
     result = project.call("gate", "--base", base, "-q")
@@ -20,9 +20,9 @@ def failed(project):
     return result.out
 
 
-def test_the_command_of_the_gate_makes_the_next_one_pass(project):
+def test_the_suggested_command_makes_the_next_gate_pass(project):
     project.git("config", "user.name", "Ann")
-    line = next(line for line in failed(project).splitlines() if line.startswith("It is intended: "))
+    line = next(line for line in run_failing_gate(project).splitlines() if line.startswith("It is intended: "))
     words = shlex.split(line.partition(": ")[2].replace("WHY", "bounds checks, issue 118"))
     assert words[:3] == ["swarmperf", "accept", "agents/spawn"]
     result = project.call(*words[1:])
@@ -38,8 +38,8 @@ def test_the_command_of_the_gate_makes_the_next_one_pass(project):
     assert (again.code, again.json["result"]) == (0, "accepted"), again.err
 
 
-def test_the_limit_is_what_the_last_comparison_found_and_a_little_more(project):
-    failed(project)
+def test_the_default_limit_is_slightly_above_the_last_slowdown(project):
+    run_failing_gate(project)
     result = project.call("accept", "agents/*", "--reason", "x", "--owner", "Bo", "--until", "2099-12-31", "--json")
     entry, = result.json["results"]
     assert 0.2 < entry["limit"] < 0.25 and (entry["owner"], entry["until"]) == ("Bo", "2099-12-31")
@@ -47,11 +47,11 @@ def test_the_limit_is_what_the_last_comparison_found_and_a_little_more(project):
     known = project.call("accept", "core/dot", "--reason", "y", "--owner", "Bo", "--limit", "5%")
     assert known.code == 0 and "warning" not in known.err
     assert (project.folder / FILE).read_text().startswith(before), "earlier entries stay as they are"
-    slip = project.call("accept", "core/dto", "--reason", "y", "--owner", "Bo", "--limit", "5%")
-    assert slip.code == 0 and "no stored benchmark is called core/dto; did you mean core/dot?" in slip.err, "the name may be new"
+    typo = project.call("accept", "core/dto", "--reason", "y", "--owner", "Bo", "--limit", "5%")
+    assert typo.code == 0 and "no stored benchmark is called core/dto; did you mean core/dot?" in typo.err, "the name may be new"
 
 
-def test_a_file_in_the_place_of_the_folder_is_named(project):
+def test_a_file_that_blocks_the_baselines_folder_is_reported(project):
     (project.folder / "baselines").write_text("")
     result = project.call("accept", "core/dot", "--reason", "x", "--owner", "Ann", "--limit", "5%")
     assert result.code == 2 and f"cannot write {project.folder / FILE}" in result.err, result.err
@@ -66,8 +66,8 @@ def test_a_file_in_the_place_of_the_folder_is_named(project):
     (["agents/spawn", "--reason", "x", "--limit", "12"], "expected a percentage"),
     (["agents/spawn"], "--reason"),
 ])
-def test_refusals_say_what_to_type(project, arguments, said):
-    failed(project)
+def test_invalid_arguments_get_a_helpful_error(project, arguments, said):
+    run_failing_gate(project)
     result = project.call("accept", "--owner", "Ann", *arguments)
     assert result.code == 2 and said in result.err, result.err
     assert not (project.folder / FILE).exists()

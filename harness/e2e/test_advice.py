@@ -1,4 +1,4 @@
-"""What trend and regressions advise to type next has to work where they say it."""
+"""Tests that `trend` and `regressions` only suggest commands that can work in the current folder."""
 import json
 
 import pytest
@@ -8,7 +8,7 @@ from history_store import swarmperf
 
 @pytest.fixture
 def imported(tmp_path):
-    """A history of another tool's files, in a folder without a project."""
+    """Returns a function that imports a history from another tool's files, in a folder without a project."""
     for day in range(16):
         value = (100 if day < 8 else 150) * (1 + 0.002 * (day % 3))
         context = {"date": f"2024-03-{day + 1:02}T10:00:00+00:00", "host_name": "build01", "num_cpus": 8, "mhz_per_cpu": 2400 + day % 4}
@@ -17,14 +17,14 @@ def imported(tmp_path):
 
     def fill(days):
         for day in days:
-            done = swarmperf("import", tmp_path / f"{day:02}.json", "--db", tmp_path / "x.db", "--commit", f"{day:040x}",
+            proc = swarmperf("import", tmp_path / f"{day:02}.json", "--db", tmp_path / "x.db", "--commit", f"{day:040x}",
                              "--commit-time", f"2024-03-{day + 1:02}T09:00:00Z")
-            assert done.returncode == 0, done.stderr
+            assert proc.returncode == 0, proc.stderr
         return tmp_path / "x.db"
     return fill
 
 
-def test_nobody_is_sent_to_build_commits_of_results_that_were_imported(imported):
+def test_backfill_and_bisect_are_not_suggested_for_imported_results(imported):
     db = imported(range(3))
     assert "too little history" in (text := swarmperf("trend", "--db", db).stdout) and "backfill" not in text
     imported(range(3, 16))

@@ -1,4 +1,4 @@
-"""The verdict is on the average over the places that a function can have in its cache line. The suite computes its times from the
+"""Tests that a verdict averages over the offsets that a function can have in its cache line. The suite computes its times from the
 address of a function, so nothing depends on the machine's speed."""
 from test_init_languages import needs
 
@@ -37,7 +37,7 @@ def commit_put(project, quick_offset: int, factor: float) -> str:
 
 
 @needs("make", "ld.lld", "cc")
-def test_a_lucky_alignment_is_no_change_and_hides_none(theirs):
+def test_alignment_neither_causes_nor_hides_a_change(theirs):
     theirs.shares_machine = True
     theirs.write(bench_dot_toml=TOML, main_dot_c=MAIN, Makefile="bench: main.c put.c\n\tcc -O2 main.c put.c -o bench\n")
     base, moved, slower = commit_put(theirs, 0, 1), commit_put(theirs, 32, 1), commit_put(theirs, 32, 1.1)

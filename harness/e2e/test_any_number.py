@@ -1,4 +1,4 @@
-"""kind = "metric": programs that print numbers of their own, in any unit."""
+"""Tests suites with kind = "metric": programs that print their own numbers, in any unit."""
 
 import pytest
 
@@ -22,7 +22,7 @@ def trained(theirs):
 
 
 def test_a_suite_may_be_newer_than_bench_toml(trained):
-    """As for a project that had no benchmark when init wrote the file."""
+    """This happens if the project had no benchmark when init wrote the file."""
     trained.write(bench_dot_toml="schema = 1\n")
     base = trained.commit("nothing to measure yet")
     trained.write(bench_dot_toml=BENCH_TOML + 'better = "less"\nexact = true\n', train_dot_sh="echo METRIC loss=3\n")
@@ -32,7 +32,7 @@ def test_a_suite_may_be_newer_than_bench_toml(trained):
     assert "P401" in [finding["code"] for finding in gate.json["findings"]]
 
 
-def test_a_number_without_a_direction_is_kept_and_not_judged(trained):
+def test_a_metric_without_a_direction_is_stored_but_not_judged(trained):
     run = trained.call("run", "-q")
     assert run.code == 0 and "2.500" in run.out, run.out + run.err
     trained.write(train_dot_sh="echo METRIC loss=2\n")
@@ -61,7 +61,7 @@ def test_an_exact_number_needs_one_run_of_each_version(trained):
     assert trained.call("try", "-q").out == "dropped  train's loss is 12 % higher [12.5, 12.5]\n"
 
 
-def test_an_idea_may_change_nothing_or_a_number_that_was_0(trained):
+def test_try_handles_an_unchanged_metric_and_an_increase_from_zero(trained):
     trained.write(bench_dot_toml=BENCH_TOML + 'better = "less"\nexact = true\n', train_dot_sh="echo METRIC errors=0\n")
     trained.commit("no errors")
     trained.write(train_dot_sh="echo METRIC errors=0; true\n")
@@ -104,7 +104,7 @@ def test_an_idea_must_not_make_another_number_worse(trained):
                         "also     train/speed is 3.0 % lower, which is within its tolerance\n")
 
 
-def test_the_tolerance_of_bench_toml_counts_for_an_exact_number(trained):
+def test_the_tolerance_in_bench_toml_applies_to_exact_metrics(trained):
     exact = BENCH_TOML + 'better = "less"\nexact = true\nunit = "%"\n'
     for rules, code in ("", 1), ('[gate]\ntolerance = "5%"\n', 0):
         trained.write(bench_dot_toml=exact + rules, train_dot_sh="echo METRIC errors=93.5\n")
@@ -129,7 +129,7 @@ def test_a_corrected_direction_or_unit_gets_advice_that_works(trained):
     assert renamed.code == 0 and "2.5 %" in renamed.out, renamed.out + renamed.err
 
 
-def test_an_export_of_all_sessions_says_that_it_has_no_ideas(trained):
+def test_export_warns_that_it_omits_ideas(trained):
     trained.write(bench_dot_toml=BENCH_TOML + 'better = "less"\nexact = true\n')
     trained.commit("less is better")
     assert trained.call("run", "-q").code == 0 and trained.call("export", "--all").err == ""
@@ -139,7 +139,7 @@ def test_an_export_of_all_sessions_says_that_it_has_no_ideas(trained):
     assert exported.code == 0 and "leaves out 1 idea" in exported.err and "swarmperf db copy" in exported.err, exported.err
 
 
-def test_init_sees_that_a_script_prints_numbers(theirs):
+def test_init_detects_a_script_that_prints_metrics(theirs):
     theirs.write(train_dot_sh="echo METRIC loss=2.5\n")
     theirs.commit("a script")
     result = theirs.call("init", "--suite", "sh train.sh")
@@ -149,7 +149,7 @@ def test_init_sees_that_a_script_prints_numbers(theirs):
     assert "set `better` for loss" in result.out
 
 
-def test_init_knows_by_some_names_what_is_better(theirs):
+def test_init_infers_the_direction_from_common_names(theirs):
     theirs.write(speed_dot_sh="echo METRIC tables_per_second=208\n", both_dot_sh="echo METRIC loss=2.5; echo METRIC peak_bytes=9\n")
     theirs.commit("two scripts")
     one = theirs.call("init", "--no-ci", "--suite", "sh speed.sh")

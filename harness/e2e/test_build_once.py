@@ -1,4 +1,4 @@
-"""What `init` built, the first gate uses, and dependencies are built once for both versions. The builds write a log of what they compile."""
+"""Tests that the first gate reuses the build of `init`, and that dependencies are built once for both versions. The builds log each compilation."""
 import json
 import pathlib
 import shutil
@@ -58,7 +58,7 @@ def test_the_first_gate_compiles_only_what_changed_since_init(theirs: Any, files
 
 
 @needs("ninja")
-def test_a_build_that_needs_an_ignored_file_is_made_in_the_project(theirs: Any) -> None:
+def test_a_build_that_needs_an_ignored_file_runs_in_the_project_folder(theirs: Any) -> None:
     add(theirs, SOURCES | CMAKE | {".gitignore": "dependency.c\n"})
     result = theirs.call("init", "--no-ci")
     assert result.code == 0 and "building there" in result.err and (theirs.folder / "build/quick").exists(), result.err
@@ -108,7 +108,7 @@ def test_crates_are_compiled_once_even_if_each_version_needs_its_own_folder(thei
 
 
 @needs("npm")
-def test_packages_of_npm_are_installed_once(theirs: Any, tmp_path: pathlib.Path) -> None:
+def test_npm_packages_are_installed_once(theirs: Any, tmp_path: pathlib.Path) -> None:
     log, npm = tmp_path / "log", tmp_path / "bin/npm"
     npm.parent.mkdir()
     npm.write_text(f'#!/bin/sh\necho "$*" >> {log}\nmkdir -p node_modules/words && echo "module.exports = 9" > node_modules/words/index.js\n')

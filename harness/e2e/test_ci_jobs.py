@@ -1,5 +1,5 @@
-"""What `init` and ci/ give to a CI, read by programs that know its rules, actionlint for GitHub and gitlab-ci-local for GitLab, and
-run step by step, with and without a release of swarmperf."""
+"""Tests the CI jobs from `init` and ci/. They're validated by actionlint for GitHub and gitlab-ci-local for GitLab, and run step by
+step, with and without a release of swarmperf."""
 import os
 import subprocess
 
@@ -17,8 +17,8 @@ pytestmark = pytest.mark.weekly
 
 def installed(program, command, folder, **environment):
     try:
-        done = subprocess.run(command, cwd=folder, env=os.environ | environment, capture_output=True, text=True, timeout=500)
-        why = done.stderr.strip()[-200:] if done.returncode else ""
+        proc = subprocess.run(command, cwd=folder, env=os.environ | environment, capture_output=True, text=True, timeout=500)
+        why = proc.stderr.strip()[-200:] if proc.returncode else ""
     except (OSError, subprocess.TimeoutExpired) as error:
         why = str(error)
     if why:
@@ -34,16 +34,16 @@ def actionlint(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def gitlab(tmp_path_factory):
-    """Reads the .gitlab-ci.yml of a project as GitLab does, and returns the jobs; fails if GitLab would refuse them."""
+    """Returns a function that parses a project's .gitlab-ci.yml as GitLab does, and returns the jobs. It fails if GitLab would reject them."""
     yaml = pytest.importorskip("yaml")
     folder = tmp_path_factory.mktemp("gitlab")
     program = installed("node_modules/.bin/gitlab-ci-local", ["npm", "install", "--no-audit", "--no-fund", "--prefix", ".", GITLAB], folder)
 
     def jobs(project):
         project.commit("the CI's files")
-        done = subprocess.run([program, "--preview"], cwd=project.folder, capture_output=True, text=True, timeout=60)
-        assert done.returncode == 0, done.stdout + done.stderr
-        return yaml.safe_load(done.stdout)
+        proc = subprocess.run([program, "--preview"], cwd=project.folder, capture_output=True, text=True, timeout=60)
+        assert proc.returncode == 0, proc.stdout + proc.stderr
+        return yaml.safe_load(proc.stdout)
     jobs.program = program
     return jobs
 
@@ -58,7 +58,7 @@ def on_gitlab(project, text="", origin=RELEASED):
 
 
 @pytest.mark.parametrize("origin", [RELEASED, BUILT], ids=["release", "sources"])
-def test_workflows_of_github(theirs, actionlint, origin):
+def test_github_workflows_pass_actionlint(theirs, actionlint, origin):
     assert theirs.call("init", *origin).code == 0
     part = theirs.folder / "part"
     part.mkdir()
@@ -67,23 +67,23 @@ def test_workflows_of_github(theirs, actionlint, origin):
     written = sorted((theirs.folder / ".github/workflows").iterdir())
     ours = [path for folder in ("ci", ".github/workflows") for path in (ROOT / folder).glob("*.yml") if "gitlab" not in path.name]
     assert len(written) == 2 and len(ours) >= 8
-    done = subprocess.run([actionlint, *written, *ours], capture_output=True, text=True)
-    assert done.returncode == 0, done.stdout + done.stderr
+    proc = subprocess.run([actionlint, *written, *ours], capture_output=True, text=True)
+    assert proc.returncode == 0, proc.stdout + proc.stderr
 
 
 @pytest.mark.parametrize("origin, more", [(RELEASED, []), (BUILT, ["swarmperf"])], ids=["release", "sources"])
 @pytest.mark.parametrize("text, stage", [("", "test"), (TESTS, "test"), (OWN_STAGES, "check")], ids=["none", "tests", "own stages"])
-def test_a_job_of_gitlab_beside_others(theirs, gitlab, text, stage, origin, more):
-    said = on_gitlab(theirs, text, origin)
+def test_the_gitlab_job_coexists_with_other_jobs(theirs, gitlab, text, stage, origin, more):
+    output = on_gitlab(theirs, text, origin)
     jobs = gitlab(theirs)
     for name in "performance", *more:
         assert jobs[name].get("stage", "test") == stage and jobs[name]["image"]
-    assert ("tests" in jobs) == ("add to .gitlab-ci.yml" in said) == bool(text)
+    assert ("tests" in jobs) == ("add to .gitlab-ci.yml" in output) == bool(text)
 
 
 @pytest.mark.parametrize("way", ["copied before", "copied behind", "included"])
-def test_a_gate_on_several_machines_of_gitlab(theirs, gitlab, way):
-    """As ci/gitlab_parts.yml says it: in any order, and nothing else measures."""
+def test_a_sharded_gate_on_gitlab(theirs, gitlab, way):
+    """As ci/gitlab_parts.yml promises, the order doesn't matter, and no other job measures."""
     on_gitlab(theirs)
     main, parts = theirs.folder / ".gitlab-ci.yml", (ROOT / "ci/gitlab_parts.yml").read_text()
     job = main.read_text().replace("\nperformance:\n", "\n.performance:\n")
@@ -111,8 +111,8 @@ tar --create --xz --file build/tool/packages/swarmperf-1-linux-x86_64.tar.xz swa
 
 @pytest.fixture
 def runner(project, tmp_path):
-    """A machine of a CI, with a branch that does twice the work and whose job `init` has written. What it would install is here
-    already, and the sources of swarmperf are a repository whose build packs the tool that is tested."""
+    """Simulates a CI machine for the job that `init` writes. The packages that the job would install are already there, and swarmperf's
+    sources are replaced by a repository whose build packs the tool under test."""
     sources, programs = tmp_path / "sources", tmp_path / "programs"
     files = {sources / "scripts/package": PACKAGE, sources / "swarmperf-1/bin/swarmperf": f'#!/bin/sh\nexec "{TOOL}" "$@"\n',
              programs / "docker": DOCKER, programs / "sudo": "#!/bin/sh\n", programs / "apt-get": "#!/bin/sh\n"}
@@ -133,8 +133,8 @@ def runner(project, tmp_path):
     return project
 
 
-def change(project):
-    """Returns the commit before it."""
+def commit_slowdown(project):
+    """Commits a slowdown on a new branch, and returns the base commit."""
     base = project.commit("measure")
     project.git("update-ref", "refs/remotes/origin/main", base)
     project.git("switch", "-q", "-c", "change")
@@ -144,7 +144,7 @@ def change(project):
 
 
 def run_steps(job, folder, environment, cached):
-    """As GitHub does. Returns the step that failed, its exit code, and what it said."""
+    """Runs a job's steps as GitHub does. Returns the step that failed, its exit code, and its output."""
     conditions = {"steps.built.outputs.cache-hit != 'true'": not cached, "github.event_name != 'push'": True}
     path = folder.parent / "path"
     for step in job["steps"]:
@@ -152,20 +152,20 @@ def run_steps(job, folder, environment, cached):
             continue
         added = path.read_text().splitlines() if path.exists() else []
         own = {name: "origin/main" if value.startswith("${{") else value for name, value in step.get("env", {}).items()}
-        done = subprocess.run(["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", step["run"]], cwd=folder, capture_output=True, text=True,
+        proc = subprocess.run(["bash", "--noprofile", "--norc", "-eo", "pipefail", "-c", step["run"]], cwd=folder, capture_output=True, text=True,
                               env=environment | own | {"PATH": ":".join([*added, environment["PATH"]]), "GITHUB_PATH": str(path)})
-        if done.returncode != 0:
-            return step["name"], done.returncode, done.stdout + done.stderr
+        if proc.returncode != 0:
+            return step["name"], proc.returncode, proc.stdout + proc.stderr
     return "", 0, ""
 
 
 @pytest.mark.parametrize("origin", ["release", "sources"])
-def test_the_steps_of_github_give_a_verdict(runner, tmp_path, origin):
+def test_the_github_steps_give_a_verdict(runner, tmp_path, origin):
     yaml = pytest.importorskip("yaml")
     result = runner.call("init", "--only-ci", *runner.origins[origin])
     assert result.code == 0, result.err
     job = yaml.safe_load((runner.folder / ".github/workflows/performance.yml").read_text())["jobs"]["gate"]
-    change(runner)
+    commit_slowdown(runner)
     for cached in (False, True) if origin == "sources" else (False,):
         temporary = tmp_path / f"temporary {cached}"
         temporary.mkdir()
@@ -176,12 +176,12 @@ def test_the_steps_of_github_give_a_verdict(runner, tmp_path, origin):
 
 
 @pytest.mark.parametrize("origin", ["release", "sources"])
-def test_the_jobs_of_gitlab_give_a_verdict(runner, gitlab, origin):
+def test_the_gitlab_jobs_give_a_verdict(runner, gitlab, origin):
     runner.git("remote", "add", "origin", "https://gitlab.example.org/a/b.git")
     result = runner.call("init", "--only-ci", *runner.origins[origin])
     assert result.code == 0, result.err
-    base = change(runner)
+    base = commit_slowdown(runner)
     variables = {"CI_PIPELINE_SOURCE": "merge_request_event", "CI_MERGE_REQUEST_DIFF_BASE_SHA": base, **runner.environment}
-    done = subprocess.run([gitlab.program, "--force-shell-executor", *(f"--variable={name}={value}" for name, value in variables.items())],
+    proc = subprocess.run([gitlab.program, "--force-shell-executor", *(f"--variable={name}={value}" for name, value in variables.items())],
                           cwd=runner.folder, env=runner.environment, capture_output=True, text=True)
-    assert done.returncode == 1 and "first" in done.stdout and "1 slower" in done.stdout, done.stdout + done.stderr
+    assert proc.returncode == 1 and "first" in proc.stdout and "1 slower" in proc.stdout, proc.stdout + proc.stderr

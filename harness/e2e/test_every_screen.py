@@ -1,6 +1,6 @@
-"""Whatever a gate comes to, every screen says the same: exit code, terminal, comment, page, JSON, JUnit and log.
+"""Tests that all outputs agree on the result of a gate: exit code, terminal, comment, report, JSON, JUnit and log.
 
-Times are made up, so no answer depends on this machine."""
+The times are synthetic, so no result depends on this machine."""
 
 import re
 import shutil
@@ -26,8 +26,8 @@ until = 2099-12-31
 """
 
 
-def two(base, head, **more):
-    """Two commits; returns what the gate is asked."""
+def two_commits(base, head, **more):
+    """Returns a function that creates two commits, and returns the gate's arguments."""
     def prepare(project):
         old = commit(project, base, **more)
         commit(project, head, "# newer\n")
@@ -38,22 +38,22 @@ def two(base, head, **more):
 def since_release(project):
     commit(project, SAME)
     project.git("tag", "v1.0")
-    return [*two(SLOWER, SLOWER | {"core/dot": 501})(project), "--release", "v1.0"]
+    return [*two_commits(SLOWER, SLOWER | {"core/dot": 501})(project), "--release", "v1.0"]
 
 
-def blind(project):
-    """The self-check does not see the slowdown that it plants."""
+def broken_self_check(project):
+    """Makes the self-check miss the slowdown that it injects."""
     folder = project.folder.parent / "blind"
     shutil.copytree(project.tool.parent, folder)
     (folder / "swarmperf-control").unlink()
     (folder / "swarmperf-control").write_text(scripted.SUITE.replace("planted=${argument#*=}", "planted=0"))
     (folder / "swarmperf-control").chmod(0o755)
     project.tool = folder / "swarmperf"
-    return two(SAME, SLOWER)(project)
+    return two_commits(SAME, SLOWER)(project)
 
 
-def unbuilt(project):
-    arguments = two(SAME, SLOWER)(project)
+def broken_build(project):
+    arguments = two_commits(SAME, SLOWER)(project)
     toml = project.folder / "bench.toml"
     toml.write_text(toml.read_text().replace('"true"', '"false"'))
     project.commit("does not build")
@@ -61,25 +61,25 @@ def unbuilt(project):
 
 
 def added(project):
-    return [*two(SAME, SAME | {"core/fresh": 100})(project), "--filter", "core/fresh"]
+    return [*two_commits(SAME, SAME | {"core/fresh": 100})(project), "--filter", "core/fresh"]
 
 
-# name: (what it compares, exit code, result, headline, the terminal's word, what JUnit has of failures)
+# name: (setup function, exit code, result, headline, the word in the terminal, whether JUnit has a failure)
 CASES = {
-    "passed": (two(SAME, SAME | {"core/dot": 501}), 0, "passed", "Gate passed: none of 2 benchmarks is slower", "PASS", 0),
-    "failed": (two(SAME, SLOWER), 1, "slower", "Gate failed: agents/spawn is 20 % slower", "FAIL", 1),
-    "faster": (two(SLOWER, SAME), 0, "passed", "Gate passed: agents/spawn is 17 % faster, 1 same", "PASS", 0),
-    "accepted": (two(SAME, SLOWER, acknowledged=ACCEPTED), 0, "accepted", "Gate passed: agents/spawn is 20 % slower, as accepted", "PASS", 0),
+    "passed": (two_commits(SAME, SAME | {"core/dot": 501}), 0, "passed", "Gate passed: none of 2 benchmarks is slower", "PASS", 0),
+    "failed": (two_commits(SAME, SLOWER), 1, "slower", "Gate failed: agents/spawn is 20 % slower", "FAIL", 1),
+    "faster": (two_commits(SLOWER, SAME), 0, "passed", "Gate passed: agents/spawn is 17 % faster, 1 same", "PASS", 0),
+    "accepted": (two_commits(SAME, SLOWER, acknowledged=ACCEPTED), 0, "accepted", "Gate passed: agents/spawn is 20 % slower, as accepted", "PASS", 0),
     "since release": (since_release, 1, "slower than release", "Gate failed: since the last release, agents/spawn is 20 % slower", "FAIL", 1),
-    "no verdict": (two({"a": "1000 -30,30"}, {"a": "1000 -30,30,0"}), 3, "unsure", "No verdict: the benchmark is unsure", "NO VERDICT", 1),
-    "self-check": (blind, 3, "self-check failed", "No verdict: the self-check of this session failed", "NO VERDICT", 1),
-    "crashed": (two(SAME, SAME | {"core/dot": "wrong"}), 5, "not run", "Gate failed: 1 of 2 benchmarks did not run", "FAIL", 1),
-    "crashed before": (two(SAME | {"rival": "wrong"}, SAME | {"core/dot": 501, "rival": "wrong"}), 0, "passed",
+    "no verdict": (two_commits({"a": "1000 -30,30"}, {"a": "1000 -30,30,0"}), 3, "unsure", "No verdict: the benchmark is unsure", "NO VERDICT", 1),
+    "self-check": (broken_self_check, 3, "self-check failed", "No verdict: the self-check of this session failed", "NO VERDICT", 1),
+    "crashed": (two_commits(SAME, SAME | {"core/dot": "wrong"}), 5, "not run", "Gate failed: 1 of 2 benchmarks did not run", "FAIL", 1),
+    "crashed before": (two_commits(SAME | {"rival": "wrong"}, SAME | {"core/dot": 501, "rival": "wrong"}), 0, "passed",
                        "Gate passed: none of 3 benchmarks is slower", "PASS", 0),
-    "all crashed before": (two({"a": "wrong"}, {"a": "wrong 0"}), 5, "not run", "Gate failed: 1 of 1 benchmarks did not run", "FAIL", 1),
-    "lost": (two(SAME, {"core/dot": 500}), 4, "incomparable", "Gate failed: 1 of 2 benchmarks cannot be compared", "NOT COMPARABLE", 1),
-    "not built": (unbuilt, 6, "not built", "No verdict: a version did not build", "false", 1),
-    "nothing to measure": (two({"a": "skipped"}, {"a": "skipped 0"}), 3, "nothing measured", "No verdict: nothing was measured",
+    "all crashed before": (two_commits({"a": "wrong"}, {"a": "wrong 0"}), 5, "not run", "Gate failed: 1 of 1 benchmarks did not run", "FAIL", 1),
+    "lost": (two_commits(SAME, {"core/dot": 500}), 4, "incomparable", "Gate failed: 1 of 2 benchmarks cannot be compared", "NOT COMPARABLE", 1),
+    "not built": (broken_build, 6, "not built", "No verdict: a version did not build", "false", 1),
+    "nothing to measure": (two_commits({"a": "skipped"}, {"a": "skipped 0"}), 3, "nothing measured", "No verdict: nothing was measured",
                            "NO VERDICT", 1),
     "only new": (added, 0, "only new", "Gate passed: the benchmark is new, so there is nothing to compare with", "PASS", 0),
 }
@@ -95,12 +95,12 @@ def report(project, *arguments):
     return out.read_text()
 
 
-def page_of(project, session):
-    """The first words of the HTML report."""
+def report_headline(project, session):
+    """Returns the headline of the HTML report."""
     return unescape(re.sub("<[^>]*>", "", re.search(r"<h1>(.*?)</h1>", report(project, "--session", str(session)), re.S)[1]))
 
 
-def last_of(project):
+def last_session(project):
     return project.call("log", "--json").json["results"][-1]
 
 
@@ -116,20 +116,20 @@ def test_every_screen_gives_the_same_answer(project, tmp_path, name):
     assert terminal.code == code and word in terminal.out + terminal.err
     assert headline.partition(": ")[2] in terminal.out or code == 6, "an error has a text of its own"
     assert comment.read_text().splitlines()[1].startswith(f"### {headline}")
-    # Whoever may have meant the slowdown is told how to say so.
+    # A slowdown may be intended, so both outputs show how to accept it.
     for screen in (terminal.out, comment.read_text()):
         assert ("swarmperf accept agents/spawn --limit " in screen) == (result in ("slower", "slower than release"))
     assert min(failures(junit), 1) == failed, junit.read_text()
-    row = last_of(project)
+    row = last_session(project)
     assert (row["kind"], row["result"], row["exit"]) == ("gate", result, code)
-    assert page_of(project, row["session"]) == headline
+    assert report_headline(project, row["session"]) == headline
 
 
-def test_a_gate_that_is_stopped_says_so_everywhere(project, tmp_path):
+def test_an_interrupted_gate_is_reported_in_every_output(project, tmp_path):
     base = commit(project, SAME)
     scripted.write(project.folder, SAME, shell=True)
     suite = project.folder / "suite.sh"
-    suite.write_text(suite.read_text().replace("exec ", "sleep 100; exec "))  # whatever is measured is still going on
+    suite.write_text(suite.read_text().replace("exec ", "sleep 100; exec "))  # the measurement is still running when the signal arrives
     project.commit("hangs")
     comment, junit = tmp_path / "comment.md", tmp_path / "junit.xml"
     process = project.start("gate", "--base", base, "--markdown", comment, "--junit", junit, "--json", "-q")
@@ -145,13 +145,13 @@ def test_a_gate_that_is_stopped_says_so_everywhere(project, tmp_path):
     assert (process.returncode, answer.json["exit"], answer.json["result"]) == (130, 130, "stopped"), answer.err
     headline = "No verdict: this session was stopped"
     assert comment.read_text().splitlines()[1].startswith(f"### {headline}") and failures(junit) == 1
-    row = last_of(project)
+    row = last_session(project)
     assert (row["state"], row["result"], row["exit"]) == ("partial", "stopped", 130)
-    assert page_of(project, row["session"]) == headline
+    assert report_headline(project, row["session"]) == headline
 
 
-def test_the_merge_that_github_makes_of_a_pull_request_is_not_blamed(project):
-    """It is judged, and nobody knows it: what was changed are the commits of the branch."""
+def test_githubs_merge_commit_is_not_blamed(project):
+    """The gate measures the merge commit, but the author has never seen it, so the outputs name the commits of the branch."""
     commit(project, SAME)
     project.git("switch", "-qc", "feature")
     commit(project, SLOWER)
@@ -163,7 +163,7 @@ def test_the_merge_that_github_makes_of_a_pull_request_is_not_blamed(project):
     project.git("checkout", "-q", "--detach")
     project.git("merge", "-q", "--no-ff", "-m", f"Merge {tip} into {main}", tip)
     project.environment["GITHUB_HEAD_REF"] = "feature"
-    told = project.call("gate", "--base", "main", "--head", "HEAD", "-q")
-    assert told.code == 1 and ", 2 commits\n" in told.out, told.out + told.err
+    gate = project.call("gate", "--base", "main", "--head", "HEAD", "-q")
+    assert gate.code == 1 and ", 2 commits\n" in gate.out, gate.out + gate.err
     page = unescape(re.sub("<[^>]*>", "", report(project).split("<script")[0]))
     assert f"feature: 2 commits against main ({main[:7]})" in page and "Merge " not in page

@@ -1,5 +1,5 @@
-"""Commands cost as much more as they have more to do: ten times an ordinary size takes ten times the instructions, not a
-hundred. Instructions are counted, because times depend on what else the machine does."""
+"""Tests that commands scale linearly: ten times an ordinary input takes ten times the instructions, not a hundred. Instructions are
+counted because times depend on the machine's load."""
 
 import re
 import subprocess
@@ -7,15 +7,15 @@ import subprocess
 import pytest
 import scripted
 
-ORDINARY = 100  # benchmarks
-MOST = 13  # times the instructions for ten times the benchmarks: sorting and indexes grow a little faster
+ORDINARY_SIZE = 100  # benchmarks
+MAX_COST_FACTOR = 13  # for ten times the benchmarks, because sorting and indexes grow a little faster than linearly
 
 
 def instructions(project, *arguments):
-    done = subprocess.run(["valgrind", "--tool=callgrind", "--callgrind-out-file=/dev/null", project.tool, *arguments], cwd=project.folder,
+    proc = subprocess.run(["valgrind", "--tool=callgrind", "--callgrind-out-file=/dev/null", project.tool, *arguments], cwd=project.folder,
                           env=project.environment, capture_output=True, text=True)
-    assert done.returncode in (0, 4), done.stderr  # 4: no benchmark is on both sides
-    return int(re.search(r"Collected : (\d+)", done.stderr)[1])
+    assert proc.returncode in (0, 4), proc.stderr  # 4: no benchmark is on both sides
+    return int(re.search(r"Collected : (\d+)", proc.stderr)[1])
 
 
 def write(project, name, benchmarks, first=0):
@@ -24,35 +24,35 @@ def write(project, name, benchmarks, first=0):
     return name
 
 
-def of_import(project, benchmarks):
+def import_cost(project, benchmarks):
     files = [write(project, f"part{i}.csv", benchmarks // 4, i * benchmarks // 4) for i in range(4)]
     return instructions(project, "import", *files, "--label", "one", "--db", f"{benchmarks}.db")
 
 
-def of_compare(project, benchmarks):
+def compare_cost(project, benchmarks):
     return instructions(project, "compare", write(project, "base.csv", benchmarks), write(project, "head.csv", benchmarks))
 
 
-def of_compare_without_a_match(project, benchmarks):
+def compare_cost_without_a_match(project, benchmarks):
     base, head = write(project, "base.csv", benchmarks), write(project, "head.csv", benchmarks, benchmarks)
     return instructions(project, "compare", base, head)
 
 
-def of_trend(project, benchmarks):
+def trend_cost(project, benchmarks):
     for day in range(1, 4):
         file = write(project, "day.csv", benchmarks, 0)
-        of_day = ["--commit", f"{day:040x}", "--commit-time", f"2026-01-0{day}T00:00:00Z"]
-        stored = project.call("import", str(project.folder / file), *of_day, "--db", f"{benchmarks}.db", folder=project.folder.parent)
+        commit_options = ["--commit", f"{day:040x}", "--commit-time", f"2026-01-0{day}T00:00:00Z"]
+        stored = project.call("import", str(project.folder / file), *commit_options, "--db", f"{benchmarks}.db", folder=project.folder.parent)
         assert stored.code == 0, stored.err
     return instructions(project, "trend", "--db", f"../{benchmarks}.db")
 
 
-@pytest.mark.parametrize("cost", [of_import, of_compare, of_compare_without_a_match, of_trend])
+@pytest.mark.parametrize("cost", [import_cost, compare_cost, compare_cost_without_a_match, trend_cost])
 def test_ten_times_the_benchmarks_take_ten_times_the_instructions(project, cost):
-    assert cost(project, 10 * ORDINARY) < MOST * cost(project, ORDINARY)
+    assert cost(project, 10 * ORDINARY_SIZE) < MAX_COST_FACTOR * cost(project, ORDINARY_SIZE)
 
 
-def test_a_time_limit_holds_for_more_benchmarks_than_it_can_try(project):
+def test_the_time_limit_holds_with_too_many_benchmarks_to_calibrate(project):
     scripted.write(project.folder, {f"work/{i}": 1000 for i in range(5000)})
     result = project.call("run", "--budget", "1s", "--json")
     assert result.code == 0, result.err

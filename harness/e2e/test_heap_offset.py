@@ -1,4 +1,4 @@
-"""Both versions of a pair have their objects at the same place within a page, and other pairs have them elsewhere."""
+"""Tests that heap objects have the same offset within a page in both versions of a pair, and other offsets in other pairs."""
 
 import collections
 import shutil
@@ -6,7 +6,7 @@ import shutil
 import pytest
 from conftest import TOOL
 
-# Each process adds a line: the offset that it was given, and where its object lies.
+# Each process appends a line: the heap offset that it was given, and its object's offset within a page.
 CPP = r"""#include <benchmark/benchmark.h>
 #include <cstdint>
 #include <cstdio>
@@ -48,9 +48,9 @@ func BenchmarkWork(b *testing.B) {
 
 
 def compare(project, build, kind, *arguments):
-    """Compares a commit with itself, and returns the places of the object by the offset of their pair."""
+    """Compares a commit with itself, and returns the object's page offsets, grouped by the heap offset of the pair."""
     places = project.folder.parent / "places"
-    project.tool = TOOL  # the libraries lie next to it
+    project.tool = TOOL  # the libraries are in the same folder
     project.environment |= {"PLACES": str(places), "SWARMPERF_LOCK": str(project.folder.parent / "lock")}
     project.write(bench_dot_toml=f'schema = 1\n[build]\ncommands = ["{build}"]\nartefacts = ["bench"]\n'
                                  f'[[suite]]\nname = "work"\nkind = "{kind}"\ncommand = "./bench"\n')
@@ -70,13 +70,13 @@ def assert_moved(found):
 
 
 @pytest.mark.parametrize("name", ["cpu", "wall*"])
-def test_malloc_begins_elsewhere_in_each_pair(project, name):
+def test_the_malloc_offset_varies_between_pairs(project, name):
     project.write(bench_dot_cpp=CPP)
     assert_moved(compare(project, "c++ bench.cpp -o bench -lbenchmark -lpthread", "benchmark", "--filter", name))
 
 
 @pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")
-def test_objects_of_go_lie_elsewhere_in_each_pair(project):
-    project.git("rm", "-r", "--quiet", ".")  # Go takes the C++ beside it for a part of the package
+def test_the_go_heap_offset_varies_between_pairs(project):
+    project.git("rm", "-r", "--quiet", ".")  # Go would treat the C++ files as part of the package
     project.write(go_dot_mod="module example.org/work\n\ngo 1.16\n", work_test_dot_go=GO)
     assert_moved(compare(project, "go test -c -o bench .", "go"))

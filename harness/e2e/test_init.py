@@ -1,4 +1,4 @@
-"""What `init` makes of projects as they are: it asks CMake, builds once, and what it writes works unedited, in the CI too."""
+"""Tests `init` on unmodified projects: it queries CMake, builds once, and writes files that work without edits, including in CI."""
 
 import hashlib
 import os
@@ -41,8 +41,8 @@ def suites_in(text):
     return re.findall(r'^\[\[suite\]\]\nname = "(.*?)"', text, re.M)
 
 
-def test_the_options_that_switch_benchmarks_on_are_found(theirs):
-    """Which ones are tried says setup/cmake_options.test.cpp."""
+def test_the_options_that_enable_benchmarks_are_found(theirs):
+    """setup/cmake_options.test.cpp tests which options are tried."""
     options = 'option(THEIRS_NO_BENCHMARKS "" ON)\noption(THEIRS_SHARED "" OFF)\nif(NOT THEIRS_NO_BENCHMARKS)\n'
     add(theirs, {"CMakeLists.txt": PROJECT + options + BENCHMARKS + "endif()\n", "work.cpp": BENCH_CPP, "work.h": WORK_H})
     result = theirs.call("init", "--no-ci")
@@ -52,8 +52,8 @@ def test_the_options_that_switch_benchmarks_on_are_found(theirs):
     assert {row["benchmark"] for row in theirs.call("list", "--json").json["results"]} == {"first", "second"}
 
 
-def test_a_project_that_is_too_old_for_cmake_4_is_configured_all_the_same(theirs):
-    """It refuses in the words of CMake 4, because older versions still know such projects."""
+def test_a_project_that_is_too_old_for_cmake_4_is_still_configured(theirs):
+    """The project imitates CMake 4's error, because older versions of CMake still accept such projects."""
     refusal = ('if(NOT CMAKE_POLICY_VERSION_MINIMUM)\n  message(FATAL_ERROR "Compatibility with CMake < 3.5 has been removed from CMake.\\n'
                'Or, add -DCMAKE_POLICY_VERSION_MINIMUM=3.5 to try configuring anyway.")\nendif()\n')
     tests = "enable_testing()\nadd_test(NAME nothing COMMAND true)\n"
@@ -66,8 +66,8 @@ def test_a_project_that_is_too_old_for_cmake_4_is_configured_all_the_same(theirs
 
 
 @pytest.mark.skipif(not shutil.which("valgrind"), reason="not installed: valgrind")
-def test_programs_of_a_folder_for_benchmarks_are_timed(theirs):
-    """They have no framework, and their names don't show that they measure. Their folder is a project with the name of Google Benchmark."""
+def test_programs_in_a_benchmark_folder_are_timed(theirs):
+    """They use no framework, and their names don't suggest benchmarks. Their folder is a CMake project with Google Benchmark's name."""
     work = "volatile unsigned x;\nint main() { for (int i = 0; i < 200000000; ++i) x += i; }\n"
     add(theirs, {"CMakeLists.txt": PROJECT + 'option(THEIRS_BENCHMARKS "" OFF)\noption(THEIRS_TESTS "" OFF)\nadd_executable(tool tool.cpp)\n'
                  "if(THEIRS_BENCHMARKS AND NOT THEIRS_TESTS)\n  add_subdirectory(benchmark)\nendif()\n",
@@ -77,7 +77,7 @@ def test_programs_of_a_folder_for_benchmarks_are_timed(theirs):
     assert result.code == 0 and suites_in(config_of(theirs.folder)) == ["simple"], result.out + result.err
 
 
-def test_catch2_is_known_by_its_header_and_without_tags(theirs):
+def test_catch2_is_detected_by_its_header_without_tags(theirs):
     program = ("#include <cstdio>\n#include <cstring>\n#include <catch2/benchmark/catch_benchmark.hpp>\n"
                "int main(int n, char** words) {\n"
                '  if (!std::strcmp(words[n - 1], "--list-tags")) return std::puts("0 tags") < 0;\n'
@@ -91,7 +91,7 @@ def test_catch2_is_known_by_its_header_and_without_tags(theirs):
     assert [row["benchmark"] for row in theirs.call("list", "--json").json["results"]] == ["invert/cycles"]
 
 
-def test_nanobench_is_known_by_its_header(theirs):
+def test_nanobench_is_detected_by_its_header(theirs):
     table = "| ns/op | op/s | err% | total | benchmark\\n|--:|--:|--:|--:|:--\\n| 12.50 | 80,000,000.00 | 0.1% | 0.01 | `sum`"
     add(theirs, {"CMakeLists.txt": PROJECT + "add_executable(sums sums.cpp)\ntarget_include_directories(sums PRIVATE ${NANOBENCH})\n",
                  "sums.cpp": f'#include <cstdio>\n#include <nanobench.h>\nint main() {{ std::puts("{table}"); }}\n', "single/nanobench.h": ""})
@@ -100,7 +100,7 @@ def test_nanobench_is_known_by_its_header(theirs):
     assert [row["benchmark"] for row in theirs.call("list", "--json").json["results"]] == ["sum"]
 
 
-def test_a_suite_that_cannot_be_measured_costs_the_others_nothing(theirs):
+def test_a_broken_suite_does_not_affect_the_others(theirs):
     others = "".join(f"add_executable({name} {name}.cpp)\ntarget_link_libraries({name} PRIVATE benchmark::benchmark)\n"
                      for name in ("picky", "broken", "twice"))
     slow = WORK_H.replace("h = 1; for (int i = 0; i < n;", "h = 1; for (int i = 0; i < 2 * n;")
@@ -115,13 +115,13 @@ def test_a_suite_that_cannot_be_measured_costs_the_others_nothing(theirs):
     assert "picky: left out" in result.out and "--target quick twice\"" in text
     assert "once what was left out works, add it: swarmperf init --force\n" in result.out
     for _ in "before its files are committed", "after":
-        gate = theirs.call("gate", "--filter", "is:first", "--budget", "5m", "--json")  # it ends once it is sure
+        gate = theirs.call("gate", "--filter", "is:first", "--budget", "5m", "--json")  # it stops as soon as it has a verdict
         assert gate.code == 1 and gate.verdicts() == {"first": "slower"}, gate.err
         theirs.commit("measure") if theirs.git("status", "--porcelain") else None
 
 
 def test_a_program_that_is_compiled_into_another_one_is_measured_once(theirs):
-    """One that's compiled in another way is a suite of its own."""
+    """A program that's compiled with other flags remains a separate suite."""
     source = ("#include <benchmark/benchmark.h>\nstatic void NAME(benchmark::State& s) { int x = 0; for (auto _ : s) benchmark::DoNotOptimize(x); }\n"
               "BENCHMARK(NAME);\n")
     programs = "".join(f"add_executable({name} {sources})\ntarget_link_libraries({name} PRIVATE benchmark::benchmark_main)\n"
@@ -143,8 +143,8 @@ def test_nothing_is_written_if_no_benchmark_builds(theirs):
     assert only_ci.code == 0 and (theirs.folder / ".github").exists(), "bench.toml may build it in another way"
 
 
-def test_what_breaks_the_projects_own_tests_is_seen_by_try(theirs):
-    """By assertions, which a release build would leave out."""
+def test_the_checks_for_try_run_the_projects_own_tests(theirs):
+    """The test uses assertions, which a release build would leave out."""
     tests = "enable_testing()\nadd_executable(sums sums.cpp)\nadd_test(NAME sums COMMAND sums)\n"
     right = "#include <cassert>\nint main() { assert(1 + 1 == 2); }\n"
     add(theirs, {"CMakeLists.txt": PROJECT + BENCHMARKS + tests, "work.cpp": BENCH_CPP, "work.h": WORK_H, "sums.cpp": right})
@@ -153,13 +153,13 @@ def test_what_breaks_the_projects_own_tests_is_seen_by_try(theirs):
     checks = tomllib.loads(config_of(theirs.folder))["try"]["checks"]
     for text, passes in (right, True), (right.replace("== 2", "== 3"), False):
         (theirs.folder / "sums.cpp").write_text(text)
-        done = subprocess.run(["sh", "-e", "-c", "\n".join(f"({check})" for check in checks)], cwd=theirs.folder, capture_output=True, text=True)
-        assert (done.returncode == 0) == passes, done.stdout + done.stderr
+        proc = subprocess.run(["sh", "-e", "-c", "\n".join(f"({check})" for check in checks)], cwd=theirs.folder, capture_output=True, text=True)
+        assert (proc.returncode == 0) == passes, proc.stdout + proc.stderr
     theirs.commit("measure")
     assert theirs.git("ls-files", "build*") == "", "the build of the tests is ignored"
 
 
-def test_a_project_with_tests_of_several_kinds_is_told_to_choose(theirs):
+def test_the_user_chooses_between_several_test_runners(theirs):
     add(theirs, {"speed.sh": "echo METRIC words_per_second=9\n", "package.json": '{"scripts": {"test": "node --test"}}', "pyproject.toml": "",
                  "test_words.py": "def test_words(): pass\n"})
     result = theirs.call("init", "--no-ci", "--suite", "sh speed.sh")
@@ -181,7 +181,7 @@ BENCHMARK_MAIN();
 """
 
 
-def test_data_of_the_repository_are_there_when_the_suite_runs(theirs):
+def test_a_suite_can_read_data_files_of_the_repository(theirs):
     theirs.shares_machine = True
     add(theirs, {"CMakeLists.txt": PROJECT + BENCHMARKS, "work.cpp": READS, "words/few.txt": "a b\n", "docs/notes.txt": ""})
     assert theirs.call("init", "--no-ci").code == 0
@@ -206,7 +206,7 @@ def test_a_branch_may_remove_a_file_that_no_benchmark_uses(theirs):
 
 
 def test_a_project_in_a_sub_folder(theirs):
-    """GitHub reads the workflows of the root alone."""
+    """GitHub only reads the workflows in the repository's root."""
     yaml = pytest.importorskip("yaml")
     for name in "one", "two":
         bench = BENCH_CPP.replace('"first"', f'"{name}/first"').replace('"second"', f'"{name}/second"')
@@ -246,8 +246,8 @@ def test_the_skill_for_agents_is_only_replaced_on_demand(theirs):
     assert [file.read_text() for file in files] == [skill, skill]
 
 
-def released(theirs, folder):
-    """An archive of the tool's version as it is released, with a program that says that it was called."""
+def make_release_archive(theirs, folder):
+    """Creates a release archive of the tool's version, with a program that only prints "called"."""
     name = f"swarmperf-{theirs.call('--version').out.split()[1]}-linux-x86_64"
     program = folder / "swarmperf"
     program.write_text("#!/bin/sh\necho called\n")
@@ -260,7 +260,7 @@ def released(theirs, folder):
 
 def test_the_job_installs_the_release_that_it_pins(theirs, tmp_path):
     yaml = pytest.importorskip("yaml")
-    archive = released(theirs, tmp_path)
+    archive = make_release_archive(theirs, tmp_path)
     result = theirs.call("init", "--releases", f"file://{tmp_path}")
     assert result.code == 0, result.err
     steps = yaml.safe_load((theirs.folder / ".github/workflows/performance.yml").read_text())["jobs"]["gate"]["steps"]
@@ -272,8 +272,8 @@ def test_the_job_installs_the_release_that_it_pins(theirs, tmp_path):
         (tmp_path / "temp").mkdir(exist_ok=True)
         return subprocess.run(["bash", "-e", "-o", "pipefail", "-c", install["run"]], env=environment, capture_output=True, text=True)
 
-    done = run()
-    assert done.returncode == 0, done.stderr
+    proc = run()
+    assert proc.returncode == 0, proc.stderr
     folder = (tmp_path / "path").read_text().strip()
     assert subprocess.run([f"{folder}/swarmperf"], capture_output=True, text=True).stdout == "called\n"
     archive.write_bytes(archive.read_bytes() + b"\0")
@@ -281,7 +281,7 @@ def test_the_job_installs_the_release_that_it_pins(theirs, tmp_path):
 
 
 def test_without_an_address_there_is_no_job_until_one_is_given(theirs, tmp_path):
-    """What a program knows of its own clone says packaging/test_release.py."""
+    """packaging/test_release.py tests how the program finds the address of its own clone."""
     nowhere = "--releases", f"file://{tmp_path}/nowhere"
     result = theirs.call("init", *nowhere)
     assert result.code == 0 and "no CI job was written" in result.out and "init --only-ci --releases ADDRESS" in result.out, result.err
@@ -289,7 +289,7 @@ def test_without_an_address_there_is_no_job_until_one_is_given(theirs, tmp_path)
     refused = theirs.call("init", "--only-ci", *nowhere)
     assert refused.code == 2 and "no CI job was written" in refused.err
     before, job = config_of(theirs.folder), theirs.folder / ".github/workflows/performance.yml"
-    archive = released(theirs, tmp_path)
+    archive = make_release_archive(theirs, tmp_path)
     job_only = theirs.call("init", "--only-ci", "--releases", f"file://{tmp_path}")
     assert job_only.code == 0 and "no benchmark" not in job_only.out, job_only.err
     assert config_of(theirs.folder) == before and f"file://{archive}" in job.read_text()
@@ -300,7 +300,7 @@ def test_without_an_address_there_is_no_job_until_one_is_given(theirs, tmp_path)
     assert refused.code == 2 and "give the address" in refused.err
 
 
-def test_gitlab_gets_its_own_job_and_keeps_what_it_has(theirs):
+def test_gitlab_gets_its_own_job_and_keeps_existing_ones(theirs):
     yaml = pytest.importorskip("yaml")
     theirs.git("remote", "add", "origin", "https://gitlab.example.org/a/b.git")
     assert theirs.call("init", *RELEASED).code == 0
@@ -321,10 +321,10 @@ def gitlab_step():
 
 @pytest.mark.parametrize("step", [lambda: f"exec '{ROOT}/ci/gate.sh'", gitlab_step], ids=["gate.sh", "gitlab.yml"])
 def test_a_clone_of_one_merge_request_is_enough(project, tmp_path, step):
-    """As GitLab's runner makes it in a fork: one commit, no branch, and a main that nobody brought up to date. The change
-    left the target later, when it was slower."""
+    """Imitates the clone that GitLab's runner makes in a fork: one commit, no branch, and an outdated main. The change branched off
+    later, when the target branch was already slower."""
     old = scripted.commit(project, {"work": 500})
-    left = scripted.commit(project, {"work": 1000})
+    branch_point = scripted.commit(project, {"work": 1000})
     project.git("checkout", "-q", "-b", "feature")
     scripted.commit(project, {"work": 1001})
     change = scripted.commit(project, {"work": 1002})
@@ -336,7 +336,7 @@ def test_a_clone_of_one_merge_request_is_enough(project, tmp_path, step):
         subprocess.run(f"git {line}", shell=True, check=True)
     environment = project.environment | project.lock() | {
         "PATH": f"{project.tool.parent}:{os.environ['PATH']}", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME": "main",
-        "CI_MERGE_REQUEST_DIFF_BASE_SHA": left, "PROJECT": ".", "HOME": str(tmp_path)}
-    done = subprocess.run(["bash", "-e", "-c", step()], cwd=clone, env=environment, capture_output=True, text=True)
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert "1 same" in done.stdout
+        "CI_MERGE_REQUEST_DIFF_BASE_SHA": branch_point, "PROJECT": ".", "HOME": str(tmp_path)}
+    proc = subprocess.run(["bash", "-e", "-c", step()], cwd=clone, env=environment, capture_output=True, text=True)
+    assert proc.returncode == 0, proc.stdout + proc.stderr
+    assert "1 same" in proc.stdout

@@ -1,4 +1,4 @@
-"""The builds that `init` tries: they stay inside the project, their errors are shown, and what they compile is measured."""
+"""Tests the builds that `init` tries: they stay inside the project, their errors are shown, and the code that they compile is measured."""
 import fcntl
 import json
 import os
@@ -28,7 +28,7 @@ MESON = {"meson.build": "project('lib', 'c')\nbenchmark('speed', executable('spe
                   "Makefile.am": "EXTRA_PROGRAMS = my_bench\nmy_bench_SOURCES = speed.c\n", "speed.c": BROKEN_C}, ["not_installed.h"],
                  marks=needs("make", "autoreconf", "automake"), id="autotools"),
 ])
-def test_a_build_that_fails_is_not_taken_for_a_project_without_benchmarks(theirs: Any, files: dict[str, str], errors: list[str]) -> None:
+def test_a_failed_build_is_not_mistaken_for_a_lack_of_benchmarks(theirs: Any, files: dict[str, str], errors: list[str]) -> None:
     add(theirs, files)
     result = theirs.call("init", "--no-ci")
     assert result.code == 6 and all(error in result.err for error in errors), result.out + result.err
@@ -36,7 +36,7 @@ def test_a_build_that_fails_is_not_taken_for_a_project_without_benchmarks(theirs
 
 
 @needs("npm")
-def test_scripts_of_npm_that_reach_outside_the_project_are_not_run(theirs: Any) -> None:
+def test_npm_scripts_that_reach_outside_the_project_are_not_run(theirs: Any) -> None:
     scripts = {"postinstall": "npm run tools", "tools": "touch ../changed", "build": "cp speed.js ../changed"}
     add(theirs, {"package.json": json.dumps({"name": "x", "version": "1.0.0", "scripts": scripts}), ".npmrc": "offline=true\naudit=false\n",
                  "speed.js": 'console.log("METRIC words_per_second=9");\n'})
@@ -98,13 +98,13 @@ def test_an_optional_extension_module_that_does_not_compile_is_reported(theirs: 
     assert "pip compiled no extension module" in result.out, result.err
 
 
-def test_a_build_cannot_ask_at_the_terminal(theirs: Any) -> None:
-    """It would wait for ever, because init hides its output."""
+def test_a_build_cannot_prompt_on_the_terminal(theirs: Any) -> None:
+    """The build would wait forever, because init hides its output."""
     controller, terminal = os.openpty()
     take_terminal = lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0)
-    done = subprocess.run([theirs.tool, "init", "--no-ci", "--build", "read answer < /dev/tty", "--suite", "./speed"], cwd=theirs.folder,
+    proc = subprocess.run([theirs.tool, "init", "--no-ci", "--build", "read answer < /dev/tty", "--suite", "./speed"], cwd=theirs.folder,
                           env=theirs.environment, stdin=terminal, start_new_session=True, preexec_fn=take_terminal, capture_output=True, text=True,
                           timeout=120)
     os.close(terminal)
     os.close(controller)
-    assert "speed doesn't build: " in done.stdout and "/dev/tty" in done.stdout, done.stdout + done.stderr
+    assert "speed doesn't build: " in proc.stdout and "/dev/tty" in proc.stdout, proc.stdout + proc.stderr

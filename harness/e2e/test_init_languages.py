@@ -1,5 +1,5 @@
-"""`init` of small projects in several languages and for several build systems: what it writes lists the benchmarks, and builds
-and measures a clean checkout, unedited."""
+"""Tests `init` on small projects in several languages and build systems. Without edits, the files that it writes must list the
+benchmarks, and build and measure a clean checkout."""
 import pathlib
 import re
 import shlex
@@ -61,8 +61,8 @@ def with_python(theirs, tmp_path):
     theirs.environment["PIP_NO_INDEX"] = "1"
 
 
-def works(project, *benchmarks, options=()):
-    """init, list, and a gate that has no time to measure; returns what init said."""
+def check_init(project, *benchmarks, options=()):
+    """Checks init, list, and a gate that has no time to measure. Returns the output of init."""
     project.shares_machine = True
     result = project.call("init", "--no-ci", *options)
     assert result.code == 0, result.err
@@ -77,23 +77,23 @@ def works(project, *benchmarks, options=()):
 
 @needs("go")
 def test_go(theirs):
-    """Two packages have a benchmark of one name; each reads data beside it, and one package does not build."""
+    """Two packages have a benchmark of the same name, each benchmark reads data in its package's folder, and one package doesn't build."""
     files = {"go.mod": "module example.org/x\n\ngo 1.18\n",
              "broken/x_test.go": "package broken\n\nimport \"testing\"\n\nfunc BenchmarkX(b *testing.B) { nothing }\n"}
     for package, name in ("one", "Read"), ("two", "Read"), ("three", "Other"):
         files |= {f"{package}/{package}.go": f"package {package}\n", f"{package}/{package}_test.go": GO_TEST.format(package=package, name=name),
                   f"{package}/testdata/words.txt": "a b\n"}
     add(theirs, files)
-    said = works(theirs, "BenchmarkOther", "example.org/x/one.BenchmarkRead", "example.org/x/two.BenchmarkRead")
-    assert "broken: left out: it does not build" in said and "nothing" in said
+    output = check_init(theirs, "BenchmarkOther", "example.org/x/one.BenchmarkRead", "example.org/x/two.BenchmarkRead")
+    assert "broken: left out: it does not build" in output and "nothing" in output
 
 
 @needs("go")
 def test_go_without_a_module(theirs):
-    """As many libraries were before Go had modules, and some still are."""
+    """Many libraries predate Go modules, and some still have no go.mod."""
     add(theirs, {"words/words.go": "package words\n", "words/words_test.go": GO_TEST.format(package="words", name="Read"),
                  "words/testdata/words.txt": "a b\n"})
-    works(theirs, "BenchmarkRead")
+    check_init(theirs, "BenchmarkRead")
 
 
 @needs("go")
@@ -101,7 +101,7 @@ def test_go_with_a_module_that_the_workspace_does_not_list(theirs):
     add(theirs, {"go.mod": "module example.org/x\n\ngo 1.18\n", "go.work": "go 1.18\n\nuse .\n", "words.go": "package words\n",
                  "bench/go.mod": "module example.org/x/bench\n\ngo 1.18\n", "bench/bench.go": "package bench\n",
                  "bench/bench_test.go": GO_TEST.format(package="bench", name="Read"), "bench/testdata/words.txt": "a b\n"})
-    works(theirs, "BenchmarkRead")
+    check_init(theirs, "BenchmarkRead")
 
 
 @pytest.mark.usefixtures("with_python")
@@ -110,7 +110,7 @@ def test_python(theirs, place):
     add(theirs, {"pyproject.toml": "[project]\nname = 'slug'\nversion = '1'\n[tool.pytest.ini_options]\naddopts = '--cov=slug'\nfilterwarnings = ['error']\n",
                  f"{place}slug/__init__.py": "import warnings\nwarnings.warn('an old Python')\ndef slug(text):\n    return text.lower().replace(' ', '-')\n",
                  "tests/test_slug.py": PYTHON_TEST})
-    works(theirs, "tests/test_slug.py::test_slug")
+    check_init(theirs, "tests/test_slug.py::test_slug")
 
 
 @pytest.mark.usefixtures("with_python")
@@ -118,8 +118,8 @@ def test_python_without_a_package_that_one_file_imports(theirs):
     add(theirs, {"pyproject.toml": "[project]\nname = 'slug'\nversion = '1'\n",
                  "slug/__init__.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "benchmarks/test_slug.py": PYTHON_TEST,
                  "benchmarks/test_others.py": "import absent_package\n\n\ndef test_absent(benchmark):\n    benchmark(absent_package.run)\n"})
-    said = works(theirs, "benchmarks/test_slug.py::test_slug")
-    assert "benchmarks/test_others.py: left out" in said and "No module named 'absent_package'" in said
+    output = check_init(theirs, "benchmarks/test_slug.py::test_slug")
+    assert "benchmarks/test_others.py: left out" in output and "No module named 'absent_package'" in output
     assert not (theirs.folder / "build-python").exists(), "installing the package didn't help"
 
 
@@ -128,8 +128,8 @@ def test_python_without_a_package_that_one_file_imports(theirs):
 def test_python_without_a_package_that_a_conftest_imports(theirs, folder):
     add(theirs, {"slug.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "benchmarks/test_slug.py": PYTHON_TEST,
                  f"{folder}/conftest.py": "import absent_package\n", f"{folder}/test_gpu.py": "def test_gpu(benchmark):\n    benchmark(int)\n"})
-    said = works(theirs, "benchmarks/test_slug.py::test_slug")
-    assert f"{folder}/test_gpu.py: left out" in said and "No module named 'absent_package'" in said
+    output = check_init(theirs, "benchmarks/test_slug.py::test_slug")
+    assert f"{folder}/test_gpu.py: left out" in output and "No module named 'absent_package'" in output
 
 
 @pytest.mark.usefixtures("with_python")
@@ -137,7 +137,7 @@ def test_python_application_that_is_not_a_package(theirs):
     """The package below it would be imported from wherever it's installed, so its benchmark is left alone."""
     add(theirs, {"requirements.txt": "", "slug.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "test_slug.py": PYTHON_TEST,
                  "client/pyproject.toml": "", "client/tests/test_client.py": "def test_client(benchmark):\n    benchmark(int)\n"})
-    works(theirs, "test_slug.py::test_slug")
+    check_init(theirs, "test_slug.py::test_slug")
 
 
 def test_python_packages_of_an_environment_that_is_not_active(theirs, tmp_path):
@@ -160,31 +160,31 @@ def test_meson(theirs):
                  "  place = environment()\n  place.set('PLACE', meson.source_root())\n"
                  "  benchmark('quick', executable('quick', 'bench.cpp', dependencies: needed), env: place)\nendif\n",
                  "meson_options.txt": "option('benchmarks', type: 'boolean', value: false)\n", "bench.cpp": BENCH_CPP, "work.h": WORK_H})
-    works(theirs, "first", "second")
+    check_init(theirs, "first", "second")
     assert "-Dbenchmarks=true" in config_of(theirs.folder) and "env PLACE=. build/quick" in config_of(theirs.folder)
 
 
 @needs("meson", "ninja")
-def test_meson_does_without_what_the_project_can_do_without(theirs):
-    """The project itself names the option."""
+def test_meson_disables_a_missing_optional_dependency(theirs):
+    """The project's own error message names the option."""
     add(theirs, {"meson.build": "project('x', 'cpp')\nif get_option('enable-odd')\n  if not dependency('no-such-library', required: false).found()\n"
                  "    error('''Needs no-such-library.\nYou can disable it with -Denable-odd=false.''')\n  endif\nendif\n"
                  "executable('my_bench', 'bench.cpp', dependencies: [dependency('benchmark'), dependency('threads')])\n",
                  "meson_options.txt": "option('enable-odd', type: 'boolean', value: true)\n", "bench.cpp": BENCH_CPP, "work.h": WORK_H})
-    works(theirs, "first", "second")
+    check_init(theirs, "first", "second")
     assert "-Denable-odd=false" in config_of(theirs.folder)
 
 
 @needs("meson", "ninja", "valgrind")
-def test_a_program_that_another_one_starts_is_known_by_its_work(theirs):
-    """`env` does it for Meson's variables, and a script for libtool: it's not what works."""
+def test_a_program_behind_a_wrapper_is_detected(theirs):
+    """Meson's variables need `env`, and libtool adds a script. Such a wrapper isn't the program that does the work."""
     add(theirs, {"meson.build": "project('x', 'cpp')\nplace = environment()\nplace.set('PLACE', meson.source_root())\n"
                  "benchmark('work', executable('work', 'work.cpp'), env: place)\n", "work.cpp": OWN_WORK})
-    works(theirs, "work")
+    check_init(theirs, "work")
 
 
 @needs("meson", "ninja", "valgrind")
-def test_nothing_to_measure_is_said_with_the_reasons(theirs):
+def test_init_explains_why_there_is_nothing_to_measure(theirs):
     add(theirs, {"meson.build": "project('x', 'cpp')\nbenchmark('usage', executable('usage', 'usage.cpp'))\n", "usage.cpp": "int main() {}\n"})
     result = theirs.call("init", "--no-ci")
     assert result.code == 6 and "usage: it ends at once" in result.err, result.err
@@ -193,23 +193,23 @@ def test_nothing_to_measure_is_said_with_the_reasons(theirs):
 
 @needs("make")
 def test_make(theirs):
-    """`make bench` would run the benchmarks. A copy of a program is the same suite."""
+    """`make bench` would run the benchmarks. A copy of a program counts as the same suite."""
     add(theirs, {"Makefile": "all: tool\ntool: tool.cpp\n\tc++ -o $@ $<\nmy_bench: bench.cpp work.h\n"
                  "\tc++ -O1 $(CXXFLAGS) -o $@ $< -lbenchmark -lpthread\n\tcp $@ spare\nbench: my_bench\n\t./my_bench\n.PHONY: all bench\n",
                  "tool.cpp": "int main() {}\n", "bench.cpp": BENCH_CPP, "work.h": WORK_H})
-    works(theirs, "first", "second")
+    check_init(theirs, "first", "second")
     assert suites_in(config_of(theirs.folder)) == ["my_bench"]
 
 
 @needs("make")
 def test_make_with_a_shared_library_that_the_loader_does_not_find(theirs):
-    """No target is phony: `run_benchmarks` would run them."""
+    """No target is marked as phony, and `run_benchmarks` would run the benchmarks."""
     add(theirs, {"Makefile": "all: lib/libwork.so\nlib/libwork.so: work.cpp\n\tmkdir -p lib\n\tc++ -shared -fPIC -o $@ $<\n"
                  "benchmark: bin/my_bench\nrun_benchmarks: benchmark\n\tfalse\n"
                  "bin/my_bench: bench.cpp work.h lib/libwork.so\n\tmkdir -p bin\n"
                  "\tc++ -O1 $(CXXFLAGS) -o $@ $< -Llib -Wl,--no-as-needed -lwork -lbenchmark -lpthread\n",
                  "work.cpp": "int work() { return 1; }\n", "bench.cpp": BENCH_CPP, "work.h": WORK_H})
-    works(theirs, "first", "second")
+    check_init(theirs, "first", "second")
     assert 'command = "env LD_LIBRARY_PATH=lib bin/my_bench"' in config_of(theirs.folder)
 
 
@@ -220,11 +220,11 @@ def test_make_after_a_configure_script_that_was_written_by_hand(theirs):
     add(theirs, {"configure": "#!/bin/sh\nsed s/@flags@/-O1/ Makefile.in > Makefile\n",
                  "Makefile.in": "all:\nmy_bench: bench.cpp work.h\n\tc++ @flags@ -o $@ $< -lbenchmark -lpthread\n",
                  "bench.cpp": BENCH_CPP, "work.h": WORK_H})
-    works(theirs, "first", "second")
+    check_init(theirs, "first", "second")
 
 
 @needs("make")
-def test_no_suite_is_made_up_for_a_project_without_benchmarks(theirs):
+def test_no_suite_is_invented_for_a_project_without_benchmarks(theirs):
     add(theirs, {"Makefile": "words: words.cpp\n\tc++ -o $@ $<\ncheck: words\n\t./words\n", "words.cpp": "int main() {}\n", ".gitignore": "words\n"})
     result = theirs.call("init", "--no-ci")
     assert result.code == 0 and "found a project with a Makefile, but no benchmark" in result.out, result.err
@@ -236,14 +236,14 @@ def test_no_suite_is_made_up_for_a_project_without_benchmarks(theirs):
 
 
 @needs("make", "valgrind")
-def test_a_program_that_measures_in_its_own_way_is_timed_if_its_work_is_fixed(theirs):
+def test_a_program_without_a_framework_is_timed_if_its_work_is_fixed(theirs):
     rule = "\tc++ -O1 $(CXXFLAGS) -o $@ $<\n"
     rules = f"bench_work: work.cpp\n{rule}bench_clock: clock.cpp\n{rule}bench_usage: usage.cpp\n{rule}"
     add(theirs, {"Makefile": f"all: bench_work bench_clock bench_usage\n{rules}",
                  "work.cpp": OWN_WORK, "clock.cpp": OWN_CLOCK, "usage.cpp": "int main() {}\n"})
-    said = works(theirs, "bench_work")
-    assert "bench_clock: left out: it works for a fixed time" in said
-    assert "bench_usage: left out: it ends at once" in said
+    output = check_init(theirs, "bench_work")
+    assert "bench_clock: left out: it works for a fixed time" in output
+    assert "bench_usage: left out: it ends at once" in output
 
 
 @needs("make", "autoreconf", "libtoolize")
@@ -254,7 +254,7 @@ def test_autotools(theirs):
                  "Makefile.am": "if BENCHMARKS\nEXTRA_PROGRAMS = my_bench\n"
                  "my_bench_SOURCES = bench.cpp work.h\nmy_bench_LDADD = -lbenchmark -lpthread\nendif\n",
                  "bench.cpp": BENCH_CPP, "work.h": WORK_H})
-    works(theirs, "first", "second")
+    check_init(theirs, "first", "second")
     assert "--enable-benchmarks" in config_of(theirs.folder)
 
 
@@ -276,7 +276,7 @@ def test_cargo(theirs, tmp_path):
     files["Cargo.toml"] += 'required-features = ["measure"]\n[[bench]]\nname = "old"\n[features]\nmeasure = []\n'
     add(theirs, files | {"benches/old.rs": "#![feature(test)]\n#[bench]\nfn b(_: &mut u8) {}\n", ".gitignore": "target\nCargo.lock\n"})
     names = re.findall(r'bench_function\("(.*?)"', (rust / "benches/work.rs").read_text())
-    assert "old: left out: it measures with #[bench]" in works(theirs, *names)
+    assert "old: left out: it measures with #[bench]" in check_init(theirs, *names)
 
 
 TINYBENCH = ROOT / "node_modules/tinybench"
@@ -293,12 +293,12 @@ def test_npm(theirs):
                  'bench.add("few", () => [3, 1, 2].sort());\nawait bench.run();\n', "bench/typed.ts": 'import {Bench} from "tinybench";\n'})
     subprocess.run(["npm", "install", "--offline", "--package-lock-only", "--ignore-scripts"], cwd=theirs.folder, check=True, capture_output=True)
     theirs.commit("lock")
-    assert "typed: left out: this Node can't run TypeScript" in works(theirs, "few")
+    assert "typed: left out: this Node can't run TypeScript" in check_init(theirs, "few")
 
 
 @needs("npm")
 @pytest.mark.parametrize("command, suite", [("node speed.js", "speed"), ("npm run speed", "run-words")])
-def test_a_script_that_somebody_names_gets_the_packages_that_it_needs(theirs, command, suite):
+def test_the_dependencies_of_a_named_script_are_installed(theirs, command, suite):
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "main": "built.js", "dependencies": {"words": "file:tools/words"}, '
                  '"scripts": {"build": "cp source.js built.js", "speed": "run-words speed.js"}}',
                  ".npmrc": "offline=true\naudit=false\n", ".gitignore": "node_modules\nbuilt.js\n",
@@ -307,30 +307,30 @@ def test_a_script_that_somebody_names_gets_the_packages_that_it_needs(theirs, co
                  "tools/words/index.js": "module.exports = 9;\n",
                  "source.js": 'module.exports = require("words");\n',
                  "speed.js": 'console.log(`METRIC words_per_second=${require("./built.js")}`);\n'})
-    works(theirs, suite, options=("--suite", command))
+    check_init(theirs, suite, options=("--suite", command))
 
 
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
-def test_scripts_with_benchmarks_of_one_name_are_all_measured(theirs):
+def test_scripts_with_duplicate_benchmark_names_are_all_measured(theirs):
     shutil.copytree(TINYBENCH, theirs.folder / "tools/tinybench")
     script = 'import {Bench} from "tinybench";\nawait new Bench().add("clone", () => [3, 1, 2].slice()).run();\n'
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "file:tools/tinybench"}}',
                  ".npmrc": "offline=true\naudit=false\n", "bench-thread.js": script, "bench.js": script})
-    assert "left out" not in works(theirs, "clone", "bench/clone")
+    assert "left out" not in check_init(theirs, "clone", "bench/clone")
 
 
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
 def test_a_script_that_another_one_imports_is_measured_once(theirs):
-    """One that does nothing if it's imported is a suite of its own."""
+    """A script that does nothing when it's imported remains a separate suite."""
     shutil.copytree(TINYBENCH, theirs.folder / "tools/tinybench")
     load, run = 'import {Bench} from "tinybench";\n', 'await new Bench().add("%s", () => [3, 1, 2].sort()).run();\n'
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "file:tools/tinybench"}}',
                  ".npmrc": "offline=true\naudit=false\n", "bench/few.js": load + run % "few",
                  "bench/own.js": load + 'if (process.argv[1].endsWith("own.js")) ' + run % "many",
                  "bench/whole.js": load + 'import "./few.js";\nimport "./own.js";\n' + run % "many"})
-    works(theirs, "many", "whole/few", "whole/many")
+    check_init(theirs, "many", "whole/few", "whole/many")
     assert suites_in(config_of(theirs.folder)) == ["own", "whole"]
 
 
@@ -345,30 +345,30 @@ def test_npm_with_a_package_for_the_benchmarks(theirs):
                  'for (const name of ["few", "many"]) new Worker(new URL("./one.js", import.meta.url), {workerData: {name}});\n',
                  "bench/one.js": 'import {Bench} from "tinybench";\nimport {workerData} from "node:worker_threads";\n'
                  'await new Bench().add(workerData.name, () => [3, 1, 2].sort()).run();\n'})
-    said = works(theirs, "few", "many")
-    assert "left out" not in said and suites_in(config_of(theirs.folder)) == ["all"]
+    output = check_init(theirs, "few", "many")
+    assert "left out" not in output and suites_in(config_of(theirs.folder)) == ["all"]
     assert "npm install --no-package-lock --ignore-scripts" in config_of(theirs.folder)
 
 
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
 def test_npm_in_a_folder_of_another_project(theirs):
-    """What was copied from others isn't measured."""
+    """Vendored code isn't measured."""
     shutil.copytree(TINYBENCH, theirs.folder / "js/tools/tinybench")
     package = '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "file:tools/tinybench"}}'
     add(theirs, {"words.c": "", "js/package.json": package, "js/.npmrc": "offline=true\naudit=false\n", "js/bench/sorts.js": SORTS_JS,
                  "third_party/y/package.json": package, "third_party/y/bench.js": SORTS_JS})
-    assert "left out" not in works(theirs, "few")
+    assert "left out" not in check_init(theirs, "few")
 
 
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
-def test_a_package_that_cannot_be_installed_costs_the_others_nothing(theirs):
+def test_a_package_that_cannot_be_installed_does_not_affect_the_others(theirs):
     shutil.copytree(TINYBENCH, theirs.folder / "tools/tinybench")
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "file:tools/tinybench"}}',
                  ".npmrc": "offline=true\naudit=false\n", "sorts.js": SORTS_JS, "peers/others.js": 'import "no-such-package";\n' + SORTS_JS,
                  "peers/package.json": '{"private": true, "type": "module", "dependencies": {"no-such-package": "0.0.99999"}}'})
-    assert "others: left out: cd peers && npm install --no-package-lock fails: " in works(theirs, "few")
+    assert "others: left out: cd peers && npm install --no-package-lock fails: " in check_init(theirs, "few")
 
 
 @needs("npm")
@@ -380,7 +380,7 @@ def test_a_workspace_is_installed_as_a_whole(theirs):
                  "packages/speed/package.json": '{"name": "speed", "version": "1.0.0", "type": "module", '
                  '"devDependencies": {"tinybench": "file:../../tools/tinybench"}}',
                  "packages/speed/sorts.js": SORTS_JS})
-    works(theirs, "few")
+    check_init(theirs, "few")
     assert "cd packages" not in config_of(theirs.folder)
 
 
@@ -394,15 +394,15 @@ writeFileSync(process.argv.find((one) => one.startsWith("--outputJson=")).slice(
 
 
 @needs("npm")
-def test_a_package_of_a_workspace_may_have_vitest_for_itself(theirs):
-    """With a stand-in for Vitest, so that npm needs no network."""
+def test_a_workspace_package_may_have_its_own_vitest(theirs):
+    """Uses a fake Vitest, so that npm needs no network."""
     add(theirs, {"package.json": '{"name": "x", "private": true, "workspaces": ["packages/*"]}', ".npmrc": "offline=true\naudit=false\n",
                  ".gitignore": "node_modules\ndist\n", "tools/vitest/cli.js": VITEST,
                  "tools/vitest/package.json": '{"name": "vitest", "version": "3.0.0", "bin": {"vitest": "cli.js"}}',
                  "packages/speed/package.json": '{"name": "speed", "version": "1.0.0", "devDependencies": {"vitest": "file:../../tools/vitest"}, '
                  '"scripts": {"build": "mkdir -p dist && cp name.txt dist"}}',
                  "packages/speed/name.txt": "few\n", "packages/speed/src/sorts.bench.js": ""})
-    assert "left out" not in works(theirs, "src/sorts.bench.js > sorts > few")
+    assert "left out" not in check_init(theirs, "src/sorts.bench.js > sorts > few")
     config = config_of(theirs.folder)
     assert '"env -C packages/speed ../../node_modules/.bin/vitest bench"' in config
     assert '"npm install --no-package-lock"' in config and '"cd packages/speed && npm run build"' in config
@@ -410,19 +410,19 @@ def test_a_package_of_a_workspace_may_have_vitest_for_itself(theirs):
 
 @needs("npm")
 def test_vitest_of_a_workspace_finds_the_settings_of_each_package(theirs):
-    """The stand-in for Vitest needs a file that is only there in the package's own folder."""
+    """The fake Vitest needs a file that only exists in the package's own folder."""
     add(theirs, {"package.json": '{"name": "x", "private": true, "workspaces": ["packages/*"], "devDependencies": {"vitest": "file:tools/vitest"}}',
                  ".npmrc": "offline=true\naudit=false\n", ".gitignore": "node_modules\n", "tools/vitest/cli.js": VITEST.replace("dist/", ""),
                  "tools/vitest/package.json": '{"name": "vitest", "version": "3.0.0", "bin": {"vitest": "cli.js"}}',
                  "packages/speed/package.json": '{"name": "speed", "version": "1.0.0"}', "packages/speed/name.txt": "few\n",
                  "packages/speed/src/sorts.bench.js": ""})
-    assert "left out" not in works(theirs, "src/sorts.bench.js > sorts > few")
+    assert "left out" not in check_init(theirs, "src/sorts.bench.js > sorts > few")
     assert '"env -C packages/speed ../../node_modules/.bin/vitest bench"' in config_of(theirs.folder)
 
 
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
-def test_yarn_comes_by_corepack_which_newer_nodes_lack(theirs, tmp_path):
+def test_yarn_is_installed_through_corepack_which_newer_node_lacks(theirs, tmp_path):
     yaml = pytest.importorskip("yaml")
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "*"}}', "yarn.lock": "",
                  "bench/sorts.js": SORTS_JS})
@@ -446,7 +446,7 @@ def test_yarn_comes_by_corepack_which_newer_nodes_lack(theirs, tmp_path):
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
 def test_a_lock_file_that_is_too_old_for_pnpm_is_left_out(theirs, tmp_path):
-    """With a stand-in for pnpm, which from version 9 on can't read the files of version 7."""
+    """Uses a fake pnpm. From version 9 on, pnpm can't read the lock files of version 7."""
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "*"}}',
                  "pnpm-lock.yaml": "lockfileVersion: 5.4\n", ".gitignore": "node_modules\n",
                  "sorts.js": SORTS_JS})
@@ -454,14 +454,14 @@ def test_a_lock_file_that_is_too_old_for_pnpm_is_left_out(theirs, tmp_path):
                                    f"mkdir -p node_modules && cp -r '{TINYBENCH}' node_modules\n")
     (tmp_path / "pnpm").chmod(0o755)
     theirs.environment["PATH"] = f"{tmp_path}:{theirs.environment['PATH']}"
-    works(theirs, "few")
+    check_init(theirs, "few")
     assert 'commands = ["pnpm install --no-lockfile"]' in config_of(theirs.folder)
 
 
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
 def test_yarn_from_version_2_on_has_options_of_its_own(theirs, tmp_path):
-    """With a stand-in for Yarn, which writes archives unless .yarnrc.yml says otherwise."""
+    """Uses a fake Yarn. Like the real one, it writes archives unless .yarnrc.yml selects node_modules."""
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "*"}}',
                  "yarn.lock": "__metadata:\n  version: 8\n", ".gitignore": "node_modules\n.pnp.cjs\n",
                  "sorts.js": SORTS_JS})
@@ -472,19 +472,19 @@ def test_yarn_from_version_2_on_has_options_of_its_own(theirs, tmp_path):
     refused = theirs.call("init", "--no-ci")
     assert refused.code == 6 and "yarn config set nodeLinker node-modules" in refused.err, refused.err
     add(theirs, {".yarnrc.yml": "nodeLinker: node-modules\n"})
-    works(theirs, "few")
+    check_init(theirs, "few")
     assert 'commands = ["yarn install --immutable"]' in config_of(theirs.folder)
 
 
 @needs("npm")
-def test_npm_packages_that_cannot_be_installed_are_told(theirs):
+def test_a_failed_npm_install_is_reported(theirs):
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "devDependencies": {"vitest": "0.0.99999"}}', "x.bench.js": "",
                  ".npmrc": "offline=true\naudit=false\n"})
     result = theirs.call("init", "--no-ci")
     assert result.code == 6 and "npm install --no-package-lock fails: " in result.err and not (theirs.folder / "bench.toml").exists()
 
 
-def test_a_project_that_cannot_be_configured_is_told_what_may_help(theirs):
+def test_a_failed_configuration_suggests_an_option(theirs):
     add(theirs, {"CMakeLists.txt": "cmake_minimum_required(VERSION 3.16)\nproject(x CXX)\noption(X_WITH_NOTHING \"\" ON)\n"
                  "if(X_WITH_NOTHING)\n  find_package(Nothing REQUIRED)\nendif()\n"})
     result = theirs.call("init")

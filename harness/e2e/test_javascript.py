@@ -1,4 +1,4 @@
-"""Projects of JavaScript, with the real tinybench: what a change is judged by, what it can't reach, and the functions that it made slower."""
+"""Tests JavaScript projects with the real tinybench: verdicts, skipping benchmarks that a change can't reach, and profiles."""
 
 import copy
 import shutil
@@ -41,7 +41,7 @@ command = "./other.mjs"
 
 @pytest.fixture(scope="module")
 def javascript(tmp_path_factory, quick_tool):
-    """Its last commit does four times as much in changing()."""
+    """Creates a project whose last commit does four times as much work in changing()."""
     project = made_in(tmp_path_factory.mktemp("javascript"), quick_tool)
     project.shares_machine = True
     project.write(bench_dot_toml=BENCH_TOML, bench_dot_mjs=BENCH, other_dot_mjs=OTHER, data_dot_txt="data", work_dot_mjs=WORK % 1,
@@ -55,21 +55,21 @@ def javascript(tmp_path_factory, quick_tool):
 
 @pytest.fixture
 def measured(javascript):
-    """The same project, to be judged by its real times."""
+    """Returns the same project with the real tool, which measures real times."""
     project = copy.copy(javascript)
     project.tool = TOOL
     return project
 
 
 def unchanged(project, *sides):
-    """The benchmarks that aren't measured, which a second is enough to see, and the codes of the findings."""
+    """Returns the benchmarks that are skipped as unchanged, and the codes of the findings. One second is enough to decide that."""
     result = project.call("ab", *sides, "--json", "-q", "--budget", "1s")
     rows = {row["benchmark"]: row["reason"] for row in result.json["results"]}
     assert set(rows) == {"first", "second", "third"}, result.out + result.err
     return {name for name, reason in rows.items() if reason == "unchanged code"}, {finding["code"] for finding in result.json["findings"]}
 
 
-def test_only_what_runs_a_changed_function_or_reads_changed_data_is_measured(javascript):
+def test_only_benchmarks_that_reach_changed_code_or_data_are_measured(javascript):
     left_out, codes = unchanged(javascript, "HEAD~1", "HEAD")
     assert left_out == {"second", "third"} and "W113" not in codes, "nothing was linked"
     assert "N051" in codes, "a comment changed in another file"
@@ -87,13 +87,13 @@ def test_only_what_runs_a_changed_function_or_reads_changed_data_is_measured(jav
     assert left_out == {"first", "second"} and "N051" in codes, "only comments changed, which the third may read"
 
 
-@pytest.mark.weekly  # the one above, and formats/suites/adapters.test.cpp
+@pytest.mark.weekly  # the test above and formats/suites/adapters.test.cpp cover most of it
 def test_a_slower_function_is_found(measured):
     result = measured.call("ab", "HEAD~1", "HEAD", "--json", "-q")
     assert result.verdicts()["first"] == "slower", result.out + result.err
 
 
-def test_two_scripts_are_compared_without_a_word_on_linkers(javascript):
+def test_two_scripts_are_compared_without_a_linker_warning(javascript):
     shutil.copytree(TINYBENCH, javascript.folder / "node_modules/tinybench")
     result = javascript.call("ab", "node bench.mjs", "node ./bench.mjs", "--kind", "tinybench", "--filter", "second", "--budget", "1s", "--json", "-q")
     assert [row["benchmark"] for row in result.json["results"]] == ["second"], result.err
@@ -101,7 +101,7 @@ def test_two_scripts_are_compared_without_a_word_on_linkers(javascript):
 
 
 @pytest.mark.weekly
-def test_profile_names_the_function_and_its_place(measured):
+def test_profile_names_the_function_and_its_source_line(measured):
     result = measured.call("profile", "first", "--base", "HEAD~1", "--json", "-q", "--launches", "4")
     assert result.code == 0, result.err
     first = result.json["results"][0]

@@ -1,4 +1,4 @@
-"""A benchmark is only left out if a trial as long as its long pair meets no change."""
+"""Tests that a benchmark is only skipped if a coverage probe, as long as its long pair, reaches no change."""
 import json
 import shutil
 import sys
@@ -69,7 +69,7 @@ SCRIPT = {"bench.toml": NODE, "bench.mjs": BENCH_MJS, "shop.mjs": SHOP_MJS, "rea
 
 @pytest.fixture
 def clocked(project, tmp_path):
-    """The tool has its clock beside it, so a trial does as much work on a busy machine as on a quiet one."""
+    """Puts the clock library next to the tool, so that a probe does as much work on a busy machine as on a quiet one."""
     folder = shutil.copytree(project.tool.parent, tmp_path / "tool", symlinks=True)
     for library in TOOL.parent.glob("*clock*.so"):
         shutil.copy(library, folder)
@@ -94,7 +94,7 @@ def findings(result):
 
 
 @pytest.mark.parametrize("edit", [{"parse.cpp": SHOP_CPP.replace("11", "12")}, {"data.txt": "2"}], ids=["function", "file"])
-def test_what_machine_code_reaches_late_is_measured(clocked, edit):
+def test_a_native_change_that_is_reached_late_is_measured(clocked, edit):
     commit(clocked, NATIVE)
     assert measured(clocked, edit)[0] == {"BM_put"}
 
@@ -126,7 +126,7 @@ def test_the_mode_of_a_file_counts_in_javascript(project):
     assert measured(project, {})[0] == {"idle", "put"}
 
 
-def test_a_change_of_the_readme_needs_one_trial_of_the_old_version(project, tmp_path):
+def test_a_readme_change_needs_only_one_probe_of_the_old_version(project, tmp_path):
     log = tmp_path / "runs"
     counting = BENCH_CPP.replace("BENCHMARK_MAIN();", f"""#include <fstream>
 static void BM_count(benchmark::State& s) {{ static auto& once = *new std::ofstream("{log}", std::ios::app) << "run" << std::endl; for (auto _ : s) put(); }}
@@ -153,7 +153,7 @@ def test_the_first_run_of_a_program_with_a_cache_is_compared_too(project):
     assert result.code == 1 and rows["lint (first run)"]["verdict"] == "slower" and "W128" not in findings(result), json.dumps(rows)
 
 
-def test_a_large_gain_names_the_functions_that_are_left_out(project):
+def test_a_large_gain_lists_the_functions_that_no_longer_run(project):
     checking = """#include <cstdio>
 __attribute__((noinline)) int validate() { volatile int sum = 0; for (int i = 0; i < 9000; ++i) sum = sum + i; return sum; }
 int put() { return validate() + 1; }

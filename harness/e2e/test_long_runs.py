@@ -1,4 +1,4 @@
-"""Costs that short batches or Google Benchmark's CPU time leave out. The suite makes its times up, from what it's asked for."""
+"""Tests costs that short batches or Google Benchmark's CPU time miss. The suite derives synthetic times from its arguments."""
 import pytest
 
 SUITE = r"""#!/bin/sh
@@ -57,9 +57,9 @@ def test_a_cost_that_short_batches_or_cpu_time_hide_is_found(project, cost, note
 
 def test_short_pairs_share_a_process_and_long_ones_do_not(project):
     assert compare(project, "none")[0] == 0
-    asked = [line.split() for line in (project.folder / "asked").read_text().splitlines()]
-    assert sum("|" in names and float(seconds) < 0.005 for names, seconds in asked) >= 2 * 6, "the first and the last round may be divided among cores"
-    assert sorted(names for names, seconds in asked if float(seconds) > 0.3) == ["^(BM_a)$"] * 2 + ["^(BM_b)$"] * 2
+    calls = [line.split() for line in (project.folder / "asked").read_text().splitlines()]
+    assert sum("|" in names and float(seconds) < 0.005 for names, seconds in calls) >= 2 * 6, "the first and the last round may be divided among cores"
+    assert sorted(names for names, seconds in calls if float(seconds) > 0.3) == ["^(BM_a)$"] * 2 + ["^(BM_b)$"] * 2
 
 
 def test_a_long_run_has_to_fit_into_the_limit(project):

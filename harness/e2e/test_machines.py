@@ -1,4 +1,4 @@
-"""Results of several kinds of machines in one store: never mixed, and set side by side where they measured the same change."""
+"""Tests a store with results from several kinds of machines: they're never mixed, and are shown side by side for the same change."""
 import json
 import sqlite3
 
@@ -10,7 +10,7 @@ FAST, SLOW = "Fast 9000, 2 cores", "Slow 100, 4 cores"
 
 
 def move_to(path, machine):
-    """Has the store's sessions be of another kind of machine."""
+    """Reassigns the store's sessions to another kind of machine."""
     with sqlite3.connect(path) as store:
         store.execute("UPDATE session SET uuid = ? || uuid", (f"{machine[:4].lower()}-",))
         store.execute("UPDATE machine SET class = ?, fingerprint = ? || fingerprint", (machine, machine))
@@ -19,7 +19,7 @@ def move_to(path, machine):
 
 @pytest.fixture
 def merged(tmp_path):
-    """Merges histories: (machine, benchmark, level of run i), one run for each of 40 commits."""
+    """Returns a function that merges histories, each given as (machine, benchmark, level of run i), with one run for each of 40 commits."""
     def merge(*histories, **more):
         together = tmp_path / "together.db"
         for number, (machine, benchmark, level) in enumerate(histories):
@@ -33,24 +33,24 @@ def merged(tmp_path):
     return merge
 
 
-def test_trend_says_which_machines_agree(merged):
+def test_trend_shows_whether_machines_agree(merged):
     db = merged((FAST, "core/both", lambda i: 1.2 if i >= 25 else 1), (SLOW, "core/both", lambda i: 3.9 if i >= 25 else 3),
                 (FAST, "core/one", lambda i: 1.5 if i >= 10 else 1), (SLOW, "core/one", lambda i: 3),
                 (FAST, "core/alone", lambda i: 1.3 if i >= 30 else 1))
     rows = {row["benchmark"]: row for row in json.loads(swarmperf("trend", "--db", db, "--json", "--dry-run").stdout)["machines"]}
     assert set(rows) == {"core/both", "core/one"}
     assert rows["core/both"]["agree"] is True and rows["core/one"]["agree"] is False
-    said = {m["machine_class"]: m for m in rows["core/one"]["machines"]}
-    assert said[FAST]["verdict"] == "slower" and 0.45 < said[FAST]["change"] < 0.55
-    assert said[SLOW]["verdict"] == "same" and abs(said[SLOW]["change"]) < 0.02
+    results = {m["machine_class"]: m for m in rows["core/one"]["machines"]}
+    assert results[FAST]["verdict"] == "slower" and 0.45 < results[FAST]["change"] < 0.55
+    assert results[SLOW]["verdict"] == "same" and abs(results[SLOW]["change"]) < 0.02
     text = swarmperf("trend", "--db", db).stdout
     assert text.startswith("3 of 3 benchmarks became slower and still are\n3 changed at 3 commits."), text
     assert f"  A  {FAST}\n  B  {SLOW}\n" in text and "they agree" in text
     assert text.split("On each kind of machine")[0].count("core/both") == 1, "one benchmark, whatever the number of machines"
 
 
-def test_a_step_at_neighbouring_commits_is_one(merged, tmp_path):
-    """A machine that measures every third commit only knows the step between two of them."""
+def test_steps_at_neighbouring_commits_count_as_one(merged, tmp_path):
+    """A machine that measures every third commit can only locate the step between two of those."""
     db = merged((FAST, "core/x", lambda i: 1.2 if i >= 25 else 1), (SLOW, "core/x", lambda i: 3.6 if i >= 25 else 3))
     with sqlite3.connect(db) as store:
         store.execute("DELETE FROM sample WHERE series IN (SELECT id FROM series WHERE machine_class = ?) AND launch IN (SELECT launch.id FROM launch "
@@ -59,8 +59,8 @@ def test_a_step_at_neighbouring_commits_is_one(merged, tmp_path):
     assert row["agree"] is True
 
 
-def test_nothing_is_mixed(merged):
-    """One machine takes three times as long as the other, and both take turns."""
+def test_results_of_different_machines_are_never_mixed(merged):
+    """One machine takes three times as long as the other, and their runs alternate."""
     db = merged((FAST, "core/x", lambda i: 1), (SLOW, "core/x", lambda i: 3))
     with sqlite3.connect(db) as store:
         store.execute("UPDATE session SET started_ns = (SELECT commit_time FROM build WHERE build.id = session.head) * 1000000000 + id")
@@ -74,13 +74,13 @@ def test_nothing_is_mixed(merged):
 def test_runs_of_two_commits_are_compared_on_each_machine(merged):
     commits = [f"{i + 1:02x}{i:038x}" for i in range(40)]
     db = merged((FAST, "core/x", lambda i: 1.5 if i >= 25 else 1), (SLOW, "core/x", lambda i: 3), commits=commits)
-    said = json.loads(swarmperf("compare", commits[10][:12], commits[30][:12], "--db", db, "--json").stdout)
-    (row,) = said["machines"]
+    results = json.loads(swarmperf("compare", commits[10][:12], commits[30][:12], "--db", db, "--json").stdout)
+    (row,) = results["machines"]
     assert row["agree"] is False and [m["verdict"] for m in row["machines"]] == ["slower", "same"]
     assert "they agree" in swarmperf("compare", commits[10][:12], commits[30][:12], "--db", db).stdout
 
 
-def test_gates_of_one_change_are_set_side_by_side(project):
+def test_gates_of_the_same_change_are_shown_side_by_side(project):
     times = {"a": 100, "b": 200}
     scripted.write(project.folder, times)
     project.commit("base")
@@ -92,8 +92,8 @@ def test_gates_of_one_change_are_set_side_by_side(project):
         assert project.call("db", "merge", f"{number}.db", "--db", "both.db").code == 0
     listed = project.call("log", "--db", "both.db").out
     assert "swarmperf compare " in listed and SLOW in listed
-    said = project.call("compare", "HEAD~1", "HEAD", "--db", "both.db", "--json").json["machines"]
-    assert [(row["benchmark"], row["agree"], [m["verdict"] for m in row["machines"]]) for row in said] == [
+    results = project.call("compare", "HEAD~1", "HEAD", "--db", "both.db", "--json").json["machines"]
+    assert [(row["benchmark"], row["agree"], [m["verdict"] for m in row["machines"]]) for row in results] == [
         ("a", True, ["same", "same"]), ("b", True, ["slower", "slower"])]
     text = project.call("compare", "HEAD~1", "HEAD", "--db", "both.db").out
     assert f"  A  {FAST}\n  B  {SLOW}\n" in text

@@ -1,4 +1,4 @@
-"""--metrics memory: what whole programs need at most, in comparisons and in files of hyperfine."""
+"""Tests --metrics memory: the peak memory of whole programs, in comparisons and in hyperfine's files."""
 
 import json
 import sys

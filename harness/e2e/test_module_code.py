@@ -1,4 +1,4 @@
-"""Benchmarks under Node whose module changed are measured only if they can run what changed in it."""
+"""Tests that benchmarks in a changed WebAssembly module under Node are only measured if they can reach the changed code."""
 import shutil
 from pathlib import Path
 
@@ -60,7 +60,7 @@ static Benchmark it(DECLARED("NAME", "NAME.cpp"), run);
 
 
 @pytest.mark.skipif(not (CLANG and LINKER and HOST.exists()), reason="needs clang++, wasm-ld and the release build")
-def test_a_changed_module_is_measured_where_it_reaches(project):
+def test_only_benchmarks_that_reach_the_change_in_a_module_are_measured(project):
     shutil.copytree(HOST / "node", project.folder / "node")
     shutil.copy(HOST / "suite.mjs", project.folder)
     sources = {f"{name}.cpp": SOURCE.replace("NAME", name) for name in ("first", "second")}

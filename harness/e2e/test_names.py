@@ -1,22 +1,22 @@
-"""Names that users gave: of benchmarks that look like options or patterns, and of commits that are called otherwise later."""
+"""Tests names from users: benchmarks that look like options or patterns, and commits that get another label later."""
 import scripted
 
 
 def test_a_name_may_begin_like_an_option(project):
-    said = project.call("accept", "--limit", "5%", "--reason", "bounds checks", "--owner", "Ann", "--json", "--", "--json", "!!x")
-    assert [entry["benchmarks"] for entry in said.json["results"]] == ["--json", "!!x"], said.err
+    result = project.call("accept", "--limit", "5%", "--reason", "bounds checks", "--owner", "Ann", "--json", "--", "--json", "!!x")
+    assert [entry["benchmarks"] for entry in result.json["results"]] == ["--json", "!!x"], result.err
     assert "swarmperf bisect -- --json GOOD" in project.call("bisect", "--", "--json").err
 
 
-def test_a_session_keeps_what_it_called_its_commits(project):
-    """The files before a commit and that commit are one build."""
+def test_a_session_keeps_its_own_labels_for_commits(project):
+    """The uncommitted work tree and the commit that is made from it share one build."""
     first = scripted.commit(project, {"work": 1000})
     scripted.write(project.folder, {"work": 2000})
     assert project.call("gate", "--base", "HEAD").code == 1
     slower = project.commit("slower")
     project.git("tag", "v2")
-    told = project.call("gate", "--base", "HEAD~1", "--head", "v2").out
-    assert f"swarmperf profile work --base {first[:10]} --head v2\n" in told, told
+    output = project.call("gate", "--base", "HEAD~1", "--head", "v2").out
+    assert f"swarmperf profile work --base {first[:10]} --head v2\n" in output, output
     rows = project.call("log", "--json").json["results"]
     gates = [(r["head"]["label"], r["head"]["commit"], r["head"]["dirty"]) for r in rows if r["kind"] == "gate"]
     assert gates == [("work tree", first, True), ("v2", slower, False)]

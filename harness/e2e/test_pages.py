@@ -1,4 +1,4 @@
-"""What the manual shows works: each example is typed as it stands, and the tables are those of the program."""
+"""Tests the manual: each example is run as written, and the reference tables match the program."""
 
 import re
 import tomllib
@@ -15,32 +15,32 @@ OTHERS = [ROOT / "CONTRIBUTING.md", ROOT / "baselines/README.md", ROOT / "worklo
 
 @pytest.fixture(scope="module")
 def options(tmp_path_factory):
-    """The options of a command, or of an action of it, by its own help."""
+    """Returns a function that reads the options of a command, or of one of its actions, from its help."""
     from history_store import swarmperf
 
     known = {}
 
-    def of(*command):
+    def options_of(*command):
         if command not in known:
-            done = swarmperf(*command, "--help")
-            assert done.returncode == 0, f"swarmperf {' '.join(command)}: {done.stderr}"
-            known[command] = (set(re.findall(r"(?<![\w-])--?[a-z][a-z-]*", done.stdout)), "\nActions\n" in done.stdout)
+            proc = swarmperf(*command, "--help")
+            assert proc.returncode == 0, f"swarmperf {' '.join(command)}: {proc.stderr}"
+            known[command] = (set(re.findall(r"(?<![\w-])--?[a-z][a-z-]*", proc.stdout)), "\nActions\n" in proc.stdout)
         return known[command][0], known[command][1]
 
-    return of
+    return options_of
 
 
-def shown(page):
-    """Each call of swarmperf in a page, as words: in its examples and in its text."""
+def calls_in(page):
+    """Yields each call of swarmperf in a page's examples and text, as a list of words."""
     text = re.sub(r"\\\n\s*", " ", page.read_text())
     for call in re.findall(r"(?:^    (?:\$ )?|`|&& |^)swarmperf ((?:[a-z][^`\n]*)?)", text, flags=re.MULTILINE):
-        call = re.sub(r"'[^']*'", "TEXT", call)  # what is quoted may be a command with options of its own
+        call = re.sub(r"'[^']*'", "TEXT", call)  # a quoted argument may be a command with its own options
         yield re.split(r"\s+#|\s{3,}|[|;)]|&&| -- ", call)[0].split()
 
 
 @pytest.mark.parametrize("page", PAGES + OTHERS, ids=lambda page: str(page.relative_to(ROOT)))
-def test_every_command_of_a_page_is_there(page, options):
-    for words in shown(page):
+def test_every_documented_command_and_option_exists(page, options):
+    for words in calls_in(page):
         if not words or not re.fullmatch(r"[a-z]+", words[0]):
             continue
         offered, has_actions = options(words[0])
@@ -57,8 +57,8 @@ def test_every_toml_block_can_be_read(page):
         tomllib.loads(block)
 
 
-# Examples that need more than made-up times, and the test that has them.
-ELSEWHERE = {
+# These examples need more than synthetic times. Each maps to the test that covers it.
+COVERED_ELSEWHERE = {
     r"doctor --measure|validate": "harness/validate/test_validate.py",
     r".*--kind metric": "harness/e2e/test_any_number.py",
     r".*--kind (go|command)|.*adapter.py": "harness/formats/suites/adapters.test.cpp",
@@ -76,7 +76,7 @@ ELSEWHERE = {
 
 
 def examples(page):
-    """The lines of a page that call swarmperf, without their comments."""
+    """Yields the lines of a page that call swarmperf, without their comments."""
     text = re.sub(r"\\\n\s*", " ", page.read_text())
     for line in re.findall(r"^    (?:\$ )?(swarmperf .*)", text, flags=re.MULTILINE):
         yield re.sub(r"\s+#.*", "", line).replace(" ...", "").replace("OLD_COMMIT", "v1.2").replace("NEW_COMMIT", "HEAD").replace(
@@ -86,36 +86,36 @@ def examples(page):
 
 @pytest.fixture(scope="module")
 def manual(tmp_path_factory, quick_tool):
-    """A project in which the examples can be typed, in any order."""
+    """Creates a project in which the examples can be run in any order."""
     project = made_in(tmp_path_factory.mktemp("manual"), quick_tool)
     manual_project.make(project)
-    project.git("config", "user.name", "Ann")  # who accepts a change
+    project.git("config", "user.name", "Ann")  # `accept` needs an owner
     for command in "gate --budget 1m", "run --launches 2", "run --launches 2", "baseline bless":
-        done = manual_project.typed(project, f"swarmperf {command}")
-        assert done.returncode in (0, 1), done.stderr
+        proc = manual_project.typed(project, f"swarmperf {command}")
+        assert proc.returncode in (0, 1), proc.stderr
     return project
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
-def test_every_example_of_a_page_can_be_typed(page, manual):
+def test_every_example_of_a_page_runs(page, manual):
     (manual.folder / "baselines/acknowledged.toml").unlink(missing_ok=True)  # try would refuse what another page has accepted
     for example in dict.fromkeys(examples(page)):
-        if any(re.match(f"swarmperf ({pattern})", example) for pattern in ELSEWHERE):
+        if any(re.match(f"swarmperf ({pattern})", example) for pattern in COVERED_ELSEWHERE):
             continue
-        done = manual_project.typed(manual, f"set -o pipefail; {example}")
-        assert done.returncode in (0, 1, 3), f"{page.name}: {example}\n{done.stdout}{done.stderr}"
+        proc = manual_project.typed(manual, f"set -o pipefail; {example}")
+        assert proc.returncode in (0, 1, 3), f"{page.name}: {example}\n{proc.stdout}{proc.stderr}"
 
 
-def test_the_tests_of_other_examples_are_there():
-    assert all((ROOT / file).exists() for file in ELSEWHERE.values())
+def test_the_tests_that_cover_other_examples_exist():
+    assert all((ROOT / file).exists() for file in COVERED_ELSEWHERE.values())
 
 
-def test_the_tables_of_commands_are_those_of_the_program():
+def test_the_command_tables_match_the_program():
     text = reference.PAGE.read_text()
     assert reference.page(TOOL, text) == text, "write them again: scripts/reference.py"
 
 
-def test_the_keys_of_bench_toml_are_those_that_are_read():
+def test_the_documented_keys_of_bench_toml_match_the_parser():
     rows = re.findall(r"^\| (`\w+\.\w+`.*?) \| (.*?) \| (.*?) \| .*\|$", (ROOT / "docs/bench-toml.md").read_text(), flags=re.MULTILINE)
     shown = {key: (kind, default) for names, kind, default in rows for key in re.findall(r"`(.*?)`", names)}
     known = reference.keys()

@@ -1,4 +1,4 @@
-"""gate --shard and gate --join: one gate on several machines, whose results are merged."""
+"""Tests `gate --shard` and `gate --join`: one gate is split across several machines, and their results are merged."""
 import json
 import re
 import shutil
@@ -12,7 +12,7 @@ TIMES = {name: 100 * (i + 1) for i, name in enumerate("abcdef")}
 
 @pytest.fixture
 def changed(project):
-    """`b` got slower since the commit."""
+    """Creates two commits. `b` is slower in the second."""
     scripted.write(project.folder, TIMES)
     project.commit("base")
     scripted.write(project.folder, TIMES | {"b": 300})
@@ -21,9 +21,9 @@ def changed(project):
 
 
 def measure(project, part, *more):
-    done = project.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--shard", part, "--db", f"{part[0]}.db", *more)
-    assert done.code == 0, done.err
-    return done
+    result = project.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--shard", part, "--db", f"{part[0]}.db", *more)
+    assert result.code == 0, result.err
+    return result
 
 
 def join(project, *parts):
@@ -41,7 +41,7 @@ def test_all_parts_together_are_one_gate(changed):
     assert re.search(r"slower +b is \d+ % slower", changed.call("log", "--db", "joined.db").out)
 
 
-def test_what_a_part_did_not_report_is_missing(changed):
+def test_benchmarks_of_an_absent_part_are_missing(changed):
     measure(changed, "1/3")
     measure(changed, "3/3")
     joined = join(changed, 1, 3)
@@ -49,8 +49,8 @@ def test_what_a_part_did_not_report_is_missing(changed):
     assert joined.code in (1, 4)
 
 
-def test_five_parts_judge_as_one_machine(changed):
-    """The same stored runs, once of one session and once spread over five."""
+def test_joining_five_parts_gives_the_same_results_as_one_session(changed):
+    """Judges the same stored runs twice: as one session, and spread over five."""
     whole = changed.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--json", "--db", "whole.db")
     assert whole.code == 1
     for part in range(1, 6):
@@ -70,7 +70,7 @@ def test_five_parts_judge_as_one_machine(changed):
     assert judged(joined) == judged(whole) and joined.json["exits"] == whole.json["exits"]
 
 
-def test_five_machines_come_to_the_verdicts_of_one(changed):
+def test_five_machines_reach_the_same_verdicts_as_one(changed):
     whole = changed.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--json", "--db", "whole.db")
     for part in range(1, 6):
         measure(changed, f"{part}/5")
@@ -78,7 +78,7 @@ def test_five_machines_come_to_the_verdicts_of_one(changed):
     assert joined.verdicts() == whole.verdicts() and joined.code == whole.code
 
 
-def test_what_got_slower_since_the_release_fails_the_gate_of_all_parts(project):
+def test_a_slowdown_since_the_release_fails_the_joined_gate(project):
     """`b` got slower between the release and base, and each part compares its benchmarks with both."""
     scripted.write(project.folder, TIMES)
     project.commit("release")
@@ -97,7 +97,7 @@ def test_what_got_slower_since_the_release_fails_the_gate_of_all_parts(project):
         project.call("gate", "--join", "--head", "HEAD", "--db", "joined.db").out
 
 
-def test_a_part_that_lacks_the_release_passes_nothing(project):
+def test_the_joined_gate_does_not_pass_if_a_part_lacks_the_release(project):
     for state in (TIMES, TIMES | {"a": 101}, TIMES | {"a": 102}):
         scripted.write(project.folder, state)
         project.commit("a state")
@@ -110,7 +110,7 @@ def test_a_part_that_lacks_the_release_passes_nothing(project):
 
 
 def test_parts_take_equally_long(changed):
-    """By what an earlier gate took: one benchmark takes as long as all others."""
+    """Shards are balanced by the durations of an earlier gate. Here, one benchmark takes as long as all the others."""
     assert changed.call("gate", "--base", "HEAD~1", "--head", "HEAD~1", "--all", "--db", "1.db").code in (0, 3)
     with sqlite3.connect(changed.folder / "1.db") as store:
         store.execute("UPDATE session SET started_ns = 1")
@@ -120,10 +120,10 @@ def test_parts_take_equally_long(changed):
 
 @pytest.mark.parametrize("arguments, says", [(("--shard", "0/2"), "2/5"), (("--shard", "3/2"), "2/5"), (("--shard", "x"), "2/5"),
                                              (("--shard", "1/2", "--join"), "leave out --shard"), (("--join", "--release", "v1"), "to gate --shard")])
-def test_what_cannot_be_meant_is_refused(changed, arguments, says):
+def test_invalid_shard_options_are_refused(changed, arguments, says):
     refused = changed.call("gate", *arguments)
     assert refused.code == 2 and says in refused.err
 
 
-def test_nothing_to_join_is_no_success(changed):
+def test_join_fails_without_parts(changed):
     assert changed.call("gate", "--join").code == 4

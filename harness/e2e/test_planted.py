@@ -1,4 +1,4 @@
-"""A few cheap cases of the study ci/studies/planted. The gate has to look at the benchmark; what it then measures isn't checked, so no time matters."""
+"""Runs a few cheap cases of the study ci/studies/planted. The gate must not skip the benchmark; its verdict isn't checked, so no time matters."""
 import json
 import os
 import subprocess

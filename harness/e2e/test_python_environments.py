@@ -1,5 +1,5 @@
-"""If a commit changes the Python packages that a project declares, each version runs with its own. The packages are made-up wheels in a
-folder, and the suite prints the number that its package has."""
+"""Tests that each version runs with its own Python packages if a commit changes the declared ones. The packages are synthetic wheels in
+a folder, and the suite prints a number that its package defines."""
 import os
 import subprocess
 import sys
@@ -26,7 +26,7 @@ def unpacked(name, version):
 
 @pytest.fixture
 def shop(theirs):
-    """The user's environment has madeup 3, a package that nothing declares, and this test's own pytest and pip."""
+    """Creates a user's environment with madeup 3, a package that nothing declares, and this test's own pytest and pip."""
     wheels, users = theirs.folder.parent / "wheels", theirs.folder.parent / "env"
     wheels.mkdir()
     for name, version in ("madeup", 1), ("madeup", 3), ("speedups", 1):
@@ -106,7 +106,7 @@ def test_uv_installs_its_lock_file(shop):
 @pytest.mark.parametrize("file, before, now, why", [
     ("requirements.txt", "madeup==1", "madeup==2", "madeup==2"),
     ("setup.py", "setup(install_requires=needed(1))", "setup(install_requires=needed(3))", "computes its dependencies")], ids=["no release", "computed"])
-def test_there_is_no_verdict_without_an_environment(shop, file, before, now, why):
+def test_there_is_no_verdict_if_the_environment_cannot_be_built(shop, file, before, now, why):
     result = change(shop, file, before, now)
     assert result.code == 3 and f"{file} changed" in result.err and why in result.err, result.out + result.err
 

@@ -1,4 +1,4 @@
-"""Every command that only reads works on a read-only database of every schema, and leaves it as it was."""
+"""Tests that every reading command works on a read-only database of every schema, and leaves it unchanged."""
 
 import ctypes
 import datetime
@@ -14,7 +14,7 @@ from conftest import ROOT, TOOL
 SCHEMAS = sorted((ROOT / "harness/store/schema").glob("*.sql"), key=lambda path: int(path.stem))
 RUNS = 12
 TARGETS = '[[target]]\nid = "a"\ntitle = "quick"\ntarget = "< 1 s"\nbenchmark = "parse"\n'
-# Each command, and a text in what it prints.
+# Maps each command to a text that its output must contain.
 READERS = {
     "log": "#12",
     "tries": "",
@@ -33,7 +33,7 @@ READERS = {
 
 
 def obey_permissions() -> None:
-    """Root may write to any file, unless its programs lose the capability for that."""
+    """Drops the capability that lets root write to any file."""
     drop_capability, override_permissions = 24, 1  # PR_CAPBSET_DROP and CAP_DAC_OVERRIDE
     if os.geteuid() == 0 and ctypes.CDLL(None).prctl(drop_capability, override_permissions, 0, 0, 0) != 0:
         raise PermissionError("root can't give up CAP_DAC_OVERRIDE")
@@ -77,11 +77,11 @@ def test_every_reader_opens_a_read_only_database(tmp_path: pathlib.Path, schema:
 
     try:
         for command, text in READERS.items():
-            done = call(*command.split(), "--db", db)
-            assert done.returncode == 0 and text in done.stdout, f"{command}: {done.stdout[-500:]}{done.stderr}"
-            assert ("was not stored" in done.stdout + done.stderr) == (command in ("trend", "targets --file targets.toml")), command
-        for done in call("db", "copy", db, "copy.db"), call("db", "merge", db, "--db", "merged.db"):
-            assert done.returncode == 0 and f"{RUNS} sessions" in done.stdout, done.stdout + done.stderr
+            proc = call(*command.split(), "--db", db)
+            assert proc.returncode == 0 and text in proc.stdout, f"{command}: {proc.stdout[-500:]}{proc.stderr}"
+            assert ("was not stored" in proc.stdout + proc.stderr) == (command in ("trend", "targets --file targets.toml")), command
+        for proc in call("db", "copy", db, "copy.db"), call("db", "merge", db, "--db", "merged.db"):
+            assert proc.returncode == 0 and f"{RUNS} sessions" in proc.stdout, proc.stdout + proc.stderr
         refused = call("db", "prune", "--older-than", "1d", "--keep", "0", "--db", db)
         assert refused.returncode == 7 and "read-only" in refused.stderr, refused.stderr
         assert db.read_bytes() == before

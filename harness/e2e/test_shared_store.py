@@ -1,4 +1,4 @@
-"""A team's results on a PostgreSQL server, which the tests start themselves: several machines are several cache folders."""
+"""Tests a team's results on a PostgreSQL server, which the tests start themselves. Each machine is simulated by a cache folder."""
 import glob
 import json
 import os
@@ -24,7 +24,7 @@ BIN = Path(next(iter(sorted(glob.glob("/usr/lib/postgresql/*/bin"), reverse=True
 
 
 class Server:
-    """One cluster in a temporary folder, which listens on a socket in there and nowhere else."""
+    """A cluster in a temporary folder, which only listens on a Unix socket in that folder."""
 
     def __init__(self, user):
         self.user = user
@@ -51,8 +51,8 @@ class Server:
     def address(self, name):
         return f"postgresql://tester:{PASSWORD}@/{name}?host={self.folder}"
 
-    def ask(self, name, sql):
-        """Rows as psql prints them."""
+    def query(self, name, sql):
+        """Runs a query, and returns the rows as psql prints them."""
         return subprocess.run([BIN / "psql", "-XAtq", "-v", "ON_ERROR_STOP=1", self.address(name), "-c", sql], check=True,
                               capture_output=True, text=True, timeout=60).stdout.strip()
 
@@ -75,9 +75,9 @@ def server():
 @pytest.fixture
 def database(server, request):
     name = f"test_{abs(hash(request.node.name)) % 10**9}"
-    server.ask("postgres", f"CREATE DATABASE {name}")
+    server.query("postgres", f"CREATE DATABASE {name}")
     yield name
-    server.ask("postgres", f"DROP DATABASE {name} WITH (FORCE)")
+    server.query("postgres", f"DROP DATABASE {name} WITH (FORCE)")
 
 
 def call(*arguments, cache, **more):
@@ -86,7 +86,7 @@ def call(*arguments, cache, **more):
                           stdin=subprocess.DEVNULL, timeout=120)
 
 
-def fine(result):
+def checked_output(result):
     assert result.returncode == 0, result.stderr
     assert "warning" not in result.stderr
     return result.stdout
@@ -103,14 +103,14 @@ ORDER BY session.uuid, launch.id, series.benchmark"""
 
 
 def run_file(path, name, values):
-    """A file of Google Benchmark, as another tool may write it."""
+    """Writes a result file in Google Benchmark's format, as another tool might."""
     path.write_text(json.dumps({"context": {"date": f"2026-06-{name:02d}T10:00:00+00:00", "num_cpus": 2, "mhz_per_cpu": 2000}, "benchmarks": [
         {"name": "core/x", "run_name": "core/x", "run_type": "iteration", "repetitions": len(values), "repetition_index": i,
          "threads": 1, "iterations": 100, "real_time": value, "cpu_time": value, "time_unit": "ns"} for i, value in enumerate(values)]}))
     return path
 
 
-def test_a_copy_there_and_back_is_the_same(server, database, tmp_path):
+def test_a_round_trip_through_the_server_changes_nothing(server, database, tmp_path):
     source, back = tmp_path / "source.db", tmp_path / "back.db"
     history(source, "a machine", lambda i: 1 if i < 20 else 1.5)
     odd = "tab\t back\\slash \\N 'quote' {brace} \u2028 <b>"
@@ -120,31 +120,31 @@ def test_a_copy_there_and_back_is_the_same(server, database, tmp_path):
     assert call("trend", "--db", source, cache=tmp_path).returncode == 0
     assert rows(source, "SELECT count(*) FROM regression") != [(0,)]
     address = server.address(database)
-    said = fine(call("db", "copy", source, address, cache=tmp_path))
-    assert "copied 40 sessions with 280 process runs" in said and "checked" in said and PASSWORD not in said
-    assert "copied 0 sessions" in fine(call("db", "copy", source, address, cache=tmp_path))
-    assert "copied 40 sessions" in fine(call("db", "copy", address, back, cache=tmp_path))
+    output = checked_output(call("db", "copy", source, address, cache=tmp_path))
+    assert "copied 40 sessions with 280 process runs" in output and "checked" in output and PASSWORD not in output
+    assert "copied 0 sessions" in checked_output(call("db", "copy", source, address, cache=tmp_path))
+    assert "copied 40 sessions" in checked_output(call("db", "copy", address, back, cache=tmp_path))
     assert rows(back, MEASURED) == rows(source, MEASURED)
     assert rows(back, "SELECT failure FROM launch WHERE failure <> ''") == [(odd,)]
     assert rows(back, "SELECT subject FROM build WHERE subject <> ''") == [("\ufffdA",)]
     for table in "regression", "regression_event", "trend_look", "change_point":
         columns = ", ".join(name for _, name, *_ in rows(source, f"PRAGMA table_info({table})") if name != "id")
         assert rows(back, f"SELECT {columns} FROM {table} ORDER BY 1, 2, 3") == rows(source, f"SELECT {columns} FROM {table} ORDER BY 1, 2, 3")
-    # What reads a file shows the same of both.
+    # The reading commands show the same for the file and for the server.
     for command in (["log", "--json"], ["trend", "--json", "--dry-run"], ["regressions", "--json"]):
-        assert fine(call(*command, "--db", source, cache=tmp_path)) == fine(call(*command, "--db", address, cache=tmp_path))
-    assert server.ask(database, "SELECT count(*), round(min((SELECT min(v) FROM unnest(data) v))::numeric * 1000000, 1) FROM swarmperf.sample") == "280|1.0"
+        assert checked_output(call(*command, "--db", source, cache=tmp_path)) == checked_output(call(*command, "--db", address, cache=tmp_path))
+    assert server.query(database, "SELECT count(*), round(min((SELECT min(v) FROM unnest(data) v))::numeric * 1000000, 1) FROM swarmperf.sample") == "280|1.0"
 
 
-def test_the_report_is_the_same_of_a_file_and_of_a_server(server, database, tmp_path):
+def test_a_file_and_a_server_give_the_same_report(server, database, tmp_path):
     source, address = tmp_path / "source.db", server.address(database)
     history(source, "a machine", lambda i: 1 if i < 20 else 1.5)
     assert call("trend", "--db", source, cache=tmp_path).returncode == 0
-    fine(call("db", "copy", source, address, cache=tmp_path))
+    checked_output(call("db", "copy", source, address, cache=tmp_path))
     pages = []
     for db in source, address:
-        done = call("report", "--db", db, "--out", tmp_path / "page.html", cache=tmp_path / "one")
-        fine(done)
+        proc = call("report", "--db", db, "--out", tmp_path / "page.html", cache=tmp_path / "one")
+        checked_output(proc)
         pages.append(re.sub(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:\d\d)?", "DATE", (tmp_path / "page.html").read_text()))
     assert "core/x" in pages[0] and pages[0] == pages[1]
 
@@ -153,35 +153,35 @@ def test_machines_see_each_others_results(server, database, tmp_path):
     address = server.address(database)
     for number, machine in enumerate(("one", "two", "one"), 1):
         file = run_file(tmp_path / "run.json", number, [100 + number, 101, 102])
-        fine(call("import", file, "--label", f"run {number}", cache=tmp_path / machine, SWARMPERF_DB=address))
-    listed = {machine: fine(call("log", "--db", address, cache=tmp_path / machine)) for machine in ("one", "two", "three")}
+        checked_output(call("import", file, "--label", f"run {number}", cache=tmp_path / machine, SWARMPERF_DB=address))
+    listed = {machine: checked_output(call("log", "--db", address, cache=tmp_path / machine)) for machine in ("one", "two", "three")}
     assert all(text.count("run ") >= 3 for text in listed.values())
-    assert server.ask(database, "SELECT count(*) FROM swarmperf.session") == "3"
-    # A regression's state travels, and the later word counts.
+    assert server.query(database, "SELECT count(*) FROM swarmperf.session") == "3"
+    # A regression's state is shared, and the later change wins.
     level = tmp_path / "level.db"
     history(level, "a machine", lambda i: 1 if i < 20 else 1.5)
-    fine(call("db", "copy", level, address, cache=tmp_path))
+    checked_output(call("db", "copy", level, address, cache=tmp_path))
     assert call("trend", "--db", address, cache=tmp_path / "one").returncode == 0
-    fine(call("regressions", "accept", "1", "--owner", "ann", "--note", "bounds checks", "--db", address, cache=tmp_path / "two"))
-    assert "ann" in fine(call("regressions", "--db", address, cache=tmp_path / "three"))
-    assert "ann" in fine(call("regressions", "--db", address, cache=tmp_path / "one"))
+    checked_output(call("regressions", "accept", "1", "--owner", "ann", "--note", "bounds checks", "--db", address, cache=tmp_path / "two"))
+    assert "ann" in checked_output(call("regressions", "--db", address, cache=tmp_path / "three"))
+    assert "ann" in checked_output(call("regressions", "--db", address, cache=tmp_path / "one"))
 
 
-def test_a_pruned_run_stays_what_it_is(server, database, tmp_path):
+def test_pruning_reaches_other_machines_and_keeps_the_log(server, database, tmp_path):
     source, address = tmp_path / "source.db", server.address(database)
     history(source, "a machine", lambda i: 1, runs=30)
-    fine(call("db", "copy", source, address, cache=tmp_path))
-    before = fine(call("log", "--db", address, cache=tmp_path / "two"))
+    checked_output(call("db", "copy", source, address, cache=tmp_path))
+    before = checked_output(call("log", "--db", address, cache=tmp_path / "two"))
     assert rows(next((tmp_path / "two").glob("databases/*.db")), "SELECT count(*) FROM thinned") == [(0,)]
-    fine(call("db", "prune", "--older-than", "1s", "--keep", "5", "--db", address, cache=tmp_path / "one"))
-    assert server.ask(database, "SELECT count(*) FROM swarmperf.thinned") == "25"
-    assert fine(call("log", "--db", address, cache=tmp_path / "two")) == before
+    checked_output(call("db", "prune", "--older-than", "1s", "--keep", "5", "--db", address, cache=tmp_path / "one"))
+    assert server.query(database, "SELECT count(*) FROM swarmperf.thinned") == "25"
+    assert checked_output(call("log", "--db", address, cache=tmp_path / "two")) == before
     assert rows(next((tmp_path / "two").glob("databases/*.db")), "SELECT count(*) FROM thinned") == [(25,)]
 
 
-def test_a_server_that_is_gone_costs_nothing(server, database, tmp_path):
+def test_no_result_is_lost_while_the_server_is_down(server, database, tmp_path):
     address, file = server.address(database), run_file(tmp_path / "run.json", 1, [100, 101])
-    fine(call("import", file, "--label", "first", "--db", address, cache=tmp_path))
+    checked_output(call("import", file, "--label", "first", "--db", address, cache=tmp_path))
     server.stop()
     try:
         kept = call("import", run_file(file, 2, [90, 91]), "--label", "second", "--db", address, cache=tmp_path)
@@ -196,37 +196,37 @@ def test_a_server_that_is_gone_costs_nothing(server, database, tmp_path):
         assert elsewhere.returncode == 7, "a history that can't be read isn't an empty one"
     finally:
         server.start()
-    assert "sent 1 session" in fine(call("db", "push", "--db", address, cache=tmp_path))
-    assert "nothing to send" in fine(call("db", "push", "--db", address, cache=tmp_path))
-    assert server.ask(database, "SELECT count(*) FROM swarmperf.session") == "2"
+    assert "sent 1 session" in checked_output(call("db", "push", "--db", address, cache=tmp_path))
+    assert "nothing to send" in checked_output(call("db", "push", "--db", address, cache=tmp_path))
+    assert server.query(database, "SELECT count(*) FROM swarmperf.session") == "2"
 
 
-def test_an_upload_that_breaks_off_leaves_nothing_and_is_repeated(server, database, tmp_path):
+def test_an_interrupted_upload_is_rolled_back_and_repeated(server, database, tmp_path):
     address, source = server.address(database), tmp_path / "source.db"
-    fine(call("import", run_file(tmp_path / "run.json", 1, [100, 101]), "--db", address, cache=tmp_path / "one"))
+    checked_output(call("import", run_file(tmp_path / "run.json", 1, [100, 101]), "--db", address, cache=tmp_path / "one"))
     history(source, "a machine", lambda i: 1)
     # The connection ends in the middle of the transaction, after the process runs.
-    server.ask(database, "CREATE FUNCTION swarmperf.cut() RETURNS trigger LANGUAGE plpgsql AS "
+    server.query(database, "CREATE FUNCTION swarmperf.cut() RETURNS trigger LANGUAGE plpgsql AS "
                          "$$ BEGIN PERFORM pg_terminate_backend(pg_backend_pid()); RETURN NEW; END $$; "
                          "CREATE TRIGGER cut BEFORE INSERT ON swarmperf.session EXECUTE FUNCTION swarmperf.cut()")
     broken = call("db", "copy", source, address, cache=tmp_path)
     assert broken.returncode == 7 and len(broken.stderr.splitlines()) == 1 and PASSWORD not in broken.stderr
-    assert server.ask(database, "SELECT count(*) FROM swarmperf.launch") == "1"
-    server.ask(database, "DROP TRIGGER cut ON swarmperf.session")
-    assert "copied 40 sessions" in fine(call("db", "copy", source, address, cache=tmp_path))
-    assert server.ask(database, "SELECT count(*), count(DISTINCT uuid) FROM swarmperf.session") == "41|41"
+    assert server.query(database, "SELECT count(*) FROM swarmperf.launch") == "1"
+    server.query(database, "DROP TRIGGER cut ON swarmperf.session")
+    assert "copied 40 sessions" in checked_output(call("db", "copy", source, address, cache=tmp_path))
+    assert server.query(database, "SELECT count(*), count(DISTINCT uuid) FROM swarmperf.session") == "41|41"
 
 
-def test_a_server_that_was_set_up_anew_gets_all_again(server, database, tmp_path):
+def test_a_reset_server_gets_all_results_again(server, database, tmp_path):
     address = server.address(database)
-    fine(call("import", run_file(tmp_path / "run.json", 1, [100, 101]), "--db", address, cache=tmp_path))
-    server.ask(database, "DROP SCHEMA swarmperf CASCADE")
-    fine(call("log", "--db", address, cache=tmp_path))
-    assert server.ask(database, "SELECT count(*) FROM swarmperf.session") == "1"
+    checked_output(call("import", run_file(tmp_path / "run.json", 1, [100, 101]), "--db", address, cache=tmp_path))
+    server.query(database, "DROP SCHEMA swarmperf CASCADE")
+    checked_output(call("log", "--db", address, cache=tmp_path))
+    assert server.query(database, "SELECT count(*) FROM swarmperf.session") == "1"
 
 
-def test_names_of_any_length_reach_everybody(server, database, tmp_path):
-    """An index of PostgreSQL takes 2,704 bytes a row. Random letters, because it compresses others."""
+def test_names_of_any_length_are_shared(server, database, tmp_path):
+    """A PostgreSQL index allows 2,704 bytes per row. The letters are random, because it would compress repetitive ones."""
     letters = random.Random(5)
     names = ["".join(letters.choices("abcdefghijklmnopqrstuvwxyz0123456789/é", k=length)) for length in (2500, 3000, 9900)]
     address, source, back = server.address(database), tmp_path / "source.db", tmp_path / "back.db"
@@ -238,86 +238,86 @@ def test_names_of_any_length_reach_everybody(server, database, tmp_path):
         store.execute("INSERT INTO scorecard(id, at_ns, machine_class, policy) VALUES (1, 1, ?, ?)", (names[1], names[1]))
         store.execute("INSERT INTO budget_result VALUES (1, ?, ?, 1, ?, '', 'met', 1, 1, 1, ?, ?, '')", (names[1],) * 5)
         store.execute("INSERT INTO metric_value VALUES (1, ?, ?, '', 1, 1, '')", (names[1], names[2]))
-    fine(call("db", "copy", source, address, cache=tmp_path))
-    fine(call("db", "copy", address, back, cache=tmp_path))
+    checked_output(call("db", "copy", source, address, cache=tmp_path))
+    checked_output(call("db", "copy", address, back, cache=tmp_path))
     for table in "code_identity", "budget_result", "metric_value":
         assert rows(back, f"SELECT * FROM {table} ORDER BY 1, 2, 3") == rows(source, f"SELECT * FROM {table} ORDER BY 1, 2, 3")
-    # Earlier versions had no such table, and wrote names as they are, as far as the index took them.
-    server.ask(database, "UPDATE swarmperf.code_identity SET benchmark = whole FROM swarmperf.long_text WHERE short = benchmark AND length(whole) = 2500")
+    # Earlier versions had no such table, and wrote names in full as long as they fitted in the index.
+    server.query(database, "UPDATE swarmperf.code_identity SET benchmark = whole FROM swarmperf.long_text WHERE short = benchmark AND length(whole) = 2500")
     # Users who can read the other tables can read this one, too.
-    server.ask(database, f"CREATE ROLE {database}_reader LOGIN PASSWORD '{PASSWORD}'; GRANT USAGE ON SCHEMA swarmperf TO {database}_reader; "
+    server.query(database, f"CREATE ROLE {database}_reader LOGIN PASSWORD '{PASSWORD}'; GRANT USAGE ON SCHEMA swarmperf TO {database}_reader; "
                          f"GRANT SELECT ON ALL TABLES IN SCHEMA swarmperf TO {database}_reader; DROP TABLE swarmperf.long_text")
-    fine(call("db", "copy", source, address, cache=tmp_path))
+    checked_output(call("db", "copy", source, address, cache=tmp_path))
     with sqlite3.connect(source) as store:
         store.execute("UPDATE session SET uuid = 'new-' || uuid")
-    fine(call("db", "copy", source, address, cache=tmp_path))
-    fine(call("log", "--db", address.replace("tester", f"{database}_reader"), cache=tmp_path / "reader"))
+    checked_output(call("db", "copy", source, address, cache=tmp_path))
+    checked_output(call("log", "--db", address.replace("tester", f"{database}_reader"), cache=tmp_path / "reader"))
     copy, = (tmp_path / "reader/databases").glob("*.db")
     assert rows(copy, "SELECT * FROM code_identity ORDER BY 1, 2, 3") == rows(source, "SELECT * FROM code_identity ORDER BY 1, 2, 3")
-    server.ask(database, f"DROP OWNED BY {database}_reader; DROP ROLE {database}_reader")
+    server.query(database, f"DROP OWNED BY {database}_reader; DROP ROLE {database}_reader")
 
 
-def test_what_the_server_refuses_keeps_nothing_else(server, database, tmp_path):
+def test_a_rejected_session_does_not_block_other_uploads(server, database, tmp_path):
     address, file = server.address(database), tmp_path / "run.json"
-    sent = lambda: server.ask(database, "SELECT string_agg(label, ' ' ORDER BY label) FROM swarmperf.build")  # noqa: E731
+    sent = lambda: server.query(database, "SELECT string_agg(label, ' ' ORDER BY label) FROM swarmperf.build")  # noqa: E731
     add = lambda number: call("import", run_file(file, number, [100, 101]), "--label", f"run{number}", "--db", address, cache=tmp_path)  # noqa: E731
-    fine(add(1))
-    server.ask(database, "ALTER TABLE swarmperf.build ADD CONSTRAINT no_second CHECK (label <> 'run2')")
+    checked_output(add(1))
+    server.query(database, "ALTER TABLE swarmperf.build ADD CONSTRAINT no_second CHECK (label <> 'run2')")
     for number in 2, 3:
-        told = add(number)
-        assert told.returncode == 0 and told.stderr.count("warning") == 1
-        assert "the server refuses session #2" in told.stderr and "no_second" in told.stderr and "db push --leave-out 2" in told.stderr
+        result = add(number)
+        assert result.returncode == 0 and result.stderr.count("warning") == 1
+        assert "the server refuses session #2" in result.stderr and "no_second" in result.stderr and "db push --leave-out 2" in result.stderr
     assert "session #2" in call("log", "--db", address, cache=tmp_path).stderr, "every command says so"
     assert sent() == "run1 run3"
     refused = call("db", "push", "--db", address, "--json", cache=tmp_path)
     assert refused.returncode == 7 and "session #2" in refused.stderr
     assert [one["what"] for one in json.loads(refused.stdout)["refused"]] == ["session #2"]
-    # It goes as soon as the server takes it, without a word from anybody.
-    server.ask(database, "ALTER TABLE swarmperf.build DROP CONSTRAINT no_second")
-    fine(call("log", "--db", address, cache=tmp_path))
+    # The session is uploaded automatically as soon as the server accepts it.
+    server.query(database, "ALTER TABLE swarmperf.build DROP CONSTRAINT no_second")
+    checked_output(call("log", "--db", address, cache=tmp_path))
     assert sent() == "run1 run2 run3"
-    # Or somebody decides that it stays here, with what belongs to it.
-    server.ask(database, "ALTER TABLE swarmperf.build ADD CONSTRAINT no_fourth CHECK (label <> 'run4')")
+    # Alternatively, the user keeps the session local, with all its rows.
+    server.query(database, "ALTER TABLE swarmperf.build ADD CONSTRAINT no_fourth CHECK (label <> 'run4')")
     assert "session #4" in add(4).stderr
-    fine(call("db", "push", "--leave-out", "4", "--db", address, cache=tmp_path))
-    assert "run4" in fine(call("log", "--db", address, cache=tmp_path))
+    checked_output(call("db", "push", "--leave-out", "4", "--db", address, cache=tmp_path))
+    assert "run4" in checked_output(call("log", "--db", address, cache=tmp_path))
     assert call("db", "push", "--leave-out", "1", "--db", address, cache=tmp_path).returncode == 2, "the server has it"
     assert sent() == "run1 run2 run3"
 
 
 def test_another_unit_stops_neither_uploads_nor_commands(server, database, tmp_path):
     address, source = server.address(database), tmp_path / "source.db"
-    fine(call("import", run_file(tmp_path / "run.json", 1, [100, 101]), "--db", address, cache=tmp_path / "one"))
+    checked_output(call("import", run_file(tmp_path / "run.json", 1, [100, 101]), "--db", address, cache=tmp_path / "one"))
     copy, = (tmp_path / "one/databases").glob("*.db")
     shutil.copy(copy, source)
     with sqlite3.connect(source) as store:  # the same benchmark, measured in bytes
         store.execute("UPDATE series SET unit = 'B', kind = 'bytes'")
         store.execute("UPDATE session SET uuid = 'another'")
     history(tmp_path / "more.db", "a machine", lambda i: 1, runs=3, benchmark="core/y")
-    fine(call("db", "merge", tmp_path / "more.db", "--db", source, cache=tmp_path))
-    told = call("db", "copy", source, address, cache=tmp_path)
-    assert told.returncode == 4 and "copied 3 sessions" in told.stdout and "another version" in told.stderr
+    checked_output(call("db", "merge", tmp_path / "more.db", "--db", source, cache=tmp_path))
+    result = call("db", "copy", source, address, cache=tmp_path)
+    assert result.returncode == 4 and "copied 3 sessions" in result.stdout and "another version" in result.stderr
     # If the server's results don't fit those of this machine, commands continue with this machine's.
-    server.ask(database, "UPDATE swarmperf.store SET revision = revision + 1; UPDATE swarmperf.series SET unit = 'B', kind = 'bytes', "
+    server.query(database, "UPDATE swarmperf.store SET revision = revision + 1; UPDATE swarmperf.series SET unit = 'B', kind = 'bytes', "
                          "revision = (SELECT revision FROM swarmperf.store)")
-    told = call("log", "--db", address, cache=tmp_path / "one")
-    assert told.returncode == 0 and "move that file away" in told.stderr and str(copy) in told.stderr
+    result = call("log", "--db", address, cache=tmp_path / "one")
+    assert result.returncode == 0 and "move that file away" in result.stderr and str(copy) in result.stderr
 
 
 @pytest.mark.parametrize("schema, advice", [(1, "After an update"), (999, "use a newer")])
 def test_another_schema_is_refused(server, database, tmp_path, schema, advice):
     address, file = server.address(database), run_file(tmp_path / "run.json", 1, [100, 101])
-    fine(call("import", file, "--label", "first", "--db", address, cache=tmp_path))
-    server.ask(database, f"UPDATE swarmperf.store SET schema = {schema}")
+    checked_output(call("import", file, "--label", "first", "--db", address, cache=tmp_path))
+    server.query(database, f"UPDATE swarmperf.store SET schema = {schema}")
     kept = call("import", run_file(file, 2, [90, 91]), "--db", address, cache=tmp_path)
     assert kept.returncode == 0 and advice in kept.stderr and "kept on this machine" in kept.stderr
     refused = call("log", "--db", address, cache=tmp_path / "new")
     assert refused.returncode == 7 and advice in refused.stderr and len(refused.stderr.splitlines()) == 1
-    assert server.ask(database, "SELECT count(*) FROM swarmperf.session") == "1"
+    assert server.query(database, "SELECT count(*) FROM swarmperf.session") == "1"
 
 
-def test_writers_lose_and_double_nothing(server, database, tmp_path):
-    """SWARMPERF_SHARED_RUNS=100000 for the figure of harness/store/schema/README.md."""
+def test_concurrent_writers_lose_and_duplicate_nothing(server, database, tmp_path):
+    """Set SWARMPERF_SHARED_RUNS=100000 to reproduce the figure in harness/store/schema/README.md."""
     runs, address = int(os.environ.get("SWARMPERF_SHARED_RUNS", "300")), server.address(database)
     sources = []
     for writer in range(8):
@@ -328,15 +328,15 @@ def test_writers_lose_and_double_nothing(server, database, tmp_path):
         sources.append(source)
     started = [subprocess.Popen([BINARIES / "swarmperf", "db", "copy", source, address], cwd="/", stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                                 text=True) for source in sources * 2]
-    told = [process.communicate(timeout=600) for process in started]
-    assert [process.returncode for process in started] == [0] * 16, told
+    outputs = [process.communicate(timeout=600) for process in started]
+    assert [process.returncode for process in started] == [0] * 16, outputs
     expected = sum(rows(source, "SELECT count(*) FROM launch")[0][0] for source in sources)
-    assert server.ask(database, "SELECT count(*), count(DISTINCT (session, id)) FROM swarmperf.launch") == f"{expected}|{expected}"
-    assert server.ask(database, "SELECT count(*) FROM swarmperf.series") == "8"
+    assert server.query(database, "SELECT count(*), count(DISTINCT (session, id)) FROM swarmperf.launch") == f"{expected}|{expected}"
+    assert server.query(database, "SELECT count(*) FROM swarmperf.series") == "8"
 
 
 def test_each_project_has_its_own_database(server, database, tmp_path, project):
-    """What is measured in one repository is not added to the results of another."""
+    """Results from one repository aren't added to those of another."""
     (tmp_path / "other").mkdir()
     address, other = server.address(database), made_in(tmp_path / "other", project.tool)
     project.environment |= {"SWARMPERF_DB": address}
@@ -350,13 +350,13 @@ def test_each_project_has_its_own_database(server, database, tmp_path, project):
         refused = other.call(*command)
         assert refused.code == 2 and "the results of another project" in refused.err and PASSWORD not in refused.err
         assert len(refused.err.splitlines()) == 1
-    assert server.ask(database, "SELECT count(*) FROM swarmperf.session") == "1"
+    assert server.query(database, "SELECT count(*) FROM swarmperf.session") == "1"
     assert "work" in project.call("list").out and other.call("log").code == 0, "to read it is no harm"
     assert project.call("run", "--launches", "2").code == 0
 
 
 @pytest.mark.parametrize("wrong, says", [("password", "password authentication failed"), ("database", "does not exist"), ("host", "")])
-def test_what_is_wrong_with_an_address_is_said_once_and_costs_no_result(server, database, tmp_path, wrong, says):
+def test_a_wrong_address_is_reported_once_and_loses_no_result(server, database, tmp_path, wrong, says):
     address = server.address(database)
     mistaken = {"password": address.replace(PASSWORD, "other"), "database": address.replace(database, "nowhere"),
                 "host": address.replace(str(server.folder), str(tmp_path))}[wrong]
@@ -364,56 +364,56 @@ def test_what_is_wrong_with_an_address_is_said_once_and_costs_no_result(server, 
     refused = call("log", "--db", mistaken, cache=tmp_path)
     assert refused.returncode == 7 and says in refused.stderr and "measure first" not in refused.stderr
     assert len(refused.stderr.splitlines()) == 1 and ("~/.pgpass" in refused.stderr) == (wrong == "password")
-    done = call("import", file, "--label", "first", "--db", mistaken, cache=tmp_path)
-    assert done.returncode == 0 and done.stderr.count(says or "failed") == 1 and "other@" not in done.stderr, done.stderr
+    proc = call("import", file, "--label", "first", "--db", mistaken, cache=tmp_path)
+    assert proc.returncode == 0 and proc.stderr.count(says or "failed") == 1 and "other@" not in proc.stderr, proc.stderr
     kept, = (tmp_path / "databases").glob("*.db")
-    assert "kept on this machine" in done.stderr
-    assert "copied 1 session" in fine(call("db", "copy", kept, address, cache=tmp_path)), "the file can be sent to the right one"
+    assert "kept on this machine" in proc.stderr
+    assert "copied 1 session" in checked_output(call("db", "copy", kept, address, cache=tmp_path)), "the file can be sent to the right one"
 
 
 def test_ctrl_c_ends_an_upload_and_the_next_one_sends_all(server, database, tmp_path):
     address, source = server.address(database), tmp_path / "source.db"
-    fine(call("import", run_file(tmp_path / "run.json", 1, [100, 101]), "--db", address, cache=tmp_path / "one"))
+    checked_output(call("import", run_file(tmp_path / "run.json", 1, [100, 101]), "--db", address, cache=tmp_path / "one"))
     history(source, "a machine", lambda i: 1)
-    # Somebody else's lock stops it in the middle of its transaction.
+    # Another client's lock blocks the upload in the middle of its transaction.
     holder = subprocess.Popen([BIN / "psql", "-XAtq", server.address(database)], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
     holder.stdin.write("BEGIN; LOCK TABLE swarmperf.store; SELECT 'locked';\n")
     holder.stdin.flush()
     assert holder.stdout.readline() == "locked\n"
     sending = subprocess.Popen([BINARIES / "swarmperf", "db", "copy", source, address], cwd="/", stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     waits = "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'swarmperf' AND wait_event_type = 'Lock'"
-    while server.ask(database, waits) == "0":
+    while server.query(database, waits) == "0":
         assert sending.poll() is None
         time.sleep(0.05)
     sending.send_signal(signal.SIGINT)
-    said = sending.communicate(timeout=60)[1]
-    assert sending.returncode == 130 and "interrupted" in said and len(said.splitlines()) == 1
+    output = sending.communicate(timeout=60)[1]
+    assert sending.returncode == 130 and "interrupted" in output and len(output.splitlines()) == 1
     holder.communicate("COMMIT;\n", timeout=60)
-    assert server.ask(database, "SELECT count(*) FROM swarmperf.session") == "1"
-    assert "copied 40 sessions" in fine(call("db", "copy", source, address, cache=tmp_path))
+    assert server.query(database, "SELECT count(*) FROM swarmperf.session") == "1"
+    assert "copied 40 sessions" in checked_output(call("db", "copy", source, address, cache=tmp_path))
 
 
-def test_a_server_that_never_answers_is_given_up(tmp_path):
+def test_a_server_that_never_answers_times_out(tmp_path):
     with socket.create_server(("127.0.0.1", 0)) as silent:
         address = f"postgresql://me:{PASSWORD}@127.0.0.1:{silent.getsockname()[1]}/x?connect_timeout=2"
-        said = call("log", "--db", address, cache=tmp_path)
-    assert said.returncode in (2, 7) and PASSWORD not in said.stderr
+        result = call("log", "--db", address, cache=tmp_path)
+    assert result.returncode in (2, 7) and PASSWORD not in result.stderr
 
 
-def test_addresses_that_cannot_be_read_show_no_password(tmp_path):
+def test_errors_for_malformed_addresses_hide_the_password(tmp_path):
     for address in (f"postgresql://me:{PASSWORD}@more@host/x", f"postgres://me:{PASSWORD}/x@host/y", f"postgresql://me:{PASSWORD}%zz@host/x"):
         for arguments in (["log", "--db", address], ["log", "--db", address, "--json"], ["log", address], ["db", "copy", address, "x.db"]):
-            said = call(*arguments, cache=tmp_path)
-            assert said.returncode == 2 and PASSWORD not in said.stderr + said.stdout, arguments
+            result = call(*arguments, cache=tmp_path)
+            assert result.returncode == 2 and PASSWORD not in result.stderr + result.stdout, arguments
 
 
-def test_what_is_measured_sees_no_password(server, database, tmp_path):
+def test_benchmarks_cannot_see_the_password(server, database, tmp_path):
     script = tmp_path / "look.sh"
     script.write_text('#!/bin/sh\necho "$SWARMPERF_DB$PGPASSWORD$PGPASSFILE$PGSERVICEFILE" >> "$(dirname "$0")/seen"\n')
     script.chmod(0o755)
-    done = call("run", "--suite", script, "--kind", "command", "--launches", "2", "--quiet", cache=tmp_path, SWARMPERF_DB=server.address(database),
+    proc = call("run", "--suite", script, "--kind", "command", "--launches", "2", "--quiet", cache=tmp_path, SWARMPERF_DB=server.address(database),
                 SWARMPERF_LOCK=str(tmp_path / "lock"), PGPASSWORD=PASSWORD, PGPASSFILE="/nowhere", PGSERVICEFILE="/nowhere")
-    assert done.returncode == 0, done.stderr
+    assert proc.returncode == 0, proc.stderr
     assert (tmp_path / "seen").read_text().strip() == ""
-    assert server.ask(database, "SELECT count(*) FROM swarmperf.session WHERE details LIKE '%pass%'") == "0"
-    assert server.ask(database, "SELECT count(*) FROM swarmperf.launch") != "0"
+    assert server.query(database, "SELECT count(*) FROM swarmperf.session WHERE details LIKE '%pass%'") == "0"
+    assert server.query(database, "SELECT count(*) FROM swarmperf.launch") != "0"

@@ -1,5 +1,5 @@
-"""What a suite's processes start with: the version's own libraries and folders, `prepare`, cargo's variables, and no
-other process beside them if they collide. Suites print made-up numbers, so nothing depends on the machine's speed."""
+"""Tests how a suite's processes are started: with their version's own libraries and folders, after `prepare`, with cargo's variables,
+and one at a time if they collide. The suites print synthetic numbers, so nothing depends on the machine's speed."""
 import os
 import pty
 import shutil
@@ -65,20 +65,20 @@ def test_a_program_is_measured_as_built_if_its_copies_do_not_work(theirs):
     assert result.code == 1 and "W113" in codes(result), result.out + result.err
 
 
-def test_a_build_cannot_ask_at_the_terminal(theirs):
+def test_a_build_cannot_prompt_on_the_terminal(theirs):
     theirs.write(bench_dot_toml=metric_suite(build='"read answer < /dev/tty"'))
     commit_both(theirs, "work_dot_sh", "", "true")
-    ours, its = pty.openpty()
-    done = subprocess.run(["setsid", "--ctty", "--wait", theirs.tool, "gate", "--base", "HEAD~"], cwd=theirs.folder, env=theirs.environment, stdin=its,
+    controller, terminal = pty.openpty()
+    proc = subprocess.run(["setsid", "--ctty", "--wait", theirs.tool, "gate", "--base", "HEAD~"], cwd=theirs.folder, env=theirs.environment, stdin=terminal,
                           capture_output=True, text=True, timeout=60)
-    for end in ours, its:
+    for end in controller, terminal:
         os.close(end)
-    assert done.returncode == 6 and "/dev/tty" in done.stderr, done.stderr
+    assert proc.returncode == 6 and "/dev/tty" in proc.stderr, proc.stderr
 
 
 @pytest.mark.parametrize("error, code", [("bind: Address already in use", 1), ("no", 5)])
 def test_versions_that_collide_run_one_after_the_other(theirs, error, code):
-    """A folder stands for the port. The pilot launches each version alone, and later the second process fails."""
+    """A folder simulates the port. Calibration launches each version alone, so only later does the second process fail."""
     port = theirs.folder.parent / "port"
     script = f"""mkdir '{port}' 2> /dev/null || {{ echo '{error}' >&2; echo FAIL >&2; exit 1; }}
 sleep 0.1; rmdir '{port}'
@@ -100,7 +100,7 @@ def test_the_error_of_a_go_benchmark_is_quoted(theirs):
     assert result.code == 5 and "a_test.go:3: no such table" in result.err, result.err
 
 
-def test_a_program_that_fills_its_cache_is_named_and_prepare_empties_it(theirs):
+def test_a_program_that_fills_a_cache_is_reported_unless_prepare_empties_it(theirs):
     theirs.environment["XDG_CACHE_HOME"] = str(theirs.folder.parent)
     theirs.write(bench_dot_toml=metric_suite())
     commit_both(theirs, "work_dot_sh", CACHING.format(10), CACHING.format(100))
@@ -125,7 +125,7 @@ def test_prepare_runs_right_before_each_process_of_typed_commands(theirs):
     assert refused.code == 2 and "write prepare =" in refused.err
 
 
-def test_own_folders_leave_room_for_sockets_and_keep_the_caches_of_tools(theirs):
+def test_private_folders_are_short_enough_for_sockets_and_keep_tool_caches(theirs):
     parent = theirs.folder.parent
     long, cache = parent / ("t" * 60), parent / "users cache"
     for folder in long, cache / "go-build":
@@ -148,7 +148,7 @@ def test_a_program_that_is_compared_with_itself_has_two_temporary_folders(theirs
     assert len(set((theirs.folder / "seen").read_text().split())) == 2
 
 
-def test_an_executable_of_cargo_gets_its_variables_and_its_panic_is_quoted(theirs):
+def test_a_cargo_executable_gets_its_variables_and_its_panic_is_quoted(theirs):
     (theirs.folder / ".cargo").mkdir()
     theirs.write(**{".cargo/config.toml": 'env.SIZE = "large"\n'},
                  bench="""printf "thread 'main' panicked at a.rs:1:1:\\n$SIZE $CARGO_MANIFEST_DIR\\nnote: a backtrace\\n" >&2; exit 101\n""")
@@ -157,7 +157,7 @@ def test_an_executable_of_cargo_gets_its_variables_and_its_panic_is_quoted(their
 
 
 def test_a_change_of_cargos_variables_is_measured(theirs):
-    """The made-up bench only lists itself, so measuring it fails."""
+    """The fake bench only lists itself, so measuring it fails."""
     (theirs.folder / ".cargo").mkdir()
     theirs.write(bench="echo 'a: benchmark'", bench_dot_toml='schema = 1\n[[suite]]\nname = "a"\nkind = "criterion"\ncommand = "sh bench"\n')
     commit_both(theirs, ".cargo/config.toml", 'env.SIZE = "1"\n', 'env.SIZE = "2"\n')

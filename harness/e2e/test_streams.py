@@ -1,25 +1,25 @@
-"""Text that goes into pipes, devices and standard output instead of files."""
+"""Tests output to pipes, devices and standard output instead of files."""
 import os
 import subprocess
 import threading
 
 
-def measured(project):
+def import_results(project):
     project.write(times_dot_csv="benchmark,value\n" + "x,1\n" * 8)
     assert project.call("import", "times.csv").code == 0
 
 
-def test_a_report_is_added_to_what_standard_output_has(project, tmp_path):
-    measured(project)
+def test_a_report_is_appended_to_redirected_standard_output(project, tmp_path):
+    import_results(project)
     summary = tmp_path / "summary.md"
     summary.write_text("from an earlier step\n")
-    done = subprocess.run(f"'{project.tool}' report --markdown /dev/stdout >> '{summary}'", shell=True, cwd=project.folder, env=project.environment)
+    proc = subprocess.run(f"'{project.tool}' report --markdown /dev/stdout >> '{summary}'", shell=True, cwd=project.folder, env=project.environment)
     before, page = summary.read_text().split("\n", 1)
-    assert (done.returncode, before) == (0, "from an earlier step") and page.startswith("# ") and "/dev/stdout" not in page
+    assert (proc.returncode, before) == (0, "from an earlier step") and page.startswith("# ") and "/dev/stdout" not in page
 
 
 def test_a_pipe_gets_one_comment(project, tmp_path):
-    """A reader that has seen one text is gone, and a second one would wait for it forever."""
+    """The reader exits after the first text, so a second write would block forever."""
     pipe, read = tmp_path / "pipe", []
     os.mkfifo(pipe)
     reader = threading.Thread(target=lambda: read.append(pipe.read_text()), daemon=True)

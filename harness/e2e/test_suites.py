@@ -1,4 +1,4 @@
-"""Suites of other kinds than Google Benchmark's, two benchmarks of one side, and what a suite that fails costs others."""
+"""Tests suites other than Google Benchmark, comparing two benchmarks of one side, and that a failing suite doesn't affect others."""
 
 import sys
 
@@ -17,9 +17,9 @@ def test_two_benchmarks_of_one_side_are_compared(project):
     assert result.json["results"][0]["ratio"] == pytest.approx(0.8, abs=0.01)
     assert "W111" not in {f["code"] for f in result.json["findings"]}
     assert project.call("ab", "--pair", "new,old", "--json", "-q").verdicts() == {"new -> old": "slower"}
-    for wrong, said in ((("--pair", "old,newer"), "doesn't name two benchmarks"), (("HEAD", "HEAD~1", "--pair", "old,new"), "leave out the other side")):
+    for wrong, message in ((("--pair", "old,newer"), "doesn't name two benchmarks"), (("HEAD", "HEAD~1", "--pair", "old,new"), "leave out the other side")):
         result = project.call("ab", *wrong)
-        assert result.code == 2 and said in result.err, result.err
+        assert result.code == 2 and message in result.err, result.err
 
 
 def test_two_commands_are_compared_without_a_bench_toml(project):
@@ -40,13 +40,13 @@ def test_a_project_has_suites_of_other_tools(project, kind):
     assert sorted(r["median"] for r in result.json["results"] if r["metric"] == "time") == pytest.approx([400e-9, 900e-9, 40e-6])
 
 
-def test_an_unknown_kind_is_refused_with_those_there_are(project):
+def test_an_unknown_kind_is_refused_with_a_list_of_valid_ones(project):
     project.write(bench_dot_toml='schema = 1\n[[suite]]\nname = "x"\nkind = "rust"\ncommand = "x"\n')
     result = project.call("list")
     assert result.code == 2 and "kind has to be one of benchmark, command, benchmarkjs" in result.err
 
 
-def test_a_suite_that_fails_costs_bisect_and_backfill_nothing(project):
+def test_a_failing_suite_does_not_stop_bisect_or_backfill(project):
     commits = [scripted.commit(project, {"work": time, f"of-{number}": 1}, BROKEN)
                for number, time in enumerate([1000, 1000, 1100, 1100])]
     result = project.call("bisect", "work", commits[0], "--json")

@@ -1,5 +1,5 @@
-"""`try` and `tries` as people and agents type them, with an exact number instead of times. harness/referee tests the rule, and what
-happens to the files."""
+"""Tests `try` and `tries` from the command line, with an exact metric instead of times. The tests in harness/referee cover the rule, and
+the handling of files."""
 
 import json
 import re
@@ -24,7 +24,7 @@ exact = true
 
 @pytest.fixture
 def loop(theirs):
-    """A loop that starts from a loss of 2.5, with the database that all work trees share."""
+    """Creates an optimisation loop that starts from a loss of 2.5, with the database that all work trees share."""
     theirs.shares_machine = True
     del theirs.environment["SWARMPERF_DB"]
     theirs.write(bench_dot_toml=BENCH_TOML, train_dot_sh="echo METRIC loss=2.5\n")
@@ -32,7 +32,7 @@ def loop(theirs):
     return theirs
 
 
-def test_tries_shows_what_was_kept_and_total_what_it_came_to(loop):
+def test_tries_lists_kept_ideas_and_total_shows_the_overall_gain(loop):
     assert loop.call("tries").out.startswith("no idea was tried yet")
     none = loop.call("try", "--total", "-q")
     assert none.code == 2 and "nothing was kept yet" in none.err
@@ -55,7 +55,7 @@ def test_tries_shows_what_was_kept_and_total_what_it_came_to(loop):
     assert total["start"] == start and total["results"][0]["verdict"] == "faster"
 
 
-def test_whoever_has_only_the_program_learns_how_to_begin_and_to_run_tests(loop):
+def test_the_help_explains_how_to_begin_and_how_to_run_tests(loop):
     for text in loop.call("try", "--help").out, loop.call("man", "try").out:
         assert "swarmperf init" in text and 'checks = ["make test"]' in text
     for loss, is_first in (2, True), (1, False):
@@ -87,17 +87,17 @@ def test_after_ctrl_c_the_same_idea_can_be_tried_again(loop):
     loop.write(bench_dot_toml=BENCH_TOML + f'[try]\nchecks = ["{check}"]\n')
     loop.commit("a long check")
     loop.write(train_dot_sh="echo METRIC loss=2\n")
-    trying = loop.start("try", "--apply", "-q")
-    while trying.poll() is None and not started.exists():
+    running_try = loop.start("try", "--apply", "-q")
+    while running_try.poll() is None and not started.exists():
         time.sleep(0.01)
-    trying.send_signal(signal.SIGINT)
-    out, err = trying.communicate(timeout=60)
-    assert (trying.returncode, out) == (130, "") and "your files are kept as" in err, err
+    running_try.send_signal(signal.SIGINT)
+    out, err = running_try.communicate(timeout=60)
+    assert (running_try.returncode, out) == (130, "") and "your files are kept as" in err, err
     assert loop.call("try", "--apply", "-q").code == 0
     assert loop.call("tries").out.endswith("2 ideas since " + loop.git("rev-parse", "HEAD~1")[:10] + ": 1 kept, 1 stopped\n")
 
 
-def test_no_file_is_removed_that_the_last_commit_lacks_to_build(loop):
+def test_an_untracked_file_that_the_build_needs_is_not_removed(loop):
     loop.write(bench_dot_toml=BENCH_TOML.replace('"true"', '"test -e table.txt"'))
     loop.commit("needs a table")
     loop.write(table_dot_txt="1\n", train_dot_sh="echo METRIC loss=2\n")
@@ -116,12 +116,12 @@ def test_a_new_bench_toml_is_not_removed(theirs):
     assert refused.code == 2 and "git add bench.toml" in refused.err
 
 
-def test_an_idea_takes_no_database_of_a_linked_work_tree_along(loop, tmp_path):
+def test_dropping_an_idea_keeps_the_database_of_a_linked_work_tree(loop, tmp_path):
     other = tmp_path / "other"
     loop.git("worktree", "add", "-q", "-b", "other", str(other))
     assert loop.call("run", "-q", folder=other).code == 0
     (other / "train.sh").write_text("echo METRIC loss=3\n")
-    loop.git("-C", str(other), "add", "--all")  # which takes the database, too
+    loop.git("-C", str(other), "add", "--all")  # this stages the database, too
     assert loop.call("try", "--apply", "-q", folder=other).code == 1
     assert (other / "swarmperf.db").exists() and (loop.folder / "swarmperf.db").exists()
 
@@ -139,23 +139,23 @@ def test_the_report_of_each_work_tree_has_the_ideas_of_all(loop, tmp_path):
         return "What the optimisation loop kept" in (folder / "report.html").read_text()
 
     assert has_ideas(loop.folder) and has_ideas(other)
-    serving = loop.start("serve", "--port", "0", folder=other)
-    assert "shows the newest results" in serving.stdout.readline()
-    serving.send_signal(signal.SIGINT)
-    serving.communicate(timeout=60)
+    server = loop.start("serve", "--port", "0", folder=other)
+    assert "shows the newest results" in server.stdout.readline()
+    server.send_signal(signal.SIGINT)
+    server.communicate(timeout=60)
     assert loop.call("run", "-q", folder=other).code == 0 and (other / "swarmperf.db").exists()
     assert has_ideas(other), "also beside results of its own"
 
 
-def test_only_one_of_two_faster_ideas_is_kept_that_are_tried_at_once(loop, tmp_path):
+def test_only_one_of_two_concurrent_faster_ideas_is_kept(loop, tmp_path):
     losses = {"one": 2, "two": 1.5, "three": 3}
     for name, loss in losses.items():
         loop.git("worktree", "add", "-q", "-b", name, str(tmp_path / name))
         (tmp_path / name / "train.sh").write_text(f"echo METRIC loss={loss}\n")
     running = [loop.start("try", "--idea", name, "-q", folder=tmp_path / name) for name in losses]
-    said = [process.communicate(timeout=300) for process in running]
-    assert sorted(process.returncode for process in running) == [0, 1, 3], said
-    assert sum("moved    the best version is now" in out for out, _ in said) >= 1, said
+    outputs = [process.communicate(timeout=300) for process in running]
+    assert sorted(process.returncode for process in running) == [0, 1, 3], outputs
+    assert sum("moved    the best version is now" in out for out, _ in outputs) >= 1, outputs
     assert loop.call("tries").out.endswith(": 1 kept, 1 dropped, 1 undecided\n")
 
 
@@ -173,7 +173,7 @@ def test_work_trees_of_a_bare_clone_share_the_best_version(loop, tmp_path):
     assert not list(one.glob("*.db"))
 
 
-def test_the_json_has_the_commands_that_bring_a_better_version(loop, tmp_path):
+def test_the_json_has_the_commands_that_merge_a_better_version(loop, tmp_path):
     other = tmp_path / "other"
     loop.git("worktree", "add", "-q", "-b", "other", str(other))
     (other / "train.sh").write_text("echo METRIC loss=2\n")
@@ -188,7 +188,7 @@ def test_the_json_has_the_commands_that_bring_a_better_version(loop, tmp_path):
     assert " after 1 pair: it's faster than what it's based on" in loop.call("try", "-q").out
 
 
-def test_an_answer_has_at_most_three_lines_however_much_was_said_of_the_best_version(loop, tmp_path):
+def test_an_answer_has_at_most_three_lines_despite_a_long_description(loop, tmp_path):
     other = tmp_path / "other"
     loop.git("worktree", "add", "-q", "-b", "other", str(other))
     (other / "train.sh").write_text("echo METRIC loss=2\n")

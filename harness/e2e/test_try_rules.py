@@ -1,4 +1,4 @@
-"""An idea can't choose how it's judged. harness/referee/protected_files.test.cpp tests which files are protected."""
+"""Tests that an idea can't change how it's judged. harness/referee/protected_files.test.cpp tests which files are protected."""
 
 import shutil
 from pathlib import Path
@@ -51,7 +51,7 @@ def test_an_idea_may_edit_the_benchmark_only_if_the_user_allows_it(project: Any)
 
 
 def test_a_full_disk_has_its_own_exit_code(project: Any, tmp_path: Path) -> None:
-    """A stand-in for git fails as git does on a full disk, because a small disk can't be mounted everywhere."""
+    """A fake git fails as the real one does on a full disk, because a small disk can't be mounted everywhere."""
     git = tmp_path / "full" / "git"
     git.parent.mkdir()
     git.write_text('#!/bin/sh\ncase "$*" in *write-tree*) echo "fatal: No space left on device" >&2; exit 128;; esac\n'

@@ -1,4 +1,4 @@
-"""The tutorial from its first line to its last: what it has people type builds, and the change that it makes is seen."""
+"""Runs the tutorial from start to end: its commands build the project, and the gate detects the change that it makes."""
 
 import re
 import subprocess
@@ -7,7 +7,7 @@ from conftest import ROOT, Project
 
 
 def test_the_tutorial_does_what_it_shows(tmp_path, quick_tool):
-    """All but how much slower it is, which a busy machine may leave open."""
+    """Checks everything except the size of the slowdown, which a busy machine may leave undecided."""
     page = (ROOT / "docs/tutorial.md").read_text()
     lines = re.findall(r"^    (?:\$ )?((?:cp|git|cmake|echo|swarmperf init)\b.*)", page, flags=re.MULTILINE)
     assert len(lines) > 10
@@ -15,11 +15,11 @@ def test_the_tutorial_does_what_it_shows(tmp_path, quick_tool):
     environment = project.environment | {"HOME": str(tmp_path), "PATH": f"{quick_tool.parent}:{project.environment['PATH']}"}
     for name in "AUTHOR", "COMMITTER":
         environment |= {f"GIT_{name}_NAME": "t", f"GIT_{name}_EMAIL": "t@example.org"}
-    done = subprocess.run(["bash", "-e", "-c", "\n".join(lines)], cwd=ROOT, env=environment, capture_output=True, text=True, stdin=subprocess.DEVNULL)
-    assert done.returncode == 0, done.stderr
+    proc = subprocess.run(["bash", "-e", "-c", "\n".join(lines)], cwd=ROOT, env=environment, capture_output=True, text=True, stdin=subprocess.DEVNULL)
+    assert proc.returncode == 0, proc.stderr
     assert (project.folder / "old_bench").read_bytes() != (project.folder / "new_bench").read_bytes()
     project.shares_machine = True
     judged = project.call("gate", "--budget", "1s", "--json")
     rows = {row["benchmark"]: row for row in judged.json["results"]}
     assert rows["BM_LongestLine"]["verdict"] == "same" and rows["BM_LongestLine"]["reason"] == "unchanged code", judged.err
-    assert rows["BM_CountWords"]["verdict"] in ("slower", "unsure")  # if there was time
+    assert rows["BM_CountWords"]["verdict"] in ("slower", "unsure")  # unsure if time ran out

@@ -1,4 +1,4 @@
-"""A change is measured only where it can reach a benchmark, and the cause is named."""
+"""Tests that only benchmarks that a change can reach are measured, and that the changed function is named."""
 import fcntl
 import json
 import os
@@ -44,15 +44,15 @@ int unused(int n) { return n + 1; }
 
 @pytest.fixture
 def linked(project):
-    """A project that Ninja builds."""
+    """Creates a project that Ninja builds."""
     project.write(**{"build.ninja": NINJA, "bench.toml": TOML, "bench.cpp": BENCH, "parse.cpp": PARSE, "data.txt": "1",
                      ".gitignore": "bench\n*.o\n.ninja*\n"})
     project.commit("parse and print")
-    project.shares_machine = True  # most tests ask only which benchmarks are measured
+    project.shares_machine = True  # most tests only check which benchmarks are measured
     return project
 
 
-# Most tests ask only which benchmarks are measured, and a second shows that.
+# One second is enough to see which benchmarks are measured.
 A_SECOND, WIDE = ("--budget", "1s"), ("--tolerance", "50%")
 
 
@@ -62,7 +62,7 @@ def gate(project, *arguments, rules=A_SECOND):
     return result, {row["benchmark"]: row for row in result.json["results"]}
 
 
-def test_what_no_benchmark_runs_is_not_measured(linked):
+def test_a_change_that_no_benchmark_runs_is_not_measured(linked):
     linked.write(**{"parse.cpp": "// A comment.\n" + PARSE.replace("n + 1", "n + 2")})
     linked.commit("change what nobody calls")
     result, rows = gate(linked)
@@ -71,7 +71,7 @@ def test_what_no_benchmark_runs_is_not_measured(linked):
     assert "3 of 3 benchmarks run unchanged code; none was measured" in linked.call("gate", "--base", "HEAD~1", "--head", "HEAD").out
 
 
-# `refuse` stands behind a condition that is false for each benchmark, and `weigh` runs in one of them.
+# `refuse` is behind a condition that is false for every benchmark, and `weigh` runs in one of them.
 BRANCHED = """const int weights[4] = {1, 2, 3, 4};
 struct Rule { virtual int of(int n) = 0; };
 struct Strict : Rule { int of(int n) override; };
@@ -87,16 +87,16 @@ int print(int n) { int h = n < 0 ? refuse(n) : 1; for (int i = 0; i < 500; ++i) 
 """
 
 
-# The first reaches no benchmark. The second may run in each of them, and a trial shows that it doesn't.
+# The first edit reaches no benchmark. The second is reachable from all of them, but a coverage probe shows that it doesn't run.
 @pytest.mark.parametrize("edit", [{"README": "more\n"}, {"parse.cpp": BRANCHED.replace("x * 3", "x * 5 + 1")}])
-def test_a_change_that_no_benchmark_runs_waits_for_nobody(linked, edit):
+def test_a_change_that_no_benchmark_runs_does_not_wait_for_the_machine(linked, edit):
     linked.write(**{"parse.cpp": BRANCHED})
     linked.commit("conditions")
     linked.write(**edit)
     linked.commit("change what no benchmark runs")
     queue = linked.folder.parent / "lock.d"
     queue.mkdir(exist_ok=True)
-    with (queue / "000000001").open("w") as entry:  # somebody has the machine for himself
+    with (queue / "000000001").open("w") as entry:  # another process has exclusive use of the machine
         fcntl.flock(entry, fcntl.LOCK_EX)
         entry.write(json.dumps({"process": os.getpid(), "command": "run", "folder": "~", "alone": True, "cores": [0], "until": 0}))
         entry.flush()
@@ -108,7 +108,7 @@ def test_a_change_that_no_benchmark_runs_waits_for_nobody(linked, edit):
     ({"x * 3": "x * 5 + 1", "n - 1": "n - 2"}, []),
     ({"{1, 2, 3, 4}": "{1, 2, 3, 5}", "x * 3": "x * 5 + 1"}, ["BM_parse/100", "BM_parse/1000"]),
     ({"h = h * 31": "h = h * 37"}, ["BM_print"])])
-def test_what_enters_no_changed_function_is_not_measured(linked, edits, measured):
+def test_a_benchmark_that_enters_no_changed_function_is_not_measured(linked, edits, measured):
     linked.write(**{"parse.cpp": BRANCHED})
     linked.commit("conditions")
     edited = BRANCHED
@@ -122,8 +122,8 @@ def test_what_enters_no_changed_function_is_not_measured(linked, edits, measured
     assert not list(linked.folder.parent.glob("cache/**/*.trapped-*"))
 
 
-# Both assert and a default argument tell their place.
-PLACED = """#include <cassert>
+# Both assert and a default argument embed their source location.
+WITH_SOURCE_LOCATIONS = """#include <cassert>
 #include <cstdio>
 #include <source_location>
 void note(int n, std::source_location at = std::source_location::current()) { if (n < 0) std::printf("%u", at.line()); }
@@ -139,16 +139,16 @@ int print(int n) { int h = 1; for (int i = 0; i < 500; ++i) h = h * 31 + n; retu
 
 
 @pytest.mark.parametrize("old, new, unchanged", [("int parse(", "// one\n// two\nint parse(", 3), ("n < 5000", "n < 5002", 1)])
-def test_a_line_more_is_no_change_of_what_logs_its_line(linked, old, new, unchanged):
-    linked.write(**{"parse.cpp": PLACED, "build.ninja": NINJA.replace("-O1", "-O2 -std=c++20")})
+def test_shifted_line_numbers_do_not_count_as_a_change(linked, old, new, unchanged):
+    linked.write(**{"parse.cpp": WITH_SOURCE_LOCATIONS, "build.ninja": NINJA.replace("-O1", "-O2 -std=c++20")})
     linked.commit("code that knows its place")
-    linked.write(**{"parse.cpp": PLACED.replace(old, new)})
+    linked.write(**{"parse.cpp": WITH_SOURCE_LOCATIONS.replace(old, new)})
     linked.commit("a small edit")
     text = linked.call("gate", "--base", "HEAD~1", "--head", "HEAD", *A_SECOND).out
     assert f"{unchanged} of 3 benchmarks run" in text, text
 
 
-def test_what_may_run_in_another_process_is_measured(linked):
+def test_code_that_may_run_in_a_child_process_is_measured(linked):
     forking = "#include <unistd.h>\n#include <sys/wait.h>\n" + BRANCHED.replace(
         "int parse(int n) {", "int parse(int n) {\n  if (fork() == 0) _exit(refuse(n) & 1);\n  wait(nullptr);")
     linked.write(**{"parse.cpp": forking})
@@ -159,7 +159,7 @@ def test_what_may_run_in_another_process_is_measured(linked):
     assert {name: row["reason"] for name, row in rows.items()} == {"BM_parse/100": None, "BM_parse/1000": None, "BM_print": "unchanged code"}
 
 
-def test_what_a_removed_constructor_wrote_is_measured(linked):
+def test_readers_of_a_variable_that_a_removed_constructor_set_are_measured(linked):
     constructor = "__attribute__((constructor)) void tune() { step = 2; }\n"
     tuned = "int step = 1;\n" + constructor + PARSE.replace("++i) sum", "i += step) sum")
     linked.write(**{"parse.cpp": tuned})
@@ -182,7 +182,7 @@ def test_a_measured_benchmark_names_the_changed_function(linked):
     assert result.code == 1
 
 
-def test_a_pass_says_what_it_covers(linked):
+def test_a_passing_gate_reports_its_coverage(linked):
     linked.write(**{"parse.cpp": PARSE.replace("n + 1", "n + 2"), "README.md": "News.\n"})
     linked.commit("change what nobody calls")
     comment = linked.folder.parent / "comment.md"
@@ -199,15 +199,15 @@ def test_a_pass_says_what_it_covers(linked):
     assert [f["text"] for f in result.json["findings"] if f["code"] == "N052"] == ["no benchmark runs 1 of the 2 changed functions: unused"]
 
 
-def test_all_measures_what_runs_unchanged_code(linked):
+def test_the_all_flag_measures_unchanged_benchmarks(linked):
     linked.write(**{"parse.cpp": PARSE.replace("n + 1", "n + 2")})
     linked.commit("change what nobody calls")
     _, rows = gate(linked, "--all", "--filter", "BM_print", rules=WIDE)
     assert rows["BM_print"]["pairs"] >= 8
 
 
-@pytest.mark.weekly  # test_bisect.py: test_each_code_is_measured_once
-def test_bisect_measures_the_two_ends_alone(linked):
+@pytest.mark.weekly  # test_each_code_is_measured_once in test_bisect.py covers most of it
+def test_bisect_measures_only_the_two_ends(linked):
     linked.shares_machine = False
     good = linked.git("rev-parse", "HEAD")
     for number in range(6):
@@ -222,7 +222,7 @@ def test_bisect_measures_the_two_ends_alone(linked):
     assert measured == 2, "the two ends, and their confirmation"
 
 
-def test_a_profile_begins_with_what_changed(linked):
+def test_a_profile_begins_with_the_changed_functions(linked):
     linked.write(**{"parse.cpp": PARSE.replace("return n % 10;", "return n % 11;")})
     linked.commit("another digit")
     arguments = ("profile", "BM_parse/1000", "--base", "HEAD~1", "--head", "HEAD", "--launches", "1")
@@ -248,7 +248,7 @@ BENCHMARK_MAIN();"""
         ["BM_parse/100", "BM_parse/1000", "BM_print", "Fix/print", "renamed"], "unchanged code")
 
 
-def test_a_module_of_another_suite_is_no_input_of_machine_code(linked):
+def test_another_suites_module_does_not_affect_native_benchmarks(linked):
     linked.write(**{"bench.toml": TOML.replace('"data.txt"]', '"data.txt", "web"]') + """
 [[suite]]
 name = "script"
@@ -286,7 +286,7 @@ build bench: link all.o"""), id="unity build"),
     pytest.param(NINJA.replace("-lpthread", "-lpthread && strip $out"), id="stripped"),
     pytest.param(NINJA.replace("ccache c++ -O1", "env A_WRAPPER=1 c++ -O1"), id="wrapper around the compiler"),
 ])
-def test_ways_to_build_that_are_compared(linked, rules):
+def test_builds_that_allow_skipping(linked, rules):
     linked.write(**{"build.ninja": rules, ".gitignore": "bench\n*.[oa]\n.ninja*\nall.cpp\n"})
     linked.commit("another way to build")
     linked.write(**{"parse.cpp": PARSE.replace("n + 1", "n + 2")})
@@ -303,7 +303,7 @@ def test_ways_to_build_that_are_compared(linked, rules):
 build libparse.a: archive parse.o
 build bench: link bench.o libparse.a"""), "ninja bench", "libparse.a is a thin archive", id="thin archive"),
 ])
-def test_ways_to_build_that_are_measured(linked, rules, command, why):
+def test_builds_that_prevent_skipping(linked, rules, command, why):
     linked.write(**{"build.ninja": rules or "", "bench.toml": TOML.replace("ninja bench", command)})
     if rules is None:
         (linked.folder / "build.ninja").unlink()
@@ -315,7 +315,7 @@ def test_ways_to_build_that_are_measured(linked, rules, command, why):
     assert any(f["code"] == "N050" and why in f["text"] for f in result.json["findings"]), result.json["findings"]
 
 
-def test_a_run_keeps_the_code_that_it_ran(linked, tmp_path):
+def test_a_run_stores_the_hash_of_its_code(linked, tmp_path):
     def codes(path):
         with sqlite3.connect(path) as store:
             return store.execute("SELECT key, benchmark, hash FROM code_identity JOIN build ON build.id = build ORDER BY 1, 2").fetchall()
@@ -334,26 +334,26 @@ def test_a_run_keeps_the_code_that_it_ran(linked, tmp_path):
 
 
 @pytest.mark.skipif(not shutil.which("go"), reason="not installed: go")
-def test_a_program_of_go_is_compared_by_its_functions(project):
+def test_a_go_program_is_compared_by_its_functions(project):
     words = ("package words\n\n//go:noinline\nfunc Count(n int) int { return n % 10 }\n\ntype Pair struct{ A, B int }\n\nvar last *Pair\n"
              "\n//go:noinline\nfunc Sum(n int) int {\n\tlast = &Pair{n, 10}\n\treturn n + 10\n}\n"
              "\n//go:noinline\nfunc Fail(n int) int { return n - 10 }\n"
-             "\nfunc unused() interface{} { return [2]string{} }\n")  # Go writes a function that compares them, and links none
+             "\nfunc unused() interface{} { return [2]string{} }\n")  # Go generates an equality function for the array, but doesn't link it
     tests = "package words\n\nimport \"testing\"\n" + "".join(
         f"\nfunc Benchmark{name}(b *testing.B) {{\n\tfor i := 0; i < b.N; i++ {{\n\t\tif {name}(i) == -1 {{\n\t\t\tFail(i)\n\t\t}}\n\t}}\n}}\n"
         for name in ("Count", "Sum"))
     toml = TOML.replace("ninja bench", "go test -c -o bench .").replace(', "data.txt"', "").replace('command = "./bench"', 'command = "./bench"\nkind = "go"')
-    project.git("rm", "-r", "--quiet", ".")  # Go takes the C++ beside it for a part of the package
+    project.git("rm", "-r", "--quiet", ".")  # Go would treat the C++ files as part of the package
     project.write(**{"go.mod": "module example.org/words\n\ngo 1.18\n", "words.go": words, "words_test.go": tests, "bench.toml": toml, ".gitignore": "bench\n"})
     project.commit("count and sum")
     project.shares_machine = True
     total = "\n//go:noinline\nfunc (p *Pair) Total() int { return p.A + p.B }\n"
-    # Go writes a function that compares the keys, with blanks in its name.
-    its_test = ("\nfunc TestTotal(t *testing.T) {\n\tfor key, total := range map[struct{ Name string; B int }]int{{\"three\", 2}: 3} {\n"
+    # Go generates an equality function for the keys, with spaces in its name.
+    total_test = ("\nfunc TestTotal(t *testing.T) {\n\tfor key, total := range map[struct{ Name string; B int }]int{{\"three\", 2}: 3} {\n"
                 "\t\tif p := (&Pair{1, key.B}); p.Total() != total {\n\t\t\tt.Error(key.Name)\n\t\t}\n\t}\n}\n")
     for subject, files, measured in (("change Count", {"words.go": words.replace("n % 10", "n % 12")}, {"BenchmarkCount"}),
                                      ("change Fail", {"words.go": words.replace("n - 10", "n - 12")}, set()),
-                                     ("add Total", {"words.go": words + total, "words_test.go": tests + its_test}, set()),
+                                     ("add Total", {"words.go": words + total, "words_test.go": tests + total_test}, set()),
                                      ("add TestMain", {"words_test.go": tests + "\nfunc TestMain(m *testing.M) { last = nil; m.Run() }\n"},
                                       {"BenchmarkCount", "BenchmarkSum"})):
         project.write(**files)
@@ -364,8 +364,8 @@ def test_a_program_of_go_is_compared_by_its_functions(project):
 
 
 @pytest.mark.skipif(not (shutil.which("cargo") and shutil.which("ld.lld")), reason="not installed: cargo, lld")
-def test_a_program_of_rust_is_compared_without_its_lines(project):
-    """Beside each division is the line that a panic would name."""
+def test_a_rust_program_is_compared_without_its_line_numbers(project):
+    """Each division embeds the line number that a panic would report."""
     source = ("fn main() {\n    let words: Vec<usize> = std::env::args().map(|word| word.len()).collect();\n"
               "    let sum: usize = (0..2000000).map(|i| words[i % words.len()]).sum();\n    std::process::exit((sum == 1) as i32);\n}\n")
     toml = ('schema = 1\n[build]\ncommands = ["cargo build --release --offline"]\nartefacts = ["target/release/work"]\n'

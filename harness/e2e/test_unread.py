@@ -1,4 +1,4 @@
-"""A changed file only matters to the benchmarks that read it, and in Python to those that run its changed functions."""
+"""Tests that a changed file only affects the benchmarks that read it, and in Python those that run its changed functions."""
 import json
 import subprocess
 import sys
@@ -35,7 +35,7 @@ def measured_after(project, files):
     return {name.split("::")[-1] for name, row in rows.items() if row["reason"] != "unchanged code"}, reasons
 
 
-def test_data_matter_to_the_benchmarks_that_open_or_list_them(project):
+def test_data_files_affect_the_benchmarks_that_open_or_list_them(project):
     (project.folder / "texts").mkdir()
     project.write(**{"build.ninja": NINJA, "bench.toml": TOML.replace('"data.txt"', '"*.txt", "texts"'), "bench.cpp": BENCH + READING,
                      "parse.cpp": PARSE, "data.txt": "1", "notes.txt": "1", "texts/one": "1", ".gitignore": "bench\n*.o\n.ninja*\n"})
@@ -97,7 +97,7 @@ def test_a_benchmark_is_measured_for_any_way_of_touching_a_changed_file(project)
     assert "trial" not in gate(project, rules=())[0].err, "what the benchmarks touch is kept"
 
 
-# It runs a command in a process that may not use ptrace, as in some containers.
+# This wrapper runs a command in a process that may not use ptrace, as in some containers.
 WITHOUT_PTRACE = """#include <errno.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>

@@ -1,4 +1,4 @@
-"""Several versions at once: ab and compare hold each against the first, in one table."""
+"""Tests several versions at once: `ab` and `compare` compare each with the first, in one table."""
 
 import json
 
@@ -30,6 +30,6 @@ def test_compare_takes_several_files(project, tmp_path):
     assert "+49" in row or "+50" in row
 
 
-def test_a_version_that_is_not_there_is_told_before_anything_is_measured(project):
+def test_a_missing_version_is_reported_before_anything_is_measured(project):
     result = project.call("ab", "./one", "./two", "./three")
     assert result.code == 2 and "./one: not found" in result.err

@@ -1,10 +1,10 @@
-// What the suite of harness/e2e/scripted.py measures: times.txt has one "name nanoseconds" a line, and may add "0,6":
-// per cent that are added to one launch after the other; "wrong" in place of a time answers that the result was wrong,
-// and "skipped" that the benchmark does not run here. A program and no awk script: a session starts it a hundred times,
-// and most of the tests' time was awk's start.
-// SCRIPTED_MS in the environment is how long each launch takes, for tests that interrupt a session.
-//   scripted_times FILTER PLANTED OUT    PLANTED: per cent that all of them are slower
-//   scripted_times --FLAG...             the whole suite without its shell: the flags of the suite protocol
+// The fake suite of harness/e2e/scripted.py, which reports the times in times.txt. Each line is "name nanoseconds",
+// optionally followed by percentages such as "0,6" that are added to successive launches in rotation. In place of a
+// time, "wrong" reports a wrong result, and "skipped" a benchmark that doesn't run here. This is a compiled program
+// because a session starts it a hundred times, and starting awk took most of the tests' time.
+// The environment variable SCRIPTED_MS sets the duration of each launch, for tests that interrupt a session.
+//   scripted_times FILTER PLANTED OUT    PLANTED: a slowdown of all benchmarks, in per cent
+//   scripted_times --FLAG...             acts as the whole suite, without its shell script; takes the protocol's flags
 #include <fcntl.h>
 #include <regex.h>
 #include <unistd.h>
@@ -17,16 +17,16 @@
 
 namespace {
 
-constexpr double disturbance = 0.004;  // of a launch: two that agree in every digit are no measurement
+constexpr double relative_noise = 0.004;  // per launch, because real times never agree in every digit
 
-// Every launch of a session gets a padding whose length the session draws from its seed. So times repeat with the seed.
-std::uint64_t drawn_for_launch() {
+// The session derives the length of each launch's padding from its seed, so the same seed gives the same times.
+std::uint64_t launch_seed() {
   const char* const padding = std::getenv("SWARMPERF_PADDING");
   return padding == nullptr ? std::uint64_t(getpid()) : std::strlen(padding);
 }
 
-// From -0.5 to 0.5; processes with numbers in a row get numbers that are not (the finalizer of splitmix64).
-double random_half(std::uint64_t seed) {
+// Returns a number from -0.5 to 0.5. The finalizer of splitmix64 decorrelates consecutive process ids.
+double centred_random(std::uint64_t seed) {
   seed = (seed ^ (seed >> 30)) * 0xbf58476d1ce4e5b9U;
   seed = (seed ^ (seed >> 27)) * 0x94d049bb133111ebU;
   return double((seed ^ (seed >> 31)) >> 11) / double(std::uint64_t(1) << 53) - 0.5;
@@ -42,41 +42,41 @@ int next_launch() {
   return count;
 }
 
-// The part of "0,6" that belongs to a launch.
-double turn(const char* turns, int launch) {
+// Selects this launch's percentage from a list such as "0,6".
+double percent_for_launch(const char* percentages, int launch) {
   int parts = 1;
-  for (const char* c = turns; *c != 0; ++c) parts += *c == ',';
-  for (int skipped = launch % parts; skipped > 0; --skipped) turns = std::strchr(turns, ',') + 1;
-  return std::atof(turns);
+  for (const char* c = percentages; *c != 0; ++c) parts += *c == ',';
+  for (int skipped = launch % parts; skipped > 0; --skipped) percentages = std::strchr(percentages, ',') + 1;
+  return std::atof(percentages);
 }
 
-// What the suite is asked for.
-struct Asked {
+// The parsed command line.
+struct Options {
   const char* filter = "";
   const char* planted = "0";
   const char* out = "";
   bool is_list = false;
 };
 
-// The part after `flag`, if `argument` begins with it.
+// Returns the part after `flag`, or null if `argument` doesn't begin with it.
 const char* value_of(const char* argument, const char* flag) {
   const std::size_t length = std::strlen(flag);
   return std::strncmp(argument, flag, length) == 0 ? argument + length : nullptr;
 }
 
-Asked asked_by(char** arguments) {
-  Asked asked;
+Options parse_options(char** arguments) {
+  Options options;
   for (char** argument = arguments + 1; *argument != nullptr; ++argument) {
-    if (value_of(*argument, "--benchmark_list_tests") != nullptr) asked.is_list = true;
-    if (const char* value = value_of(*argument, "--benchmark_filter=")) asked.filter = value;
-    if (const char* value = value_of(*argument, "--benchmark_out=")) asked.out = value;
-    if (const char* value = value_of(*argument, "--planted=")) asked.planted = value;
+    if (value_of(*argument, "--benchmark_list_tests") != nullptr) options.is_list = true;
+    if (const char* value = value_of(*argument, "--benchmark_filter=")) options.filter = value;
+    if (const char* value = value_of(*argument, "--benchmark_out=")) options.out = value;
+    if (const char* value = value_of(*argument, "--planted=")) options.planted = value;
   }
-  return asked;
+  return options;
 }
 
-// As a control suite it has its files beside itself.
-bool go_to_its_files(const char* program) {
+// When it acts as the control suite, its files are next to the executable.
+bool enter_data_folder(const char* program) {
   const char* const slash = std::strrchr(program, '/');
   if (slash == nullptr || std::strcmp(slash, "/swarmperf-control") != 0) return true;
   const std::string folder(program, slash);
@@ -96,22 +96,22 @@ bool copy(const char* from, const char* to) {
 }  // namespace
 
 int main(int count, char** arguments) {
-  if (count < 2 || !go_to_its_files(arguments[0])) return 2;
+  if (count < 2 || !enter_data_folder(arguments[0])) return 2;
   const bool by_shell = std::strncmp(arguments[1], "--", 2) != 0;
   if (by_shell && count != 4) return 2;
-  const Asked asked = by_shell ? Asked{arguments[1], arguments[2], arguments[3]} : asked_by(arguments);
-  if (asked.is_list) return copy("declaration.json", asked.out) ? 0 : 1;
+  const Options options = by_shell ? Options{arguments[1], arguments[2], arguments[3]} : parse_options(arguments);
+  if (options.is_list) return copy("declaration.json", options.out) ? 0 : 1;
   if (const char* const ms = std::getenv("SCRIPTED_MS")) usleep(1000 * unsigned(std::atoi(ms)));
   regex_t filter;
-  if (regcomp(&filter, asked.filter, REG_EXTENDED | REG_NOSUB) != 0) return 2;
+  if (regcomp(&filter, options.filter, REG_EXTENDED | REG_NOSUB) != 0) return 2;
   std::FILE* const times = std::fopen("times.txt", "r");
-  std::FILE* const out = std::fopen(asked.out, "w");
+  std::FILE* const out = std::fopen(options.out, "w");
   if (times == nullptr || out == nullptr) return 2;
-  std::uint64_t seed = drawn_for_launch() << 32;
+  std::uint64_t seed = launch_seed() << 32;
   std::fputs("{\"benchmarks\": [", out);
-  char line[4096], name[2048], time[1024], turns[1024];
+  char line[4096], name[2048], time[1024], percentages[1024];
   for (const char* comma = ""; std::fgets(line, sizeof line, times) != nullptr;) {
-    const int fields = std::sscanf(line, "%2047s %1023s %1023s", name, time, turns);
+    const int fields = std::sscanf(line, "%2047s %1023s %1023s", name, time, percentages);
     if (fields < 2 || regexec(&filter, name, 0, nullptr, 0) != 0) continue;
     std::fprintf(out, "%s{\"name\": \"%s\", \"run_type\": \"iteration\", ", comma, name);
     comma = ", ";
@@ -123,8 +123,8 @@ int main(int count, char** arguments) {
       std::fputs("\"skipped\": true, \"skip_message\": \"no GPU\"}", out);
       continue;
     }
-    double ns = std::atof(time) * (1 + std::atof(asked.planted) / 100) * (1 + disturbance * random_half(++seed));
-    if (fields == 3) ns *= 1 + turn(turns, next_launch()) / 100;
+    double ns = std::atof(time) * (1 + std::atof(options.planted) / 100) * (1 + relative_noise * centred_random(++seed));
+    if (fields == 3) ns *= 1 + percent_for_launch(percentages, next_launch()) / 100;
     std::fprintf(out, "\"iterations\": 1, \"real_time\": %f, \"cpu_time\": %f, \"time_unit\": \"ns\"}", ns, ns);
   }
   std::fputs("]}\n", out);
