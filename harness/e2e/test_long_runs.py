@@ -58,7 +58,8 @@ def test_a_cost_that_short_batches_or_cpu_time_hide_is_found(project, cost, note
 def test_short_pairs_share_a_process_and_long_ones_do_not(project):
     assert compare(project, "none")[0] == 0
     calls = [line.split() for line in (project.folder / "asked").read_text().splitlines()]
-    assert sum("|" in names and float(seconds) < 0.005 for names, seconds in calls) >= 2 * 6, "the first and the last round may be divided among cores"
+    assert sum("|" in names and float(seconds) < 0.005 for names, seconds in calls) >= 2 * 6, \
+        "the first and the last round may be divided among cores"
     assert sorted(names for names, seconds in calls if float(seconds) > 0.3) == ["^(BM_a)$"] * 2 + ["^(BM_b)$"] * 2
 
 

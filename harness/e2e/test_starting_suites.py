@@ -69,8 +69,8 @@ def test_a_build_cannot_prompt_on_the_terminal(theirs):
     theirs.write(bench_dot_toml=metric_suite(build='"read answer < /dev/tty"'))
     commit_both(theirs, "work_dot_sh", "", "true")
     controller, terminal = pty.openpty()
-    proc = subprocess.run(["setsid", "--ctty", "--wait", theirs.tool, "gate", "--base", "HEAD~"], cwd=theirs.folder, env=theirs.environment, stdin=terminal,
-                          capture_output=True, text=True, timeout=60)
+    proc = subprocess.run(["setsid", "--ctty", "--wait", theirs.tool, "gate", "--base", "HEAD~"], cwd=theirs.folder, env=theirs.environment,
+                          stdin=terminal, capture_output=True, text=True, timeout=60)
     for end in controller, terminal:
         os.close(end)
     assert proc.returncode == 6 and "/dev/tty" in proc.stderr, proc.stderr

@@ -17,7 +17,8 @@ def test_two_benchmarks_of_one_side_are_compared(project):
     assert result.json["results"][0]["ratio"] == pytest.approx(0.8, abs=0.01)
     assert "W111" not in {f["code"] for f in result.json["findings"]}
     assert project.call("ab", "--pair", "new,old", "--json", "-q").verdicts() == {"new -> old": "slower"}
-    for wrong, message in ((("--pair", "old,newer"), "doesn't name two benchmarks"), (("HEAD", "HEAD~1", "--pair", "old,new"), "leave out the other side")):
+    for wrong, message in ((("--pair", "old,newer"), "doesn't name two benchmarks"),
+                           (("HEAD", "HEAD~1", "--pair", "old,new"), "leave out the other side")):
         result = project.call("ab", *wrong)
         assert result.code == 2 and message in result.err, result.err
 
