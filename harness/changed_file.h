@@ -13,7 +13,7 @@ namespace harness {
 enum class FileCoverage {
   measured,        // The benchmarks touch it, and were measured.
   untraced,        // They may touch it, and were measured.
-  built,           // None touches it. They use something that the build made differently, and were measured.
+  built,  // None touches it, but they use build output that differs, and were measured.
   same_functions,  // They load it, but run none of its changed code.
   unused           // None touches it, or runs built code that differs.
 };
@@ -22,7 +22,7 @@ constexpr std::array<std::string_view, 5> words_of(FileCoverage) {
 }
 
 struct ChangedFile {
-  std::string path;  // from the root of the repository
+  std::string path;  // relative to the root of the repository
   Word<FileCoverage> coverage = FileCoverage::unused;
   std::vector<std::string> benchmarks = {};
 };

@@ -10,13 +10,13 @@
 namespace harness {
 namespace {
 
-struct Built {
+struct BuiltVersions {
   Sides sides;
   std::optional<Release> release;
 };
 
 // Everything is built before anything is measured.
-Built built(const Request& request, Tools& tools) {
+BuiltVersions build_versions(const Request& request, Tools& tools) {
   const bool are_refs = request.base.kind == Source::Kind::ref && request.head.kind == Source::Kind::ref;
   if (!request.release.empty() && !are_refs)
     throw Error(Exit::usage, "a release is a ref: it goes with refs, not with builds or commands", Setting::release);
@@ -26,14 +26,14 @@ Built built(const Request& request, Tools& tools) {
   return {std::move(sides), std::move(release)};
 }
 
-Listener& nobody() {
+Listener& silent_listener() {
   static Listener listener;
   return listener;
 }
 
 }  // namespace
 
-Engine::Engine(Store& store) : Engine(store, nobody()) {}
+Engine::Engine(Store& store) : Engine(store, silent_listener()) {}
 
 Engine::Engine(Store& store, Listener& listener)
     : processes_(std::make_unique<ShuffledLauncher>()), tools_{store, *processes_, listener} {}
@@ -44,18 +44,18 @@ Compared Engine::compare(const Request& request) { return compare(request, nullp
 Compared Engine::compare(const Request& request, const PairRule& rule) { return compare(request, &rule); }
 
 Compared Engine::compare(const Request& request, const PairRule* rule) {
-  const Built built = [&] {
+  const BuiltVersions versions = [&] {
     try {
-      return harness::built(request, tools_);
+      return harness::build_versions(request, tools_);
     } catch (const Error& error) {
       keep_failure(tools_.store, {.kind = request.kind, .parent = {}, .base = {}, .head = {}}, error);
       throw;
     }
   }();
-  if (rule != nullptr) return harness::compare(request, built.sides, tools_, *rule);
-  Within within;
-  if (built.release) within.then = [&](Compared& compared) { judge_since(*built.release, tools_, compared); };
-  return harness::compare(request, built.sides, tools_, within);
+  if (rule != nullptr) return harness::compare(request, versions.sides, tools_, *rule);
+  Within options;
+  if (versions.release) options.then = [&](Compared& result) { judge_since(*versions.release, tools_, result); };
+  return harness::compare(request, versions.sides, tools_, options);
 }
 
 Ran Engine::run(const RunRequest& request) { return run_alone(request, tools_); }

@@ -1,14 +1,14 @@
-// The measuring engine, for any program: it compares two versions and says which benchmarks got slower. `swarmperf` is
-// a command line around it.
+// The measuring engine as a library: it compares two versions and reports which benchmarks got slower. `swarmperf` is
+// its command-line front end.
 //
 //   const auto store = harness::open_sqlite("swarmperf.db", harness::Access::write);
-//   const auto compared = harness::Engine(*store).compare(
+//   const auto result = harness::Engine(*store).compare(
 //       {.base = {harness::Source::Kind::command, "./old"}, .head = {harness::Source::Kind::command, "./new"}});
 //
-// docs/examples/compare.cpp is a whole program. sides/request.h lists what can be asked for, and error.h how a call
-// fails. To take measurements from something other than real processes, such as a simulation, give the engine a
-// Launcher (launches/launcher.h): alone() and pair() are required, and without counted() and watched(), requests to
-// count or profile are refused. `swarmperf validate --statistics` simulates processes this way.
+// docs/examples/compare.cpp is a complete program. request.h lists the options, and error.h the ways a call can fail.
+// To take measurements from something other than real processes, such as a simulation, give the engine a Launcher
+// (launcher.h). alone() and pair() are required. Without counted() and watched(), requests to count or profile are
+// refused. `swarmperf validate --statistics` simulates processes this way.
 #pragma once
 
 #include "harness/session/backfill_range.h"
@@ -23,31 +23,31 @@ namespace harness {
 
 struct PairRule;
 
-// Keeps what it measures in `store`, and tells `listener` what it is doing. Every call throws Error where it has no
-// answer.
+// Saves its measurements in `store`, and reports progress to `listener`. Every call throws Error if it can't produce a
+// result.
 class Engine {
  public:
-  explicit Engine(Store& store);  // tells nobody
+  explicit Engine(Store& store);  // reports no progress
   Engine(Store& store, Listener& listener);
-  // Measures by another launcher than real processes.
+  // Takes its measurements from `launcher` instead of starting real processes.
   Engine(Store& store, Listener& listener, Launcher& launcher);
 
-  // Which benchmarks are slower, faster or the same.
+  // Finds out which benchmarks are slower, faster or the same.
   Compared compare(const Request& request);
-  // The same pairs, judged by another rule than the gate's (session/pair_rule.h).
+  // Measures the same pairs, but judges them by a custom rule instead of the gate's (stopping_rule.h).
   Compared compare(const Request& request, const PairRule& rule);
-  // How long each benchmark of this build takes.
+  // Measures how long each benchmark of this build takes.
   Ran run(const RunRequest& request);
-  // Where a benchmark spends its time.
+  // Finds the functions in which a benchmark spends its time.
   Profiled profile(const ProfileRequest& request);
-  // The commit that brought a change.
+  // Finds the commit that introduced a change.
   Bisected bisect(const BisectRequest& request);
-  // Runs of earlier commits.
+  // Measures earlier commits to fill in the history.
   Backfilled backfill(const BackfillRequest& request);
 
  private:
   Compared compare(const Request& request, const PairRule* rule);
-  std::unique_ptr<Launcher> processes_;  // nothing where another launcher was given
+  std::unique_ptr<Launcher> processes_;  // null if the caller supplied a launcher
   Tools tools_;
 };
 

@@ -1,4 +1,4 @@
-// Hashes that stand in keys, file names and records: 128 bits of XXH3, as 32 hexadecimal digits.
+// Hashes for keys, file names and records: 128 bits of XXH3, as 32 hexadecimal digits.
 #pragma once
 
 #include <fmt/format.h>

@@ -14,17 +14,17 @@ Inflated inflate_onto(std::string& text, std::string_view& packed, Deflated kind
   z_stream stream{};
   if (inflateInit2(&stream, kind == Deflated::gzip ? with_gzip_header : without_header) != Z_OK) throw std::bad_alloc();
   const std::unique_ptr<z_stream, int (*)(z_stream*)> end(&stream, inflateEnd);
-  std::array<char, 1 << 16> part;
+  std::array<char, 1 << 16> buffer;
   while (true) {
-    // zlib counts in 32 bits.
-    const std::size_t given = std::min<std::size_t>(packed.size(), 1 << 30);
+    // zlib's sizes are 32 bits wide.
+    const std::size_t input_size = std::min<std::size_t>(packed.size(), 1 << 30);
     stream.next_in = reinterpret_cast<Bytef*>(const_cast<char*>(packed.data()));
-    stream.avail_in = uInt(given);
-    stream.next_out = reinterpret_cast<Bytef*>(part.data());
-    stream.avail_out = uInt(part.size());
+    stream.avail_in = uInt(input_size);
+    stream.next_out = reinterpret_cast<Bytef*>(buffer.data());
+    stream.avail_out = uInt(buffer.size());
     const int result = inflate(&stream, Z_NO_FLUSH);
-    packed.remove_prefix(given - stream.avail_in);
-    text.append(part.data(), part.size() - stream.avail_out);
+    packed.remove_prefix(input_size - stream.avail_in);
+    text.append(buffer.data(), buffer.size() - stream.avail_out);
     if (text.size() > most_bytes) return Inflated::too_large;
     if (result == Z_STREAM_END) return Inflated::whole;
     if (result != Z_OK) return result == Z_BUF_ERROR ? Inflated::cut_short : Inflated::damaged;

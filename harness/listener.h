@@ -8,13 +8,13 @@ namespace harness {
 class Listener {
  public:
   virtual ~Listener() = default;
-  // Called when a step begins, or with something worth knowing.
+  // Called with a line for the log, such as the start of a step.
   virtual void say(const std::string&) {}
-  // Called with something that makes a result unsure, partial or incomparable. Show it even if the user wants no
-  // progress.
+  // Called with a warning that a result is unsure, partial or incomparable. Show it even if the user has turned
+  // progress messages off.
   virtual void remark(const std::string& line) { say(line); }
-  // Called while a step runs: `share` of it is done, and it will take about `left_s` more seconds, or infinity if
-  // that's unknown.
+  // Called while a step runs. The fraction `share` of it is done, and it will take about `left_s` more seconds, or
+  // infinity if that's unknown. `now` names the current work.
   virtual void show([[maybe_unused]] double share, [[maybe_unused]] double left_s,
                     [[maybe_unused]] const std::string& now) {}
 };

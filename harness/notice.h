@@ -1,5 +1,5 @@
-// What findings say: harness/notices.h lists every notice. It has a code, one sentence with a place for each value, and
-// an urgency. Called with a subject and the values it becomes a finding, which keeps the values by their names:
+// A template for findings; notices.h lists them. A notice has a code, a format string and an urgency. Calling it with a
+// subject and values creates a finding, which also stores the values by name:
 //
 //   inline constexpr Notice<double> warmer{"W120", "one version measured {:.1f} times as long", {"ratio"}};
 //   findings.push_back(warmer("parse", 2.5));
@@ -22,13 +22,13 @@ namespace harness {
 
 using NoticeValue = std::variant<std::int64_t, double, std::string>;
 
-// The values as a JSON object.
+// Returns the values as a JSON object.
 std::string facts_json(std::initializer_list<std::pair<std::string_view, NoticeValue>> values);
 
 template <class... Values>
 struct Notice {
   std::string_view code;
-  fmt::format_string<const Values&...> text;  // checked when it is compiled
+  fmt::format_string<const Values&...> text;  // checked at compile time
   std::array<std::string_view, sizeof...(Values)> names = {};
   Urgency urgency = Urgency::note;
 
@@ -38,14 +38,14 @@ struct Notice {
 
  private:
   template <class Value>
-  static NoticeValue kept(const Value& value) {
+  static NoticeValue to_notice_value(const Value& value) {
     if constexpr (std::is_integral_v<Value>) return std::int64_t(value);
     if constexpr (!std::is_integral_v<Value>) return value;
   }
   template <std::size_t... at>
   Finding with_values(const std::string& subject, std::index_sequence<at...>, const Values&... values) const {
     return {std::string(code), subject, fmt::format(text, values...), urgency,
-            facts_json({std::pair<std::string_view, NoticeValue>(names[at], kept(values))...})};
+            facts_json({std::pair<std::string_view, NoticeValue>(names[at], to_notice_value(values))...})};
   }
 };
 

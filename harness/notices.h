@@ -1,4 +1,4 @@
-// Every sentence that a finding can say, by code. docs/findings.md explains the codes at length.
+// The messages of findings, by code. docs/findings.md explains the codes at length.
 #pragma once
 
 #include "harness/notice.h"
@@ -173,14 +173,14 @@ inline constexpr Notice<string, string> undecided_gate{
     "W160", "the gate can neither pass nor fail: {1}", {"remedy", "why"}, Urgency::withholds};
 inline constexpr Notice<string, string> undecided{"W160", "undecided: {1}", {"remedy", "why"}, Urgency::withholds};
 
-// Told where a verdict is withheld.
+// Reported only if a verdict is withheld.
 inline constexpr Notice<double> busy_machine{
     "N020",
     "other programs used {:.0f} % of the processors meanwhile, which makes results vary; measure again when they have "
     "ended, before you change a tolerance",
     {"others_percent"}};
 
-// What shares no core takes turns. The first of them is the subject.
+// For benchmarks that can't share a core. The first of them is the finding's subject.
 inline constexpr Notice<string> takes_turns{"N060", "both versions take turns: {}", {"why"}};
 inline constexpr Notice<Count, string> several_take_turns{
     "N060", "both versions take turns, here and in {} more: {}", {"others", "why"}};

@@ -27,18 +27,18 @@ std::string Reached::open() const {
 }
 
 std::optional<Reached> reached(const Scorecard& card) {
-  Reached out;
-  bool is_by_benchmarks = false;
+  Reached tally;
+  bool has_benchmark_result = false;
   for (const BudgetResult& r : card.budgets) {
     const TargetStatus status = r.status;
-    out.met += status == TargetStatus::met;
-    out.measured += status == TargetStatus::met || status == TargetStatus::missed || status == TargetStatus::unsure;
-    out.missed_musts += status == TargetStatus::missed && r.tier == 1;
-    out.unmeasured += status == TargetStatus::unmeasured;
-    out.unmeasurable += status == TargetStatus::unmeasurable;
-    is_by_benchmarks = is_by_benchmarks || (r.value && !r.benchmark.empty());
+    tally.met += status == TargetStatus::met;
+    tally.measured += status == TargetStatus::met || status == TargetStatus::missed || status == TargetStatus::unsure;
+    tally.missed_musts += status == TargetStatus::missed && r.tier == 1;
+    tally.unmeasured += status == TargetStatus::unmeasured;
+    tally.unmeasurable += status == TargetStatus::unmeasurable;
+    has_benchmark_result = has_benchmark_result || (r.value && !r.benchmark.empty());
   }
-  return card.session && is_by_benchmarks ? std::optional(out) : std::nullopt;
+  return card.session && has_benchmark_result ? std::optional(tally) : std::nullopt;
 }
 
 }  // namespace budget

@@ -1,4 +1,4 @@
-// How many targets are reached, in the sentences that every screen and page begins with.
+// Counts the targets that are reached, for the summary at the top of every screen and page.
 #pragma once
 
 #include <cstddef>
@@ -10,8 +10,8 @@
 namespace budget {
 
 struct Reached {
-  std::size_t met = 0, measured = 0;  // of those that have a value
-  std::size_t missed_musts = 0;       // of tier 1
+  std::size_t met = 0, measured = 0;  // `measured` counts the targets that have a value
+  std::size_t missed_musts = 0;  // missed targets of tier 1
   std::size_t unmeasured = 0, unmeasurable = 0;
 
   std::string text() const;  // "47 of 71 targets are reached"
@@ -19,7 +19,7 @@ struct Reached {
   std::string open() const;  // "31 targets aren't measured yet, and 16 can't be measured here.", or ""
 };
 
-// Nothing if no benchmark has measured any target: then the results are of another project.
+// Returns nothing if no benchmark has measured any target, because the results then belong to another project.
 std::optional<Reached> reached(const harness::Scorecard& card);
 
 }  // namespace budget

@@ -27,7 +27,7 @@ harness::BudgetResult result_for(const std::string& target, double value, const 
   return evaluate(b, sources);
 }
 
-TEST(TargetOfANumber, IsPlainOrInTheUnitOfItsSuite) {
+TEST(NumericTarget, IsPlainOrInTheUnitOfItsSuite) {
   EXPECT_EQ(result_for("< 900", 1000, "1").status, "missed");
   EXPECT_EQ(result_for("-2..0.5", -1, "1").status, "met");
   EXPECT_EQ(result_for(">= 100 tokens/s", 1000, "tokens/s").status, "met");
@@ -36,14 +36,14 @@ TEST(TargetOfANumber, IsPlainOrInTheUnitOfItsSuite) {
   EXPECT_EQ(result_for("< 2 GB", 1900, "MB").status, "met");
 }
 
-TEST(TargetOfANumber, InAnotherUnitDecidesNothing) {
+TEST(NumericTarget, IsUnmeasuredIfTheUnitDiffers) {
   EXPECT_EQ(result_for("> 1 token/s", 5, "tokens/s").status, "unmeasured");
   EXPECT_EQ(result_for("< 50", 1, "s", MetricKind::time).note,
             "loss is measured in s, the target is in plain numbers; correct the target's unit");
   EXPECT_EQ(result_for("> 90", 0.95, "1", MetricKind::share).status, "unmeasured");
 }
 
-TEST(TargetOfANumber, MayBeNegative) {
+TEST(NumericTarget, MayBeNegative) {
   EXPECT_EQ(metric_score(parse_target(">= -2", ""), -4), 50);
   EXPECT_EQ(metric_score(parse_target(">= -2", ""), 1), 100);
   EXPECT_EQ(metric_score(parse_target("< -2", ""), -1), 50);

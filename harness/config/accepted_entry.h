@@ -1,4 +1,4 @@
-// An entry of baselines/acknowledged.toml as text, for those who would rather not write it by hand.
+// Formats an entry of baselines/acknowledged.toml, so that users don't have to write it by hand.
 #pragma once
 
 #include <string>
@@ -7,10 +7,10 @@
 
 namespace harness {
 
-// A table that parse_acknowledgements() takes back, beginning with its title.
+// Returns a TOML table, including its header, that parse_acknowledgements() can read back.
 std::string entry_text(const Acknowledgement& accepted);
 
-// A text in quotes, as TOML has it.
+// Quotes and escapes text as a TOML string.
 std::string quoted_toml(const std::string& text);
 
 }  // namespace harness

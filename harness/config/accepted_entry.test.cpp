@@ -5,7 +5,7 @@
 namespace harness {
 namespace {
 
-TEST(AcceptedEntry, IsReadBackAsItWas) {
+TEST(AcceptedEntry, SurvivesARoundTrip) {
   const Date day = std::chrono::year(2027) / 3 / 31;
   const Acknowledgement entries[] = {
       {"BM_Parse", "", "bounds checks", "ann", 0.12, day},

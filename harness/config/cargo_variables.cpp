@@ -21,8 +21,8 @@ toml::table cargo_file(const fs::path& file) {
   }
 }
 
-// The folder and those above it, up to the root of a version in swarmperf's cache (refs/repository.h). That cache may
-// lie in the user's checkout, whose settings belong to neither version.
+// Returns the folder and its parents, up to the root of a version in swarmperf's cache (repository.h). The cache may be
+// inside the user's checkout, whose settings belong to neither version.
 std::vector<fs::path> folders_up_from(fs::path folder) {
   constexpr std::size_t key_size = 32;
   const auto is_version = [](const fs::path& path) {
@@ -35,15 +35,15 @@ std::vector<fs::path> folders_up_from(fs::path folder) {
 
 // The nearest settings come first, and win.
 void add_env_tables(const std::vector<fs::path>& folders, std::map<std::string, std::string>& variables) {
-  std::vector<fs::path> places;
-  for (const fs::path& folder : folders) places.push_back(folder / ".cargo");
+  std::vector<fs::path> config_folders;
+  for (const fs::path& folder : folders) config_folders.push_back(folder / ".cargo");
   const char *const cargo_home = std::getenv("CARGO_HOME"), *const home = std::getenv("HOME");
   if (cargo_home != nullptr || home != nullptr)
-    places.push_back(cargo_home != nullptr ? fs::path(cargo_home) : fs::path(home) / ".cargo");
+    config_folders.push_back(cargo_home != nullptr ? fs::path(cargo_home) : fs::path(home) / ".cargo");
   std::set<std::string> seen;
-  for (const fs::path& place : places) {
-    std::error_code none;
-    const toml::table settings = cargo_file(place / (fs::exists(place / "config", none) ? "config" : "config.toml"));
+  for (const fs::path& config_folder : config_folders) {
+    std::error_code ignored;
+    const toml::table settings = cargo_file(config_folder / (fs::exists(config_folder / "config", ignored) ? "config" : "config.toml"));
     const toml::table* const table = settings["env"].as_table();
     if (table == nullptr) continue;
     for (const auto& [key, node] : *table) {
@@ -52,7 +52,7 @@ void add_env_tables(const std::vector<fs::path>& folders, std::map<std::string, 
       if (!seen.insert(name).second || (std::getenv(name.c_str()) != nullptr && !entry["force"].value_or(false)))
         continue;
       const std::string value = (entry.is_table() ? entry["value"] : entry).value_or(std::string());
-      variables.try_emplace(name, entry["relative"].value_or(false) ? (place.parent_path() / value).string() : value);
+      variables.try_emplace(name, entry["relative"].value_or(false) ? (config_folder.parent_path() / value).string() : value);
     }
   }
 }

@@ -7,8 +7,8 @@
 
 namespace harness {
 
-// Returns those for the package in this folder, which is absolute: CARGO_MANIFEST_DIR, the package's name and version,
-// and the table [env] of each .cargo/config.toml from there upwards, and of the user's own.
+// Returns the variables for the package in this absolute folder: CARGO_MANIFEST_DIR, the package's name and version,
+// and the [env] table of each .cargo/config.toml from there upwards and in the user's home.
 std::map<std::string, std::string> cargo_variables(const std::filesystem::path& package);
 
 }  // namespace harness

@@ -7,7 +7,7 @@
 namespace harness {
 namespace {
 
-TEST(Filter, TakesANameAsItIs) {
+TEST(Filter, MatchesAnExactNameLiterally) {
   for (const std::string name : {"!!x", "re:x", "is:x", "a*b?", "f(x)[0]{1}|$^", "a\\b", "--json", "a,b"}) {
     const Filter only({"is:" + name}), others({"!is:" + name});
     EXPECT_TRUE(only.matches(name) && only.asks_for(name) && only.includes()) << name;
@@ -17,7 +17,7 @@ TEST(Filter, TakesANameAsItIs) {
   EXPECT_THROW(Filter({"is:"}), Error);
 }
 
-TEST(Filter, ReadsOtherPatternsAsPartsAndGlobs) {
+TEST(Filter, ReadsOtherPatternsAsSubstringsAndGlobs) {
   EXPECT_TRUE(Filter({"n=6"}).matches("core/dot/n=64"));
   EXPECT_FALSE(Filter({"core*6"}).matches("core/dot/n=64"));
   EXPECT_TRUE(Filter({"core*6?"}).matches("core/dot/n=64"));

@@ -1,4 +1,4 @@
-// [try] in bench.toml: what `swarmperf try` goes by.
+// The [try] section of bench.toml, which configures `swarmperf try`.
 #pragma once
 
 #include <string>
@@ -10,22 +10,22 @@ namespace harness {
 
 class TomlReader;
 
-// How a suite is started, which shows where the benchmarks' own files are.
+// The command that starts a suite. It reveals where the benchmarks' own files are.
 struct SuiteCommand {
   SuiteKind kind;
   std::string line;
 };
 
 struct LoopRules {
-  std::vector<std::string> checks = {};      // commands that must succeed, run by the shell beside bench.toml
-  std::vector<std::string> benchmarks = {};  // to make faster, patterns of a Filter; none: all
-  double least = 0.005;                      // the smallest gain worth keeping, a share
+  std::vector<std::string> checks = {};  // must succeed; the shell runs them in bench.toml's folder
+  std::vector<std::string> benchmarks = {};  // Filter patterns for the ones to speed up; empty: all
+  double least = 0.005;  // the smallest gain worth keeping, as a fraction
   // Git pathspecs, relative to bench.toml. They correct the guess of which files an idea must leave alone.
   std::vector<std::string> protected_paths = {}, editable_paths = {};
   std::vector<SuiteCommand> suites = {};
 };
 
-LoopRules read_loop_rules(TomlReader& reader);  // of the section, so without suites
+LoopRules read_loop_rules(TomlReader& reader);  // reads only the section, so `suites` stays empty
 // Parses the text of a whole bench.toml. Messages call the file `shown_as`. Throws Error(usage).
 LoopRules parse_loop_rules(const std::string& text, const std::string& shown_as);
 

@@ -1,4 +1,4 @@
-// [[suite]] with kind = "metric": which of the numbers that a program prints count, and what is better.
+// Reads a [[suite]] with kind = "metric": which printed numbers are compared, and whether less or more is better.
 #include <regex>
 
 #include "harness/config/toml_reader.h"
@@ -6,13 +6,13 @@
 namespace harness {
 namespace {
 
-const char* const directions =
+const char* const invalid_better_message =
     "better has to be \"less\" or \"more\", or one of them for each number: { loss = \"less\" }";
 
 Better better_of(const TomlReader& reader, const toml::node& node) {
   const auto word = node.value_exact<std::string>();
   const auto better = word ? Word<Better>::find(*word) : std::nullopt;
-  if (!better) reader.fail(node.source(), directions);
+  if (!better) reader.fail(node.source(), invalid_better_message);
   return *better;
 }
 
@@ -35,15 +35,15 @@ PrintedNumbers read_printed_numbers(TomlReader& reader) {
   if (!numbers.pattern.empty()) check_pattern(reader, *reader.find("pattern"), numbers.pattern);
   const toml::node* better = reader.find("better");
   if (better == nullptr) return numbers;
-  const toml::table* each = better->as_table();
-  if (each == nullptr) {
+  const toml::table* per_number = better->as_table();
+  if (per_number == nullptr) {
     numbers.all[0].better = better_of(reader, *better);
     return numbers;
   }
   if (!numbers.pattern.empty()) reader.fail(better->source(), "a pattern finds one number, so better is one word");
-  if (each->empty()) reader.fail(better->source(), directions);
+  if (per_number->empty()) reader.fail(better->source(), invalid_better_message);
   numbers.all.clear();
-  for (const auto& [name, word] : *each) numbers.all.push_back({std::string(name.str()), better_of(reader, word)});
+  for (const auto& [name, word] : *per_number) numbers.all.push_back({std::string(name.str()), better_of(reader, word)});
   return numbers;
 }
 

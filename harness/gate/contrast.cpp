@@ -12,21 +12,21 @@
 namespace gate {
 namespace {
 
-constexpr double size_tolerance = 0.01;                    // of exact sizes and instruction counts
-constexpr std::string_view instructions = "instructions";  // of the counter: a whole program's differ by a few
+constexpr double size_tolerance = 0.01;  // for exact sizes and instruction counts
+constexpr std::string_view instructions = "instructions";  // a whole program's count varies slightly
 
-// Of our counter, not a suite's own metric of that name.
+// Matches our instruction counter, but not a suite's own metric of the same name.
 bool is_instructions(const harness::Series& s) { return s.mode == harness::Mode::insn && s.metric == instructions; }
 
-// On the scale of the differences; of other exact counts every one matters, where nobody named a tolerance.
+// Returns the tolerance on the scale of the differences. Other exact counts have none, unless the user set one.
 double exact_tolerance(const Contrast& c, const Tolerance& tolerance) {
   const bool sized = c.series.kind == harness::MetricKind::bytes || is_instructions(c.series);
   const double share = tolerance.named ? tolerance.share : sized ? size_tolerance : 0.0;
   return stats::tolerance_on_scale(share, c.series.kind, stats::median(c.base));
 }
 
-// Why values have no ratio, or nullptr.
-const char* no_ratio(const Contrast& c) {
+// Returns why the values have no ratio, or nullptr if they have one.
+const char* why_no_ratio(const Contrast& c) {
   if (stats::scale_of(c.series.kind) != stats::Scale::ratio) return nullptr;
   for (const std::vector<double>* side : {&c.base, &c.head}) {
     if (std::any_of(side->begin(), side->end(), [](double x) { return std::isnan(x) || x < 0; }))
@@ -56,7 +56,7 @@ double slack(const Contrast& c) {
   const double base = stats::median(c.base), head = stats::median(c.head);
   const double larger = std::max(step(c.base, base), step(c.head, head));
   if (larger > 0) return 0.25 * larger;
-  // Where neither moves, they may be neighbouring ticks.
+  // If both sides are constant, they may be just one clock tick apart.
   std::vector<double> both = c.base;
   both.insert(both.end(), c.head.begin(), c.head.end());
   return 0.25 * step(both, 0.5 * (base + head));
@@ -71,7 +71,7 @@ Judged judge(const Contrast& c, Tolerance tolerance, bool final) {
     judged.differences.push_back(stats::difference(base, head, scale, c.series.better == harness::Better::more));
   }
   judged.tolerance = stats::tolerance_on_scale(tolerance.share, c.series.kind, stats::median(c.base));
-  if (const char* why = no_ratio(c)) {
+  if (const char* why = why_no_ratio(c)) {
     judged.differences.clear();
     judged.judgement = undecidable(why);
     return judged;

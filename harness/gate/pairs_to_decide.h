@@ -1,4 +1,4 @@
-// Whether more pairs can settle what is still open.
+// Estimates how many pairs an undecided benchmark needs.
 #pragma once
 
 #include <cstddef>
@@ -7,12 +7,13 @@ namespace gate {
 
 struct Seen {
   double lo, estimate, hi;
-  double error;   // one-sided, of the interval
-  double spread;  // of the pairs: robust standard deviation
+  double error;  // the interval's one-sided error rate
+  double spread;  // robust standard deviation of the pairs
 };
 
-// How many pairs would decide what `have` pairs leave open: a bound of the interval has to pass the tolerance, or 0
-// where the estimate is beyond the tolerance already. 0 where not even the last look's would.
-std::size_t pairs_to_decide(const Seen& seen, std::size_t have, double tolerance);
+// Returns how many pairs would decide a benchmark that `have` pairs leave undecided. A bound of the interval has to
+// pass the tolerance, or zero if the estimate already exceeds the tolerance. Returns 0 if even the last look has too
+// few.
+std::size_t pairs_to_decide(const Seen& interval, std::size_t have, double tolerance);
 
 }  // namespace gate

@@ -55,7 +55,7 @@ std::optional<harness::Sample> peak_of(const harness::Launch& launch) {
 }
 
 std::vector<Evidence> judge_peaks(std::vector<Contrast> peaks, const harness::Policy& policy) {
-  std::vector<Evidence> found;
+  std::vector<Evidence> evidence;
   std::vector<double> p;
   for (Contrast& c : peaks) {
     const Tolerance tolerance = tolerance_of(policy, c.series, c.base);
@@ -63,19 +63,19 @@ std::vector<Evidence> judge_peaks(std::vector<Contrast> peaks, const harness::Po
     judged.tolerance = stats::tolerance_on_scale(tolerance.share, c.series.kind, stats::median(c.base));
     const stats::Interval shift = stats::shift_interval(logarithms(c.base), logarithms(c.head), confirmation_error);
     judged.judgement = judgement_of(shift, judged.tolerance, c.base.size());
-    p.push_back(0.5 * stats::rank_sum_p(c.base, c.head));  // one side of it
-    found.push_back({.contrast = std::move(c), .judged = judged, .tolerance = tolerance.share});
+    p.push_back(0.5 * stats::rank_sum_p(c.base, c.head));  // one-sided
+    evidence.push_back({.contrast = std::move(c), .judged = judged, .tolerance = tolerance.share});
   }
   const std::vector<double> adjusted = stats::holm(p);
-  for (std::size_t i = 0; i < found.size(); ++i) {
-    const Judgement& j = found[i].judged.judgement;
+  for (std::size_t i = 0; i < evidence.size(); ++i) {
+    const Judgement& j = evidence[i].judged.judgement;
     if (j.call != Call::suspect && j.call != Call::faster) continue;
-    found[i].recheck = {.confirmation = {j.lo, j.estimate, j.hi, p[i]},
+    evidence[i].recheck = {.confirmation = {j.lo, j.estimate, j.hi, p[i]},
                         .adjusted_p = adjusted[i],
-                        .pairs = found[i].contrast.base.size(),
+                        .pairs = evidence[i].contrast.base.size(),
                         .is_first_look = true};
   }
-  return found;
+  return evidence;
 }
 
 }  // namespace gate

@@ -1,5 +1,5 @@
-// The memory that whole programs need at most. The kernel counts it of each launch that a session takes anyway, and it
-// hardly depends on what else the machine does: so all launches of one version are held against all of the other.
+// Judges the peak memory of whole programs. The kernel reports it for every launch, and it hardly depends on the
+// machine's load. All launches of one version are therefore compared with all of the other, without pairing.
 #pragma once
 
 #include <optional>
@@ -11,10 +11,10 @@
 
 namespace gate {
 
-// Of a launch that ran one whole program; nothing where the peak is not known, or where suites have a share in it.
+// Returns the peak memory of a launch that ran one whole program; nothing if it's unknown or includes a suite's memory.
 std::optional<harness::Sample> peak_of(const harness::Launch& launch);
 
-// Judges the peaks of all benchmarks of a session by one test each, adjusted for their number.
+// Judges each benchmark of a session with one test, corrected for multiple comparisons.
 std::vector<Evidence> judge_peaks(std::vector<Contrast> peaks, const harness::Policy& policy);
 
 }  // namespace gate

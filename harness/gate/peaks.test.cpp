@@ -21,9 +21,9 @@ Contrast peaks_of(const char* program, std::int64_t base, std::int64_t head) {
   for (std::int64_t i = 0; i < 8; ++i) {
     const std::int64_t pages = 4096 * (i * 3 % 8);
     c.base.push_back(peak_of(launch_of(program, base + pages))->values[0]);
-    const harness::Sample is = *peak_of(launch_of(program, head + 4096 * (i * 5 % 8)));
-    c.head.push_back(is.values[0]);
-    c.series = is.series;
+    const harness::Sample peak = *peak_of(launch_of(program, head + 4096 * (i * 5 % 8)));
+    c.head.push_back(peak.values[0]);
+    c.series = peak.series;
   }
   return c;
 }
@@ -34,7 +34,7 @@ harness::Verdict verdict_on(const Contrast& peaks, std::size_t others = 0) {
   return decide(judge_peaks(all, {}).back(), {}, harness::today());
 }
 
-TEST(Peaks, AreThoseOfWholePrograms) {
+TEST(Peaks, AreReportedOnlyForWholePrograms) {
   harness::Launch launch = launch_of("convert", 4'000'000);
   EXPECT_EQ(peak_of(launch)->series.metric, "memory");
   launch.benchmarks.emplace_back("another");
@@ -56,7 +56,7 @@ TEST(Peaks, AreJudgedByEightLaunches) {
   EXPECT_EQ(verdict_on(peaks_of("convert", 50'000'000, 51'000'000)).verdict, "same") << "2 % are within the tolerance";
 }
 
-TEST(Peaks, OfManyProgramsAreToldApartByAsManyLaunches) {
+TEST(Peaks, NeedNoMoreLaunchesWithManyPrograms) {
   EXPECT_EQ(verdict_on(peaks_of("convert", 50'000'000, 60'000'000), 99).verdict, "slower");
 }
 

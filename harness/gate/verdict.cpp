@@ -17,27 +17,27 @@ namespace {
 
 using namespace harness;
 
-// Verdicts of every kind are finite in the store: an open end is absent.
+// The store holds only finite numbers, so an infinite bound is stored as absent.
 std::optional<double> finite(double value) { return std::isfinite(value) ? std::optional(value) : std::nullopt; }
 
 std::string change_text(double difference, const Verdict& v) {
   const double base = v.base_median.value_or(0);
-  if (v.series.better == Better::more) difference = -difference;  // as the values moved
+  if (v.series.better == Better::more) difference = -difference;  // show the direction in which the values moved
   if (!stats::has_shares(v.series.kind, base)) return fmt::format("{:+.3g}", difference);
   return fmt::format("{:+.1f} %", 100 * stats::tolerance_of_scale(difference, v.series.kind, base));
 }
 
-// Too few pairs that say the same are another thing than pairs that do not.
+// Distinguishes new pairs that agree but are too few from new pairs that disagree.
 bool lacks_pairs(const Confirmation& c, std::size_t pairs, const Judged& first) {
   const bool agrees = confirmed(c, 0, first.tolerance) && (c.estimate > 0) == (first.judgement.estimate > 0);
   return pairs == 0 || (agrees && pairs < confirmation_pairs(first.judgement.spread));
 }
 
-// The fewest that could confirm it, if all of them agree: each halves the chance that they do so by accident. That is
-// multiplied by the number of benchmarks that are to be confirmed, as far as one can see here.
+// Returns the fewest pairs that could confirm the change if all of them agree. Each pair halves the probability of an
+// accidental agreement. That's multiplied by the number of benchmarks to confirm, which is inferred from `adjusted_p`.
 std::size_t fewest_pairs(const Confirmation& c, double adjusted_p, std::size_t pairs, const Judged& first) {
-  const double among = c.p > 0 ? std::max(1.0, adjusted_p / c.p) : 1;
-  const auto fewest = std::size_t(std::ceil(std::log2(among / confirmation_error)));
+  const double comparisons = c.p > 0 ? std::max(1.0, adjusted_p / c.p) : 1;
+  const auto fewest = std::size_t(std::ceil(std::log2(comparisons / confirmation_error)));
   return std::clamp(fewest, pairs + 1, std::max(pairs + 1, confirmation_pairs(first.judgement.spread)));
 }
 
@@ -54,8 +54,8 @@ Severity severity(double change, const Verdict& v) {
   return change >= critical_from(v) ? Severity::critical : Severity::warning;
 }
 
-// The change as a share of base; points for shares. Infinite for a count that was 0, and where a verdict has none
-// because base or head was nothing.
+// Returns the change as a fraction of base, or in points if the metric is itself a fraction. It's infinite for a count
+// that was 0, and if the verdict has no change because base or head was zero.
 double share_of(const Verdict& v) {
   constexpr double infinity = std::numeric_limits<double>::infinity();
   if (!v.change) return v.verdict == VerdictKind::slower ? infinity : v.verdict == VerdictKind::faster ? -infinity : 0;
@@ -70,9 +70,9 @@ std::string joined(const std::string& before, const std::string& after) {
   return before.empty() ? after : after.empty() ? before : before + "; " + after;
 }
 
-void forgive_small(const Policy& policy, Verdict& v) {
+void ignore_change_below_minimum(const Policy& policy, Verdict& v) {
   const Override o = in_force(policy, v.series);
-  const double share = std::abs(share_of(v));  // something faster is forgiven too: it is as small
+  const double share = std::abs(share_of(v));  // the minimum applies to speedups, too
   const double base = v.base_median.value_or(0);
   const double absolute = v.change ? share * std::abs(base) : std::abs(v.head_median.value_or(0) - base);
   std::string why;
@@ -84,7 +84,7 @@ void forgive_small(const Policy& policy, Verdict& v) {
   v.note = joined(why, v.note);
 }
 
-void grade(const Policy& policy, Verdict& v) {
+void apply_critical_threshold(const Policy& policy, Verdict& v) {
   const Override o = in_force(policy, v.series);
   if (o.critical) v.severity = share_of(v) >= *o.critical ? Severity::critical : Severity::warning;
 }
@@ -104,7 +104,7 @@ void acknowledge(const Policy& policy, Date today, Verdict& v) {
   v.note = joined("accepted " + v.acknowledged, v.note);
 }
 
-// Of pairs that somebody else measured, nothing can be measured again: later rounds of the same file stand in.
+// Imported pairs can't be measured again, so later rounds of the same file serve as the confirmation.
 std::string recorded_note(const Verdict& v, const Recheck& recheck, const char* direction) {
   if (v.confirmed.value_or(false)) return fmt::format("confirmed by the last {} rounds", recheck.pairs);
   return fmt::format("looks {}, but the last {} rounds do not confirm it", direction, recheck.pairs);
@@ -127,8 +127,8 @@ Unmeasured reason_of(const Obstacle& obstacle) {
   }
 }
 
-// On a benchmark that has no pairs to be judged by.
-Verdict unjudged(const Series& series, const Obstacle& obstacle) {
+// Returns the verdict for a benchmark that has no pairs.
+Verdict verdict_without_pairs(const Series& series, const Obstacle& obstacle) {
   Verdict v;
   v.series = series;
   v.verdict = obstacle.kind;
@@ -138,8 +138,8 @@ Verdict unjudged(const Series& series, const Obstacle& obstacle) {
   return v;
 }
 
-// Nothing can differ but noise.
-Verdict unchanged(const Evidence& e) {
+// Both versions run the same code, so any difference would be noise.
+Verdict verdict_for_unchanged_code(const Evidence& e) {
   Verdict v;
   v.series = e.contrast.series;
   v.verdict = VerdictKind::same;
@@ -152,7 +152,7 @@ Verdict unchanged(const Evidence& e) {
   return v;
 }
 
-// The cause that is nearest, of what is more than a small change.
+// Names the likeliest cause, unless the verdict is `same`.
 std::string cause_of(const Verdict& v) {
   if (v.verdict == VerdictKind::same || v.changed_functions.empty()) return "";
   const std::size_t others = v.changed_functions.size() - 1;
@@ -160,7 +160,7 @@ std::string cause_of(const Verdict& v) {
                      : fmt::format("changed functions: {} and {} more", v.changed_functions[0], others);
 }
 
-// By the newest pairs.
+// Uses the confirmation's pairs if there are any, and otherwise the first ones.
 bool shows_no_change(const Evidence& e, const Verdict& v) {
   const Judgement& first = e.judged.judgement;
   const Confirmation now =
@@ -189,7 +189,7 @@ Verdict verdict_of(const Contrast& c, const Judged& judged, double tolerance) {
   v.error = j.error;
   v.tolerance =
       j.error == 0 ? stats::tolerance_of_scale(judged.tolerance, c.series.kind, v.base_median.value_or(0)) : tolerance;
-  // Fewer pairs than the first look has could have shown nothing, which is not a change of 0.
+  // With fewer pairs than the first look needs, no change is detectable. That mustn't be stored as a limit of 0.
   if (j.error == 0 || c.base.size() >= looks.front().pairs) v.detectable = finite(j.detectable);
   v.note = j.note;
   const bool exact = j.error == 0 && j.call != Call::unsure && j.call != Call::open;
@@ -223,7 +223,7 @@ void apply(const Confirmation& c, double adjusted_p, std::size_t pairs, const Ju
   if (!*v.confirmed) {
     v.verdict = VerdictKind::unsure;
     v.lacks_pairs = lacks_pairs(c, pairs, first);
-    // What looked faster may be slower after all, where the new pairs say so.
+    // A benchmark that looked faster may be slower after all, so the upper bound has to cover the new pairs.
     if (!worse && pairs > 0) v.hi = finite(std::max(first.judgement.hi, std::isfinite(c.hi) ? c.hi : c.estimate));
     v.note = fmt::format("looked {} ({}), ", worse ? "slower" : "faster", change_text(first.judgement.estimate, v)) +
              why_unconfirmed(v, pairs, fewest_pairs(c, adjusted_p, pairs, first), change_text(c.estimate, v));
@@ -240,16 +240,16 @@ void apply(const Confirmation& c, double adjusted_p, std::size_t pairs, const Ju
 }
 
 void apply_policy(const Policy& policy, Date today, Verdict& v) {
-  if (v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster) forgive_small(policy, v);
-  if (v.verdict == VerdictKind::slower) grade(policy, v);
+  if (v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster) ignore_change_below_minimum(policy, v);
+  if (v.verdict == VerdictKind::slower) apply_critical_threshold(policy, v);
   if (v.verdict == VerdictKind::slower) acknowledge(policy, today, v);
 }
 
 Verdict decide(const Evidence& e, const Policy& policy, Date today) {
-  if (e.runs_unchanged_code) return unchanged(e);
+  if (e.runs_unchanged_code) return verdict_for_unchanged_code(e);
   Verdict v;
   if (e.obstacle) {
-    v = unjudged(e.contrast.series, *e.obstacle);
+    v = verdict_without_pairs(e.contrast.series, *e.obstacle);
     v.source = e.source;
     return v;
   }
@@ -275,7 +275,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
                    : fmt::format("looks {}, but {} pairs are too few to tell", direction, e.recheck->pairs);
     }
     if (v.confirmed.value_or(false) && !e.recheck->recorded && !e.recheck->is_first_look) {
-      // Whoever divides them gets the change that is told.
+      // Use the new pairs' medians, so that their ratio matches the reported change.
       v.base_median = e.recheck->base_median;
       v.head_median = e.recheck->head_median;
     }

@@ -1,5 +1,5 @@
 // Decides the verdict on one benchmark from the session's results and the project's policy. All verdicts come from
-// verdict.cpp, so to find out why a row says something, read that file and judge.h, which judges the numbers.
+// verdict.cpp, so to find out why a row has its verdict, read that file and judge.h, which judges the numbers.
 #pragma once
 
 #include <optional>
@@ -16,7 +16,7 @@ namespace gate {
 // can have several reasons.
 struct Obstacle {
   harness::VerdictKind kind;
-  std::string why;  // for people
+  std::string why;  // a message for the user
   harness::Unmeasured reason = harness::Unmeasured::none;
   std::string base_failure = {};  // how the old version failed, if it did
 };
@@ -24,34 +24,34 @@ struct Obstacle {
 // The result of the new pairs, for a benchmark that looked slower or faster.
 struct Recheck {
   Confirmation confirmation;
-  double adjusted_p = 1;  // for all benchmarks that the session measured again
+  double adjusted_p = 1;  // corrected for all benchmarks that the session measured again
   std::size_t pairs = 0;
   double base_median = 0, head_median = 0;
-  std::string failure = {};       // "" or what went wrong
+  std::string failure = {};  // the error message, or ""
   std::string base_failure = {};  // the same, if the old version failed
   bool recorded = false;          // uses rounds of a file that weren't judged before, instead of new pairs
-  bool is_first_look = false;     // nobody had looked at these values before, so no new pairs were needed
+  bool is_first_look = false;  // these values weren't judged before, so no new pairs were needed
 };
 
-// Everything that a session knows about a benchmark in the end.
+// Everything that a finished session knows about a benchmark.
 struct Evidence {
   Contrast contrast;  // the series, and the pairs if there are any
   std::optional<Obstacle> obstacle = {};
   Judged judged = {};
-  double tolerance = 0;  // as a share
+  double tolerance = 0;  // as a fraction
   harness::Pairing pairing = harness::Pairing::none;
-  std::optional<Recheck> recheck = {};              // nothing if none was needed
-  std::string remark = {};                          // a note for people, such as where the noise comes from
+  std::optional<Recheck> recheck = {};  // the confirmation, if one was needed
+  std::string remark = {};  // a note for the user, such as the source of noise
   std::optional<double> layout_spread = {};         // the part of the spread that code layout causes
   std::string source = {};                          // file:line where head declares it
   bool runs_unchanged_code = false;                 // the same machine code on the same data: nothing was measured
-  std::vector<std::string> changed_functions = {};  // that it reaches
+  std::vector<std::string> changed_functions = {};  // only those that the benchmark reaches
   bool does_same_work = false;                      // according to counted instructions, which decide if times can't
   bool lacks_long_run = false;                      // time ran out before long runs could rule out a rare cost
 };
 
-// Whether counted instructions can decide: times show no change, but could hide a slowdown. If they point to a critical
-// one, only more times can tell, because the same instructions can run at different speeds.
+// Whether instruction counts can decide: the times show no change, but could hide a slowdown. If the times suggest a
+// critical one, only more timing can decide, because the same instructions can run at different speeds.
 bool is_open_to_counts(const Evidence& evidence, const harness::Policy& policy, harness::Date today);
 
 harness::Verdict decide(const Evidence& evidence, const harness::Policy& policy, harness::Date today);
@@ -62,9 +62,9 @@ void fail_if_nothing_was_measured(std::span<harness::Verdict> verdicts);
 
 // The steps of decide():
 
-// Before the recheck. Benchmarks that look slower or faster are still unsure, unless they were judged exactly.
+// Returns the verdict before confirmation. Apparent changes are still unsure, unless they were judged exactly.
 harness::Verdict verdict_of(const Contrast& contrast, const Judged& judged, double tolerance);
-// Adds the result of the recheck.
+// Adds the result of the confirmation.
 void apply(const Confirmation& confirmation, double adjusted_p, std::size_t pairs, const Judged& first,
            harness::Verdict& verdict);
 // Applies the project's rules: a change below the minimum is `same`, and a slowdown that somebody accepted is

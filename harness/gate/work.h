@@ -1,6 +1,6 @@
-// How many bytes or items an operation handles. Benchmarks say it as a rate beside their time (Go's SetBytes,
-// criterion's Throughput, Google Benchmark's SetBytesProcessed), and rate times time is the amount. If a change makes
-// each operation handle twice as much, it takes twice as long, which is no slowdown.
+// Finds out how many bytes or items an operation handles. Benchmarks report a rate along with their time (Go's
+// SetBytes, criterion's Throughput, Google Benchmark's SetBytesProcessed), and the amount is their product. If a change
+// makes each operation handle twice as much, taking twice as long is no slowdown.
 #pragma once
 
 #include <map>
@@ -16,21 +16,21 @@ using WorkKey = std::tuple<std::string, std::string, std::string>;  // benchmark
 
 struct Amounts {
   std::vector<double> bytes, items;
-  double rounding = 0;    // of the amounts, as a share: 0 if the file has every digit
-  bool is_timed = false;  // over several operations
+  double rounding = 0;  // relative rounding error; 0 if the file has every digit
+  bool is_timed = false;  // the time was measured over several operations
 };
 
 using Work = std::map<WorkKey, Amounts>;
-// Takes note of every benchmark of the launch that says what it handles. A rate that isn't its time again gives no
-// amount: that of a load test says how many requests ran at once.
-void add_work(const harness::Launch& launch, Work& to);
+// Records the amount for each benchmark of the launch that reports a rate. Rates that aren't derived from the measured
+// time yield no amount: a load test's rate reflects how many requests ran at once.
+void add_work(const harness::Launch& launch, Work& work);
 
 struct ChangedAmount {
   bool is_bytes = true;
-  double base = 0, head = 0;  // an operation's
+  double base = 0, head = 0;  // per operation
 };
 using ChangedWork = std::map<WorkKey, ChangedAmount>;
-// Benchmarks whose amount is known for both versions, and differs.
+// Returns the benchmarks whose amount is known for both versions, and differs.
 ChangedWork changed_work(const Work& base, const Work& head);
 
 // Divide the new version's times, and its sizes and counts per operation, by this to get those of the old amount of

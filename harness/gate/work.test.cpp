@@ -15,11 +15,11 @@ struct Rate {
 
 Launch launch(double time_s, const Rate& rate, std::int64_t iterations = 100) {
   Launch launch;
-  Sample time{{.benchmark = "a"}, iterations, {time_s}}, beside = time;
-  beside.series.metric = rate.metric, beside.series.unit = rate.unit;
-  beside.series.kind = "count", beside.series.better = "more", beside.series.primary = false;
-  beside.values = {rate.per_second};
-  launch.samples = {time, beside};
+  Sample time{{.benchmark = "a"}, iterations, {time_s}}, rate_sample = time;
+  rate_sample.series.metric = rate.metric, rate_sample.series.unit = rate.unit;
+  rate_sample.series.kind = "count", rate_sample.series.better = "more", rate_sample.series.primary = false;
+  rate_sample.values = {rate.per_second};
+  launch.samples = {time, rate_sample};
   return launch;
 }
 
@@ -31,14 +31,14 @@ double growth(const Launch& base, const Launch& head) {
   return growth(head.samples[0].series, changed_work(old, now));
 }
 
-TEST(ChangedWork, IsKnownFromARateAndItsTime) {
+TEST(ChangedWork, IsDerivedFromRateAndTime) {
   EXPECT_DOUBLE_EQ(
       growth(launch(2e-6, {"items_per_second", "1/s", 5e6}), launch(3e-6, {"items_per_second", "1/s", 1e7})), 3);
   EXPECT_NEAR(growth(launch(993e-9, {"MB/s", "B/s", 4125.63e6}), launch(1907e-9, {"MB/s", "B/s", 4294.90e6})), 2, 0.01)
       << "Go rounds";
 }
 
-TEST(ChangedWork, IsNoneWhereOnlyTheTimeChanged) {
+TEST(ChangedWork, IsNotReportedIfOnlyTheTimeChanged) {
   EXPECT_EQ(growth(launch(993e-9, {"MB/s", "B/s", 4125.63e6}), launch(1907e-9, {"MB/s", "B/s", 2148.3e6})), 1);
   EXPECT_EQ(
       growth(launch(0.01, {"items_per_second", "1/s", 1000}, 1), launch(0.02, {"items_per_second", "1/s", 1000}, 1)), 1)
@@ -46,7 +46,7 @@ TEST(ChangedWork, IsNoneWhereOnlyTheTimeChanged) {
   EXPECT_EQ(growth(launch(2e-6, {"hits_per_second", "1/s", 5e6}), launch(3e-6, {"hits_per_second", "1/s", 1e7})), 1);
 }
 
-TEST(ChangedWork, ConvertsWhatGrowsWithIt) {
+TEST(ChangedWork, ScalesMetricsThatGrowWithTheWork) {
   const ChangedWork twice = {{{"a", "own", "native"}, {true, 4096, 8192}}};
   Launch head = launch(4e-6, {"bytes_per_second", "B/s", 1e9});
   Sample bytes = head.samples[0];

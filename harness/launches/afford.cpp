@@ -24,16 +24,16 @@ std::vector<bool> affordable_together(std::span<const Cost> costs, double left_s
     return costs[a].urgent != costs[b].urgent ? costs[a].urgent > costs[b].urgent : shares_s[a] < shares_s[b];
   });
   std::vector<bool> chosen(costs.size(), false);
-  bool is_any = false;
+  bool has_chosen_any = false;
   for (const std::size_t i : order) {
     double& started = started_s[costs[i].launch];
-    const double more_s = costs[i].own_s + std::max(0.0, costs[i].start_s - started);
-    if (more_s > left_s) continue;
-    left_s -= more_s;
+    const double extra_s = costs[i].own_s + std::max(0.0, costs[i].start_s - started);
+    if (extra_s > left_s) continue;
+    left_s -= extra_s;
     started = std::max(started, costs[i].start_s);
-    chosen[i] = is_any = true;
+    chosen[i] = has_chosen_any = true;
   }
-  if (!is_any && begins_one && !order.empty()) {
+  if (!has_chosen_any && begins_one && !order.empty()) {
     const auto cheapest =
         std::ranges::min_element(costs, {}, [](const Cost& cost) { return cost.own_s + cost.start_s; });
     chosen[costs[order[0]].urgent > 0 ? order[0] : std::size_t(cheapest - costs.begin())] = true;

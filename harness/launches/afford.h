@@ -1,5 +1,5 @@
-// Time goes where it decides most: when it is short, benchmarks that a little of it decides come before those that
-// would swallow all of it and stay open.
+// Chooses which benchmarks to measure when time is short. Those that can be decided quickly come before those that
+// would use up all the time and still be undecided.
 #pragma once
 
 #include <cstddef>
@@ -8,15 +8,15 @@
 
 namespace harness {
 
-// Given what it would take to decide each benchmark (infinity where nothing would), returns which ones to go on with in
-// the time that is left: as many as can be decided, the cheapest first. If none can, only the first one is chosen.
-// A benchmark that is `urgent`, by a number above 0, comes before those that are less so, whatever it costs.
+// Takes the time needed to decide each benchmark (infinity if it can't be decided), and returns which ones to continue:
+// as many as fit into `left_s`, the cheapest first. If none fits, only one is chosen. A benchmark with a higher
+// `urgent` value comes first, whatever it costs.
 std::vector<bool> affordable(std::span<const double> costs_s, double left_s, std::span<const double> urgent = {});
 
 // How long it takes to decide a benchmark, if its processes can measure others, too.
 struct Cost {
-  double own_s = 0;        // infinity where nothing would decide it
-  double start_s = 0;      // for the starts of its processes: the first benchmark of a launch pays for all
+  double own_s = 0;  // infinity if it can't be decided
+  double start_s = 0;  // process start-up; the first benchmark of a launch pays for all
   std::size_t launch = 0;  // the same number for benchmarks that share processes
   double urgent = 0;
 };

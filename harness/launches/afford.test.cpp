@@ -10,14 +10,14 @@ namespace {
 using testing::ElementsAre;
 constexpr double never = std::numeric_limits<double>::infinity();
 
-TEST(Affordable, AllWhereTheTimeSuffices) {
+TEST(Affordable, ChoosesAllIfTimeSuffices) {
   EXPECT_THAT(affordable(std::vector<double>{3, 1, 2}, 6), ElementsAre(true, true, true));
 }
-TEST(Affordable, TheCheapestFirstWhereItDoesNot) {
+TEST(Affordable, PrefersTheCheapestIfTimeIsShort) {
   EXPECT_THAT(affordable(std::vector<double>{3, 1, 2}, 4), ElementsAre(false, true, true));
   EXPECT_THAT(affordable(std::vector<double>{never, 1}, 100), ElementsAre(false, true));
 }
-TEST(Affordable, TheMostUrgentBeforeAnyOther) {
+TEST(Affordable, PrefersTheMostUrgent) {
   EXPECT_THAT(affordable(std::vector<double>{3, 1, 2}, 4, std::vector<double>{1, 0, 0}),
               ElementsAre(true, true, false));
   EXPECT_THAT(affordable(std::vector<double>{3, 3, 1}, 4, std::vector<double>{1, 2, 0}),
@@ -25,7 +25,7 @@ TEST(Affordable, TheMostUrgentBeforeAnyOther) {
   EXPECT_THAT(affordable(std::vector<double>{9, 1, 2}, 4, std::vector<double>{1, 0, 0}), ElementsAre(false, true, true))
       << "what can't be decided leaves the time to others";
 }
-TEST(Affordable, OneAtLeast) {
+TEST(Affordable, ChoosesAtLeastOne) {
   EXPECT_THAT(affordable(std::vector<double>{30, 10}, 4), ElementsAre(false, true));
   EXPECT_THAT(affordable(std::vector<double>{30, 10}, 4, std::vector<double>{1, 0}), ElementsAre(true, false));
   EXPECT_THAT(affordable(std::vector<double>{never}, 4), ElementsAre(true));

@@ -1,4 +1,4 @@
-// Benchmarks beside which no other process may run: neither the other version, nor anything on another core.
+// Detects benchmarks that need the machine to themselves: neither the other version nor another core may run meanwhile.
 #pragma once
 
 #include <algorithm>
@@ -17,8 +17,8 @@ inline bool runs_all_alone(const Task& task) {
 
 inline bool has_collided(const Launch& launch) { return !collision_in(launch.failure).empty(); }
 
-// Call this with launches that ran beside other processes. If one of them collided, the task runs all alone from now
-// on, and the result is true.
+// Call this with launches that ran concurrently with other processes. If one of them collided, it returns true, and the
+// task runs exclusively from now on.
 inline bool separate_if_collided(Task& task, std::span<const Launch> launches) {
   if (std::ranges::none_of(launches, has_collided)) return false;
   task.turns_for = TurnsFor::collision;

@@ -51,7 +51,7 @@ Task as_plain_run(Task usual, double seconds) {
   task.min_time_s = seconds;
   task.measured_s = std::max(seconds, task.operation_s);
   if (task.iterations > 0) {
-    // Both versions do as many operations, which mustn't take a much slower one for ever.
+    // Both versions do the same number of operations, so limit how long a much slower version takes.
     constexpr double most_times_as_long = 4;
     const double operation_s = task.operation_s * std::max(1.0, task.pilot_ratio / most_times_as_long);
     const std::int64_t operations = std::max<std::int64_t>(1, std::llround(seconds / operation_s));
@@ -68,14 +68,14 @@ Task as_plain_run(Task usual, double seconds) {
   return task;
 }
 
-void set_length(PairedTask& paired, const Task& like) {
+void set_length(PairedTask& paired, const Task& model) {
   Task& task = paired.task;
-  const double longer_s = 2 * (like.measured_s - task.measured_s) / double(paired.cores);
+  const double longer_s = 2 * (model.measured_s - task.measured_s) / double(paired.cores);
   constexpr double least_share = 0.2;  // because starting takes time, too
   paired.pair_s = std::max(paired.pair_s + longer_s, least_share * paired.pair_s);
-  task.batches = like.batches;
-  task.min_time_s = like.min_time_s;
-  task.measured_s = like.measured_s;
+  task.batches = model.batches;
+  task.min_time_s = model.min_time_s;
+  task.measured_s = model.measured_s;
 }
 
 }  // namespace harness

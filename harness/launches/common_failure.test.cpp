@@ -5,7 +5,7 @@
 namespace harness {
 namespace {
 
-TEST(CommonFailure, IsWhatBothVersionsSay) {
+TEST(CommonFailure, RequiresTheSameMessageFromBothVersions) {
   Arm old_build, new_build;
   old_build.suite.folder = "/builds/1";
   new_build.suite.folder = "/builds/2";

@@ -1,4 +1,4 @@
-// What a piece of work executes: numbers that no neighbour and no clock disturbs.
+// Counts of instructions, stalls and allocations. Unlike times, they don't depend on the machine's load or clock.
 #pragma once
 
 #include <map>
@@ -10,19 +10,19 @@ namespace harness {
 
 struct Counts {
   double instructions = 0;
-  double stalls = 0;                          // cycles lost to misses, where caches are simulated
-  double allocations = 0;                     // calls of malloc and its kin by others; operator new is one of these
-  std::map<std::string, double> by_function;  // each one's own instructions
-  std::map<std::string, double> inclusive;    // with those of what it calls
-  std::map<std::string, double> calls;        // how often each was called by another
+  double stalls = 0;  // cycles lost to misses, if caches are simulated
+  double allocations = 0;  // outside calls of malloc and similar, such as operator new
+  std::map<std::string, double> by_function;  // each function's own instructions
+  std::map<std::string, double> inclusive;  // the same, including its callees
+  std::map<std::string, double> calls;  // how often each function was called by another
 };
 
 // Whether misses of caches and of branch prediction are simulated. That takes about twice as long.
 enum class Misses { ignored, simulated };
 
 struct CountedLaunch {
-  Launch launch;  // of mode "insn"; one sample of each metric, or what went wrong
-  Counts counts;  // of one operation
+  Launch launch;  // has mode "insn", and one sample per metric or a failure
+  Counts counts;  // per operation
 };
 
 }  // namespace harness

@@ -5,9 +5,9 @@
 namespace harness {
 namespace {
 
-constexpr double limit_share = 0.3;      // of a launch, which its measuring may fill: the estimate is rough
-constexpr double assumed_s = 0.1;        // of a benchmark that no pilot has seen
-constexpr std::size_t most_in_one = 50;  // so that arms that run as twins stay near to each other
+constexpr double limit_share = 0.3;  // the fraction of the timeout to fill; the estimate is rough
+constexpr double assumed_s = 0.1;  // for a benchmark that wasn't calibrated
+constexpr std::size_t max_group_size = 50;  // keeps twins from drifting apart
 
 double measured_s(const Task& task) {
   // Plain runs of twins really fill that time, and each has only half of the core.
@@ -15,7 +15,7 @@ double measured_s(const Task& task) {
 }
 
 // Catch2 runs whole test cases, and gives all benchmarks of a process the same number of samples. A long run therefore
-// has a process for each test case: beside slower benchmarks of others, a quick one would hardly run.
+// has a process for each test case. Otherwise, slow benchmarks of other cases would leave a quick one few samples.
 bool runs_by_test_case(const Task& task) { return task.is_plain && task.base_arm->suite.kind == SuiteKind::catch2; }
 
 std::string test_case_of(const Task& task) { return task.base.suite_name.substr(0, task.base.suite_name.find('/')); }
@@ -32,12 +32,12 @@ bool can_join(const Task& task) {
          task.iterations == 0 && !task.cpu_shares;
 }
 
-// Whether one command line can ask for both.
-bool go_together(const Task& a, const Task& b) {
+// Whether one command line can run both tasks.
+bool can_share_launch(const Task& a, const Task& b) {
   if (runs_by_test_case(a) && test_case_of(a) != test_case_of(b)) return false;
   const bool on_one_core =
       (a.base.clock == wall_clock) == (b.base.clock == wall_clock) && fits_one_core(a) == fits_one_core(b);
-  // All of a group get the first one's batches. That's better than another slow start.
+  // A group uses its first task's batches. That's better than another slow start.
   const bool has_equal_batches = a.batches == b.batches && a.min_time_s == b.min_time_s;
   const bool fits_batches = a.parts == b.parts && a.is_plain == b.is_plain && a.compares_clocks == b.compares_clocks &&
                             (has_equal_batches || start_s(a) >= slow_start_s || a.base_arm->listing.measures_all);
@@ -63,7 +63,7 @@ std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tas
       for (group = 0; group < groups.size(); ++group) {
         const Task& first = *tasks[groups[group][0]];
         const bool has_time = is_indivisible(task) || lengths_s[group] + measured_s(task) <= most_s;
-        if (can_join(first) && go_together(first, task) && groups[group].size() < most_in_one && has_time) break;
+        if (can_join(first) && can_share_launch(first, task) && groups[group].size() < max_group_size && has_time) break;
       }
     }
     if (group == groups.size()) {

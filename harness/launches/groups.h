@@ -12,7 +12,7 @@ namespace harness {
 
 inline constexpr double slow_start_s = 0.3;  // several times as long as a launch measures
 
-// How long a process of the suite takes before it measures, in the slower version.
+// Returns the start-up time of the suite's processes, in the slower version.
 double start_s(const Task& task);
 
 // Whether a process that measures the task also measures the rest of its group, so that dividing the group only costs
@@ -20,7 +20,7 @@ double start_s(const Task& task);
 bool is_indivisible(const Task& task);
 
 // Splits tasks into groups that share a launch or pair, in order, and returns their positions. A task stays alone if
-// its `grouping` says so, or if its suite can't measure several benchmarks at once.
+// its `grouping` requires that, or if its suite can't measure several benchmarks at once.
 std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tasks);
 // The same for anything that has a task, which `task_of` returns.
 template <class All, class TaskOf>

@@ -21,7 +21,7 @@ TEST(Groups, StayWithinTheTimeLimitOfAProcess) {
   EXPECT_EQ(groups(), 1u);
 }
 
-TEST(Groups, OfLongRunsAreTheTestCasesOfCatch2) {
+TEST(Groups, FollowCatch2TestCasesInLongRuns) {
   Arm arm;
   arm.suite.kind = SuiteKind::catch2;
   arm.listing.takes_several = true;

@@ -25,12 +25,12 @@
 namespace harness {
 namespace {
 
-constexpr double pilot_time_s = 0.01;
+constexpr double calibration_time_s = 0.01;
 constexpr std::int64_t fewest_batches = 3;
-constexpr std::int64_t stranger_batches = 3;  // repetitions of an executable that chooses its own iterations
-constexpr double slow_preparation_s = 0.3;    // three times of what a launch measures for
+constexpr std::int64_t third_party_batches = 3;  // for a suite that chooses its own iterations
+constexpr double slow_preparation_s = 0.3;  // three times as long as a launch measures
 
-// Threads need the other cores too; without a place of its own, work on the wall clock would wander between them.
+// Threaded work needs all cores. Single-threaded work on the wall clock is pinned, or it would migrate between them.
 bool has_own_core(const Task& task, bool is_head) {
   const Benchmark& benchmark = is_head ? task.head : task.base;
   const Arm& arm = is_head ? *task.head_arm : *task.base_arm;
@@ -56,35 +56,35 @@ LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int 
   request.is_head = is_head;
   request.is_plain = task.is_plain;
   request.compares_clocks = task.compares_clocks && task.is_plain;
-  // A layout that nobody has dealt may not be linked yet.
+  // Use only a layout that the deck has dealt, because others may not be linked yet.
   if (task.held_layouts && !arm.suite.layouts.empty()) request.layout = (*task.held_layouts)[is_head];
   return request;
 }
 
-// Whether the suite that reads its turn here waits for one: then it takes what it is given. One that hangs does not. No
-// event tells who wrote that a pipe was read, so it is looked at, a tenth of a second in all, once the limit is over.
-bool takes_a_turn(int read_end) {
-  constexpr int looks = 20, look_us = 5000;
+// Whether the suite behind this pipe is only waiting for its turn. It then reads the token, which a hung suite doesn't.
+// Writers aren't notified when a pipe is read, so this polls for a tenth of a second. It's only called after a timeout.
+bool is_waiting_for_turn(int read_end) {
+  constexpr int polls = 20, poll_us = 5000;
   const int write_end = open(fmt::format("/proc/self/fd/{}", read_end).c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC);
   if (write_end < 0) return false;
   const char token = 1;
   [[maybe_unused]] const auto written = write(write_end, &token, 1);
   close(write_end);
   int unread = 1;
-  for (int i = 0; i < looks && unread > 0; ++i) {
-    usleep(look_us);
+  for (int i = 0; i < polls && unread > 0; ++i) {
+    usleep(poll_us);
     if (ioctl(read_end, FIONREAD, &unread) != 0) return false;
   }
   return unread == 0;
 }
 
-// Two pipes make a ring; the byte that is put in goes round until both have ended. The ends that are read are kept, to
-// find out at the limit which arm did not pass it on; the others are not, so that who is left alone sees the end.
+// Two pipes form a ring, and a one-byte token circulates until both processes have ended. The read ends stay open, to
+// find out at a timeout which arm kept the token. The write ends are closed, so that the last process sees end of file.
 std::vector<Outcome> run_in_turns(PreparedLaunch& first, PreparedLaunch& second, const Meanwhile& meanwhile) {
   Pipe to_first, to_second;
   first.take_turns(to_first.read_end(), to_second.write_end());
   second.take_turns(to_second.read_end(), to_first.write_end());
-  const auto let_go = [&] {
+  const auto start_ring = [&] {
     const char token = 1;
     [[maybe_unused]] const auto written = write(to_first.write_end(), &token, 1);
     to_first.close_write();
@@ -92,15 +92,15 @@ std::vector<Outcome> run_in_turns(PreparedLaunch& first, PreparedLaunch& second,
     if (meanwhile) meanwhile();
   };
   std::vector<Limits> limits = {first.limits(), second.limits()};
-  limits[0].only_waits = [&] { return takes_a_turn(to_first.read_end()); };
-  limits[1].only_waits = [&] { return takes_a_turn(to_second.read_end()); };
-  return run_all({first.command(), second.command()}, limits, let_go);
+  limits[0].only_waits = [&] { return is_waiting_for_turn(to_first.read_end()); };
+  limits[1].only_waits = [&] { return is_waiting_for_turn(to_second.read_end()); };
+  return run_all({first.command(), second.command()}, limits, start_ring);
 }
 
-Command watched_by(Tap* tap, const Command& command) { return tap == nullptr ? command : tap->instead_of(command); }
+Command tapped_command(Tap* tap, const Command& command) { return tap == nullptr ? command : tap->instead_of(command); }
 
-// Tells the taps, then whoever else waits for it.
-Meanwhile with(std::vector<Tap*> taps, const Meanwhile& meanwhile) {
+// Returns a callback that notifies the taps, and then calls `meanwhile`.
+Meanwhile notifying_taps(std::vector<Tap*> taps, const Meanwhile& meanwhile) {
   return [taps = std::move(taps), &meanwhile] {
     for (Tap* tap : taps) {
       if (tap != nullptr) tap->started();
@@ -140,7 +140,7 @@ std::vector<CountedLaunch> Launcher::counted(const Task&, std::int64_t, std::int
 }
 
 Deadline after(const Launcher& launcher, double seconds) {
-  // A limit that is none, or beyond what the clock can tell.
+  // Infinite or very long limits would overflow the clock.
   constexpr double longest_s = 1e9;
   const std::chrono::duration<double> length(std::min(seconds, longest_s));
   return launcher.now() + std::chrono::duration_cast<Deadline::duration>(length);
@@ -156,37 +156,37 @@ double seconds_since(const Launcher& launcher, Deadline start) {
 
 namespace {
 
-void prepare_pilot(Task& task) {
+void prepare_calibration(Task& task) {
   task.iterations = 0;
   task.batches = 1;
-  task.min_time_s = pilot_time_s;
+  task.min_time_s = calibration_time_s;
 }
 
 // Makes the last call of Google Benchmark's search measure for as long as three repetitions would, unless the search
 // would need another call for that. Each call has ten times as many iterations as the one before.
 void lengthen_last_call(Task& task, double per_op_s) {
-  constexpr double safe = 0.8;  // because the other version may be faster
+  constexpr double safety_factor = 0.8;  // because the other version may be faster
   if (per_op_s >= task.min_time_s) return;
   double longest_s = per_op_s;
   while (longest_s < task.min_time_s) longest_s *= 10;
-  task.min_time_s = std::clamp(safe * longest_s, task.min_time_s, task.measured_s);
+  task.min_time_s = std::clamp(safety_factor * longest_s, task.min_time_s, task.measured_s);
 }
 
 // Google Benchmark calls a benchmark again and again until it has found how many iterations fill the time, and then for
 // each further repetition. If every call takes long to prepare its data, this reduces the number of calls. Version 1.8
 // and later need only one, and another launch shows how long it takes.
 void call_rarely(Task& task, Launch& launch, double per_op_s, Launcher& launcher, Random& random) {
-  constexpr double tries = 5;  // that the search takes, at most, beside the preparation
+  constexpr double tries = 5;  // the most calls that the search needs, not counting the preparation
   const auto started_s = [&] { return double(launch.elapsed_ns) * 1e-9 - task.base_arm->listing.start_s; };
-  const double other_s = started_s() - tries * std::max(pilot_time_s, per_op_s);
+  const double other_s = started_s() - tries * std::max(calibration_time_s, per_op_s);
   const bool is_google_benchmark =
       task.base_arm->suite.kind == SuiteKind::benchmark && !task.base_arm->listing.declared;
   if (per_op_s <= 0 || other_s < slow_preparation_s || !is_google_benchmark) return;
   task.prepared_s = other_s;
   task.batches = 1;
-  const bool can_be_told = launcher.takes_iterations(*task.base_arm) &&
+  const bool accepts_iterations = launcher.takes_iterations(*task.base_arm) &&
                            (task.head_arm == nullptr || launcher.takes_iterations(*task.head_arm));
-  if (!can_be_told) {
+  if (!accepts_iterations) {
     lengthen_last_call(task, per_op_s);
     task.measured_s = std::max(task.min_time_s, per_op_s);
     return;
@@ -196,15 +196,15 @@ void call_rarely(Task& task, Launch& launch, double per_op_s, Launcher& launcher
   task.prepared_s = std::max(0.0, started_s() - task.measured_s);
 }
 
-// Fixes what every later launch does, by what the pilot took.
-void conclude_pilot(Task& task, Launch& launch, const Effort& effort, Launcher& launcher, Random& random) {
-  task.min_time_s = std::max(effort.batch_s * double(effort.batches) / double(stranger_batches),
+// Chooses the iterations and batches of all later launches from the calibration's result.
+void apply_calibration(Task& task, Launch& launch, const Effort& effort, Launcher& launcher, Random& random) {
+  task.min_time_s = std::max(effort.batch_s * double(effort.batches) / double(third_party_batches),
                              least_repetition_s(task.base_arm->suite.kind));
-  task.batches = stranger_batches;
+  task.batches = third_party_batches;
   if (!launch.failure.empty()) return;
   const Sample& primary = primary_sample(launch);
   if (primary.series.exact) task.seen = stats::median(primary.values);
-  if (is_whole_program(task.base_arm->suite.kind)) {  // which takes as long as it does
+  if (is_whole_program(task.base_arm->suite.kind)) {  // its duration can't be adjusted
     task.batches = 1;
     task.measured_s = 0;
     return;
@@ -222,14 +222,14 @@ void conclude_pilot(Task& task, Launch& launch, const Effort& effort, Launcher& 
   task.measured_s = batch_s * double(task.batches);
 }
 
-// Benchmarks that read the wall clock share a core only if nothing speaks against it. To find out, each version is
-// launched alone. Returns the launches of base if they can serve as the pilot's.
-std::vector<Launch> settle_sharing(std::span<Task* const> tasks, Launcher& launcher, Random& random) {
+// Benchmarks that read the wall clock share a core only if that's safe. To find out, each version is launched alone.
+// Returns the launches of base if they can serve as the calibration.
+std::vector<Launch> decide_core_sharing(std::span<Task* const> tasks, Launcher& launcher, Random& random) {
   const Task& first = *tasks[0];
   if (first.compares_clocks) return choose_clocks(tasks, launcher, random);
   if (first.pairing != Pairing::twin || first.base.clock != wall_clock) return {};
-  const std::vector<const Task*> asked(tasks.begin(), tasks.end());
-  Sharing sharing = launcher.try_sharing(asked, random);
+  const std::vector<const Task*> const_tasks(tasks.begin(), tasks.end());
+  Sharing sharing = launcher.try_sharing(const_tasks, random);
   if (sharing.why != TurnsFor::nothing) {
     for (Task* task : tasks) {
       task->turns_for = sharing.why;
@@ -245,11 +245,11 @@ std::vector<Launch> settle_sharing(std::span<Task* const> tasks, Launcher& launc
 }  // namespace
 
 Launch pilot(Task& task, const Effort& effort, Launcher& launcher, Random& random) {
-  prepare_pilot(task);
+  prepare_calibration(task);
   Task* const only[] = {&task};
-  std::vector<Launch> earlier = settle_sharing(only, launcher, random);
+  std::vector<Launch> earlier = decide_core_sharing(only, launcher, random);
   Launch launch = earlier.empty() ? launcher.alone(task, -1, random, {}) : std::move(earlier[0]);
-  conclude_pilot(task, launch, effort, launcher, random);
+  apply_calibration(task, launch, effort, launcher, random);
   if (launch.failure.empty()) split(task, launch);
   return launch;
 }
@@ -257,12 +257,12 @@ Launch pilot(Task& task, const Effort& effort, Launcher& launcher, Random& rando
 namespace {
 
 // One benchmark with threads would make all of its group take turns, so the group is halved up to `splits` times.
-std::vector<Launch> pilot_group(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher, Random& random,
+std::vector<Launch> calibrate_or_split_group(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher, Random& random,
                                 int splits) {
   if (tasks.size() == 1) return {pilot(*tasks[0], effort, launcher, random)};
-  for (Task* task : tasks) prepare_pilot(*task);
+  for (Task* task : tasks) prepare_calibration(*task);
   const bool could_share = tasks[0]->pairing == Pairing::twin && tasks[0]->base.clock == wall_clock;
-  std::vector<Launch> launches = settle_sharing(tasks, launcher, random);
+  std::vector<Launch> launches = decide_core_sharing(tasks, launcher, random);
   const bool has_threads = could_share && tasks[0]->turns_for == TurnsFor::several_threads;
   if (has_threads && splits > 0 && !tasks[0]->base_arm->listing.measures_all) {
     for (Task* task : tasks) {
@@ -270,17 +270,17 @@ std::vector<Launch> pilot_group(std::span<Task* const> tasks, const Effort& effo
       task->pairing = Pairing::twin;
     }
     const std::size_t half = tasks.size() / 2;
-    launches = pilot_group(tasks.first(half), effort, launcher, random, splits - 1);
-    for (Launch& launch : pilot_group(tasks.subspan(half), effort, launcher, random, splits - 1))
+    launches = calibrate_or_split_group(tasks.first(half), effort, launcher, random, splits - 1);
+    for (Launch& launch : calibrate_or_split_group(tasks.subspan(half), effort, launcher, random, splits - 1))
       launches.push_back(std::move(launch));
     return launches;
   }
-  const std::vector<const Task*> asked(tasks.begin(), tasks.end());
-  if (launches.empty()) launches = launcher.alone_together(asked, random);
+  const std::vector<const Task*> const_tasks(tasks.begin(), tasks.end());
+  if (launches.empty()) launches = launcher.alone_together(const_tasks, random);
   for (std::size_t i = 0; i < tasks.size(); ++i) {
-    // One that crashes takes the others with it.
+    // A crashing benchmark makes the whole group fail, so each failed one is calibrated again alone.
     if (launches[i].failure.empty()) {
-      conclude_pilot(*tasks[i], launches[i], effort, launcher, random);
+      apply_calibration(*tasks[i], launches[i], effort, launcher, random);
       split(*tasks[i], launches[i]);
     } else {
       launches[i] = pilot(*tasks[i], effort, launcher, random);
@@ -294,15 +294,15 @@ std::vector<Launch> pilot_group(std::span<Task* const> tasks, const Effort& effo
 std::vector<Launch> pilot_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
                                    Random& random) {
   constexpr int most_splits = 3;
-  return pilot_group(tasks, effort, launcher, random, most_splits);
+  return calibrate_or_split_group(tasks, effort, launcher, random, most_splits);
 }
 
 double longer_than_pilot_s(const Task& task, double measured_s) {
   const Arm& arm = *task.base_arm;
-  const bool is_told = task.iterations > 0 && !arm.listing.fixed_iterations;  // then call_rarely() launched it again
-  if (is_told || is_whole_program(arm.suite.kind)) return 0;
+  const bool has_set_iterations = task.iterations > 0 && !arm.listing.fixed_iterations;  // by call_rarely()
+  if (has_set_iterations || is_whole_program(arm.suite.kind)) return 0;
   if (measures_as_long_as_asked(arm.suite.kind)) return measured_s;
-  // Other tools get one time for all repetitions. If an operation takes longer, so did the pilot.
+  // Other tools get one time for all repetitions. If an operation takes longer, the calibration already included that.
   return std::min(measured_s, task.min_time_s * double(task.batches));
 }
 
@@ -335,7 +335,7 @@ std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, in
   const Arm& arm = *tasks[0]->base_arm;
   const PreparedLaunch prepared(arm.suite, arm.listing, request_for(tasks, false, core, random));
   const CoresTaken taken(has_own_core(*tasks[0], false) ? std::vector{core} : allowed_cores());
-  const Outcome outcome = run(watched_by(tap, prepared.command()), prepared.limits(), with({tap}, meanwhile));
+  const Outcome outcome = run(tapped_command(tap, prepared.command()), prepared.limits(), notifying_taps({tap}, meanwhile));
   const std::optional<double> by_others = taken.share(1e-9 * double(outcome.user_ns + outcome.system_ns));
   std::vector<Launch> launches = prepared.finish_each(outcome);
   // A browser doesn't wait for all processes that it starts, and their time would count as that of others.
@@ -347,7 +347,7 @@ std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, in
 namespace {
 
 // Returns why this version can't share a core. `launches` gets its results, unless it failed.
-TurnsFor look_for_sharing(std::span<const Task* const> tasks, bool is_head, int core, Random& random,
+TurnsFor check_core_sharing(std::span<const Task* const> tasks, bool is_head, int core, Random& random,
                           std::vector<Launch>& launches) {
   const Arm& arm = is_head ? *tasks[0]->head_arm : *tasks[0]->base_arm;
   LaunchRequest request = request_for(tasks, is_head, core, random);
@@ -359,7 +359,7 @@ TurnsFor look_for_sharing(std::span<const Task* const> tasks, bool is_head, int 
   let_spread(arm.suite.kind, command);
   const Outcome outcome = run(command, prepared.limits());
   if (!outcome.failure.empty() || outcome.exit != 0)
-    return TurnsFor::not_loaded;  // the clock may be what it can't bear
+    return TurnsFor::not_loaded;  // the preloaded clock may have made it fail
   launches = prepared.finish_each(outcome);
   // Without the clock, a script that starts the program would look like a program with helpers.
   const bool is_unknown = tasks[0]->compares_clocks && !loads_shared_core_clock(command);
@@ -370,54 +370,54 @@ TurnsFor look_for_sharing(std::span<const Task* const> tasks, bool is_head, int 
 
 Sharing launch_each_alone(std::span<const Task* const> tasks, int core, Random& random) {
   Sharing sharing;
-  const auto look = [&](bool is_head) {
+  const auto check = [&](bool is_head) {
     std::vector<Launch>& launches = is_head ? sharing.head : sharing.base;
-    const TurnsFor why = look_for_sharing(tasks, is_head, core, random, launches);
-    // It lasts for milliseconds: on a busy machine, a single thread may wait for as long as if it needed others.
-    return why == TurnsFor::several_threads ? look_for_sharing(tasks, is_head, core, random, launches) : why;
+    const TurnsFor why = check_core_sharing(tasks, is_head, core, random, launches);
+    // The check lasts only milliseconds. On a busy machine, a single thread may look like several, so check twice.
+    return why == TurnsFor::several_threads ? check_core_sharing(tasks, is_head, core, random, launches) : why;
   };
-  sharing.why = look(false);
+  sharing.why = check(false);
   const bool has_another = tasks[0]->head_arm != nullptr && tasks[0]->head_arm != tasks[0]->base_arm;
   if (tasks[0]->compares_clocks) {
-    const TurnsFor of_head = has_another && !sharing.base.empty() ? look(true) : TurnsFor::nothing;
-    if (sharing.why == TurnsFor::nothing || of_head == TurnsFor::several_threads) sharing.why = of_head;
+    const TurnsFor head_reason = has_another && !sharing.base.empty() ? check(true) : TurnsFor::nothing;
+    if (sharing.why == TurnsFor::nothing || head_reason == TurnsFor::several_threads) sharing.why = head_reason;
     return sharing;
   }
-  if (sharing.why == TurnsFor::nothing && has_another) sharing.why = look(true);
+  if (sharing.why == TurnsFor::nothing && has_another) sharing.why = check(true);
   return sharing.why == TurnsFor::nothing ? sharing : Sharing{sharing.why};
 }
 
 namespace {
 
-// Both processes of a pair: of one benchmark, or of several.
+// The two processes of a pair, which measure one benchmark or several.
 class PairOfProcesses {
  public:
   PairOfProcesses(std::span<const Task* const> tasks, int core, Random& random)
       : pairing_(tasks[0]->pairing),
-        head_first_(random() >> 63),                           // a fair coin: it is what makes the test exact
-        same_seed_(std::uint32_t(1 + random() % 0x7ffffffe)),  // a positive int, as V8 wants it
+        head_first_(random() >> 63),  // a fair coin makes the test exact
+        same_seed_(std::uint32_t(1 + random() % 0x7ffffffe)),  // V8 requires a positive int
         arms_{tasks[0]->base_arm, tasks[0]->head_arm},
         requests_{request_for(tasks, false, core, random, same_seed_),
                   request_for(tasks, true, core, random, same_seed_)},
         steal_(core) {}
 
   void run(const Meanwhile& meanwhile, std::array<Tap*, 2> taps) {
-    Tap *const of_first = taps[head_first_], *const of_second = taps[!head_first_];
+    Tap *const first_tap = taps[head_first_], *const second_tap = taps[!head_first_];
     if (pairing_ != Pairing::twin && pairing_ != Pairing::lockstep) {
       // Each is prepared right before it runs, because the first one may undo what `prepare` did.
       const auto alone = [](const PreparedLaunch& launch, Tap* tap, const Meanwhile& then) {
-        return harness::run(watched_by(tap, launch.command()), launch.limits(), with({tap}, then));
+        return harness::run(tapped_command(tap, launch.command()), launch.limits(), notifying_taps({tap}, then));
       };
-      outcomes_.push_back(alone(prepare(head_first_), of_first, meanwhile));
-      outcomes_.push_back(alone(prepare(!head_first_), of_second, {}));
+      outcomes_.push_back(alone(prepare(head_first_), first_tap, meanwhile));
+      outcomes_.push_back(alone(prepare(!head_first_), second_tap, {}));
       return;
     }
     PreparedLaunch &first = prepare(head_first_), &second = prepare(!head_first_);
     if (pairing_ == Pairing::twin) {
       first.run_beside(second);
       second.run_beside(first);
-      outcomes_ = run_all({watched_by(of_first, first.command()), watched_by(of_second, second.command())},
-                          {first.limits(), second.limits()}, with({of_first, of_second}, meanwhile));
+      outcomes_ = run_all({tapped_command(first_tap, first.command()), tapped_command(second_tap, second.command())},
+                          {first.limits(), second.limits()}, notifying_taps({first_tap, second_tap}, meanwhile));
     } else {
       outcomes_ = run_in_turns(first, second, meanwhile);
     }
@@ -426,7 +426,7 @@ class PairOfProcesses {
   const PreparedLaunch& prepared(bool is_head) const { return *prepared_[is_head]; }
   const Outcome& outcome(bool is_head) const { return outcomes_[is_head != head_first_]; }
 
-  // Says how both launches of a benchmark were paired.
+  // Records in both launches how they were paired.
   void label(std::array<Launch, 2>& launches) const {
     for (const bool is_head : {false, true}) {
       Launch& launch = launches[is_head];
@@ -475,7 +475,7 @@ std::vector<std::array<Launch, 2>> launch_pair_together(std::span<const Task* co
     share_time(pairs[0][0], pairs[0][1]);
     return pairs;
   }
-  // Which part of the time belongs to a benchmark is not known: that of the processes stands for all of them.
+  // The timing of each benchmark within its process is unknown, so all of them get the overlap of the whole processes.
   Launch whole_base, whole_head;
   for (const auto& [whole, outcome] :
        {std::pair(&whole_base, &pair.outcome(false)), {&whole_head, &pair.outcome(true)}}) {
@@ -483,9 +483,9 @@ std::vector<std::array<Launch, 2>> launch_pair_together(std::span<const Task* co
     whole->elapsed_ns = outcome->elapsed_ns;
   }
   share_time(whole_base, whole_head);
-  for (auto& [of_base, of_head] : pairs) {
-    of_base.overlap = whole_base.overlap;
-    of_head.overlap = whole_head.overlap;
+  for (auto& [base_launch, head_launch] : pairs) {
+    base_launch.overlap = whole_base.overlap;
+    head_launch.overlap = whole_head.overlap;
   }
   return pairs;
 }

@@ -30,8 +30,8 @@ struct Arm {
 };
 
 // How long one launch measures. The scheduler switches between twins at least once in a batch of 5 ms. In lockstep, the
-// arms take turns after each batch. It's long enough for several garbage collections of V8, and for the caches to
-// forget the other arm.
+// arms take turns after each batch. That batch is long enough for several garbage collections of V8, and to evict the
+// other arm's data from the caches.
 struct Effort {
   double batch_s = 0.005;
   double lockstep_batch_s = 0.016;
@@ -41,31 +41,31 @@ struct Effort {
 // When a benchmark shares its processes with others of its suite (groups.h).
 enum class Grouping { if_start_is_slow, always, never };
 
-// A benchmark, and what the pilot found out about it. If there's nothing to compare, head is unused.
+// A benchmark and its calibration. If there's nothing to compare, head is unused.
 struct Task {
   Benchmark base, head;
   const Arm* base_arm = nullptr;
   const Arm* head_arm = nullptr;
   std::int64_t iterations = 0;  // per batch; 0: the suite chooses
   std::int64_t batches = 1;
-  std::int64_t parts = 1;  // processes that each version has in a pair (parts.h)
+  std::int64_t parts = 1;  // processes per version in a pair (alignment_parts.h)
   double min_time_s = 0.06;
-  double measured_s = 0;            // about how long a launch measures; 0 without a pilot
+  double measured_s = 0;  // about how long a launch measures; 0 before calibration
   double prepared_s = 0;            // about how long it prepares data, if that takes long
-  std::optional<double> seen = {};  // the pilot's value of an exact metric
+  std::optional<double> seen = {};  // an exact metric's value during calibration
   Word<Pairing> pairing;
-  TurnsFor turns_for = TurnsFor::nothing;  // why its versions can't share a core, if the pilot saw that
+  TurnsFor turns_for = TurnsFor::nothing;  // why the versions can't share a core, if known
   // The layouts of base and head. Without them, each launch gets random ones.
   std::optional<std::array<std::size_t, 2>> held_layouts;
-  // The time of head divided by that of base, if the pilot launched both. It's too rough for a verdict.
+  // The time of head divided by that of base, if calibration launched both. It's too rough for a verdict.
   double pilot_ratio = 1;
-  double operation_s = 0;  // how long one operation took in the pilot; 0 if unknown
+  double operation_s = 0;  // how long one operation took during calibration; 0 if unknown
   Grouping grouping = Grouping::if_start_is_slow;
   bool is_plain = false;  // each launch is one unbroken run, judged by its mean (batch_length.h)
   // Google Benchmark's clock is the main thread's CPU time, but the benchmark is judged by real time instead. The CPU
   // time of base and head is this share of their real time.
   std::optional<std::array<double, 2>> cpu_shares = {};
-  // The pilot and plain runs check whether real time differs from CPU time. The pilot turns this off if they can't.
+  // Calibration and plain runs check whether real time differs from CPU time. Calibration turns this off if they can't.
   bool compares_clocks = false;
 };
 
@@ -99,7 +99,7 @@ struct Sharing {
 
 using Deadline = std::chrono::steady_clock::time_point;
 
-// Gives a session its measurements: by starting processes (processes.h), by simulating them, or from a file.
+// Supplies a session's measurements: from real processes (process_launcher.h), from a simulation, or from a file.
 class Launcher {
  public:
   virtual ~Launcher() = default;
@@ -127,13 +127,13 @@ class Launcher {
   virtual Deadline now() const { return Deadline::clock::now(); }
   // Returns false if no more can be measured, as with a file.
   virtual bool measures() const { return true; }
-  // Returns the launchers that can work at the same time, each on a core of its own.
+  // Returns one launcher per core. They can work at the same time.
   virtual std::vector<Launcher*> places() { return {this}; }
-  // Returns launchers for work that isn't timed, and therefore needs no claim. They run it at low priority, if possible
-  // on cores that nobody has claimed. The next call makes them invalid.
+  // Returns per-core launchers for work that isn't timed, and therefore needs no claim. They run it at low priority, if
+  // possible on unclaimed cores. The next call invalidates them.
   virtual std::vector<Launcher*> untimed_places() { return places(); }
-  // The session calls this now and then with an estimate of its remaining time, which others who wait for this machine
-  // are shown.
+  // The session calls this periodically with its estimated remaining time, which is shown to other sessions that wait
+  // for this machine.
   virtual void will_take(double /*seconds*/) {}
   // Reserves up to `most_cores` cores for as long as the result lives, so that several comparisons can share the
   // machine.
@@ -148,9 +148,9 @@ class Launcher {
   // Returns why the versions of these tasks, which belong to one group, can't share a core, although their programs
   // load the clock for that. Called before the first pair if a suite measures by the wall clock.
   virtual TurnsFor turns_for(std::span<const Task* const> /*tasks*/, Random& /*random*/) { return TurnsFor::nothing; }
-  // Like turns_for(), but it also returns the launches, so that the pilot doesn't need one of its own.
+  // Like turns_for(), but it also returns the launches, so that calibration can reuse them.
   virtual Sharing try_sharing(std::span<const Task* const> tasks, Random& random) { return {turns_for(tasks, random)}; }
-  // Whether a suite that declares nothing can be told how many iterations to run.
+  // Whether a suite without a declaration accepts a number of iterations.
   virtual bool takes_iterations(const Arm& /*arm*/) { return false; }
   // The core that measures single-threaded work.
   virtual int core() const { return 0; }
@@ -172,13 +172,13 @@ Launch pilot(Task& task, const Effort& effort, Launcher& launcher, Random& rando
 std::vector<Launch> pilot_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
                                    Random& random);
 
-// How many seconds later launches, which measure for `measured_s`, take longer than the last one of the pilot.
+// Returns by how many seconds later launches, which measure for `measured_s`, exceed the last calibration launch.
 double longer_than_pilot_s(const Task& task, double measured_s);
 
-// The same task with launches that measure for less time: enough to see a change that is many times the scatter.
+// Returns the task with shorter launches. They suffice to detect a change that is many times the noise.
 Task briefly(Task task);
 
-// Like pilot(), but launches the head arm, for a benchmark that fails in base.
+// Like calibrate(), but launches the head arm, for a benchmark that fails in base.
 Launch pilot_head(Task task, const Effort& effort, Launcher& launcher, Random& random);
 
 // Launches the base arm alone on the core.

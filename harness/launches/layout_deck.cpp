@@ -16,7 +16,7 @@ std::string executable_of(const Arm& arm) {
   return (std::filesystem::path(arm.suite.folder) / program_path(arm.suite.command)).lexically_normal();
 }
 
-void link_first_lot(const Arm& arm) {
+void link_first_batch(const Arm& arm) {
   link_layouts(executable_of(arm), int(std::min(layouts_in_lot, arm.suite.layouts.size())));
 }
 
@@ -26,9 +26,9 @@ std::set<std::pair<std::string, std::size_t>> listed_names(const Listing& listin
   return names;
 }
 
-// All copies are linked from the same files, so the first one speaks for the others.
+// All copies are linked from the same files, so checking the first one is enough.
 std::string problem_of_first_copy(const Arm& arm) {
-  link_first_lot(arm);
+  link_first_batch(arm);
   SuiteSpec copy = arm.suite;
   copy.command[program_word(copy.command)] = copy.layouts[0];
   const std::string program = std::filesystem::path(copy.folder) / program_path(copy.command);
@@ -60,7 +60,7 @@ std::string layouts_problem(const Arm& arm) {
 void link_first_layouts(std::span<const Task> tasks) {
   for (const Task& task : tasks) {
     for (const Arm* arm : {task.base_arm, task.head_arm}) {
-      if (arm != nullptr && !arm->suite.layouts.empty()) link_first_lot(*arm);
+      if (arm != nullptr && !arm->suite.layouts.empty()) link_first_batch(*arm);
     }
   }
 }
@@ -74,21 +74,21 @@ void LayoutDeck::link(const Arm& arm, std::size_t layout) {
   linked = count;
 }
 
-// Returns the first of `parts` layouts in a row, and counts them as used. The alignment that the benchmarks lack most
-// comes first, and then the layout that they had least often.
+// Returns the first of `parts` consecutive layouts, and counts them as used. It prefers the alignment that these
+// benchmarks had least often, and then the layout that they had least often.
 std::size_t LayoutDeck::least_used(std::span<const Task* const> tasks, std::size_t layouts, std::size_t parts) {
   std::vector<std::vector<std::size_t>*> all_uses;
-  std::vector<std::size_t> of_layout(layouts), of_alignment(alignment_count);
+  std::vector<std::size_t> layout_uses(layouts), alignment_uses(alignment_count);
   for (const Task* task : tasks) {
     std::vector<std::size_t>& uses = uses_[{task->base_arm, task->base.name, task->is_plain, parts}];
     uses.resize(layouts);
     all_uses.push_back(&uses);
     for (std::size_t i = 0; i < layouts; ++i) {
-      of_layout[i] += uses[i];
-      of_alignment[i % alignment_count] += uses[i];
+      layout_uses[i] += uses[i];
+      alignment_uses[i % alignment_count] += uses[i];
     }
   }
-  const auto cost = [&](std::size_t i) { return std::pair(of_alignment[i % alignment_count], of_layout[i]); };
+  const auto cost = [&](std::size_t i) { return std::pair(alignment_uses[i % alignment_count], layout_uses[i]); };
   std::size_t best = 0;
   for (std::size_t i = parts; i + parts <= layouts; i += parts) {
     if (cost(i) < cost(best)) best = i;

@@ -1,6 +1,6 @@
-// Chooses the code layout of each launch. A benchmark gets one that it didn't have yet, as long as there are any, and
-// each alignment equally often. Both versions get the layout with the same number, so that the code that they have in
-// common lies alike. A layout is linked when it's first needed.
+// Chooses the code layout of each launch. A benchmark gets each layout once before any repeats, and each alignment
+// equally often. Both versions get the layout with the same number, so that their common code is placed the same way.
+// A layout is linked when it's first needed.
 #pragma once
 
 #include <cstddef>
@@ -18,18 +18,18 @@ namespace harness {
 // Links the layouts of the first pairs. That takes seconds, which would make these pairs seem slow.
 void link_first_layouts(std::span<const Task> tasks);
 
-// Links the arm's first layouts, and returns why they can't stand in for the program as it was built: they don't link,
-// lack a library, or list other benchmarks. Returns "" if they can, or if the arm has none.
+// Links the arm's first layouts, and returns why they can't replace the program as it was built: they don't link, lack
+// a library, or list other benchmarks. Returns "" if they can, or if the arm has none.
 std::string layouts_problem(const Arm& arm);
 
 class LayoutDeck {
  public:
-  // The task with the layouts of its next launch. Those that it holds already are linked, and stay. It gets none if
-  // those of an arm have a problem.
+  // Returns the task with the layouts for its next launch. If it already holds layouts, they're linked and kept. It
+  // gets none if an arm's layouts have a problem.
   Task dealt(const Task& task, Random& random);
   // Returns the first task with the layouts for one launch of the whole group.
   Task dealt_together(std::span<const Task* const> tasks);
-  // Like dealt_together(), but once for each part of a pair (parts.h), in the order of their alignments.
+  // Like dealt_together(), but once for each part of a pair (alignment_parts.h), in the order of their alignments.
   std::vector<Task> dealt_in_parts(std::span<const Task* const> tasks);
 
  private:
@@ -38,8 +38,8 @@ class LayoutDeck {
   bool has_problem(const Arm* arm);
   void link(const Arm& arm, std::size_t layout);
 
-  // The key has the arm, because both may start the same executable, and the executable, because an address is used
-  // again.
+  // The key includes the arm, because both arms may start the same executable. It includes the executable, because a
+  // new arm may reuse an old one's address.
   std::map<std::pair<const Arm*, std::string>, std::size_t> linked_;
   std::map<std::pair<const Arm*, std::string>, bool> problems_;
   // Counts how often a benchmark had each layout. Plain runs, and pairs of several parts, are counted separately.

@@ -11,7 +11,7 @@
 namespace harness {
 namespace {
 
-// Of an executable that is not there, so that nothing is linked.
+// The executable doesn't exist, so nothing is linked.
 Arm arm_with(std::size_t layouts) {
   Arm arm;
   arm.suite.folder = "/no/such/folder";
@@ -20,7 +20,7 @@ Arm arm_with(std::size_t layouts) {
   return arm;
 }
 
-TEST(LayoutDeck, GivesEachLaunchALayoutThatItDidNotHave) {
+TEST(LayoutDeck, GivesEachLaunchAnUnusedLayout) {
   const Arm base = arm_with(24), head = arm_with(24);
   Task task;
   task.base_arm = &base;
@@ -75,7 +75,7 @@ TEST(LayoutDeck, GivesThePartsOfAPairOneAlignmentEach) {
   task.base_arm = task.head_arm = &arm;
   LayoutDeck deck;
   Random random(1);
-  deck.dealt(task, random);  // the pilot
+  deck.dealt(task, random);  // the calibration
   task.parts = 4;
   for (std::size_t pair = 0; pair < 14; ++pair) {
     const std::vector<Task> parts = deck.dealt_in_parts(std::array<const Task*, 1>{&task});
@@ -87,7 +87,7 @@ TEST(LayoutDeck, GivesThePartsOfAPairOneAlignmentEach) {
   }
 }
 
-TEST(LayoutDeck, KnowsAnotherProgramAtTheSameAddress) {
+TEST(LayoutDeck, DistinguishesProgramsAtTheSameAddress) {
   Arm arm = arm_with(24);
   Task task;
   task.base_arm = &arm;
@@ -101,7 +101,7 @@ TEST(LayoutDeck, KnowsAnotherProgramAtTheSameAddress) {
 }
 
 TEST(LayoutDeck, DealsNoCopyThatListsOtherBenchmarks) {
-  for (const auto& [script, is_fit] : {std::pair("echo a; echo b", true), {"echo a", false}, {"exit 1", false}}) {
+  for (const auto& [script, is_usable] : {std::pair("echo a; echo b", true), {"echo a", false}, {"exit 1", false}}) {
     const TemporaryFolder folder;
     Arm arm;
     arm.suite = {.command = {"./bench"}, .folder = folder.path, .layouts = {"./bench.layout-01"}};
@@ -113,12 +113,12 @@ TEST(LayoutDeck, DealsNoCopyThatListsOtherBenchmarks) {
     Task task;
     task.base_arm = &arm;
     Random random(1);
-    EXPECT_EQ(LayoutDeck().dealt(task, random).held_layouts.has_value(), is_fit) << script;
-    EXPECT_EQ(layouts_problem(arm).empty(), is_fit) << script;
+    EXPECT_EQ(LayoutDeck().dealt(task, random).held_layouts.has_value(), is_usable) << script;
+    EXPECT_EQ(layouts_problem(arm).empty(), is_usable) << script;
   }
 }
 
-TEST(LayoutDeck, LeavesWhatIsHeldOrHasNone) {
+TEST(LayoutDeck, KeepsHeldLayoutsAndSkipsArmsWithoutAny) {
   const Arm base = arm_with(24), head = arm_with(0);
   Task task;
   task.base_arm = &head;

@@ -1,4 +1,4 @@
-// How long the rest of some like steps will take.
+// Extrapolates the remaining time of a series of similar steps.
 #pragma once
 
 #include <cstddef>
@@ -6,7 +6,7 @@
 
 namespace harness {
 
-// In seconds, by those that are done; infinity before the first one is, because nobody knows.
+// Returns seconds, or infinity until the first step is done.
 inline double left_by_pace(double elapsed_s, std::size_t done, std::size_t all) {
   if (done == 0) return std::numeric_limits<double>::infinity();
   return elapsed_s / double(done) * double(all - done);

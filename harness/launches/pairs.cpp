@@ -17,7 +17,7 @@ namespace harness {
 namespace {
 
 // Returns the launch that failed, or null. If both did, it's the one that didn't fail just because the other one had.
-const Launch* failed_of(const std::array<Launch, 2>& pair) {
+const Launch* failed_launch_of(const std::array<Launch, 2>& pair) {
   const Launch* failed = nullptr;
   for (const Launch& launch : pair) {
     if (launch.failure.empty()) continue;
@@ -34,9 +34,9 @@ bool chooses_iterations(const Task& task) {
          task.base_arm->suite.kind == SuiteKind::benchmark && !task.base_arm->listing.declared;
 }
 
-// True where the pair does not count because it will be taken again.
-bool disturbed_and_repeated(PairedTask& task, std::array<Launch, 2>& pair) {
-  if (primary_sample(pair[0]).series.exact) return false;  // a size does not care
+// Returns true if the pair was disturbed, and is discarded so that it will be measured again.
+bool discard_if_disturbed(PairedTask& task, std::array<Launch, 2>& pair) {
+  if (primary_sample(pair[0]).series.exact) return false;  // exact metrics can't be disturbed
   std::string why = disturbance(pair[0], pair[1]);
   if (chooses_iterations(task.task)) {
     // The other version interrupts a short search all the time. That only matters if next to nothing is measured.
@@ -60,64 +60,64 @@ bool disturbed_and_repeated(PairedTask& task, std::array<Launch, 2>& pair) {
 
 using Group = std::vector<PairedTask*>;
 
-// A pair of each benchmark of a group, and what each cost.
-struct Taken {
+// One pair for each benchmark of a group, and the time per pair.
+struct GroupPairs {
   std::vector<std::array<Launch, 2>> pairs;
   double pair_s = 0;
 };
 
-Taken pair_of(const PairedTask& task, Launcher& launcher, Random& random, const Meanwhile& meanwhile) {
+GroupPairs measure_single_pair(const PairedTask& task, Launcher& launcher, Random& random, const Meanwhile& meanwhile) {
   const Deadline start = launcher.now();
-  auto pair = launcher.pair(task.task, 0, random, meanwhile);  // take() numbers it
+  auto pair = launcher.pair(task.task, 0, random, meanwhile);  // add_pair() sets the round
   if (both_failed(pair) && pair[0].pairing != Pairing::alternate && std::ranges::none_of(pair, has_collided)) {
     // One may have made the other fail, as when it takes all the memory. So they run again, one after the other.
-    Task in_turn = task.task;
-    in_turn.pairing = Pairing::alternate;
-    auto apart = launcher.pair(in_turn, 0, random, {});
+    Task sequential = task.task;
+    sequential.pairing = Pairing::alternate;
+    auto apart = launcher.pair(sequential, 0, random, {});
     if (both_failed(apart)) pair = std::move(apart);
   }
   return {{std::move(pair)}, seconds_since(launcher, start)};
 }
 
-// One pair of each, started once for all of them. Of a suite that crashes nobody knows whose fault it was: what failed
-// is launched again, alone.
-Taken pairs_of(const Group& group, Launcher& launcher, Random& random, const Meanwhile& meanwhile) {
-  if (group.size() == 1) return pair_of(*group[0], launcher, random, meanwhile);
+// Measures one pair for each benchmark, all in the same two processes. A crash doesn't show which benchmark caused it,
+// so those that failed are launched again alone.
+GroupPairs measure_group_pairs(const Group& group, Launcher& launcher, Random& random, const Meanwhile& meanwhile) {
+  if (group.size() == 1) return measure_single_pair(*group[0], launcher, random, meanwhile);
   std::vector<const Task*> tasks;
   for (const PairedTask* task : group) tasks.push_back(&task->task);
   const Deadline start = launcher.now();
-  Taken taken{launcher.pair_together(tasks, random, meanwhile), 0};
-  taken.pair_s = seconds_since(launcher, start) / double(group.size());
+  GroupPairs measured{launcher.pair_together(tasks, random, meanwhile), 0};
+  measured.pair_s = seconds_since(launcher, start) / double(group.size());
   for (std::size_t i = 0; i < group.size(); ++i) {
-    if (failed_of(taken.pairs[i]) != nullptr)
-      taken.pairs[i] = std::move(pair_of(*group[i], launcher, random, {}).pairs[0]);
+    if (failed_launch_of(measured.pairs[i]) != nullptr)
+      measured.pairs[i] = std::move(measure_single_pair(*group[i], launcher, random, {}).pairs[0]);
   }
-  return taken;
+  return measured;
 }
 
-void add(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) {
-  // Of pairs that ran at once, the first failure is told, and each has a number of its own.
+void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) {
+  // Concurrent pairs are numbered here, in the order of their arrival. Only the first failure is reported.
   for (Launch& launch : pair) launch.round = std::int64_t(task.pairs.size());
-  const bool had_company = cores > 1 || pair[0].pairing == Pairing::twin || pair[0].pairing == Pairing::lockstep;
-  if (had_company && task.failure.empty() && separate_if_collided(task.task, pair)) {
+  const bool ran_concurrently = cores > 1 || pair[0].pairing == Pairing::twin || pair[0].pairing == Pairing::lockstep;
+  if (ran_concurrently && task.failure.empty() && separate_if_collided(task.task, pair)) {
     const std::string why = std::ranges::find_if(pair, has_collided)->failure;
     for (Launch& launch : pair) set_aside(launch, Aside::repeated, why);
     return;
   }
-  if (const Launch* const failed = failed_of(pair); failed != nullptr && task.failure.empty()) {
-    // The pilot has launched base alone, and also head if they share a core by the wall clock.
+  if (const Launch* const failed = failed_launch_of(pair); failed != nullptr && task.failure.empty()) {
+    // Calibration has launched base alone, and also head if they share a core and read the wall clock.
     const bool has_worked = failed->side == Side::base || !task.pairs.empty() ||
                             (task.task.pairing == Pairing::twin && task.task.base.clock == wall_clock);
-    task.may_have_collided = had_company && has_worked && failed->exit != 0 && !both_failed(pair);
+    task.may_have_collided = ran_concurrently && has_worked && failed->exit != 0 && !both_failed(pair);
     task.failure = failed->side + ": " + failed->failure;
     if (failed->side == Side::base) task.base_failure = failed->failure;
     if (pair[0].pairing == Pairing::alternate) task.common_failure = common_failure(task.task, pair[0], pair[1]);
   }
-  if (task.failure.empty() && !disturbed_and_repeated(task, pair)) task.pairs.push_back(pair);
+  if (task.failure.empty() && !discard_if_disturbed(task, pair)) task.pairs.push_back(pair);
 }
 
-void take(const Group& group, Taken taken, std::size_t cores, const OnPair& on_pair, Deferred& telling) {
-  const double cost_s = taken.pair_s / double(cores);
+void record_group_pairs(const Group& group, GroupPairs measured, std::size_t cores, const OnPair& on_pair, Deferred& pending_report) {
+  const double cost_s = measured.pair_s / double(cores);
   for (std::size_t i = 0; i < group.size(); ++i) {
     PairedTask& task = *group[i];
     const double planned_s = pair_cost_s(task, group.size());
@@ -125,19 +125,19 @@ void take(const Group& group, Taken taken, std::size_t cores, const OnPair& on_p
     task.pair_s = cost_s;
     task.together = group.size();
     task.cores = cores;
-    add(task, taken.pairs[i], cores);
+    add_pair(task, measured.pairs[i], cores);
   }
   if (!on_pair) return;
-  telling.now();  // about those that were launched before
-  // Not before all of them are counted, because people see only the first of several that are told at once.
-  telling.set([&on_pair, group, pairs = std::move(taken.pairs)] {
+  pending_report.now();  // reports the previous group
+  // Report only after all pairs are counted, because users see only the first of several simultaneous updates.
+  pending_report.set([&on_pair, group, pairs = std::move(measured.pairs)] {
     for (std::size_t i = 0; i < group.size(); ++i) on_pair(*group[i], pairs[i]);
   });
 }
 
-// Keeps all cores busy until the round ends. If there are few groups, those that want several more pairs come several
-// times. A large group that wants only one is divided.
-std::vector<Group> for_all_cores(const std::vector<Group>& different, std::size_t cores) {
+// Keeps all cores busy until the round ends. If there are few groups, those that need several more pairs are scheduled
+// several times. A large group that needs only one is divided.
+std::vector<Group> schedule_on_all_cores(const std::vector<Group>& distinct_groups, std::size_t cores) {
   constexpr std::size_t enough_per_core = 4;
   std::vector<Group> groups;
   const auto wants_more_than = [](const Group& group, std::size_t times) {
@@ -148,12 +148,12 @@ std::vector<Group> for_all_cores(const std::vector<Group>& different, std::size_
   const auto can_overlap = [](const Group& group) {
     return group[0]->task.pairing == Pairing::twin && !group[0]->pairs.empty();
   };
-  const bool are_few = different.size() < enough_per_core * cores;
-  for (const Group& group : different) {
+  const bool are_few = distinct_groups.size() < enough_per_core * cores;
+  for (const Group& group : distinct_groups) {
     double own_s = 0;
     for (const PairedTask* task : group) own_s += own_cost_s(*task);
-    const bool comes_again = wants_more_than(group, 1) && (can_overlap(group) || different.size() < cores);
-    const bool is_divided = are_few && !comes_again && own_s > 2 * start_cost_s(*group[0]) &&
+    const bool is_repeated = wants_more_than(group, 1) && (can_overlap(group) || distinct_groups.size() < cores);
+    const bool is_divided = are_few && !is_repeated && own_s > 2 * start_cost_s(*group[0]) &&
                             !group[0]->task.base_arm->listing.measures_all;
     const std::size_t parts = is_divided ? std::min(cores, group.size()) : 1;
     for (std::size_t part = 0; part < parts; ++part) {
@@ -162,7 +162,7 @@ std::vector<Group> for_all_cores(const std::vector<Group>& different, std::size_
     }
   }
   for (std::size_t times = 1; are_few && times < cores; ++times) {
-    for (const Group& group : different) {
+    for (const Group& group : distinct_groups) {
       const bool may_overlap = groups.size() < cores || can_overlap(group);
       if (may_overlap && wants_more_than(group, times)) groups.push_back(group);
     }
@@ -170,44 +170,44 @@ std::vector<Group> for_all_cores(const std::vector<Group>& different, std::size_
   return groups;
 }
 
-// What fits one core is measured on all that there are, each group on the next one that is free. Their seeds are drawn
-// beforehand, so that they don't depend on which core is faster.
+// Measures single-core groups on all cores, each on the next one that is free. Their seeds are drawn beforehand, so
+// that they don't depend on which core is faster.
 bool take_on_cores(const std::vector<Group>& groups, std::span<Launcher* const> cores, Random& random,
-                   const std::function<bool()>& in_time, const OnPair& on_pair, Deferred& telling) {
+                   const std::function<bool()>& in_time, const OnPair& on_pair, Deferred& pending_report) {
   std::vector<Random> seeded;
   for (std::size_t i = 0; i < groups.size(); ++i) seeded.emplace_back(random());
-  return side_by_side<Taken>(
+  return side_by_side<GroupPairs>(
       groups.size(), std::min(cores.size(), groups.size()), in_time,
-      [&](std::size_t i, std::size_t core) { return pairs_of(groups[i], *cores[core], seeded[i], {}); },
-      [&](std::size_t i, Taken taken) {
-        take(groups[i], std::move(taken), std::min(cores.size(), groups.size()), on_pair, telling);
-        telling.now();
+      [&](std::size_t i, std::size_t core) { return measure_group_pairs(groups[i], *cores[core], seeded[i], {}); },
+      [&](std::size_t i, GroupPairs measured) {
+        record_group_pairs(groups[i], std::move(measured), std::min(cores.size(), groups.size()), on_pair, pending_report);
+        pending_report.now();
       });
 }
 
-// One pair of each that wants more, in random order; false where the deadline came first.
+// Measures one pair for each task of the round, in the given order. Returns false if the deadline came first.
 bool take_round(const Group& round, Launcher& launcher, Random& random, Deadline deadline, const OnPair& on_pair,
-                Deferred& telling) {
+                Deferred& pending_report) {
   const std::vector<Launcher*> cores = launcher.places();
   const auto in_time = [&] { return launcher.now() < deadline; };
-  std::vector<Group> beside_others, alone;
+  std::vector<Group> concurrent, alone;
   for (const std::vector<std::size_t>& positions : groups_of(round, &PairedTask::task)) {
     Group group;
     for (const std::size_t i : positions) group.push_back(round[i]);
     const bool fits = cores.size() > 1 && fits_one_core(group[0]->task);
-    (fits ? beside_others : alone).push_back(std::move(group));
+    (fits ? concurrent : alone).push_back(std::move(group));
   }
-  beside_others = for_all_cores(beside_others, cores.size());
-  if (!beside_others.empty() && !take_on_cores(beside_others, cores, random, in_time, on_pair, telling)) return false;
+  concurrent = schedule_on_all_cores(concurrent, cores.size());
+  if (!concurrent.empty() && !take_on_cores(concurrent, cores, random, in_time, on_pair, pending_report)) return false;
   for (const Group& group : alone) {
     if (!in_time()) return false;
-    take(group, pairs_of(group, launcher, random, [&] { telling.now(); }), 1, on_pair, telling);
+    record_group_pairs(group, measure_group_pairs(group, launcher, random, [&] { pending_report.now(); }), 1, on_pair, pending_report);
   }
   return true;
 }
 
 bool take_rounds(std::span<PairedTask* const> tasks, Launcher& launcher, Random& random, Deadline deadline,
-                 const OnPair& on_pair, Deferred& telling) {
+                 const OnPair& on_pair, Deferred& pending_report) {
   while (true) {
     Group round;
     for (PairedTask* task : tasks) {
@@ -215,7 +215,7 @@ bool take_rounds(std::span<PairedTask* const> tasks, Launcher& launcher, Random&
     }
     if (round.empty()) return true;
     std::shuffle(round.begin(), round.end(), random);
-    if (!take_round(round, launcher, random, deadline, on_pair, telling)) return false;
+    if (!take_round(round, launcher, random, deadline, on_pair, pending_report)) return false;
   }
 }
 
@@ -223,9 +223,9 @@ bool take_rounds(std::span<PairedTask* const> tasks, Launcher& launcher, Random&
 
 bool take_pairs(std::span<PairedTask* const> tasks, Launcher& launcher, Random& random, Deadline deadline,
                 const OnPair& on_pair) {
-  Deferred telling;
+  Deferred pending_report;
   bool in_time = false;
-  finishing(telling, [&] { in_time = take_rounds(tasks, launcher, random, deadline, on_pair, telling); });
+  finishing(pending_report, [&] { in_time = take_rounds(tasks, launcher, random, deadline, on_pair, pending_report); });
   return in_time;
 }
 
@@ -262,21 +262,21 @@ void expect_by_pace(std::span<PairedTask* const> tasks) {
 
 OnPair telling(std::span<PairedTask* const> tasks, const PairEvent& event, const Launcher* launcher, Deadline end) {
   if (!event) return {};
-  return [tasks, &event, launcher, end](PairedTask& now, std::span<const Launch> pair) {
+  return [tasks, &event, launcher, end](PairedTask& current, std::span<const Launch> pair) {
     expect_by_pace(tasks);
     double done_s = 0;
     std::vector<ToCome> rest;
     for (const PairedTask* task : tasks) {
-      const std::size_t taken = task->pairs.size(), in_all = std::max(task->wanted, task->expected);
-      done_s += task->pair_s * double(taken);
-      if (task->failure.empty() && taken < in_all) rest.push_back(to_come(*task, double(in_all - taken)));
+      const std::size_t done_pairs = task->pairs.size(), total = std::max(task->wanted, task->expected);
+      done_s += task->pair_s * double(done_pairs);
+      if (task->failure.empty() && done_pairs < total) rest.push_back(to_come(*task, double(total - done_pairs)));
     }
     double left_s = time_left(rest, true);
     if (launcher != nullptr) {
-      const double launch_s = now.pair_s * double(now.together * now.cores);  // what has begun comes to its end
+      const double launch_s = current.pair_s * double(current.together * current.cores);  // it can't be cut short
       left_s = std::min(left_s, std::max(seconds_until(*launcher, end), launch_s));
     }
-    event(now, pair, done_s / (done_s + left_s + 1e-9), left_s);
+    event(current, pair, done_s / (done_s + left_s + 1e-9), left_s);
   };
 }
 

@@ -1,4 +1,4 @@
-// Of two arms that run at once, the one that failed is named, whichever began. Suites are shell scripts.
+// Tests how pairs are launched and compared, and which arm is blamed for a failure. Suites are shell scripts.
 #include "harness/launches/pairs.h"
 
 #include <gtest/gtest.h>
@@ -23,7 +23,7 @@ const std::string good = "answer";
 const std::string taking_turns = "turn; turn; turn; answer";
 const std::string hangs = "sleep 9";
 const std::string hangs_later = "turn; head -c 1 /proc/self/fd/$i >/dev/null; sleep 9";
-const std::string writes_on = "truncate -s 100M $o; sleep 9";
+const std::string keeps_writing = "truncate -s 100M $o; sleep 9";
 const std::string wrote_much = "truncate -s 100M $o";
 
 Arm arm_of(const std::string& script, double limit_s) {
@@ -44,11 +44,11 @@ TEST(Pairs, TheArmThatFailedIsNamed) {
   const Case cases[] = {
       {good, good, "twin", "", 20, 20},
       {taking_turns, taking_turns, "lockstep", "", 20, 20},
-      {good, writes_on, "twin", "head: its result file outgrew 64 MiB", 20, 20},
-      {writes_on, good, "twin", "base: its result file outgrew 64 MiB", 20, 20},
+      {good, keeps_writing, "twin", "head: its result file outgrew 64 MiB", 20, 20},
+      {keeps_writing, good, "twin", "base: its result file outgrew 64 MiB", 20, 20},
       {good, wrote_much, "twin", "head: its result file outgrew 64 MiB", 20, 20},
       {good, wrote_much, "alternate", "head: its result file outgrew 64 MiB", 20, 20},
-      {taking_turns, writes_on, "lockstep", "head: its result file outgrew 64 MiB", 20, 20},
+      {taking_turns, keeps_writing, "lockstep", "head: its result file outgrew 64 MiB", 20, 20},
       {good, hangs, "twin", "head: it did not end within 0.5 s", 20},
       {good, hangs, "alternate", "head: it did not end within 0.5 s", 20},
       {taking_turns, hangs, "lockstep", "head: it did not end within 0.5 s"},
@@ -97,7 +97,7 @@ TEST(Pairs, ShareACoreOnlyIfBothVersionsCan) {
   EXPECT_EQ(why(alone, with_another), TurnsFor::several_threads);
 }
 
-TEST(Pairs, APilotLaunchesEachVersionOnlyOnce) {
+TEST(Pairs, CalibrationLaunchesEachVersionOnlyOnce) {
   const TemporaryFolder folder;
   Arm base = arm_of("echo base >> " + folder.path + "/log", 20),
       head = arm_of("echo head >> " + folder.path + "/log", 20);
@@ -113,7 +113,7 @@ TEST(Pairs, APilotLaunchesEachVersionOnlyOnce) {
   EXPECT_EQ(whole_file(folder.path + "/log"), "base\nhead\n");
 }
 
-TEST(Pairs, WhatWasDealtNoLayoutRunsAsItWasLinked) {
+TEST(Pairs, ATaskWithoutALayoutRunsTheOriginalProgram) {
   Arm arm = arm_of(good, 20);
   arm.suite.layouts = {"/layouts/are/linked/later"};
   Task task;
@@ -125,7 +125,7 @@ TEST(Pairs, WhatWasDealtNoLayoutRunsAsItWasLinked) {
   EXPECT_FALSE(launch.layout_seed.has_value());
 }
 
-TEST(Pairs, WhatIsNotTimedRunsAtLowPriority) {
+TEST(Pairs, UntimedWorkRunsAtLowPriority) {
   const Arm arm = arm_of("[ $(nice) -ge 10 ] && answer", 20);
   Task task;
   task.base.name = task.base.suite_name = "a";
@@ -138,7 +138,7 @@ TEST(Pairs, WhatIsNotTimedRunsAtLowPriority) {
   EXPECT_EQ(places[0]->alone_together(only, random).at(0).failure, "");
 }
 
-TEST(Pairs, WhatIsNotTimedLeavesOutCoresOnWhichOthersMeasure) {
+TEST(Pairs, UntimedWorkAvoidsClaimedCores) {
   const std::size_t others = allowed_cores().size() - 1;
   if (others == 0) GTEST_SKIP() << "this machine has one core";
   const TemporaryFolder folder;
@@ -172,7 +172,7 @@ TEST(Pairs, ASuiteIsAskedOnceForAllCoresWhetherItTakesIterations) {
   unsetenv("SWARMPERF_LOCK");
 }
 
-// Two cores. A pair ends when another one has begun, if there is one to come.
+// Simulates two cores. Every other pair waits until the next one has begun.
 class TwoCores final : public Launcher {
  public:
   std::array<Launch, 2> pair(const Task&, std::int64_t, Random&, const Meanwhile&) override {
@@ -201,7 +201,7 @@ class TwoCores final : public Launcher {
 
 TEST(Pairs, OneBenchmarkIsMeasuredOnAllCores) {
   const Arm arm = arm_of(good, 20);
-  const auto taken = [&](TwoCores& launcher, std::vector<std::int64_t>& rounds) {
+  const auto measure = [&](TwoCores& launcher, std::vector<std::int64_t>& rounds) {
     PairedTask task;
     task.task.base_arm = task.task.head_arm = &arm;
     task.task.pairing = Pairing::twin;
@@ -211,21 +211,21 @@ TEST(Pairs, OneBenchmarkIsMeasuredOnAllCores) {
                [&](PairedTask&, std::span<const Launch> pair) { rounds.push_back(pair[0].round); });
     return task;
   };
-  TwoCores well, broken;
+  TwoCores healthy, broken;
   std::vector<std::int64_t> rounds;
-  EXPECT_EQ(taken(well, rounds).pairs.size(), 8U);
-  EXPECT_EQ(well.at_once(), 8U) << "each waited until another one ran";
+  EXPECT_EQ(measure(healthy, rounds).pairs.size(), 8U);
+  EXPECT_EQ(healthy.at_once(), 8U) << "each waited until another one ran";
   EXPECT_EQ(rounds, (std::vector<std::int64_t>{0, 1, 2, 3, 4, 5, 6, 7}));
   rounds.clear();
   broken.failing = 3;
-  EXPECT_EQ(taken(broken, rounds).failure, "solo: crashed");
+  EXPECT_EQ(measure(broken, rounds).failure, "solo: crashed");
   EXPECT_EQ(rounds.size(), 4U) << "what ran beside it is stored too, and nothing is begun after it";
 }
 
 // Both versions fail: always, or only at the same time.
-class Failing final : public Launcher {
+class BothFailLauncher final : public Launcher {
  public:
-  explicit Failing(bool always) : always_(always) {}
+  explicit BothFailLauncher(bool always) : always_(always) {}
   std::array<Launch, 2> pair(const Task& task, std::int64_t, Random&, const Meanwhile&) override {
     Launch launch;
     launch.pairing = task.pairing;
@@ -242,7 +242,7 @@ class Failing final : public Launcher {
 TEST(Pairs, AFailureIsCommonIfEachVersionFailsAlone) {
   const Arm arm = arm_of(good, 20);
   for (const bool always : {false, true}) {
-    Failing launcher(always);
+    BothFailLauncher launcher(always);
     PairedTask task;
     task.task.base_arm = task.task.head_arm = &arm;
     task.task.pairing = Pairing::twin;
@@ -262,7 +262,7 @@ Sample sample_of(std::string_view clock, MetricKind kind, const std::vector<doub
   return sample;
 }
 
-// Of 1, 2, 3, 4 and 9 the lower quartile is 2 and the median 3.
+// The lower quartile of these values is 2, and their median is 3.
 TEST(Pairs, OnlyCpuTimeIsComparedByItsUndisturbedBatches) {
   const std::vector<double> values = {9, 1, 4, 2, 3};
   EXPECT_EQ(comparable(sample_of(cpu_clock, MetricKind::time, values)), 2);
@@ -273,7 +273,7 @@ TEST(Pairs, OnlyCpuTimeIsComparedByItsUndisturbedBatches) {
 }
 
 // The core ran at half its speed from the second batch of the base on, and from the third of the head.
-TEST(Pairs, BatchesOfOneTimeAreCompared) {
+TEST(Pairs, SimultaneousBatchesAreCompared) {
   const Sample base = sample_of(wall_clock, MetricKind::time, {10, 20, 20, 20, 10});
   const Sample head = sample_of(wall_clock, MetricKind::time, {11, 11, 22, 22, 11});
   const auto [first, second] = comparable(base, head);
@@ -289,7 +289,7 @@ TEST(Pairs, BatchesWithoutACounterpartAreComparedByTheirLaunches) {
   EXPECT_EQ(comparable(one, none), (std::array{2.0, 2.0}));
 }
 
-TEST(Pairs, PeopleAreShownMedians) {
+TEST(Pairs, MediansAreDisplayed) {
   PairedTask task;
   task.pairs.resize(1);
   task.pairs[0][0].samples = {sample_of(cpu_clock, MetricKind::time, {9, 1, 3})};

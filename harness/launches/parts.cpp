@@ -28,11 +28,11 @@ std::optional<Value> mean(std::span<const Launch> parts, std::optional<Value> La
 }
 
 // Whether more processes would cost little apart from the time for which they measure.
-bool starts_quickly(const Task& task, const Launch& pilot) {
+bool starts_quickly(const Task& task, const Launch& calibration) {
   // Other tools take a fixed number of samples in each process, however slow an operation is.
-  constexpr double operations_of_pilot = 2;
+  constexpr double calibration_operations = 2;
   const bool can_divide = measures_as_long_as_asked(task.base_arm->suite.kind);
-  const double own_s = double(pilot.elapsed_ns) * 1e-9 - (can_divide ? operations_of_pilot * task.operation_s : 0);
+  const double own_s = double(calibration.elapsed_ns) * 1e-9 - (can_divide ? calibration_operations * task.operation_s : 0);
   return std::max(start_s(task), own_s) < slow_start_s && task.prepared_s == 0;
 }
 
@@ -54,7 +54,7 @@ void divide_time(Task& task) {
 }
 
 // Returns the sample's values from the quickest batch to the slowest. All series of a launch get the same order, so
-// that a rate stays beside its time.
+// that each rate keeps the index of its time.
 std::vector<double> in_order_of_time(const Sample& sample, const Launch& launch) {
   const std::vector<double>& times = launch.samples.front().values;
   const bool follows_time = !sample.series.primary && times.size() == sample.values.size();
@@ -67,7 +67,7 @@ std::vector<double> in_order_of_time(const Sample& sample, const Launch& launch)
   return values;
 }
 
-// Rates are averaged by the time that they stand for. Equal values stay exactly as they are.
+// Rates use the harmonic mean, which matches the mean of their times. Equal values stay exactly as they are.
 double average_of_parts(const std::vector<double>& values, const Series& series) {
   const auto [least, most] = std::ranges::minmax(values);
   if (least == most) return least;
@@ -78,21 +78,21 @@ double average_of_parts(const std::vector<double>& values, const Series& series)
 }
 
 void join_sample(Sample& sample, std::span<const Launch> parts, std::vector<double>& medians) {
-  std::vector<std::vector<double>> of_parts;
+  std::vector<std::vector<double>> part_values;
   std::size_t count = 0;
   for (const Launch& part : parts) {
     const auto same = std::ranges::find(part.samples, sample.series, &Sample::series);
     if (same == part.samples.end() || same->values.empty()) continue;
-    of_parts.push_back(in_order_of_time(*same, part));
+    part_values.push_back(in_order_of_time(*same, part));
     count = std::max(count, same->values.size());
-    sample.iterations = std::min(sample.iterations, same->iterations);  // so that a part that was cut short shows
+    sample.iterations = std::min(sample.iterations, same->iterations);  // exposes a part that was cut short
     if (sample.series.primary) medians.push_back(stats::median(same->values));
   }
   sample.values.clear();
   for (std::size_t i = 0; i < count; ++i) {
     std::vector<double> values;
     // A part with fewer batches gives its value at the same quantile.
-    for (const std::vector<double>& part : of_parts) values.push_back(part[(2 * i + 1) * part.size() / (2 * count)]);
+    for (const std::vector<double>& part : part_values) values.push_back(part[(2 * i + 1) * part.size() / (2 * count)]);
     sample.values.push_back(average_of_parts(values, sample.series));
   }
 }
@@ -101,10 +101,10 @@ void join_sample(Sample& sample, std::span<const Launch> parts, std::vector<doub
 
 bool measures_as_long_as_asked(SuiteKind kind) { return kind == SuiteKind::benchmark || kind == SuiteKind::go; }
 
-void split(Task& task, const Launch& pilot) {
+void split(Task& task, const Launch& calibration) {
   if (task.head_arm == nullptr || task.parts > 1 || task.seen) return;
   const bool has_layouts = !task.base_arm->suite.layouts.empty() || !task.head_arm->suite.layouts.empty();
-  if (!has_layouts || !starts_quickly(task, pilot)) return;
+  if (!has_layouts || !starts_quickly(task, calibration)) return;
   task.parts = parts_of_pair;
   if (is_whole_program(task.base_arm->suite.kind)) return;
   if (task.iterations > 0) {
@@ -130,11 +130,11 @@ Task whole(Task task) {
 std::array<Launch, 2> pair_in_parts(const Task& task, const std::function<std::array<Launch, 2>()>& part) {
   std::vector<Launch> base, head;
   for (std::int64_t i = 0; i < task.parts; ++i) {
-    auto [of_base, of_head] = part();
-    const bool is_well = of_base.failure.empty() && of_head.failure.empty();
-    if (!is_well) return {std::move(of_base), std::move(of_head)};
-    base.push_back(std::move(of_base));
-    head.push_back(std::move(of_head));
+    auto [base_part, head_part] = part();
+    const bool has_succeeded = base_part.failure.empty() && head_part.failure.empty();
+    if (!has_succeeded) return {std::move(base_part), std::move(head_part)};
+    base.push_back(std::move(base_part));
+    head.push_back(std::move(head_part));
   }
   return {joined(base), joined(head)};
 }

@@ -15,17 +15,17 @@ namespace harness {
 // themselves in each process.
 bool measures_as_long_as_asked(SuiteKind kind);
 
-// Divides the measuring time among parts if that costs little, as the pilot shows. `measured_s` stays the total.
-void split(Task& task, const Launch& pilot);
+// Divides the measuring time among parts if the calibration shows that this is cheap. `measured_s` stays the total.
+void split(Task& task, const Launch& calibration);
 
-// The task as a single process would measure all of it.
+// Undoes split(), so that a single process does all the measuring.
 Task whole(Task task);
 
-// Both versions, each part after the other, as one pair. The first part that fails ends it.
+// Calls `part` once for each part, and merges the results into one pair. Stops at the first part that fails.
 std::array<Launch, 2> pair_in_parts(const Task& task, const std::function<std::array<Launch, 2>()>& part);
 
-// Makes one launch of several. Its first value is the average of the parts' least values, its second one that of their
-// next values, and so on. Its median is therefore the average of their medians, and still ignores a disturbed batch.
+// Merges several launches into one. Its first value is the average of the parts' smallest values, its second one that
+// of their next values, and so on. Its median is thus the average of their medians, and ignores a disturbed batch.
 Launch joined(std::span<const Launch> parts);
 
 }  // namespace harness

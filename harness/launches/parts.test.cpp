@@ -19,7 +19,7 @@ Launch launch_of(const std::vector<double>& values) {
   return launch;
 }
 
-TEST(Parts, AreOneLaunchInTheEnd) {
+TEST(Parts, AreMergedIntoOneLaunch) {
   const Launch parts[] = {launch_of({1, 2}), launch_of({8, 7}), launch_of({4, 6})};
   const Launch all = joined(parts);
   EXPECT_EQ(all.samples[0].values, (std::vector<double>{4, 16.0 / 3}));
@@ -50,7 +50,7 @@ TEST(Parts, KeepARateInStepWithItsTime) {
 
 // Splits a task that measures three times for 20 ms, after `change` has edited it.
 template <class Change>
-Task split_after(Arm& arm, double pilot_s, const Change& change) {
+Task split_after(Arm& arm, double calibration_s, const Change& change) {
   arm.suite.layouts = {"a", "b"};
   Task task;
   task.base_arm = task.head_arm = &arm;
@@ -58,16 +58,16 @@ Task split_after(Arm& arm, double pilot_s, const Change& change) {
   task.min_time_s = 0.02;
   task.measured_s = 0.06;
   change(task);
-  Launch pilot;
-  pilot.elapsed_ns = std::int64_t(pilot_s * 1e9);
-  split(task, pilot);
+  Launch calibration;
+  calibration.elapsed_ns = std::int64_t(calibration_s * 1e9);
+  split(task, calibration);
   return task;
 }
 
 TEST(Parts, AreWorthwhileWhereLayoutsMatterAndStartingCostsLittle) {
-  const auto parts = [](double pilot_s, const auto& change) {
+  const auto parts = [](double calibration_s, const auto& change) {
     Arm arm;
-    return split_after(arm, pilot_s, [&](Task& task) { change(task, arm); }).parts;
+    return split_after(arm, calibration_s, [&](Task& task) { change(task, arm); }).parts;
   };
   EXPECT_EQ(parts(0.1, [](Task&, Arm&) {}), 4);
   EXPECT_EQ(parts(0.1, [](Task&, Arm& arm) { arm.suite.kind = SuiteKind::criterion; }), 4);
@@ -96,7 +96,7 @@ TEST(Parts, ShareTheMeasuringTime) {
   EXPECT_EQ(whole(counted).batches, 12);
 }
 
-TEST(Parts, TheFirstThatFailsIsTold) {
+TEST(Parts, StopAtTheFirstFailure) {
   Task task;
   task.parts = 3;
   int begun = 0;

@@ -1,4 +1,4 @@
-// What a pilot makes of benchmarks on the wall clock: whether their versions share a core.
+// Tests calibration: whether versions share a core, and how benchmarks with a slow preparation are called.
 #include <gtest/gtest.h>
 
 #include "harness/launches/launcher.h"
@@ -7,7 +7,7 @@ namespace harness {
 namespace {
 
 // A suite of one benchmark.
-class Machine final : public Launcher {
+class OneBenchmarkLauncher final : public Launcher {
  public:
   TurnsFor reason = TurnsFor::nothing;
   std::size_t asked = 0;
@@ -29,62 +29,62 @@ class Machine final : public Launcher {
   bool is_new = true;
 };
 
-class Pilot : public testing::Test {
+class CalibrationTest : public testing::Test {
  protected:
-  // The pairing after the pilot.
-  Pairing of_twins(std::string_view clock) {
+  // Returns the pairing after calibration.
+  Pairing pairing_for(std::string_view clock) {
     Task task;
     task.base.clock = task.head.clock = clock;
     task.base.twin = task.head.twin = true;
     task.base_arm = task.head_arm = &arm_;
     task.pairing = best_pairing(task);
-    pilot(task, {}, machine_, random_);
-    EXPECT_EQ(task.turns_for, clock == wall_clock ? machine_.reason : TurnsFor::nothing);
+    pilot(task, {}, launcher_, random_);
+    EXPECT_EQ(task.turns_for, clock == wall_clock ? launcher_.reason : TurnsFor::nothing);
     EXPECT_EQ(can_pair(task, Pairing::twin), task.pairing == Pairing::twin);
     return task.pairing;
   }
 
   Arm arm_;
-  Machine machine_;
+  OneBenchmarkLauncher launcher_;
   Random random_;
 };
 
-TEST_F(Pilot, VersionsShareACore) {
-  EXPECT_EQ(of_twins(cpu_clock), Pairing::twin);
-  EXPECT_EQ(machine_.asked, 0u) << "processor time is right on any machine";
-  EXPECT_EQ(of_twins(wall_clock), Pairing::twin);
-  EXPECT_EQ(machine_.asked, 1u);
+TEST_F(CalibrationTest, VersionsShareACore) {
+  EXPECT_EQ(pairing_for(cpu_clock), Pairing::twin);
+  EXPECT_EQ(launcher_.asked, 0u) << "processor time is right on any machine";
+  EXPECT_EQ(pairing_for(wall_clock), Pairing::twin);
+  EXPECT_EQ(launcher_.asked, 1u);
 }
 
-TEST_F(Pilot, IfTheirTimeWouldBeWrongTheyTakeTurns) {
-  machine_.reason = TurnsFor::several_threads;
-  EXPECT_EQ(of_twins(cpu_clock), Pairing::twin);
-  EXPECT_EQ(of_twins(wall_clock), Pairing::alternate);
+TEST_F(CalibrationTest, IfTheirTimeWouldBeWrongTheyTakeTurns) {
+  launcher_.reason = TurnsFor::several_threads;
+  EXPECT_EQ(pairing_for(cpu_clock), Pairing::twin);
+  EXPECT_EQ(pairing_for(wall_clock), Pairing::alternate);
   arm_.listing.lockstep = true;
-  EXPECT_EQ(of_twins(wall_clock), Pairing::lockstep);
+  EXPECT_EQ(pairing_for(wall_clock), Pairing::lockstep);
 }
 
-TEST_F(Pilot, WhatPreparesItsDataForLongIsCalledOnce) {
+TEST_F(CalibrationTest, CallsABenchmarkWithSlowPreparationOnce) {
   Task task;
   task.base_arm = task.head_arm = &arm_;
-  pilot(task, {}, machine_, random_);
+  pilot(task, {}, launcher_, random_);
   EXPECT_EQ(task.iterations, 0) << "the suite finds the number by itself";
-  machine_.took_s = 10;
-  const Launch launch = pilot(task, {}, machine_, random_);
+  launcher_.took_s = 10;
+  const Launch launch = pilot(task, {}, launcher_, random_);
   EXPECT_EQ(task.batches, 1);
   EXPECT_NEAR(double(task.iterations) * 1e-6, task.measured_s, 1e-6);
   EXPECT_EQ(launch.elapsed_ns, 2'000'000'000) << "as long as a later launch takes";
   EXPECT_NEAR(task.prepared_s, 2, 0.1);
 }
 
-TEST_F(Pilot, WhatPreparesItsDataForLongIsCalledAsRarelyAsAnOldLibraryCan) {
-  machine_.is_new = false;
-  machine_.took_s = 10;
+TEST_F(CalibrationTest, MinimisesCallsWithAnOldLibrary) {
+  launcher_.is_new = false;
+  launcher_.took_s = 10;
   const auto min_time_s = [&](double per_op_s) {
-    machine_.per_op_s = per_op_s;
+    launcher_.per_op_s = per_op_s;
     Task task;
     task.base_arm = task.head_arm = &arm_;
-    pilot(task, {}, machine_, random_);
+    pilot(task, {}, launcher_, random_);
     EXPECT_EQ(task.iterations, 0);
     EXPECT_EQ(task.batches, 1) << "each further one would prepare the data again";
     EXPECT_GT(task.prepared_s, 9) << "which is worth telling";
@@ -95,14 +95,14 @@ TEST_F(Pilot, WhatPreparesItsDataForLongIsCalledAsRarelyAsAnOldLibraryCan) {
   EXPECT_NEAR(min_time_s(0.05), 0.02, 1e-9) << "a single iteration is enough";
 }
 
-TEST_F(Pilot, KnowsHowMuchLongerLaterLaunchesTake) {
+TEST_F(CalibrationTest, KnowsHowMuchLongerLaterLaunchesTake) {
   const auto longer_s = [&](SuiteKind kind, double took_s, double per_op_s) {
     arm_.suite.kind = kind;
-    machine_.took_s = took_s;
-    machine_.per_op_s = per_op_s;
+    launcher_.took_s = took_s;
+    launcher_.per_op_s = per_op_s;
     Task task;
     task.base_arm = task.head_arm = &arm_;
-    pilot(task, {}, machine_, random_);
+    pilot(task, {}, launcher_, random_);
     return longer_than_pilot_s(task, task.measured_s);
   };
   EXPECT_NEAR(longer_s(SuiteKind::benchmark, 0.02, 1e-6), 0.06, 1e-9);
@@ -112,17 +112,17 @@ TEST_F(Pilot, KnowsHowMuchLongerLaterLaunchesTake) {
   EXPECT_EQ(longer_s(SuiteKind::command, 5, 5), 0);
 }
 
-TEST_F(Pilot, ASuiteWithADeclarationKeepsItsBatches) {
+TEST_F(CalibrationTest, ASuiteWithADeclarationKeepsItsBatches) {
   arm_.listing.declared = true;
-  machine_.took_s = 10;
+  launcher_.took_s = 10;
   Task task;
   task.base_arm = task.head_arm = &arm_;
-  pilot(task, {}, machine_, random_);
+  pilot(task, {}, launcher_, random_);
   EXPECT_EQ(task.iterations, 0);
   EXPECT_EQ(task.batches, 3) << "nobody knows what it does in each";
 }
 
-TEST(Briefly, TakesFewBatchesWhereTheSuiteCanBeTold) {
+TEST(BriefLaunches, UseFewBatchesIfTheSuiteAllowsIt) {
   Arm arm;
   Task task;
   task.base_arm = &arm;

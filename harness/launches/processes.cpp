@@ -22,13 +22,13 @@ struct LowPriority final : Tap {
   void started() override {}
 };
 
-// Ends with whoever holds it; the launcher only looks on.
+// Owns the claim. The launcher only keeps a weak pointer to it.
 struct SharedClaim final : FileLock {
-  explicit SharedClaim(std::shared_ptr<MachineClaim> its_claim) : claim(std::move(its_claim)) {}
+  explicit SharedClaim(std::shared_ptr<MachineClaim> owned) : claim(std::move(owned)) {}
   const std::shared_ptr<MachineClaim> claim;
 };
 
-// One for each core, or none if there's only one core.
+// Returns one launcher per core, or none if there's only one core.
 std::vector<std::unique_ptr<ProcessLauncher>> launchers_for(const std::vector<int>& cores, ProcessLauncher* all) {
   std::vector<std::unique_ptr<ProcessLauncher>> launchers;
   if (cores.size() < 2) return launchers;
@@ -39,15 +39,15 @@ std::vector<std::unique_ptr<ProcessLauncher>> launchers_for(const std::vector<in
 }  // namespace
 
 Listing ProcessLauncher::list(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) {
-  const Asked asked{suite.name, suite.folder, suite.command, lane_arguments};
-  const auto known = listings_.find(asked);
+  const SuiteKey key{suite.name, suite.folder, suite.command, lane_arguments};
+  const auto known = listings_.find(key);
   if (known != listings_.end()) return known->second;
-  const auto refused = refusals_.find(asked);
-  if (refused != refusals_.end()) throw Error(refused->second);
+  const auto failure = listing_errors_.find(key);
+  if (failure != listing_errors_.end()) throw Error(failure->second);
   try {
-    return listings_.emplace(asked, list_suite(suite, lane_arguments)).first->second;
+    return listings_.emplace(key, list_suite(suite, lane_arguments)).first->second;
   } catch (const Error& error) {
-    refusals_.emplace(asked, error);
+    listing_errors_.emplace(key, error);
     throw;
   }
 }
@@ -92,7 +92,7 @@ Sharing ProcessLauncher::try_sharing(std::span<const Task* const> tasks, Random&
   const bool loads_clock = first.compares_clocks ? first.base_arm->listing.loads_libraries
                                                  : first.base_arm->suite.kind != SuiteKind::command;
   const bool is_clock_wrong = loads_clock && [&] {
-    const std::lock_guard lock(asking_);
+    const std::lock_guard lock(query_mutex_);
     if (!has_right_clock_) has_right_clock_ = has_right_clock(core_);
     return !*has_right_clock_;
   }();
@@ -104,9 +104,9 @@ Sharing ProcessLauncher::try_sharing(std::span<const Task* const> tasks, Random&
 
 bool ProcessLauncher::takes_iterations(const Arm& arm) {
   if (all_ != nullptr) return all_->takes_iterations(arm);
-  const std::lock_guard lock(asking_);
+  const std::lock_guard lock(query_mutex_);
   const auto [known, is_new] = take_iterations_.try_emplace(
-      Asked{arm.suite.name, arm.suite.folder, arm.suite.command, arm.lane_arguments}, false);
+      SuiteKey{arm.suite.name, arm.suite.folder, arm.suite.command, arm.lane_arguments}, false);
   if (is_new) known->second = harness::takes_iterations(arm.suite, arm.lane_arguments);
   return known->second;
 }

@@ -18,12 +18,12 @@ namespace harness {
 
 class ProcessLauncher final : public Launcher {
  public:
-  // With `gives_way`, whatever it launches alone runs at low priority. A launcher for one core of several asks suites
-  // through `all`, the launcher for all of them, so that each is asked once.
+  // With `gives_way`, whatever it launches alone runs at low priority. A per-core launcher queries suites through
+  // `all`, the launcher for all cores, so that each suite is queried once.
   explicit ProcessLauncher(int core = measuring_core(), bool gives_way = false, ProcessLauncher* all = nullptr)
       : core_(core), gives_way_(gives_way), all_(all) {}
 
-  // Asks each suite once for each lane: listing is a process, and whole builds are listed several times in a session.
+  // Caches the result per suite and lane, because listing starts a process, and a session lists builds several times.
   Listing list(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) override;
   Launch alone(const Task& task, std::int64_t round, Random& random, const Meanwhile& meanwhile) override;
   std::array<Launch, 2> pair(const Task& task, std::int64_t round, Random& random, const Meanwhile& meanwhile) override;
@@ -37,7 +37,7 @@ class ProcessLauncher final : public Launcher {
   std::vector<Launcher*> places() override;
   std::vector<Launcher*> untimed_places() override;
   void will_take(double seconds) override;
-  // Both also leave the measuring cores to what is measured.
+  // Both also move this process off the measuring cores.
   std::unique_ptr<const FileLock> claim_cores(std::size_t most_cores,
                                               const std::function<void(const std::string&)>& say) override;
   std::unique_ptr<const FileLock> claim_machine(const std::function<void(const std::string&)>& say) override;
@@ -49,21 +49,21 @@ class ProcessLauncher final : public Launcher {
   int core() const override { return core_; }
 
  private:
-  using Asked = std::tuple<std::string, std::string, std::vector<std::string>,
+  using SuiteKey = std::tuple<std::string, std::string, std::vector<std::string>,
                            std::vector<std::string>>;  // name, folder, command, lane
   void measure_on(const std::vector<int>& cores);
 
   int core_;
   bool gives_way_;
   ProcessLauncher* all_;
-  std::optional<bool> has_right_clock_;                   // where that was needed
-  std::vector<std::unique_ptr<ProcessLauncher>> places_;  // for each core, where there are several
+  std::optional<bool> has_right_clock_;  // checked on first use
+  std::vector<std::unique_ptr<ProcessLauncher>> places_;  // one per core, if there are several
   std::vector<std::unique_ptr<ProcessLauncher>> untimed_places_;
   std::weak_ptr<MachineClaim> claim_;
-  std::map<Asked, Listing> listings_;
-  std::mutex asking_;  // several cores may want to know at once
-  std::map<Asked, bool> take_iterations_;
-  std::map<Asked, Error> refusals_;  // one that hangs is waited for once
+  std::map<SuiteKey, Listing> listings_;
+  std::mutex query_mutex_;  // several cores may query at once
+  std::map<SuiteKey, bool> take_iterations_;
+  std::map<SuiteKey, Error> listing_errors_;  // so that a hanging suite is waited for only once
 };
 
 }  // namespace harness

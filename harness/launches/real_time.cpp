@@ -8,8 +8,8 @@
 namespace harness {
 namespace {
 
-// A pilot lasts for milliseconds, so it only shows much waiting. The long pair finds the rest.
-constexpr double least_pilot_cpu_share = 0.85;
+// Calibration lasts only milliseconds, so it only detects a lot of waiting. The long pair finds the rest.
+constexpr double least_calibration_cpu_share = 0.85;
 // The host of a virtual machine may take the core away for as long, but hardly so often in a row.
 constexpr int clock_tries = 3;
 
@@ -17,7 +17,7 @@ std::array<double, 2> cpu_shares_in(const Sharing& sharing, std::size_t i) {
   return {cpu_share(sharing.base[i]), sharing.head.empty() ? 1 : cpu_share(sharing.head[i])};
 }
 
-bool shows_waiting(std::array<double, 2> shares) { return std::min(shares[0], shares[1]) < least_pilot_cpu_share; }
+bool shows_waiting(std::array<double, 2> shares) { return std::min(shares[0], shares[1]) < least_calibration_cpu_share; }
 
 }  // namespace
 
@@ -35,9 +35,9 @@ double cpu_share(const Launch& launch) {
 
 double ratio_of_times(const Launch& base, const Launch& head) {
   if (!base.failure.empty() || !head.failure.empty()) return 1;
-  const Sample &of_base = primary_sample(base), &of_head = primary_sample(head);
-  const double base_s = stats::median(of_base.values), head_s = stats::median(of_head.values);
-  return of_base.series.kind == MetricKind::time && base_s > 0 && head_s > 0 ? head_s / base_s : 1;
+  const Sample &base_sample = primary_sample(base), &head_sample = primary_sample(head);
+  const double base_s = stats::median(base_sample.values), head_s = stats::median(head_sample.values);
+  return base_sample.series.kind == MetricKind::time && base_s > 0 && head_s > 0 ? head_s / base_s : 1;
 }
 
 void judge_by_real_time(Task& task, std::array<double, 2> shares, TurnsFor reason) {
@@ -51,15 +51,15 @@ void judge_by_real_time(Task& task, std::array<double, 2> shares, TurnsFor reaso
 }
 
 std::vector<Launch> choose_clocks(std::span<Task* const> tasks, Launcher& launcher, Random& random) {
-  const std::vector<const Task*> asked(tasks.begin(), tasks.end());
+  const std::vector<const Task*> const_tasks(tasks.begin(), tasks.end());
   std::vector<bool> waits(tasks.size(), true);
   Sharing sharing;
   for (int i = 0; i < clock_tries && std::ranges::count(waits, true) > 0; ++i) {
-    sharing = launcher.try_sharing(asked, random);
+    sharing = launcher.try_sharing(const_tasks, random);
     for (std::size_t j = 0; j < tasks.size(); ++j)
       waits[j] = waits[j] && !sharing.base.empty() && shows_waiting(cpu_shares_in(sharing, j));
   }
-  // Only the whole process is known to use threads. If no benchmark waits for them, it may be any of them.
+  // Threads are detected per process. If no benchmark waits for them, they may belong to any of the benchmarks.
   const bool all_may_use_threads = sharing.why == TurnsFor::several_threads && std::ranges::count(waits, true) == 0;
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     Task& task = *tasks[i];
@@ -71,7 +71,7 @@ std::vector<Launch> choose_clocks(std::span<Task* const> tasks, Launcher& launch
       task.pilot_ratio = ratio_of_times(sharing.base[i], sharing.head[i]) * shares[0] / shares[1];
     if (!waits[i] && !all_may_use_threads) continue;
     judge_by_real_time(task, shares, sharing.why);
-    // The pilot chooses the batches by the first value.
+    // Calibration chooses the batches from the first sample, so convert that to real time.
     if (sharing.base[i].failure.empty()) sharing.base[i].samples[0].values.back() /= shares[0];
   }
   return std::move(sharing.base);

@@ -18,11 +18,11 @@ double cpu_share(const Launch& launch);
 // Returns head's time divided by base's, or 1 if either has none.
 double ratio_of_times(const Launch& base, const Launch& head);
 
-// `shares` are those of base and head. With a `reason`, the versions no longer share a core.
+// `shares` are the cpu_share() of base and head. With a `reason`, the versions no longer share a core.
 void judge_by_real_time(Task& task, std::array<double, 2> shares, TurnsFor reason);
 
-// The pilot's step for a group of tasks that have `compares_clocks`: launches each version alone, and switches to real
-// time if necessary. Returns the launches of base, or none if they can't serve as the pilot's.
+// The calibration step for a group of tasks that have `compares_clocks`: launches each version alone, and switches to
+// real time if necessary. Returns the launches of base, or none if they can't serve as the calibration.
 std::vector<Launch> choose_clocks(std::span<Task* const> tasks, Launcher& launcher, Random& random);
 
 }  // namespace harness

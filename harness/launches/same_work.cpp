@@ -6,10 +6,10 @@
 namespace harness {
 namespace {
 
-constexpr double most_moved = 0.01;  // of the instructions: the tolerance of counts in docs/judging.md
+constexpr double max_changed_fraction = 0.01;  // the tolerance for instruction counts in docs/judging.md
 
-// The change of every function, added up. So work that moves to another function counts twice.
-double moved(const Counts& base, const Counts& head) {
+// Sums the absolute change of every function, so work that moves to another function counts twice.
+double changed_instructions(const Counts& base, const Counts& head) {
   double sum = 0;
   for (const auto& [function, instructions] : changed_functions(base, head)) sum += std::abs(instructions);
   return sum;
@@ -18,9 +18,9 @@ double moved(const Counts& base, const Counts& head) {
 }  // namespace
 
 bool is_same_work(const Counts& base, const Counts& head, double tolerance) {
-  // The simulated caches are none of a real processor. So misses only speak against, and have half the tolerance.
+  // The simulated caches match no real processor. Misses can therefore only refute equality, at half the tolerance.
   const double half = tolerance / 2, cycles = base.instructions + base.stalls;
-  return moved(base, head) <= std::min(most_moved, half) * base.instructions &&
+  return changed_instructions(base, head) <= std::min(max_changed_fraction, half) * base.instructions &&
          std::abs(head.stalls - base.stalls) <= half * cycles;
 }
 

@@ -1,12 +1,12 @@
-// Whether two versions of a benchmark do the same work, by what was counted: the same functions execute the same
-// instructions, and no more of them wait for memory or for a branch. What does the same work takes the same time.
+// Decides from counts whether two versions of a benchmark do the same work, and so take the same time: each function
+// executes as many instructions as before, and stalls on memory and branches are unchanged.
 #pragma once
 
 #include "harness/launches/callgrind.h"
 
 namespace harness {
 
-// Of one operation of each, with simulated misses. `tolerance` is the change of time that matters, as a share.
+// Takes counts of one operation, with simulated misses. `tolerance` is the relative change of time that matters.
 bool is_same_work(const Counts& base, const Counts& head, double tolerance);
 
 }  // namespace harness

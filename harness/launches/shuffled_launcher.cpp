@@ -6,8 +6,8 @@
 namespace harness {
 namespace {
 
-// What is started once has one layout, which the first task says.
-std::vector<const Task*> led_by(const Task& first, std::span<const Task* const> tasks) {
+// A process has only one layout, which is taken from the group's first task.
+std::vector<const Task*> with_first_task(const Task& first, std::span<const Task* const> tasks) {
   std::vector<const Task*> all(tasks.begin(), tasks.end());
   all[0] = &first;
   return all;
@@ -15,10 +15,10 @@ std::vector<const Task*> led_by(const Task& first, std::span<const Task* const> 
 
 }  // namespace
 
-// One core, with the layouts of the whole launcher.
-class ShuffledLauncher::Place final : public Launcher {
+// A launcher for one core. It gets its layouts from the parent's deck.
+class ShuffledLauncher::CoreLauncher final : public Launcher {
  public:
-  Place(ShuffledLauncher& all, Launcher& processes) : all_(all), processes_(processes) {}
+  CoreLauncher(ShuffledLauncher& all, Launcher& processes) : all_(all), processes_(processes) {}
 
   Listing list(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) override {
     return processes_.list(suite, lane_arguments);
@@ -54,7 +54,7 @@ std::vector<Launcher*> ShuffledLauncher::places() {
   places_.clear();
   std::vector<Launcher*> places;
   for (Launcher* core : cores) {
-    places_.push_back(std::make_unique<Place>(*this, *core));
+    places_.push_back(std::make_unique<CoreLauncher>(*this, *core));
     places.push_back(places_.back().get());
   }
   return places;
@@ -74,7 +74,7 @@ std::vector<Launch> ShuffledLauncher::alone_together_on(Launcher& processes, std
   std::unique_lock lock(deck_mutex_);
   const Task first = deck_.dealt_together(tasks);
   lock.unlock();
-  return processes.alone_together(led_by(first, tasks), random);
+  return processes.alone_together(with_first_task(first, tasks), random);
 }
 
 std::array<Launch, 2> ShuffledLauncher::pair_on(Launcher& processes, const Task& task, std::int64_t round,
@@ -92,8 +92,8 @@ std::vector<std::array<Launch, 2>> ShuffledLauncher::pair_together_on(Launcher& 
   };
   std::vector<std::vector<std::array<Launch, 2>>> parts;
   for (const Task& first : dealt_in_parts(tasks)) {
-    parts.push_back(processes.pair_together(led_by(first, tasks), random, meanwhile));
-    if (std::ranges::all_of(parts.back(), has_failed)) break;  // as after a timeout, which would come again
+    parts.push_back(processes.pair_together(with_first_task(first, tasks), random, meanwhile));
+    if (std::ranges::all_of(parts.back(), has_failed)) break;  // a timeout, for example, would recur
   }
   std::vector<std::array<Launch, 2>> pairs;
   for (std::size_t i = 0; i < tasks.size(); ++i) {

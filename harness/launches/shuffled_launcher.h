@@ -1,4 +1,4 @@
-// Launches processes whose executables have another code layout each time (layout_deck.h).
+// Launches processes with a different code layout each time (layout_deck.h).
 #pragma once
 
 #include <memory>
@@ -33,7 +33,7 @@ class ShuffledLauncher final : public Launcher {
     return processes_.watched(dealt(whole(task), random), round, random, taps);
   }
   std::string counting_obstacle() const override { return processes_.counting_obstacle(); }
-  // Counts don't mind where code lies.
+  // Counts don't depend on the code layout.
   std::vector<CountedLaunch> counted(const Task& task, std::int64_t round, std::int64_t operations, Misses misses,
                                      double limit_s) override {
     return processes_.counted(task, round, operations, misses, limit_s);
@@ -60,7 +60,7 @@ class ShuffledLauncher final : public Launcher {
   int core() const override { return processes_.core(); }
 
  private:
-  class Place;
+  class CoreLauncher;
   // Each part of a pair has layouts of its own.
   std::array<Launch, 2> pair_on(Launcher& processes, const Task& task, std::int64_t round, Random& random,
                                 const Meanwhile& meanwhile);
@@ -77,9 +77,9 @@ class ShuffledLauncher final : public Launcher {
   }
 
   ProcessLauncher processes_;
-  std::mutex deck_mutex_;  // places deal from one deck
+  std::mutex deck_mutex_;  // all cores deal from one deck
   LayoutDeck deck_;
-  std::vector<std::unique_ptr<Place>> places_;
+  std::vector<std::unique_ptr<CoreLauncher>> places_;
 };
 
 }  // namespace harness

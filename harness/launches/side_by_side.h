@@ -1,5 +1,5 @@
-// Does pieces of work on several cores at once: each core takes the next one as soon as it is free. What a piece gives
-// is taken by the caller's thread, one after the other.
+// Runs pieces of work on several cores at once. Each core takes the next piece as soon as it's free, and the caller's
+// thread handles the results one at a time.
 #pragma once
 
 #include <condition_variable>
@@ -15,8 +15,9 @@
 
 namespace harness {
 
-// `work(piece, core)` runs in a thread for each of `cores`; `take(piece, result)` here. No piece is begun once
-// `may_begin` says no; returns whether all were. What one of them throws is thrown here, after the others have ended.
+// `work(piece, core)` runs in one thread per core, and `take(piece, result)` in the calling thread. Stops starting
+// pieces once `may_begin` is false, and returns whether all were started. Rethrows the first exception after all have
+// ended.
 template <class Result>
 bool side_by_side(std::size_t pieces, std::size_t cores, const std::function<bool()>& may_begin,
                   const std::function<Result(std::size_t piece, std::size_t core)>& work,

@@ -12,8 +12,8 @@ namespace {
 
 const auto always = [] { return true; };
 
-TEST(SideBySide, DoesEachPieceOnceAndTakesItHere) {
-  const auto here = std::this_thread::get_id();
+TEST(ParallelForEach, RunsEachPieceOnceAndHandlesResultsInTheCaller) {
+  const auto caller = std::this_thread::get_id();
   std::set<std::size_t> taken;
   std::set<std::thread::id> threads;
   std::mutex mutex;
@@ -26,15 +26,15 @@ TEST(SideBySide, DoesEachPieceOnceAndTakesItHere) {
         return int(piece) * 2;
       },
       [&](std::size_t piece, int result) {
-        EXPECT_EQ(std::this_thread::get_id(), here);
+        EXPECT_EQ(std::this_thread::get_id(), caller);
         EXPECT_EQ(result, int(piece) * 2);
         EXPECT_TRUE(taken.insert(piece).second);
       }));
   EXPECT_EQ(taken.size(), 50u);
-  EXPECT_FALSE(threads.contains(here));
+  EXPECT_FALSE(threads.contains(caller));
 }
 
-TEST(SideBySide, BeginsNothingAfterTheDeadlineAndLosesNothing) {
+TEST(ParallelForEach, BeginsNothingAfterTheDeadlineAndLosesNothing) {
   std::atomic<int> begun = 0;
   int taken = 0;
   EXPECT_FALSE(side_by_side<int>(
@@ -44,7 +44,7 @@ TEST(SideBySide, BeginsNothingAfterTheDeadlineAndLosesNothing) {
   EXPECT_LT(taken, 50);
 }
 
-TEST(SideBySide, ThrowsWhatAPieceThrew) {
+TEST(ParallelForEach, RethrowsAWorkersException) {
   const auto fails = [](std::size_t piece, std::size_t) -> int {
     if (piece == 3) throw std::runtime_error("interrupted");
     return 0;
@@ -52,7 +52,7 @@ TEST(SideBySide, ThrowsWhatAPieceThrew) {
   EXPECT_THROW(side_by_side<int>(50, 2, always, fails, [](std::size_t, int) {}), std::runtime_error);
 }
 
-TEST(SideBySide, ThrowsWhatTheTakerThrew) {
+TEST(ParallelForEach, RethrowsTheHandlersException) {
   EXPECT_THROW(side_by_side<int>(
                    5, 2, always, [](std::size_t, std::size_t) { return 0; },
                    [](std::size_t, int) { throw std::runtime_error("disk full"); }),

@@ -13,7 +13,7 @@ double shared_start_s(const Task& task, double launch_s, std::size_t together) {
 }
 
 double time_left(std::span<const ToCome> all, bool fills_cores) {
-  double alone_s = 0, beside_s = 0, longest_s = 0, launches = 0, cores = 1;
+  double alone_s = 0, concurrent_s = 0, longest_s = 0, launches = 0, cores = 1;
   for (const std::vector<std::size_t>& group :
        groups_of(all, [](const ToCome& each) -> const Task& { return *each.task; })) {
     double own_s = 0, start_s = 0, starts = 0;
@@ -30,13 +30,13 @@ double time_left(std::span<const ToCome> all, bool fills_cores) {
       alone_s += group_s;
       continue;
     }
-    beside_s += group_s;
+    concurrent_s += group_s;
     longest_s = std::max(longest_s, group_s);
     cores = std::max(cores, double(at_once));
     ++launches;
   }
   if (fills_cores) longest_s *= std::min(1.0, launches / cores);
-  return alone_s + std::max(beside_s / cores, longest_s);
+  return alone_s + std::max(concurrent_s / cores, longest_s);
 }
 
 }  // namespace harness

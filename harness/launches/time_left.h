@@ -13,17 +13,17 @@ namespace harness {
 struct ToCome {
   const Task* task = nullptr;
   double launches = 0;
-  double launch_s = 0;       // its share of the last one
-  std::size_t together = 1;  // benchmarks that were in it
-  std::size_t cores = 1;     // on which such launches run at once, each on its own
+  double launch_s = 0;  // its share of the last launch's duration
+  std::size_t together = 1;  // benchmarks in that launch
+  std::size_t cores = 1;  // how many such launches run at once
 };
 
-// The seconds of a launch that hardly depend on how many benchmarks are in it: the start of its processes, or all of it
-// if the suite measures everything in any case.
+// Returns the part of a launch's duration that hardly depends on the number of benchmarks: the start-up of its
+// processes, or all of it if the suite always measures everything.
 double shared_start_s(const Task& task, double launch_s, std::size_t together);
 
-// Seconds until all of them are done. `fills_cores`: if there are fewer launches than cores, each is made several times
-// at once.
+// Returns the seconds until all work is done. With `fills_cores`, a launch is repeated on idle cores if there are fewer
+// launches than cores.
 double time_left(std::span<const ToCome> all, bool fills_cores);
 
 }  // namespace harness

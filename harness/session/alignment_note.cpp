@@ -32,7 +32,7 @@ void add_by_alignment(const Launch& launch, const Task& task, ValuesByAlignment&
   }
 }
 
-// Returns by which share the slowest alignment exceeds the quickest, or 0 if that's little or could be noise.
+// Returns the fraction by which the slowest alignment exceeds the fastest, or 0 if that's small or could be noise.
 double spread_of_alignments(const PairedTask& task, bool is_head) {
   constexpr std::size_t fewest_values = 4;
   constexpr double clear_ratio = 1.1;
@@ -47,12 +47,12 @@ double spread_of_alignments(const PairedTask& task, bool is_head) {
 
 }  // namespace
 
-std::optional<Finding> alignment_note(const Subject& subject, const std::vector<std::string>& changed_functions) {
-  const Task& task = subject.measured.task;
-  // The number of one of Go's layouts says nothing about its alignment.
+std::optional<Finding> alignment_note(const Subject& state, const std::vector<std::string>& changed_functions) {
+  const Task& task = state.measured.task;
+  // Go's layout numbers are unrelated to alignment.
   if (task.base_arm->suite.kind == SuiteKind::go) return std::nullopt;
   const PairedTask& pairs =
-      subject.fresh.pairs.size() > subject.measured.pairs.size() ? subject.fresh : subject.measured;
+      state.fresh.pairs.size() > state.measured.pairs.size() ? state.fresh : state.measured;
   const double spread = std::max(spread_of_alignments(pairs, false), spread_of_alignments(pairs, true));
   if (spread == 0) return std::nullopt;
   const std::string function =

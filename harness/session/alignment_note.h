@@ -1,5 +1,5 @@
-// Tells people if a benchmark's speed depends on where its functions begin in their cache lines. The verdict is on the
-// average over those places, but a single build of theirs has only one of them.
+// Warns if a benchmark's speed depends on where its functions begin in their cache lines. The verdict covers the
+// average over all alignments, but a user's own build has only one of them.
 #pragma once
 
 #include <optional>
@@ -13,6 +13,6 @@ namespace harness {
 
 // Returns N131 if one alignment is clearly slower than another in either version. `changed_functions` are those that
 // the benchmark reaches, the likeliest cause first.
-std::optional<Finding> alignment_note(const Subject& subject, const std::vector<std::string>& changed_functions);
+std::optional<Finding> alignment_note(const Subject& state, const std::vector<std::string>& changed_functions);
 
 }  // namespace harness

@@ -15,9 +15,9 @@ using Times = std::array<double, 4>;
 template <class TimesOf>
 std::string alignment_note_of(std::int64_t parts, const TimesOf& times_of) {
   const Arm arm;
-  Subject subject;
-  subject.measured.task.base_arm = &arm;
-  subject.measured.task.parts = parts;
+  Subject state;
+  state.measured.task.base_arm = &arm;
+  state.measured.task.parts = parts;
   for (std::size_t i = 0; i < 16; ++i) {
     const Times times = times_of(i);
     Launch base, head;
@@ -25,9 +25,9 @@ std::string alignment_note_of(std::int64_t parts, const TimesOf& times_of) {
     head.samples = {{Series{}, 1, {parts == 1 ? times[i % 4] : 1}}};
     head.layout_seed = std::int64_t(i) + 1;
     if (parts > 1) head.values_by_alignment.assign(times.begin(), times.end());
-    subject.measured.pairs.push_back({base, head});
+    state.measured.pairs.push_back({base, head});
   }
-  return alignment_note(subject, {"put"}).value_or(Finding{}).text;
+  return alignment_note(state, {"put"}).value_or(Finding{}).text;
 }
 
 TEST(AlignmentNote, NamesTheFunctionAndTheSpread) {

@@ -46,13 +46,13 @@ TEST_F(AnnouncedTimes, IncludeTheStartsThatAFewBenchmarksNeed) {
   expect_right_times();
 }
 
-TEST_F(AnnouncedTimes, AreThoseOfABusyMachineFromTheFirstPairOn) {
+TEST_F(AnnouncedTimes, AdaptToABusyMachineFromTheFirstPair) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
-  launcher_.pilots_tell = 0.3;
+  launcher_.predicted_fraction = 0.3;
   expect_right_times();
 }
 
-TEST_F(AnnouncedTimes, IncludeWhatConfirmsAChange) {
+TEST_F(AnnouncedTimes, IncludeTheConfirmation) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1.2)}};
   expect_right_times();
 }

@@ -25,65 +25,65 @@
 namespace harness {
 namespace {
 
-// Half of the change: a commit is then told by which of the two levels it is nearer to.
-double half_of(const Verdict& v) {
+// With half of the change as the tolerance, each commit is assigned to the nearer of the two levels.
+double half_of_change(const Verdict& v) {
   return stats::tolerance_of_scale(std::abs(*v.change) / 2, v.series.kind, v.base_median.value_or(0));
 }
 
-// What holds for every build of the project needs saying once.
-class SayOnce final : public Listener {
+// Drops repeated lines, because many messages apply to every build of the project.
+class DeduplicatingListener final : public Listener {
  public:
-  explicit SayOnce(Listener& listener) : listener_(listener) {}
+  explicit DeduplicatingListener(Listener& listener) : listener_(listener) {}
   void say(const std::string& line) override {
-    if (said_.insert(line).second) listener_.say(line);
+    if (seen_lines_.insert(line).second) listener_.say(line);
   }
   void remark(const std::string& line) override {
-    if (said_.insert(line).second) listener_.remark(line);
+    if (seen_lines_.insert(line).second) listener_.remark(line);
   }
   void show(double share, double left_s, const std::string& now) override { listener_.show(share, left_s, now); }
 
  private:
   Listener& listener_;
-  std::set<std::string> said_;
+  std::set<std::string> seen_lines_;
 };
 
-class Search {
+class BisectSearch {
  public:
-  Search(const BisectRequest& request, Tools& tools)
-      : request_(request), once_(tools.listener), tools_{tools.store, tools.launcher, once_} {}
+  BisectSearch(const BisectRequest& request, Tools& tools)
+      : request_(request), listener_without_repeats_(tools.listener), tools_{tools.store, tools.launcher, listener_without_repeats_} {}
 
   Bisected run() {
-    bisected_.machine = this_machine();
-    bisected_.good = request_.good;
-    bisected_.bad = request_.bad;
+    result_.machine = this_machine();
+    result_.good = request_.good;
+    result_.bad = request_.bad;
     Repository repository = repository_here(tools_.store.path());
-    bisected_.good_commit = repository.resolve(request_.good).commit;
-    bisected_.line = line_between(repository.root(), bisected_.good_commit, repository.resolve(request_.bad).commit);
-    gate::Bisection search(bisected_.line.size());
+    result_.good_commit = repository.resolve(request_.good).commit;
+    result_.line = line_between(repository.root(), result_.good_commit, repository.resolve(request_.bad).commit);
+    gate::Bisection search(result_.line.size());
     doubt_by_build_here(request_.measuring, request_.benchmark, tools_);
     const std::size_t between = search.looks_left();
     tools_.listener.say(fmt::format(
-        "bisect  {} to {}: {}{}", request_.good, request_.bad, number_of(bisected_.line.size(), "commit"),
+        "bisect  {} to {}: {}{}", request_.good, request_.bad, number_of(result_.line.size(), "commit"),
         between == 0 ? ""
                      : fmt::format("; compares both ends, then about {} between them", number_of(between, "commit"))));
-    bisected_.ends = compare(request_.good, bisected_.line.size() - 1, request_.tolerance);
-    refuse_without_values(bisected_.ends);
-    bisected_.last = bisected_.line.size() - 1;
-    if (bisected_.ends.why.empty() && changed(*bisected_.ends.verdict)) narrow(search);
-    return bisected_;
+    result_.ends = compare(request_.good, result_.line.size() - 1, request_.tolerance);
+    refuse_without_values(result_.ends);
+    result_.last = result_.line.size() - 1;
+    if (result_.ends.why.empty() && changed(*result_.ends.verdict)) narrow(search);
+    return result_;
   }
 
  private:
   static bool changed(const Verdict& v) { return v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster; }
 
-  // Whether it is nearer to the bad end; of times that is what the verdict says, whose tolerance is half of the change.
+  // Whether the commit is nearer to the bad end. For times, the verdict decides: its tolerance is half of the change.
   bool has_the_change(const Verdict& v) const {
-    const Verdict& ends = *bisected_.ends.verdict;
+    const Verdict& ends = *result_.ends.verdict;
     return is_time() ? v.verdict == ends.verdict : *v.change / *ends.change > 0.5;
   }
   bool is_time() const { return request_.metric == Metric::time; }
 
-  // Two ends that cannot be set side by side are not worth a step.
+  // Bisecting is pointless if the two ends can't be compared.
   void refuse_without_values(const BisectStep& ends) const {
     if (ends.verdict->change) return;
     const VerdictKind kind = ends.verdict->verdict;
@@ -99,41 +99,41 @@ class Search {
   }
 
   void narrow(gate::Bisection& search) {
-    const std::optional<double> half = is_time() ? std::optional(half_of(*bisected_.ends.verdict)) : std::nullopt;
+    const std::optional<double> half = is_time() ? std::optional(half_of_change(*result_.ends.verdict)) : std::nullopt;
     while (const auto next = search.next()) {
       BisectStep step = compare(request_.good, *next, half);
       if (step.why.empty()) {
         step.answer = has_the_change(*step.verdict) ? gate::Answer::after : gate::Answer::before;
       }
       search.tell(*next, step.answer);
-      tell(step, search);
-      bisected_.steps.push_back(std::move(step));
+      report_step(step, search);
+      result_.steps.push_back(std::move(step));
     }
-    std::sort(bisected_.steps.begin(), bisected_.steps.end(),
+    std::sort(result_.steps.begin(), result_.steps.end(),
               [](const BisectStep& a, const BisectStep& b) { return a.position < b.position; });
-    bisected_.first = search.first();
-    bisected_.last = search.last();
-    if (bisected_.first == 0 && bisected_.steps.empty()) {
-      bisected_.exit = Exit::ok;  // the bad one is the child of the good one: the two ends say it all
+    result_.first = search.first();
+    result_.last = search.last();
+    if (result_.first == 0 && result_.steps.empty()) {
+      result_.exit = Exit::ok;  // bad is the child of good, so the ends already decide
       return;
     }
-    bisected_.against_parent = compare(short_commit(bisected_.line[bisected_.first].parent), bisected_.last, half);
-    const BisectStep& seen = *bisected_.against_parent;
+    result_.against_parent = compare(short_commit(result_.line[result_.first].parent), result_.last, half);
+    const BisectStep& seen = *result_.against_parent;
     const bool holds = seen.why.empty() && has_the_change(*seen.verdict);
-    if (holds && bisected_.first == bisected_.last) bisected_.exit = Exit::ok;
+    if (holds && result_.first == result_.last) result_.exit = Exit::ok;
   }
 
-  // Measures a commit of the line beside `base`. What stands in the way of an answer is said in `why`.
+  // Compares the commit at `position` with `base`. If that gives no answer, the step's `why` has the reason.
   BisectStep compare(const std::string& base, std::size_t position, std::optional<double> tolerance) {
     Request paired;
     paired.kind = SessionKind::ab;
     paired.own_only = true;
-    paired.metrics = {request_.metric};  // whatever bench.toml measures beside it
+    paired.metrics = {request_.metric};  // ignores other metrics of bench.toml
     paired.measuring = request_.measuring;
     paired.measuring.filter = Filter({filter_for(request_.benchmark)});
     paired.tolerance = tolerance;
     paired.base.text = base;
-    paired.head.text = position + 1 == bisected_.line.size() ? request_.bad : short_commit(bisected_.line[position].id);
+    paired.head.text = position + 1 == result_.line.size() ? request_.bad : short_commit(result_.line[position].id);
     BisectStep step;
     step.position = position;
     bool is_built = false;
@@ -144,29 +144,29 @@ class Search {
           arms_for(request_.benchmark, tools_, sides.base.suites, sides.head.suites, request_.measuring.lanes);
       refuse_unknown(request_.benchmark, base_arms, head_arms);
       refuse_several(request_.benchmark, lanes_of(head_arms));
-      if (request_.resume && take_stored(step, paired, sides, head_arms)) return step;
+      if (request_.resume && reuse_stored_answer(step, paired, sides, head_arms)) return step;
       const std::string base_code = code_of(sides.base, base_arms), head_code = code_of(sides.head, head_arms);
-      const auto known = std::find_if(known_.begin(), known_.end(), [&](const Known& k) {
+      const auto cached = std::find_if(cached_verdicts_.begin(), cached_verdicts_.end(), [&](const CachedVerdict& k) {
         return !k.base_code.empty() && k.base_code == base_code && k.head_code == head_code;
       });
-      if (is_time() && known != known_.end()) {
-        step.session = known->session;
-        step.verdict = known->verdict;
+      if (is_time() && cached != cached_verdicts_.end()) {
+        step.session = cached->session;
+        step.verdict = cached->verdict;
         return step;
       }
       paired.resume = request_.resume && is_unfinished(tools_.store, sides);
       measure(step, paired, sides);
-      if (step.why.empty()) known_.push_back({base_code, head_code, step.session, *step.verdict});
+      if (step.why.empty()) cached_verdicts_.push_back({base_code, head_code, step.session, *step.verdict});
     } catch (const Error& error) {
-      // What is wrong with a commit between the ends is walked around; anything else ends it all.
-      if (!is_of_the_commit(error) || position + 1 == bisected_.line.size() || base != request_.good) throw;
+      // A problem with a commit between the ends only skips that commit. Any other error ends the search.
+      if (!is_of_the_commit(error) || position + 1 == result_.line.size() || base != request_.good) throw;
       const bool is_uncounted = is_built && !is_time() && error.exit == Exit::usage;
       step.why = is_uncounted ? "it cannot be counted there" : why_not(error);
     }
     return step;
   }
 
-  // What the benchmark runs in a build; "" where that is not known.
+  // Returns the identity of the code that the benchmark runs in a build, or "" if it's unknown.
   std::string code_of(const Version& version, const std::vector<std::unique_ptr<Arm>>& arms) const {
     for (const auto& arm : arms) {
       for (const Benchmark& b : arm->listing.benchmarks) {
@@ -176,8 +176,8 @@ class Search {
     return "";
   }
 
-  // Where our own implementation of the benchmark runs; two suites that have it in one lane are refused as by other
-  // verbs.
+  // Returns the lanes in which our own implementation of the benchmark runs. Two suites that have it in the same lane
+  // are refused later, as in other commands.
   std::vector<std::string> lanes_of(const std::vector<std::unique_ptr<Arm>>& arms) const {
     std::set<std::string> lanes;
     for (const auto& arm : arms) {
@@ -188,7 +188,7 @@ class Search {
     return {lanes.begin(), lanes.end()};
   }
 
-  bool take_stored(BisectStep& step, const Request& paired, const Sides& sides,
+  bool reuse_stored_answer(BisectStep& step, const Request& paired, const Sides& sides,
                    const std::vector<std::unique_ptr<Arm>>& arms) {
     auto answer = stored_answer(tools_.store, paired, sides, request_.benchmark, lanes_of(arms));
     if (!answer) return false;
@@ -201,18 +201,18 @@ class Search {
   }
 
   void measure(BisectStep& step, const Request& paired, const Sides& sides) {
-    const Compared compared = harness::compare(paired, sides, tools_);
-    step.session = compared.session.id;
-    step.verdict = compared.verdicts[0];
+    const Compared comparison = harness::compare(paired, sides, tools_);
+    step.session = comparison.session.id;
+    step.verdict = comparison.verdicts[0];
     if (!changed(*step.verdict) && step.verdict->verdict != VerdictKind::same) {
       step.why = step.verdict->verdict + (step.verdict->note.empty() ? "" : ": " + step.verdict->note);
-    } else if (compared.session.conclusion.self_check == SelfCheck::failed) {
+    } else if (comparison.session.conclusion.self_check == SelfCheck::failed) {
       step.why = "the self-check of the session failed";
     }
   }
 
-  void tell(const BisectStep& step, const gate::Bisection& search) {
-    const LineCommit& commit = bisected_.line[step.position];
+  void report_step(const BisectStep& step, const gate::Bisection& search) {
+    const LineCommit& commit = result_.line[step.position];
     tools_.listener.say(fmt::format(
         "step    {} {}: {}; {} left", short_commit(commit.id), commit.subject,
         step.why.empty() ? step.verdict->verdict + " " + change_text(*step.verdict->change, *step.verdict) : step.why,
@@ -220,20 +220,20 @@ class Search {
   }
 
   const BisectRequest& request_;
-  SayOnce once_;
+  DeduplicatingListener listener_without_repeats_;
   Tools tools_;
-  Bisected bisected_;
-  // What was told of two builds holds for any two that run the same code as they do.
-  struct Known {
+  Bisected result_;
+  // A verdict on two builds also holds for any other two that run the same code.
+  struct CachedVerdict {
     std::string base_code, head_code;
     std::int64_t session;
     Verdict verdict;
   };
-  std::vector<Known> known_;
+  std::vector<CachedVerdict> cached_verdicts_;
 };
 
 }  // namespace
 
-Bisected bisect(const BisectRequest& request, Tools& tools) { return Search(request, tools).run(); }
+Bisected bisect(const BisectRequest& request, Tools& tools) { return BisectSearch(request, tools).run(); }
 
 }  // namespace harness

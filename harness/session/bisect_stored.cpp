@@ -9,39 +9,39 @@
 namespace harness {
 namespace {
 
-bool is_of(const Session& s, const Sides& sides, const std::string& fingerprint) {
+bool compares_same_builds(const Session& s, const Sides& sides, const std::string& fingerprint) {
   return s.kind == SessionKind::ab && s.base && s.head && s.base->key == sides.base.build.key &&
          s.head->key == sides.head.build.key && s.machine.fingerprint == fingerprint;
 }
 
-// A session whose self-check failed or did not finish is no answer.
+// A session whose self-check failed or didn't finish can't be reused.
 bool is_checked(const Conclusion& conclusion) {
   return conclusion.self_check == SelfCheck::passed || conclusion.self_check == SelfCheck::none;
 }
 
-bool answers(const Verdict& v, const Policy& policy, Metric metric) {
-  const bool is_told =
+bool answers_request(const Verdict& v, const Policy& policy, Metric metric) {
+  const bool is_decided =
       v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster || v.verdict == VerdictKind::same;
   const bool is_metric =
       metric == Metric::time ? v.series.mode == Mode::time && v.series.primary : v.series.metric == text_of(metric);
-  if (!is_told || !is_metric || v.series.impl != own_impl || !v.base_median) return false;
-  if (metric != Metric::time) return true;  // counts have no tolerance to be asked by
+  if (!is_decided || !is_metric || v.series.impl != own_impl || !v.base_median) return false;
+  if (metric != Metric::time) return true;  // counts have no tolerance that would have to match
   const double base[] = {*v.base_median};
   return std::abs(gate::tolerance_of(policy, v.series, base).share - v.tolerance) < 1e-9;
 }
 
 }  // namespace
 
-std::optional<StoredAnswer> stored_answer(Store& store, const Request& asked, const Sides& sides,
+std::optional<StoredAnswer> stored_answer(Store& store, const Request& request, const Sides& sides,
                                           const std::string& benchmark, const std::vector<std::string>& lanes) {
   const std::string fingerprint = this_machine().fingerprint;
-  const Policy policy = in_force(sides.policy, asked);
+  const Policy policy = in_force(sides.policy, request);
   const std::vector<Session> all = store.sessions();
   for (auto s = all.rbegin(); s != all.rend(); ++s) {
-    if (s->state != SessionState::done || !is_of(*s, sides, fingerprint) || !is_checked(s->conclusion)) continue;
+    if (s->state != SessionState::done || !compares_same_builds(*s, sides, fingerprint) || !is_checked(s->conclusion)) continue;
     for (Verdict& v : store.verdicts(s->id)) {
-      const bool is_here = std::find(lanes.begin(), lanes.end(), v.series.lane) != lanes.end();
-      if (is_here && v.series.benchmark == benchmark && answers(v, policy, asked.metrics.at(0)))
+      const bool is_in_lanes = std::find(lanes.begin(), lanes.end(), v.series.lane) != lanes.end();
+      if (is_in_lanes && v.series.benchmark == benchmark && answers_request(v, policy, request.metrics.at(0)))
         return StoredAnswer{s->id, std::move(v)};
     }
   }
@@ -52,7 +52,7 @@ bool is_unfinished(Store& store, const Sides& sides) {
   const std::string fingerprint = this_machine().fingerprint;
   const std::vector<Session> all = store.sessions();
   return std::any_of(all.begin(), all.end(),
-                     [&](const Session& s) { return s.state != SessionState::done && is_of(s, sides, fingerprint); });
+                     [&](const Session& s) { return s.state != SessionState::done && compares_same_builds(s, sides, fingerprint); });
 }
 
 }  // namespace harness

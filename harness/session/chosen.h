@@ -1,4 +1,4 @@
-// The benchmarks that a comparison is about.
+// Selects the benchmarks of a comparison.
 #pragma once
 
 #include <memory>
@@ -12,13 +12,12 @@ namespace harness {
 struct Chosen {
   Selection selection;
   std::vector<std::unique_ptr<Arm>> base_arms = {}, head_arms = {};
-  Matched matched = {};                // of these arms
-  std::vector<Finding> findings = {};  // of both sides, and of what was matched
+  Matched matched = {};  // points into these arms
+  std::vector<Finding> findings = {};  // about both sides, and about the matching
 };
 
-// Lists what both sides have and takes what the request asks for. Throws Error(usage) where that is nothing, where one
-// of them can't be paired as was asked, or where there is nothing to measure.
-// `policy` is the one in force.
+// Lists the benchmarks of both sides, and selects those that the request asks for. `policy` is the effective one.
+// Throws Error(usage) if none matches, if one doesn't support the requested pairing, or if there is nothing to measure.
 Chosen choose(const Request& request, const Sides& sides, const Policy& policy, Launcher& launcher);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// What a comparison found.
+// The result of a comparison.
 #pragma once
 
 #include <vector>
@@ -17,8 +17,8 @@ struct Compared {
   std::vector<Finding> doubts;  // the findings that make the session untrustworthy, or leave it without a verdict
   std::vector<Exit> exits;      // exit codes of a gate, worst first
   std::vector<Compared> since_release = {};     // head compared with the last release, if requested
-  std::vector<ChangedFile> changed_files = {};  // of two commits; not stored
-  std::vector<Finding> coverage_notes = {};     // those of the findings that say what the verdict doesn't cover
+  std::vector<ChangedFile> changed_files = {};  // if two commits were compared; not stored
+  std::vector<Finding> coverage_notes = {};  // the findings about what the verdict doesn't cover
 };
 
 }  // namespace harness

@@ -34,11 +34,11 @@
 namespace harness {
 namespace {
 
-constexpr double busy_share =
-    0.25;  // of the processors' time: if other programs use more, a gate without verdict says so
+// If other programs use more than this fraction of the CPU time, a gate without a verdict mentions that.
+constexpr double busy_share = 0.25;
 
-// Of every session of the comparison, JSON.
-std::string details_of(const Request& request, const Sides& sides, const Policy& policy, const Within& within,
+// Returns the JSON details that every session of the comparison stores.
+std::string details_of(const Request& request, const Sides& sides, const Policy& policy, const Within& options,
                        int core) {
   nlohmann::json details = {{"tolerance", policy.tolerance},
                             {"layout", sides.layout},
@@ -48,52 +48,52 @@ std::string details_of(const Request& request, const Sides& sides, const Policy&
                             {"precision", request.precision ? fmt::format("{:g}%", 100 * *request.precision) : ""},
                             {"pairing", request.pairing ? text_of(*request.pairing) : "auto"},
                             {"judged", json_of(sides.commits)}};
-  // Who watches sees what may be slower, and why. Of many functions, none says anything.
+  // The live view lists the edited functions as possible causes. A long list wouldn't help.
   constexpr std::size_t most_edited = 10;
   if (const auto& edited = sides.edited.names(); !edited.empty() && edited.size() <= most_edited)
     details["edited"] = edited;
-  if (within.shard.of > 1) details["shard"] = fmt::format("{}/{}", within.shard.number, within.shard.of);
-  if (!within.release.empty()) details["release"] = within.release;
+  if (options.shard.of > 1) details["shard"] = fmt::format("{}/{}", options.shard.number, options.shard.of);
+  if (!options.release.empty()) details["release"] = options.release;
   return details.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
-// Says in the store why there is no answer.
-void tell_end(const Error& error, const NewSession& wanted, std::unique_ptr<OpenSession> session, Store& store) {
+// Records in the store why the comparison failed.
+void record_comparison_error(const Error& error, const NewSession& wanted, std::unique_ptr<OpenSession> session, Store& store) {
   if (!session) return keep_failure(store, wanted, error);
   const std::int64_t id = session->id();
   session.reset();
   try {
     store.conclude(id, conclusion_of(error));
   } catch (const Error&) {
-    // The first error says more than one of the store.
+    // The original error is more useful than one from the store.
   }
 }
 
-// Keeps what both builds consist of, and leaves out the benchmarks that can reach no change.
-std::vector<Finding> look_at_code(const Comparing& with, std::vector<Task>& tasks, Untouched& untouched) {
-  const Version &base_side = with.sides.base, &head_side = with.sides.head;
-  const bool are_refs = with.request.base.kind == Source::Kind::ref;
+// Stores the code identities of both builds, and drops the benchmarks that can't reach any change.
+std::vector<Finding> skip_unaffected_benchmarks(const Comparing& context, std::vector<Task>& tasks, Untouched& untouched) {
+  const Version &base_side = context.sides.base, &head_side = context.sides.head;
+  const bool are_refs = context.request.base.kind == Source::Kind::ref;
   BuildCode base = are_refs ? BuildCode(base_side) : code_in_place(base_side);
   BuildCode head = are_refs ? BuildCode(head_side) : code_in_place(head_side);
-  if (!are_refs || !with.sides.is_one_build) {  // Otherwise, the benchmarks would be traced only for this.
-    keep_code(with.tools.store, base_side.build, base, tasks, Side::base);
-    keep_code(with.tools.store, head_side.build, head, tasks, Side::head);
+  if (!are_refs || !context.sides.is_one_build) {  // Otherwise, the benchmarks would be traced only for this.
+    keep_code(context.tools.store, base_side.build, base, tasks, Side::base);
+    keep_code(context.tools.store, head_side.build, head, tasks, Side::head);
   }
-  const bool is_launched = measures_time(with.policy.metrics) || measures_memory(with.policy.metrics);
-  if (!is_launched || !are_refs || with.request.all) return {};
+  const bool is_launched = measures_time(context.policy.metrics) || measures_memory(context.policy.metrics);
+  if (!is_launched || !are_refs || context.request.all) return {};
   return untouched.leave_out(tasks, {std::move(base), std::move(head)});
 }
 
-// How many it can use at once: what needs several for itself is measured alone, and counting takes one.
+// Returns how many cores to claim. Multi-core benchmarks are measured alone, and counting needs only one core.
 std::size_t cores_for(std::span<const Task> tasks) {
   const bool fits = std::ranges::any_of(tasks, fits_one_core);
   return fits ? std::numeric_limits<std::size_t>::max() : 1;
 }
 
-// Links the first layouts of what will be measured. A program whose copies don't work like it is measured as built.
-std::vector<Finding> check_layouts(std::span<const Task> tasks, Chosen& chosen) {
+// Links the first layouts of what will be measured. A program whose copies behave differently is measured as built.
+std::vector<Finding> check_layouts(std::span<const Task> tasks, Chosen& benchmarks) {
   std::vector<Finding> findings;
-  for (const auto* arms : {&chosen.base_arms, &chosen.head_arms}) {
+  for (const auto* arms : {&benchmarks.base_arms, &benchmarks.head_arms}) {
     for (const std::unique_ptr<Arm>& arm : *arms) {
       const auto uses_it = [&](const Task& task) { return task.base_arm == arm.get() || task.head_arm == arm.get(); };
       const std::string problem = std::ranges::any_of(tasks, uses_it) ? layouts_problem(*arm) : "";
@@ -106,45 +106,45 @@ std::vector<Finding> check_layouts(std::span<const Task> tasks, Chosen& chosen) 
   return findings;
 }
 
-// All that a comparison is judged by.
-struct Found {
+// Everything that the verdicts of a comparison are based on.
+struct ComparisonEvidence {
   std::vector<gate::Evidence> evidence = {};
-  Told told = {};
+  Told diagnostics = {};
   SelfCheck self_check = SelfCheck::none;
   double others_share = 0;
   std::vector<ChangedFile> changed_files = {};
   std::vector<Finding> coverage_notes = {};
 };
 
-Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen chosen, const PairRule* rule) {
-  const auto& [request, sides, policy, tools, random, wanted, session] = with;
-  const bool timed = measures_time(policy.metrics), weighs = measures_memory(policy.metrics);
-  std::vector<Task> tasks = std::move(chosen.matched.tasks);
-  Found found{.evidence = std::move(chosen.matched.unmatched)};
+ComparisonEvidence measure(const Comparing& context, const Shard& shard, bool counts, Chosen benchmarks, const PairRule* rule) {
+  const auto& [request, sides, policy, tools, random, wanted, session] = context;
+  const bool timed = measures_time(policy.metrics), compares_memory = measures_memory(policy.metrics);
+  std::vector<Task> tasks = std::move(benchmarks.matched.tasks);
+  ComparisonEvidence collected{.evidence = std::move(benchmarks.matched.unmatched)};
   const auto add = [&](std::vector<gate::Evidence> more) {
-    std::ranges::move(more, std::back_inserter(found.evidence));
+    std::ranges::move(more, std::back_inserter(collected.evidence));
   };
-  found.told.add(chosen.findings);
+  collected.diagnostics.add(benchmarks.findings);
   Untouched untouched(policy.tolerance);
   const std::vector<Task> selected = tasks;
-  if (request.pair.empty()) found.told.add(look_at_code(with, tasks, untouched));
-  // Without times, pairs are taken only of programs whose memory counts.
-  if (rule == nullptr && !timed) std::erase_if(tasks, [&](const Task& task) { return !weighs || !is_program(task); });
-  // The parts are chosen before anything runs: a benchmark may run other functions on another machine, and all machines
-  // have to choose alike.
+  if (request.pair.empty()) collected.diagnostics.add(skip_unaffected_benchmarks(context, tasks, untouched));
+  // If time isn't a metric, only whole programs need pairs, for their peak memory.
+  if (rule == nullptr && !timed) std::erase_if(tasks, [&](const Task& task) { return !compares_memory || !is_program(task); });
+  // Shards are assigned before anything runs: a benchmark may run other functions on another machine, and all machines
+  // have to reach the same assignment.
   if (shard.of > 1) {
     for (const Task& task : leave_to_others(tasks, shard, tools.store, sides.head.build))
-      found.evidence.push_back(unmeasured(task, {VerdictKind::missing, "the part that has it did not report"}));
+      collected.evidence.push_back(unmeasured(task, {VerdictKind::missing, "the part that has it did not report"}));
   }
   const std::size_t most_cores = request.measuring.cores.value_or(std::numeric_limits<std::size_t>::max());
-  found.told.add(
+  collected.diagnostics.add(
       untouched.leave_out_unentered(tasks, tools, random, TimeLimit::for_entering_s(policy.budget_s), most_cores));
   if (request.pair.empty() && shard.of == 1) {
-    found.changed_files = account_for_changes(sides.base, sides.head, selected, tasks);
+    collected.changed_files = account_for_changes(sides.base, sides.head, selected, tasks);
     // A benchmark that is new, or that a filter leaves out, may well run the other functions.
-    const bool has_all = found.evidence.empty() && request.measuring.filter.patterns().empty();
-    if (timed && has_all && !selected.empty()) found.coverage_notes = unrun_functions(sides.edited, untouched, tasks);
-    found.told.add(found.coverage_notes);
+    const bool has_all = collected.evidence.empty() && request.measuring.filter.patterns().empty();
+    if (timed && has_all && !selected.empty()) collected.coverage_notes = unrun_functions(sides.edited, untouched, tasks);
+    collected.diagnostics.add(collected.coverage_notes);
   }
   // If no benchmark runs changed code, there's no need to wait for other measurements.
   std::unique_ptr<const FileLock> claim;
@@ -152,139 +152,139 @@ Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen cho
     claim = tools.launcher.claim_cores(std::min(most_cores, cores_for(tasks)),
                                        [&listener = tools.listener](const std::string& line) { listener.say(line); });
 
-  found.told.add(check_layouts(tasks, chosen));  // like the builds, this comes before the time limit
+  collected.diagnostics.add(check_layouts(tasks, benchmarks));  // like the builds, this comes before the time limit
   const TimeLimit limit(policy.budget_s, tools.launcher);
   Counted counted;
   if (counts) {
     const Effort effort;
     const double limit_s = (timed ? counting_share : 1) * policy.budget_s.value_or(0);
     counted = count_both({tools, session.id(), effort, random, limit_s, !tasks.empty()}, policy, sides,
-                         request.measuring.lanes, chosen.selection);
+                         request.measuring.lanes, benchmarks.selection);
   }
-  Measured measured;
+  Measured paired;
   if (rule != nullptr) {
-    measured = compare_by_rule(std::move(tasks), with, *rule, limit);
-  } else if (timed && !tasks.empty()) {  // else there is nothing to check the session by
-    measured = compare_times(std::move(tasks), with, limit);
-  } else if (weighs) {
-    measured = launch_programs(std::move(tasks), with, limit);
+    paired = compare_by_rule(std::move(tasks), context, *rule, limit);
+  } else if (timed && !tasks.empty()) {  // without tasks, there's no need for a self-check
+    paired = compare_times(std::move(tasks), context, limit);
+  } else if (compares_memory) {
+    paired = launch_programs(std::move(tasks), context, limit);
   }
-  found.self_check = measured.self_check;
-  found.others_share = measured.others_share;
-  found.told.add(measured.told);
-  found.told.add(counted.findings);
+  collected.self_check = paired.self_check;
+  collected.others_share = paired.others_share;
+  collected.diagnostics.add(paired.diagnostics);
+  collected.diagnostics.add(counted.findings);
 
-  add(std::move(measured.untried));
-  for (const Subject& subject : measured.subjects) {
-    // If only its memory is asked for, it's judged below, unless there is none to judge.
-    const bool has_pairs = subject.measured.failure.empty() && !subject.measured.pairs.empty();
-    if (subject.is_control || (!timed && has_pairs)) continue;
-    found.evidence.push_back(evidence_of(subject));
-    found.evidence.back().changed_functions =
-        sides.edited.likeliest_first(untouched.changed_functions(subject.measured.task));
-    found.told.add(take_second_look(found.evidence.back(), subject.measured.task, subject.measured.pairs, sides, policy,
+  add(std::move(paired.uncalibrated));
+  for (const Subject& state : paired.states) {
+    // If only memory is requested, it's judged below, unless the benchmark has no pairs.
+    const bool has_pairs = state.measured.failure.empty() && !state.measured.pairs.empty();
+    if (state.is_control || (!timed && has_pairs)) continue;
+    collected.evidence.push_back(evidence_of(state));
+    collected.evidence.back().changed_functions =
+        sides.edited.likeliest_first(untouched.changed_functions(state.measured.task));
+    collected.diagnostics.add(take_second_look(collected.evidence.back(), state.measured.task, state.measured.pairs, sides, policy,
                                     tools.launcher));
-    if (const auto note = alignment_note(subject, found.evidence.back().changed_functions)) found.told.add(*note);
+    if (const auto note = alignment_note(state, collected.evidence.back().changed_functions)) collected.diagnostics.add(*note);
   }
-  if (weighs) add(judge_memory(measured.subjects, policy));
+  if (compares_memory) add(judge_memory(paired.states, policy));
   add(untouched.evidence());
   add(std::move(counted.evidence));
-  locate(found.evidence, chosen.head_arms, sides.renames);
-  return found;
+  locate(collected.evidence, benchmarks.head_arms, sides.renames);
+  return collected;
 }
 
-// The lines that declare what isn't as before, so that CI can show a verdict beside the code.
+// Finds the source lines that declare changed benchmarks, so that CI can show each verdict next to the code.
 void find_declarations(std::vector<Verdict>& verdicts, const Build& head, const Launcher& launcher) {
   constexpr int most = 30;  // git reads all files for each
   constexpr double most_s = 5;
   const Deadline end = after(launcher, most_s);
-  int asked = 0;
+  int searches = 0;
   for (Verdict& v : verdicts) {
     const Shown word = shown_as(v);
     if (!v.source.empty() || word == Shown::same || word == Shown::added || word == Shown::skipped) continue;
-    if (++asked > most || launcher.now() > end) return;
+    if (++searches > most || launcher.now() > end) return;
     v.source = declaration_of(v.series.benchmark, "", head.dirty ? "" : head.commit);
   }
 }
 
-// Verdicts by the policy, and what they mean together. Of a part nothing follows: it is judged with the others.
-Compared judge(const Comparing& with, bool is_part, Found found) {
-  const Policy& policy = with.policy;
-  Store& store = with.tools.store;
-  const std::int64_t session = with.session.id();
-  const bool is_gate = with.request.kind == SessionKind::gate, is_fit = found.self_check != SelfCheck::failed;
+// Applies the policy, and derives the overall result. A shard is only judged later, together with the others.
+Compared judge(const Comparing& context, bool is_shard, ComparisonEvidence collected) {
+  const Policy& policy = context.policy;
+  Store& store = context.tools.store;
+  const std::int64_t session = context.session.id();
+  const bool is_gate = context.request.kind == SessionKind::gate, is_trustworthy = collected.self_check != SelfCheck::failed;
   std::vector<Verdict> verdicts;
-  for (const gate::Evidence& evidence : found.evidence) verdicts.push_back(gate::decide(evidence, policy, today()));
-  if (!is_part) gate::fail_if_nothing_was_measured(verdicts);
-  if (is_gate) find_declarations(verdicts, with.sides.head.build, with.tools.launcher);
-  found.told.add(gate::ended_acknowledgements(policy, today()));
-  if (is_fit && !is_part) {
+  for (const gate::Evidence& evidence : collected.evidence) verdicts.push_back(gate::decide(evidence, policy, today()));
+  if (!is_shard) gate::fail_if_nothing_was_measured(verdicts);
+  if (is_gate) find_declarations(verdicts, context.sides.head.build, context.tools.launcher);
+  collected.diagnostics.add(gate::ended_acknowledgements(policy, today()));
+  if (is_trustworthy && !is_shard) {
     const std::vector<bool> withholds = gate::withholding(verdicts, policy.strict);
     for (std::size_t i = 0; i < verdicts.size(); ++i) verdicts[i].withholds = withholds[i];
-    const std::vector<Finding> open = gate::withheld_by(verdicts, policy.strict, is_gate);
-    if (!open.empty() && found.others_share >= busy_share)
-      found.told.add(notices::busy_machine("", 100 * found.others_share));
-    found.told.doubt(open);
+    const std::vector<Finding> blocking = gate::withheld_by(verdicts, policy.strict, is_gate);
+    if (!blocking.empty() && collected.others_share >= busy_share)
+      collected.diagnostics.add(notices::busy_machine("", 100 * collected.others_share));
+    collected.diagnostics.add_blocking(blocking);
   }
   store.add(session, verdicts);
-  // A session that goes on has said some of it before.
+  // A resumed session has already stored some of the findings.
   const std::vector<Finding> known = store.findings(session);
-  std::vector<Finding> fresh = found.told.findings;
+  std::vector<Finding> fresh = collected.diagnostics.findings;
   std::erase_if(fresh, [&](const Finding& f) { return std::ranges::find(known, f) != known.end(); });
   store.add(session, fresh);
-  if (is_gate && is_fit) turn_regressions(store, with.session.record(), verdicts);
-  std::vector<Exit> exits = gate::exits(verdicts, policy.strict, is_fit);
-  Session record = with.session.record();
-  record.conclusion.self_check = found.self_check;
+  if (is_gate && is_trustworthy) turn_regressions(store, context.session.record(), verdicts);
+  std::vector<Exit> exits = gate::exits(verdicts, policy.strict, is_trustworthy);
+  Session record = context.session.record();
+  record.conclusion.self_check = collected.self_check;
   return {.session = std::move(record),
-          .base = with.sides.base.build,
-          .head = with.sides.head.build,
+          .base = context.sides.base.build,
+          .head = context.sides.head.build,
           .verdicts = std::move(verdicts),
-          .findings = std::move(found.told.findings),
-          .doubts = std::move(found.told.doubts),
+          .findings = std::move(collected.diagnostics.findings),
+          .doubts = std::move(collected.diagnostics.doubts),
           .exits = std::move(exits),
-          .changed_files = std::move(found.changed_files),
-          .coverage_notes = std::move(found.coverage_notes)};
+          .changed_files = std::move(collected.changed_files),
+          .coverage_notes = std::move(collected.coverage_notes)};
 }
 
-// By the rule, or without one by the gate's.
-Compared compare(const Request& request, const Sides& sides, Tools& tools, const Within& within, const PairRule* rule) {
+// Uses the gate's rule if `rule` is null.
+Compared compare(const Request& request, const Sides& sides, Tools& tools, const Within& options, const PairRule* rule) {
   const Policy policy = in_force(sides.policy, request);
-  const Shard& shard = within.shard;
-  NewSession wanted{request.kind, within.parent, sides.base.build, sides.head.build,
+  const Shard& shard = options.shard;
+  NewSession wanted{request.kind, options.parent, sides.base.build, sides.head.build,
                     request.measuring.seed.value_or(drawn_seed())};
   Random random(wanted.seed);
   std::unique_ptr<OpenSession> session;
   try {
     const bool counts = counts_something(tools.launcher, policy.metrics);
-    Chosen chosen = choose(request, sides, policy, tools.launcher);
-    wanted.details = details_of(request, sides, policy, within, tools.launcher.core());
+    Chosen benchmarks = choose(request, sides, policy, tools.launcher);
+    wanted.details = details_of(request, sides, policy, options, tools.launcher.core());
     session = request.resume ? std::make_unique<OpenSession>(
                                    tools.store, reopen_newest(tools.store, request.kind, *wanted.base, *wanted.head))
                              : std::make_unique<OpenSession>(tools.store, wanted);
-    const Comparing with{request, sides, policy, tools, random, wanted, *session};
-    Compared compared = judge(with, shard.of > 1, measure(with, shard, counts, std::move(chosen), rule));
-    const std::size_t stored = compared.findings.size();
-    if (within.then) within.then(compared);
-    tools.store.add(session->id(), std::span<const Finding>(compared.findings).subspan(stored));
+    const Comparing context{request, sides, policy, tools, random, wanted, *session};
+    Compared result = judge(context, shard.of > 1, measure(context, shard, counts, std::move(benchmarks), rule));
+    const std::size_t stored = result.findings.size();
+    if (options.then) options.then(result);
+    tools.store.add(session->id(), std::span<const Finding>(result.findings).subspan(stored));
     if (shard.of == 1) {
-      compared.session.conclusion = conclusion_of(compared);
+      result.session.conclusion = conclusion_of(result);
     } else {
-      compared.session.conclusion.headline = fmt::format("Part {} of {} was measured", shard.number, shard.of);
+      result.session.conclusion.headline = fmt::format("Part {} of {} was measured", shard.number, shard.of);
     }
-    tools.store.conclude(session->id(), compared.session.conclusion);
+    tools.store.conclude(session->id(), result.session.conclusion);
     session->done();
-    return compared;
+    return result;
   } catch (const Error& error) {
-    tell_end(error, wanted, std::move(session), tools.store);
+    record_comparison_error(error, wanted, std::move(session), tools.store);
     throw;
   }
 }
 
 }  // namespace
 
-Compared compare(const Request& request, const Sides& sides, Tools& tools, const Within& within) {
-  return compare(request, sides, tools, within, nullptr);
+Compared compare(const Request& request, const Sides& sides, Tools& tools, const Within& options) {
+  return compare(request, sides, tools, options, nullptr);
 }
 
 Compared compare(const Request& request, const Sides& sides, Tools& tools, const PairRule& rule) {

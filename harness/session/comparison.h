@@ -1,5 +1,5 @@
-// From two sides to verdicts, in one session of the store (and one more for what has to be confirmed): pilots,
-// controls, counts, the rule of runner.h, layouts, and policy.
+// Compares two sides and returns verdicts. The steps are calibration, self-checks, counting, the rule of runner.h, the
+// layout probe, and the policy. It stores one session, and a second one if something has to be confirmed.
 #pragma once
 
 #include <functional>
@@ -14,12 +14,12 @@ namespace harness {
 
 struct Within {
   std::optional<std::int64_t> parent = {};  // the gate that this comparison is a part of
-  std::string release = {};                 // its base, where that is the last release
-  // Adds to what was found before the session is concluded.
+  std::string release = {};  // the name of base, if that is the last release
+  // May add to the result before the session is concluded.
   std::function<void(Compared&)> then = {};
   Shard shard = {};
 };
 
-Compared compare(const Request& request, const Sides& sides, Tools& tools, const Within& within = {});
+Compared compare(const Request& request, const Sides& sides, Tools& tools, const Within& options = {});
 
 }  // namespace harness

@@ -18,7 +18,7 @@
 namespace harness {
 namespace {
 
-#ifdef __x86_64__  // other processors have no such trials
+#ifdef __x86_64__  // other processors have no such probes
 
 class EditedCode : public testing::Test {
  protected:
@@ -49,7 +49,7 @@ class EditedCode : public testing::Test {
   Sides sides_;
 };
 
-TEST_F(EditedCode, WaitsForNobodyIfNoBenchmarkRunsIt) {
+TEST_F(EditedCode, ClaimsNoCoresIfNoBenchmarkRunsIt) {
   EXPECT_EQ(compare().exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.claimed, 0u);
   EXPECT_THAT(listener_.lines,
@@ -63,25 +63,25 @@ TEST_F(EditedCode, WaitsForNobodyIfNoBenchmarkRunsIt) {
   EXPECT_EQ(launcher_.pairs, 3u * 8) << "of one benchmark, and of two self-checks";
 }
 
-TEST_F(EditedCode, HasAllOfItsTimeAfterItWasTriedAndHadToWait) {
+TEST_F(EditedCode, GetsItsFullTimeAfterProbingAndWaiting) {
   launcher_.run_changes = {"BM_b"};
-  launcher_.tried_s = 100;
+  launcher_.probes_s = 100;
   launcher_.waits_s = 1000;
   EXPECT_EQ(compare(100).exits, std::vector{Exit::ok});
 }
 
 TEST_F(EditedCode, IsMeasuredAndNamedIfTheTrialsTakeTooLong) {
-  launcher_.tried_s = 130;
-  const Compared compared = compare(100);
-  EXPECT_EQ(compared.exits, std::vector{Exit::ok});
+  launcher_.probes_s = 130;
+  const Compared result = compare(100);
+  EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.pairs, 5u * 8);
-  EXPECT_EQ(compared.findings.at(0).text,
+  EXPECT_EQ(result.findings.at(0).text,
             "3 benchmarks are measured although the code may be unchanged: time ran out before a trial could show it");
 }
 
 // If one processor lacks instructions that the other one has, benchmarks run different functions there.
 TEST_F(EditedCode, IsJudgedAsAWholeIfMachinesRunDifferentPartsOfIt) {
-  sides_.head.build.commit_time_s = 1;  // so that no part goes by the times of another one
+  sides_.head.build.commit_time_s = 1;  // so that no shard uses the times of another
   Tools tools{*store_, launcher_, listener_};
   launcher_.run_changes = {"BM_a", "BM_c"};
   harness::compare({.kind = SessionKind::gate}, sides_, tools, {.shard = {1, 2}});

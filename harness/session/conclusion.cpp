@@ -7,76 +7,76 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t grounds_bytes = 300;  // of an error, which may be what a compiler printed
+constexpr std::size_t max_grounds_bytes = 300;  // an error may be a compiler's whole output
 
-bool any(const std::vector<Verdict>& verdicts, Shown word) {
+bool any_shown_as(const std::vector<Verdict>& verdicts, Shown word) {
   return std::any_of(verdicts.begin(), verdicts.end(), [&](const Verdict& v) { return shown_as(v) == word; });
 }
 
 bool was_compared(const Verdict& v) { return v.verdict != VerdictKind::added && v.verdict != VerdictKind::skipped; }
 
-bool is_unchecked(const Compared& compared) { return compared.session.conclusion.self_check == SelfCheck::failed; }
-bool is_withheld(const Compared& compared) {
-  return std::any_of(compared.verdicts.begin(), compared.verdicts.end(), [](const Verdict& v) { return v.withholds; });
+bool is_unchecked(const Compared& comparison) { return comparison.session.conclusion.self_check == SelfCheck::failed; }
+bool is_withheld(const Compared& comparison) {
+  return std::any_of(comparison.verdicts.begin(), comparison.verdicts.end(), [](const Verdict& v) { return v.withholds; });
 }
 
-// Why there is no verdict; the release counts as much as base.
-Result why_none(const Compared& compared) {
-  const auto of_either = [&](auto holds) {
-    return holds(compared) || std::any_of(compared.since_release.begin(), compared.since_release.end(), holds);
+// Returns why there is no verdict. The comparison with the release counts as much as that with base.
+Result why_no_verdict(const Compared& comparison) {
+  const auto holds_for_either = [&](auto holds) {
+    return holds(comparison) || std::any_of(comparison.since_release.begin(), comparison.since_release.end(), holds);
   };
-  if (of_either(is_unchecked)) return Result::unchecked;
-  return of_either(is_withheld) ? Result::unsure : Result::unmeasured;
+  if (holds_for_either(is_unchecked)) return Result::unchecked;
+  return holds_for_either(is_withheld) ? Result::unsure : Result::unmeasured;
 }
 
-Result result_of(const Compared& compared) {
-  const std::vector<Verdict>& verdicts = compared.verdicts;
-  switch (compared.exits.front()) {
+Result result_of(const Compared& comparison) {
+  const std::vector<Verdict>& verdicts = comparison.verdicts;
+  switch (comparison.exits.front()) {
     case Exit::ok:
-      if (any(verdicts, Shown::acknowledged)) return Result::accepted;
-      return any(verdicts, Shown::added) && !std::any_of(verdicts.begin(), verdicts.end(), was_compared)
+      if (any_shown_as(verdicts, Shown::acknowledged)) return Result::accepted;
+      return any_shown_as(verdicts, Shown::added) && !std::any_of(verdicts.begin(), verdicts.end(), was_compared)
                  ? Result::only_new
                  : Result::passed;
     case Exit::regression:
-      return any(verdicts, Shown::slower) ? Result::slower : Result::slower_than_release;
+      return any_shown_as(verdicts, Shown::slower) ? Result::slower : Result::slower_than_release;
     case Exit::benchmark:
       return Result::not_run;
     case Exit::incomparable:
-      return any(verdicts, Shown::missing) || any(verdicts, Shown::incomparable) ? Result::incomparable
+      return any_shown_as(verdicts, Shown::missing) || any_shown_as(verdicts, Shown::incomparable) ? Result::incomparable
                                                                                  : Result::release_lost;
     case Exit::no_verdict:
-      return why_none(compared);
+      return why_no_verdict(comparison);
     case Exit::interrupted:
     case Exit::terminated:
       return Result::stopped;
     default:
-      return Result::release_lost;  // base came to its verdicts
+      return Result::release_lost;  // the comparison with base did finish
   }
 }
 
 }  // namespace
 
-std::vector<Exit> command_exits(const Compared& compared) {
-  if (compared.session.kind != SessionKind::ab) return compared.exits;
+std::vector<Exit> command_exits(const Compared& comparison) {
+  if (comparison.session.kind != SessionKind::ab) return comparison.exits;
   std::vector<Exit> exits;
-  for (const Exit exit : compared.exits) {
+  for (const Exit exit : comparison.exits) {
     if (exit != Exit::regression && exit != Exit::no_verdict) exits.push_back(exit);
   }
   if (exits.empty()) exits.push_back(Exit::ok);
   return exits;
 }
 
-Conclusion conclusion_of(const Compared& compared) {
-  const Result result = result_of(compared);
+Conclusion conclusion_of(const Compared& comparison) {
+  const Result result = result_of(comparison);
   std::vector<Verdict> since_release;
-  for (const Compared& since : compared.since_release)
+  for (const Compared& since : comparison.since_release)
     since_release.insert(since_release.end(), since.verdicts.begin(), since.verdicts.end());
   return {.result = result,
-          .exit = int(command_exits(compared).front()),
-          .self_check = compared.session.conclusion.self_check,
-          .headline = compared.session.kind == SessionKind::gate ? headline(result, compared.verdicts, since_release)
-                                                                 : summary(compared.verdicts),
-          .grounds = grounds(compared.verdicts)};
+          .exit = int(command_exits(comparison).front()),
+          .self_check = comparison.session.conclusion.self_check,
+          .headline = comparison.session.kind == SessionKind::gate ? headline(result, comparison.verdicts, since_release)
+                                                                 : summary(comparison.verdicts),
+          .grounds = grounds(comparison.verdicts)};
 }
 
 Result result_of(Exit exit) {
@@ -103,7 +103,7 @@ Conclusion conclusion_of(const Error& error) {
   return {.result = result_of(error.exit),
           .exit = int(error.exit),
           .headline = headline(result_of(error.exit), {}),
-          .grounds = why.size() <= grounds_bytes ? why : why.substr(0, why.rfind(' ', grounds_bytes)) + " ..."};
+          .grounds = why.size() <= max_grounds_bytes ? why : why.substr(0, why.rfind(' ', max_grounds_bytes)) + " ..."};
 }
 
 void keep_failure(Store& store, const NewSession& gate, const Error& error) {
@@ -113,7 +113,7 @@ void keep_failure(Store& store, const NewSession& gate, const Error& error) {
     store.conclude(session.id(), conclusion_of(error));
     session.done();
   } catch (const Error&) {
-    // The first error says more than one of the store.
+    // The original error is more useful than one from the store.
   }
 }
 

@@ -1,4 +1,4 @@
-// How a comparison ended: its facts become the result that the session keeps and every screen shows.
+// Derives the conclusion of a comparison, which the session stores and every screen shows.
 #pragma once
 
 #include "harness/session/compared.h"
@@ -6,18 +6,17 @@
 
 namespace harness {
 
-// The exit codes of the command, worst first. To `ab` a slower benchmark is an answer and an unsure one none; neither
-// is a failure.
-std::vector<Exit> command_exits(const Compared& compared);
+// Returns the command's exit codes, worst first. For `ab`, neither a slower nor an unsure benchmark is a failure.
+std::vector<Exit> command_exits(const Compared& comparison);
 
-// The self-check is taken from the session; all else follows from the verdicts, here and against the last release.
-Conclusion conclusion_of(const Compared& compared);
-// Of a comparison that ended with an error.
+// The self-check is taken from the session. The rest follows from the verdicts against base and the last release.
+Conclusion conclusion_of(const Compared& comparison);
+// For a comparison that ended with an error.
 Conclusion conclusion_of(const Error& error);
 Result result_of(Exit error);
 
-// A gate that ended before it had a session leaves one too, so that `log` and the report say the same as its exit code.
-// What was called in a wrong way was no gate.
+// Stores a session for a gate that failed before it had one, so that `log` and the report agree with its exit code.
+// Usage errors aren't stored.
 void keep_failure(Store& store, const NewSession& gate, const Error& error);
 
 }  // namespace harness

@@ -14,16 +14,16 @@
 namespace harness {
 namespace {
 
-// Pairs of a file that can stand in for new ones: fewer could not confirm at an error of 1 %.
-constexpr std::size_t fewest_left_over = 8;
+// Fewer recorded pairs than this couldn't confirm a change at an error rate of 1 %.
+constexpr std::size_t fewest_unused_pairs = 8;
 
 // Returns the recorded pairs that follow the first look at which a session would have stopped to confirm a change.
-std::vector<std::array<Launch, 2>> left_over(const Subject& subject) {
-  const gate::Judged& whole = subject.judged;
-  const double slack = gate::slack(contrast_of(subject.measured));
-  const auto& pairs = subject.measured.pairs;
+std::vector<std::array<Launch, 2>> unused_recorded_pairs(const Subject& state) {
+  const gate::Judged& whole = state.judged;
+  const double slack = gate::slack(contrast_of(state.measured));
+  const auto& pairs = state.measured.pairs;
   for (const gate::Look& look : gate::looks) {
-    if (look.pairs + fewest_left_over > pairs.size()) break;
+    if (look.pairs + fewest_unused_pairs > pairs.size()) break;
     const std::span<const double> first = std::span(whole.differences).first(look.pairs);
     if (gate::judge(first, whole.tolerance, false, slack).call != whole.judgement.call) continue;
     const std::size_t most = gate::confirmation_pairs(whole.judgement.spread);
@@ -33,8 +33,8 @@ std::vector<std::array<Launch, 2>> left_over(const Subject& subject) {
   return {};
 }
 
-// Another benchmark in the same process may leave state behind, so new pairs run nothing else. Only if the starts would
-// take long, they're shared.
+// Another benchmark in the same process may leave state behind, so new pairs run nothing else. Processes are only
+// shared if starting them would take too long.
 Grouping grouping_of_new_pairs(std::span<Subject* const> suspects, std::size_t pairs, double left_s) {
   constexpr double longest_s = 60;
   double alone_s = 0;
@@ -42,8 +42,8 @@ Grouping grouping_of_new_pairs(std::span<Subject* const> suspects, std::size_t p
   return alone_s <= std::min(left_s / 2, longest_s) ? Grouping::never : Grouping::if_start_is_slow;
 }
 
-// A change of many times the scatter shows in short launches, too. New pairs are most of the work if a change reaches
-// many benchmarks.
+// A change of many times the noise shows in short launches, too. That matters, because new pairs are most of the work
+// if a change affects many benchmarks.
 void choose_length_of_new_pairs(Subject& suspect) {
   constexpr double obvious = 8;
   const gate::Judgement& j = suspect.judged.judgement;
@@ -68,7 +68,7 @@ std::vector<gate::Settled> settled_by_new_pairs(std::span<Subject* const> suspec
   return gate::settle(known);
 }
 
-void keep_recheck(Subject& suspect, const gate::Settled& settled, const SessionRule& rule, bool is_recorded) {
+void store_confirmation(Subject& suspect, const gate::Settled& settled, const SessionRule& rule, bool is_recorded) {
   const PairedTask& fresh = suspect.fresh;
   gate::Recheck& recheck =
       suspect.recheck.emplace(gate::Recheck{.confirmation = settled.confirmation,
@@ -85,11 +85,11 @@ void keep_recheck(Subject& suspect, const gate::Settled& settled, const SessionR
 
 }  // namespace
 
-std::vector<Subject*> suspects_among(std::span<Subject> subjects) {
+std::vector<Subject*> suspects_among(std::span<Subject> states) {
   std::vector<Subject*> found;
-  for (Subject& subject : subjects) {
-    const bool is_measured = subject.measured.failure.empty() && !subject.measured.pairs.empty();
-    if (!subject.is_control && is_measured && gate::needs_confirmation(subject.judged)) found.push_back(&subject);
+  for (Subject& state : states) {
+    const bool is_measured = state.measured.failure.empty() && !state.measured.pairs.empty();
+    if (!state.is_control && is_measured && gate::needs_confirmation(state.judged)) found.push_back(&state);
   }
   return found;
 }
@@ -123,29 +123,29 @@ bool is_clearly_confirmed(const Subject& suspect) {
 
 void settle_suspects(std::span<Subject* const> suspects, const SessionRule& rule) {
   const std::vector<gate::Settled> settled = settled_by_new_pairs(suspects);
-  for (std::size_t i = 0; i < suspects.size(); ++i) keep_recheck(*suspects[i], settled[i], rule, false);
+  for (std::size_t i = 0; i < suspects.size(); ++i) store_confirmation(*suspects[i], settled[i], rule, false);
 }
 
-// A file can't be given more rounds because it has more benchmarks. But nobody chose when to stop looking at it, so all
-// of its rounds can answer for the number of benchmarks, and the later ones only have to repeat the answer: 8 of them
-// suffice, however many benchmarks there are.
-void settle_recorded_suspects(std::span<Subject> subjects, const SessionRule& rule) {
-  std::vector<Subject*> suspects = suspects_among(subjects);
-  for (Subject* suspect : suspects) suspect->fresh.pairs = left_over(*suspect);
+// A file's rounds don't grow with its number of benchmarks. But it wasn't stopped early based on its data, so all
+// rounds can be used for the multiple-comparison correction, and the later ones only have to repeat the result. Eight
+// of them suffice, however many benchmarks there are.
+void settle_recorded_suspects(std::span<Subject> states, const SessionRule& rule) {
+  std::vector<Subject*> suspects = suspects_among(states);
+  for (Subject* suspect : suspects) suspect->fresh.pairs = unused_recorded_pairs(*suspect);
   std::erase_if(suspects, [](const Subject* suspect) { return suspect->fresh.pairs.empty(); });
   if (suspects.empty()) return;
   std::vector<double> p;
   std::map<const Subject*, std::size_t> position;
-  for (const Subject& subject : subjects) {
-    if (subject.is_control || subject.judged.differences.empty()) continue;
-    position[&subject] = p.size();
-    p.push_back(gate::confirm(subject.judged.differences, subject.judged.judgement.estimate > 0).p);
+  for (const Subject& state : states) {
+    if (state.is_control || state.judged.differences.empty()) continue;
+    position[&state] = p.size();
+    p.push_back(gate::confirm(state.judged.differences, state.judged.judgement.estimate > 0).p);
   }
   const std::vector<double> adjusted = stats::holm(p);
   std::vector<gate::Settled> settled = settled_by_new_pairs(suspects);
   for (std::size_t i = 0; i < suspects.size(); ++i) {
     settled[i].adjusted_p = std::max(settled[i].confirmation.p, adjusted[position.at(suspects[i])]);
-    keep_recheck(*suspects[i], settled[i], rule, true);
+    store_confirmation(*suspects[i], settled[i], rule, true);
   }
 }
 

@@ -1,5 +1,5 @@
-// The counted metrics of a comparison: what one operation costs in instructions and allocations on either side. Each is
-// counted twice; where both sides repeat themselves exactly the verdict needs no statistics and no confirmation.
+// Counts the instructions and allocations of one operation on each side. Everything is counted twice. If both sides
+// repeat exactly, the verdict needs neither statistics nor a confirmation.
 #pragma once
 
 #include <span>
@@ -13,34 +13,34 @@
 
 namespace harness {
 
-// What counting needs, whoever asks for it.
+// The dependencies of counting, shared by comparisons and runs.
 struct CountingContext {
   Tools& tools;
   std::int64_t session;
   const Effort& effort;
   Random& random;
-  double limit_s;             // 0: as long as it takes
-  bool more_follows = false;  // so that nobody knows yet how long all of it will take
+  double limit_s;  // 0: no limit
+  bool more_follows = false;  // other steps follow, so the total time is unknown
 };
 
-// Whether the list names what is counted. Throws Error(no_verdict) where it does and the launcher cannot count.
+// Whether any of the metrics is a counted one. Throws Error(no_verdict) if so, and the launcher can't count.
 bool counts_something(const Launcher& launcher, std::span<const Word<Metric>> metrics);
 
-// Counts what is selected on both sides, in the lanes that are asked for; in native/avx2 where that would be
-// native/avx512. Throws Error(usage) where nothing can be counted and no time is measured either.
 struct Counted {
   std::vector<gate::Evidence> evidence;
-  std::vector<Finding> findings;  // what could not be counted, or not judged
+  std::vector<Finding> findings;  // about benchmarks that couldn't be counted or judged
 };
-Counted count_both(const CountingContext& with, const Policy& policy, const Sides& sides,
+// Counts the selected benchmarks on both sides, in the requested lanes, with native/avx2 instead of native/avx512.
+// Throws Error(usage) if nothing can be counted and no time is measured either.
+Counted count_both(const CountingContext& context, const Policy& policy, const Sides& sides,
                    const std::vector<std::string>& lanes, const Selection& selection);
 
-// The same of one build, for the record: its launches, each benchmark's twice, are stored.
 struct CountedAlone {
   std::vector<Finding> findings;
-  std::vector<std::pair<Task, Launch>> failed;  // the launch that did, without the counter
+  std::vector<std::pair<Task, Launch>> failed;  // the launch that failed without the counter
 };
-CountedAlone count_alone(const CountingContext& with, const std::vector<SuiteSpec>& suites,
+// The same for a single build. It stores two launches of each benchmark.
+CountedAlone count_alone(const CountingContext& context, const std::vector<SuiteSpec>& suites,
                          const std::vector<std::string>& lanes, const Selection& selection);
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// Launches on their way to the store. A transaction waits for the disk several times, which disturbs what is measured
-// meanwhile and takes longer than a short benchmark; so those of a fifth of a second go into one.
+// Buffers launches for the store. A transaction waits for the disk several times, which disturbs measurements and takes
+// longer than a short benchmark. The launches of a fifth of a second therefore share one.
 #pragma once
 
 #include <chrono>
@@ -22,7 +22,7 @@ class GatheredLaunches {
     if (Clock::now() - stored_ >= longest_wait) store();
   }
 
-  // Whoever adds some calls this in the end: nothing is stored by going out of scope.
+  // Flushes the buffer. Call this at the end, because the destructor doesn't.
   void store() {
     if (!launches_.empty()) store_.add(session_, launches_);
     launches_.clear();
@@ -31,7 +31,7 @@ class GatheredLaunches {
 
  private:
   using Clock = std::chrono::steady_clock;
-  // What is lost if the process is killed, and how late `watch` learns of it.
+  // Bounds the data that is lost if the process is killed, and the delay of `watch`.
   static constexpr std::chrono::milliseconds longest_wait{200};
 
   Store& store_;

@@ -1,4 +1,4 @@
-// What the launches of a benchmark that is timed alone have shown, and whether they suffice.
+// Tracks the launches of a benchmark that is timed alone, and decides whether they suffice.
 #pragma once
 
 #include <map>
@@ -13,24 +13,23 @@ namespace harness {
 
 class LaunchesSoFar {
  public:
-  // What an earlier run on this machine measured of another implementation, such as a plain loop, which doesn't change.
+  // Sets the value from an earlier run on this machine, for a reference implementation that doesn't change.
   void expect(double median) { expected_ = median; }
 
-  void add(const Launch& launch);  // one that counts
-  // The typical launch is known so well, in each metric that is judged and not exact; or the first one took what was
-  // expected. A program that measures one value per process suffices only if a rough answer does: nobody knows how its
-  // values scatter.
+  void add(const Launch& launch);  // only launches that weren't set aside
+  // Whether every judged, inexact metric is known with the wanted precision, or the first launch took the expected
+  // time. Launches with a single value only suffice for a rough answer, because the scatter within them is unknown.
   bool suffice(const Precision& wanted) const;
-  // Whether it took the time of those so far, or what was expected if there are none.
+  // Whether the launch took the same time as the earlier ones, or the expected time if there are none.
   bool confirm(const Launch& launch, const Precision& wanted) const;
-  // Whether it took another time than those so far: one that ran beside another benchmark, which may have disturbed it.
+  // Whether it differs from the earlier launches, which suggests that a concurrent benchmark disturbed it.
   bool differ_from(const Launch& launch, const Precision& wanted) const;
 
  private:
   std::map<std::string, std::vector<double>> medians_;  // by metric
   std::string primary_;
   std::optional<double> expected_;
-  bool has_one_value_ = false;  // in each launch
+  bool has_one_value_ = false;  // every launch had a single value
 };
 
 }  // namespace harness

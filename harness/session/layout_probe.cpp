@@ -16,48 +16,48 @@ namespace {
 
 constexpr std::size_t probe_pairs = 8;
 
-bool could_be_layout(const Subject& subject) {
-  const Task& task = subject.measured.task;
+bool could_be_layout(const Subject& state) {
+  const Task& task = state.measured.task;
   const bool drawn = !task.base_arm->suite.layouts.empty() || !task.head_arm->suite.layouts.empty();
-  return drawn && !subject.is_control && subject.measured.failure.empty() &&
-         subject.measured.pairs.size() >= probe_pairs && gate::may_be_layout(subject.judged);
+  return drawn && !state.is_control && state.measured.failure.empty() &&
+         state.measured.pairs.size() >= probe_pairs && gate::may_be_layout(state.judged);
 }
 
-// One that is linked already.
+// Returns a random layout among those that are already linked.
 std::size_t any_layout(const Arm& arm, Random& random) {
   return arm.suite.layouts.empty() ? 0 : random() % std::min(layouts_in_lot, arm.suite.layouts.size());
 }
 
-// Every probed item twice, drawn and held: what else differs from launch to launch, such as the pages that a process is
-// given, changes within minutes, so that pairs of an earlier round would be no measure for these.
-std::vector<PairedTask> tasks_of(std::span<Subject* const> probed, Random& random) {
+// Returns two tasks per benchmark: one with random layouts, and one with fixed ones. Earlier pairs can't serve as the
+// baseline, because other noise, such as the pages that a process gets, changes within minutes.
+std::vector<PairedTask> layout_probe_tasks(std::span<Subject* const> probed, Random& random) {
   std::vector<PairedTask> tasks;
-  for (const Subject* subject : probed) {
-    Task task = subject->measured.task;
-    tasks.push_back({.task = task, .wanted = probe_pairs, .pair_s = subject->measured.pair_s});
+  for (const Subject* state : probed) {
+    Task task = state->measured.task;
+    tasks.push_back({.task = task, .wanted = probe_pairs, .pair_s = state->measured.pair_s});
     task.held_layouts = {any_layout(*task.base_arm, random), any_layout(*task.head_arm, random)};
-    tasks.push_back({.task = std::move(task), .wanted = probe_pairs, .pair_s = subject->measured.pair_s});
+    tasks.push_back({.task = std::move(task), .wanted = probe_pairs, .pair_s = state->measured.pair_s});
   }
   return tasks;
 }
 
 }  // namespace
 
-std::vector<Finding> probe_layouts(std::span<Subject> subjects, Launcher& launcher, Random& random, double limit_s,
+std::vector<Finding> probe_layouts(std::span<Subject> states, Launcher& launcher, Random& random, double limit_s,
                                    Listener& listener, const std::function<void(std::span<const Launch>)>& keep) {
   std::vector<Subject*> probed;
-  for (Subject& subject : subjects) {
-    if (could_be_layout(subject)) probed.push_back(&subject);
+  for (Subject& state : states) {
+    if (could_be_layout(state)) probed.push_back(&state);
   }
   std::vector<Finding> findings;
   if (probed.empty()) return findings;
-  std::vector<PairedTask> tasks = tasks_of(probed, random);
+  std::vector<PairedTask> tasks = layout_probe_tasks(probed, random);
   std::vector<PairedTask*> all;
   all.reserve(tasks.size());
   for (PairedTask& task : tasks) all.push_back(&task);
   listener.say(fmt::format("layout  {} more pairs for {}, to see how much of the noise is code layout", 2 * probe_pairs,
                            probed.size()));
-  const PairEvent took = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
+  const PairEvent on_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     std::vector<Launch> apart(pair.begin(), pair.end());
     for (Launch& launch : apart) {
       if (launch.failure.empty()) set_aside(launch, Aside::apart, "taken to see what layouts do");
@@ -66,7 +66,7 @@ std::vector<Finding> probe_layouts(std::span<Subject> subjects, Launcher& launch
     listener.show(done, left_s, task.task.base.name);
   };
   const Deadline end = after(launcher, limit_s);
-  take_pairs(all, launcher, random, end, telling(all, took, &launcher, end));
+  take_pairs(all, launcher, random, end, telling(all, on_pair, &launcher, end));
   for (std::size_t i = 0; i < probed.size(); ++i) {
     const PairedTask &drawn = tasks[2 * i], &held = tasks[2 * i + 1];
     if (std::min(drawn.pairs.size(), held.pairs.size()) < probe_pairs) continue;

@@ -1,5 +1,5 @@
-// How much of a benchmark's spread comes from where the linker put its code. Every pair of a build that we made draws
-// another layout; a few more pairs with one layout held on either side show what is left without it.
+// Measures how much of a benchmark's noise comes from its code layout. Normal pairs get a new layout each time. A few
+// extra pairs with fixed layouts show the noise that remains without that.
 #pragma once
 
 #include <functional>
@@ -11,9 +11,9 @@
 
 namespace harness {
 
-// For the subjects whose spread could be layout, in at most `limit_s` seconds: notes the part of it that is, and
-// returns what to say of benchmarks that depend on it. The pairs count for nothing else; `keep` is given each.
-std::vector<Finding> probe_layouts(std::span<Subject> subjects, Launcher& launcher, Random& random, double limit_s,
+// Probes the benchmarks whose noise could come from layout, for at most `limit_s` seconds. Records the layout's part in
+// each, and returns findings for those that depend on it. The extra pairs go to `keep`, and affect no verdict.
+std::vector<Finding> probe_layouts(std::span<Subject> states, Launcher& launcher, Random& random, double limit_s,
                                    Listener& listener, const std::function<void(std::span<const Launch>)>& keep);
 
 }  // namespace harness

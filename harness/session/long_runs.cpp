@@ -22,17 +22,17 @@ constexpr std::size_t most_long_pairs = 4, disagreeing_long_pairs = 3;
 constexpr double least_long_run_margin = 0.02;
 // A large change is rarely of exactly the same size in both kinds of runs.
 constexpr double margin_share_of_change = 0.15;
-// Below this share of real time, CPU time no longer stands for it.
+// Below this fraction of real time, CPU time is no substitute for it.
 constexpr double least_long_run_cpu_share = 0.97;
-// Pairs that replace the short ones hold a rare cost more often, so that its size is right.
+// Runs that replace the short pairs are longer, so that they include a rare cost often enough to get its size right.
 constexpr double replacing_length = 1.4;
 
 using LongPair = std::array<Launch, 2>;
 
 // A process has to end within the suite's limit, on half a core, even if it spends most of its time untimed.
-double long_run_seconds(const Subject& subject) {
+double long_run_seconds(const Subject& state) {
   constexpr double runs_in_limit = 6;
-  const PairedTask& measured = subject.measured;
+  const PairedTask& measured = state.measured;
   const SuiteSpec& suite = measured.task.base_arm->suite;
   double slowdown = 1;
   if (measures_as_long_as_asked(suite.kind) && measured.task.measured_s > 0) {
@@ -40,21 +40,21 @@ double long_run_seconds(const Subject& subject) {
     const double starts_s = start_s(measured.task) * double(measured.task.parts) / double(measured.together);
     slowdown = std::max(1.0, (launch_s - starts_s) / measured.task.measured_s);
   }
-  // Less may only be the effect of short batches, or of a busy machine.
-  constexpr double telling_slowdown = 20;
-  if (slowdown < telling_slowdown) slowdown = 1;
+  // A smaller factor may only be the effect of short batches, or of a busy machine.
+  constexpr double significant_slowdown = 20;
+  if (slowdown < significant_slowdown) slowdown = 1;
   return std::min(suite.long_run_s, suite.limit_s / runs_in_limit / slowdown);
 }
 
-PairedTask plain_pairs(const Subject& subject, double seconds) {
-  const PairedTask& measured = subject.measured;
+PairedTask plain_pairs(const Subject& state, double seconds) {
+  const PairedTask& measured = state.measured;
   Task task = measured.task;
-  if (subject.usual_task) {
-    task.batches = subject.usual_task->batches;
-    task.min_time_s = subject.usual_task->min_time_s;
+  if (state.usual_task) {
+    task.batches = state.usual_task->batches;
+    task.min_time_s = state.usual_task->min_time_s;
   }
-  if (!measured.pairs.empty() && std::isfinite(subject.judged.judgement.estimate))
-    task.pilot_ratio = std::exp(subject.judged.judgement.estimate);
+  if (!measured.pairs.empty() && std::isfinite(state.judged.judgement.estimate))
+    task.pilot_ratio = std::exp(state.judged.judgement.estimate);
   PairedTask plain{.task = as_plain_run(std::move(task), seconds), .cores = measured.cores};
   const bool stays_in_group = start_s(plain.task) >= slow_start_s;
   plain.together = stays_in_group ? measured.together : 1;
@@ -91,21 +91,21 @@ double margin_of(const gate::Judged& judged) {
 
 std::string percent_text(double difference) { return fmt::format("{:+.1f} %", 100 * std::expm1(difference)); }
 
-void replace_short_pairs(Subject& subject) {
-  const PairedTask& tried = subject.long_pairs;
-  PairedTask plain = plain_pairs(subject, replacing_length * long_run_seconds(subject));
-  plain.pair_s = replacing_length * tried.pair_s;
-  plain.together = tried.together;
-  plain.task.pairing = tried.task.pairing;
-  plain.task.turns_for = tried.task.turns_for;
-  const auto in_most = [&](const auto& holds) {
-    return 2 * std::size_t(std::ranges::count_if(tried.pairs, holds)) > tried.pairs.size();
+void replace_short_pairs(Subject& state) {
+  const PairedTask& long_task = state.long_pairs;
+  PairedTask plain = plain_pairs(state, replacing_length * long_run_seconds(state));
+  plain.pair_s = replacing_length * long_task.pair_s;
+  plain.together = long_task.together;
+  plain.task.pairing = long_task.task.pairing;
+  plain.task.turns_for = long_task.task.turns_for;
+  const auto holds_for_most = [&](const auto& holds) {
+    return 2 * std::size_t(std::ranges::count_if(long_task.pairs, holds)) > long_task.pairs.size();
   };
   const bool uses_threads =
-      in_most([](const LongPair& pair) { return pair[0].used_several_threads || pair[1].used_several_threads; });
-  if (in_most([&](const LongPair& pair) { return has_waited(tried.task, pair); })) {
+      holds_for_most([](const LongPair& pair) { return pair[0].used_several_threads || pair[1].used_several_threads; });
+  if (holds_for_most([&](const LongPair& pair) { return has_waited(long_task.task, pair); })) {
     std::array<std::vector<double>, 2> shares;
-    for (const LongPair& pair : tried.pairs) {
+    for (const LongPair& pair : long_task.pairs) {
       for (const std::size_t side : {0u, 1u}) shares[side].push_back(cpu_share(pair[side]));
     }
     judge_by_real_time(plain.task, {stats::median(shares[0]), stats::median(shares[1])},
@@ -114,57 +114,57 @@ void replace_short_pairs(Subject& subject) {
     plain.task.turns_for = TurnsFor::several_threads;
     plain.task.pairing = best_pairing(plain.task);
   }
-  subject.long_run_note = fmt::format(
+  state.long_run_note = fmt::format(
       "judged by the means of long runs; short batches showed {}, and missed a cost that comes rarely or only in a "
       "plain run",
-      percent_text(subject.judged.judgement.estimate));
-  subject.measured = std::move(plain);
-  subject.judged = {};
-  subject.recheck.reset();
-  subject.usual_task.reset();
-  subject.usual_pairs = 0;
+      percent_text(state.judged.judgement.estimate));
+  state.measured = std::move(plain);
+  state.judged = {};
+  state.recheck.reset();
+  state.usual_task.reset();
+  state.usual_pairs = 0;
 }
 
 }  // namespace
 
-void plan_long_run(Subject& subject) {
-  const Task& task = subject.measured.task;
-  subject.needs_long_run = has_plain_run(task) && task.base_arm->suite.long_run_s > 0;
-  if (subject.needs_long_run) subject.long_pairs = plain_pairs(subject, long_run_seconds(subject));
+void plan_long_run(Subject& state) {
+  const Task& task = state.measured.task;
+  state.needs_long_run = has_plain_run(task) && task.base_arm->suite.long_run_s > 0;
+  if (state.needs_long_run) state.long_pairs = plain_pairs(state, long_run_seconds(state));
 }
 
-std::size_t check_long_runs(Subject& subject) {
-  PairedTask &measured = subject.measured, &tried = subject.long_pairs;
-  if (!subject.needs_long_run || !measured.failure.empty() || measured.pairs.empty()) return 0;
-  if (!tried.failure.empty()) {
-    measured.failure = tried.failure + " (in a long run)";
-    measured.base_failure = tried.base_failure;
-    measured.common_failure = tried.common_failure;
+std::size_t check_long_runs(Subject& state) {
+  PairedTask &measured = state.measured, &long_task = state.long_pairs;
+  if (!state.needs_long_run || !measured.failure.empty() || measured.pairs.empty()) return 0;
+  if (!long_task.failure.empty()) {
+    measured.failure = long_task.failure + " (in a long run)";
+    measured.base_failure = long_task.base_failure;
+    measured.common_failure = long_task.common_failure;
     return 0;
   }
-  if (tried.pairs.empty()) {
+  if (long_task.pairs.empty()) {
     // By now, more is known about how long each version takes.
-    const double seconds = long_run_seconds(subject), asked_s = measured.task.base_arm->suite.long_run_s;
-    if (tried.task.turns_for != TurnsFor::collision) tried = plain_pairs(subject, seconds);
+    const double seconds = long_run_seconds(state), asked_s = measured.task.base_arm->suite.long_run_s;
+    if (long_task.task.turns_for != TurnsFor::collision) long_task = plain_pairs(state, seconds);
     if (seconds < 0.8 * asked_s)
-      subject.long_run_note =
+      state.long_run_note =
           fmt::format("its long run was cut to {:.2g} s to fit into the suite's limit; raise that", seconds);
     return 1;
   }
-  const double estimate = subject.judged.judgement.estimate, margin = margin_of(subject.judged);
-  const std::vector<double> differences = long_differences(tried);
+  const double estimate = state.judged.judgement.estimate, margin = margin_of(state.judged);
+  const std::vector<double> differences = long_differences(long_task);
   const double excess =
       std::accumulate(differences.begin(), differences.end(), 0.0) / double(differences.size()) - estimate;
   if (std::abs(excess) > margin && differences.size() < most_long_pairs)
     return std::min(differences.size(), most_long_pairs - differences.size());
-  subject.needs_long_run = false;
+  state.needs_long_run = false;
   if (!(std::abs(excess) > margin)) return 0;
   const auto disagreeing = std::size_t(std::ranges::count_if(
       differences, [&](double difference) { return std::copysign(1.0, excess) * (difference - estimate) > margin; }));
   if (disagreeing >= disagreeing_long_pairs) {
-    replace_short_pairs(subject);
+    replace_short_pairs(state);
   } else {
-    subject.long_run_note = fmt::format(
+    state.long_run_note = fmt::format(
         "{} of {} long runs showed up to {}; if that's a rare cost, a larger long_run in its [[suite]] measures it",
         disagreeing, differences.size(),
         percent_text(excess > 0 ? std::ranges::max(differences) : std::ranges::min(differences)));
@@ -180,16 +180,16 @@ std::array<Launch, 2> stored_long_pair(std::span<const Launch> pair) {
   return stored;
 }
 
-std::string method_note(const Subject& subject) {
-  const auto& shares = subject.measured.task.cpu_shares;
-  if (!shares) return subject.long_run_note;
+std::string method_note(const Subject& state) {
+  const auto& shares = state.measured.task.cpu_shares;
+  if (!shares) return state.long_run_note;
   const auto waits = [](double share) { return share < least_long_run_cpu_share; };
   const char* const why = waits((*shares)[0]) && waits((*shares)[1]) ? "both versions wait"
                           : waits((*shares)[1])                      ? "the new version waits"
                           : waits((*shares)[0])                      ? "the old version waits"
                                                                      : "other threads do a part of the work";
-  return fmt::format("judged by real time, because {}{}{}", why, subject.long_run_note.empty() ? "" : "; ",
-                     subject.long_run_note);
+  return fmt::format("judged by real time, because {}{}{}", why, state.long_run_note.empty() ? "" : "; ",
+                     state.long_run_note);
 }
 
 }  // namespace harness

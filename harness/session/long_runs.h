@@ -10,17 +10,17 @@
 
 namespace harness {
 
-// Gives a benchmark that has just been tried its long pair, unless a longer run can't show anything else.
-void plan_long_run(Subject& subject);
+// Plans the long pair of a benchmark that has just been calibrated, unless a longer run can't show anything new.
+void plan_long_run(Subject& state);
 
-// Call this once the short pairs are judged. Returns how many more of `subject.long_pairs` have to be taken. If they
-// replace the short pairs, it returns 0, and the subject has no pairs again.
-std::size_t check_long_runs(Subject& subject);
+// Call this once the short pairs are judged. Returns how many more of `state.long_pairs` have to be taken. If they
+// replace the short pairs, it returns 0, and the benchmark starts again without pairs.
+std::size_t check_long_runs(Subject& state);
 
-// Returns the launches of a long pair as they're stored, so that nobody takes them for one of the others.
+// Returns the launches of a long pair, marked as set aside so that readers don't mix them with the short ones.
 std::array<Launch, 2> stored_long_pair(std::span<const Launch> pair);
 
-// Says how the benchmark was measured, if that's unusual; else "".
-std::string method_note(const Subject& subject);
+// Describes how the benchmark was measured, if that's unusual; else returns "".
+std::string method_note(const Subject& state);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// Comparisons whose long pairs show something else than their short batches.
+// Tests comparisons whose long pairs disagree with their short batches.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -28,9 +28,9 @@ class LongRuns : public Sessions {
 
 TEST_F(LongRuns, OneSufficesIfItAgrees) {
   launcher_.benchmarks = {{"same", scattered(1e-3, 1)}, {"slow", scattered(1e-3, 1.3)}};
-  const Compared compared = gate();
-  EXPECT_EQ(verdict(compared, "same").verdict, "same");
-  EXPECT_EQ(verdict(compared, "slow").note, "confirmed by 12 more pairs");
+  const Compared result = gate();
+  EXPECT_EQ(verdict(result, "same").verdict, "same");
+  EXPECT_EQ(verdict(result, "slow").note, "confirmed by 12 more pairs");
   EXPECT_THAT(launcher_.plain_pairs, testing::ElementsAre(testing::Pair("same", 1), testing::Pair("slow", 1)));
 }
 
@@ -43,16 +43,16 @@ TEST_F(LongRuns, DecideIfTheyKeepDisagreeing) {
                      {"removed", scattered(1.3e-3, 1 / 1.3)},
                      {"put off", scattered(1e-3, 2)},
                      {"cold", scattered(1e-3, 1)}};
-  const Compared compared = gate();
-  EXPECT_EQ(verdict(compared, "added").verdict, "slower");
-  EXPECT_NEAR(*verdict(compared, "added").change, std::log(1.3), 0.01);
-  EXPECT_THAT(verdict(compared, "added").note, HasSubstr("judged by the means of long runs"));
-  EXPECT_EQ(verdict(compared, "removed").verdict, "faster");
-  EXPECT_EQ(verdict(compared, "put off").verdict, "slower");
-  EXPECT_EQ(verdict(compared, "cold").verdict, "same");
+  const Compared result = gate();
+  EXPECT_EQ(verdict(result, "added").verdict, "slower");
+  EXPECT_NEAR(*verdict(result, "added").change, std::log(1.3), 0.01);
+  EXPECT_THAT(verdict(result, "added").note, HasSubstr("judged by the means of long runs"));
+  EXPECT_EQ(verdict(result, "removed").verdict, "faster");
+  EXPECT_EQ(verdict(result, "put off").verdict, "slower");
+  EXPECT_EQ(verdict(result, "cold").verdict, "same");
 }
 
-TEST_F(LongRuns, AreAllThatReadersOfTheDatabaseCountAfterwards) {
+TEST_F(LongRuns, ReplaceTheShortPairsInTheDatabase) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1, 0.05)}};
   launcher_.plain = {{"a", scattered(1e-3, 2)}};
   std::vector<Launch> launches = store_->launches(gate().session.id);
@@ -62,21 +62,21 @@ TEST_F(LongRuns, AreAllThatReadersOfTheDatabaseCountAfterwards) {
   for (const Launch& launch : launches) EXPECT_NEAR(launch.samples[0].values[0], 2e-3, 1e-5);
 }
 
-TEST_F(LongRuns, AnOddOneIsOnlyMentioned) {
+TEST_F(LongRuns, ASingleOutlierIsOnlyMentioned) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
   launcher_.plain = {{"a", [](std::size_t pair) { return std::pair(1e-3, pair == 0 ? 3e-3 : 1e-3); }},
                      {"b", [](std::size_t pair) { return std::pair(1e-3, pair == 0 ? 1.07e-3 : 1e-3); }}};
-  const Compared compared = gate();
-  EXPECT_EQ(compared.exits, std::vector{Exit::ok});
-  EXPECT_THAT(verdict(compared, "a").note, HasSubstr("1 of 4 long runs showed up to +200.0 %"));
+  const Compared result = gate();
+  EXPECT_EQ(result.exits, std::vector{Exit::ok});
+  EXPECT_THAT(verdict(result, "a").note, HasSubstr("1 of 4 long runs showed up to +200.0 %"));
   EXPECT_EQ(launcher_.plain_pairs["b"], 2u);
 }
 
-TEST_F(LongRuns, NothingIsTheSameWithoutOne) {
+TEST_F(LongRuns, AreRequiredForTheVerdictSame) {
   for (int i = 0; i < 10; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
-  const Compared compared = gate(28);
-  EXPECT_EQ(compared.exits, std::vector{Exit::no_verdict});
-  for (const Verdict& v : compared.verdicts) {
+  const Compared result = gate(28);
+  EXPECT_EQ(result.exits, std::vector{Exit::no_verdict});
+  for (const Verdict& v : result.verdicts) {
     EXPECT_EQ(v.pairs, 8) << "first looks come before long runs";
     EXPECT_EQ(v.verdict, launcher_.plain_pairs.contains(v.series.benchmark) ? "same" : "unsure");
     if (v.verdict == VerdictKind::unsure) {
@@ -93,9 +93,9 @@ TEST_F(LongRuns, AlsoCheckTheAnswerOfAnotherRule) {
     return gate::Judgement{d < 0 ? gate::Call::faster : gate::Call::suspect, d, d, d, 0.01, 0, 0, ""};
   }};
   Tools tools{*store_, launcher_, listener_};
-  const Compared compared = harness::compare({}, sides_, tools, rule);
-  EXPECT_NE(compared.verdicts[0].verdict, "faster");
-  EXPECT_NEAR(*compared.verdicts[0].change, std::log(2), 0.01);
+  const Compared result = harness::compare({}, sides_, tools, rule);
+  EXPECT_NE(result.verdicts[0].verdict, "faster");
+  EXPECT_NEAR(*result.verdicts[0].change, std::log(2), 0.01);
 }
 
 }  // namespace

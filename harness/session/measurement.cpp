@@ -30,20 +30,20 @@
 namespace harness {
 namespace {
 
-budget::Place place(const Task& t) { return {t.base.name, t.base.impl, t.base_arm->listing.lane}; }
+budget::Place target_place_of(const Task& t) { return {t.base.name, t.base.impl, t.base_arm->listing.lane}; }
 
-// Leaves those tasks that the scorecard of this machine lacks.
+// Keeps only the tasks that this machine's scorecard lacks.
 void keep_gaps(std::vector<Task>& tasks, Tools& tools) {
   const budget::Targets targets = budget::read_targets("");
   const Scorecard card = budget::scorecard(targets, tools.store, this_machine().machine_class);
   std::vector<budget::Place> offered;
   std::set<std::string> best;  // a suite's best lane is the one that it takes without arguments
   for (const Task& task : tasks) {
-    offered.push_back(place(task));
+    offered.push_back(target_place_of(task));
     if (task.base_arm->lane_arguments.empty()) best.insert(task.base_arm->listing.lane);
   }
   const budget::Gaps gaps = budget::gaps_of(targets.budgets, card.budgets, offered, best);
-  std::erase_if(tasks, [&](const Task& task) { return !gaps.places.contains(place(task)); });
+  std::erase_if(tasks, [&](const Task& task) { return !gaps.places.contains(target_place_of(task)); });
   if (!gaps.beyond.empty())
     tools.listener.remark(
         fmt::format("skipped, because they belong to other suites or platforms, or run on demand only: {}",
@@ -63,8 +63,8 @@ bool has_targets() {
                               std::filesystem::exists(project + "/" + budget::budgets_path));
 }
 
-// The arms of suites that are there for targets alone. One that can't be listed, because this machine has no browser
-// for instance, is no failure.
+// Returns the arms of suites that exist only for targets. It's no failure if one can't be listed, for instance because
+// this machine has no browser.
 std::vector<std::unique_ptr<Arm>> arms_for_targets(Tools& tools, std::vector<Unlisted>& unlisted) {
   std::vector<std::unique_ptr<Arm>> arms;
   for (const SuiteSpec& suite : suites_for_targets()) {
@@ -78,14 +78,14 @@ std::vector<std::unique_ptr<Arm>> arms_for_targets(Tools& tools, std::vector<Unl
   return arms;
 }
 
-// Whether `run` says how it changed since the run before; other benchmarks are there for targets.
+// Whether `run` reports the change since the previous run. Other benchmarks are only measured for targets.
 bool has_own_history(const Task& task) {
   return task.base.impl == own_impl && task.base_arm->lane_arguments.empty() && !is_for_targets(task.base_arm->suite);
 }
 
 // Node and browsers start slowly, so they start once for several benchmarks if a rough answer suffices. Nobody compares
 // versions of these, so they need no fixed number of iterations.
-class ArmsForAnswers {
+class GroupingArms {
  public:
   const Arm* of(const Arm* arm) {
     if (arm->listing.start_s < slow_start_s) return arm;
@@ -98,7 +98,7 @@ class ArmsForAnswers {
   }
 
  private:
-  std::map<const Arm*, Arm> arms_;  // by the one that they're made of
+  std::map<const Arm*, Arm> arms_;  // keyed by the original arm
 };
 
 Finding no_time_for(const std::vector<std::string>& benchmarks) {
@@ -106,7 +106,7 @@ Finding no_time_for(const std::vector<std::string>& benchmarks) {
                                                                                          benchmarks.front());
 }
 
-void tell_new_files(const Build& build, Tools& tools) {
+void warn_about_untracked_files(const Build& build, Tools& tools) {
   if (!build.dirty) return;
   const std::vector<std::string> files = only_new_files("", tools.store.path());
   if (files.empty()) return;
@@ -126,8 +126,8 @@ Ran run_alone(const RunRequest& request, Tools& tools) {
              counts = counts_something(tools.launcher, request.metrics);
   const std::uint64_t seed = measuring.seed.value_or(drawn_seed());
   Random random(seed);
-  const Effort effort{.batches = 6};                    // processes differ by more than what further batches would tell
-  double limit_s = measuring.time_limit_s.value_or(0);  // 0: as long as it takes
+  const Effort effort{.batches = 6};  // more batches wouldn't help: processes differ more
+  double limit_s = measuring.time_limit_s.value_or(0);  // 0: no limit
   Selection selection;
   selection.filter = measuring.filter;
   auto suites = suites_here(request.suite, measuring);
@@ -152,16 +152,16 @@ Ran run_alone(const RunRequest& request, Tools& tools) {
     tasks = tasks_of(arms, selection);
   }
   if (request.gaps) keep_gaps(tasks, tools);
-  std::vector<Finding> twice = doubled(first);
-  std::ranges::move(doubled(tasks), std::back_inserter(twice));
+  std::vector<Finding> duplicates = doubled(first);
+  std::ranges::move(doubled(tasks), std::back_inserter(duplicates));
   const auto claim = tools.launcher.claim_machine([&](const std::string& line) { tools.listener.say(line); });
   Build build = build_here(suites, tools.store.path());
-  const std::optional<Finding> doubt = leave_out_doubtful_commit(suites, tools.store, build);
-  tell_new_files(build, tools);
+  const std::optional<Finding> commit_warning = leave_out_doubtful_commit(suites, tools.store, build);
+  warn_about_untracked_files(build, tools);
   OpenSession session(tools.store, {SessionKind::run, std::nullopt, std::nullopt, build, seed, "{}"});
   BuildCode code = code_in_place({build, suites});
-  for (const std::vector<Task>* some : {&first, &tasks}) keep_code(tools.store, build, code, *some, Side::solo);
-  Ran ran;
+  for (const std::vector<Task>* batch : {&first, &tasks}) keep_code(tools.store, build, code, *batch, Side::solo);
+  Ran result;
   CountedAlone counted;
   if (counts) {
     const Deadline start = tools.launcher.now();
@@ -171,67 +171,67 @@ Ran run_alone(const RunRequest& request, Tools& tools) {
     for (const auto& [task, launch] : counted.failed) {
       if (timed) continue;
       tools.store.add(session.id(), std::span(&launch, 1));
-      ran.failures.push_back(failed(session.id(), task, launch));
+      result.failures.push_back(failed(session.id(), task, launch));
     }
   }
-  // Whoever asked for some benchmarks has them; else a suite that cannot be listed is a failure.
+  // A suite that can't be listed is a failure, unless the user filtered for benchmarks and those were found.
   const bool are_failures = !selection.filter.includes();
-  for (const auto& more : {competitors(arms), twice, are_failures ? std::vector<Finding>() : findings_of(unlisted, ""),
+  for (const auto& more : {competitors(arms), duplicates, are_failures ? std::vector<Finding>() : findings_of(unlisted, ""),
                            findings_of(unlisted_for_targets, "")})
     counted.findings.insert(counted.findings.end(), more.begin(), more.end());
-  if (doubt) counted.findings.insert(counted.findings.begin(), *doubt);
+  if (commit_warning) counted.findings.insert(counted.findings.begin(), *commit_warning);
   for (const Finding& f : counted.findings) tools.store.add(session.id(), f);
   const auto scorecard = [&] {
-    // Only what doesn't run any more has results.
+    // The scorecard ignores running sessions, so close this one for a moment.
     tools.store.end(session.id(), SessionState::partial);
     Scorecard card = budget::scorecard(targets, tools.store, session.record().machine.machine_class);
     tools.store.reopen(session.id(), session.record().machine.fingerprint);
     return card;
   };
-  ArmsForAnswers for_answers;
-  bool has_answered = first.empty();  // the must-haves, for which nothing else is measured again
+  GroupingArms grouping_arms;
+  bool are_must_haves_done = first.empty();  // until then, only must-haves are measured again
   const auto still_unclear = [&]() -> std::function<bool(const Task&)> {
     std::vector<budget::Budget> asked = targets.budgets;
     std::vector<BudgetResult> results = scorecard().budgets;
-    if (!has_answered) {
+    if (!are_must_haves_done) {
       std::erase_if(results, [](const BudgetResult& r) { return r.tier != must_have; });
       std::erase_if(asked, [](const budget::Budget& b) { return b.tier != must_have; });
     }
     const std::set<budget::Place> places = budget::deciding_places(asked, results);
-    return [places](const Task& task) { return places.contains(place(task)); };
+    return [places](const Task& task) { return places.contains(target_place_of(task)); };
   };
-  const auto time = [&](std::vector<Task>& some, double most_s) {
+  const auto time = [&](std::vector<Task>& batch, double most_s) {
     std::vector<TimedTask> timed_tasks;
-    for (Task& task : some) {
+    for (Task& task : batch) {
       const bool has_history = !is_for_all || has_own_history(task);
-      if (!has_history) task.base_arm = for_answers.of(task.base_arm);
+      if (!has_history) task.base_arm = grouping_arms.of(task.base_arm);
       timed_tasks.push_back(
           {.task = std::move(task), .session = session.id(), .wanted = has_history ? Precision() : rough});
     }
     const Deadline start = tools.launcher.now();
-    TimingContext with{tools, effort, random, seed, most_s, request.launches};
-    if (!targets.budgets.empty()) with.still_unclear = still_unclear;
-    Timed done = time_alone(with, std::move(timed_tasks));
+    TimingContext context{tools, effort, random, seed, most_s, request.launches};
+    if (!targets.budgets.empty()) context.still_unclear = still_unclear;
+    Timed timing = time_alone(context, std::move(timed_tasks));
     if (limit_s > 0) limit_s = std::max(1.0, limit_s - seconds_since(tools.launcher, start));
-    std::ranges::move(done.failures, std::back_inserter(ran.failures));
-    if (!done.left_out.empty()) tools.store.add(session.id(), no_time_for(done.left_out));
+    std::ranges::move(timing.failures, std::back_inserter(result.failures));
+    if (!timing.left_out.empty()) tools.store.add(session.id(), no_time_for(timing.left_out));
   };
   if (timed && !first.empty()) {
     time(first, limit_s * double(first.size()) / double(first.size() + tasks.size()));
     tools.listener.say(answer_of(targets.budgets, scorecard()));
-    has_answered = true;
+    are_must_haves_done = true;
   }
   if (timed && !tasks.empty()) time(tasks, limit_s);
   for (const Unlisted& each : unlisted) {
     if (are_failures)
-      ran.failures.push_back(
+      result.failures.push_back(
           {session.id(), each.suite, each.suite, std::string(own_impl), Listing().lane, each.error.what()});
   }
   session.done();
-  ran.session = session.record();
-  ran.summaries = summarise(tools.store.launches(session.id()));
-  ran.findings = tools.store.findings(session.id());
-  return ran;
+  result.session = session.record();
+  result.summaries = summarise(tools.store.launches(session.id()));
+  result.findings = tools.store.findings(session.id());
+  return result;
 }
 
 }  // namespace harness

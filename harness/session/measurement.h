@@ -1,4 +1,4 @@
-// Measures one build alone and stores it: absolute figures. Whether something changed is a question for a comparison.
+// Measures a single build, and stores its absolute values. Use a comparison to find out whether something changed.
 #pragma once
 
 #include <cstdint>
@@ -15,9 +15,9 @@ namespace harness {
 struct RunRequest {
   Measuring measuring = {};
   std::string suite = {};     // a command, or one suite of bench.toml, instead of all of them
-  std::int64_t launches = 0;  // of each benchmark; 0: the default, or what the time limit allows
+  std::int64_t launches = 0;  // per benchmark; 0: the default, or what the time limit allows
   std::vector<Word<Metric>> metrics = {Metric::time};
-  bool gaps = false;  // only what the scorecard lacks, in every lane that it takes
+  bool gaps = false;  // only what the scorecard lacks, in every lane that it needs
 };
 
 struct Ran {

@@ -44,7 +44,7 @@ versus = "lane=native/scalar"
 class Suites final : public Launcher {
  public:
   bool has_browser = true;
-  std::vector<std::string> launched;  // in order, pilots left out
+  std::vector<std::string> launched;  // in order, without calibration
 
   Listing list(const SuiteSpec& suite, const std::vector<std::string>& lane_arguments) override {
     if (suite.name == "browser" && !has_browser) throw Error(Exit::benchmark, "no browser at /usr/bin/chromium");
@@ -78,9 +78,9 @@ class Suites final : public Launcher {
   Deadline now_ = {};
 };
 
-class Said final : public Listener {
+class RecordingRunListener final : public Listener {
  public:
-  explicit Said(const Suites& suites) : suites_(suites) {}
+  explicit RecordingRunListener(const Suites& suites) : suites_(suites) {}
   void say(const std::string& line) override {
     lines.push_back(line);
     if (line.starts_with("must-haves")) launched_before_answer = suites_.launched.size();
@@ -102,7 +102,7 @@ class Runs : public testing::Test {
   }
   ~Runs() override { fs::current_path(before_); }
   Ran run(const RunRequest& request = {}) {
-    Tools tools{*store_, suites_, said_};
+    Tools tools{*store_, suites_, listener_};
     return run_alone(request, tools);
   }
 
@@ -110,21 +110,21 @@ class Runs : public testing::Test {
   const TemporaryFolder folder_;
   const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/x.db", Access::write);
   Suites suites_;
-  Said said_{suites_};
+  RecordingRunListener listener_{suites_};
 };
 
 TEST_F(Runs, AnswerTheMustHavesFirstAndMeasureWhatTargetsCompare) {
-  const Ran ran = run();
-  EXPECT_THAT(said_.lines, testing::Contains("must-haves  1 of 1 are reached"));
-  EXPECT_EQ(said_.launched_before_answer, 2u) << "of dot alone, whose trial counts";
+  const Ran result = run();
+  EXPECT_THAT(listener_.lines, testing::Contains("must-haves  1 of 1 are reached"));
+  EXPECT_EQ(listener_.launched_before_answer, 2u) << "of dot alone, whose trial counts";
   const std::set<std::string> measured(suites_.launched.begin(), suites_.launched.end());
   EXPECT_THAT(measured, testing::UnorderedElementsAre("dot native/avx2", "relu native/avx2", "relu native/scalar",
                                                       "sort native/avx2"))
       << "no target needs the browser";
   ASSERT_EQ(store_->sessions().size(), 1u);
   EXPECT_EQ(store_->sessions()[0].state, SessionState::done);
-  EXPECT_TRUE(ran.failures.empty());
-  EXPECT_EQ(ran.summaries.size(), 4u);
+  EXPECT_TRUE(result.failures.empty());
+  EXPECT_EQ(result.summaries.size(), 4u);
 }
 
 TEST_F(Runs, MeasureWhatIsAskedForAndNothingElse) {
@@ -139,19 +139,19 @@ TEST_F(Runs, LeaveTimeForWhatComesAfterTheMustHaves) {
   RunRequest request;
   request.measuring.time_limit_s = 400;
   run(request);
-  const auto of = [&](const std::string& name) {
+  const auto launches_of = [&](const std::string& name) {
     return std::count(suites_.launched.begin(), suites_.launched.end(), name + " native/avx2");
   };
-  EXPECT_GT(of("dot"), 10);
-  EXPECT_GT(of("sort"), 10);
+  EXPECT_GT(launches_of("dot"), 10);
+  EXPECT_GT(launches_of("sort"), 10);
 }
 
-TEST_F(Runs, GoOnWithoutABrowser) {
+TEST_F(Runs, ContinueWithoutABrowser) {
   suites_.has_browser = false;
-  const Ran ran = run();
-  EXPECT_TRUE(ran.failures.empty());
-  ASSERT_EQ(ran.findings.size(), 1u);
-  EXPECT_EQ(ran.findings[0].code, "W123");
+  const Ran result = run();
+  EXPECT_TRUE(result.failures.empty());
+  ASSERT_EQ(result.findings.size(), 1u);
+  EXPECT_EQ(result.findings[0].code, "W123");
 }
 
 }  // namespace

@@ -12,31 +12,31 @@ gate::Obstacle fails_in_both(const std::string& why, const std::string& base_fai
 }
 
 gate::Obstacle not_in_time(const Task& task) {
-  constexpr double worth_telling = 2;  // a busy machine seldom makes such a difference
+  constexpr double notable_ratio = 2;  // a busy machine seldom causes such a factor
   gate::Obstacle obstacle = harness::not_in_time();
   const double ratio = task.pilot_ratio;
-  if (ratio >= worth_telling)
+  if (ratio >= notable_ratio)
     obstacle.why = fmt::format("took {:.1f} times as long in a single trial, but was {}", ratio, obstacle.why);
-  if (ratio <= 1 / worth_telling)
+  if (ratio <= 1 / notable_ratio)
     obstacle.why = fmt::format("ran {:.1f} times as fast in a single trial, but was {}", 1 / ratio, obstacle.why);
   return obstacle;
 }
 
 }  // namespace
 
-gate::Obstacle why_not_run(const Task& task, const Launch& of_base, const Effort& effort, Launcher& launcher,
+gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Effort& effort, Launcher& launcher,
                            Random& random) {
-  const Launch of_head = pilot_head(task, effort, launcher, random);
-  const std::string base_failure = of_base.skipped ? "" : of_base.failure;
-  // What the change repaired is told and fails nothing, as what only head has.
-  if (of_head.failure.empty())
-    return {VerdictKind::added, "only the new version runs; the old one: " + of_base.failure, Unmeasured::none,
+  const Launch head_launch = pilot_head(task, effort, launcher, random);
+  const std::string base_failure = base_launch.skipped ? "" : base_launch.failure;
+  // A benchmark that the change repaired is reported like a new one, and doesn't fail the gate.
+  if (head_launch.failure.empty())
+    return {VerdictKind::added, "only the new version runs; the old one: " + base_launch.failure, Unmeasured::none,
             base_failure};
-  const std::string common = common_failure(task, of_base, of_head);
-  if (!of_base.skipped && !common.empty()) return fails_in_both(common, base_failure);
-  if (!of_base.skipped) return {VerdictKind::failed, "base: " + of_base.failure, Unmeasured::none, base_failure};
-  if (!of_head.skipped) return {VerdictKind::failed, "head: " + of_head.failure};
-  return {VerdictKind::skipped, of_head.failure};
+  const std::string common = common_failure(task, base_launch, head_launch);
+  if (!base_launch.skipped && !common.empty()) return fails_in_both(common, base_failure);
+  if (!base_launch.skipped) return {VerdictKind::failed, "base: " + base_launch.failure, Unmeasured::none, base_failure};
+  if (!head_launch.skipped) return {VerdictKind::failed, "head: " + head_launch.failure};
+  return {VerdictKind::skipped, head_launch.failure};
 }
 
 gate::Obstacle why_no_pairs(const PairedTask& task) {

@@ -6,15 +6,15 @@
 
 namespace harness {
 
-// For a benchmark that base skips or fails at, as its pilot `of_base` showed. A short launch of head shows whether the
-// change repaired it, or whether both versions skip it or fail alike.
-gate::Obstacle why_not_run(const Task& task, const Launch& of_base, const Effort& effort, Launcher& launcher,
+// For a benchmark that base skipped or failed in its calibration, `base_launch`. A short launch of head shows whether
+// the change repaired it, or whether both versions skip it or fail the same way.
+gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Effort& effort, Launcher& launcher,
                            Random& random);
 
-// For a benchmark of which a pair failed, or that there was no time for.
+// For a benchmark that had a failed pair, or for which there was no time.
 gate::Obstacle why_no_pairs(const PairedTask& task);
 
-// The time limit was over before it was launched often enough.
+// For a benchmark that wasn't launched often enough before the time limit.
 gate::Obstacle not_in_time();
 
 }  // namespace harness

@@ -17,7 +17,7 @@ constexpr std::size_t most_parts = 1000;
 
 using SeriesKey = std::tuple<std::string, std::string, std::string>;  // benchmark, lane, implementation
 
-// Seconds that each benchmark took in the newest comparison that measured it.
+// Returns the seconds that each benchmark took in the newest comparison that measured it.
 std::map<SeriesKey, double> earlier_costs(Store& store, std::int64_t before_ns) {
   std::map<SeriesKey, double> costs;
   const std::vector<Session> all = store.sessions();
@@ -25,12 +25,12 @@ std::map<SeriesKey, double> earlier_costs(Store& store, std::int64_t before_ns) 
   for (auto s = all.rbegin(); s != all.rend() && left > 0; ++s) {
     if (!s->base || s->kind == SessionKind::confirm || s->started_ns >= before_ns) continue;
     --left;
-    std::map<SeriesKey, double> of_session;
+    std::map<SeriesKey, double> session_costs;
     for (const Launch& launch : store.launches(s->id)) {
       for (const std::string& name : launch.benchmarks)
-        of_session[{name, launch.lane, launch.impl}] += double(launch.elapsed_ns) * 1e-9;
+        session_costs[{name, launch.lane, launch.impl}] += double(launch.elapsed_ns) * 1e-9;
     }
-    costs.merge(of_session);
+    costs.merge(session_costs);
   }
   return costs;
 }
@@ -69,7 +69,7 @@ std::vector<Task> leave_to_others(std::vector<Task>& tasks, const Shard& shard, 
     const auto known = costs.find(place);
     items.push_back({known == costs.end() ? usual : known->second, place, i});
   }
-  // The longest first, each to the part that has least (Graham 1969).
+  // Assign the longest benchmark first, each to the shard with the least work (Graham 1969).
   std::sort(items.begin(), items.end(),
             [](const Item& l, const Item& r) { return std::tie(r.cost, l.place) < std::tie(l.cost, r.place); });
   std::vector<double> parts(shard.of);

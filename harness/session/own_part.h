@@ -1,4 +1,4 @@
-// Which part of a plan this machine measures, where several share the work.
+// Decides which benchmarks this machine measures, if several machines share the work.
 #pragma once
 
 #include <string>
@@ -9,17 +9,17 @@
 
 namespace harness {
 
-// A part of a plan that several machines measure; the first is 1.
+// One of the parts into which a plan is divided. Numbers start at 1.
 struct Shard {
   std::size_t number = 1, of = 1;
 };
 
-// "2/5". Throws Error(usage).
+// Parses text such as "2/5". Throws Error(usage).
 Shard parse_shard(const std::string& text);
 
-// Takes away what other machines measure, and returns it. The parts are of equal length by what the benchmarks took in
-// earlier comparisons. Those that began after `head` was committed don't count: all machines have to come to the same
-// parts, whoever is first to store his results.
+// Removes the tasks of other shards, and returns them. Shards are balanced by the durations in earlier comparisons.
+// Those that began after `head` was committed are ignored, so that all machines agree, whichever stores its results
+// first.
 std::vector<Task> leave_to_others(std::vector<Task>& tasks, const Shard& shard, Store& store, const Build& head);
 
 }  // namespace harness

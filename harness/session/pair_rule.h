@@ -1,6 +1,5 @@
-// Another question than the gate's, asked of the same pairs: who has one says when the pairs answer it. The engine
-// builds, launches, pairs and stores as for a gate, and measures only until then: no self-check, and no new pairs for
-// what looks slower.
+// A custom stopping rule: the caller decides when there are enough pairs. The engine builds, launches and stores as it
+// does for a gate, but runs no self-check, and doesn't confirm apparent slowdowns.
 #pragma once
 
 #include <cstddef>
@@ -14,21 +13,21 @@
 namespace harness {
 
 struct PairRule {
-  // What the differences of one of `benchmarks` say: log ratios, or shares of base; positive is worse. Call::open asks
-  // for more pairs; if `final`, no more can be had. Call::faster needs no confirmation.
+  // Judges one of `benchmarks` by its differences: log ratios, or fractions of base; positive is worse. Call::open asks
+  // for more pairs; with `final`, there won't be any. Call::faster needs no confirmation.
   std::function<gate::Judgement(std::span<const double> differences, std::size_t benchmarks, bool final)> judge;
-  std::size_t fewest_pairs = 6;  // before it's asked
-  double tolerance = 0;          // a share, of metrics that are exact
-  std::size_t usual_pairs = 0;   // of an answer, to tell how long it will take; 0: always fewest_pairs
+  std::size_t fewest_pairs = 6;  // before `judge` is first called
+  double tolerance = 0;  // a fraction; only for exact metrics
+  std::size_t usual_pairs = 0;  // for the time estimate; 0: always fewest_pairs
 };
 
-// Takes pairs until the rule has its answer to each, or the deadline is there.
-void run_by_rule(std::span<Subject> subjects, Launcher& launcher, Random& random, const PairRule& rule,
-                 Deadline deadline, const PairEvent& looked = {});
+// Takes pairs until the rule has decided every benchmark, or until the deadline.
+void run_by_rule(std::span<Subject> states, Launcher& launcher, Random& random, const PairRule& rule,
+                 Deadline deadline, const PairEvent& on_progress = {});
 
-Measured compare_by_rule(std::vector<Task> tasks, const Comparing& with, const PairRule& rule, const TimeLimit& limit);
+Measured compare_by_rule(std::vector<Task> tasks, const Comparing& context, const PairRule& rule, const TimeLimit& limit);
 
-// compare() of comparison.h, by the rule.
+// Like compare() of comparison.h, but with the custom rule.
 Compared compare(const Request& request, const Sides& sides, Tools& tools, const PairRule& rule);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// The pairs of a comparison: who takes them, and what its session says of each benchmark by then.
+// Calibrates the benchmarks of a comparison, and measures and stores their pairs.
 #pragma once
 
 #include <vector>
@@ -10,21 +10,21 @@
 
 namespace harness {
 
-// What the steps of a comparison go by.
+// The inputs that all steps of a comparison share.
 struct Comparing {
   const Request& request;
   const Sides& sides;
-  const Policy& policy;  // in force: of base, and of the request
+  const Policy& policy;  // base's policy, with the request's overrides
   Tools& tools;
   Random& random;
-  const NewSession& wanted;  // as what `session` was opened
+  const NewSession& wanted;  // the parameters that `session` was opened with
   const OpenSession& session;
 };
 
-// Measures the times of both versions, beside self-checks. All that is judged by them is in the subjects.
-Measured compare_times(std::vector<Task> tasks, const Comparing& with, const TimeLimit& limit);
+// Measures the times of both versions, along with self-checks. The judgements are in the result's `states`.
+Measured compare_times(std::vector<Task> tasks, const Comparing& context, const TimeLimit& limit);
 
-// Launches whole programs whose memory alone is wanted: the pairs of a first look suffice.
-Measured launch_programs(std::vector<Task> tasks, const Comparing& with, const TimeLimit& limit);
+// Launches whole programs only for their peak memory. The pairs of a first look suffice for that.
+Measured launch_programs(std::vector<Task> tasks, const Comparing& context, const TimeLimit& limit);
 
 }  // namespace harness

@@ -13,9 +13,9 @@
 namespace harness {
 namespace {
 
-budget::Place place(const Task& task) { return {task.base.name, task.base.impl, task.base_arm->listing.lane}; }
+budget::Place planned_place_of(const Task& task) { return {task.base.name, task.base.impl, task.base_arm->listing.lane}; }
 
-// The platform that a suite chooses by itself.
+// Whether the task runs on its suite's default platform.
 bool is_best(const Task& task) { return task.base_arm->lane_arguments.empty(); }
 
 bool is_on_demand(const Task& task) { return std::ranges::count(task.base.tags, "on-demand") > 0; }
@@ -34,22 +34,22 @@ PlanForTargets plan_for(const std::vector<budget::Budget>& targets, std::vector<
   std::set<std::string> best;
   for (const Task& task : offered) {
     const bool is_named = is_best(task) && std::ranges::count(targets, task.base.name, &budget::Budget::benchmark) > 0;
-    if (!is_on_demand(task) || is_named) places.push_back(place(task));
-    if (!is_on_demand(task) && !is_for_targets(task.base_arm->suite)) quick.push_back(place(task));
+    if (!is_on_demand(task) || is_named) places.push_back(planned_place_of(task));
+    if (!is_on_demand(task) && !is_for_targets(task.base_arm->suite)) quick.push_back(planned_place_of(task));
     if (is_best(task) && !is_for_targets(task.base_arm->suite)) best.insert(task.base_arm->listing.lane);
   }
   std::vector<budget::Budget> musts;
   std::ranges::copy_if(targets, std::back_inserter(musts), [](const budget::Budget& b) { return b.tier == must_have; });
-  const std::set<budget::Place> of_musts = needed_by(musts, quick, best).places;
-  const budget::Gaps of_all = needed_by(targets, places, best);
+  const std::set<budget::Place> must_have_places = needed_by(musts, quick, best).places;
+  const budget::Gaps needed = needed_by(targets, places, best);
 
-  PlanForTargets plan{.beyond = of_all.beyond};
+  PlanForTargets plan{.beyond = needed.beyond};
   for (Task& task : offered) {
     const bool is_usual =
         is_best(task) && !is_for_targets(task.base_arm->suite) && selected(*task.base_arm, task.base, selection);
-    if (of_musts.contains(place(task))) {
+    if (must_have_places.contains(planned_place_of(task))) {
       plan.first.push_back(std::move(task));
-    } else if (is_usual || of_all.places.contains(place(task))) {
+    } else if (is_usual || needed.places.contains(planned_place_of(task))) {
       plan.then.push_back(std::move(task));
     }
   }

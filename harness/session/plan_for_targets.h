@@ -1,5 +1,5 @@
-// What a run measures so that each target has an answer: also on platforms that a target compares with, by suites that
-// are there for targets alone, and on demand where a target names the benchmark. What the must-haves need comes first.
+// Plans a run that answers every target. It adds the platforms that targets compare with, suites that exist only for
+// targets, and on-demand benchmarks that a target names. The must-haves are measured first.
 #pragma once
 
 #include <memory>
@@ -18,11 +18,11 @@ struct PlanForTargets {
   std::vector<std::string> beyond = {};  // ids of targets that nothing here can measure
 };
 
-// Of the tasks `offered` by `arms`, what `selection` has anyway and what the targets need.
+// Picks from `offered` the tasks that `selection` includes anyway, and those that the targets need.
 PlanForTargets plan_for(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
                         const Selection& selection);
 
-// The must-haves in a line: how many are reached, and which are missed or unsure, with their values.
+// Returns one line on the must-haves: how many are reached, and which are missed or unsure, with their values.
 std::string answer_of(const std::vector<budget::Budget>& targets, const Scorecard& card);
 
 }  // namespace harness

@@ -42,7 +42,7 @@ std::vector<std::string> names(const std::vector<Task>& tasks) {
   return names;
 }
 
-TEST(PlanForTargets, HasWhatMustHavesNeedFirstAndOtherPlatformsOnlyWhereTheyAreCompared) {
+TEST(PlanForTargets, PutsMustHavesFirstAndAddsOnlyComparedPlatforms) {
   const Platforms platforms;
   std::vector<budget::Budget> targets = {target("quick", "relu", 1), target("vectors", "dot", 2)};
   targets[1].versus = "lane=native/scalar";
@@ -62,7 +62,7 @@ TEST(PlanForTargets, StartsABrowserOnlyForWhatIsComparedWithIt) {
               UnorderedElementsAre("dot native/avx2", "relu native/avx2", "agents native/avx2", "dot chromium/simd"));
 }
 
-TEST(PlanForTargets, MeasuresOnDemandWhatATargetNamesAndNotWhatItsPatternHits) {
+TEST(PlanForTargets, IncludesOnDemandBenchmarksByNameButNotByPattern) {
   const Platforms platforms;
   const PlanForTargets by_name = plan_for({target("size", "huge", 3)}, platforms.offered, {});
   EXPECT_THAT(names(by_name.then),

@@ -1,4 +1,4 @@
-// What a comparison is about to do, in one line.
+// Describes the plan of a comparison in one line.
 #pragma once
 
 #include <cstdint>
@@ -9,9 +9,9 @@
 
 namespace harness {
 
-// "plan   3 benchmarks and 2 self-checks; ...; about 40 s if nothing changed, at most 5 min; seed 7". The estimate goes
-// by what earlier comparisons on this kind of machine saw. If most of it isn't spent on measuring, the plan says so.
-std::string plan_text(std::span<const Subject> subjects, const TimeForPairs& time, std::uint64_t seed,
+// "plan   3 benchmarks and 2 self-checks; ...; about 40 s if nothing changed, at most 5 min; seed 7". The estimate uses
+// earlier comparisons on this kind of machine. If preparing data takes most of the time, the line mentions that.
+std::string plan_text(std::span<const Subject> states, const TimeForPairs& time, std::uint64_t seed,
                       Launcher& launcher);
 
 }  // namespace harness

@@ -18,12 +18,12 @@ namespace harness {
 namespace {
 
 constexpr double error = 0.025;         // at either end of the interval
-constexpr std::size_t fewest = 6;       // launches for such an interval
-constexpr double least_change = 0.01;   // of the time, to be one
-constexpr double telling_share = 0.75;  // of the change that a function has to account for
-constexpr double most_of_it = 0.5;
+constexpr std::size_t fewest = 6;  // launches that such an interval needs
+constexpr double least_change = 0.01;  // a smaller relative change is ignored
+constexpr double dominant_share = 0.75;  // a cause must explain this much of the change
+constexpr double majority_share = 0.5;
 
-// Seconds of one operation in each launch of either side.
+// Seconds per operation in each launch of either side.
 struct Times {
   std::vector<double> base, head;
   explicit Times(std::size_t rounds = 0) : base(rounds), head(rounds) {}
@@ -33,7 +33,7 @@ struct Times {
     return stats::signed_rank_interval(differences, error);
   }
   double change() const { return base.empty() ? 0 : interval().estimate; }
-  // Too few launches to have an interval are believed: the table says that they are few.
+  // With too few launches for an interval, the estimate is trusted. The table warns that they are few.
   bool is_changed() const {
     const stats::Interval found = interval();
     return std::abs(found.estimate) >= least_change * size() && (base.size() < fewest || found.lo > 0 || found.hi < 0);
@@ -41,12 +41,12 @@ struct Times {
   double size() const { return std::max(stats::median(base), stats::median(head)); }
 };
 
-// Time by function: its own, and with all that it calls.
+// Self time and inclusive time by function.
 struct Functions {
   Times all;
-  std::map<std::string, Times> own, whole;
-  std::map<std::string, std::map<std::string, Times>> own_within;  // by the function around it
-  std::map<std::string, std::size_t> depth;                        // calls around it, at most
+  std::map<std::string, Times> self, inclusive;
+  std::map<std::string, std::map<std::string, Times>> self_within;  // by enclosing function
+  std::map<std::string, std::size_t> depth;  // the deepest level at which it's called
 };
 
 std::vector<std::string> split(std::string_view chain) {
@@ -59,9 +59,9 @@ std::vector<std::string> split(std::string_view chain) {
   }
 }
 
-// A profile of one build has no sides: all of it is head.
-Functions functions_of(const Profiled& profiled) {
-  const auto rounds = std::size_t(std::count_if(profiled.launches.begin(), profiled.launches.end(),
+// A profile of a single build is treated as head.
+Functions functions_of(const Profiled& result) {
+  const auto rounds = std::size_t(std::count_if(result.launches.begin(), result.launches.end(),
                                                 [](const Launch& l) { return l.side != Side::base; }));
   Functions found{Times(rounds), {}, {}, {}, {}};
   const auto add = [&](std::map<std::string, Times>& to, const std::string& name, bool is_base, std::size_t round,
@@ -70,7 +70,7 @@ Functions functions_of(const Profiled& profiled) {
     (is_base ? times.base : times.head)[round] += s;
   };
   std::size_t bases = 0, heads = 0;
-  for (const Launch& launch : profiled.launches) {
+  for (const Launch& launch : result.launches) {
     const bool is_base = launch.side == Side::base;
     const std::size_t round = is_base ? bases++ : heads++;
     if (round >= rounds) continue;
@@ -79,30 +79,30 @@ Functions functions_of(const Profiled& profiled) {
       const std::string_view metric = sample.series.metric;
       const double seconds = sample.values.at(0);
       if (metric.starts_with(own_time))
-        add(found.own, std::string(metric.substr(own_time.size())), is_base, round, seconds);
+        add(found.self, std::string(metric.substr(own_time.size())), is_base, round, seconds);
       if (!metric.starts_with(call_time)) continue;
       const std::vector<std::string> chain = split(metric.substr(call_time.size()));
       for (std::size_t i = 0; i < chain.size(); ++i) found.depth[chain[i]] = std::max(found.depth[chain[i]], i);
       for (const std::string& name : std::set<std::string>(chain.begin(), chain.end())) {
-        add(found.whole, name, is_base, round, seconds);
-        add(found.own_within[name], chain.back(), is_base, round, seconds);
+        add(found.inclusive, name, is_base, round, seconds);
+        add(found.self_within[name], chain.back(), is_base, round, seconds);
       }
     }
   }
   return found;
 }
 
-// What nobody edits: it takes longer because it was called so.
-bool is_of_a_library(const std::string& function) {
+// Library functions are never the cause: they take longer because of how they're called.
+bool is_library_function(const std::string& function) {
   return function.starts_with('[') || function.starts_with("std::") || function.starts_with("__") ||
          function.starts_with("operator ");
 }
 
-// The function that the change is in: one that was edited, or else the innermost one that has most of it.
+// Returns the function that explains the change: an edited one, or else the innermost one that has most of it.
 std::string cause_of(const Functions& functions, const std::vector<std::string>& changed, double change) {
   std::vector<std::string> candidates;
-  for (const auto& [name, times] : functions.whole) {
-    if (!is_of_a_library(name) && times.change() / change >= telling_share) candidates.push_back(name);
+  for (const auto& [name, times] : functions.inclusive) {
+    if (!is_library_function(name) && times.change() / change >= dominant_share) candidates.push_back(name);
   }
   for (const std::string& function : changed) {
     for (const std::string& name : candidates) {
@@ -118,43 +118,43 @@ std::string cause_of(const Functions& functions, const std::vector<std::string>&
 std::string time_text(double seconds, bool utf8) { return quantity(std::abs(seconds), "s", utf8).text(); }
 
 template <class Size>
-const std::pair<const std::string, Times>* most(const std::map<std::string, Times>& times, Size size) {
+const std::pair<const std::string, Times>* largest_by(const std::map<std::string, Times>& times, Size size) {
   const auto found = std::max_element(times.begin(), times.end(),
                                       [&](const auto& a, const auto& b) { return size(a.second) < size(b.second); });
   return found == times.end() ? nullptr : &*found;
 }
 
-std::string difference(const Profiled& profiled, const Functions& functions, bool utf8) {
+std::string difference(const Profiled& result, const Functions& functions, bool utf8) {
   const double change = functions.all.change();
   if (!functions.all.is_changed()) return "No clear difference was seen.";
-  const char* const way = change > 0 ? "longer" : "less";
+  const char* const direction = change > 0 ? "longer" : "less";
   const auto part = [&](const Times& times) { return times.change() * (change > 0 ? 1 : -1); };
-  const std::string cause = cause_of(functions, profiled.changed_functions, change);
+  const std::string cause = cause_of(functions, result.changed_functions, change);
   if (cause.empty()) {
-    const auto* const largest = most(functions.own, part);
-    return fmt::format("It takes {} {}{}.", time_text(change, utf8), way,
+    const auto* const largest = largest_by(functions.self, part);
+    return fmt::format("It takes {} {}{}.", time_text(change, utf8), direction,
                        largest == nullptr
                            ? ""
                            : fmt::format(", {} of it in {}", time_text(part(largest->second), utf8), largest->first));
   }
-  const double whole = functions.whole.at(cause).change();
-  const auto* const inside = most(functions.own_within.at(cause), part);
-  if (inside->first == cause) return fmt::format("{} takes {} {}.", cause, time_text(whole, utf8), way);
+  const double inclusive = functions.inclusive.at(cause).change();
+  const auto* const inside = largest_by(functions.self_within.at(cause), part);
+  if (inside->first == cause) return fmt::format("{} takes {} {}.", cause, time_text(inclusive, utf8), direction);
   const double most_inside = part(inside->second);
-  return fmt::format("{} and what it calls take {} {}{}.", cause, time_text(whole, utf8), way,
-                     most_inside < most_of_it * std::abs(whole)
+  return fmt::format("{} and what it calls take {} {}{}.", cause, time_text(inclusive, utf8), direction,
+                     most_inside < majority_share * std::abs(inclusive)
                          ? ""
                          : fmt::format(", {} of it in {}", time_text(most_inside, utf8), inside->first));
 }
 
 }  // namespace
 
-std::string profile_answer(const Profiled& profiled, bool utf8) {
-  const Functions functions = functions_of(profiled);
-  const bool is_pair = std::any_of(profiled.launches.begin(), profiled.launches.end(),
+std::string profile_answer(const Profiled& result, bool utf8) {
+  const Functions functions = functions_of(result);
+  const bool is_pair = std::any_of(result.launches.begin(), result.launches.end(),
                                    [](const Launch& l) { return l.side == Side::base; });
-  if (is_pair) return difference(profiled, functions, utf8);
-  const auto* const largest = most(functions.own, [](const Times& times) { return stats::median(times.head); });
+  if (is_pair) return difference(result, functions, utf8);
+  const auto* const largest = largest_by(functions.self, [](const Times& times) { return stats::median(times.head); });
   if (largest == nullptr) return "";
   return fmt::format("{} takes {:.0f} % of the time, without what it calls.", largest->first,
                      100 * stats::median(largest->second.head) / stats::median(functions.all.head));

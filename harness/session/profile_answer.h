@@ -1,4 +1,4 @@
-// What a profile says, in one sentence: which function takes longer with all that it calls, and where most of that is.
+// Summarises a profile in one sentence: which function takes longer, including its callees, and where most of that is.
 #pragma once
 
 #include <string>
@@ -7,8 +7,8 @@
 
 namespace harness {
 
-// "count_vowels and what it calls take 10.12 µs longer, 11.20 µs of it in [libc.so.6]". `utf8` says whether it may hold
-// a µ.
-std::string profile_answer(const Profiled& profiled, bool utf8);
+// Returns text such as "count_vowels and what it calls take 10.12 µs longer, 11.20 µs of it in [libc.so.6]". Without
+// `utf8`, it avoids the µ.
+std::string profile_answer(const Profiled& result, bool utf8);
 
 }  // namespace harness

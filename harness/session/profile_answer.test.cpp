@@ -39,7 +39,7 @@ std::string answer(const Calls& base, const Calls& head, std::vector<std::string
   return profile_answer(profiled, true);
 }
 
-TEST(ProfileAnswer, NamesTheFunctionWithWhatItCalls) {
+TEST(ProfileSummary, NamesTheFunctionWithWhatItCalls) {
   // Its own time fell, and that of the C library rose by more.
   const Calls before = {{"BM_x", 1}, {"BM_x;count_vowels", 4}, {"BM_x;other", 3}};
   const Calls after = {
@@ -49,14 +49,14 @@ TEST(ProfileAnswer, NamesTheFunctionWithWhatItCalls) {
   EXPECT_EQ(answer(after, before), "count_vowels and what it calls take 10.10 µs less, 11.20 µs of it in [libc.so.6].");
 }
 
-TEST(ProfileAnswer, PrefersWhatWasEdited) {
+TEST(ProfileSummary, PrefersEditedFunctions) {
   const Calls before = {{"BM_x;parse;digit", 2}}, after = {{"BM_x;parse;digit", 4}};
   EXPECT_EQ(answer(before, after), "digit takes 2.000 µs longer.");
   EXPECT_EQ(answer(before, after, {"text::parse"}),
             "parse and what it calls take 2.000 µs longer, 2.000 µs of it in digit.");
 }
 
-TEST(ProfileAnswer, SaysWhereThereIsNoSingleCause) {
+TEST(ProfileSummary, HandlesProfilesWithoutASingleCause) {
   EXPECT_EQ(answer({{"a", 2}, {"b", 2}}, {{"a", 3}, {"b", 3.5}}), "It takes 2.500 µs longer, 1.500 µs of it in b.");
   EXPECT_EQ(answer({{"a", 2}}, {{"a", 2.001}}), "No clear difference was seen.");
   EXPECT_EQ(answer({}, {{"a", 3}, {"a;b", 1}}), "a takes 75 % of the time, without what it calls.");

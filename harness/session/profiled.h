@@ -1,4 +1,4 @@
-// What a profile found: launches whose time is divided among the functions that took it.
+// The result of a profile: launches whose time is attributed to functions.
 #pragma once
 
 #include <string>
@@ -13,17 +13,17 @@ struct Profiled {
   Session session;
   std::string benchmark, lane;
   std::vector<Launch> launches;  // side solo, or pairs of base and head
-  std::size_t samples = 0;       // of the instruction that ran
+  std::size_t samples = 0;  // samples of the instruction pointer
   std::vector<Finding> findings;
-  // Of two refs: the functions that the benchmark reaches and that changed, the likeliest cause first.
+  // If two refs were compared: the changed functions that the benchmark reaches, the likeliest cause first.
   std::vector<std::string> changed_functions = {};
   bool runs_unchanged_code = false;
-  std::string doubt = {};  // why these are not known, or ""
+  std::string doubt = {};  // why the changed functions are unknown, or ""
 };
 
-// The metric of a function's own time in the store.
+// The prefix of the stored metric for a function's self time.
 inline constexpr std::string_view own_time = "time in ";
-// That of a chain of calls, outermost first and joined by ';': the own time of its last function when called so.
+// The prefix for a call stack, outermost first and joined by ';'. Its value is the last function's self time there.
 inline constexpr std::string_view call_time = "calls ";
 
 }  // namespace harness

@@ -27,11 +27,11 @@
 namespace harness {
 namespace {
 
-constexpr double least_chain = 0.002;  // of the samples: what is met twice in a second, and each database row costs
-constexpr double most_lost = 0.05;     // of the samples, before a finding tells
-constexpr Effort long_launches{.batch_s = 0.005, .batches = 200};  // 1000 samples of a launch of one second
+constexpr double least_chain = 0.002;  // two samples per second; rarer stacks aren't worth a row
+constexpr double most_lost = 0.05;  // losing a larger fraction of the samples is reported
+constexpr Effort long_launches{.batch_s = 0.005, .batches = 200};  // one second, or 1000 samples
 
-// Their code is made while they run, and only the engine knows its names.
+// Script code is compiled at run time, and only the JavaScript engine knows its names.
 bool runs_scripts(const Task& task) { return task.base_arm->listing.lane == "node"; }
 
 bool is_webassembly(std::string_view lane) { return lane.starts_with("node/") || lane.starts_with("chromium/"); }
@@ -50,7 +50,7 @@ class Profiling {
         random_(seed_) {}
 
   Profiled run() {
-    // Before any suite is started: that of Node may not be built.
+    // Check this before any suite is started, because Node's suite may not be built.
     const std::vector<std::string>& lanes = request_.measuring.lanes;
     if (!lanes.empty() && std::all_of(lanes.begin(), lanes.end(), is_webassembly)) refuse_webassembly(lanes.front());
     NewSession wanted{.kind = SessionKind::profile, .parent = {}, .base = {}, .head = {}, .seed = seed_};
@@ -58,15 +58,15 @@ class Profiling {
     const auto claim = tools_.launcher.claim_machine([this](const std::string& line) { tools_.listener.say(line); });
     OpenSession session(tools_.store, wanted);
     refuse_failed(pilot(task, long_launches, tools_.launcher, random_));
-    profiled_.benchmark = task.base.name;
-    profiled_.lane = task.base_arm->listing.lane;
+    result_.benchmark = task.base.name;
+    result_.lane = task.base_arm->listing.lane;
     take_rounds(task, session.id());
-    tell_limits(session.id());
+    report_limitations(session.id());
     tools_.store.conclude(session.id(), {.result = Result::none,
-                                         .headline = profile_answer(profiled_, true)});  // for the page of the report
+                                         .headline = profile_answer(result_, true)});  // for the page of the report
     session.done();
-    profiled_.session = session.record();
-    return std::move(profiled_);
+    result_.session = session.record();
+    return std::move(result_);
   }
 
  private:
@@ -83,7 +83,7 @@ class Profiling {
     base_arms_ = arms_for(benchmark_, tools_, suites_, request_.measuring.lanes);
     benchmark_ = whole_name(benchmark_, base_arms_);
     wanted.head = build_here(suites_, tools_.store.path());
-    return only(tasks_of(base_arms_, selection()));
+    return single_task(tasks_of(base_arms_, selection()));
   }
 
   Task two_builds(NewSession& wanted) {
@@ -92,13 +92,13 @@ class Profiling {
     sides.measuring = request_.measuring;
     sides.measuring.filter = Filter({benchmark_});
     sides_ = sides_of(sides, tools_);
-    auto [of_base, of_head] =
+    auto [base_arms, head_arms] =
         arms_for(benchmark_, tools_, sides_.base.suites, sides_.head.suites, request_.measuring.lanes);
-    base_arms_ = std::move(of_base);
-    head_arms_ = std::move(of_head);
+    base_arms_ = std::move(base_arms);
+    head_arms_ = std::move(head_arms);
     benchmark_ = whole_name(benchmark_, base_arms_, head_arms_);
-    // A process that waits for its turn would be watched, too. That also holds if the pilot finds that the versions
-    // can't share a core.
+    // Lockstep is off, because the time spent waiting for a turn would be sampled, too. That also holds if calibration
+    // finds that the versions can't share a core.
     for (const auto* arms : {&base_arms_, &head_arms_}) {
       for (const auto& arm : *arms) arm->listing.lockstep = false;
     }
@@ -108,8 +108,8 @@ class Profiling {
     both.renames = sides_.renames;
     Matched matched = match(base_arms_, head_arms_, both);
     if (matched.tasks.empty()) refuse_incomparable(*matched.unmatched.at(0).obstacle, sides);
-    Task task = only(std::move(matched.tasks));
-    if (sides.base.kind == Source::Kind::ref) name_changes(task);
+    Task task = single_task(std::move(matched.tasks));
+    if (sides.base.kind == Source::Kind::ref) find_changed_functions(task);
     return task;
   }
 
@@ -121,14 +121,14 @@ class Profiling {
                 sides.base.kind == Source::Kind::ref ? Setting::only_in_head : Setting::none);
   }
 
-  void name_changes(const Task& task) {
+  void find_changed_functions(const Task& task) {
     CodeOf code = UnchangedCode(sides_.base, sides_.head).of(task);
-    profiled_.runs_unchanged_code = code.is_unchanged;
-    profiled_.doubt = std::move(code.doubt);
-    profiled_.changed_functions = sides_.edited.likeliest_first(code.changed);
+    result_.runs_unchanged_code = code.is_unchanged;
+    result_.doubt = std::move(code.doubt);
+    result_.changed_functions = sides_.edited.likeliest_first(code.changed);
   }
 
-  Task only(std::vector<Task> tasks) const {
+  Task single_task(std::vector<Task> tasks) const {
     const std::string lane = tasks.at(0).base_arm->listing.lane;
     std::erase_if(tasks, [](const Task& task) { return is_webassembly(task.base_arm->listing.lane); });
     if (tasks.empty()) refuse_webassembly(lane);
@@ -145,9 +145,9 @@ class Profiling {
 
   std::vector<Launch> take_round(Task& task, std::int64_t round) {
     try {
-      return runs_scripts(task) ? take_scripts(task, round)
-             : py_spy_.empty()  ? take_programs(task, round)
-                                : take_python(task, round);
+      return runs_scripts(task) ? sample_scripts(task, round)
+             : py_spy_.empty()  ? sample_native(task, round)
+                                : sample_python(task, round);
     } catch (const Error& error) {
       Launch failed;
       failed.failure = error.what();
@@ -167,11 +167,11 @@ class Profiling {
                            left_by_pace(spent_s, std::size_t(round), std::size_t(request_.launches)), task.base.name);
       const std::vector<Launch> taken = take_round(task, round);
       tools_.store.add(session, taken);
-      profiled_.launches.insert(profiled_.launches.end(), taken.begin(), taken.end());
+      result_.launches.insert(result_.launches.end(), taken.begin(), taken.end());
     }
   }
 
-  std::vector<Launch> take_programs(const Task& task, std::int64_t round) {
+  std::vector<Launch> sample_native(const Task& task, std::int64_t round) {
     std::array<Sampler, 2> samplers;
     std::vector<Launch> taken = tools_.launcher.watched(task, round, random_, {&samplers[0], &samplers[1]});
     std::array<Watched, 2> both;  // taken in any case, because that removes what runtimes wrote to /tmp
@@ -181,8 +181,8 @@ class Profiling {
       Watched& watched = both[side];
       if (round == 0 && side == 0) {
         runtime_ = runtime_of(watched);
-        if (runtime_ && runtime_->is_python && !has_failed_) py_spy_ = py_spy_for(task.base_arm->suite);
-        if (!py_spy_.empty()) return take_python(task, round);
+        if (runtime_ && runtime_->is_python && !has_py_spy_failed_) py_spy_ = py_spy_for(task.base_arm->suite);
+        if (!py_spy_.empty()) return sample_python(task, round);
       }
       stacks_.name_by_calls(watched);
       const SelfTime found = self_time(watched, taken[side].batches, names_);
@@ -194,11 +194,11 @@ class Profiling {
     return taken;
   }
 
-  std::vector<Launch> take_scripts(const Task& task, std::int64_t round) {
+  std::vector<Launch> sample_scripts(const Task& task, std::int64_t round) {
     std::array<ScriptProfile, 2> profiles;
     std::vector<Launch> taken = tools_.launcher.watched(task, round, random_, {&profiles[0], &profiles[1]});
     std::for_each(taken.rbegin(), taken.rend(), refuse_failed);
-    for (std::size_t side = taken.size(); side-- > 0;) {  // the lines are those of the new version
+    for (std::size_t side = taken.size(); side-- > 0;) {  // head first, so that line numbers are the new version's
       const ScriptTime found = profiles[side].take(script_names_);
       if (found.own.hits == 0)
         refuse_unsampled(taken[side], "V8's profiler reported none; see whether 'node --cpu-prof' does");
@@ -207,7 +207,7 @@ class Profiling {
     return taken;
   }
 
-  std::vector<Launch> take_python(const Task& task, std::int64_t round) {
+  std::vector<Launch> sample_python(const Task& task, std::int64_t round) {
     std::array<PythonProfile, 2> profiles = {PythonProfile(py_spy_), PythonProfile(py_spy_)};
     std::vector<Launch> taken = tools_.launcher.watched(task, round, random_, {&profiles[0], &profiles[1]});
     std::vector<ScriptTime> found(taken.size());
@@ -215,9 +215,9 @@ class Profiling {
       found[side] = profiles[side].take(script_names_);
       if (found[side].own.hits > 0 && taken[side].failure.empty()) continue;
       if (round > 0 || has_collided(taken[side])) refuse_failed(taken[side]);
-      has_failed_ = true;  // it may not be allowed to read other processes
+      has_py_spy_failed_ = true;  // it may not be allowed to read other processes
       py_spy_.clear();
-      return take_programs(task, round);
+      return sample_native(task, round);
     }
     for (std::size_t side = 0; side < taken.size(); ++side) {
       whole_process_ = whole_process_ || found[side].is_of_whole_process;
@@ -230,9 +230,9 @@ class Profiling {
     throw Error(Exit::no_verdict, fmt::format("{}: no sample was taken in {}: {}", launch.side, benchmark_, why));
   }
 
-  // Gives the launch its functions' times, and moves all of it into series of their own.
+  // Adds the functions' times to the launch, and moves all of its samples into profile series.
   void attribute(Launch& launch, const SelfTime& found, const std::map<std::string, double>& chains) {
-    profiled_.samples += found.hits;
+    result_.samples += found.hits;
     const Sample time = time_sample(launch);
     const auto add = [&](std::string_view kind, const std::map<std::string, double>& shares, double least) {
       for (const auto& [name, share] : shares) {
@@ -250,25 +250,25 @@ class Profiling {
     for (Sample& sample : launch.samples) sample.series.mode = Mode::profile;
   }
 
-  // How to have the functions of a program that a runtime runs.
+  // Returns advice on how to see the program's functions instead of its runtime's.
   const char* remedy() const {
     if (!runtime_->is_python) return "use Java 17 or newer";
-    return has_failed_ ? "let py-spy read other processes; in Docker: --cap-add SYS_PTRACE"
+    return has_py_spy_failed_ ? "let py-spy read other processes; in Docker: --cap-add SYS_PTRACE"
                        : "install py-spy (pip install py-spy), or use Python 3.12 or newer";
   }
 
-  void tell_limits(std::int64_t session) {
+  void report_limitations(std::int64_t session) {
     if (runtime_ && !runtime_->names_code && py_spy_.empty())
-      profiled_.findings.push_back(notices::functions_of_runtime(benchmark_, runtime_->name, remedy()));
-    if (whole_process_) profiled_.findings.push_back(notices::whole_process(benchmark_));
-    const double lost = double(lost_) / double(lost_ + profiled_.samples);
-    if (lost > most_lost) profiled_.findings.push_back(notices::lost_samples(benchmark_, 100 * lost));
-    for (const Finding& finding : profiled_.findings) tools_.store.add(session, finding);
+      result_.findings.push_back(notices::functions_of_runtime(benchmark_, runtime_->name, remedy()));
+    if (whole_process_) result_.findings.push_back(notices::whole_process(benchmark_));
+    const double lost = double(lost_) / double(lost_ + result_.samples);
+    if (lost > most_lost) result_.findings.push_back(notices::lost_samples(benchmark_, 100 * lost));
+    for (const Finding& finding : result_.findings) tools_.store.add(session, finding);
   }
 
   const ProfileRequest& request_;
   Tools& tools_;
-  std::string benchmark_;  // its whole name, once that is known
+  std::string benchmark_;  // its full name, once that is known
   const std::uint64_t seed_;
   Random random_;
   std::vector<SuiteSpec> suites_;
@@ -278,11 +278,11 @@ class Profiling {
   CallStacks stacks_{names_};
   ScriptNames script_names_;
   std::optional<Runtime> runtime_;
-  std::string py_spy_;       // if the program is one of Python
-  bool has_failed_ = false;  // py-spy
+  std::string py_spy_;  // its path, if the program is in Python
+  bool has_py_spy_failed_ = false;
   std::size_t lost_ = 0;
   bool whole_process_ = false;
-  Profiled profiled_;
+  Profiled result_;
 };
 
 }  // namespace

@@ -1,5 +1,5 @@
-// In which functions a benchmark spends its time, and which of them a change made slower. Launches are watched for this
-// alone and are in no other series: being watched costs time.
+// Finds the functions in which a benchmark spends its time, and those that a change made slower. Profiling has
+// overhead, so its launches aren't part of any other series.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +17,8 @@ struct ProfileRequest {
   std::string benchmark = {};         // its name, or a filter that only one matches
   std::optional<Request> sides = {};  // two builds to compare; nothing: this build alone
   Measuring measuring = {};
-  std::string suite = {};     // of this build: a command, or one suite of bench.toml
-  std::int64_t launches = 8;  // of each build
+  std::string suite = {};  // for a single build: a command, or one suite of bench.toml
+  std::int64_t launches = 8;  // per build
 };
 
 Profiled profile(const ProfileRequest& request, Tools& tools);

@@ -12,15 +12,15 @@
 namespace harness {
 namespace {
 
-std::size_t likely_pairs_of_looks(const Subject& subject, const gate::Judged& judged, const SessionRule& rule) {
-  constexpr std::size_t few = 4;  // show about how much the others will scatter
-  const std::size_t have = subject.measured.pairs.size(), first = gate::looks.front().pairs;
-  std::size_t next = have + pairs_until_next_look(subject, judged, rule);
+std::size_t likely_pairs_of_looks(const Subject& state, const gate::Judged& judged, const SessionRule& rule) {
+  constexpr std::size_t few = 4;  // enough for a rough estimate of the noise
+  const std::size_t have = state.measured.pairs.size(), first = gate::looks.front().pairs;
+  std::size_t next = have + pairs_until_next_look(state, judged, rule);
   if (next == have) return have;
   const double size = std::abs(judged.judgement.estimate), tolerance = judged.tolerance;
-  double enough = subject.usual_pairs;
+  double enough = state.usual_pairs;
   if (have >= (enough > 0 ? first : few)) {
-    const double wider = excess_width(subject, judged, rule);
+    const double wider = excess_width(state, judged, rule);
     enough = std::max(gate::expected_pairs(judged.judgement.spread, std::max(size, tolerance)),
                       double(have) * wider * wider);
   }
@@ -30,12 +30,12 @@ std::size_t likely_pairs_of_looks(const Subject& subject, const gate::Judged& ju
   return std::size_t(std::clamp(enough, double(next), double(gate::looks.back().pairs)));
 }
 
-// Returns what later looks take beyond the cost of the latest pair, because their batches are longer.
-double seconds_of_growth(const Subject& subject, std::size_t in_all) {
-  const PairedTask& task = subject.measured;
+// Returns the extra seconds that later looks take because their batches are longer than the latest pair's.
+double seconds_of_growth(const Subject& state, std::size_t total_pairs) {
+  const PairedTask& task = state.measured;
   const std::size_t from = std::max(gate::looks[1].pairs, task.pairs.size());
-  if (!subject.usual_task || in_all <= from) return 0;
-  return double(in_all - from) * 2 * (subject.usual_task->measured_s - task.task.measured_s) / double(task.cores);
+  if (!state.usual_task || total_pairs <= from) return 0;
+  return double(total_pairs - from) * 2 * (state.usual_task->measured_s - task.task.measured_s) / double(task.cores);
 }
 
 }  // namespace
@@ -47,9 +47,9 @@ void ProgressForecast::expect_confirmation(std::span<Subject* const> suspects, s
   estimated_at_.reset();
 }
 
-const ProgressForecast::ExpectedPairs& ProgressForecast::expected_pairs(const Subject& subject) {
-  const std::size_t have = subject.measured.pairs.size();
-  const auto [found, is_new] = expected_.try_emplace(&subject);
+const ProgressForecast::ExpectedPairs& ProgressForecast::expected_pairs(const Subject& state) {
+  const std::size_t have = state.measured.pairs.size();
+  const auto [found, is_new] = expected_.try_emplace(&state);
   ExpectedPairs& expected = found->second;
   // After the first look, nothing new is known until the next one.
   const bool is_current = have == expected.from || (expected.from >= gate::looks.front().pairs &&
@@ -57,28 +57,28 @@ const ProgressForecast::ExpectedPairs& ProgressForecast::expected_pairs(const Su
   if (!is_new && is_current) return expected;
   gate::Judged judged;
   if (have > 0) {
-    const gate::Contrast contrast = contrast_of(subject.measured);
+    const gate::Contrast contrast = contrast_of(state.measured);
     judged = gate::judge(contrast, gate::tolerance_of(rule_.policy, contrast.series, contrast.base), false);
   }
-  const bool seems_changed = urgency_of(subject, judged) > 0 || gate::needs_confirmation(judged);
-  return expected = {have, likely_pairs_of_looks(subject, judged, rule_), seems_changed && !subject.is_control};
+  const bool seems_changed = urgency_of(state, judged) > 0 || gate::needs_confirmation(judged);
+  return expected = {have, likely_pairs_of_looks(state, judged, rule_), seems_changed && !state.is_control};
 }
 
 double ProgressForecast::seconds_of_looks() {
   std::vector<ToCome> all, requested;
   double growth_s = 0;
-  const auto add = [&](const PairedTask& task, std::size_t in_all) {
+  const auto add = [&](const PairedTask& task, std::size_t total_pairs) {
     const std::size_t have = task.pairs.size();
-    if (in_all > have) all.push_back(to_come(task, double(in_all - have)));
+    if (total_pairs > have) all.push_back(to_come(task, double(total_pairs - have)));
     if (task.wanted > have) requested.push_back(to_come(task, double(task.wanted - have)));
   };
-  for (const Subject& subject : subjects_) {
-    if (!subject.measured.failure.empty()) continue;
-    const ExpectedPairs& expected = expected_pairs(subject);
-    const std::size_t of_looks = std::max(expected.of_looks, subject.measured.wanted);
-    add(subject.measured, of_looks + (expected.seems_changed ? gate::clear_pairs(rule_.versions) : 0));
-    growth_s += seconds_of_growth(subject, of_looks);
-    if (subject.needs_long_run) add(subject.long_pairs, std::max<std::size_t>(1, subject.long_pairs.wanted));
+  for (const Subject& state : states_) {
+    if (!state.measured.failure.empty()) continue;
+    const ExpectedPairs& expected = expected_pairs(state);
+    const std::size_t of_looks = std::max(expected.of_looks, state.measured.wanted);
+    add(state.measured, of_looks + (expected.seems_changed ? gate::clear_pairs(rule_.versions) : 0));
+    growth_s += seconds_of_growth(state, of_looks);
+    if (state.needs_long_run) add(state.long_pairs, std::max<std::size_t>(1, state.long_pairs.wanted));
   }
   end_ = budget_.likely_end(time_left(requested, true));
   return time_left(all, true) + growth_s;
@@ -90,8 +90,8 @@ double ProgressForecast::seconds_of_confirmation() {
     const PairedTask& fresh = suspect->fresh;
     const std::size_t have = fresh.pairs.size();
     if (std::exchange(known.judged, have) != have) known.are_clear = is_clearly_confirmed(*suspect);
-    const std::size_t in_all = known.are_clear ? fresh.wanted : known.most;
-    if (fresh.failure.empty() && in_all > have) all.push_back(to_come(fresh, double(in_all - have)));
+    const std::size_t total_pairs = known.are_clear ? fresh.wanted : known.most;
+    if (fresh.failure.empty() && total_pairs > have) all.push_back(to_come(fresh, double(total_pairs - have)));
   }
   return time_left(all, true);
 }
@@ -102,7 +102,7 @@ ProgressForecast::Estimate ProgressForecast::after_pair_of(const PairedTask& tas
   if (estimated_at_ && seconds_since(launcher_, *estimated_at_) < least_interval_s) return estimate_;
   const double needed_s = new_pairs_.empty() ? seconds_of_looks() : seconds_of_confirmation();
   const double launch_s =
-      task.pair_s * double(task.together * task.cores);  // A launch that has begun comes to its end.
+      task.pair_s * double(task.together * task.cores);  // A running launch always finishes.
   estimate_.left_s = std::min(needed_s, std::max(seconds_until(launcher_, end_), launch_s));
   const double spent_s = seconds_since(launcher_, start_);
   estimate_.done = std::max(estimate_.done, spent_s / (spent_s + estimate_.left_s + 1e-9));

@@ -1,4 +1,4 @@
-// Predicts how long a session will still take. It only watches: nothing that it says changes what is measured.
+// Predicts the remaining time of a session. It only observes, and never affects what is measured.
 #pragma once
 
 #include <cstddef>
@@ -16,14 +16,14 @@ namespace harness {
 class ProgressForecast {
  public:
   struct Estimate {
-    double done = 0;  // a share, which never goes down
+    double done = 0;  // a fraction, which never decreases
     double left_s = 0;
   };
 
   // The arguments must outlive the forecast.
-  ProgressForecast(std::span<const Subject> subjects, const Launcher& launcher, const SessionRule& rule,
+  ProgressForecast(std::span<const Subject> states, const Launcher& launcher, const SessionRule& rule,
                    const TimeBudget& budget)
-      : subjects_(subjects), launcher_(launcher), rule_(rule), budget_(budget) {}
+      : states_(states), launcher_(launcher), rule_(rule), budget_(budget) {}
 
   // From now on, only the suspects get pairs: `most` of them each, until `end`.
   void expect_confirmation(std::span<Subject* const> suspects, std::span<const std::size_t> most, Deadline end);
@@ -38,13 +38,13 @@ class ProgressForecast {
   };
   struct NewPairs {
     std::size_t most = 0, judged = 0;
-    bool are_clear = true;  // the `judged` first ones all agree
+    bool are_clear = true;  // the first `judged` pairs all agree
   };
-  const ExpectedPairs& expected_pairs(const Subject& subject);
+  const ExpectedPairs& expected_pairs(const Subject& state);
   double seconds_of_looks();
   double seconds_of_confirmation();
 
-  const std::span<const Subject> subjects_;
+  const std::span<const Subject> states_;
   const Launcher& launcher_;
   const SessionRule& rule_;
   const TimeBudget& budget_;

@@ -17,8 +17,8 @@
 namespace harness {
 namespace {
 
-constexpr double outlier_ratio = 20;   // of a launch to the median of its side
-constexpr std::size_t most_named = 3;  // rounds in one finding
+constexpr double outlier_ratio = 20;  // relative to the median of its side
+constexpr std::size_t most_named = 3;  // rounds listed in one finding
 
 struct Rounds {
   Series series;
@@ -48,9 +48,9 @@ std::string rounds_text(const std::vector<std::string>& named) {
   return text + (named.size() > most_named ? fmt::format(" and {} more", named.size() - most_named) : "");
 }
 
-void name_outliers(const Rounds& of, std::vector<Finding>& findings) {
+void report_outlier_rounds(const Rounds& recorded_rounds, std::vector<Finding>& findings) {
   std::vector<std::string> named;
-  for (const auto& [word, rounds] : {std::pair{"base", &of.base}, {"head", &of.head}}) {
+  for (const auto& [word, rounds] : {std::pair{"base", &recorded_rounds.base}, {"head", &recorded_rounds.head}}) {
     std::vector<double> values;
     for (const auto& [round, batch] : *rounds) values.push_back(stats::median(batch));
     const double middle = stats::median(values);
@@ -61,34 +61,34 @@ void name_outliers(const Rounds& of, std::vector<Finding>& findings) {
         named.push_back(fmt::format("round {}, {}: {:.3g} times the median of this version", round, word, ratio));
     }
   }
-  if (!named.empty()) findings.push_back(notices::odd_rounds(of.series.benchmark, rounds_text(named)));
+  if (!named.empty()) findings.push_back(notices::odd_rounds(recorded_rounds.series.benchmark, rounds_text(named)));
 }
 
-Launch launch_of(const Rounds& of, const std::vector<double>& values) {
+Launch launch_of(const Rounds& recorded_rounds, const std::vector<double>& values) {
   Launch launch;
-  launch.samples = {{of.series, 1, values}};
+  launch.samples = {{recorded_rounds.series, 1, values}};
   return launch;
 }
 
-// The pairs in the order of their rounds; what is no pair, and what no measurement looks like, is named.
+// Returns the pairs in the order of their rounds. Adds findings for unpaired rounds and implausible values.
 PairedTask pairs_of(const Rounds& rounds, std::vector<Finding>& findings) {
   PairedTask task;
-  std::vector<std::string> lone;
+  std::vector<std::string> unpaired;
   for (const auto& [round, values] : rounds.base) {
     const auto other = rounds.head.find(round);
     if (other == rounds.head.end()) {
-      lone.push_back(fmt::format("round {} has no head", round));
+      unpaired.push_back(fmt::format("round {} has no head", round));
     } else {
       task.pairs.push_back({launch_of(rounds, values), launch_of(rounds, other->second)});
     }
   }
   for (const auto& [round, values] : rounds.head) {
-    if (!rounds.base.contains(round)) lone.push_back(fmt::format("round {} has no base", round));
+    if (!rounds.base.contains(round)) unpaired.push_back(fmt::format("round {} has no base", round));
   }
   const std::string& name = rounds.series.benchmark;
-  if (!lone.empty() && !rounds.base.empty() && !rounds.head.empty())
-    findings.push_back(notices::rounds_left_out(name, rounds_text(lone)));
-  name_outliers(rounds, findings);
+  if (!unpaired.empty() && !rounds.base.empty() && !rounds.head.empty())
+    findings.push_back(notices::rounds_left_out(name, rounds_text(unpaired)));
+  report_outlier_rounds(rounds, findings);
   if (task.pairs.size() == 1) findings.push_back(notices::one_pair(name));
   const gate::Contrast contrast = contrast_of(task);
   const auto constant = [](const std::vector<double>& v) {
@@ -106,8 +106,8 @@ gate::Obstacle why_unpaired(const Rounds& rounds) {
   return {VerdictKind::unsure, "no round has a value of both versions", Unmeasured::unpaired};
 }
 
-// Nothing can be measured again.
-class Recorded final : public Launcher {
+// A launcher for imported data, which can't measure anything.
+class RecordedDataLauncher final : public Launcher {
  public:
   Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
   Launch alone(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
@@ -123,36 +123,36 @@ Compared judge_recorded(const std::vector<Launch>& launches, const std::string& 
   if (series.empty()) throw Error(Exit::usage, "nothing to compare: no benchmark of " + label + " matches");
   Policy policy{.tolerance = tolerance.share};
   if (tolerance.named) policy.overrides.push_back({.benchmarks = "*", .lane = "", .tolerance = tolerance.share});
-  Compared compared;
-  compared.session.machine = this_machine();
-  compared.base.label = "base of " + label;
-  compared.head.label = "head of " + label;
-  std::vector<Subject> subjects;
-  std::vector<std::pair<const Rounds*, std::size_t>> found;  // and the position of its subject
+  Compared result;
+  result.session.machine = this_machine();
+  result.base.label = "base of " + label;
+  result.head.label = "head of " + label;
+  std::vector<Subject> states;
+  std::vector<std::pair<const Rounds*, std::size_t>> found;  // with the index into `states`
   for (const auto& [key, rounds] : series) {
-    found.emplace_back(&rounds, subjects.size());
-    PairedTask task = pairs_of(rounds, compared.findings);
+    found.emplace_back(&rounds, states.size());
+    PairedTask task = pairs_of(rounds, result.findings);
     if (task.pairs.empty()) {
-      compared.findings.push_back(notices::odd_rounds(rounds.series.benchmark, why_unpaired(rounds).why));
+      result.findings.push_back(notices::odd_rounds(rounds.series.benchmark, why_unpaired(rounds).why));
       found.back().second = series.size();
     } else {
-      subjects.push_back({.measured = std::move(task)});
+      states.push_back({.measured = std::move(task)});
     }
   }
-  Recorded recorded;
+  RecordedDataLauncher launcher;
   Random random;
-  run_session(subjects, recorded, random, {.policy = policy});
+  run_session(states, launcher, random, {.policy = policy});
   for (const auto& [rounds, position] : found) {
     const bool is_paired = position < series.size();
     const gate::Evidence evidence =
-        is_paired ? evidence_of(subjects[position])
+        is_paired ? evidence_of(states[position])
                   : gate::Evidence{.contrast = {rounds->series, {}, {}}, .obstacle = why_unpaired(*rounds)};
-    compared.verdicts.push_back(gate::decide(evidence, policy, today()));
+    result.verdicts.push_back(gate::decide(evidence, policy, today()));
     if (!is_paired || evidence.recheck || !gate::needs_confirmation(evidence.judged)) continue;
-    compared.findings.push_back(notices::unconfirmed(rounds->series.benchmark, compared.verdicts.back().note));
+    result.findings.push_back(notices::unconfirmed(rounds->series.benchmark, result.verdicts.back().note));
   }
-  compared.exits = gate::exits(compared.verdicts, false, true);
-  return compared;
+  result.exits = gate::exits(result.verdicts, false, true);
+  return result;
 }
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// Pairs that somebody else measured, judged by the rule of runner.h as far as it goes: all rounds are one look, and a
-// suspect is confirmed by the rounds after the look that found it, where there are enough of them.
+// Judges pairs that another tool measured, as closely to the rule of runner.h as possible. All rounds form one look. A
+// suspect is confirmed by the rounds after the look that would have found it, if there are enough of them.
 #pragma once
 
 #include <string>
@@ -11,8 +11,8 @@
 
 namespace harness {
 
-// Judges every primary series of the launches whose rounds pair base and head; `label` names them. What is wrong with
-// the samples is among the findings. Throws Error(usage) where no benchmark matches.
+// Judges every primary series whose rounds pair base and head. `label` names the data. Problems with the samples become
+// findings. Throws Error(usage) if no benchmark matches.
 Compared judge_recorded(const std::vector<Launch>& launches, const std::string& label, const Filter& filter,
                         gate::Tolerance tolerance);
 

@@ -12,7 +12,7 @@
 namespace harness {
 namespace {
 
-constexpr const char* bisect_event = "bisect";  // who found it
+constexpr const char* bisect_event = "bisect";  // the author of such events
 constexpr std::size_t shortest_hash = 40;
 
 }  // namespace
@@ -28,31 +28,31 @@ std::string cause_of(Store& store, std::int64_t regression) {
   std::string cause;
   for (const RegressionEvent& event : store.history().events(regression)) {
     const bool is_commit = event.note.size() >= shortest_hash && event.note.find_first_not_of("0123456789abcdef") ==
-                                                                     std::string::npos;  // else: of an old version
+                                                                     std::string::npos;  // old notes have other text
     if (event.who == bisect_event && is_commit) cause = event.note;
   }
   return cause;
 }
 
-std::vector<std::int64_t> keep_cause(Store& store, const Series& series, const LineCommit& found, std::int64_t session,
+std::vector<std::int64_t> keep_cause(Store& store, const Series& series, const LineCommit& culprit, std::int64_t session,
                                      const std::string& project) {
-  std::set<std::int64_t> same;  // on every machine
+  std::set<std::int64_t> series_ids;  // this series on every kind of machine
   for (const StoredSeries& s : store.history().series()) {
     if (s.series.benchmark == series.benchmark && s.series.lane == series.lane && s.series.metric == series.metric &&
         s.series.impl == series.impl)
-      same.insert(s.id);
+      series_ids.insert(s.id);
   }
-  std::vector<std::int64_t> told;
+  std::vector<std::int64_t> updated;
   for (Regression r : store.history().regressions()) {
-    if (r.state == RegressionState::fixed || !same.contains(r.series) || cause_of(store, r.id) == found.id) continue;
-    if (!is_between(project, r.commit_before, found.id, r.commit_after)) continue;
-    // The range stays as it is: by it a gate knows its regression again.
-    r.note += fmt::format("{}caused by {} {}", r.note.empty() ? "" : "; ", short_commit(found.id), found.subject);
+    if (r.state == RegressionState::fixed || !series_ids.contains(r.series) || cause_of(store, r.id) == culprit.id) continue;
+    if (!is_between(project, r.commit_before, culprit.id, r.commit_after)) continue;
+    // The commit range stays unchanged, because a gate recognises its regression by it.
+    r.note += fmt::format("{}caused by {} {}", r.note.empty() ? "" : "; ", short_commit(culprit.id), culprit.subject);
     r.changed_ns = now_ns();
-    store.history().save(r, {r.id, r.changed_ns, r.state, session, bisect_event, found.id});
-    told.push_back(r.id);
+    store.history().save(r, {r.id, r.changed_ns, r.state, session, bisect_event, culprit.id});
+    updated.push_back(r.id);
   }
-  return told;
+  return updated;
 }
 
 void turn_regressions(Store& store, const Session& session, std::span<const Verdict> verdicts) {
@@ -62,8 +62,8 @@ void turn_regressions(Store& store, const Session& session, std::span<const Verd
       continue;
     Series series = v.series;
     if (series.machine_class.empty()) series.machine_class = session.machine.machine_class;
-    const auto turn = trend::after_gate(known, store.history().id_of(series), session, v, now_ns());
-    if (turn) store.history().save(turn->regression, turn->event);
+    const auto transition = trend::after_gate(known, store.history().id_of(series), session, v, now_ns());
+    if (transition) store.history().save(transition->regression, transition->event);
   }
 }
 

@@ -1,5 +1,4 @@
-// The known regressions: the one of a number, and what a session's verdicts or a bisection make of them, written into
-// the store.
+// Looks up stored regressions, and updates them from a session's verdicts or a bisection.
 #pragma once
 
 #include <span>
@@ -11,13 +10,13 @@
 
 namespace harness {
 
-// Throws Error(usage) where there is none.
+// Throws Error(usage) if there is no such regression.
 Regression regression_of(Store& store, std::int64_t id);
 
-// The commit that bisect found for it, by its full hash; "" where it has not. Its event has nothing else in its note.
+// Returns the full hash of the commit that bisect found, or "". The note of its event holds only that hash.
 std::string cause_of(Store& store, std::int64_t regression);
-// Tells every regression of the series that `found` lies in the range of, and that is not fixed; returns their numbers.
-std::vector<std::int64_t> keep_cause(Store& store, const Series& series, const LineCommit& found, std::int64_t session,
+// Records `culprit` in each unfixed regression of the series whose range contains it. Returns their numbers.
+std::vector<std::int64_t> keep_cause(Store& store, const Series& series, const LineCommit& culprit, std::int64_t session,
                                      const std::string& project);
 
 void turn_regressions(Store& store, const Session& session, std::span<const Verdict> verdicts);

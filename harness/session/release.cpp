@@ -15,7 +15,7 @@ namespace {
 
 bool is_pattern(const std::string& name) { return name.find_first_of("*?[") != std::string::npos; }
 
-// The ref to compare with; "" where the pattern has no release yet. Throws Error(usage) for one that is no commit.
+// Returns the ref to compare with, or "" if no tag matches the pattern yet. Throws Error(usage) if it's no commit.
 std::string release_ref(const std::string& wanted, const Build& base, const std::string& store) {
   Repository repository = repository_here(store);
   if (is_pattern(wanted)) return repository.newest_tag(wanted, base.commit);
@@ -33,25 +33,25 @@ bool is_in_both(const Verdict& v) {
   return v.verdict != VerdictKind::added && v.verdict != VerdictKind::missing && v.verdict != VerdictKind::incomparable;
 }
 
-void add_findings(const Compared& since, const std::string& ref, Compared& compared) {
-  for (const Verdict& v : since.verdicts) {
+void add_findings(const Compared& against_release, const std::string& ref, Compared& result) {
+  for (const Verdict& v : against_release.verdicts) {
     if (v.verdict == VerdictKind::failed)
-      compared.findings.push_back(notices::not_run_in_release(ref, v.series.benchmark, v.series.lane, v.note));
+      result.findings.push_back(notices::not_run_in_release(ref, v.series.benchmark, v.series.lane, v.note));
     if (v.verdict != VerdictKind::slower) continue;
     const auto& [benchmark, lane] = std::tie(v.series.benchmark, v.series.lane);
-    compared.findings.push_back(
+    result.findings.push_back(
         v.accepted.empty()
             ? notices::slower_than_release(benchmark, change_of(v), ref, lane, v.pairs)
             : notices::accepted_since_release(benchmark, change_of(v), ref, lane, v.pairs, v.accepted.text()));
   }
-  for (Finding f : since.doubts) {
+  for (Finding f : against_release.doubts) {
     f.text = "against " + ref + ": " + f.text;
-    compared.findings.push_back(std::move(f));
+    result.findings.push_back(std::move(f));
   }
-  for (const Exit exit : since.exits) {
-    if (exit != Exit::ok && exit != Exit::incomparable) add_exit(compared.exits, exit);
+  for (const Exit exit : against_release.exits) {
+    if (exit != Exit::ok && exit != Exit::incomparable) add_exit(result.exits, exit);
   }
-  if (std::none_of(since.verdicts.begin(), since.verdicts.end(), is_in_both))
+  if (std::none_of(against_release.verdicts.begin(), against_release.verdicts.end(), is_in_both))
     throw Error(Exit::incomparable, "none of its benchmarks can be compared with the new version's");
 }
 
@@ -61,7 +61,7 @@ void add_exit(std::vector<Exit>& exits, Exit exit) {
   if (std::find(exits.begin(), exits.end(), exit) != exits.end()) return;
   std::erase(exits, Exit::ok);
   exits.push_back(exit);
-  // Worst first, as everywhere; what ended the comparison before it could judge goes before what was judged.
+  // Sort the worst first. An error that prevented judging is worse than any verdict.
   const auto rank = [](Exit e) {
     constexpr Exit judged[] = {Exit::no_verdict, Exit::incomparable, Exit::regression, Exit::benchmark};
     return std::find(std::begin(judged), std::end(judged), e) - std::begin(judged);
@@ -96,45 +96,45 @@ std::optional<Release> release_of(const Request& request, Sides& sides, Tools& t
   }
   if (release.sides.base.build.key == sides.base.build.key) return std::nullopt;
   release.sides.policy = sides.policy;
-  release.sides.findings.clear();  // said of base already
+  release.sides.findings.clear();  // already reported for base
   return release;
 }
 
-void add_lost(const std::string& release, const Error& error, Compared& compared) {
-  compared.findings.push_back(notices::release_lost(release, error.what()));
-  add_exit(compared.exits, error.exit);
+void add_lost(const std::string& release, const Error& error, Compared& result) {
+  result.findings.push_back(notices::release_lost(release, error.what()));
+  add_exit(result.exits, error.exit);
 }
 
-void add_since(Compared since, const std::string& release, Compared& compared) {
+void add_since(Compared against_release, const std::string& release, Compared& result) {
   try {
-    add_findings(since, release, compared);
-    compared.since_release.push_back(std::move(since));
+    add_findings(against_release, release, result);
+    result.since_release.push_back(std::move(against_release));
   } catch (const Error& error) {
-    add_lost(release, error, compared);
+    add_lost(release, error, result);
   }
 }
 
-void judge_since(const Release& release, Tools& tools, Compared& compared) {
+void judge_since(const Release& release, Tools& tools, Compared& result) {
   const std::string& ref = release.request.base.text;
   try {
     if (release.problem) throw Error(*release.problem);
     tools.listener.say("release  " + ref);
-    add_since(compare(release.request, release.sides, tools, {.parent = compared.session.id, .release = ref}), ref,
-              compared);
+    add_since(compare(release.request, release.sides, tools, {.parent = result.session.id, .release = ref}), ref,
+              result);
   } catch (const Error& error) {
-    add_lost(ref, error, compared);
+    add_lost(ref, error, result);
   }
 }
 
-void measure_since(const Release& release, const Shard& shard, Tools& tools, Compared& compared) {
+void measure_since(const Release& release, const Shard& shard, Tools& tools, Compared& result) {
   const std::string& ref = release.request.base.text;
   try {
     if (release.problem) throw Error(*release.problem);
     tools.listener.say("release  " + ref);
-    compare(release.request, release.sides, tools, {.parent = compared.session.id, .release = ref, .shard = shard});
+    compare(release.request, release.sides, tools, {.parent = result.session.id, .release = ref, .shard = shard});
   } catch (const Error& error) {
     if (error.is_interrupt()) throw;
-    add_lost(ref, error, compared);
+    add_lost(ref, error, result);
   }
 }
 

@@ -1,5 +1,4 @@
-// Creep: changes that are each within the tolerance add up unseen. So a gate can judge head against the build of the
-// last release too.
+// Compares head with the last release, too. This catches creep: changes that are each within the tolerance, but add up.
 #pragma once
 
 #include <optional>
@@ -14,25 +13,25 @@ namespace harness {
 struct Release {
   Request request;  // the gate's, with the release as base
   Sides sides;
-  std::optional<Error> problem;  // where it cannot be built
+  std::optional<Error> problem;  // set if it can't be built
 };
 
-// Where the request or base's policy names one, builds it; nothing where base is the release, or where there is none to
-// compare with, which is noted among the findings of `sides`. Throws Error(usage) for a ref that is none.
+// Builds the release that the request or base's policy names. Returns nothing if base is the release, or if there is
+// none to compare with, which is noted in the findings of `sides`. Throws Error(usage) for an unknown ref.
 std::optional<Release> release_of(const Request& request, Sides& sides, Tools& tools);
 
-// Compares head with it by the same rule and adds to `compared` a finding for every benchmark that is slower than it
-// was then or that withholds a verdict, and the exit codes that follow; what stands in the way is one, too (P408). What
-// is only in one of the two is not reported, unless all is: releases lack what is new.
-void judge_since(const Release& release, Tools& tools, Compared& compared);
+// Compares head with the release by the same rule. Adds to `result` the exit codes, and a finding for each benchmark
+// that is slower or withholds a verdict, and for any error (P408). Benchmarks that only one version has aren't
+// reported, unless that holds for all of them, because releases lack new benchmarks.
+void judge_since(const Release& release, Tools& tools, Compared& result);
 
-// The two steps of it, where several machines measure: each compares its part with the release, and nothing follows
-// from that. Then all parts together are judged.
-void measure_since(const Release& release, const Shard& shard, Tools& tools, Compared& compared);
-void add_since(Compared since, const std::string& release, Compared& compared);
-// One more reason to fail; the worst is the first.
+// The same in two steps, for shards: each machine measures its part against the release without judging it, and then
+// the joined parts are added to the result.
+void measure_since(const Release& release, const Shard& shard, Tools& tools, Compared& result);
+void add_since(Compared against_release, const std::string& release, Compared& result);
+// Adds an exit code, and keeps the worst one first.
 void add_exit(std::vector<Exit>& exits, Exit exit);
-// What stood in the way of a comparison with the release.
-void add_lost(const std::string& release, const Error& error, Compared& compared);
+// Records an error that prevented the comparison with the release.
+void add_lost(const std::string& release, const Error& error, Compared& result);
 
 }  // namespace harness

@@ -24,8 +24,8 @@ std::vector<std::vector<double>> batches_of(const PairedTask& task, std::size_t 
   return batches;
 }
 
-// How many times as long a batch of one version ran as the other's. A slower version needs fewer iterations for the
-// same time, which is no difference in how it was measured.
+// Returns the ratio of the two versions' batch durations, at least 1. Iterations aren't compared, because a slower
+// version needs fewer of them for the same time.
 double unequal_batches(const PairedTask& task) {
   std::vector<double> ratios;
   for (const auto& [base, head] : task.pairs) {
@@ -59,15 +59,15 @@ std::vector<Finding> findings_of(const PairedTask& task) {
 
 }  // namespace
 
-std::vector<Finding> remark(std::span<Subject> subjects, bool is_one_build) {
+std::vector<Finding> add_noise_notes(std::span<Subject> states, bool is_one_build) {
   std::vector<Finding> findings;
   std::vector<Subject*> judged;
   std::vector<gate::Judged> all;
-  for (Subject& subject : subjects) {
-    if (subject.is_control || subject.measured.pairs.empty() || !subject.measured.failure.empty()) continue;
-    std::ranges::copy(findings_of(subject.measured), std::back_inserter(findings));
-    judged.push_back(&subject);
-    all.push_back(subject.judged);
+  for (Subject& state : states) {
+    if (state.is_control || state.measured.pairs.empty() || !state.measured.failure.empty()) continue;
+    std::ranges::copy(findings_of(state.measured), std::back_inserter(findings));
+    judged.push_back(&state);
+    all.push_back(state.judged);
   }
   const std::vector<bool> real = gate::small_changes(all);
   for (std::size_t i = 0; i < judged.size(); ++i) {

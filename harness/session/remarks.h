@@ -1,4 +1,4 @@
-// What's worth saying of benchmarks beside their numbers.
+// Adds notes on noise and disturbances to the results of a session.
 #pragma once
 
 #include <span>
@@ -8,8 +8,8 @@
 
 namespace harness {
 
-// Notes in each subject whether a small change of it is real, what makes its pairs scatter, and whether other programs
-// slowed it. Returns what disturbed the pairs. Of `one_build` every difference is noise.
-std::vector<Finding> remark(std::span<Subject> subjects, bool is_one_build);
+// Notes for each benchmark whether a small change is real, where its noise comes from, and whether other programs
+// slowed it. Returns findings about disturbed pairs. With `is_one_build`, every difference is noise.
+std::vector<Finding> add_noise_notes(std::span<Subject> states, bool is_one_build);
 
 }  // namespace harness

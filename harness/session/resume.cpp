@@ -27,13 +27,13 @@ Session reopen_newest(Store& store, SessionKind kind, const Build& base, const B
   return store.reopen(found->id, this_machine().fingerprint);
 }
 
-void take_back_pairs(Store& store, std::int64_t session, std::span<Subject> subjects) {
+void take_back_pairs(Store& store, std::int64_t session, std::span<Subject> states) {
   using Key = std::tuple<std::string, std::string, std::string>;  // lane, impl, benchmark
   std::map<Key, std::map<std::int64_t, std::array<std::optional<Launch>, 2>>> rounds;
   // Plain runs that replaced short batches can't be mixed with new short ones, so these benchmarks begin again.
   std::set<Key> had_long_run, restarted;
   for (Launch& launch : store.launches(session)) {
-    const bool is_pair = launch.mode == Mode::time && launch.side != Side::solo;  // and no count of instructions
+    const bool is_pair = launch.mode == Mode::time && launch.side != Side::solo;  // excludes instruction counts
     if (!is_pair || launch.benchmarks.size() != 1) continue;
     const Key key{launch.lane, launch.impl, launch.benchmarks[0]};
     if (launch.aside == Aside::apart) had_long_run.insert(key);
@@ -43,13 +43,13 @@ void take_back_pairs(Store& store, std::int64_t session, std::span<Subject> subj
     rounds[key][launch.round][is_head] = std::move(launch);
   }
   for (const Key& key : restarted) rounds.erase(key);
-  for (Subject& subject : subjects) {
-    Task& task = subject.measured.task;
+  for (Subject& state : states) {
+    Task& task = state.measured.task;
     for (auto& [round, pair] : rounds[{task.base_arm->listing.lane, task.base.impl, task.base.name}]) {
       if (!pair[0] || !pair[1] || pair[0]->pairing != task.pairing) continue;
       if (pair[0]->samples.at(0).series.clock != task.base.clock) continue;
       if (task.iterations > 0) task.iterations = pair[0]->samples.at(0).iterations;
-      subject.measured.pairs.push_back({std::move(*pair[0]), std::move(*pair[1])});
+      state.measured.pairs.push_back({std::move(*pair[0]), std::move(*pair[1])});
     }
   }
 }

@@ -1,4 +1,4 @@
-// A comparison that was interrupted goes on: what it measured is in the store, and is not measured again.
+// Resumes an interrupted comparison from the pairs that it stored.
 #pragma once
 
 #include <span>
@@ -8,11 +8,11 @@
 
 namespace harness {
 
-// Reopens the newest session of this kind that compared these two builds and did not come to its end. Throws
-// Error(usage) where there is none.
+// Reopens the newest unfinished session of this kind that compared these two builds. Throws Error(usage) if there is
+// none.
 Session reopen_newest(Store& store, SessionKind kind, const Build& base, const Build& head);
 
-// Gives the subjects the pairs that the session holds of them, and the iterations these were measured with.
-void take_back_pairs(Store& store, std::int64_t session, std::span<Subject> subjects);
+// Restores each benchmark's stored pairs, and the iterations that they were measured with.
+void take_back_pairs(Store& store, std::int64_t session, std::span<Subject> states);
 
 }  // namespace harness

@@ -18,22 +18,22 @@
 namespace harness {
 namespace {
 
-// Takes the pairs that the test asks for and the budget grants, and reports what the forecast makes of them.
+// Measures the pairs that the sequential test requests and the time budget grants, and reports the progress.
 class Runner {
  public:
-  Runner(std::span<Subject> subjects, Launcher& launcher, Random& random, const SessionRule& rule,
+  Runner(std::span<Subject> states, Launcher& launcher, Random& random, const SessionRule& rule,
          const SessionEvents& events)
-      : subjects_(subjects), launcher_(launcher), random_(random), rule_(rule), events_(events) {
-    for (Subject& subject : subjects_) short_pairs_.push_back(&subject.measured);
+      : states_(states), launcher_(launcher), random_(random), rule_(rule), events_(events) {
+    for (Subject& state : states_) short_pairs_.push_back(&state.measured);
   }
 
   void run() {
     if (launcher_.measures()) take_looks();
-    for (Subject& subject : subjects_) judge_pairs(subject, rule_, true);
+    for (Subject& state : states_) judge_pairs(state, rule_, true);
     if (launcher_.measures()) {
       confirm();
     } else {
-      settle_recorded_suspects(subjects_, rule_);
+      settle_recorded_suspects(states_, rule_);
     }
   }
 
@@ -42,7 +42,7 @@ class Runner {
     while (true) {
       expect_by_pace(short_pairs_);
       const std::vector<PairRequest> requests = next_requests();
-      const std::optional<TimeGrant> grant = budget_.grant(requests, !suspects_among(subjects_).empty());
+      const std::optional<TimeGrant> grant = budget_.grant(requests, !suspects_among(states_).empty());
       if (!grant) return;
       take(grant->requests, grant->until, events_.looked);
     }
@@ -50,21 +50,21 @@ class Runner {
 
   std::vector<PairRequest> next_requests() {
     std::vector<PairRequest> requests;
-    for (Subject& subject : subjects_) {
-      judge_pairs(subject, rule_, false);
-      const auto next_pairs = [&] { return pairs_until_next_look(subject, subject.judged, rule_); };
-      if (const std::size_t pairs = next_pairs() == 0 ? check_long_runs(subject) : 0; pairs > 0) {
-        requests.push_back({&subject, &subject.long_pairs, pairs});
+    for (Subject& state : states_) {
+      judge_pairs(state, rule_, false);
+      const auto next_pairs = [&] { return pairs_until_next_look(state, state.judged, rule_); };
+      if (const std::size_t pairs = next_pairs() == 0 ? check_long_runs(state) : 0; pairs > 0) {
+        requests.push_back({&state, &state.long_pairs, pairs});
       } else if (next_pairs() > 0) {
-        grow_batches(subject);
-        requests.push_back({&subject, &subject.measured, next_pairs()});
+        grow_batches(state);
+        requests.push_back({&state, &state.measured, next_pairs()});
       }
     }
     return requests;
   }
 
   void confirm() {
-    const std::vector<Subject*> suspects = suspects_among(subjects_);
+    const std::vector<Subject*> suspects = suspects_among(states_);
     if (suspects.empty()) return;
     const Deadline end = budget_.likely_end(0);
     const std::vector<std::size_t> most = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
@@ -92,30 +92,30 @@ class Runner {
     for (const PairRequest& request : requests) {
       request.task->wanted = request.task->pairs.size() + request.pairs;
       tasks.push_back(request.task);
-      if (request.task == &request.subject->long_pairs) long_pairs.insert(request.task);
+      if (request.task == &request.state->long_pairs) long_pairs.insert(request.task);
     }
-    const OnPair report = [&](PairedTask& now, std::span<const Launch> pair) {
+    const OnPair report = [&](PairedTask& current, std::span<const Launch> pair) {
       expect_by_pace(short_pairs_);
-      const auto [done, left_s] = forecast_.after_pair_of(now);
-      if (!long_pairs.contains(&now)) return event(now, pair, done, left_s);
-      event(now, stored_long_pair(pair), done, left_s);
+      const auto [done, left_s] = forecast_.after_pair_of(current);
+      if (!long_pairs.contains(&current)) return event(current, pair, done, left_s);
+      event(current, stored_long_pair(pair), done, left_s);
     };
     const bool is_in_time = take_pairs(tasks, launcher_, random_, deadline, event ? report : OnPair());
     for (PairedTask* task : tasks) task->wanted = task->pairs.size();
     return is_in_time;
   }
 
-  const std::span<Subject> subjects_;
+  const std::span<Subject> states_;
   std::vector<PairedTask*> short_pairs_;
   Launcher& launcher_;
   Random& random_;
   const SessionRule& rule_;
   const SessionEvents& events_;
   TimeBudget budget_{launcher_, rule_};
-  ProgressForecast forecast_{subjects_, launcher_, rule_, budget_};
+  ProgressForecast forecast_{states_, launcher_, rule_, budget_};
 };
 
-// Whether an operation handles more or less than in the old version. Every pair says the same.
+// Checks whether an operation handles more or less than in the old version. One pair suffices, because all agree.
 gate::ChangedWork changed_work_of(const PairedTask& task) {
   gate::Work base, head;
   if (task.pairs.empty()) return {};
@@ -126,27 +126,27 @@ gate::ChangedWork changed_work_of(const PairedTask& task) {
 
 }  // namespace
 
-void run_session(std::span<Subject> subjects, Launcher& launcher, Random& random, const SessionRule& rule,
+void run_session(std::span<Subject> states, Launcher& launcher, Random& random, const SessionRule& rule,
                  const SessionEvents& events) {
-  Runner(subjects, launcher, random, rule, events).run();
+  Runner(states, launcher, random, rule, events).run();
 }
 
-gate::Evidence evidence_of(const Subject& subject) {
-  const PairedTask& task = subject.measured;
+gate::Evidence evidence_of(const Subject& state) {
+  const PairedTask& task = state.measured;
   if (!task.failure.empty() || task.pairs.empty()) return unmeasured(task.task, why_no_pairs(task));
-  std::string remark = method_note(subject);
-  if (!subject.remark.empty()) remark += (remark.empty() ? "" : "; ") + subject.remark;
+  std::string remark = method_note(state);
+  if (!state.remark.empty()) remark += (remark.empty() ? "" : "; ") + state.remark;
   for (const Finding& finding : findings_of(changed_work_of(task)))
     remark += (remark.empty() ? "" : "; ") + finding.text;
   return {.contrast = contrast_of(task),
-          .judged = subject.judged,
-          .tolerance = subject.tolerance.share,
+          .judged = state.judged,
+          .tolerance = state.tolerance.share,
           .pairing = task.task.pairing,
-          .recheck = subject.recheck,
+          .recheck = state.recheck,
           .remark = std::move(remark),
-          .layout_spread = subject.layout_spread,
-          .does_same_work = subject.does_same_work,
-          .lacks_long_run = subject.needs_long_run};
+          .layout_spread = state.layout_spread,
+          .does_same_work = state.does_same_work,
+          .lacks_long_run = state.needs_long_run};
 }
 
 std::size_t first_look_of(const Task& task) { return task.seen ? 1 : gate::looks.front().pairs; }

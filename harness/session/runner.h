@@ -1,7 +1,7 @@
 // Runs a session: it measures pairs until each benchmark is decided or time is over, and then measures new pairs of
 // those that look slower or faster. gate, ab, bisect, comparisons of files and the simulations of validate all use this
 // code, each with its own launcher. docs/judging.md explains the rule, and sequential_test.h, long_runs.h and
-// confirmation.h have its parts. time_budget.h rations the time, and progress_forecast.h says how much is left.
+// confirmation.h have its parts. time_budget.h rations the time, and progress_forecast.h predicts how much is left.
 #pragma once
 
 #include <functional>
@@ -24,9 +24,9 @@ struct Subject {
   bool is_control = false;  // a self-check of the session: judged, never confirmed
   gate::Judged judged = {};
   gate::Tolerance tolerance = 0.0;
-  PairedTask fresh = {};                      // the new pairs
+  PairedTask fresh = {};  // the confirmation's new pairs
   std::optional<gate::Recheck> recheck = {};  // their result
-  std::string remark = {};                    // a note for people
+  std::string remark = {};  // a note for the user
   std::optional<double> layout_spread = {};
   bool does_same_work = false;          // according to counted instructions
   double usual_pairs = 0;               // how many pairs decided it in earlier sessions; 0 if there were none
@@ -44,22 +44,22 @@ struct SessionRule {
   double planned_s = 0;
   double longest_s = 0;      // replaces the time limit if a busy machine makes the first look slow
   std::size_t versions = 1;  // compared with the same base, so that they share the error of a confirmation
-  double precision = 0;      // measures decided benchmarks until their interval is this narrow, a share; 0: off
+  double precision = 0;  // keep measuring until intervals are this narrow (relative); 0: off
 };
 
 // Callbacks while a session runs. Each may be empty.
 struct SessionEvents {
-  // Called for every pair, with the share of the session that's done and an estimate of the seconds that are left.
+  // Called for every pair of the looks or of the confirmation, with the fraction that's done and the seconds left.
   PairEvent looked = {}, rechecked = {};
-  // Before the first new pair is taken.
+  // Called before the confirmation's first pair.
   std::function<void(std::span<Subject* const>)> will_recheck = {};
 };
 
-void run_session(std::span<Subject> subjects, Launcher& launcher, Random& random, const SessionRule& rule,
+void run_session(std::span<Subject> states, Launcher& launcher, Random& random, const SessionRule& rule,
                  const SessionEvents& events = {});
 
 // Returns the session's results for a benchmark, for gate::decide().
-gate::Evidence evidence_of(const Subject& subject);
+gate::Evidence evidence_of(const Subject& state);
 
 // How many pairs the first look needs: only one if all launches of a version have the same value.
 std::size_t first_look_of(const Task& task);

@@ -1,5 +1,5 @@
-// A benchmark that has become five times as fast may no longer do its work. A second look says if it leaves out
-// functions of the project that it entered before (W132), and shows warnings that only the new version prints (W133).
+// A benchmark that has become five times as fast may no longer do its work. This reports functions of the project that
+// it no longer enters (W132), and warnings that only the new version prints (W133).
 #pragma once
 
 #include <array>

@@ -15,22 +15,22 @@ namespace {
 // Short batches scatter more. A benchmark is only too noisy once half of its pairs had the usual length.
 constexpr std::size_t pairs_before_giving_up = 24;
 
-// At a look, an answer is final unless it's that more pairs are needed.
-bool is_judged(const Subject& subject, bool final) {
-  const std::size_t pairs = subject.measured.pairs.size();
-  if (subject.judged.differences.size() != pairs) return false;
+// Whether the judgement is up to date. One made at a look is also final, unless it asked for more pairs.
+bool is_judged(const Subject& state, bool final) {
+  const std::size_t pairs = state.measured.pairs.size();
+  if (state.judged.differences.size() != pairs) return false;
   const bool is_look = std::ranges::any_of(gate::looks, [&](const gate::Look& look) { return look.pairs == pairs; });
-  return !final || (is_look && subject.judged.judgement.call != gate::Call::open);
+  return !final || (is_look && state.judged.judgement.call != gate::Call::open);
 }
 
 }  // namespace
 
-void judge_pairs(Subject& subject, const SessionRule& rule, bool final) {
-  if (subject.measured.pairs.empty() || is_judged(subject, final)) return;
-  const gate::Contrast contrast = contrast_of(subject.measured);
-  subject.tolerance = subject.is_control ? gate::Tolerance(rule.policy.tolerance)
+void judge_pairs(Subject& state, const SessionRule& rule, bool final) {
+  if (state.measured.pairs.empty() || is_judged(state, final)) return;
+  const gate::Contrast contrast = contrast_of(state.measured);
+  state.tolerance = state.is_control ? gate::Tolerance(rule.policy.tolerance)
                                          : gate::tolerance_of(rule.policy, contrast.series, contrast.base);
-  subject.judged = gate::judge(contrast, subject.tolerance, final);
+  state.judged = gate::judge(contrast, state.tolerance, final);
 }
 
 std::size_t next_look(std::size_t pairs) {
@@ -40,31 +40,31 @@ std::size_t next_look(std::size_t pairs) {
   return gate::looks.back().pairs;
 }
 
-double excess_width(const Subject& subject, const gate::Judged& judged, const SessionRule& rule) {
+double excess_width(const Subject& state, const gate::Judged& judged, const SessionRule& rule) {
   const gate::Judgement& j = judged.judgement;
-  if (rule.precision <= 0 || subject.is_control || j.error <= 0) return 0;
-  const gate::Contrast contrast = contrast_of(subject.measured);
+  if (rule.precision <= 0 || state.is_control || j.error <= 0) return 0;
+  const gate::Contrast contrast = contrast_of(state.measured);
   return 0.5 * (j.hi - j.lo) /
          stats::tolerance_on_scale(rule.precision, contrast.series.kind, stats::median(contrast.base));
 }
 
-std::size_t pairs_until_next_look(const Subject& subject, const gate::Judged& judged, const SessionRule& rule) {
-  const PairedTask& task = subject.measured;
+std::size_t pairs_until_next_look(const Subject& state, const gate::Judged& judged, const SessionRule& rule) {
+  const PairedTask& task = state.measured;
   const std::size_t have = task.pairs.size(), first = first_look_of(task.task);
   if (!task.failure.empty() || have >= gate::looks.back().pairs) return 0;
   if (have < first) return first - have;
   const gate::Call call = judged.judgement.call;
-  const bool may_get_quieter = call == gate::Call::unsure && subject.usual_task && have < pairs_before_giving_up;
-  const bool is_open = call == gate::Call::open || may_get_quieter || excess_width(subject, judged, rule) > 1;
+  const bool may_get_quieter = call == gate::Call::unsure && state.usual_task && have < pairs_before_giving_up;
+  const bool is_open = call == gate::Call::open || may_get_quieter || excess_width(state, judged, rule) > 1;
   return is_open ? next_look(have) - have : 0;
 }
 
-void grow_batches(Subject& subject) {
-  if (!subject.usual_task) return;
-  const std::size_t have = subject.measured.pairs.size();
-  const double first = first_share(subject.usual_task->base_arm->suite.kind);
+void grow_batches(Subject& state) {
+  if (!state.usual_task) return;
+  const std::size_t have = state.measured.pairs.size();
+  const double first = first_share(state.usual_task->base_arm->suite.kind);
   const double share = have < gate::looks[0].pairs ? first : have < gate::looks[1].pairs ? std::sqrt(first) : 1;
-  set_length(subject.measured, share < 1 ? shortened(*subject.usual_task, share) : *subject.usual_task);
+  set_length(state.measured, share < 1 ? shortened(*state.usual_task, share) : *state.usual_task);
 }
 
 }  // namespace harness

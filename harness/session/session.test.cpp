@@ -1,4 +1,4 @@
-// Whole sessions, each path of the rule, without a process: the launcher is scripted and the store is a file.
+// Tests whole sessions along each path of the rule. The launcher is scripted, so no process is started.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -15,62 +15,62 @@ namespace {
 
 using testing::HasSubstr;
 
-TEST_F(Sessions, SettleAtTheFirstLookWhereNothingChanged) {
+TEST_F(Sessions, StopAtTheFirstLookIfNothingChanged) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(2e-3, 1.01)}};
-  const Compared compared = compare();
+  const Compared result = compare();
   for (const char* name : {"a", "b"}) {
-    EXPECT_EQ(verdict(compared, name).verdict, "same");
-    EXPECT_EQ(verdict(compared, name).pairs, 8);
+    EXPECT_EQ(verdict(result, name).verdict, "same");
+    EXPECT_EQ(verdict(result, name).pairs, 8);
   }
-  EXPECT_EQ(compared.exits, std::vector{Exit::ok});
+  EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(sessions_of(SessionKind::confirm), 0u);
-  EXPECT_EQ(store_->verdicts(compared.session.id).size(), 2u);
+  EXPECT_EQ(store_->verdicts(result.session.id).size(), 2u);
   EXPECT_EQ(store_->sessions()[0].state, "done");
 }
 
 TEST_F(Sessions, ConfirmASuspectByNewPairsInASessionOfTheirOwn) {
   launcher_.benchmarks = {{"slow", scattered(1e-3, 1.2)}, {"fast", scattered(1e-3, 0.8)}, {"same", scattered(1e-3, 1)}};
-  const Compared compared = compare();
-  EXPECT_EQ(verdict(compared, "slow").verdict, "slower");
-  EXPECT_EQ(verdict(compared, "slow").note, "confirmed by 13 more pairs");
-  EXPECT_NEAR(*verdict(compared, "slow").change, std::log(1.2), 0.01);
-  EXPECT_EQ(verdict(compared, "fast").verdict, "faster");
-  EXPECT_EQ(verdict(compared, "same").verdict, "same");
-  EXPECT_EQ(compared.exits, std::vector{Exit::regression});
+  const Compared result = compare();
+  EXPECT_EQ(verdict(result, "slow").verdict, "slower");
+  EXPECT_EQ(verdict(result, "slow").note, "confirmed by 13 more pairs");
+  EXPECT_NEAR(*verdict(result, "slow").change, std::log(1.2), 0.01);
+  EXPECT_EQ(verdict(result, "fast").verdict, "faster");
+  EXPECT_EQ(verdict(result, "same").verdict, "same");
+  EXPECT_EQ(result.exits, std::vector{Exit::regression});
   ASSERT_EQ(sessions_of(SessionKind::confirm), 1u);
   const Session confirm = store_->sessions()[1];
-  EXPECT_EQ(confirm.parent, compared.session.id);
+  EXPECT_EQ(confirm.parent, result.session.id);
   EXPECT_EQ(store_->launches(confirm.id).size(), 2u * 2 * 13) << "all of them agree";
 }
 
 TEST_F(Sessions, RefuseASuspectThatNewPairsDoNotShow) {
-  // Slower until the first look; whatever is measured anew is not.
+  // It's slower until the first look, but not in later pairs.
   launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 1.2 : 1)(pair); }}};
-  const Compared compared = compare();
-  EXPECT_EQ(verdict(compared, "a").verdict, "unsure");
-  EXPECT_FALSE(verdict(compared, "a").confirmed.value_or(true));
-  EXPECT_THAT(verdict(compared, "a").note, HasSubstr("20 more pairs did not confirm it"));
-  EXPECT_EQ(compared.exits, std::vector{Exit::no_verdict});
+  const Compared result = compare();
+  EXPECT_EQ(verdict(result, "a").verdict, "unsure");
+  EXPECT_FALSE(verdict(result, "a").confirmed.value_or(true));
+  EXPECT_THAT(verdict(result, "a").note, HasSubstr("20 more pairs did not confirm it"));
+  EXPECT_EQ(result.exits, std::vector{Exit::no_verdict});
 }
 
-TEST_F(Sessions, PassWhereSomethingMayBeFaster) {
+TEST_F(Sessions, PassWithAnUnconfirmedSpeedup) {
   // Faster until the first look, and then as before: an unconfirmed improvement is no reason to stop a change.
   for (const bool strict : {false, true}) {
     launcher_ = {};
     launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.88 : 1)(pair); }}};
-    const Compared compared = compare({.kind = SessionKind::gate, .strict = strict});
-    EXPECT_EQ(verdict(compared, "a").verdict, "unsure");
-    EXPECT_THAT(verdict(compared, "a").note, HasSubstr("looked faster (-12.0 %)"));
-    EXPECT_EQ(compared.exits, std::vector{strict ? Exit::no_verdict : Exit::ok});
+    const Compared result = compare({.kind = SessionKind::gate, .strict = strict});
+    EXPECT_EQ(verdict(result, "a").verdict, "unsure");
+    EXPECT_THAT(verdict(result, "a").note, HasSubstr("looked faster (-12.0 %)"));
+    EXPECT_EQ(result.exits, std::vector{strict ? Exit::no_verdict : Exit::ok});
   }
 }
 
-TEST_F(Sessions, DoNotPassWhereWhatLookedFasterIsSlowerInNewPairs) {
+TEST_F(Sessions, DoNotPassIfAnApparentSpeedupTurnsOutSlower) {
   launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.88 : 1.2)(pair); }}};
   EXPECT_EQ(compare({.kind = SessionKind::gate}).exits, std::vector{Exit::no_verdict});
 }
 
-TEST_F(Sessions, NeverSayThatNothingIsLeftWhileARuleHasNoAnswer) {
+TEST_F(Sessions, NeverShowZeroTimeLeftWhileARuleIsUndecided) {
   struct Plans : Listener {
     void show(double, double left_s, const std::string& now) override {
       if (now == "a") left.push_back(left_s);
@@ -90,7 +90,7 @@ TEST_F(Sessions, NeverSayThatNothingIsLeftWhileARuleHasNoAnswer) {
   harness::compare({}, sides_of("suite", ""), tools, rule);
   EXPECT_GE(plans.left.size(), 30u);
   EXPECT_THAT(plans.left, testing::Each(testing::Gt(0)));
-  EXPECT_EQ(launcher_.told_s, plans.left.back()) << "others who wait for the core are told, too";
+  EXPECT_EQ(launcher_.announced_s, plans.left.back()) << "others who wait for the core are told, too";
   plans.left.clear();
   rule.fewest_pairs = 30, rule.usual_pairs = 0;  // so it's known beforehand
   harness::compare({}, sides_of("suite", ""), tools, rule);
@@ -106,14 +106,14 @@ TEST_F(Sessions, AnnounceNoTimeBeforeAnythingIsDone) {
     std::vector<double> left;
   } beginnings;
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
-  launcher_.pilot_s = 0.1;
+  launcher_.calibration_s = 0.1;
   Tools tools{*store_, launcher_, beginnings};
   harness::compare({}, sides_of("suite", ""), tools);
   EXPECT_THAT(beginnings.left,
               testing::AllOf(testing::Not(testing::IsEmpty()), testing::Each(std::numeric_limits<double>::infinity())));
 }
 
-TEST_F(Sessions, LeaveCoresToOthersThatTheyCannotUse) {
+TEST_F(Sessions, ClaimOnlyCoresThatTheyCanUse) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   compare();
   EXPECT_GT(launcher_.claimed, 1u);
@@ -122,38 +122,38 @@ TEST_F(Sessions, LeaveCoresToOthersThatTheyCannotUse) {
   EXPECT_EQ(launcher_.claimed, 1u) << "a benchmark with threads is measured alone";
 }
 
-TEST_F(Sessions, TellAtOnceWhichBenchmarksMayHaveNewNames) {
+TEST_F(Sessions, ReportLikelyRenamesInOneFinding) {
   for (const std::string name : {"parse", "print", "sort"}) {
     launcher_.benchmarks[name] = launcher_.benchmarks[name + "All"] = scattered(1e-3, 1);
     launcher_.absent.insert({name + " new", name + "All old"});
   }
   launcher_.benchmarks["work"] = scattered(1e-3, 1);
-  const Compared compared = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(compared.exits, std::vector{Exit::incomparable});
-  std::string told;
-  for (const Finding& f : compared.findings) told += f.code == "P409" ? f.text + "\n" : "";
-  EXPECT_THAT(told,
+  const Compared result = compare({.kind = SessionKind::gate});
+  EXPECT_EQ(result.exits, std::vector{Exit::incomparable});
+  std::string texts;
+  for (const Finding& f : result.findings) texts += f.code == "P409" ? f.text + "\n" : "";
+  EXPECT_THAT(texts,
               HasSubstr("3 benchmarks may have new names: parse is now parseAll, print is now printAll, sort is"));
-  EXPECT_EQ(std::count(told.begin(), told.end(), '\n'), 1) << told;
+  EXPECT_EQ(std::count(texts.begin(), texts.end(), '\n'), 1) << texts;
 }
 
 TEST_F(Sessions, PassWhatBothSidesSkip) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"special", scattered(1e-3, 1)}};
   launcher_.skipped = {"special old", "special new"};
-  const Compared compared = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(verdict(compared, "special").verdict, "skipped");
-  EXPECT_EQ(verdict(compared, "special").note, "no GPU");
-  EXPECT_EQ(compared.exits, std::vector{Exit::ok});
-  EXPECT_EQ(store_->verdicts(compared.session.id).size(), 2u);
+  const Compared result = compare({.kind = SessionKind::gate});
+  EXPECT_EQ(verdict(result, "special").verdict, "skipped");
+  EXPECT_EQ(verdict(result, "special").note, "no GPU");
+  EXPECT_EQ(result.exits, std::vector{Exit::ok});
+  EXPECT_EQ(store_->verdicts(result.session.id).size(), 2u);
 }
 
 TEST_F(Sessions, FailWhatHeadAloneSkips) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"special", scattered(1e-3, 1)}};
   launcher_.skipped = {"special new"};
-  const Compared compared = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(verdict(compared, "special").verdict, "failed");
-  EXPECT_EQ(verdict(compared, "special").note, "head: no GPU");
-  EXPECT_EQ(compared.exits, std::vector{Exit::benchmark});
+  const Compared result = compare({.kind = SessionKind::gate});
+  EXPECT_EQ(verdict(result, "special").verdict, "failed");
+  EXPECT_EQ(verdict(result, "special").note, "head: no GPU");
+  EXPECT_EQ(result.exits, std::vector{Exit::benchmark});
   launcher_.skipped = {"special old"};
   EXPECT_EQ(verdict(compare({.kind = SessionKind::gate}), "special").verdict, "new");
 }
@@ -161,32 +161,32 @@ TEST_F(Sessions, FailWhatHeadAloneSkips) {
 TEST_F(Sessions, SkipWhatFailsInBothVersionsAlike) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"rival", scattered(1e-3, 1)}};
   launcher_.broken = {{"rival old", "rival: no arrays"}, {"rival new", "rival: no arrays"}};
-  const Compared compared = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(verdict(compared, "rival").verdict, "skipped");
-  EXPECT_EQ(verdict(compared, "rival").note, "fails in both versions: no arrays");
-  EXPECT_EQ(compared.exits, std::vector{Exit::ok});
+  const Compared result = compare({.kind = SessionKind::gate});
+  EXPECT_EQ(verdict(result, "rival").verdict, "skipped");
+  EXPECT_EQ(verdict(result, "rival").note, "fails in both versions: no arrays");
+  EXPECT_EQ(result.exits, std::vector{Exit::ok});
   launcher_.broken["rival new"] = "rival: no objects";
   const Compared otherwise = compare({.kind = SessionKind::gate});
   EXPECT_EQ(verdict(otherwise, "rival").note, "base: rival: no arrays");
   EXPECT_EQ(otherwise.exits, std::vector{Exit::benchmark});
 }
 
-TEST_F(Sessions, FailWhereNothingIsMeasuredBesideWhatFailsInBothVersions) {
+TEST_F(Sessions, FailOnACommonFailureIfNothingElseIsMeasured) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}, {"c", scattered(1e-3, 1)}};
   launcher_.broken = {{"a old", "no"}, {"a new", "no"}};
   launcher_.skipped = {"b old", "b new"};
   launcher_.absent = {"c old"};
-  const Compared compared = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(verdict(compared, "a").verdict, "failed");
-  EXPECT_EQ(compared.exits, std::vector{Exit::benchmark});
+  const Compared result = compare({.kind = SessionKind::gate});
+  EXPECT_EQ(verdict(result, "a").verdict, "failed");
+  EXPECT_EQ(result.exits, std::vector{Exit::benchmark});
 }
 
 TEST_F(Sessions, HaveNoVerdictWhereEverythingIsSkipped) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   launcher_.skipped = {"a old", "a new"};
-  const Compared compared = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(compared.exits, std::vector{Exit::no_verdict});
-  EXPECT_THAT(compared.doubts.at(0).text, HasSubstr("both versions skip every benchmark"));
+  const Compared result = compare({.kind = SessionKind::gate});
+  EXPECT_EQ(result.exits, std::vector{Exit::no_verdict});
+  EXPECT_THAT(result.doubts.at(0).text, HasSubstr("both versions skip every benchmark"));
 }
 
 TEST_F(Sessions, MeasureTheOthersWhereASuiteCannotBeListed) {
@@ -195,12 +195,12 @@ TEST_F(Sessions, MeasureTheOthersWhereASuiteCannotBeListed) {
   const Sides both = sides_of("suite", "tool");
   for (const std::set<std::string>& unlisted : {std::set<std::string>{"tool new"}, {"tool old", "tool new"}}) {
     launcher_.unlisted = unlisted;
-    const Compared compared = compare(gate, both);
-    EXPECT_EQ(compared.verdicts.size(), 2u) << "what the suite has in base is not missing";
-    EXPECT_EQ(verdict(compared, "a").verdict, "same");
-    EXPECT_EQ(verdict(compared, "suite tool").verdict, "failed");
-    EXPECT_EQ(verdict(compared, "suite tool").note, "head: tool wants an argument");
-    EXPECT_EQ(compared.exits, std::vector{Exit::benchmark});
+    const Compared result = compare(gate, both);
+    EXPECT_EQ(result.verdicts.size(), 2u) << "what the suite has in base is not missing";
+    EXPECT_EQ(verdict(result, "a").verdict, "same");
+    EXPECT_EQ(verdict(result, "suite tool").verdict, "failed");
+    EXPECT_EQ(verdict(result, "suite tool").note, "head: tool wants an argument");
+    EXPECT_EQ(result.exits, std::vector{Exit::benchmark});
   }
   launcher_.unlisted = {"tool old"};
   const Compared repaired = compare(gate, both);
@@ -223,64 +223,64 @@ TEST_F(Sessions, AskASuiteThatCannotBeListedOnlyForWhatItMayHave) {
   EXPECT_THROW(compare(request, both), Error) << "nothing is left to compare";
 }
 
-TEST_F(Sessions, GoOnLookingWhereTheScatterIsWide) {
+TEST_F(Sessions, TakeMorePairsOfNoisyBenchmarks) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1, 0.05)}};
-  const Compared compared = compare();
-  EXPECT_EQ(verdict(compared, "a").verdict, "same");
-  EXPECT_GT(verdict(compared, "a").pairs, 8);
+  const Compared result = compare();
+  EXPECT_EQ(verdict(result, "a").verdict, "same");
+  EXPECT_GT(verdict(result, "a").pairs, 8);
 }
 
 TEST_F(Sessions, SettleSomeOfAPlanThatIsTooLargeForAnyDefault) {
   for (int i = 0; i < 300; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
-  launcher_.pilots_tell = 0.3;
-  const Compared compared = compare({.kind = SessionKind::gate});
-  const auto settled = std::count_if(compared.verdicts.begin(), compared.verdicts.end(),
+  launcher_.predicted_fraction = 0.3;
+  const Compared result = compare({.kind = SessionKind::gate});
+  const auto settled = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                      [](const Verdict& v) { return v.verdict == VerdictKind::same; });
   EXPECT_GE(settled, 80) << "900 pairs are 110 first looks";
 }
 
 TEST_F(Sessions, GiveALargePlanTheTimeThatItNeeds) {
-  // After the first look a third of them is open.
+  // A third of them are undecided after the first look.
   for (int i = 0; i < 70; ++i)
     launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1, i % 3 == 0 ? 0.05 : 0.002);
-  launcher_.takes_s = 0.4;  // so that the first look has what the looks of the usual five minutes have
-  const Compared compared = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(compared.exits, std::vector{Exit::ok});
+  launcher_.takes_s = 0.4;  // the first look then fills the looks' share of the default five minutes
+  const Compared result = compare({.kind = SessionKind::gate});
+  EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_GT(launcher_.pairs, 70u * 8 + 16);
 }
 
-TEST_F(Sessions, ConfirmManyChangesWithoutALimitOfSomebodysOwn) {
+TEST_F(Sessions, ConfirmManyChangesWithTheDefaultLimit) {
   for (int i = 0; i < 100; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1.2);
   launcher_.takes_s = 0.25;  // 100 x 15 new pairs take 375 s, and the first look leaves 350 s of its limit
-  const Compared compared = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(compared.exits, std::vector{Exit::regression});
-  for (const Verdict& v : compared.verdicts) EXPECT_EQ(v.verdict, "slower") << v.series.benchmark;
+  const Compared result = compare({.kind = SessionKind::gate});
+  EXPECT_EQ(result.exits, std::vector{Exit::regression});
+  for (const Verdict& v : result.verdicts) EXPECT_EQ(v.verdict, "slower") << v.series.benchmark;
 }
 
 TEST_F(Sessions, StartASlowSuiteAFewTimesForAllOfItsBenchmarks) {
   for (int i = 0; i < 40; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.start_s = 5;
-  const Compared compared = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(compared.exits, std::vector{Exit::ok});
+  const Compared result = compare({.kind = SessionKind::gate});
+  EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.pairs, 42u * 8);
   EXPECT_EQ(launcher_.starts, 8u + 2 * 8) << "once a round, and the self-checks";
-  EXPECT_EQ(store_->launches(compared.session.id).size(), 42u * 8 * 2) << "each benchmark has launches of its own";
+  EXPECT_EQ(store_->launches(result.session.id).size(), 42u * 8 * 2) << "each benchmark has launches of its own";
 }
 
 // In half of them, one pair of the first look went wrong. If each had processes of its own, the starts would take ten
 // minutes.
-TEST_F(Sessions, GoOnTogetherWhereTheSuiteIsSlowToStart) {
+TEST_F(Sessions, KeepSharingProcessesIfTheSuiteStartsSlowly) {
   for (std::size_t i = 0; i < 6; ++i) {
     launcher_.benchmarks["b" + std::to_string(i)] = [i](std::size_t pair) {
       return scattered(1e-3, i % 2 == 1 && pair == i ? 1.2 : 1, 0.045)(pair);
     };
   }
   launcher_.start_s = 3;
-  const Compared compared = compare({.kind = SessionKind::gate});
-  for (const Verdict& v : compared.verdicts) EXPECT_EQ(v.verdict, "same") << v.series.benchmark << ": " << v.note;
+  const Compared result = compare({.kind = SessionKind::gate});
+  for (const Verdict& v : result.verdicts) EXPECT_EQ(v.verdict, "same") << v.series.benchmark << ": " << v.note;
 }
 
-TEST_F(Sessions, TellWhatIsLeftOfAConfirmationThatHasTheStartForItself) {
+TEST_F(Sessions, ForecastAConfirmationThatSharesNoProcess) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 7 ? 1.5 : 1);
   launcher_.start_s = 10;
   struct : Listener {
@@ -299,10 +299,10 @@ TEST_F(Sessions, TellWhatIsLeftOfAConfirmationThatHasTheStartForItself) {
 
 TEST_F(Sessions, CompareTwoBenchmarksOfOneBuild) {
   launcher_.benchmarks = {{"old", scattered(1e-3, 1)}, {"new", scattered(1e-3, 0.8)}, {"other", scattered(1e-3, 1)}};
-  const Compared compared = compare({.pair = "old,new"});
-  ASSERT_EQ(compared.verdicts.size(), 1u);
-  EXPECT_EQ(compared.verdicts[0].series.benchmark, "old -> new");
-  EXPECT_EQ(compared.verdicts[0].verdict, "faster");
+  const Compared result = compare({.pair = "old,new"});
+  ASSERT_EQ(result.verdicts.size(), 1u);
+  EXPECT_EQ(result.verdicts[0].series.benchmark, "old -> new");
+  EXPECT_EQ(result.verdicts[0].verdict, "faster");
   EXPECT_THROW(compare({.pair = "old,absent"}), Error);
   EXPECT_THROW(compare({.pair = "old"}), Error);
 }
@@ -311,31 +311,31 @@ TEST_F(Sessions, GiveTheLimitToTheFirstSuspectWhereItIsShort) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1.1)}, {"b", scattered(1e-3, 1.5)}};
   Request request;
   request.measuring.time_limit_s = 48 * Scripted::pair_s;  // 32 first pairs, controls included, and 15 more
-  const Compared compared = compare(request);
-  EXPECT_EQ(verdict(compared, "b").verdict, "slower") << "the greater change comes first";
-  EXPECT_EQ(verdict(compared, "a").note,
+  const Compared result = compare(request);
+  EXPECT_EQ(verdict(result, "b").verdict, "slower") << "the greater change comes first";
+  EXPECT_EQ(verdict(result, "a").note,
             "looked slower (+10.0 %), but time ran out before it was confirmed; allow more time");
 }
 
-TEST_F(Sessions, BelieveNothingWhereASelfCheckFails) {
+TEST_F(Sessions, HaveNoVerdictIfASelfCheckFails) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1.2)}};
   launcher_.unchanged = scattered(1e-6, 1.2);  // identical work reads as slower
-  const Compared compared = compare({.kind = SessionKind::gate});
-  EXPECT_EQ(compared.exits, std::vector{Exit::no_verdict});
-  ASSERT_FALSE(compared.doubts.empty());
-  EXPECT_EQ(compared.doubts[0].code, "C501");
+  const Compared result = compare({.kind = SessionKind::gate});
+  EXPECT_EQ(result.exits, std::vector{Exit::no_verdict});
+  ASSERT_FALSE(result.doubts.empty());
+  EXPECT_EQ(result.doubts[0].code, "C501");
   EXPECT_TRUE(store_->history().regressions().empty());
   launcher_.unchanged = scattered(1e-6, 1);
-  launcher_.planted = 1;  // a slowdown that was planted is not seen
+  launcher_.planted = 1;  // the injected slowdown goes undetected
   EXPECT_EQ(compare({.kind = SessionKind::gate}).doubts.at(0).code, "C502");
 }
 
 TEST_F(Sessions, CheckNothingWhereNothingIsMeasured) {
   launcher_.benchmarks = {{"tool/b", scattered(1e-3, 1)}};
   launcher_.unlisted = {"tool old"};
-  const Compared compared = compare({.kind = SessionKind::gate}, sides_of("suite", "tool"));
-  EXPECT_EQ(verdict(compared, "tool/b").verdict, "new");
-  EXPECT_EQ(compared.exits, std::vector{Exit::ok});
+  const Compared result = compare({.kind = SessionKind::gate}, sides_of("suite", "tool"));
+  EXPECT_EQ(verdict(result, "tool/b").verdict, "new");
+  EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.pairs, 0u);
 }
 
@@ -354,7 +354,7 @@ TEST_F(Sessions, SkipWhatFailsInBothVersionsIfAnotherPartMeasuresSomething) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
   launcher_.broken = {{"a old", "no"}, {"a new", "no"}};
   Sides sides = sides_of("suite", "");
-  sides.head.build.commit_time_s = 1;  // so that no part goes by the times of another one
+  sides.head.build.commit_time_s = 1;  // so that no shard uses the times of another
   Tools tools{*store_, launcher_, listener_};
   const auto joined = [&] {
     for (const std::size_t part : {1, 2})
@@ -366,7 +366,7 @@ TEST_F(Sessions, SkipWhatFailsInBothVersionsIfAnotherPartMeasuresSomething) {
   EXPECT_EQ(joined().exits, std::vector{Exit::benchmark});
 }
 
-TEST_F(Sessions, AreJoinedAsStrictlyAsTheirPolicySays) {
+TEST_F(Sessions, AreJoinedUnderTheirStrictPolicy) {
   // It looks faster, and new pairs don't confirm it.
   launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.88 : 1)(pair); }}};
   Sides sides = sides_of("suite", "");
@@ -381,9 +381,9 @@ TEST_F(Sessions, CountByTheLauncherThatTheyAreGiven) {
   launcher_.instructions = {{"more", {1000, 1200}}, {"equal", {500, 500}}};
   Sides sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::instructions};
-  const Compared compared = compare({}, sides);
-  EXPECT_EQ(verdict(compared, "more").verdict, "slower");
-  EXPECT_EQ(verdict(compared, "equal").verdict, "same");
+  const Compared result = compare({}, sides);
+  EXPECT_EQ(verdict(result, "more").verdict, "slower");
+  EXPECT_EQ(verdict(result, "equal").verdict, "same");
   EXPECT_EQ(launcher_.pairs, 0u) << "nobody asked for times";
 }
 
@@ -404,7 +404,7 @@ TEST_F(Sessions, RefuseToCountWhereTheLauncherCannot) {
   EXPECT_THAT([&] { compare({}, sides); }, testing::ThrowsMessage<Error>(HasSubstr("cannot count instructions")));
 }
 
-TEST_F(Sessions, LeaveNothingBehindWhereNothingCanBeWeighed) {
+TEST_F(Sessions, StoreNothingIfNoBenchmarkHasAPeakMemory) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   Sides sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::memory};
@@ -413,20 +413,20 @@ TEST_F(Sessions, LeaveNothingBehindWhereNothingCanBeWeighed) {
   EXPECT_TRUE(store_->sessions().empty()) << "it could be resumed, and ended the same way";
 }
 
-TEST_F(Sessions, FailAProgramThatDoesNotRunAlsoWhereOnlyItsMemoryIsCompared) {
+TEST_F(Sessions, FailABrokenProgramEvenIfOnlyMemoryIsCompared) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   launcher_.skipped = {"a new"};
   Sides sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::memory};
   for (Version* version : {&sides.base, &sides.head}) version->suites[0].kind = SuiteKind::command;
-  const Compared compared = compare({.kind = SessionKind::gate}, sides);
-  ASSERT_EQ(compared.verdicts.size(), 1u);
-  EXPECT_EQ(compared.verdicts[0].verdict, "failed");
-  EXPECT_EQ(compared.verdicts[0].note, "head: no GPU");
-  EXPECT_EQ(compared.exits, std::vector{Exit::benchmark});
+  const Compared result = compare({.kind = SessionKind::gate}, sides);
+  ASSERT_EQ(result.verdicts.size(), 1u);
+  EXPECT_EQ(result.verdicts[0].verdict, "failed");
+  EXPECT_EQ(result.verdicts[0].note, "head: no GPU");
+  EXPECT_EQ(result.exits, std::vector{Exit::benchmark});
 }
 
-TEST_F(Sessions, GoOnAfterAnInterruption) {
+TEST_F(Sessions, ResumeAfterAnInterruption) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
   launcher_.interrupt_at = 20;
   EXPECT_THROW(compare(), Error);
@@ -436,10 +436,10 @@ TEST_F(Sessions, GoOnAfterAnInterruption) {
   EXPECT_EQ(kept, 19u) << "every pair that came to its end";
   launcher_.interrupt_at = 0;
   launcher_.pairs = 0;
-  const Compared compared = compare({.resume = true});
-  EXPECT_EQ(compared.session.id, 1);
+  const Compared result = compare({.resume = true});
+  EXPECT_EQ(result.session.id, 1);
   EXPECT_EQ(launcher_.pairs, 4 * 8 - kept);
-  EXPECT_EQ(verdict(compared, "a").verdict, "same");
+  EXPECT_EQ(verdict(result, "a").verdict, "same");
   EXPECT_THROW(compare({.resume = true}), Error) << "it is done";
 }
 

@@ -12,58 +12,58 @@
 namespace harness {
 namespace {
 
-// Whether that time suffices to prepare its data under the counter.
+// Whether the benchmark can prepare its data within the limit, although counting slows it down.
 bool prepares_within(const Task& task, double limit_s) {
-  constexpr double times_as_long = 50;
-  return times_as_long * task.prepared_s < std::min(limit_s, task.base_arm->suite.limit_s);
+  constexpr double counter_slowdown = 50;
+  return counter_slowdown * task.prepared_s < std::min(limit_s, task.base_arm->suite.limit_s);
 }
 
-std::vector<Subject*> open_ones(std::span<Subject> subjects, double limit_s, const Policy& policy, Date today) {
-  std::vector<Subject*> open;
-  for (Subject& subject : subjects) {
+std::vector<Subject*> countable_undecided(std::span<Subject> states, double limit_s, const Policy& policy, Date today) {
+  std::vector<Subject*> undecided;
+  for (Subject& state : states) {
     // A few operations under the counter show neither waiting nor rare costs.
-    if (subject.measured.task.is_plain || subject.measured.task.cpu_shares) continue;
-    if (!subject.is_control && gate::is_open_to_counts(evidence_of(subject), policy, today) &&
-        uncountable(subject.measured.task).empty() && prepares_within(subject.measured.task, limit_s)) {
-      open.push_back(&subject);
+    if (state.measured.task.is_plain || state.measured.task.cpu_shares) continue;
+    if (!state.is_control && gate::is_open_to_counts(evidence_of(state), policy, today) &&
+        uncountable(state.measured.task).empty() && prepares_within(state.measured.task, limit_s)) {
+      undecided.push_back(&state);
     }
   }
-  std::stable_sort(open.begin(), open.end(),
+  std::stable_sort(undecided.begin(), undecided.end(),
                    [](const Subject* a, const Subject* b) { return a->judged.judgement.hi > b->judged.judgement.hi; });
-  return open;
+  return undecided;
 }
 
-// Of one benchmark; what cannot be counted stays open.
-bool does_same_work(const Subject& subject, const CountingContext& with, double limit_s) {
-  const Task& task = subject.measured.task;
+// Returns false if the benchmark can't be counted, so that it stays undecided.
+bool does_same_work(const Subject& state, const CountingContext& context, double limit_s) {
+  const Task& task = state.measured.task;
   const std::vector<CountedLaunch> both =
-      with.tools.launcher.counted(task, 0, counted_operations(task, with.effort), Misses::simulated, limit_s);
+      context.tools.launcher.counted(task, 0, counted_operations(task, context.effort), Misses::simulated, limit_s);
   std::vector<Launch> launches;
   for (const CountedLaunch& counted : both) {
     if (!counted.launch.failure.empty()) return false;
     launches.push_back(counted.launch);
   }
-  with.tools.store.add(with.session, launches);
-  return is_same_work(both[0].counts, both[1].counts, subject.tolerance.share);
+  context.tools.store.add(context.session, launches);
+  return is_same_work(both[0].counts, both[1].counts, state.tolerance.share);
 }
 
 }  // namespace
 
-void settle_by_counts(std::span<Subject> subjects, const CountingContext& with, const Policy& policy, Date today) {
-  if (with.limit_s <= 0 || !with.tools.launcher.counting_obstacle().empty()) return;
-  const std::vector<Subject*> open = open_ones(subjects, with.limit_s, policy, today);
-  if (open.empty()) return;
-  with.tools.listener.say(
+void settle_by_counts(std::span<Subject> states, const CountingContext& context, const Policy& policy, Date today) {
+  if (context.limit_s <= 0 || !context.tools.launcher.counting_obstacle().empty()) return;
+  const std::vector<Subject*> undecided = countable_undecided(states, context.limit_s, policy, today);
+  if (undecided.empty()) return;
+  context.tools.listener.say(
       fmt::format("count  the instructions of {}, because times alone don't settle {}",
-                  open.size() == 1 ? open[0]->measured.task.base.name : fmt::format("{} benchmarks", open.size()),
-                  open.size() == 1 ? "it" : "them"));
-  const Deadline start = with.tools.launcher.now();
-  for (std::size_t i = 0; i < open.size(); ++i) {
-    const double spent_s = seconds_since(with.tools.launcher, start);
-    if (spent_s >= with.limit_s) return;
-    with.tools.listener.show(double(i) / double(open.size()), left_by_pace(spent_s, i, open.size()),
-                             "counting " + open[i]->measured.task.base.name);
-    open[i]->does_same_work = does_same_work(*open[i], with, with.limit_s - spent_s);
+                  undecided.size() == 1 ? undecided[0]->measured.task.base.name : fmt::format("{} benchmarks", undecided.size()),
+                  undecided.size() == 1 ? "it" : "them"));
+  const Deadline start = context.tools.launcher.now();
+  for (std::size_t i = 0; i < undecided.size(); ++i) {
+    const double spent_s = seconds_since(context.tools.launcher, start);
+    if (spent_s >= context.limit_s) return;
+    context.tools.listener.show(double(i) / double(undecided.size()), left_by_pace(spent_s, i, undecided.size()),
+                             "counting " + undecided[i]->measured.task.base.name);
+    undecided[i]->does_same_work = does_same_work(*undecided[i], context, context.limit_s - spent_s);
   }
 }
 

@@ -1,4 +1,4 @@
-// What times leave open, counts may settle: a noisy benchmark whose versions do the same work is the same.
+// Uses instruction counts to decide noisy benchmarks: if both versions do the same work, the verdict is `same`.
 #pragma once
 
 #include <span>
@@ -8,8 +8,8 @@
 
 namespace harness {
 
-// Counts those that can be counted, the likeliest slowdown first, as long as `with.limit_s` lasts, and notes in each
-// whether it does the same work. Without a counter on this machine nothing happens.
-void settle_by_counts(std::span<Subject> subjects, const CountingContext& with, const Policy& policy, Date today);
+// Counts the undecided benchmarks, the likeliest slowdown first, until `context.limit_s` is used up, and sets their
+// `does_same_work`. Does nothing if this machine can't count.
+void settle_by_counts(std::span<Subject> states, const CountingContext& context, const Policy& policy, Date today);
 
 }  // namespace harness

@@ -21,7 +21,7 @@ namespace {
 
 using SeriesKey = std::tuple<std::string, std::string, std::string>;  // benchmark, lane, implementation
 
-// Which part a session has measured; nothing of one that measured all.
+// Returns the shard that a session measured, or nothing if it measured everything.
 std::optional<Shard> shard_of(const Session& session) {
   if (session.kind != SessionKind::gate || session.parent) return std::nullopt;
   const auto details = nlohmann::json::parse(session.details, nullptr, false);
@@ -29,7 +29,7 @@ std::optional<Shard> shard_of(const Session& session) {
   return parse_shard(details.at("shard").get<std::string>());
 }
 
-// Whether the policy that it went by allows no unsure benchmark.
+// Whether the session's policy allowed no unsure benchmark.
 bool was_strict(const Session& session) {
   const auto details = nlohmann::json::parse(session.details, nullptr, false);
   return details.is_object() && details.value("strict", false);
@@ -39,7 +39,7 @@ bool is_same(const Build& l, const Build& r) {
   return l.commit == r.commit && l.dirty == r.dirty && (!l.commit.empty() || l.key == r.key);
 }
 
-// The newest session of each part that compared the same versions.
+// Returns the newest session of each shard that compared the same versions.
 std::map<std::size_t, Session> newest_parts(Store& store, const std::string& commit) {
   const std::vector<Session> all = store.sessions();
   std::map<std::size_t, Session> parts;
@@ -56,18 +56,18 @@ std::map<std::size_t, Session> newest_parts(Store& store, const std::string& com
   return parts;
 }
 
-// One for each series: that of the part that measured it. All others have it as missing.
-std::vector<Verdict> joined(const std::vector<std::vector<Verdict>>& parts) {
+// Returns one verdict per series, from the shard that measured it. All other shards report it as missing.
+std::vector<Verdict> merge_shard_verdicts(const std::vector<std::vector<Verdict>>& parts) {
   std::vector<Verdict> out;
   std::map<std::pair<SeriesKey, std::string>, std::size_t> known;
-  std::map<SeriesKey, bool> is_there;
+  std::map<SeriesKey, bool> is_present;
   const auto place = [](const Verdict& v) { return SeriesKey{v.series.benchmark, v.series.lane, v.series.impl}; };
   for (const auto& verdicts : parts) {
-    for (const Verdict& v : verdicts) is_there[place(v)] |= v.verdict != VerdictKind::missing;
+    for (const Verdict& v : verdicts) is_present[place(v)] |= v.verdict != VerdictKind::missing;
   }
   for (const auto& verdicts : parts) {
     for (const Verdict& v : verdicts) {
-      if (v.verdict == VerdictKind::missing && is_there[place(v)]) continue;
+      if (v.verdict == VerdictKind::missing && is_present[place(v)]) continue;
       const auto [found, is_new] = known.try_emplace({place(v), v.series.metric}, out.size());
       if (is_new) {
         out.push_back(v);
@@ -79,7 +79,7 @@ std::vector<Verdict> joined(const std::vector<std::vector<Verdict>>& parts) {
   return out;
 }
 
-// The worst that one of them has. A part without a benchmark of its own has none.
+// Returns the worst self-check of all shards. A shard without benchmarks has none.
 SelfCheck worst_check(const std::vector<Session>& parts) {
   SelfCheck worst = SelfCheck::none;
   for (const SelfCheck check : {SelfCheck::passed, SelfCheck::unfinished, SelfCheck::failed}) {
@@ -89,10 +89,10 @@ SelfCheck worst_check(const std::vector<Session>& parts) {
   return worst;
 }
 
-// The parts of one comparison, judged together in a session of its own.
-class Joining {
+// Judges the shards of one comparison together, in a session of its own.
+class ShardJoiner {
  public:
-  Joining(Store& store, const std::vector<Session>& parts, std::optional<std::int64_t> parent,
+  ShardJoiner(Store& store, const std::vector<Session>& parts, std::optional<std::int64_t> parent,
           const nlohmann::json& details, bool strict)
       : store_(store),
         session_(store, NewSession{.kind = SessionKind::gate,
@@ -100,59 +100,59 @@ class Joining {
                                    .base = parts.front().base,
                                    .head = parts.front().head,
                                    .details = details.dump()}) {
-    out_.session = session_.record();
-    out_.base = *parts.front().base;
-    out_.head = *parts.front().head;
+    result_.session = session_.record();
+    result_.base = *parts.front().base;
+    result_.head = *parts.front().head;
     std::vector<std::vector<Verdict>> verdicts;
     for (const Session& part : parts) {
       verdicts.push_back(store.verdicts(part.id));
       for (const Finding& f : store.findings(part.id)) {
-        if (std::find(out_.findings.begin(), out_.findings.end(), f) != out_.findings.end()) continue;
-        out_.findings.push_back(f);
-        if (f.urgency == Urgency::withholds) out_.doubts.push_back(f);
+        if (std::find(result_.findings.begin(), result_.findings.end(), f) != result_.findings.end()) continue;
+        result_.findings.push_back(f);
+        if (f.urgency == Urgency::withholds) result_.doubts.push_back(f);
       }
     }
-    out_.session.conclusion.self_check = worst_check(parts);
-    out_.verdicts = joined(verdicts);
-    gate::fail_if_nothing_was_measured(out_.verdicts);
-    const bool is_fit = out_.session.conclusion.self_check != SelfCheck::failed;
-    if (is_fit) {
-      const std::vector<bool> withholds = gate::withholding(out_.verdicts, strict);
-      for (std::size_t i = 0; i < out_.verdicts.size(); ++i) out_.verdicts[i].withholds = withholds[i];
-      for (const Finding& f : gate::withheld_by(out_.verdicts, strict)) {
-        out_.findings.push_back(f);
-        out_.doubts.push_back(f);
+    result_.session.conclusion.self_check = worst_check(parts);
+    result_.verdicts = merge_shard_verdicts(verdicts);
+    gate::fail_if_nothing_was_measured(result_.verdicts);
+    const bool is_trustworthy = result_.session.conclusion.self_check != SelfCheck::failed;
+    if (is_trustworthy) {
+      const std::vector<bool> withholds = gate::withholding(result_.verdicts, strict);
+      for (std::size_t i = 0; i < result_.verdicts.size(); ++i) result_.verdicts[i].withholds = withholds[i];
+      for (const Finding& f : gate::withheld_by(result_.verdicts, strict)) {
+        result_.findings.push_back(f);
+        result_.doubts.push_back(f);
       }
     }
-    out_.exits = gate::exits(out_.verdicts, strict, is_fit);
+    result_.exits = gate::exits(result_.verdicts, strict, is_trustworthy);
   }
 
-  Compared& compared() { return out_; }
+  Compared& result() { return result_; }
 
-  // Stores it; nothing can be added afterwards.
-  Compared concluded() {
-    out_.session.conclusion = conclusion_of(out_);
-    store_.add(session_.id(), out_.verdicts);
-    store_.add(session_.id(), out_.findings);
-    store_.conclude(session_.id(), out_.session.conclusion);
+  // Stores the result. Nothing can be added afterwards.
+  Compared conclude_session() {
+    result_.session.conclusion = conclusion_of(result_);
+    store_.add(session_.id(), result_.verdicts);
+    store_.add(session_.id(), result_.findings);
+    store_.conclude(session_.id(), result_.session.conclusion);
     session_.done();
-    return std::move(out_);
+    return std::move(result_);
   }
 
  private:
   Store& store_;
   OpenSession session_;
-  Compared out_;
+  Compared result_;
 };
 
-// What the parts have measured against the last release.
-struct Since {
-  std::string release;         // as it was named
-  std::vector<Session> parts;  // of their sessions, those that compare with it
-  bool is_lost = false;        // a part could not compare with it, and says why
+// The shards' comparisons with the last release.
+struct ReleaseShards {
+  std::string release;  // its name
+  std::vector<Session> parts;  // the sessions that compare with it
+  bool is_lost = false;  // a shard failed to compare with it, and reported why
 };
-Since since_release(Store& store, const std::vector<Session>& parts) {
-  Since out;
+ReleaseShards release_shards_of(Store& store, const std::vector<Session>& parts) {
+  ReleaseShards out;
   const std::vector<Session> all = store.sessions();
   for (const Session& part : parts) {
     const std::vector<Finding> findings = store.findings(part.id);
@@ -179,9 +179,9 @@ Compared measure_shard(const Request& request, const Shard& shard, Store& store,
   part.versions = shard.of;
   Sides sides = sides_of(part, tools);
   const std::optional<Release> release = release_of(part, sides, tools);
-  Within within{.shard = shard};
-  if (release) within.then = [&](Compared& compared) { measure_since(*release, shard, tools, compared); };
-  return compare(part, sides, tools, within);
+  Within options{.shard = shard};
+  if (release) options.then = [&](Compared& result) { measure_since(*release, shard, tools, result); };
+  return compare(part, sides, tools, options);
 }
 
 Compared join_shards(Store& store, const std::string& commit, bool strict) {
@@ -195,22 +195,22 @@ Compared join_shards(Store& store, const std::string& commit, bool strict) {
   for (const auto& [number, part] : found) parts.push_back(part);
   strict = strict || std::ranges::any_of(parts, was_strict);
   const std::size_t of = shard_of(parts.front())->of;
-  Joining whole(store, parts, {}, {{"joined", of}, {"strict", strict}}, strict);
-  const Since since = since_release(store, parts);
-  if (!since.parts.empty()) {
-    Joining release(store, since.parts, whole.compared().session.id,
-                    {{"joined", of}, {"strict", strict}, {"release", since.release}}, strict);
-    add_since(release.concluded(), since.release, whole.compared());
-    if (since.parts.size() < parts.size() && !since.is_lost) {
-      add_lost(since.release,
-               Error(Exit::incomparable, number_of(parts.size() - since.parts.size(), "part") +
+  ShardJoiner whole(store, parts, {}, {{"joined", of}, {"strict", strict}}, strict);
+  const ReleaseShards against_release = release_shards_of(store, parts);
+  if (!against_release.parts.empty()) {
+    ShardJoiner release(store, against_release.parts, whole.result().session.id,
+                    {{"joined", of}, {"strict", strict}, {"release", against_release.release}}, strict);
+    add_since(release.conclude_session(), against_release.release, whole.result());
+    if (against_release.parts.size() < parts.size() && !against_release.is_lost) {
+      add_lost(against_release.release,
+               Error(Exit::incomparable, number_of(parts.size() - against_release.parts.size(), "part") +
                                              " found no such release; fetch all tags on every machine"),
-               whole.compared());
+               whole.result());
     }
   }
-  // What a part says of it is among the findings.
-  if (since.is_lost) add_exit(whole.compared().exits, Exit::incomparable);
-  return whole.concluded();
+  // The shard's own explanation is already among the findings.
+  if (against_release.is_lost) add_exit(whole.result().exits, Exit::incomparable);
+  return whole.conclude_session();
 }
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// A gate that several machines measure: each takes a part of the plan, with both sides of every pair, and one command
-// judges all of them together. The error of a confirmation is shared by the parts, as it is by several versions.
+// Splits a gate across machines. Each measures a part of the plan, with both sides of every pair, and one command
+// judges all parts together. Confirmations are corrected for the number of shards, as they are for several versions.
 #pragma once
 
 #include <string>
@@ -11,12 +11,12 @@
 
 namespace harness {
 
-// Measures one part. Its verdicts are for join(), which has to know those of all.
+// Measures one shard. Its verdicts are only input for join_shards(), which needs those of all shards.
 Compared measure_shard(const Request& request, const Shard& shard, Store& store, Listener& listener);
 
-// Judges the newest results of all parts for the commit that is called so, "" being the newest that was measured in
-// parts; `strict` as if their policy was. What nobody reported is missing. Throws Error(incomparable) where there is no
-// part of it.
+// Judges the newest results of all shards for `commit`; "" means the newest commit that was measured in shards.
+// `strict` forces a strict policy. Benchmarks that no shard reported are missing. Throws Error(incomparable) if there
+// is no shard.
 Compared join_shards(Store& store, const std::string& commit, bool strict);
 
 }  // namespace harness

@@ -10,7 +10,7 @@
 namespace harness {
 namespace {
 
-// 0 to `count` - 1 as the last, the first, the middle, the middles of both halves, and so on.
+// Orders the indices below `count`: the last, the first, the middle, the middles of both halves, and so on.
 std::vector<std::size_t> spread_out(std::size_t count) {
   std::vector<std::size_t> order = {count - 1};
   if (count > 1) order.push_back(0);
@@ -29,7 +29,7 @@ std::vector<std::size_t> spread_out(std::size_t count) {
 
 }  // namespace
 
-std::size_t share_launches(std::vector<TimedTask>& tasks, std::int64_t whole) {
+std::size_t share_launches(std::vector<TimedTask>& tasks, std::int64_t exempt_session) {
   std::map<std::tuple<std::string, std::string, std::string, std::string>, std::vector<TimedTask*>> by_code;
   std::size_t unknown = 0;
   for (TimedTask& t : tasks) {
@@ -38,10 +38,10 @@ std::size_t share_launches(std::vector<TimedTask>& tasks, std::int64_t whole) {
       by_code[{t.task.base_arm->listing.lane, t.task.base.impl, t.task.base.name, t.code}].push_back(&t);
   }
   for (auto& [key, all] : by_code) {
-    std::erase_if(all, [&](const TimedTask* t) { return t->session == whole; });
+    std::erase_if(all, [&](const TimedTask* t) { return t->session == exempt_session; });
     if (all.empty()) continue;
     const std::vector<std::size_t> order = spread_out(all.size());
-    // With fewer points trend would miss what it can tell: each commit keeps one launch of the usual number.
+    // Every commit keeps at least one launch, because `trend` would miss changes with fewer points.
     const std::int64_t turns = std::min(std::int64_t(order.size()), usual_launches);
     for (std::size_t i = 0; i < order.size(); ++i) {
       all[order[i]]->turn = std::int64_t(i) % turns;

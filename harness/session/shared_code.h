@@ -1,4 +1,4 @@
-// Commits that run the same code share its launches: a history costs as much as the changes in it.
+// Lets commits that run the same code share its launches, so that a history costs only as much as its changes.
 #pragma once
 
 #include <cstdint>
@@ -8,12 +8,12 @@
 
 namespace harness {
 
-// Has tasks of the same benchmark and code take turns, so that all of them together are launched as often as one would
-// be alone, or once each where they are more. `tasks` are in the order of their commits; those of the session `whole`
-// share nothing. Returns how many distinct codes there are.
-std::size_t share_launches(std::vector<TimedTask>& tasks, std::int64_t whole);
+// Spreads the launches of a benchmark over the commits that have the same code. Together, they're launched as often as
+// one would be alone, but each at least once. `tasks` are in commit order. Those of `exempt_session` share nothing.
+// Returns the number of distinct versions of the code.
+std::size_t share_launches(std::vector<TimedTask>& tasks, std::int64_t exempt_session);
 
-// Has every task launched at least once in so few rounds: trend cannot use a commit without a value.
+// Makes every task run at least once within `rounds`, because `trend` can't use a commit without a value.
 void fit_turns(std::vector<TimedTask>& tasks, std::int64_t rounds);
 
 }  // namespace harness

@@ -7,7 +7,7 @@
 namespace harness {
 namespace {
 
-// One benchmark in many commits, which run the codes named here.
+// Returns one task per commit. Each letter of `codes` identifies that commit's code, and '?' means unknown.
 std::vector<TimedTask> tasks_of(const std::string& codes, const Arm& arm) {
   std::vector<TimedTask> tasks;
   for (std::size_t i = 0; i < codes.size(); ++i) {
@@ -26,16 +26,16 @@ TEST(SharedCode, IsLaunchedAsOftenAsOneCommitWouldBe) {
   EXPECT_EQ(share_launches(tasks, 13), 4u);
   constexpr std::int64_t rounds = 6;
   std::map<std::string, std::int64_t> launches;
-  std::set<std::int64_t> met;
+  std::set<std::int64_t> launched_commits;
   for (const TimedTask& t : tasks) {
     for (std::int64_t round = 0; round < rounds; ++round) {
       if (round % t.turns != t.turn) continue;
       ++launches[t.session == 13 ? "newest" : t.code];
-      met.insert(t.session);
+      launched_commits.insert(t.session);
     }
   }
   EXPECT_EQ(launches, (std::map<std::string, std::int64_t>{{"a", 8}, {"b", 6}, {"", 12}, {"newest", 6}}));
-  EXPECT_TRUE(met.contains(0) && met.contains(7)) << "both ends of what runs one code";
+  EXPECT_TRUE(launched_commits.contains(0) && launched_commits.contains(7)) << "both ends of what runs one code";
 }
 
 TEST(SharedCode, IsLaunchedInEveryCommitHoweverFewRoundsThereAre) {

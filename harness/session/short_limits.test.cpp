@@ -1,4 +1,4 @@
-// Comparisons whose time limit is too short for all benchmarks: which ones get the time, and what is said of the rest.
+// Tests time limits that are too short for all benchmarks: which ones get the time, and how the rest is reported.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -11,55 +11,55 @@ namespace {
 
 using testing::HasSubstr;
 
-TEST_F(Sessions, SayWhatWasNotMeasuredInTime) {
+TEST_F(Sessions, ReportWhatWasNotMeasuredInTime) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   Request request;
   request.measuring.time_limit_s = 10 * Scripted::pair_s;
-  request.measuring.seed = 1;  // seven pairs can fall so that one benchmark has enough of them to rule out a slowdown
-  const Compared compared = compare(request);
+  request.measuring.seed = 1;  // with other seeds, one benchmark may get enough pairs to rule out a slowdown
+  const Compared result = compare(request);
   EXPECT_EQ(launcher_.pairs, 7u) << "looks have 70 % of the limit";
-  EXPECT_THAT(compared.doubts.at(compared.doubts.size() - 1).text, HasSubstr("20 benchmarks are unsure"));
-  const auto unmeasured = std::count_if(compared.verdicts.begin(), compared.verdicts.end(), [](const Verdict& v) {
+  EXPECT_THAT(result.doubts.at(result.doubts.size() - 1).text, HasSubstr("20 benchmarks are unsure"));
+  const auto unmeasured = std::count_if(result.verdicts.begin(), result.verdicts.end(), [](const Verdict& v) {
     return v.note == "not measured, because time ran out; allow more time";
   });
   EXPECT_GE(unmeasured, 13);
-  EXPECT_EQ(compared.exits, std::vector{Exit::no_verdict});
+  EXPECT_EQ(result.exits, std::vector{Exit::no_verdict});
 }
 
-TEST_F(Sessions, KeepALimitWhereTrialsAreSlow) {
+TEST_F(Sessions, KeepTheLimitIfCalibrationIsSlow) {
   for (int i = 0; i < 100; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
-  launcher_.pilot_s = 2;  // as on a machine where many others work
+  launcher_.calibration_s = 2;  // as on a busy machine
   Request request;
   request.measuring.time_limit_s = 100 * Scripted::pair_s;
   const Deadline start = launcher_.now();
-  const Compared compared = compare(request);
-  EXPECT_EQ(compared.verdicts.size(), 100u);
+  const Compared result = compare(request);
+  EXPECT_EQ(result.verdicts.size(), 100u);
   EXPECT_LE(seconds_since(launcher_, start), 110);
 }
 
-TEST_F(Sessions, SettleSomeWhereTheLimitIsTooShortForAll) {
+TEST_F(Sessions, DecideSomeIfTheLimitIsTooShortForAll) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   Request request;
   // 70 for looks: 16 pairs of self-checks, and 54. Nothing has to be confirmed, so another 12, 6 and 3 follow.
   request.measuring.time_limit_s = 100 * Scripted::pair_s;
-  const Compared compared = compare(request);
-  const auto settled = std::count_if(compared.verdicts.begin(), compared.verdicts.end(),
+  const Compared result = compare(request);
+  const auto settled = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                      [](const Verdict& v) { return v.verdict == VerdictKind::same; });
   EXPECT_GE(settled, 7);
-  for (const Verdict& v : compared.verdicts) EXPECT_GE(v.pairs, 1) << "every benchmark gets a pair first";
+  for (const Verdict& v : result.verdicts) EXPECT_GE(v.pairs, 1) << "every benchmark gets a pair first";
   EXPECT_LE(launcher_.pairs, 95u);
 }
 
-TEST_F(Sessions, SettleWhatChangedMostWhereTheLimitIsTooShortForAll) {
+TEST_F(Sessions, DecideTheLargestChangeFirst) {
   // The slower a version is, the longer its pairs take.
   for (int i = 0; i < 11; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 5 ? 4 : 1);
   launcher_.longer = {{"b5", 2}};
   Request request;
   request.measuring.time_limit_s = 120 * Scripted::pair_s;
-  const Compared compared = compare(request);
-  EXPECT_EQ(verdict(compared, "b5").verdict, "slower");
-  EXPECT_THAT(compared.session.conclusion.headline, HasSubstr("b5 takes 4.0 times as long"));
-  const auto unsure = std::count_if(compared.verdicts.begin(), compared.verdicts.end(),
+  const Compared result = compare(request);
+  EXPECT_EQ(verdict(result, "b5").verdict, "slower");
+  EXPECT_THAT(result.session.conclusion.headline, HasSubstr("b5 takes 4.0 times as long"));
+  const auto unsure = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                     [](const Verdict& v) { return v.verdict == VerdictKind::unsure; });
   EXPECT_GT(unsure, 0) << "the time would have sufficed";
 }
@@ -81,30 +81,30 @@ TEST_F(Sessions, FindALargeChangeAmongManyInLittleTime) {
     launcher_ = {};
     for (int i = 0; i < benchmarks; ++i)
       launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 9 ? 4 : 1);
-    launcher_.pilot_s = 0.03;
+    launcher_.calibration_s = 0.03;
     launcher_.takes_s = 0.13;  // with a single core
     launcher_.usual_s = 0.06;
     launcher_.longer = {{"b9", 2.5}};
     Request request;
     request.measuring.time_limit_s = 20;
-    const Compared compared = compare(request);
-    EXPECT_EQ(verdict(compared, "b9").verdict, "slower") << benchmarks;
-    EXPECT_THAT(compared.session.conclusion.headline, HasSubstr("b9 takes 4.0 times as long"));
+    const Compared result = compare(request);
+    EXPECT_EQ(verdict(result, "b9").verdict, "slower") << benchmarks;
+    EXPECT_THAT(result.session.conclusion.headline, HasSubstr("b9 takes 4.0 times as long"));
   }
 }
 
-// Only Google Benchmark can be told to measure so briefly that there's time for a pair of each.
-TEST_F(Sessions, FindALargeChangeAmongManyByThePilots) {
+// Only Google Benchmark can be made to measure so briefly that there's time for a pair of each.
+TEST_F(Sessions, FindALargeChangeAmongManyByCalibration) {
   for (const double factor : {4.0, 0.25}) {
     launcher_ = {};
     for (int i = 0; i < 50; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 9 ? factor : 1);
     launcher_.reads_wall_clock = true;
-    launcher_.pilot_s = 0.055;
+    launcher_.calibration_s = 0.055;
     launcher_.takes_s = 0.2;
     Request request;
     request.measuring.time_limit_s = 20;
-    const Compared compared = compare(request);
-    EXPECT_EQ(verdict(compared, "b9").verdict, factor > 1 ? "slower" : "faster");
+    const Compared result = compare(request);
+    EXPECT_EQ(verdict(result, "b9").verdict, factor > 1 ? "slower" : "faster");
   }
 }
 
@@ -114,7 +114,7 @@ TEST_F(Sessions, NameALargeChangeThatThereIsNoTimeToDecide) {
     for (int i = 0; i < 10; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 9 ? 4 : 1);
     launcher_.reads_wall_clock = true;
     launcher_.start_s = 1;
-    launcher_.pilot_s = 0.25;
+    launcher_.calibration_s = 0.25;
     launcher_.takes_s = 2;
     Request request;
     request.measuring.time_limit_s = limit_s;
@@ -127,13 +127,13 @@ TEST_F(Sessions, NameALargeChangeThatThereIsNoTimeToDecide) {
   EXPECT_EQ(verdict(too_short, "b1").note, "not measured, because time ran out; allow more time");
 }
 
-TEST_F(Sessions, SettleSomeWhereThePilotsPromiseTooMuch) {
+TEST_F(Sessions, DecideSomeIfCalibrationUnderestimatesTheCost) {
   for (int i = 0; i < 40; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
-  launcher_.pilots_tell = 0.3;  // as on a machine where others build
+  launcher_.predicted_fraction = 0.3;  // as on a busy machine
   Request request;
   request.measuring.time_limit_s = 100 * Scripted::pair_s;
-  const Compared compared = compare(request);
-  const auto settled = std::count_if(compared.verdicts.begin(), compared.verdicts.end(),
+  const Compared result = compare(request);
+  const auto settled = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                      [](const Verdict& v) { return v.verdict == VerdictKind::same; });
   EXPECT_GE(settled, 4) << "of the 6 that there is time for";
 }

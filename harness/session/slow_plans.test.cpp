@@ -1,4 +1,4 @@
-// Comparisons that take many minutes: what their plans say, and where the time goes.
+// Tests comparisons that take many minutes: their plan lines, and where the time goes.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -14,19 +14,19 @@ using testing::HasSubstr;
 
 class SlowPlans : public Sessions {
  protected:
-  Compared compared() {
-    Tools tools{*store_, launcher_, told_};
+  Compared run_gate() {
+    Tools tools{*store_, launcher_, log_};
     return harness::compare({.kind = SessionKind::gate}, sides_of("suite", ""), tools);
   }
-  // Returns what W125 says about each benchmark.
+  // Returns the text of each benchmark's W125.
   std::vector<std::string> remarks() {
     std::vector<std::string> texts;
-    for (const Finding& f : compared().findings) {
+    for (const Finding& f : run_gate().findings) {
       if (f.code == "W125") texts.push_back(f.text);
     }
     return texts;
   }
-  // As a suite that chooses its iterations itself, each of whose processes spends most of its time on other things.
+  // Simulates a suite that chooses its own iterations, and whose processes spend most of their time preparing data.
   void prepare_for_long() {
     launcher_.start_s = 0.01;
     launcher_.takes_s = 10;
@@ -34,55 +34,55 @@ class SlowPlans : public Sessions {
 
   struct : Listener {
     void say(const std::string& line) override { lines.push_back(line); }
-    // The last line that begins so.
+    // Returns the last line that begins with `word`.
     std::string line(const std::string& word) const {
       const auto found = std::find_if(lines.rbegin(), lines.rend(),
                                       [&](const std::string& each) { return each.starts_with(word + " "); });
       return found == lines.rend() ? "" : *found;
     }
     std::vector<std::string> lines;
-  } told_;
+  } log_;
 };
 
-TEST_F(SlowPlans, SayIfPreparingDataTakesMostOfTheTime) {
+TEST_F(SlowPlans, WarnIfPreparingDataTakesMostOfTheTime) {
   for (int i = 0; i < 5; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   EXPECT_THAT(remarks(), testing::IsEmpty());
-  EXPECT_THAT(told_.line("plan"), testing::Not(HasSubstr("W125")));
+  EXPECT_THAT(log_.line("plan"), testing::Not(HasSubstr("W125")));
   prepare_for_long();
   EXPECT_THAT(remarks(), testing::AllOf(testing::SizeIs(5), testing::Each(HasSubstr("static variable"))));
-  EXPECT_THAT(told_.line("plan"), HasSubstr(", most of it to prepare data (W125), at most "));
-  launcher_.can_be_told = true;
+  EXPECT_THAT(log_.line("plan"), HasSubstr(", most of it to prepare data (W125), at most "));
+  launcher_.accepts_iterations = true;
   EXPECT_THAT(remarks(), testing::AllOf(testing::SizeIs(5), testing::Each(HasSubstr("with less data"))));
 }
 
-TEST_F(SlowPlans, CountWhatATrialMeasuredOnlyOnce) {
+TEST_F(SlowPlans, DoNotCountCalibrationTimeTwice) {
   launcher_.benchmarks = {{"a", scattered(1, 1)}};
   launcher_.start_s = 0.01;
-  launcher_.takes_s = 20;  // of a pair
-  launcher_.can_be_told = true;
+  launcher_.takes_s = 20;  // per pair
+  launcher_.accepts_iterations = true;
   EXPECT_THAT(remarks(), testing::ElementsAre(HasSubstr("each process takes about 10 s to measure for 3")));
 }
 
-TEST_F(SlowPlans, LeaveTheTimeForASlowFirstLookToIt) {
+TEST_F(SlowPlans, ReserveTheExtraTimeForASlowFirstLook) {
   for (int i = 0; i < 55; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1.2);
   const Deadline start = launcher_.now();  // the first look takes 456 s, and new pairs of all would take 990 s
-  const Compared found = compared();
-  EXPECT_THAT(told_.line("plan"), HasSubstr(", at most 15 m 00 s, or 19 m "));
+  const Compared result = run_gate();
+  EXPECT_THAT(log_.line("plan"), HasSubstr(", at most 15 m 00 s, or 19 m "));
   EXPECT_LE(seconds_since(launcher_, start), 900);
-  const auto slower = std::count_if(found.verdicts.begin(), found.verdicts.end(),
+  const auto slower = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                     [](const Verdict& v) { return v.verdict == VerdictKind::slower; });
   EXPECT_GE(slower, 20);
 }
 
-TEST_F(SlowPlans, CountNothingThatWouldPrepareItsDataUntilTimeIsOver) {
+TEST_F(SlowPlans, SkipCountingIfPreparationWouldTakeTooLong) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1, 0.2)}};
   launcher_.instructions = {{"a", {500, 500}}};
-  compared();
-  EXPECT_THAT(told_.line("count"), HasSubstr("because times alone"));
-  told_.lines.clear();
+  run_gate();
+  EXPECT_THAT(log_.line("count"), HasSubstr("because times alone"));
+  log_.lines.clear();
   prepare_for_long();
-  compared();
-  EXPECT_EQ(told_.line("count"), "");
+  run_gate();
+  EXPECT_EQ(log_.line("count"), "");
 }
 
 }  // namespace

@@ -8,7 +8,7 @@
 namespace harness {
 namespace {
 
-constexpr double most_by_noise = 0.2;  // of the processes: the medians rest on the others
+constexpr double max_unsteady_fraction = 0.2;  // the medians tolerate this fraction of unsteady processes
 
 constexpr Notice<std::size_t, std::size_t> still_changing{
     "W126",
@@ -29,7 +29,7 @@ std::optional<Finding> never_steady(const PairedTask& task) {
     processes += pair.size();
     unsteady += std::size_t(std::count_if(pair.begin(), pair.end(), is_unsteady));
   }
-  if (double(unsteady) <= most_by_noise * double(processes)) return std::nullopt;
+  if (double(unsteady) <= max_unsteady_fraction * double(processes)) return std::nullopt;
   return still_changing(task.task.base.name, unsteady, processes);
 }
 

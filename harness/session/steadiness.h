@@ -1,5 +1,5 @@
-// Did the times of a benchmark stop changing? Suites in a language that is compiled while it runs wait for that, and
-// say where they waited in vain.
+// Warns about benchmarks that never finished warming up. Suites in JIT-compiled languages wait for steady times, and
+// report if they didn't get them.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// Where that happened in more processes than noise explains.
+// Returns W126 if that happened in more processes than noise explains.
 std::optional<Finding> never_steady(const PairedTask& task);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// A launcher for tests: each benchmark takes the times that the test gives it, on a clock of its own. Nothing is
+// A launcher for tests: each benchmark takes the times that the test gives it, on a simulated clock. No process is
 // started.
 #pragma once
 
@@ -25,39 +25,39 @@ class Scripted final : public Launcher {
  public:
   static constexpr double pair_s = 1;
 
-  // Seconds of base and head in the pair of that number, counted over the whole session.
+  // Returns the seconds of base and head for the n-th pair, counted over the whole session.
   using Times = std::function<std::pair<double, double>(std::size_t pair)>;
 
-  // A suite of two versions, "old" and "new", which have these benchmarks. Those of "tool/a" are of the suite "tool".
+  // The benchmarks of both versions, "old" and "new". A name such as "tool/a" belongs to the suite "tool".
   std::map<std::string, Times> benchmarks;
-  std::map<std::string, Times> plain;              // of benchmarks whose long runs have other times
-  std::map<std::string, std::size_t> plain_pairs;  // that each benchmark has had
-  std::set<std::string> skipped, unlisted;         // "a old": a benchmark, or a suite, of that version
-  std::map<std::string, std::string> broken;       // the same of benchmarks that fail, with their messages
-  std::set<std::string> absent;                    // the same of benchmarks that it lacks
-  // The same of the self-check: "compute", where head is slowed on purpose in one of its two pairs of arms.
+  std::map<std::string, Times> plain;  // for long runs that have other times
+  std::map<std::string, std::size_t> plain_pairs;  // counts each benchmark's long pairs
+  std::set<std::string> skipped, unlisted;  // keys such as "a old": a benchmark or suite, and a version
+  std::map<std::string, std::string> broken;  // the same keys, with failure messages
+  std::set<std::string> absent;  // the same keys, for missing benchmarks
+  // The times of the self-check, "compute". In one of its two tasks, head is slowed on purpose.
   Times unchanged = [](std::size_t) { return std::pair(1e-6, 1e-6); };
-  // Instructions of one operation of base and head; where none are given, nothing can be counted.
+  // Instructions per operation of base and head. If it's empty, the launcher can't count.
   std::map<std::string, std::array<double, 2>> instructions;
-  double planted = 1.1;          // what the slowed one takes, as a factor
-  std::size_t interrupt_at = 0;  // the pair that a signal ends; 0: none does
+  double planted = 1.1;  // the self-check's slowdown factor
+  std::size_t interrupt_at = 0;  // the pair that a signal interrupts; 0: none
   std::size_t pairs = 0, listed = 0;
   double takes_s = pair_s;
-  std::map<std::string, double> longer;  // by benchmark: its pairs take so many times as long, which no pilot sees
-  double pilots_tell = 1;                // of it, as a share
-  double pilot_s = 0;                    // what a pilot takes by the clock
-  double usual_s = 0;                    // what a launch measures for; a shorter one saves the difference
-  bool can_be_told = false;              // how many iterations to run, if the suite chooses them itself
-  double start_s = 0;             // of a process, beside what it measures; such a suite can measure several benchmarks
-  std::size_t starts = 0;         // of pairs of processes, pilots left out
-  double told_s = 0;              // how long others were last told that this takes
+  std::map<std::string, double> longer;  // a factor on a benchmark's pairs that calibration misses
+  double predicted_fraction = 1;  // the fraction of a pair's time that calibration predicts
+  double calibration_s = 0;  // the duration of a calibration
+  double usual_s = 0;  // a usual launch's measuring time; shorter ones save time
+  bool accepts_iterations = false;  // the suite accepts a number of iterations
+  double start_s = 0;  // process start-up; if set, benchmarks can share a process
+  std::size_t starts = 0;  // counts pairs of processes, without calibration
+  double announced_s = 0;  // the last value passed to will_take()
   bool has_threads = false;       // each benchmark needs several cores
   bool reads_wall_clock = false;  // as most tools do
-  std::size_t claimed = 0;        // cores, at most
-  double waits_s = 0;             // until they are free
-  // The benchmarks that a trial shows to run changed code, and how many seconds all trials take.
+  std::size_t claimed = 0;  // the last claim's maximum number of cores
+  double waits_s = 0;  // how long a claim waits for its cores
+  // The benchmarks that the coverage probe finds to run changed code, and the total seconds of all probes.
   std::set<std::string> run_changes;
-  double tried_s = 0;
+  double probes_s = 0;
 
   Listing list(const SuiteSpec& suite, const std::vector<std::string>&) override {
     ++listed;
@@ -87,14 +87,14 @@ class Scripted final : public Launcher {
   Launch alone(const Task& task, std::int64_t, Random&, const Meanwhile&) override {
     const bool has_traps = task.base_arm->suite.command.at(0).find(".trapped-") != std::string::npos;
     if (has_traps) {  // it runs in a thread of its own, so untimed_places() lets its time pass
-      Launch tried = launch(task, 0);
-      if (run_changes.contains(task.base.name)) tried.failure = "exit code 99";
-      return tried;
+      Launch probe = launch(task, 0);
+      if (run_changes.contains(task.base.name)) probe.failure = "exit code 99";
+      return probe;
     }
-    pass(pilot_s);
+    pass(calibration_s);
     const bool is_control = task.base.name.starts_with("control");
     Launch alone = launch(task, is_control ? unchanged(0).first : benchmarks.at(task.base.suite_name)(0).first);
-    alone.elapsed_ns = std::int64_t(1e9 * (0.5 * pilots_tell * takes_s - 0.06));  // a pilot measures less
+    alone.elapsed_ns = std::int64_t(1e9 * (0.5 * predicted_fraction * takes_s - 0.06));  // calibration measures less
     skip_or_fail(alone, task, *task.base_arm);
     return alone;
   }
@@ -129,13 +129,13 @@ class Scripted final : public Launcher {
     Sharing sharing;
     for (const Task* task : tasks) {
       sharing.base.push_back(alone(*task, 0, random, {}));
-      pass(pilot_s);
+      pass(calibration_s);
       sharing.head.push_back(launch(*task, benchmarks.at(task->head.suite_name)(0).second));
     }
     return sharing;
   }
 
-  bool takes_iterations(const Arm&) override { return can_be_told; }
+  bool takes_iterations(const Arm&) override { return accepts_iterations; }
 
   std::string counting_obstacle() const override { return instructions.empty() ? Launcher::counting_obstacle() : ""; }
 
@@ -158,10 +158,10 @@ class Scripted final : public Launcher {
   }
 
   std::vector<Launcher*> untimed_places() override {
-    pass(tried_s);
+    pass(probes_s);
     return {this};
   }
-  void will_take(double seconds) override { told_s = seconds; }
+  void will_take(double seconds) override { announced_s = seconds; }
   std::unique_ptr<const FileLock> claim_cores(std::size_t most_cores,
                                               const std::function<void(const std::string&)>&) override {
     claimed = most_cores;
@@ -260,8 +260,8 @@ class Sessions : public testing::Test {
     sides.policy.tags.clear();
     return sides;
   }
-  static const Verdict& verdict(const Compared& compared, const std::string& name) {
-    return *std::find_if(compared.verdicts.begin(), compared.verdicts.end(),
+  static const Verdict& verdict(const Compared& result, const std::string& name) {
+    return *std::find_if(result.verdicts.begin(), result.verdicts.end(),
                          [&](const Verdict& v) { return v.series.benchmark == name; });
   }
   std::size_t sessions_of(SessionKind kind) {

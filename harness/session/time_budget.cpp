@@ -20,7 +20,7 @@ using PairRequests = std::vector<PairRequest>;
 
 const Task& requested_task(const PairRequest& request) { return request.task->task; }
 
-bool is_for_long_pairs(const PairRequest& request) { return request.task == &request.subject->long_pairs; }
+bool is_for_long_pairs(const PairRequest& request) { return request.task == &request.state->long_pairs; }
 
 // Without a first look and a long pair, a benchmark has no verdict at all.
 bool is_essential(const PairRequest& request) {
@@ -44,22 +44,22 @@ double cost_of_requests_s(const PairRequests& requests) {
 double pairs_until_decided(const PairRequest& request) {
   const std::size_t have = request.task->pairs.size();
   if (is_for_long_pairs(request) || have < gate::looks.front().pairs) return double(request.pairs);
-  const gate::Judged& judged = request.subject->judged;
+  const gate::Judged& judged = request.state->judged;
   const gate::Judgement& j = judged.judgement;
   const std::size_t needed = gate::pairs_to_decide({j.lo, j.estimate, j.hi, j.error, j.spread}, have, judged.tolerance);
   if (needed > 0) return double(std::max(next_look(needed - 1), have + request.pairs) - have);
-  // Longer batches may be much quieter.
-  const bool is_short = request.subject->usual_task && have < gate::looks[2].pairs;
+  // Longer batches may be much less noisy.
+  const bool is_short = request.state->usual_task && have < gate::looks[2].pairs;
   return is_short ? double(gate::looks[3].pairs - have) : std::numeric_limits<double>::infinity();
 }
 
 double urgency_of_request(const PairRequest& request) {
-  const gate::Judged& judged = request.subject->judged;
+  const gate::Judged& judged = request.state->judged;
   if (is_for_long_pairs(request) && gate::needs_confirmation(judged)) return std::abs(judged.judgement.estimate);
-  return urgency_of(*request.subject, judged);
+  return urgency_of(*request.state, judged);
 }
 
-// Adds the others that the same processes can measure, because these cost little more if a start takes seconds.
+// Adds other benchmarks that the chosen processes can measure, because they cost little extra if a start takes seconds.
 void fill_processes(const PairRequests& open, const std::vector<std::vector<std::size_t>>& groups, double left_s,
                     std::vector<bool>& chosen) {
   const auto own_s = [&](std::size_t i) { return own_cost_s(*open[i].task) * double(open[i].pairs); };
@@ -86,10 +86,10 @@ void fill_processes(const PairRequests& open, const std::vector<std::vector<std:
   }
 }
 
-// Chooses the self-checks, without which nothing can be believed, and the benchmarks that can be decided in time. If
+// Chooses the self-checks, without which no result is trusted, and the benchmarks that can be decided in time. If
 // none can and `begins_one` is set, it chooses the most urgent or else the cheapest one.
 PairRequests affordable_requests(const PairRequests& requests, double left_s, bool begins_one) {
-  const auto is_self_check = [](const PairRequest& r) { return r.subject->is_control && is_essential(r); };
+  const auto is_self_check = [](const PairRequest& r) { return r.state->is_control && is_essential(r); };
   PairRequests granted = requests_where(requests, is_self_check);
   const PairRequests open = requests_where(requests, std::not_fn(is_self_check));
   left_s -= cost_of_requests_s(granted);
@@ -114,10 +114,10 @@ PairRequests affordable_requests(const PairRequests& requests, double left_s, bo
 
 }  // namespace
 
-double urgency_of(const Subject& subject, const gate::Judged& judged) {
-  if (subject.measured.pairs.empty()) {
+double urgency_of(const Subject& state, const gate::Judged& judged) {
+  if (state.measured.pairs.empty()) {
     constexpr double least_ratio = 1.5;  // between launches at different times, less is often noise
-    const double size = std::abs(std::log(subject.measured.task.pilot_ratio));
+    const double size = std::abs(std::log(state.measured.task.pilot_ratio));
     return size >= std::log(least_ratio) ? size : 0;
   }
   const double size = std::abs(judged.judgement.estimate);
@@ -133,12 +133,12 @@ TimeBudget::TimeBudget(const Launcher& launcher, const SessionRule& rule)
       first_looks_end_(after(launcher, longest_s_ * looks_share)),
       looks_end_(after(launcher, usual_s_ * looks_share)) {}
 
-// If time may be short, every benchmark gets one pair before any gets its second. That shows which of them changed
-// much, and what pairs really cost. Only those whose pilots differed much go first, and may use half of the time.
+// If time may be short, every benchmark gets one pair before any gets its second. That shows which of them changed a
+// lot, and what pairs really cost. Only those with a large change in calibration go first, and may use half the time.
 PairRequests TimeBudget::first_pairs(const PairRequests& requests, double left_s) const {
-  constexpr double busy = 3;  // Pairs take this many times as long as their pilots promised on a busy machine.
+  constexpr double busy = 3;  // On a busy machine, pairs take this many times as long as calibration predicted.
   const auto is_unseen = [](const PairRequest& r) {
-    return !r.subject->is_control && r.subject->measured.pairs.empty();
+    return !r.state->is_control && r.state->measured.pairs.empty();
   };
   PairRequests unseen = requests_where(requests, is_unseen);
   if (unseen.empty() || busy * cost_of_requests_s(requests) <= left_s) return {};

@@ -12,7 +12,7 @@ namespace harness {
 
 // The pairs that a benchmark needs before it can be judged again.
 struct PairRequest {
-  Subject* subject;
+  Subject* state;
   PairedTask* task;  // its short pairs, or its long ones
   std::size_t pairs;
 };
@@ -22,19 +22,19 @@ struct TimeGrant {
   Deadline until;
 };
 
-// How much a benchmark seems to have changed, if that's twice the tolerance or more; else 0. Such a benchmark comes
-// before all others, because a large change is what people want to know of. Until it has a pair, its pilot decides.
-double urgency_of(const Subject& subject, const gate::Judged& judged);
+// Returns the size of a benchmark's apparent change if that's at least twice the tolerance; else 0. Such a benchmark
+// goes first, because users most want to know about large changes. Until it has a pair, its calibration is used.
+double urgency_of(const Subject& state, const gate::Judged& judged);
 
 class TimeBudget {
  public:
-  // The time begins now.
+  // The clock starts now.
   TimeBudget(const Launcher& launcher, const SessionRule& rule);
 
   // Returns nothing once the time for looks is over. The rest is kept for confirmations if there `are_suspects`.
   std::optional<TimeGrant> grant(const std::vector<PairRequest>& requests, bool are_suspects);
 
-  // When the last pair will have to be done, if first looks take `needed_s` more. Only a first look that turns out to
+  // Returns when the last pair has to be done, if first looks take `needed_s` more. Only a first look that turns out to
   // be slow gets more time than planned.
   Deadline likely_end(double needed_s) const;
 

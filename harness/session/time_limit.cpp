@@ -18,17 +18,17 @@ double TimeLimit::for_trials_s() const {
   return set_s_ ? trying_share * left_s() : std::numeric_limits<double>::infinity();
 }
 
-TimeForPairs TimeLimit::for_pairs(double first_look_s, double rechecks_s) const {
+TimeForPairs TimeLimit::for_pairs(double first_look_s, double confirmations_s) const {
   if (set_s_) {
     const double all_s = left_s();
     return {all_s, all_s, all_s};
   }
-  // After a first look at each benchmark, as much again for those that it leaves open.
+  // Allow as much time for later looks as for the first one.
   constexpr double longest_default_s = 900, first_look_share = 0.5 * looks_share;
   const double usual_s = std::clamp(first_look_s / first_look_share, default_s, longest_default_s);
   // Every benchmark may have to be confirmed.
-  const double confirmed_s = std::clamp(usual_s * (1 - recheck_share) + rechecks_s, usual_s, longest_default_s);
-  // Only the first look gets more, and it may be twice as slow as the trials were. CI jobs end after 45 minutes.
+  const double confirmed_s = std::clamp(usual_s * (1 - recheck_share) + confirmations_s, usual_s, longest_default_s);
+  // Only the first look gets more, and it may be twice as slow as calibration predicted. CI jobs end after 45 minutes.
   constexpr double busy = 2, longest_look_s = 1800;
   const double with_look_s = first_look_s / looks_share;
   const double planned_s = std::clamp(with_look_s, confirmed_s, longest_look_s);

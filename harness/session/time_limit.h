@@ -1,4 +1,4 @@
-// How long a comparison may take, and which share of that each of its steps gets.
+// The time limit of a comparison, and its division among the steps.
 #pragma once
 
 #include <optional>
@@ -7,18 +7,18 @@
 
 namespace harness {
 
-// To count, where times are measured too; and of what this leaves, to try each benchmark once, which is cheap unless
-// the machine is busy.
+// The fraction for counting, if times are measured too; and the fraction of the rest for calibration, which is cheap
+// unless the machine is busy.
 inline constexpr double counting_share = 0.5, trying_share = 0.4;
 
-// Shares of the rest. What the looks leave of theirs is for the new pairs, too. As long as nothing has to be confirmed,
-// it's the other way round.
+// Fractions of the remaining time. Confirmations may use what the looks leave over, and the looks may borrow from the
+// confirmations while there are no suspects.
 inline constexpr double recheck_share = 0.25, layout_share = 0.05, looks_share = 1 - recheck_share - layout_share;
 
-// What pairs may take, with all that follows them.
+// The time for pairs and all later steps.
 struct TimeForPairs {
   double usual_s;
-  double planned_s;  // if much has to be measured again
+  double planned_s;  // if many benchmarks need confirmation
   double longest_s;  // if the first look takes longer than it should
 };
 
@@ -26,21 +26,21 @@ class TimeLimit {
  public:
   static constexpr double default_s = 300;
 
-  // The time for trials that show which benchmarks enter a changed function. They come before the limit begins.
-  // Measuring a benchmark takes ten times as long as such a trial, so there's time for hundreds of trials even if the
-  // limit is short.
+  // Returns the time for the probes that show which benchmarks enter a changed function. They run before the limit
+  // begins. A probe takes a tenth as long as measuring, so there's time for hundreds of them even if the limit is
+  // short.
   static double for_entering_s(std::optional<double> set_s);
 
-  // Begins now. Where nobody `set` one, a comparison has the default, or what its plan needs.
+  // Starts the clock. Without `set_s`, a comparison gets the default, or as much as its plan needs.
   TimeLimit(std::optional<double> set_s, const Launcher& launcher)
       : set_s_(set_s), launcher_(launcher), start_(launcher.now()) {}
 
-  // What is left of one that was set; else all of the default.
+  // Returns the rest of an explicit limit, or else the whole default.
   double left_s() const;
-  // Until when benchmarks are tried, from now on.
+  // Returns the seconds from now that calibration may take.
   double for_trials_s() const;
-  // By what the first look at all benchmarks takes, and new pairs of all of them.
-  TimeForPairs for_pairs(double first_look_s, double rechecks_s) const;
+  // Takes the expected durations of the first look at all benchmarks, and of confirming all of them.
+  TimeForPairs for_pairs(double first_look_s, double confirmations_s) const;
 
  private:
   const std::optional<double> set_s_;

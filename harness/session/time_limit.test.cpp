@@ -27,13 +27,13 @@ TEST(TimeLimit, GivesAPlanWhatItNeeds) {
   EXPECT_EQ(limit.for_pairs(9000, 0).longest_s, 1800) << "if a CI job has the time";
 }
 
-TEST(TimeLimit, LetsCheapTrialsEndWhereItIsShort) {
+TEST(TimeLimit, LetsProbesFinishEvenIfItIsShort) {
   EXPECT_EQ(TimeLimit::for_entering_s(10), 120);
   EXPECT_EQ(TimeLimit::for_entering_s(600), 600);
   EXPECT_EQ(TimeLimit::for_entering_s({}), std::numeric_limits<double>::infinity());
 }
 
-TEST(TimeLimit, EndsWhenSomebodySaidSo) {
+TEST(TimeLimit, KeepsAnExplicitLimit) {
   Scripted launcher;
   launcher.benchmarks = {{"a", [](std::size_t) { return std::pair(1.0, 1.0); }}};
   const TimeLimit limit(100, launcher);

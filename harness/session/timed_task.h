@@ -1,4 +1,4 @@
-// A benchmark of one build that is timed alone, and how often.
+// A benchmark of one build that is timed alone, with its schedule and the precision that it needs.
 #pragma once
 
 #include <cstdint>
@@ -9,26 +9,26 @@
 namespace harness {
 
 inline constexpr std::int64_t default_launches = 2;  // the fewest that give a 95 % interval
-inline constexpr std::int64_t usual_launches = 6;    // of a benchmark, unless fewer suffice
+inline constexpr std::int64_t usual_launches = 6;  // per benchmark, unless fewer suffice
 
-// How exactly the time of a benchmark has to be known.
+// How precisely the time of a benchmark has to be known.
 struct Precision {
-  std::int64_t fewest = 3;  // launches that can suffice: an earlier run is compared only with as many
-  double share = 0.05;      // half the width of the typical launch's 95 % interval
-  double same = 0.05;       // by so much may two launches differ that took the same time
-  // Whether launches that measured a single value each can suffice, although nobody knows how these scatter.
+  std::int64_t fewest = 3;  // launches; a comparison with an earlier run needs as many
+  double share = 0.05;  // relative half-width of the typical launch's 95 % interval
+  double same = 0.05;  // launches within this fraction of each other count as equal
+  // Whether launches with a single value each can suffice, although the scatter within them is unknown.
   bool from_single_values = false;
 };
-// Of what is there for a target alone. Most targets are reached or missed by far.
+// For benchmarks that are only measured for a target. Most targets are reached or missed by far.
 inline constexpr Precision rough{.fewest = 2, .share = 0.25, .same = 0.1, .from_single_values = true};
 
 struct TimedTask {
   Task task;
-  std::int64_t session;    // of its build
-  std::int64_t taken = 0;  // launches of it that the session has already
-  double launch_s = 0;     // what one is expected to take
-  std::string code = {};   // hash of what it runs, "" where it may be anything
-  // It is launched in one of so many rounds, of which this is its first (shared_code.h).
+  std::int64_t session;  // the session of its build
+  std::int64_t taken = 0;  // launches that the session already has
+  double launch_s = 0;  // the expected duration of a launch
+  std::string code = {};  // a hash of the code that it runs; "" if unknown
+  // It's launched once every `turns` rounds, starting in round `turn` (shared_code.h).
   std::int64_t turns = 1, turn = 0;
   Precision wanted = {};
   std::int64_t together = 1;  // benchmarks in its last launch; launch_s is its share of that

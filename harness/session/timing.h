@@ -1,6 +1,6 @@
-// The times of builds that run alone, for the record: each benchmark is tried once, then launched once in every round.
-// Several builds that are timed together meet the same hours, so that what the machine does in them is no difference
-// between builds. Counts, which do not mind the hour, are taken by counting.h.
+// Times builds without pairing, for the history: each benchmark is calibrated, and then launched once in every round.
+// Several builds are interleaved, so that drift of the machine doesn't look like a difference between them. Counts
+// don't drift, and are taken by counting.h.
 #pragma once
 
 #include <cstdint>
@@ -17,14 +17,14 @@ struct TimingContext {
   Tools& tools;
   const Effort& effort;
   Random& random;
-  std::uint64_t seed;     // of `random`, to be told
-  double limit_s;         // 0: as long as it takes
-  std::int64_t launches;  // of each benchmark; 0: the default, or what the time limit allows
-  // Asked whenever all benchmarks are known as well as they have to be: which of them have to be known better.
+  std::uint64_t seed;  // the seed of `random`, for display
+  double limit_s;  // 0: no limit
+  std::int64_t launches;  // per benchmark; 0: the default, or what the time limit allows
+  // Called whenever all benchmarks have their wanted precision. Returns a predicate for those that need more.
   std::function<std::function<bool(const Task&)>()> still_unclear = {};
 };
 
-// A benchmark that failed, after which it was launched no more.
+// A benchmark that failed, and wasn't launched again.
 struct Failed {
   std::int64_t session;
   std::string suite_name, benchmark, impl, lane, why;
@@ -38,6 +38,6 @@ struct Timed {
 };
 
 // Stores every launch in the session of its task.
-Timed time_alone(const TimingContext& with, std::vector<TimedTask> tasks);
+Timed time_alone(const TimingContext& context, std::vector<TimedTask> tasks);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// How builds are timed alone: which launches are taken, on which core, and which of them count. Nothing is started.
+// Tests timing without pairs: which launches are taken, on which core, and which of them count. No process is started.
 #include "harness/session/timing.h"
 
 #include <gmock/gmock.h>
@@ -16,16 +16,16 @@ namespace harness {
 namespace {
 
 struct Answer {
-  double seconds, by_others = 0;  // the share of its core's time that others took
+  double seconds, by_others = 0;  // `by_others`: the fraction of the core that others took
 };
-// What the launches of a benchmark take, by their number and whether another core measures meanwhile.
+// Returns the time of a launch, given its number and whether another core measures meanwhile.
 using Times = std::function<Answer(std::size_t number, bool is_beside)>;
 
 struct Script {
   std::map<std::string, Times> benchmarks;
-  std::map<std::string, std::size_t> launches, beside;  // pilots left out
+  std::map<std::string, std::size_t> launches, beside;  // without calibration
   std::map<std::string, std::int64_t> batches;          // of the newest launch
-  double trial_takes = 1;                               // as many times as long
+  double calibration_factor = 1;  // calibration's time, relative to a launch's
   std::mutex mutex;
 };
 
@@ -35,12 +35,12 @@ class Core : public Launcher {
   Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
   Launch alone(const Task& task, std::int64_t round, Random&, const Meanwhile&) override {
     const std::lock_guard lock(script_.mutex);
-    const bool is_pilot = round < 0;
-    const std::size_t number = is_pilot ? 0 : script_.launches[task.base.name]++;
-    script_.beside[task.base.name] += !is_pilot && is_beside_;
+    const bool is_calibration = round < 0;
+    const std::size_t number = is_calibration ? 0 : script_.launches[task.base.name]++;
+    script_.beside[task.base.name] += !is_calibration && is_beside_;
     script_.batches[task.base.name] = task.batches;
     Answer answer = script_.benchmarks.at(task.base.name)(number, is_beside_);
-    if (is_pilot) answer.seconds *= script_.trial_takes;
+    if (is_calibration) answer.seconds *= script_.calibration_factor;
     Launch launch;
     launch.round = round;
     launch.elapsed_ns = 100'000'000 + std::int64_t(1e9 * task.base_arm->listing.start_s);
@@ -88,12 +88,12 @@ class TimedAlone : public testing::Test {
       t.wanted = wanted;
     }
     TwoCores launcher(script_);
-    Tools tools{*store_, launcher, *told_};
+    Tools tools{*store_, launcher, *active_listener_};
     const Effort effort;
     Random random(1);
     return time_alone({tools, effort, random, 1, 0, launches, still_unclear_}, std::move(tasks));
   }
-  // What counts, and what was set aside.
+  // Returns how many stored launches count, and how many were set aside.
   std::pair<std::size_t, std::size_t> stored() {
     std::size_t count = 0, aside = 0;
     for (const Launch& launch : store_->launches(session_.id())) ++(set_aside(launch) ? aside : count);
@@ -114,7 +114,7 @@ class TimedAlone : public testing::Test {
   Script script_;
   Arm arm_;
   Listener listener_;
-  Listener* told_ = &listener_;
+  Listener* active_listener_ = &listener_;
 };
 
 Answer scattered(std::size_t number) { return {1 + 0.1 * double(number % 3)}; }
@@ -139,30 +139,30 @@ TEST_F(TimedAlone, TheLastOneOfASuiteNeedsWholeStarts) {
       if (!now.starts_with("trying")) left_s.push_back(left);
     }
     std::vector<double> left_s;
-  } told;
-  told_ = &told;
+  } recorder;
+  active_listener_ = &recorder;
   time();
   EXPECT_GE(script_.launches["wild"], 5u);
-  EXPECT_THAT(told.left_s, testing::Each(testing::AnyOf(0.0, testing::Ge(4.0))));
+  EXPECT_THAT(recorder.left_s, testing::Each(testing::AnyOf(0.0, testing::Ge(4.0))));
 }
 
-TEST_F(TimedAlone, ATrialCountsIfALaunchAgreesWithIt) {
+TEST_F(TimedAlone, CalibrationCountsIfALaunchAgreesWithIt) {
   script_.benchmarks["a"] = [](std::size_t, bool) { return Answer{1}; };
   const auto trials = [&] {
     const std::vector<Launch> launches = store_->launches(session_.id());
     return std::ranges::count_if(launches, [](const Launch& launch) { return launch.round < 0; });
   };
-  script_.trial_takes = 1.2;
+  script_.calibration_factor = 1.2;
   time();
   EXPECT_EQ(script_.launches["a"], 3u);
   EXPECT_EQ(trials(), 0);
-  script_.trial_takes = 1;
+  script_.calibration_factor = 1;
   time();
   EXPECT_EQ(script_.launches["a"], 5u);
   EXPECT_EQ(trials(), 1);
 }
 
-TEST_F(TimedAlone, WhatIsThereForATargetIsKnownRoughlyUntilTheTargetNeedsMore) {
+TEST_F(TimedAlone, TargetOnlyBenchmarksAreRefinedOnDemand) {
   for (const char* name : {"far", "near"}) {
     script_.benchmarks[name] = [](std::size_t number, bool) { return Answer{1 + 0.01 * double(number)}; };
   }
@@ -185,13 +185,13 @@ TEST_F(TimedAlone, LongBatchesAreTimedOnceIfARoughAnswerSuffices) {
   EXPECT_EQ(script_.batches["long"], 2);
 }
 
-TEST_F(TimedAlone, ANumberThatIsAskedForIsKept) {
+TEST_F(TimedAlone, ARequestedNumberOfLaunchesIsKept) {
   script_.benchmarks["steady"] = [](std::size_t, bool) { return Answer{1}; };
   time(5);
   EXPECT_EQ(stored(), std::pair(std::size_t(5), std::size_t(0)));
 }
 
-TEST_F(TimedAlone, WhatANeighbourSlowsDownIsMeasuredAlone) {
+TEST_F(TimedAlone, ABenchmarkSlowedByANeighbourIsMeasuredAlone) {
   script_.benchmarks["memory"] = [](std::size_t, bool is_beside) { return Answer{is_beside ? 1.3 : 1}; };
   script_.benchmarks["other"] = [](std::size_t, bool) { return Answer{1}; };
   time();
@@ -202,7 +202,7 @@ TEST_F(TimedAlone, WhatANeighbourSlowsDownIsMeasuredAlone) {
   }
 }
 
-TEST_F(TimedAlone, WhatOtherProgramsDisturbIsTakenAgain) {
+TEST_F(TimedAlone, DisturbedLaunchesAreRepeated) {
   script_.benchmarks["a"] = [](std::size_t number, bool) { return number == 0 ? Answer{2, 0.5} : Answer{1}; };
   clock_ = wall_clock;
   time();
@@ -210,7 +210,7 @@ TEST_F(TimedAlone, WhatOtherProgramsDisturbIsTakenAgain) {
   EXPECT_EQ(stored(), std::pair(std::size_t(3), std::size_t(1)));
 }
 
-TEST_F(TimedAlone, WhatIsAlwaysDisturbedCountsInTheEndAndIsNamed) {
+TEST_F(TimedAlone, PersistentDisturbanceIsKeptAndReported) {
   clock_ = wall_clock;
   for (const char* name : {"a", "b"}) script_.benchmarks[name] = [](std::size_t, bool) { return Answer{2, 0.5}; };
   time();
@@ -223,13 +223,13 @@ TEST_F(TimedAlone, WhatIsAlwaysDisturbedCountsInTheEndAndIsNamed) {
   EXPECT_GE(stored().first, 6u);
 }
 
-TEST_F(TimedAlone, ProcessorTimeIsNotWhatOthersTake) {
+TEST_F(TimedAlone, CpuTimeIgnoresOtherPrograms) {
   script_.benchmarks["a"] = [](std::size_t, bool) { return Answer{1, 0.5}; };
   time();
   EXPECT_EQ(stored(), std::pair(std::size_t(3), std::size_t(0)));
 }
 
-TEST_F(TimedAlone, APlainLoopThatTakesItsUsualTimeIsOnlyTried) {
+TEST_F(TimedAlone, AnUnchangedReferenceIsOnlyCalibrated) {
   double seconds = 1;
   script_.benchmarks["naive"] = [&](std::size_t, bool) { return Answer{seconds}; };
   time(0, "naive");

@@ -1,4 +1,4 @@
-// What a comparison has to say besides its verdicts, each of it once.
+// Collects the warnings and notes of a comparison, without duplicates.
 #pragma once
 
 #include <algorithm>
@@ -11,10 +11,10 @@ namespace harness {
 
 struct Told {
   std::vector<Finding> findings = {};
-  std::vector<Finding> doubts = {};  // of these, those for which it cannot be believed, or has no answer
+  std::vector<Finding> doubts = {};  // the findings that make it untrustworthy, or withhold a verdict
 
   void add(const Finding& finding) {
-    // Both sides may have the same to say.
+    // Both sides may report the same finding.
     if (std::find(findings.begin(), findings.end(), finding) == findings.end()) findings.push_back(finding);
   }
   void add(std::span<const Finding> more) {
@@ -24,7 +24,7 @@ struct Told {
     add(more.findings);
     doubts.insert(doubts.end(), more.doubts.begin(), more.doubts.end());
   }
-  void doubt(std::span<const Finding> reasons) {
+  void add_blocking(std::span<const Finding> reasons) {
     add(reasons);
     doubts.insert(doubts.end(), reasons.begin(), reasons.end());
   }

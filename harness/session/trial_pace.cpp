@@ -4,11 +4,11 @@
 
 namespace harness {
 
-void TrialPace::tried(const Task& task, double trial_s, double later_s) {
+void TrialPace::tried(const Task& task, double calibration_s, double later_s) {
   Suite& suite = suites_[task.base_arm];
   suite.left -= 1;
   suite.tried += 1;
-  suite.trial_s += trial_s;
+  suite.calibration_s += calibration_s;
   suite.later_s += later_s;
 }
 
@@ -16,14 +16,14 @@ double TrialPace::left_s() const {
   Suite all;
   for (const auto& [arm, suite] : suites_) {
     all.tried += suite.tried;
-    all.trial_s += suite.trial_s;
+    all.calibration_s += suite.calibration_s;
     all.later_s += suite.later_s;
   }
   if (all.tried == 0) return std::numeric_limits<double>::infinity();
   double left_s = all.later_s;
   for (const auto& [arm, suite] : suites_) {
     const Suite& like = suite.tried > 0 ? suite : all;
-    left_s += suite.left * (like.trial_s + like.later_s) / like.tried;
+    left_s += suite.left * (like.calibration_s + like.later_s) / like.tried;
   }
   return left_s;
 }

@@ -1,4 +1,4 @@
-// Before its first pair each benchmark is tried once. That shows how long a pair takes, and what can't be compared.
+// Calibrates each benchmark before its first pair. That shows how long a pair takes, and what can't be compared.
 #pragma once
 
 #include <memory>
@@ -10,19 +10,19 @@
 
 namespace harness {
 
-// What a comparison has measured so far.
+// The results of a comparison so far.
 struct Measured {
-  std::vector<Subject> subjects = {};
-  std::vector<gate::Evidence> untried = {};  // base does not come through them, or time ran out
-  Told told = {};
+  std::vector<Subject> states = {};
+  std::vector<gate::Evidence> uncalibrated = {};  // base failed, or time ran out
+  Told diagnostics = {};
   SelfCheck self_check = SelfCheck::none;
-  std::vector<std::unique_ptr<Arm>> control_arms = {};  // of the subjects that are self-checks
-  double others_share = 0;  // of the processors' time, which other programs used while pairs were measured
+  std::vector<std::unique_ptr<Arm>> control_arms = {};  // owns the arms of the self-checks
+  double others_share = 0;  // the fraction of CPU time that other programs used during the pairs
 };
 
-// What isn't begun within `limit_s` isn't tried.
+// Benchmarks that can't start within `limit_s` stay uncalibrated.
 Measured try_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random);
-// The same of self-checks, which have the time that they need. If one fails, its pairs will tell.
+// The same for self-checks, which have no time limit. If one fails, its pairs will report that.
 Measured try_controls(std::vector<Task> tasks, Tools& tools, Random& random);
 
 }  // namespace harness

@@ -28,17 +28,17 @@ const char* reason(TurnsFor why) {
 
 }  // namespace
 
-std::vector<Finding> turns_taken(std::span<const Subject> subjects) {
+std::vector<Finding> turns_taken(std::span<const Subject> states) {
   std::map<TurnsFor, std::vector<std::string>> names;
-  for (const Subject& subject : subjects) {
+  for (const Subject& state : states) {
     // The first collision may come with the pairs that confirm a change.
-    const Task& task = subject.fresh.task.turns_for == TurnsFor::collision ? subject.fresh.task : subject.measured.task;
+    const Task& task = state.fresh.task.turns_for == TurnsFor::collision ? state.fresh.task : state.measured.task;
     if (task.turns_for != TurnsFor::nothing) names[task.turns_for].push_back(task.base.name);
   }
   std::vector<Finding> findings;
-  for (const auto& [why, of] : names) {
-    findings.push_back(of.size() == 1 ? notices::takes_turns(of[0], reason(why))
-                                      : notices::several_take_turns(of[0], of.size() - 1, reason(why)));
+  for (const auto& [why, benchmarks] : names) {
+    findings.push_back(benchmarks.size() == 1 ? notices::takes_turns(benchmarks[0], reason(why))
+                                      : notices::several_take_turns(benchmarks[0], benchmarks.size() - 1, reason(why)));
   }
   return findings;
 }

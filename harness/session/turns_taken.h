@@ -1,5 +1,5 @@
-// Why versions that could have shared a core take turns instead: said once for each reason, whatever the number of
-// benchmarks.
+// Explains why versions take turns instead of sharing a core. There's one finding per reason, however many benchmarks
+// it affects.
 #pragma once
 
 #include <span>
@@ -9,6 +9,6 @@
 
 namespace harness {
 
-std::vector<Finding> turns_taken(std::span<const Subject> subjects);
+std::vector<Finding> turns_taken(std::span<const Subject> states);
 
 }  // namespace harness

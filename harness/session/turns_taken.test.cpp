@@ -6,13 +6,13 @@
 namespace harness {
 namespace {
 
-TEST(TurnsTaken, EachReasonIsSaidOnce) {
-  std::vector<Subject> subjects(5);
-  for (std::size_t i = 0; i < subjects.size(); ++i) subjects[i].measured.task.base.name = std::string(1, char('a' + i));
-  subjects[1].measured.task.turns_for = subjects[2].measured.task.turns_for = subjects[4].measured.task.turns_for =
+TEST(CoreSharingNotes, ReportEachReasonOnce) {
+  std::vector<Subject> states(5);
+  for (std::size_t i = 0; i < states.size(); ++i) states[i].measured.task.base.name = std::string(1, char('a' + i));
+  states[1].measured.task.turns_for = states[2].measured.task.turns_for = states[4].measured.task.turns_for =
       TurnsFor::several_threads;
-  subjects[3].measured.task.turns_for = TurnsFor::wrong_clock;
-  const std::vector<Finding> found = turns_taken(subjects);
+  states[3].measured.task.turns_for = TurnsFor::wrong_clock;
+  const std::vector<Finding> found = turns_taken(states);
   ASSERT_EQ(found.size(), 2u);
   EXPECT_EQ(found[0].code, "N060");
   EXPECT_EQ(found[0].subject, "b");

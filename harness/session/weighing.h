@@ -1,4 +1,4 @@
-// Whether a version needs more memory than the other, from the launches that a session took of whole programs.
+// Compares the peak memory of two versions, from the launches of whole programs in a session.
 #pragma once
 
 #include <span>
@@ -10,6 +10,6 @@ namespace harness {
 
 bool is_program(const Task& task);
 
-std::vector<gate::Evidence> judge_memory(std::span<const Subject> subjects, const Policy& policy);
+std::vector<gate::Evidence> judge_memory(std::span<const Subject> states, const Policy& policy);
 
 }  // namespace harness

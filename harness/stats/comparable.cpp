@@ -9,8 +9,8 @@
 namespace stats {
 
 double comparable(const harness::Sample& sample) {
-  // The quartile left 0.77 of the scatter between pairs that the median leaves, in 22 benchmarks of three public
-  // projects on two busy cores. The minimum did no better, and one lucky batch would decide it.
+  // With the quartile, pairs scattered 0.77 times as much as with the median, in 22 benchmarks of three public projects
+  // on two busy cores. The minimum did no better, and one lucky batch would decide it.
   constexpr double undisturbed = 0.25;
   const bool only_grows = sample.series.kind == harness::MetricKind::time && sample.series.clock == harness::cpu_clock;
   return only_grows ? quantile(sample.values, undisturbed) : median(sample.values);

@@ -9,7 +9,7 @@
 namespace stats {
 namespace {
 
-TEST(Level, KnowsStudentsTable) {
+TEST(SmallSampleInterval, MatchesStudentsTable) {
   EXPECT_NEAR(student_quantile_above(1, 0.025), 12.706, 0.001);
   EXPECT_NEAR(student_quantile_above(2, 0.025), 4.303, 0.001);
   EXPECT_NEAR(student_quantile_above(3, 0.025), 3.182, 0.001);
@@ -18,7 +18,7 @@ TEST(Level, KnowsStudentsTable) {
   EXPECT_NEAR(student_quantile_above(30, 0.05), 1.697, 0.001);
 }
 
-TEST(Level, OfAFewLaunchesIsAsSureAsTheyAgree) {
+TEST(SmallSampleInterval, IsNarrowIfTheLaunchesAgree) {
   const auto close = level_interval(std::vector<double>{1.000, 1.001, 1.002}, 0.95);
   ASSERT_TRUE(close);
   EXPECT_GT(close->lo, 0.997);
@@ -30,20 +30,20 @@ TEST(Level, OfAFewLaunchesIsAsSureAsTheyAgree) {
   EXPECT_LT(level_interval(std::vector<double>{0, 0, 1}, 0.95)->lo, 0) << "zero has no logarithm";
 }
 
-TEST(Level, OfEqualValuesIsThatValue) {
+TEST(SmallSampleInterval, IsAPointForEqualValues) {
   const auto pieces = level_interval(std::vector<double>{50, 50}, 0.95);
   EXPECT_EQ(pieces->lo, 50) << "a target of at least 50 is met";
   EXPECT_EQ(pieces->hi, 50);
 }
 
-TEST(Level, OfSixIsTheirOrder) {
+TEST(SmallSampleInterval, UsesOrderStatisticsFromSixValues) {
   const std::vector<double> six = {6, 1, 5, 2, 4, 3};
   EXPECT_EQ(level_interval(six, 0.95)->lo, 1);
   EXPECT_EQ(level_interval(six, 0.95)->hi, 6);
 }
 
-// What the header claims: launches are added until their interval is narrow enough.
-TEST(Level, CoversTheTruthAsOftenAsItSays) {
+// Checks the coverage that the header states. Launches are added until their interval is narrow enough.
+TEST(SmallSampleInterval, HasTheStatedCoverage) {
   std::mt19937_64 random(1);
   for (const double spread : {0.002, 0.01, 0.04}) {
     for (const double slowed : {0.0, 0.1}) {
@@ -65,7 +65,7 @@ TEST(Level, CoversTheTruthAsOftenAsItSays) {
   }
 }
 
-TEST(Level, ShiftOfAFewNamesAChangeThatIsLargerThanTheirNoise) {
+TEST(SmallSampleInterval, DetectsAShiftLargerThanTheNoise) {
   const std::vector<double> before = {1.00, 1.01, 0.99}, after = {1.10, 1.11, 1.09}, one = {1.1};
   const Interval shift = level_shift(before, after, 0.025);
   EXPECT_NEAR(shift.estimate, 0.1, 1e-9);

@@ -18,7 +18,7 @@ struct Machine {
   std::string_view name, noise;
   double spread;
 };
-// As measured on virtual machines, alone and beside others.
+// The spreads were measured on virtual machines, with and without other load.
 constexpr std::array<Machine, 3> machines = {
     {{"quiet", "quiet", 0.004}, {"shared", "all of them", 0.01}, {"busy", "all of them", 0.025}}};
 
@@ -37,13 +37,13 @@ struct Night {
   double gained = 0, claimed = 0;
 };
 
-Night night_of(const Machine& machine, bool has_good, const NightSize& size, Random& random, std::vector<double>& no,
-               std::vector<double>& yes) {
+Night simulate_night(const Machine& machine, bool has_good, const NightSize& size, Random& random, std::vector<double>& rejected_pairs,
+               std::vector<double>& kept_pairs) {
   const NoiseKind& kind = noise_kind(machine.noise);
   const Scale scale = scale_of(kind, machine.spread);
   const double least = harness::LoopRules().least;
   Night night;
-  double left = 1;  // of the time that the program took at the start
+  double relative_time = 1;  // the program's time, as a fraction of the original
   for (std::size_t i = 0; i < size.ideas; ++i) {
     const double change = drawn_change(has_good, random);
     const std::size_t kept = night.good_kept + night.worthless;
@@ -51,14 +51,14 @@ Night night_of(const Machine& machine, bool has_good, const NightSize& size, Ran
         simulate({&kind, scale, change}, referee::rule_for(least, referee::error_for(i, kept)), random());
     const bool is_kept = referee::decide({verdict}, least).answer == harness::Answer::kept;
     night.good += change < 0;
-    (is_kept ? yes : no).push_back(double(verdict.pairs));
+    (is_kept ? kept_pairs : rejected_pairs).push_back(double(verdict.pairs));
     if (!is_kept) continue;
     ++(change < 0 ? night.good_kept : night.worthless);
-    left *= 1 + change;
+    relative_time *= 1 + change;
   }
-  night.gained = 1 - left;
-  if (left != 1) {
-    const harness::Verdict total = simulate({&kind, scale, left - 1}, referee::rule_of_total(), random());
+  night.gained = 1 - relative_time;
+  if (relative_time != 1) {
+    const harness::Verdict total = simulate({&kind, scale, relative_time - 1}, referee::rule_of_total(), random());
     night.claimed = -referee::share_of(total.change, total).value_or(0);
   }
   return night;
@@ -66,9 +66,9 @@ Night night_of(const Machine& machine, bool has_good, const NightSize& size, Ran
 
 NightRow row_of(const Machine& machine, bool has_good, const NightSize& size, Random& random) {
   NightRow row{.machine = machine.name, .has_good = has_good, .spread = machine.spread};
-  std::vector<double> no, yes;
+  std::vector<double> rejected_pairs, kept_pairs;
   for (std::size_t i = 0; i < size.nights; ++i) {
-    const Night night = night_of(machine, has_good, size, random, no, yes);
+    const Night night = simulate_night(machine, has_good, size, random, rejected_pairs, kept_pairs);
     const std::size_t kept = night.good_kept + night.worthless;
     row.worthless += {night.worthless, kept};
     row.mean_worthless += double(night.worthless) / double(std::max<std::size_t>(1, kept)) / double(size.nights);
@@ -78,8 +78,8 @@ NightRow row_of(const Machine& machine, bool has_good, const NightSize& size, Ra
     row.claimed += night.claimed / double(size.nights);
     row.worst_claim = std::max(row.worst_claim, std::abs(night.claimed - night.gained));
   }
-  row.pairs_for_no = no.empty() ? 0 : stats::median(no);
-  row.pairs_for_yes = yes.empty() ? 0 : stats::median(yes);
+  row.pairs_for_no = rejected_pairs.empty() ? 0 : stats::median(rejected_pairs);
+  row.pairs_for_yes = kept_pairs.empty() ? 0 : stats::median(kept_pairs);
   return row;
 }
 

@@ -1,4 +1,4 @@
-// One simulated benchmark, judged by another rule than the gate's.
+// Simulates one benchmark, and judges it by a custom stopping rule instead of the gate's.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +8,7 @@
 
 namespace validate {
 
-// With all the time that the rule wants.
+// There's no time limit.
 harness::Verdict simulate(const Benchmark& benchmark, const harness::PairRule& rule, std::uint64_t seed);
 
 }  // namespace validate

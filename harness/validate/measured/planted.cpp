@@ -1,5 +1,5 @@
-// Planted slowdowns of real code through the product's rule: looks, suspects, a fresh session. The other tools' rules
-// see the first launches of the same pairs.
+// Injects slowdowns into real code, and judges them by swarmperf's full rule, including confirmation. Other tools'
+// rules are applied to the first launches of the same pairs.
 #include <fmt/format.h>
 
 #include <cmath>
@@ -16,14 +16,14 @@ namespace {
 
 using namespace harness;
 constexpr double tolerance = 0.05;
-constexpr std::size_t most_launches = 24;  // that a peer's rule is given
+constexpr std::size_t most_launches = 24;  // for another tool's rule
 
-void session(const Task& task, Launcher& launcher, Random& random, Planted& row) {
+void run_planted_session(const Task& task, Launcher& launcher, Random& random, Planted& row) {
   const Policy policy{.tolerance = tolerance};
-  Subject subjects[] = {{.measured = {.task = task, .wanted = gate::looks.front().pairs}}};
-  run_session(subjects, launcher, random, {.policy = policy});
-  PairedTask& measured = subjects[0].measured;
-  const Verdict verdict = gate::decide(evidence_of(subjects[0]), policy, today());
+  Subject states[] = {{.measured = {.task = task, .wanted = gate::looks.front().pairs}}};
+  run_session(states, launcher, random, {.policy = policy});
+  PairedTask& measured = states[0].measured;
+  const Verdict verdict = gate::decide(evidence_of(states[0]), policy, today());
   if (verdict.verdict == VerdictKind::failed) throw Error(Exit::benchmark, task.base.name + ": " + verdict.note);
   row.pairs.push_back(measured.pairs.size());
   ++row.sessions;
@@ -59,7 +59,7 @@ std::vector<Planted> planted(std::size_t sessions, Launcher& launcher, Random& r
       if (!first.failure.empty()) throw Error(Exit::benchmark, task->base.name + ": " + first.failure);
       Planted row{.kind = kind, .planted = percent / 100.0};
       row.peers.resize(validate::peers().size());
-      for (std::size_t i = 0; i < sessions; ++i) session(*task, launcher, random, row);
+      for (std::size_t i = 0; i < sessions; ++i) run_planted_session(*task, launcher, random, row);
       rows.push_back(std::move(row));
     }
   }

@@ -17,57 +17,57 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-SuiteSpec suite_of(const RealStudy& wanted) {
+SuiteSpec suite_of(const RealStudy& options) {
   SuiteSpec suite;
   suite.name = "suite";
-  suite.command = split_arguments(wanted.suite);
+  suite.command = split_arguments(options.suite);
   if (!suite.command.empty()) return suite;
-  const fs::path beside = fs::read_symlink("/proc/self/exe").parent_path() / "stranger";
-  if (!fs::exists(beside)) {
+  const fs::path default_suite = fs::read_symlink("/proc/self/exe").parent_path() / "stranger";
+  if (!fs::exists(default_suite)) {
     throw Error(Exit::usage, "name a benchmark executable to compare with itself", Setting::suite);
   }
-  suite.command = {beside.string()};
+  suite.command = {default_suite.string()};
   return suite;
 }
 
-Overhead overhead_of(const RealStudy& wanted, Launcher& launcher, Random& random, const Say& say) {
-  const TemporaryFolder scratch;  // for the launches, which are stored as those of users are
+Overhead overhead_of(const RealStudy& options, Launcher& launcher, Random& random, const Say& say) {
+  const TemporaryFolder scratch;  // launches are stored, as in a user's session
   const std::string path = scratch.path + "/store.db";
   const auto store = open_sqlite(path, Access::write);
   OpenSession session(*store, {SessionKind::run, std::nullopt, std::nullopt, build_in_place("overhead", "", {}, path),
-                               wanted.seed, "{}"});
+                               options.seed, "{}"});
   return overhead(
-      wanted.launches, launcher, random, [&](const Launch& launch) { store->add(session.id(), std::span(&launch, 1)); },
+      options.launches, launcher, random, [&](const Launch& launch) { store->add(session.id(), std::span(&launch, 1)); },
       say);
 }
 
 }  // namespace
 
-Results run_real(const RealStudy& wanted, Listener& listener) {
+Results run_real(const RealStudy& options, Listener& listener) {
   const auto wants = [&](const char* part) {
-    return std::find(wanted.parts.begin(), wanted.parts.end(), part) != wanted.parts.end();
+    return std::find(options.parts.begin(), options.parts.end(), part) != options.parts.end();
   };
-  const SuiteSpec suite = suite_of(wanted);
+  const SuiteSpec suite = suite_of(options);
   ProcessLauncher launcher;
   const auto claim = launcher.claim_machine([&](const std::string& line) { listener.say(line); });
-  Random random(wanted.seed);
+  Random random(options.seed);
   const auto say = [&](const std::string& part) {
     return [&listener, part](const std::string& now) {
-      listener.show(0, std::numeric_limits<double>::infinity(), part + ": " + now);  // nobody knows how long it takes
+      listener.show(0, std::numeric_limits<double>::infinity(), part + ": " + now);  // the duration is unknown
     };
   };
   Results results;
   if (wants("spread")) {
     listener.say("spread of identical code, quiet");
-    results.quiet = spreads(suite, wanted.pairs, launcher, random, say("spread"));
+    results.quiet = spreads(suite, options.pairs, launcher, random, say("spread"));
     listener.say("spread of identical code, beside a CPU-eating process on each core");
     const CpuEaters eaters(allowed_cores());
-    results.loaded = spreads(suite, wanted.pairs, launcher, random, say("spread, loaded"));
+    results.loaded = spreads(suite, options.pairs, launcher, random, say("spread, loaded"));
   }
-  if (wants("floor")) results.floors = noise_floor(wanted.pairs, launcher, random, say("floor"));
-  if (wants("ratio")) results.ratios = ratios(wanted.pairs, 2 * wanted.pairs, launcher, random, say("ratio"));
-  if (wants("planted")) results.planted = planted(wanted.sessions, launcher, random, say("planted"));
-  if (wants("overhead")) results.overhead = overhead_of(wanted, launcher, random, say("overhead"));
+  if (wants("floor")) results.floors = noise_floor(options.pairs, launcher, random, say("floor"));
+  if (wants("ratio")) results.ratios = ratios(options.pairs, 2 * options.pairs, launcher, random, say("ratio"));
+  if (wants("planted")) results.planted = planted(options.sessions, launcher, random, say("planted"));
+  if (wants("overhead")) results.overhead = overhead_of(options, launcher, random, say("overhead"));
   return results;
 }
 
