@@ -42,7 +42,7 @@ void take_build_names(Session& session) try {
   rename(*session.base, details[names_key].at("base"));
   rename(*session.head, details[names_key].at("head"));
 } catch (const json::exception&) {
-  // An imported file may hold anything there.
+  // An imported file may hold arbitrary JSON under this key.
 }
 
 }  // namespace harness

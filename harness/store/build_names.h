@@ -1,6 +1,6 @@
-// One build may be of several commits, and each session may call it otherwise: "work tree" before a commit, "HEAD"
-// after it, and "main" once it is merged. The build's row has what it was called first, so a comparison keeps its own
-// names.
+// Stores the names that each comparison uses for its builds. One build can belong to several commits, and sessions may
+// name it differently: "work tree" before a commit, "HEAD" after it, and "main" once it is merged. The build's own row
+// has only the first name.
 #pragma once
 
 #include <string>
@@ -9,9 +9,9 @@
 
 namespace harness {
 
-// The session's details with what it calls both builds; as they are where it compares none.
+// Returns the session's details with the names of both builds added, or unchanged if the session isn't a comparison.
 std::string details_with_build_names(const Session& session);
-// Gives the builds of a session that was read these names.
+// Applies the stored names to the builds of a session that was read from the database.
 void take_build_names(Session& session);
 
 }  // namespace harness

@@ -17,7 +17,7 @@ class BuildNames : public testing::Test {
  protected:
   ~BuildNames() override { fs::remove(path_); }
 
-  // Of two builds that are always the same.
+  // Returns a comparison whose two builds always have the same keys.
   static Session comparison(const std::string& uuid, const Build& base, const Build& head) {
     Session s;
     s.uuid = uuid;
@@ -41,14 +41,14 @@ TEST_F(BuildNames, BelongToTheSession) {
   Record imported;
   imported.session = comparison("three", commit_, commit_);
   add_records(path_, {&imported, 1});
-  std::string told;
+  std::string names;
   for (const Session& s : store->sessions()) {
-    for (const auto& b : {s.base, s.head}) told += b->label + " " + b->commit + (b->dirty ? "+" : "") + ", ";
+    for (const auto& b : {s.base, s.head}) names += b->label + " " + b->commit + (b->dirty ? "+" : "") + ", ";
   }
-  EXPECT_EQ(told, "main 1111, work tree 1111+, v1 1111, HEAD 2222, HEAD 2222, HEAD 2222, ");
+  EXPECT_EQ(names, "main 1111, work tree 1111+, v1 1111, HEAD 2222, HEAD 2222, HEAD 2222, ");
 }
 
-TEST_F(BuildNames, OfFilesThatHoldAnythingAreNoError) {
+TEST_F(BuildNames, IgnoreMalformedDetails) {
   for (const std::string details : {"no JSON", "[]", R"({"builds": 1})", R"({"builds": {"base": {"label": 1}}})"}) {
     Session s = comparison("x", main_, tree_);
     s.details = details;

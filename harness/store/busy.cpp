@@ -15,13 +15,13 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr std::chrono::seconds patience = 15min, after_a_signal = 5s, silent = 1s;
-constexpr std::timespec between = {0, 10'000'000};
+constexpr std::chrono::seconds max_lock_wait = 15min, wait_after_signal = 5s, wait_message_delay = 1s;
+constexpr std::timespec lock_poll_interval = {0, 10'000'000};
 
-// Of SQLite's locks, https://www.sqlite.org/fileformat2.html#the_lock_byte_page
+// The bytes that SQLite locks: https://www.sqlite.org/fileformat2.html#the_lock_byte_page
 constexpr std::uint64_t first_lock = 0x40000000, last_lock = first_lock + 511;
 
-// Its program and what it was told to do, without options.
+// Returns the program name and subcommand of a process, without options.
 std::string command_of(std::int64_t process) {
   std::ifstream file("/proc/" + std::to_string(process) + "/cmdline");
   std::string text, word;
@@ -32,21 +32,21 @@ std::string command_of(std::int64_t process) {
 
 }  // namespace
 
-// The kernel's list, and not fcntl(F_GETLK): that needs the file open, and to close it again would give up SQLite's own
-// locks.
+// This reads /proc/locks instead of calling fcntl(F_GETLK). That call needs an open file, and closing the file again
+// would release SQLite's own locks.
 std::string holder_of(const std::string& path) {
   struct stat file = {};
   if (stat(path.c_str(), &file) != 0) return "";
   std::int64_t reader = 0;
   std::ifstream locks("/proc/locks");
   for (std::string line; std::getline(locks, line);) {
-    // 1: POSIX  ADVISORY  WRITE 4711 fe:01:1234 1073741826 1073742335
+    // A line looks like "1: POSIX  ADVISORY  WRITE 4711 fe:01:1234 1073741826 1073742335".
     std::istringstream words(line);
-    std::string number, kind, is_advisory, access, place;
+    std::string number, kind, is_advisory, access, file_id;
     std::int64_t process = 0;
     std::uint64_t from = 0, to = 0;
-    if (!(words >> number >> kind >> is_advisory >> access >> process >> place >> from >> to)) continue;
-    const bool is_of_file = place.substr(place.rfind(':') + 1) == std::to_string(file.st_ino);
+    if (!(words >> number >> kind >> is_advisory >> access >> process >> file_id >> from >> to)) continue;
+    const bool is_of_file = file_id.substr(file_id.rfind(':') + 1) == std::to_string(file.st_ino);
     if (!is_of_file || process == getpid() || from > last_lock || to < first_lock) continue;
     if (access == "WRITE") return command_of(process) + " (process " + std::to_string(process) + ")";
     reader = process;
@@ -56,17 +56,17 @@ std::string holder_of(const std::string& path) {
 
 Busy::Busy(sqlite3* connection) : connection_(connection) { sqlite3_busy_handler(connection, &Busy::ask, this); }
 
-int Busy::ask(void* self, int times) { return static_cast<Busy*>(self)->goes_on(times) ? 1 : 0; }
+int Busy::ask(void* self, int attempts) { return static_cast<Busy*>(self)->goes_on(attempts) ? 1 : 0; }
 
-bool Busy::goes_on(int times) {
+bool Busy::goes_on(int attempts) {
   const Clock::time_point now = Clock::now();
-  if (times == 0) {
-    tell_at_ = now + silent;
-    until_ = now + patience;
+  if (attempts == 0) {
+    tell_at_ = now + wait_message_delay;
+    until_ = now + max_lock_wait;
     told_.clear();
   }
   if (now >= tell_at_) {
-    tell_at_ = now + silent;
+    tell_at_ = now + wait_message_delay;
     const char* const path = sqlite3_db_filename(connection_, "main");
     const std::string holder = holder_of(path);
     if (told_.empty() || (!holder.empty() && holder != told_)) {
@@ -74,8 +74,8 @@ bool Busy::goes_on(int times) {
       say("waiting for " + told_ + ", which uses " + path);
     }
   }
-  // A signal ends the sleep: somebody wants this to end.
-  if (nanosleep(&between, nullptr) != 0) until_ = std::min(until_, now + after_a_signal);
+  // A signal interrupts the sleep. The user wants to stop, so shorten the deadline.
+  if (nanosleep(&lock_poll_interval, nullptr) != 0) until_ = std::min(until_, now + wait_after_signal);
   return now < until_;
 }
 

@@ -1,5 +1,5 @@
-// How a connection waits for others. What was measured must not be lost to somebody's slow query, nor a gate fail
-// because somebody shrinks the database: so everybody waits for minutes, and is told for whom.
+// SQLite's busy handler. A slow query in another process must not lose a measurement, and shrinking the database must
+// not fail a gate. Connections therefore wait for minutes, and report which process they're waiting for.
 #pragma once
 
 #include <chrono>
@@ -12,25 +12,25 @@ namespace harness {
 
 class Busy {
  public:
-  // From now on SQLite asks this object, which has to live as long as the connection.
+  // Installs this object as the connection's busy handler. It must live as long as the connection.
   explicit Busy(sqlite3* connection);
   Busy(const Busy&) = delete;
   Busy& operator=(const Busy&) = delete;
 
-  // Told after a second, once for each that it waits for.
+  // Receives a message after one second of waiting, once for each process that holds the lock.
   static inline std::function<void(const std::string&)> say = [](const std::string&) {};
 
  private:
   using Clock = std::chrono::steady_clock;
-  static int ask(void* self, int times);
-  bool goes_on(int times);
+  static int ask(void* self, int attempts);
+  bool goes_on(int attempts);
 
   sqlite3* connection_;
-  Clock::time_point tell_at_, until_;
-  std::string told_;
+  Clock::time_point tell_at_, until_;  // when to check for a message next, and when to give up
+  std::string told_;  // the lock holder that was last reported
 };
 
-// The program that holds the file, such as "swarmperf db prune (process 4711)"; "" if that can't be seen.
+// Returns the program that locks the file, such as "swarmperf db prune (process 4711)", or "" if it isn't visible.
 std::string holder_of(const std::string& path);
 
 }  // namespace harness

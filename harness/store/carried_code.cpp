@@ -13,7 +13,7 @@ constexpr const char* key = "code";
 void put_code(std::string& details, const std::vector<CodeIdentity>& code) {
   json all = json::parse(details, nullptr, false);
   if (code.empty() || !all.is_object()) return;
-  for (const CodeIdentity& one : code) all[key][one.lane][one.benchmark] = one.hash;
+  for (const CodeIdentity& identity : code) all[key][identity.lane][identity.benchmark] = identity.hash;
   details = all.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 

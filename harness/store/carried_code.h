@@ -1,5 +1,5 @@
-// What benchmarks run in a build (code_history.h) travels in the build's details when sessions are exported: files and
-// their readers need no part for it, and an earlier version that reads one keeps it as it is.
+// Embeds the hashes of benchmarks' code (code_history.h) in a build's details when sessions are exported. The file
+// formats then need no section for them, and an earlier version of swarmperf preserves them unchanged.
 #pragma once
 
 #include <string>
@@ -9,9 +9,9 @@
 
 namespace harness {
 
-// `details` is a JSON object; nothing is put into it where there is no code.
+// Adds the hashes to `details`, which is a JSON object. Does nothing if `code` is empty.
 void put_code(std::string& details, const std::vector<CodeIdentity>& code);
-// Takes it out again. What is not as it was put there is left out.
+// Removes the hashes from `details`, and returns them. Malformed entries are skipped.
 std::vector<CodeIdentity> take_code(std::string& details);
 
 }  // namespace harness

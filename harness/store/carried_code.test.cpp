@@ -13,7 +13,7 @@ namespace {
 
 const std::vector<CodeIdentity> code = {{"native", "parse/\"100\"", "ab"}, {"node/simd", "parse", "cd"}};
 
-TEST(CarriedCode, IsTakenOutAsItWasPutIn) {
+TEST(ExportedCodeHashes, SurviveARoundTrip) {
   std::string details = R"({"subject":"a code"})";
   const std::string before = details;
   put_code(details, code);
@@ -22,11 +22,11 @@ TEST(CarriedCode, IsTakenOutAsItWasPutIn) {
   EXPECT_EQ(details, before);
   put_code(details, {});
   EXPECT_EQ(details, before);
-  for (std::string odd : {"", "[\"code\"]", "{\"code\":7}", "{\"code\":{\"native\":[1]}}", "{\"code\":"})
-    EXPECT_TRUE(take_code(odd).empty()) << odd;
+  for (std::string malformed : {"", "[\"code\"]", "{\"code\":7}", "{\"code\":{\"native\":[1]}}", "{\"code\":"})
+    EXPECT_TRUE(take_code(malformed).empty()) << malformed;
 }
 
-TEST(CarriedCode, ComesIntoTheStoreWithItsBuild) {
+TEST(ExportedCodeHashes, AreImportedWithTheirBuild) {
   const std::string path =
       (std::filesystem::temp_directory_path() / ("carried-" + std::to_string(getpid()) + ".db")).string();
   Record record;

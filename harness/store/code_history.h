@@ -1,5 +1,5 @@
-// What benchmarks ran in each build, as hashes (docs/data-model.md, code_identity). A part of a store's history that
-// most who read it do not need.
+// Stores a hash of the code that each benchmark ran in each build (code_identity in docs/data-model.md). It's separate
+// from History, because most readers do not need it.
 #pragma once
 
 #include <cstdint>
@@ -22,15 +22,15 @@ class CodeHistory {
  public:
   virtual ~CodeHistory() = default;
 
-  // Keeps what benchmarks run in a build, in place of what was kept of them.
+  // Stores the hashes of benchmarks in a build, replacing any earlier hashes of the same benchmarks.
   virtual void keep_code(const Build& build, std::span<const CodeIdentity> code) = 0;
-  // That of all benchmarks of the build with this key, by lane and benchmark.
+  // Returns all hashes of the build with this key, sorted by lane and benchmark.
   virtual std::vector<CodeIdentity> code_of(const std::string& build) = 0;
-  // The hashes of a series, by the sessions that have one. In others the benchmark may have run anything.
+  // Returns the hashes of a series by session. For a session without a hash, the benchmark's code is unknown.
   virtual std::map<std::int64_t, std::string> codes(std::int64_t series) = 0;
 };
 
-// Of a store's history; every backend has it.
+// Returns the CodeHistory interface of a store's history. Every backend implements it.
 inline CodeHistory& code_history(History& history) { return dynamic_cast<CodeHistory&>(history); }
 
 }  // namespace harness

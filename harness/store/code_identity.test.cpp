@@ -1,4 +1,4 @@
-// What benchmarks ran in each build stays with it through merging and pruning.
+// Tests that the code hashes of a build survive merging and pruning.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <unistd.h>
@@ -16,8 +16,8 @@ using testing::ElementsAre;
 
 class CodeIdentities : public testing::Test {
  protected:
-  // A run of a build in which the benchmark takes a second, and what it ran there.
-  std::string measured(const std::string& name, const std::string& build, const std::vector<CodeIdentity>& code) {
+  // Stores a run in which the benchmark takes one second, along with the build's code hashes. Returns the file's path.
+  std::string store_run(const std::string& name, const std::string& build, const std::vector<CodeIdentity>& code) {
     const std::string path = folder_.path + "/" + name;
     const auto store = open_sqlite(path, Access::write);
     Session s;
@@ -50,11 +50,11 @@ class CodeIdentities : public testing::Test {
   const TemporaryFolder folder_;
 };
 
-TEST_F(CodeIdentities, ComeWithThePointsOfTheirBenchmarkAndLane) {
+TEST_F(CodeIdentities, AreMatchedByBenchmarkAndLane) {
   const std::vector<CodeIdentity> code = {{"native", "find", "f1"}, {"native", "sort", "s1"}, {"node", "sort", "w1"}};
-  const std::string path = measured("a.db", "one", code);
+  const std::string path = store_run("a.db", "one", code);
   EXPECT_EQ(code_history(open_sqlite(path, Access::read)->history()).code_of("one"), code);
-  measured("a.db", "two", {{"native", "find", "f1"}});
+  store_run("a.db", "two", {{"native", "find", "f1"}});
   EXPECT_THAT(codes_in(path), ElementsAre("s1", "")) << "of the second build nothing is known";
   Build one;
   one.key = "one";
@@ -64,8 +64,8 @@ TEST_F(CodeIdentities, ComeWithThePointsOfTheirBenchmarkAndLane) {
 }
 
 TEST_F(CodeIdentities, AreMergedAndOutliveTheirLaunches) {
-  const std::string into = measured("a.db", "one", {{"native", "sort", "s1"}});
-  const std::string from = measured("b.db", "two", {{"native", "sort", "s2"}});
+  const std::string into = store_run("a.db", "one", {{"native", "sort", "s1"}});
+  const std::string from = store_run("b.db", "two", {{"native", "sort", "s2"}});
   merge(into, from);
   merge(into, from);
   EXPECT_THAT(codes_in(into), ElementsAre("s1", "s2"));

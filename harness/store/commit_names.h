@@ -1,4 +1,4 @@
-// Stores of an earlier version know a commit by its hash alone; a repository can tell them more.
+// Reads and fills in the subjects and authors of stored commits. Earlier versions of swarmperf stored only the hash.
 #pragma once
 
 #include <string>
@@ -12,7 +12,7 @@ struct StoredName {
 
 std::vector<StoredName> named_commits(const std::string& path);
 std::vector<std::string> unnamed_commits(const std::string& path);
-// What is known stays.
+// Fills in commits that have neither a subject nor an author. Others are left unchanged.
 void name_commits(const std::string& path, const std::vector<StoredName>& names);
 
 }  // namespace harness

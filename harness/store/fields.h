@@ -1,6 +1,5 @@
-// The stored structs' members, each beside the name of its column. The store writes, reads and merges by these lists,
-// and our own JSON is written and read by them. A new column needs its member in model.h, its line here, and its
-// schema.
+// Maps each member of the stored structs to its column. The store uses these lists to write, read and merge rows, and so
+// does our own JSON format. A new column needs a member in model.h, a line here, and a file in store/schema/.
 #pragma once
 
 #include <concepts>
@@ -11,19 +10,19 @@
 
 namespace harness {
 
-// Most members have one name, as a column and as a key of our JSON.
+// The name of a column and of the matching JSON key. For most members, the two are the same.
 struct FieldName {
   constexpr FieldName(const char* name) : column(name), key(name) {}
   constexpr FieldName(const char* in_table, const char* in_json) : column(in_table), key(in_json) {}
   const char *column, *key;
 };
 
-// A struct that is read or changed.
+// Matches `Struct` whether it's const or not, so that one list serves both reading and writing.
 template <class T, class Struct>
 concept Is = std::same_as<std::remove_const_t<T>, Struct>;
 
-// fields(struct, field) calls field(name, member) for each member that has a column in the struct's own table. Ids of
-// other rows are not among them, nor what these rows hold.
+// fields(struct, field) calls field(name, member) for each member that has a column in the struct's own table. Foreign
+// keys and the contents of the rows that they refer to aren't included.
 
 void fields(Is<Machine> auto& m, auto&& field) {
   field("fingerprint", m.fingerprint);
@@ -53,7 +52,7 @@ void fields(Is<Session> auto& s, auto&& field) {
   field("details", s.details);
 }
 
-void fields(Is<Conclusion> auto& c, auto&& field) {  // in the table of sessions
+void fields(Is<Conclusion> auto& c, auto&& field) {  // stored in the table `session`
   field("result", c.result);
   field("exit", c.exit);
   field("self_check", c.self_check);
@@ -124,7 +123,7 @@ void fields(Is<Verdict> auto& v, auto&& field) {
   field("changed_functions", v.changed_functions);
 }
 
-void fields(Is<Acceptance> auto& a, auto&& field) {  // in the table of verdicts
+void fields(Is<Acceptance> auto& a, auto&& field) {  // stored in the table `verdict`
   field({"accepted_by", "owner"}, a.owner);
   field({"accepted_until", "until"}, a.until);
   field({"accepted_limit", "limit"}, a.limit);
@@ -147,7 +146,7 @@ concept HasFields = requires(T& value) {
   fields(value, AnyField{});
 };
 
-// The columns with commas between, each behind `prefix`: "l." of a table, ":" of parameters.
+// Returns the comma-separated column names, each with `prefix`: "l." for a table alias, or ":" for parameters.
 template <HasFields Struct>
 std::string columns(const std::string& prefix = "") {
   std::string all;

@@ -37,7 +37,7 @@ void fields(Is<Idea> auto& i, auto&& field) {
 
 namespace {
 
-using Look = std::function<void(Idea&, std::span<const Idea>)>;
+using IdeaCallback = std::function<void(Idea&, std::span<const Idea>)>;
 
 class SqliteJournal final : public Journal {
  public:
@@ -47,7 +47,7 @@ class SqliteJournal final : public Journal {
     return connection_.guarded([&] { return read("1 = 1", 0, ""); });
   }
 
-  Idea begin(Idea idea, const Look& prepare) override {
+  Idea begin(Idea idea, const IdeaCallback& prepare) override {
     return transaction([&] {
       idea.started_ns = now_ns();
       idea.process = getpid();
@@ -58,7 +58,7 @@ class SqliteJournal final : public Journal {
     });
   }
 
-  Idea end(Idea idea, const Look& settle) override {
+  Idea end(Idea idea, const IdeaCallback& settle) override {
     return transaction([&] {
       settle(idea, read("start = ?2 AND id <> ?1", idea.id, idea.start));
       idea.ended_ns = now_ns();
@@ -85,22 +85,22 @@ class SqliteJournal final : public Journal {
   }
 
   void update(const Idea& idea) {
-    connection_.run(fmt::format("UPDATE idea SET ({}) = ({}) WHERE id = ?", columns<Idea>(), places()), idea, idea.id);
+    connection_.run(fmt::format("UPDATE idea SET ({}) = ({}) WHERE id = ?", columns<Idea>(), parameter_list()), idea, idea.id);
   }
 
-  static std::string places() {
+  static std::string parameter_list() {
     const std::string names = columns<Idea>();
-    std::string places = "?";
-    for (const char c : names) places += c == ',' ? ", ?" : "";
-    return places;
+    std::string parameter_list = "?";
+    for (const char c : names) parameter_list += c == ',' ? ", ?" : "";
+    return parameter_list;
   }
 
-  std::vector<Idea> read(const std::string& which, std::int64_t id, const std::string& start) {
+  std::vector<Idea> read(const std::string& condition, std::int64_t id, const std::string& start) {
     std::vector<Idea> found;
     SQLite::Statement row(connection_.database(),
                           fmt::format("SELECT id, {} FROM idea WHERE {} AND ?1 = ?1 AND ?2 = ?2 "
                                       "ORDER BY id",
-                                      columns<Idea>(), which));
+                                      columns<Idea>(), condition));
     bound(row, id, start);
     while (row.executeStep()) {
       Idea& idea = found.emplace_back();

@@ -1,4 +1,4 @@
-// What other programs and other containers do to a store while a session is measured.
+// Tests a store that other programs and containers access while a session is being measured.
 #include <gtest/gtest.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -15,7 +15,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-class Others : public testing::Test {
+class ConcurrentAccess : public testing::Test {
  protected:
   static Session session(const std::string& uuid) {
     Session s;
@@ -32,41 +32,41 @@ class Others : public testing::Test {
   const std::string path_ = folder_.path + "/x.db";
 };
 
-// Another process reads or writes until somebody says that he waits for it.
-class OneThatHolds : public Others, public testing::WithParamInterface<const char*> {};
+// Another process holds a read or write lock until this one reports that it's waiting.
+class LockHolder : public ConcurrentAccess, public testing::WithParamInterface<const char*> {};
 
-TEST_P(OneThatHolds, IsWaitedForAndNamed) {
+TEST_P(LockHolder, IsWaitedForAndNamed) {
   open_sqlite(path_, Access::write)->begin(session("u1"));
-  int holds[2], is_over[2];
-  ASSERT_EQ(pipe(holds) + pipe(is_over), 0);
+  int locked_pipe[2], release_pipe[2];
+  ASSERT_EQ(pipe(locked_pipe) + pipe(release_pipe), 0);
   const pid_t other = fork();
   if (other == 0) {
-    close(is_over[1]);
+    close(release_pipe[1]);
     SQLite::Database file(path_, SQLite::OPEN_READWRITE);
     file.exec(GetParam());
-    char none = 0;
-    const bool is_told = write(holds[1], &none, 1) == 1 && read(is_over[0], &none, 1) == 0;
-    _exit(is_told ? 0 : 1);
+    char signal_byte = 0;
+    const bool was_released = write(locked_pipe[1], &signal_byte, 1) == 1 && read(release_pipe[0], &signal_byte, 1) == 0;
+    _exit(was_released ? 0 : 1);
   }
   char byte = 0;
-  ASSERT_EQ(read(holds[0], &byte, 1), 1);
-  std::string told;
+  ASSERT_EQ(read(locked_pipe[0], &byte, 1), 1);
+  std::string message;
   Busy::say = [&](const std::string& text) {
-    told += text;
-    close(is_over[1]);
+    message += text;
+    close(release_pipe[1]);
   };
   EXPECT_EQ(open_sqlite(path_, Access::write)->begin(session("u2")), 2);
   Busy::say = [](const std::string&) {};
-  EXPECT_NE(told.find("(process " + std::to_string(other) + "), which uses " + path_), std::string::npos) << told;
+  EXPECT_NE(message.find("(process " + std::to_string(other) + "), which uses " + path_), std::string::npos) << message;
   int status = 0;
   waitpid(other, &status, 0);
   EXPECT_EQ(status, 0);
 }
 
-INSTANTIATE_TEST_SUITE_P(Store, OneThatHolds, testing::Values("BEGIN IMMEDIATE", "BEGIN; SELECT count(*) FROM session"),
+INSTANTIATE_TEST_SUITE_P(Store, LockHolder, testing::Values("BEGIN IMMEDIATE", "BEGIN; SELECT count(*) FROM session"),
                          [](const auto& p) { return p.index == 0 ? "Writer" : "Reader"; });
 
-// SQLite counts the transactions that changed the file, in its header.
+// Returns SQLite's file change counter, which counts the transactions that modified the file.
 std::uint32_t transactions(const std::string& path) {
   const std::string header = whole_file(path).value_or("").substr(24, 4);
   std::uint32_t count = 0;
@@ -74,7 +74,7 @@ std::uint32_t transactions(const std::string& path) {
   return count;
 }
 
-TEST_F(Others, ThousandsOfVerdictsTakeOneTransaction) {
+TEST_F(ConcurrentAccess, ThousandsOfVerdictsTakeOneTransaction) {
   const auto store = open_sqlite(path_, Access::write);
   const std::int64_t id = store->begin(session("u1"));
   std::vector<Verdict> verdicts(2000);
@@ -87,7 +87,7 @@ TEST_F(Others, ThousandsOfVerdictsTakeOneTransaction) {
   EXPECT_EQ(store->findings(id).size(), 2u);
 }
 
-TEST_F(Others, ACommitThatWasCutOffIsUndoneByWhoReads) {
+TEST_F(ConcurrentAccess, AReaderRollsBackAnInterruptedCommit) {
   open_sqlite(path_, Access::write)->begin(session("u1"));
   SQLite::Database writer(path_, SQLite::OPEN_READWRITE);
   writer.exec("PRAGMA cache_size = 1");
@@ -101,7 +101,7 @@ TEST_F(Others, ACommitThatWasCutOffIsUndoneByWhoReads) {
   EXPECT_EQ(store->sessions()[0].uuid, "u1");
 }
 
-TEST_F(Others, AFileInWalIsWrittenWhileAnotherHasItOpen) {
+TEST_F(ConcurrentAccess, AWalFileCanBeWrittenWhileOpenElsewhere) {
   open_sqlite(path_, Access::write);
   {
     SQLite::Database other(path_, SQLite::OPEN_READWRITE);
@@ -112,7 +112,7 @@ TEST_F(Others, AFileInWalIsWrittenWhileAnotherHasItOpen) {
   EXPECT_EQ(alone.database().execAndGet("PRAGMA journal_mode").getString(), "truncate");
 }
 
-TEST_F(Others, AProcessOfAnotherContainerIsNotTakenForDead) {
+TEST_F(ConcurrentAccess, AProcessOfAnotherContainerIsNotTakenForDead) {
   const std::int64_t here = process_start(getpid());
   const std::int64_t other_container = here ^ std::int64_t(1) << 32, other_boot = here ^ std::int64_t(1) << 42;
   EXPECT_EQ(life_of(getpid(), here), Life::alive);

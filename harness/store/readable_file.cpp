@@ -20,11 +20,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Whether the file uses a write-ahead log, as the first versions of swarmperf did, and nobody has it open.
+// Returns whether the file uses a write-ahead log, as early versions of swarmperf did, and no process has it open.
 bool lacks_wal_index(const std::string& path) {
   constexpr std::streamoff format_version_at = 18;  // https://sqlite.org/fileformat.html#file_format_version_numbers
-  std::error_code none;
-  return !fs::exists(path + "-shm", none) && std::ifstream(path, std::ios::binary).seekg(format_version_at).get() == 2;
+  std::error_code ignored_error;
+  return !fs::exists(path + "-shm", ignored_error) && std::ifstream(path, std::ios::binary).seekg(format_version_at).get() == 2;
 }
 
 void copy_with_wal(const std::string& path, const std::string& copy) {
@@ -43,13 +43,13 @@ void copy_pages(const std::string& path, const std::string& copy) {
 }
 
 bool is_disk_full(const std::exception& error) {
-  const auto* const of_sqlite = dynamic_cast<const SQLite::Exception*>(&error);
-  const auto* const of_system = dynamic_cast<const fs::filesystem_error*>(&error);
-  return (of_sqlite != nullptr && (of_sqlite->getErrorCode() & 0xff) == SQLITE_FULL) ||
-         (of_system != nullptr && of_system->code() == std::errc::no_space_on_device);
+  const auto* const sqlite_error = dynamic_cast<const SQLite::Exception*>(&error);
+  const auto* const filesystem_error = dynamic_cast<const fs::filesystem_error*>(&error);
+  return (sqlite_error != nullptr && (sqlite_error->getErrorCode() & 0xff) == SQLITE_FULL) ||
+         (filesystem_error != nullptr && filesystem_error->code() == std::errc::no_space_on_device);
 }
 
-// 0 where there is nothing to bring forward. What is wrong with the file, whoever opens it says.
+// Returns the file's schema version if it needs a migration, and 0 otherwise. Errors are reported when it's opened.
 int earlier_schema(const std::string& path) try {
   SQLite::Database file(path, SQLite::OPEN_READONLY);
   const int version = file.execAndGet("PRAGMA user_version").getInt();

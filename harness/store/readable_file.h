@@ -1,5 +1,5 @@
-// Databases that can't be written, as in an archive. SQLite has to write to read some of them: an earlier schema must
-// be migrated, and a write-ahead log needs an index. That happens to a temporary copy, which is gone with this process.
+// Support for read-only databases, such as archived ones. SQLite has to write in order to read some of them: an earlier
+// schema must be migrated, and a write-ahead log needs an index. That's done in a temporary copy, removed at exit.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@
 
 namespace harness {
 
-// Returns `path`, or that copy. Throws Error(store) if there's no room for it.
+// Returns `path`, or the path of the temporary copy. Throws Error(store) if there's no room for the copy.
 std::string readable_file(const std::string& path);
 
-// Whether the file exists, and this process may not write to it or to its folder, where the journal goes.
+// Returns whether the file exists, but this process may not write to it or to its folder, where the journal goes.
 bool is_read_only(const std::string& path);
 
 // For commands that store their result if they can, and still show it if they can't.

@@ -1,5 +1,5 @@
 // If long runs disagree with a benchmark's short batches, the session measures it again, from round 0. Stored launches
-// never change, so readers are told here which of them no longer count.
+// never change, so the replaced ones are set aside here, when they're read.
 #pragma once
 
 #include <vector>

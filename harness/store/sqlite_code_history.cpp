@@ -1,4 +1,4 @@
-// The part of code_history.h in SQLite.
+// Implements CodeHistory (code_history.h) for SQLite.
 #include "harness/store/sqlite_history.h"
 
 namespace harness {
@@ -7,9 +7,9 @@ void SqliteHistory::keep_code(const Build& build, std::span<const CodeIdentity> 
   connection_.guarded([&] {
     SQLite::Transaction transaction = connection_.transaction();
     const std::int64_t id = ids_.build(build);
-    for (const CodeIdentity& one : code) {
+    for (const CodeIdentity& identity : code) {
       connection_.run("INSERT OR REPLACE INTO code_identity(build, lane, benchmark, hash) VALUES (?,?,?,?)", id,
-                      one.lane, one.benchmark, one.hash);
+                      identity.lane, identity.benchmark, identity.hash);
     }
     transaction.commit();
   });
@@ -34,7 +34,7 @@ std::map<std::int64_t, std::string> SqliteHistory::codes(std::int64_t series) {
     const bool is_empty = !any.executeStep();
     any.tryReset();
     if (is_empty) return out;
-    // From the builds of sessions, which are few, to their one row: the table has each benchmark of each build.
+    // CROSS JOIN fixes the order: there are few sessions, while code_identity has a row for each benchmark of each build.
     SQLite::Statement& row = connection_.query(
         "SELECT session.id, code_identity.hash FROM series CROSS JOIN session CROSS JOIN code_identity ON "
         "code_identity.build = session.head AND code_identity.lane = series.lane AND code_identity.benchmark = "

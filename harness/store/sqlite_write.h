@@ -1,5 +1,4 @@
-// What was measured and decided, as rows. A session that is being measured and one that is read from a file write them
-// alike.
+// Writes measurements and verdicts as rows. Live sessions and imported ones both use these functions.
 #pragma once
 
 #include <cstdint>
@@ -9,13 +8,13 @@
 
 namespace harness {
 
-// These return the new row's id. Other rows are given by theirs.
+// The first two return the id of the new row. Related rows are passed by their ids.
 std::int64_t write_session(Connection& connection, Session session, std::int64_t machine,
                            std::optional<std::int64_t> base, std::optional<std::int64_t> head);
 std::int64_t write_launch(Connection& connection, std::int64_t session, std::int64_t arm, const Launch& launch);
 
 void write_sample(Connection& connection, std::int64_t launch, std::int64_t series, const Sample& sample);
-// Replaces the verdict that the session has on this series.
+// Replaces the session's verdict on this series.
 void write_verdict(Connection& connection, std::int64_t session, std::int64_t series, const Verdict& verdict);
 void write_finding(Connection& connection, std::int64_t session, const Finding& finding);
 void write_conclusion(Connection& connection, std::int64_t session, const Conclusion& conclusion);

@@ -12,24 +12,23 @@
 namespace trend {
 namespace {
 
-constexpr double student = 2;  // times ln n: what Student's t must reach. Real noise has modes and long tails
-// A level of fewer than five points may be a spike that isn't over yet. Spikes seldom are ten times as high as the
-// noise.
-constexpr double over_spikes = 10;
-constexpr double position_drop = 3;  // of the log-likelihood, for the interval of the position, as in steps.cpp
-constexpr double borrowed = 0.25;    // of the way to a neighbour's level: a point as near as this is one of its own
+constexpr double t_threshold_factor = 2;  // Student's t must reach this times ln n; real noise has modes and long tails
+// A level of fewer than five points may be a spike that isn't over yet. Spikes are seldom ten times the noise.
+constexpr double spike_noise_ratio = 10;
+constexpr double position_drop = 3;  // the drop in log-likelihood that bounds the position, as in steps.cpp
+constexpr double neighbour_distance = 0.25;  // a point this close to a neighbouring level, relative to the gap, belongs to it
 constexpr double inf = std::numeric_limits<double>::infinity();
 
-// Sums of squares around the mean, of every part [begin, end) of the values.
-class Squares {
+// A table of the sum of squared deviations from the mean, for every range [begin, end) of the values.
+class SquaredErrorTable {
  public:
-  explicit Squares(std::span<const double> values) : width_(values.size() + 1), sums_(width_ * width_, 0.0) {
+  explicit SquaredErrorTable(std::span<const double> values) : width_(values.size() + 1), sums_(width_ * width_, 0.0) {
     for (std::size_t begin = 0; begin < values.size(); ++begin) {
       double mean = 0, sum = 0;
       for (std::size_t i = begin; i < values.size(); ++i) {
-        const double off = values[i] - mean;
-        mean += off / double(i - begin + 1);
-        sum += off * (values[i] - mean);
+        const double deviation = values[i] - mean;
+        mean += deviation / double(i - begin + 1);
+        sum += deviation * (values[i] - mean);
         sums_[begin * width_ + i + 1] = sum;
       }
     }
@@ -46,9 +45,9 @@ struct Levels {
   double squares = inf;
 };
 
-// The levels with the least squares that change `changes` times.
-Levels best_levels(const Squares& squares, std::size_t n, std::size_t changes) {
-  std::vector<double> best(n + 1, inf);  // of the first points, which end a level
+// Returns the least-squares fit with exactly `changes` changes of level, by dynamic programming.
+Levels best_levels(const SquaredErrorTable& squares, std::size_t n, std::size_t changes) {
+  std::vector<double> best(n + 1, inf);  // the cost of each prefix that ends a level
   for (std::size_t end = shortest_end; end < n; ++end) best[end] = squares(0, end);
   std::vector<std::vector<std::size_t>> from;
   for (std::size_t k = 1; k < changes; ++k) {
@@ -76,38 +75,38 @@ Levels best_levels(const Squares& squares, std::size_t n, std::size_t changes) {
   return levels;
 }
 
-// How far apart two levels are, relative to what a step must have: 1 and more is one.
-double plainness(std::span<const double> before, std::span<const double> after, std::size_t points, double noise) {
-  const double apart = std::abs(stats::mean(after) - stats::mean(before));
-  if (apart == 0) return 0;
-  double needed = student * std::log(double(points)) * std::sqrt(1 / double(before.size()) + 1 / double(after.size()));
-  if (std::min(before.size(), after.size()) < shortest_segment) needed = std::max(needed, over_spikes);
-  return apart / (needed * noise);
+// Returns the distance between two levels, relative to the threshold for a step. At 1 or more, it's a step.
+double step_significance(std::span<const double> before, std::span<const double> after, std::size_t points, double noise) {
+  const double distance = std::abs(stats::mean(after) - stats::mean(before));
+  if (distance == 0) return 0;
+  double needed = t_threshold_factor * std::log(double(points)) * std::sqrt(1 / double(before.size()) + 1 / double(after.size()));
+  if (std::min(before.size(), after.size()) < shortest_segment) needed = std::max(needed, spike_noise_ratio);
+  return distance / (needed * noise);
 }
 
-// Whether each level is as long as it has to be without points of its neighbours, which the best levels may have
-// borrowed for what is only a spike.
-bool are_whole(std::span<const double> values, const Starts& starts) {
+// Returns whether each level is long enough without the points that belong to its neighbours. The best fit may have
+// borrowed such points to turn a spike into a level.
+bool are_levels_long_enough(std::span<const double> values, const Starts& starts) {
   std::vector<double> levels;
   for_segments(starts, values.size(), [&](std::size_t begin, std::size_t end) {
     levels.push_back(stats::median(values.subspan(begin, end - begin)));
   });
   std::size_t at = 0;
-  bool are = true;
+  bool are_long_enough = true;
   for_segments(starts, values.size(), [&](std::size_t begin, std::size_t end) {
-    const auto is_of = [&](double value, std::size_t other) {
-      return other < levels.size() && std::abs(value - levels[other]) < borrowed * std::abs(levels[at] - levels[other]);
+    const auto belongs_to = [&](double value, std::size_t other) {
+      return other < levels.size() && std::abs(value - levels[other]) < neighbour_distance * std::abs(levels[at] - levels[other]);
     };
     const auto others = std::count_if(values.begin() + long(begin), values.begin() + long(end),
-                                      [&](double value) { return is_of(value, at - 1) || is_of(value, at + 1); });
-    are = are && end - begin - std::size_t(others) >= std::min(end - begin, shortest_segment);
+                                      [&](double value) { return belongs_to(value, at - 1) || belongs_to(value, at + 1); });
+    are_long_enough = are_long_enough && end - begin - std::size_t(others) >= std::min(end - begin, shortest_segment);
     ++at;
   });
-  return are;
+  return are_long_enough;
 }
 
-// Where else the step may be: there, two levels tell [begin, end) nearly as well.
-void find_interval(const Squares& squares, std::size_t begin, std::size_t end, double noise, Step& step) {
+// Widens the step's interval to all positions at which two levels fit [begin, end) nearly as well.
+void find_interval(const SquaredErrorTable& squares, std::size_t begin, std::size_t end, double noise, Step& step) {
   const double least = squares(begin, step.position) + squares(step.position, end);
   for (std::size_t at = begin + 1; at < end; ++at) {
     if (squares(begin, at) + squares(at, end) - least > 2 * position_drop * noise * noise) continue;
@@ -116,7 +115,7 @@ void find_interval(const Squares& squares, std::size_t begin, std::size_t end, d
   }
 }
 
-// The standard deviation of [begin, end) around its levels.
+// Returns the standard deviation of [begin, end) around its levels.
 double scatter(std::span<const double> values, const std::vector<Step>& steps, std::size_t begin, std::size_t end) {
   if (end - begin < 2) return 0;
   Starts starts;
@@ -124,7 +123,7 @@ double scatter(std::span<const double> values, const std::vector<Step>& steps, s
     if (step.position > begin && step.position < end) starts.push_back(step.position - begin);
   }
   double squares = 0;
-  for (const double off : residuals(values.subspan(begin, end - begin), starts)) squares += off * off;
+  for (const double deviation : residuals(values.subspan(begin, end - begin), starts)) squares += deviation * deviation;
   return std::sqrt(squares / double(end - begin));
 }
 
@@ -132,21 +131,21 @@ double scatter(std::span<const double> values, const std::vector<Step>& steps, s
 
 std::vector<Step> few_steps(std::span<const double> values, double noise) {
   const std::size_t n = values.size();
-  const Squares squares(values);
+  const SquaredErrorTable squares(values);
   std::vector<Step> steps;
   for (std::size_t changes = 1; 2 * shortest_end + (changes - 1) * shortest_segment <= n; ++changes) {
     const Levels levels = best_levels(squares, n, changes);
-    if (!are_whole(values, levels.starts)) continue;
-    const double seen = std::max(noise, std::sqrt(levels.squares / double(n - changes - 1)));
-    std::vector<Step> these;
+    if (!are_levels_long_enough(values, levels.starts)) continue;
+    const double effective_noise = std::max(noise, std::sqrt(levels.squares / double(n - changes - 1)));
+    std::vector<Step> candidates;
     for (std::size_t k = 0; k < changes; ++k) {
       const std::size_t at = levels.starts[k], begin = k == 0 ? 0 : levels.starts[k - 1],
                         end = k + 1 < changes ? levels.starts[k + 1] : n;
-      Step step{at, at, at, plainness(values.subspan(begin, at - begin), values.subspan(at, end - at), n, seen)};
-      find_interval(squares, begin, end, seen, step);
-      these.push_back(step);
+      Step step{at, at, at, step_significance(values.subspan(begin, at - begin), values.subspan(at, end - at), n, effective_noise)};
+      find_interval(squares, begin, end, effective_noise, step);
+      candidates.push_back(step);
     }
-    if (std::all_of(these.begin(), these.end(), [](const Step& s) { return s.gain >= 1; })) steps = std::move(these);
+    if (std::all_of(candidates.begin(), candidates.end(), [](const Step& s) { return s.gain >= 1; })) steps = std::move(candidates);
   }
   return steps;
 }
@@ -154,19 +153,19 @@ std::vector<Step> few_steps(std::span<const double> values, double noise) {
 void add_steps_at_ends(std::span<const double> values, double noise, std::vector<Step>& steps) {
   const std::size_t n = values.size();
   const std::vector<Step> known = steps;
-  // Looks at the points next to an end, `limit` at most. Right behind the last of them may be a level, or the rest of a
-  // spike: more points tell.
+  // Examines at most `limit` points at one end. Just past the window there may be a level or the rest of a spike, so
+  // the window grows if a step lies near its inner edge.
   const auto add = [&](std::size_t limit, bool at_end) {
     for (std::size_t count = std::min(limit, few_points);; count = std::min(limit, count + shortest_segment)) {
       if (count < 2 * shortest_end) return;
       const std::size_t begin = at_end ? n - count : 0, end = begin + count;
-      // A part that is calm by chance is no reason to expect no noise.
+      // The window may be quiet by chance, so assume at least the noise of the rest of the history.
       const double elsewhere = at_end ? scatter(values, known, 0, begin) : scatter(values, known, end, n);
       std::vector<Step> found = few_steps(values.subspan(begin, count), std::max(noise, elsewhere));
       const std::size_t inner = found.empty() ? count : at_end ? found.front().position : count - found.back().position;
       if (inner < 2 * shortest_segment && count < limit) continue;
       for (Step& step : found) {
-        for (std::size_t* place : {&step.position, &step.lo, &step.hi}) *place += begin;
+        for (std::size_t* position : {&step.position, &step.lo, &step.hi}) *position += begin;
       }
       steps.insert(at_end ? steps.end() : steps.begin(), found.begin(), found.end());
       return;

@@ -23,7 +23,7 @@ std::vector<std::size_t> steps(std::span<const double> values, std::optional<dou
   return out;
 }
 
-// A history whose runs have `processes` each, which scatter by `noise`; runs of the same code differ by `between`.
+// Returns a history with `processes` per run, which vary by `noise`. Runs of the same code differ by `between`.
 harness::SeriesHistory history(std::span<const double> levels, std::size_t processes, double noise, double between,
                                std::uint64_t seed) {
   std::mt19937_64 random(seed);
@@ -42,7 +42,7 @@ harness::SeriesHistory history(std::span<const double> levels, std::size_t proce
   return h;
 }
 
-std::size_t found_of(std::size_t count, const std::vector<double>& levels, double noise, double between) {
+std::size_t count_detections(std::size_t count, const std::vector<double>& levels, double noise, double between) {
   std::size_t found = 0;
   for (std::uint64_t seed = 1; seed <= count; ++seed) {
     const harness::SeriesHistory h = history(levels, 6, noise, between, seed);
@@ -51,18 +51,18 @@ std::size_t found_of(std::size_t count, const std::vector<double>& levels, doubl
   return found;
 }
 
-TEST(FewPoints, WhatEverybodySeesIsFound) {
+TEST(ShortSeries, ObviousStepsAreFound) {
   EXPECT_THAT(steps(std::vector{11.7, 11.8, 11.7, 11.6, 11.7, 39.2, 39.1, 39.4, 39.2, 39.0, 39.3}), ElementsAre(5u));
   EXPECT_THAT(steps(std::vector{39.2, 39.1, 39.3, 11.7, 11.8, 11.7}), ElementsAre(3u)) << "three on each side, faster";
   EXPECT_THAT(steps(std::vector{5., 5.1, 5., 4.9, 9., 9.1, 8.9, 9., 9.1, 5., 5.1, 5.}), ElementsAre(4u, 9u));
 }
 
-TEST(FewPoints, AFewRunsThatWereOffAndCameBackAreNoStep) {
+TEST(ShortSeries, AShortSpikeIsNotAStep) {
   EXPECT_THAT(steps(std::vector{5., 5.1, 5., 4.9, 9., 9.1, 8.9, 5., 5., 5.1, 5., 4.9}), IsEmpty());
   EXPECT_THAT(steps(std::vector{5., 5.1, 5., 4.9, 5., 5., 5.1, 5., 9., 9.1}), IsEmpty()) << "two may be a spike";
 }
 
-TEST(FewPoints, AStepIsFoundAtEitherEndOfALongHistory) {
+TEST(ShortSeries, AStepIsFoundAtEitherEndOfALongHistory) {
   std::mt19937_64 random(3);
   std::normal_distribution<double> normal(0, 0.01);
   std::vector<double> y;
@@ -74,7 +74,7 @@ TEST(FewPoints, AStepIsFoundAtEitherEndOfALongHistory) {
   EXPECT_THAT(steps(y), ElementsAre(3u, 40u)) << "beside one that the density sees";
 }
 
-TEST(FewPoints, NoRunOfANeighbourIsTakenToMakeASpikeAStep) {
+TEST(ShortSeries, ASpikeCannotBorrowNeighbouringRuns) {
   std::vector<double> y = {100,   101,   99,   100.5, 99.5, 100.8, 99.3,  100.3, 199.8, 200.6,
                            199.1, 200.4, 99.7, 100.9, 99.4, 100.2, 100.1, 99.6,  100.5, 99.9};
   EXPECT_THAT(steps(y), IsEmpty()) << "four runs";
@@ -82,8 +82,8 @@ TEST(FewPoints, NoRunOfANeighbourIsTakenToMakeASpikeAStep) {
   EXPECT_THAT(steps(y), ElementsAre(8u, 13u)) << "five are a level";
 }
 
-// One run after the other, from the first after the change on.
-TEST(GrowingHistory, WhatWasFoundStaysFoundUntilTheValuesReturn) {
+// Adds one run at a time, starting with the first run after the change.
+TEST(GrowingHistory, ADetectedStepStaysDetected) {
   constexpr std::size_t most = 30;
   for (const std::size_t before : {5u, 6u, 8u, 12u, 17u, 20u, 21u, 30u, 60u}) {
     for (const double factor : {1.2, 1.5, 2.0, 1 / 1.2, 1 / 1.5, 1 / 2.0}) {
@@ -110,27 +110,27 @@ TEST(GrowingHistory, WhatWasFoundStaysFoundUntilTheValuesReturn) {
   }
 }
 
-TEST(FewPoints, ExactValuesHaveNoNoise) {
+TEST(ShortSeries, ExactValuesHaveNoNoise) {
   const std::vector<double> bytes = {1000, 1000, 1000, 1010, 1010, 1010};
   EXPECT_THAT(steps(bytes, 0.0), ElementsAre(3u));
   EXPECT_THAT(steps(bytes), IsEmpty()) << "runs that differ by 1 % are nothing special where noise is possible";
 }
 
-// What docs/trend.md promises, with fewer series.
-TEST(FewPoints, FortyPerCentAreFoundInThreePointsOrInTheNoiseOfTenPerCentInFive) {
-  EXPECT_GE(found_of(200, {1, 1, 1, 1.4, 1.4, 1.4}, 0.01, 0), 198u);
-  EXPECT_GE(found_of(200, {1, 1, 1, 1, 1, 1.4, 1.4, 1.4, 1.4, 1.4}, 0.1, 0), 195u);
-  EXPECT_GE(found_of(200, {1, 1, 1, 1.1, 1.1, 1.1}, 0.01, 0), 190u) << "ten times the scatter of the processes";
+// Checks the claims of docs/trend.md, with fewer series.
+TEST(ShortSeries, DetectionRatesMatchTheManual) {
+  EXPECT_GE(count_detections(200, {1, 1, 1, 1.4, 1.4, 1.4}, 0.01, 0), 198u);
+  EXPECT_GE(count_detections(200, {1, 1, 1, 1, 1, 1.4, 1.4, 1.4, 1.4, 1.4}, 0.1, 0), 195u);
+  EXPECT_GE(count_detections(200, {1, 1, 1, 1.1, 1.1, 1.1}, 0.01, 0), 190u) << "ten times the scatter of the processes";
 }
 
-TEST(FewPoints, UnchangedSeriesSeldomAlarmThoughRunsDifferByMoreThanTheirProcesses) {
+TEST(ShortSeries, FalseAlarmsAreRareDespiteNoiseBetweenRuns) {
   for (const std::size_t points : {6, 8, 12, 20}) {
     for (const double between : {0.0, 0.01, 0.1})
-      EXPECT_LE(found_of(300, std::vector<double>(points, 1.0), 0.01, between), 4u) << points << " " << between;
+      EXPECT_LE(count_detections(300, std::vector<double>(points, 1.0), 0.01, between), 4u) << points << " " << between;
   }
 }
 
-TEST(KnownNoise, IsOfTheProcessesAndOfTheDays) {
+TEST(KnownNoise, CombinesNoiseBetweenProcessesAndBetweenDays) {
   const std::vector<double> levels(20, 1.0);
   harness::SeriesHistory h = history(levels, 6, 0.05, 0.2, 1);
   EXPECT_NEAR(known_noise(h).value(), 1.25 * 0.05 / std::sqrt(6), 0.005) << "the runs differ by more; they tell it";

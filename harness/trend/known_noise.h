@@ -1,5 +1,5 @@
-// What is known of the noise of a history before its values are compared: the scatter of the processes of each run, and
-// that a machine is not the same every day.
+// Estimates a lower bound on the noise of a history without comparing its runs. It uses the variation between the
+// processes of each run, plus an allowance for a machine's variation from day to day.
 #pragma once
 
 #include <optional>
@@ -8,8 +8,8 @@
 
 namespace trend {
 
-// By how much the values of two runs of the same code differ at least, as a share; nothing where no run has several
-// processes, or some value is not positive.
+// Returns the minimum relative noise between two runs of the same code. Returns nothing if too few runs have several
+// processes, or if a value isn't positive.
 std::optional<double> known_noise(const harness::SeriesHistory& history);
 
 }  // namespace trend

@@ -25,7 +25,7 @@ namespace {
 
 using namespace harness;
 
-bool wanted(const LookRequest& request, const Series& s) {
+bool is_requested(const LookRequest& request, const Series& s) {
   const auto& lanes = request.lanes;
   return (s.primary || request.secondary) && (s.mode == Mode::time || s.mode == Mode::insn) &&
          request.filter.matches(s.benchmark) &&
@@ -34,12 +34,12 @@ bool wanted(const LookRequest& request, const Series& s) {
           std::any_of(lanes.begin(), lanes.end(), [&](const std::string& glob) { return glob_matches(glob, s.lane); }));
 }
 
-// What stands in the way of believing a history.
-void examine(const SeriesHistory& h, std::vector<Finding>& out) {
+// Adds a finding for each problem that makes a history unreliable.
+void check_history(const SeriesHistory& h, std::vector<Finding>& out) {
   const std::string name = name_with_metric(h.stored.series) + " " + h.stored.series.lane;
-  std::size_t odd = 0;
-  for (const double v : h.values) odd += !std::isfinite(v);
-  if (odd > 0) out.push_back(notices::not_finite(name, odd, h.values.size()));
+  std::size_t non_finite = 0;
+  for (const double v : h.values) non_finite += !std::isfinite(v);
+  if (non_finite > 0) out.push_back(notices::not_finite(name, non_finite, h.values.size()));
   std::vector<const Point*> by_id;
   for (const Point& p : h.points) by_id.push_back(&p);
   std::sort(by_id.begin(), by_id.end(), [](const Point* l, const Point* r) { return l->session < r->session; });
@@ -50,7 +50,7 @@ void examine(const SeriesHistory& h, std::vector<Finding>& out) {
   }
 }
 
-// What the benchmark ran at each point, as far as it is known.
+// Returns the hash of the benchmark's code at each point, or "" where it's unknown.
 std::vector<std::string> codes_of(History& history, const SeriesHistory& h) {
   std::map<std::int64_t, std::string> by_session;
   for (const std::int64_t part : h.parts) by_session.merge(code_history(history).codes(part));
@@ -59,17 +59,17 @@ std::vector<std::string> codes_of(History& history, const SeriesHistory& h) {
   return codes;
 }
 
-// What trend itself found to be over may come back; what a person closed stays so: a change that comes later is a
-// regression of its own. A person's events have no session.
+// A regression that trend closed may be reopened. One that a person closed stays closed, and a later change becomes a
+// new regression. Events by a person have no session.
 bool is_closed_by_a_person(History& history, const Regression& r) {
   const std::vector<RegressionEvent> events = history.events(r.id);
-  // Who becomes its owner afterwards adds an event of the same state.
+  // Assigning an owner afterwards adds another event with the same state.
   const auto other =
       std::find_if(events.rbegin(), events.rend(), [](const auto& e) { return e.state != RegressionState::fixed; });
   return other != events.rbegin() && !other.base()->session;
 }
 
-// The values on the scale of the changes: larger is worse.
+// Returns the values on the scale of the changes, where larger is worse.
 std::vector<double> levels_of(const SeriesHistory& h) {
   const Series& s = h.stored.series;
   const bool is_ratio =
@@ -79,7 +79,7 @@ std::vector<double> levels_of(const SeriesHistory& h) {
   return out;
 }
 
-// What the tolerance of a count is a share of: the level of the newest runs.
+// Returns the median of the newest runs. The tolerance of a count is a fraction of this level.
 double newest_level(const SeriesHistory& h) {
   constexpr std::size_t runs = 5;
   std::vector<double> newest;
@@ -89,23 +89,23 @@ double newest_level(const SeriesHistory& h) {
   return newest.empty() ? 0 : stats::median(newest);
 }
 
-// The histories that are asked for. What was found in one is kept with the series that its regressions are of.
+// Returns the requested histories. A merged history takes the id of the series that already has regressions.
 std::vector<SeriesHistory> histories_of(const LookRequest& request, History& history,
                                         const std::map<std::int64_t, std::vector<Regression>>& known) {
   const std::vector<StoredSeries> all = history.series();
-  const Twins twins(all);
+  const Twins index(all);
   std::vector<SeriesHistory> found;
   for (const StoredSeries& s : all) {
-    if (!wanted(request, s.series)) continue;
-    SeriesHistory h = history_of(history, s, twins, request.reference);
+    if (!is_requested(request, s.series)) continue;
+    SeriesHistory h = history_of(history, s, index, request.reference);
     if (h.points.empty()) continue;
     h.stored.series = with_direction(std::move(h.stored.series));
     found.push_back(std::move(h));
   }
   found = join_machines(std::move(found));
   for (SeriesHistory& h : found) {
-    const auto its = std::find_if(h.parts.begin(), h.parts.end(), [&](std::int64_t id) { return known.contains(id); });
-    if (its != h.parts.end()) h.stored.id = *its;
+    const auto with_regressions = std::find_if(h.parts.begin(), h.parts.end(), [&](std::int64_t id) { return known.contains(id); });
+    if (with_regressions != h.parts.end()) h.stored.id = *with_regressions;
   }
   return found;
 }
@@ -120,7 +120,7 @@ Looked look(const LookRequest& request, History& history) {
   for (SeriesHistory& h : histories_of(request, history, known)) {
     const StoredSeries& s = h.stored;
     const bool has_direction = direction_of(s.series).has_value();
-    examine(h, out.findings);
+    check_history(h, out.findings);
     out.short_ones += h.points.size() < fewest_points;
     const std::optional<double> noise = known_noise(h);
     const std::vector<Change> found = find_changes(h.values, noise);
@@ -129,24 +129,24 @@ Looked look(const LookRequest& request, History& history) {
     std::vector<std::int64_t> order;
     for (const Point& p : h.points) order.push_back(p.session);
     const double limit = stats::tolerance_on_scale(request.tolerance, s.series.kind, newest_level(h));
-    if (h.points.size() < fewest_points) order.clear();  // nothing is seen, and nothing follows from that
-    std::vector<Regression> of_series;
+    if (h.points.size() < fewest_points) order.clear();  // too short to detect anything, so no regression changes state
+    std::vector<Regression> series_regressions;
     for (const std::int64_t part : h.parts) {
       for (Regression& r : known[part]) {
         r.series = s.id;
-        of_series.push_back(std::move(r));
+        series_regressions.push_back(std::move(r));
       }
     }
     // A counter of unknown direction has no regressions.
-    const std::span<const ChangePoint> told(changes.data(), has_direction ? changes.size() : 0);
+    const std::span<const ChangePoint> directed_changes(changes.data(), has_direction ? changes.size() : 0);
     const std::vector<double> levels = has_direction ? levels_of(h) : std::vector<double>();
-    for (Turn& t : after_trend(of_series, told, order, limit, now, levels)) {
+    for (Turn& t : after_trend(series_regressions, directed_changes, order, limit, now, levels)) {
       if (t.regression.id != 0 && is_closed_by_a_person(history, t.regression)) continue;
-      std::erase_if(of_series, [&](const Regression& r) { return r.id != 0 && r.id == t.regression.id; });
-      of_series.push_back(t.regression);
+      std::erase_if(series_regressions, [&](const Regression& r) { return r.id != 0 && r.id == t.regression.id; });
+      series_regressions.push_back(t.regression);
       out.turns.push_back(std::move(t));
     }
-    out.regressions.insert(out.regressions.end(), of_series.begin(), of_series.end());
+    out.regressions.insert(out.regressions.end(), series_regressions.begin(), series_regressions.end());
     for (ChangePoint& c : changes) {
       c.reference = h.reference;
       c.found_ns = now;
@@ -162,55 +162,55 @@ Looked look(const LookRequest& request, History& history) {
   for (const SeriesHistory& h : out.histories) {
     for (const Point& p : h.points) by_session.emplace(p.session, &p);
   }
-  std::vector<std::pair<std::pair<std::int64_t, std::int64_t>, std::int64_t>> when;
-  when.reserve(by_session.size());
+  std::vector<std::pair<std::pair<std::int64_t, std::int64_t>, std::int64_t>> ordered_sessions;
+  ordered_sessions.reserve(by_session.size());
   for (const auto& [id, p] : by_session)
-    when.push_back({{p->commit_time_s ? *p->commit_time_s * 1'000'000'000 : p->started_ns, p->started_ns}, id});
-  std::sort(when.begin(), when.end());
-  std::map<std::int64_t, std::size_t> places;
-  std::map<std::string, std::size_t> of_commits;
-  for (const auto& [time, id] : when) {
+    ordered_sessions.push_back({{p->commit_time_s ? *p->commit_time_s * 1'000'000'000 : p->started_ns, p->started_ns}, id});
+  std::sort(ordered_sessions.begin(), ordered_sessions.end());
+  std::map<std::int64_t, std::size_t> positions;
+  std::map<std::string, std::size_t> commit_positions;
+  for (const auto& [time, id] : ordered_sessions) {
     const Point& point = *by_session.at(id);
-    const std::size_t next = places.size();
+    const std::size_t next = positions.size();
     const bool has_commit = !point.commit.empty() && !point.dirty;
-    places[id] = has_commit ? of_commits.try_emplace(point.commit, next).first->second : next;
+    positions[id] = has_commit ? commit_positions.try_emplace(point.commit, next).first->second : next;
   }
-  number_cohorts(out.changes, places);
-  out.newest = when.empty() ? 0 : when.back().second;
+  number_cohorts(out.changes, positions);
+  out.newest = ordered_sessions.empty() ? 0 : ordered_sessions.back().second;
   return out;
 }
 
-void find_rewritten(Looked& looked, const std::string& project) {
+void find_rewritten(Looked& scan, const std::string& project) {
   std::set<std::string> named;
-  for (const ChangePoint& c : looked.changes) {
+  for (const ChangePoint& c : scan.changes) {
     named.insert(c.commit_before);
     named.insert(c.commit_after);
   }
   named.erase("");
   const std::set<std::string> gone = unreachable(project, named);
   if (!gone.empty())
-    looked.findings.push_back(notices::unknown_commits(short_commit(*gone.begin()), gone.size(), named.size()));
+    scan.findings.push_back(notices::unknown_commits(short_commit(*gone.begin()), gone.size(), named.size()));
 }
 
-void store(Looked& looked, History& history) {
+void store(Looked& scan, History& history) {
   std::vector<std::int64_t> ids;
-  for (const SeriesHistory& h : looked.histories) ids.insert(ids.end(), h.parts.begin(), h.parts.end());
-  history.replace(ids, looked.changes);
+  for (const SeriesHistory& h : scan.histories) ids.insert(ids.end(), h.parts.begin(), h.parts.end());
+  history.replace(ids, scan.changes);
   std::vector<TrendLook> looks;
-  for (const SeriesHistory& h : looked.histories) {
+  for (const SeriesHistory& h : scan.histories) {
     if (h.points.size() < fewest_points) continue;
     const auto newest = std::max_element(h.points.begin(), h.points.end(),
                                          [](const Point& l, const Point& r) { return l.session < r.session; });
     looks.push_back({h.stored.id, newest->session});
   }
   history.trend_looked(looks, now_ns());
-  for (Turn& t : looked.turns) {
+  for (Turn& t : scan.turns) {
     const bool is_new = t.regression.id == 0;
     t.regression.id = history.save(t.regression, t.event);
-    const auto kept = std::find_if(looked.regressions.begin(), looked.regressions.end(), [&](const Regression& r) {
+    const auto kept = std::find_if(scan.regressions.begin(), scan.regressions.end(), [&](const Regression& r) {
       return is_new && r.id == 0 && r.series == t.regression.series && r.session == t.regression.session;
     });
-    if (kept != looked.regressions.end()) kept->id = t.regression.id;
+    if (kept != scan.regressions.end()) kept->id = t.regression.id;
   }
 }
 

@@ -1,4 +1,4 @@
-// Looks at the stored history of every series: where it changed, and what that makes of the regressions that are known.
+// Scans the stored history of every series for changes, and works out how they affect the known regressions.
 #pragma once
 
 #include <set>
@@ -14,30 +14,30 @@ namespace trend {
 
 struct LookRequest {
   harness::Filter filter = {};
-  std::vector<std::string> lanes = {};  // globs; none: every lane
+  std::vector<std::string> lanes = {};  // globs; empty means every lane
   std::vector<std::string> impls = {std::string(harness::own_impl)};
-  std::string reference = {};  // a frozen impl that values are divided by, or ""
-  double tolerance = 0.05;     // of changes that open a regression, as a share
-  bool secondary = false;      // other metrics than the first of each benchmark, too
+  std::string reference = {};  // a frozen implementation that values are divided by, or ""
+  double tolerance = 0.05;  // a larger relative change opens a regression
+  bool secondary = false;  // also scan each benchmark's secondary metrics
 };
 
 struct Looked {
   std::vector<harness::SeriesHistory> histories;
   std::vector<harness::ChangePoint> changes;
-  std::vector<Turn> turns;
-  std::vector<harness::Regression> regressions;  // of these histories, after the turns
-  std::int64_t newest = 0;                       // session: the last point of all histories
+  std::vector<Turn> turns;  // changes of the regressions' states
+  std::vector<harness::Regression> regressions;  // those of these histories, after `turns`
+  std::int64_t newest = 0;  // the session of the latest point in any history
   std::vector<harness::Finding> findings;
-  std::size_t short_ones = 0;   // histories of too few points
-  std::set<std::string> noisy;  // benchmarks that could have become a third slower unseen
+  std::size_t short_ones = 0;  // the number of histories with too few points
+  std::set<std::string> noisy;  // benchmarks in which a slowdown by a third could go unnoticed
 };
 
 Looked look(const LookRequest& request, harness::History& history);
 
-// Adds a finding where blame ranges name commits that the repository around `project` does not have.
-void find_rewritten(Looked& looked, const std::string& project);
+// Adds a finding if blame ranges name commits that the repository around `project` does not have.
+void find_rewritten(Looked& scan, const std::string& project);
 
-// Stores changes, turns, and that somebody looked; gives new regressions their ids.
-void store(Looked& looked, harness::History& history);
+// Stores the changes, the regressions' new states and the time of the scan. Gives new regressions their ids.
+void store(Looked& scan, harness::History& history);
 
 }  // namespace trend

@@ -22,8 +22,8 @@ namespace fs = std::filesystem;
 constexpr std::int64_t day_ns = 86'400'000'000'000;
 constexpr double wobble[] = {0.3, -0.4, 0.5, -0.2, 0.1, 0.4, -0.3, 0.2, -0.5};  // per cent
 
-// A database that gets one imported file a day.
-class Looks : public testing::Test {
+// A database that imports one file per day.
+class TrendScan : public testing::Test {
  protected:
   void SetUp() override { fs::create_directories(folder_); }
   void TearDown() override { fs::remove_all(folder_); }
@@ -50,7 +50,7 @@ class Looks : public testing::Test {
     import({{ Series{}, 1000, { 1e-9 * ns * (1 + wobble[day_ % 9] / 100) } }}, machine);
   }
 
-  Looked looked(bool secondary = false) {
+  Looked run_scan(bool secondary = false) {
     const auto store = open_sqlite(path_, Access::write);
     Looked found = look({.secondary = secondary}, store->history());
     trend::store(found, store->history());
@@ -72,21 +72,21 @@ std::vector<std::string> names(const std::vector<Block>& blocks) {
   return out;
 }
 
-TEST_F(Looks, ASlowdownStaysOpenFromRunToRunAndIsFixedWhenItIsOver) {
+TEST_F(TrendScan, ARegressionStaysOpenUntilTheSlowdownEnds) {
   for (int i = 0; i < 20; ++i) import_time(100);
   for (int i = 1; i <= 12; ++i) {
     import_time(200);
-    const Looked now = looked();
+    const Looked now = run_scan();
     EXPECT_EQ(slower(now).size(), i < 3 ? 0u : 1u) << i;
     for (const Turn& turn : now.turns) EXPECT_EQ(turn.regression.state, "open") << i;
   }
   import_time(100);
-  EXPECT_EQ(slower(looked()).size(), 1u) << "one run may be odd";
+  EXPECT_EQ(slower(run_scan()).size(), 1u) << "one run may be odd";
   for (int i = 0; i < 9; ++i) import_time(100);
-  EXPECT_THAT(slower(looked()), IsEmpty());
+  EXPECT_THAT(slower(run_scan()), IsEmpty());
 }
 
-TEST_F(Looks, ACounterHasTheDirectionOfItsNameOrNone) {
+TEST_F(TrendScan, ACountersDirectionIsInferredFromItsName) {
   const auto day = [&](double allocations) {
     std::vector<Sample> samples = {{Series{}, 1000, {1e-7}}};
     for (const char* name : {"allocs_per_iter", "errors", "max_bytes_used"}) {
@@ -102,17 +102,17 @@ TEST_F(Looks, ACounterHasTheDirectionOfItsNameOrNone) {
   };
   for (int i = 0; i < 8; ++i) day(3);
   for (int i = 0; i < 8; ++i) day(9);
-  Looked now = looked(true);
+  Looked now = run_scan(true);
   EXPECT_THAT(names(slower(now)), ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
   EXPECT_THAT(names(faster(now)), IsEmpty());
   EXPECT_THAT(names(changed(now)), ElementsAre("BM_Parse [errors]"));
   for (int i = 0; i < 8; ++i) day(3);
-  now = looked(true);
+  now = run_scan(true);
   EXPECT_THAT(names(slower(now)), IsEmpty());
   EXPECT_THAT(names(faster(now)), ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
 }
 
-TEST_F(Looks, ACountIsSlowerByAShareOfWhatItIsNow) {
+TEST_F(TrendScan, ACountsToleranceIsRelativeToItsCurrentLevel) {
   Series allocations;
   allocations.metric = "allocs_per_iter";
   allocations.unit = "1";
@@ -121,10 +121,10 @@ TEST_F(Looks, ACountIsSlowerByAShareOfWhatItIsNow) {
   for (const double level : {1000, 100, 140}) {
     for (int i = 0; i < 8; ++i) import({{Series{}, 1000, { 1e-7 }}, { allocations, 1000, { level } }});
   }
-  EXPECT_THAT(names(slower(looked(true))), ElementsAre("BM_Parse [allocs_per_iter]"));
+  EXPECT_THAT(names(slower(run_scan(true))), ElementsAre("BM_Parse [allocs_per_iter]"));
 }
 
-TEST_F(Looks, NeitherTheClockRateNorAHostThatCameOnceBeginsAHistory) {
+TEST_F(TrendScan, ClockRatesAndOneOffHostsShareAHistory) {
   using Machine = std::function<std::string(int)>;
   for (const Machine& machine :
        {Machine([](int i) { return "build01, 8 cpus of " + std::to_string(2400 + i % 4) + " MHz"; }),
@@ -134,9 +134,9 @@ TEST_F(Looks, NeitherTheClockRateNorAHostThatCameOnceBeginsAHistory) {
     for (int i = 0; i < 16; ++i) {
       import_time(i < 8 ? 100 : 130, machine(i));
       if (i < 11) continue;
-      EXPECT_EQ(slower(looked()).size(), 1u) << machine(i);
+      EXPECT_EQ(slower(run_scan()).size(), 1u) << machine(i);
     }
-    const Looked now = looked();
+    const Looked now = run_scan();
     ASSERT_EQ(now.histories.size(), 1u);
     EXPECT_EQ(now.histories[0].points.size(), 16u);
     EXPECT_EQ(now.regressions.size(), 1u);
@@ -144,14 +144,14 @@ TEST_F(Looks, NeitherTheClockRateNorAHostThatCameOnceBeginsAHistory) {
   }
 }
 
-TEST_F(Looks, HostsThatComeAgainAndOtherProcessorsAreMachinesOfTheirOwn) {
+TEST_F(TrendScan, RecurringHostsAndOtherProcessorsGetSeparateHistories) {
   for (int i = 0; i < 8; ++i) {
     import_time(100, "build01, 8 cpus of 2400 MHz");
     import_time(150, "build02, 8 cpus of 2400 MHz");
     import_time(200, "c" + std::to_string(i) + ", 4 cpus of 2400 MHz");
     import_time(300, "Some CPU");
   }
-  const Looked now = looked();
+  const Looked now = run_scan();
   EXPECT_EQ(now.histories.size(), 4u);
   EXPECT_THAT(now.changes, IsEmpty());
 }

@@ -1,4 +1,4 @@
-// Whether a history is too noisy to say that nothing became slower.
+// Checks whether a history is too noisy to conclude that nothing became slower.
 #pragma once
 
 #include <optional>
@@ -8,8 +8,8 @@
 
 namespace trend {
 
-// Whether the newest runs could take a third more or less time than the ones before them, and find_changes() wouldn't
-// show it. `changes` are those that it did find; `noise` as there.
+// Returns whether find_changes() would miss it if the newest runs took a third more or less time than earlier ones.
+// `changes` is the result of find_changes() for these `values` and this `noise`.
 bool could_hide_a_third(std::span<const double> values, std::optional<double> noise, std::span<const Change> changes);
 
 }  // namespace trend

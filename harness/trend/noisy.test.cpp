@@ -20,20 +20,20 @@ std::vector<double> runs(std::size_t n, double spread, std::uint64_t seed = 1) {
   return out;
 }
 
-TEST(Noisy, QuietHistoriesHideNothing) {
+TEST(NoisyHistory, QuietHistoriesHideNothing) {
   for (const std::size_t n : {6u, 9u, 10u, 20u, 60u, 500u}) {
     for (std::uint64_t seed = 1; seed <= 20; ++seed) EXPECT_FALSE(could_hide(runs(n, 0.01, seed))) << n << ' ' << seed;
   }
 }
 
-TEST(Noisy, TwiceTheTimeIsHiddenInAFewScatteredRuns) {
+TEST(NoisyHistory, AFewNoisyRunsCanHideADoubling) {
   const std::vector<double> values = {100, 131, 94, 240, 172, 215};
   ASSERT_TRUE(find_changes(values).empty());
   EXPECT_TRUE(could_hide(values));
   for (const std::size_t n : {6u, 10u, 20u, 60u}) EXPECT_TRUE(could_hide(runs(n, 0.4))) << n;
 }
 
-TEST(Noisy, WhatWasFoundIsNotHidden) {
+TEST(NoisyHistory, ADetectedChangeIsNotHidden) {
   std::vector<double> values = runs(12, 0.01);
   for (std::size_t i = 7; i < values.size(); ++i) values[i] *= 0.75;
   ASSERT_FALSE(find_changes(values).empty());
@@ -41,18 +41,18 @@ TEST(Noisy, WhatWasFoundIsNotHidden) {
   EXPECT_FALSE(could_hide(std::vector<double>(12, 5.0))) << "sizes never differ";
 }
 
-TEST(Noisy, TheHeadlineSaysWhatItCannotTell) {
-  Looked looked;
+TEST(NoisyHistory, TheHeadlineMentionsNoisyBenchmarks) {
+  Looked scan;
   for (const char* name : {"a", "b"}) {
-    looked.histories.emplace_back();
-    looked.histories.back().stored.series.benchmark = name;
+    scan.histories.emplace_back();
+    scan.histories.back().stored.series.benchmark = name;
   }
-  EXPECT_EQ(headline(looked, {}), "No benchmark is slower");
-  looked.noisy = {"b"};
-  EXPECT_EQ(headline(looked, {}), "1 of 2 benchmarks is too noisy to tell; no other is slower");
-  looked.noisy = {"a", "b"};
-  EXPECT_EQ(headline(looked, {}), "The runs differ too much to tell whether a benchmark is slower");
-  EXPECT_EQ(grounds(looked, {}).at(1),
+  EXPECT_EQ(headline(scan, {}), "No benchmark is slower");
+  scan.noisy = {"b"};
+  EXPECT_EQ(headline(scan, {}), "1 of 2 benchmarks is too noisy to tell; no other is slower");
+  scan.noisy = {"a", "b"};
+  EXPECT_EQ(headline(scan, {}), "The runs differ too much to tell whether a benchmark is slower");
+  EXPECT_EQ(grounds(scan, {}).at(1),
             "a and 1 other benchmark could take a third longer without showing it: measure more runs, or on a quieter "
             "machine.");
 }

@@ -24,20 +24,20 @@ bool is_open(const Regression& r) {
   return r.state == harness::RegressionState::open || r.state == harness::RegressionState::reopened;
 }
 
-// A member of a block, with what decides which one.
-struct Found {
+// An entry of a block, with the data that decides which block it belongs to.
+struct BlockCandidate {
   Standing standing = {};
-  const ChangePoint* change = nullptr;  // null: a gate found it, and the history does not show it
+  const ChangePoint* change = nullptr;  // null if a gate found it, and the history does not show it
   std::int64_t session = 0;
   std::string before = {}, after = {};
   std::int64_t opened_ns = 0;
 };
 
-using ByStart = std::map<std::int64_t, std::vector<ChangePoint>>;  // of each series
+using ChangesBySeries = std::map<std::int64_t, std::vector<ChangePoint>>;
 
-ByStart changes_of(const Looked& looked) {
-  ByStart out;
-  for (const ChangePoint& c : looked.changes) out[c.series].push_back(c);
+ChangesBySeries changes_of(const Looked& scan) {
+  ChangesBySeries out;
+  for (const ChangePoint& c : scan.changes) out[c.series].push_back(c);
   return out;
 }
 
@@ -50,46 +50,46 @@ void set_levels(Standing& s, const ChangePoint& c) {
                                               : c.after;
 }
 
-// Places of commits in the order of all points.
-std::map<std::string, std::int64_t> places(const Looked& looked) {
+// Returns the time of each commit, which orders the commits across all histories.
+std::map<std::string, std::int64_t> commit_times(const Looked& scan) {
   std::map<std::string, std::int64_t> out;
-  for (const SeriesHistory& h : looked.histories) {
+  for (const SeriesHistory& h : scan.histories) {
     for (const Point& p : h.points) out[p.commit] = when_ns(p);
   }
   return out;
 }
 
-std::vector<Block> blocks_of(const Looked& looked, const std::vector<Found>& all) {
-  // Changes of one cohort came together; what only a gate saw stands with what it blames.
-  std::map<std::pair<std::int64_t, std::string>, std::vector<const Found*>> groups;
-  for (const Found& f : all) {
+std::vector<Block> blocks_of(const Looked& scan, const std::vector<BlockCandidate>& all) {
+  // Changes of one cohort form a block. Changes that only a gate saw are grouped by the commit that they blame.
+  std::map<std::pair<std::int64_t, std::string>, std::vector<const BlockCandidate*>> groups;
+  for (const BlockCandidate& f : all) {
     const bool is_drift = f.change != nullptr && f.change->kind == ChangeKind::drift;
     groups[is_drift   ? std::pair{std::int64_t{-1}, std::string()}
            : f.change ? std::pair{f.change->cohort, std::string()}
                       : std::pair{std::int64_t{0}, f.after}]
         .push_back(&f);
   }
-  const std::map<std::string, std::int64_t> place = places(looked);
-  const auto at = [&](const std::string& commit, std::int64_t unknown) {
-    const auto found = place.find(commit);
-    return found == place.end() || commit.empty() ? unknown : found->second;
+  const std::map<std::string, std::int64_t> times = commit_times(scan);
+  const auto time_of = [&](const std::string& commit, std::int64_t unknown) {
+    const auto found = times.find(commit);
+    return found == times.end() || commit.empty() ? unknown : found->second;
   };
   constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();
   std::vector<Block> blocks;
   for (const auto& [key, members] : groups) {
     Block block{key.first == -1, never, members[0]->before, members[0]->after, {}};
-    for (const Found* f : members) {
-      // Each benchmark says between which commits it happened; together they say it best.
-      if (at(f->before, -1) > at(block.commit_before, -1)) block.commit_before = f->before;
-      if (at(f->after, never) < at(block.commit_after, never)) block.commit_after = f->after;
+    for (const BlockCandidate* f : members) {
+      // Each benchmark gives a commit range, and their intersection is the best estimate.
+      if (time_of(f->before, -1) > time_of(block.commit_before, -1)) block.commit_before = f->before;
+      if (time_of(f->after, never) < time_of(block.commit_after, never)) block.commit_after = f->after;
       for (const Point& p : f->standing.history->points) {
         if (p.session == f->session) block.since_ns = std::min(block.since_ns, when_ns(p));
       }
       block.entries.push_back(f->standing);
       block.entries.back().session = f->session;
     }
-    // A gate is no point of a history.
-    if (block.since_ns == never) block.since_ns = at(block.commit_after, members[0]->opened_ns);
+    // A gate's session isn't a point in any history, so use the time of the commit or of the regression.
+    if (block.since_ns == never) block.since_ns = time_of(block.commit_after, members[0]->opened_ns);
     std::stable_sort(block.entries.begin(), block.entries.end(),
                      [](const Standing& l, const Standing& r) { return std::abs(l.size) > std::abs(r.size); });
     std::set<std::string> known;
@@ -104,10 +104,10 @@ std::vector<Block> blocks_of(const Looked& looked, const std::vector<Found>& all
   return blocks;
 }
 
-const SeriesHistory* history_of(const Looked& looked, std::int64_t series) {
-  const auto found = std::find_if(looked.histories.begin(), looked.histories.end(),
+const SeriesHistory* history_of(const Looked& scan, std::int64_t series) {
+  const auto found = std::find_if(scan.histories.begin(), scan.histories.end(),
                                   [&](const SeriesHistory& h) { return h.stored.id == series; });
-  return found == looked.histories.end() ? nullptr : &*found;
+  return found == scan.histories.end() ? nullptr : &*found;
 }
 
 }  // namespace
@@ -115,27 +115,27 @@ const SeriesHistory* history_of(const Looked& looked, std::int64_t series) {
 std::int64_t when_ns(const Point& p) { return p.commit_time_s ? *p.commit_time_s * 1'000'000'000 : p.started_ns; }
 
 std::optional<Today> today(const Regression& r, std::span<const ChangePoint> changes) {
-  const auto find = [&](auto&& is_it) {
+  const auto find = [&](auto&& matches) {
     return std::find_if(changes.begin(), changes.end(),
-                        [&](const ChangePoint& c) { return is_lasting(c) && c.change > 0 && is_it(c); });
+                        [&](const ChangePoint& c) { return is_lasting(c) && c.change > 0 && matches(c); });
   };
   auto found = find([&](const ChangePoint& c) { return c.session == r.session; });
   if (found == changes.end()) {
     found = find([&](const ChangePoint& c) { return !c.commit_after.empty() && c.commit_after == r.commit_after; });
   }
   if (found == changes.end()) return std::nullopt;
-  double left = 0;
-  for (auto c = found; c != changes.end(); ++c) left += is_lasting(*c) ? c->change : 0;
-  return Today{&*found, std::min(left, found->change)};
+  double remaining = 0;
+  for (auto c = found; c != changes.end(); ++c) remaining += is_lasting(*c) ? c->change : 0;
+  return Today{&*found, std::min(remaining, found->change)};
 }
 
-std::vector<Block> slower(const Looked& looked) {
-  const ByStart changes = changes_of(looked);
-  std::vector<Found> found;
-  for (const Regression& r : looked.regressions) {
-    const SeriesHistory* h = history_of(looked, r.series);
+std::vector<Block> slower(const Looked& scan) {
+  const ChangesBySeries changes = changes_of(scan);
+  std::vector<BlockCandidate> found;
+  for (const Regression& r : scan.regressions) {
+    const SeriesHistory* h = history_of(scan, r.series);
     if (h == nullptr || !is_open(r)) continue;
-    Found f;
+    BlockCandidate f;
     f.session = r.session;
     f.before = r.commit_before;
     f.after = r.commit_after;
@@ -144,35 +144,35 @@ std::vector<Block> slower(const Looked& looked) {
     f.standing.regression = r.id;
     f.standing.owner = r.owner;
     f.standing.size = f.standing.was = r.change;
-    const auto of_series = changes.find(r.series);
-    if (const auto now = of_series == changes.end() ? std::nullopt : today(r, of_series->second)) {
+    const auto series_changes = changes.find(r.series);
+    if (const auto now = series_changes == changes.end() ? std::nullopt : today(r, series_changes->second)) {
       f.change = now->change;
       f.session = now->change->session;
       f.standing.size = now->size;
       f.standing.was = now->change->change;
       set_levels(f.standing, *now->change);
     }
-    const auto same = std::find_if(found.begin(), found.end(), [&](const Found& other) {
+    const auto same = std::find_if(found.begin(), found.end(), [&](const BlockCandidate& other) {
       return other.standing.history == h && f.change != nullptr && other.change == f.change;
     });
-    if (same == found.end()) found.push_back(std::move(f));  // else a gate and trend both found it
+    if (same == found.end()) found.push_back(std::move(f));  // otherwise both a gate and trend found it
   }
-  return blocks_of(looked, found);
+  return blocks_of(scan, found);
 }
 
 namespace {
 
-// The last lasting change of each history, if `is_meant` accepts it.
-template <class IsMeant>
-std::vector<Block> last_changes(const Looked& looked, IsMeant&& is_meant) {
-  const ByStart changes = changes_of(looked);
-  std::vector<Found> found;
-  for (const SeriesHistory& h : looked.histories) {
-    const auto of_series = changes.find(h.stored.id);
-    if (of_series == changes.end()) continue;
-    const auto last = std::find_if(of_series->second.rbegin(), of_series->second.rend(), is_lasting);
-    if (last == of_series->second.rend() || !is_meant(h, *last)) continue;
-    Found f;
+// Groups the last lasting change of each history into blocks, if `is_selected` accepts it.
+template <class Predicate>
+std::vector<Block> last_changes(const Looked& scan, Predicate&& is_selected) {
+  const ChangesBySeries changes = changes_of(scan);
+  std::vector<BlockCandidate> found;
+  for (const SeriesHistory& h : scan.histories) {
+    const auto series_changes = changes.find(h.stored.id);
+    if (series_changes == changes.end()) continue;
+    const auto last = std::find_if(series_changes->second.rbegin(), series_changes->second.rend(), is_lasting);
+    if (last == series_changes->second.rend() || !is_selected(h, *last)) continue;
+    BlockCandidate f;
     f.change = &*last;
     f.session = last->session;
     f.before = last->commit_before;
@@ -182,23 +182,23 @@ std::vector<Block> last_changes(const Looked& looked, IsMeant&& is_meant) {
     set_levels(f.standing, *last);
     found.push_back(std::move(f));
   }
-  return blocks_of(looked, found);
+  return blocks_of(scan, found);
 }
 
 bool has_direction(const SeriesHistory& h) { return harness::direction_of(h.stored.series).has_value(); }
 
 }  // namespace
 
-std::vector<Block> faster(const Looked& looked) {
-  return last_changes(looked, [&](const SeriesHistory& h, const ChangePoint& last) {
-    const bool still_slower = std::any_of(looked.regressions.begin(), looked.regressions.end(),
+std::vector<Block> faster(const Looked& scan) {
+  return last_changes(scan, [&](const SeriesHistory& h, const ChangePoint& last) {
+    const bool still_slower = std::any_of(scan.regressions.begin(), scan.regressions.end(),
                                           [&](const Regression& r) { return r.series == h.stored.id && is_open(r); });
-    return last.change < 0 && has_direction(h) && !still_slower;  // else it only won back a part
+    return last.change < 0 && has_direction(h) && !still_slower;  // a partial recovery doesn't count
   });
 }
 
-std::vector<Block> changed(const Looked& looked) {
-  return last_changes(looked, [](const SeriesHistory& h, const ChangePoint&) { return !has_direction(h); });
+std::vector<Block> changed(const Looked& scan) {
+  return last_changes(scan, [](const SeriesHistory& h, const ChangePoint&) { return !has_direction(h); });
 }
 
 }  // namespace trend

@@ -1,5 +1,5 @@
-// What a history says today, as people ask for it: which benchmarks are slower and still are, which became faster,
-// since which commits, and by how much now.
+// Summarises the current state of the histories: which benchmarks became slower and still are, which became faster,
+// since which commits, and by how much.
 #pragma once
 
 #include <cstdint>
@@ -12,40 +12,41 @@
 
 namespace trend {
 
-// What is left of a slowdown. Later runs may have won back a part of it; what got worse afterwards is another one.
+// The part of a slowdown that remains. Later runs may have recovered some of it; a later slowdown counts separately.
 struct Today {
-  const harness::ChangePoint* change;  // that it was opened for
-  double size;                         // log ratio or difference, positive is worse
+  const harness::ChangePoint* change;  // the change that opened the regression
+  double size;  // a log ratio or a difference; positive is worse
 };
-// `changes` are those of its series, in the order of the history. Nothing where none of them is this one: then its own
-// size is all that is known.
+// `changes` are those of the regression's series, in history order. Returns nothing if none of them matches the
+// regression; only its recorded size is known then.
 std::optional<Today> today(const harness::Regression& regression, std::span<const harness::ChangePoint> changes);
 
+// A change of one benchmark that is still in effect.
 struct Standing {
   const harness::SeriesHistory* history = nullptr;
-  std::int64_t regression = 0;  // 0: it became faster, or nobody knows which way is better
+  std::int64_t regression = 0;  // 0 if it became faster, or if the better direction is unknown
   std::string owner;
-  std::int64_t session = 0;             // the first with it
-  double size = 0, was = 0;             // today, and when it came; positive is worse
-  std::optional<double> before, after;  // the levels, in the values of the history
+  std::int64_t session = 0;  // the first session that shows it
+  double size = 0, was = 0;  // the current and the original size; positive is worse
+  std::optional<double> before, after;  // the levels, in the history's unit
 };
 
-// What came together, the largest change first. A benchmark that changed on several kinds of machines is in it once;
-// by_machine.h tells them apart.
+// A group of changes that happened together, the largest first. A benchmark that changed on several kinds of machines
+// appears once; by_machine.h has the result for each machine.
 struct Block {
-  bool is_drift = false;                    // no single commit
-  std::int64_t since_ns = 0;                // when the first commit with it was made, or else measured
-  std::string commit_before, commit_after;  // it is one of those after the first, up to the second; "" if not known
+  bool is_drift = false;  // no single commit caused it
+  std::int64_t since_ns = 0;  // when the first affected commit was made, or else measured
+  std::string commit_before, commit_after;  // the culprit is in (before, after]; "" if unknown
   std::vector<Standing> entries;
 };
 
-// The blocks of what is slower and open, and of what became faster and stayed so, the largest first, drifts last.
-std::vector<Block> slower(const Looked& looked);
-std::vector<Block> faster(const Looked& looked);
-// The changes of counters whose direction is unknown.
-std::vector<Block> changed(const Looked& looked);
+// These return the open slowdowns and the lasting speed-ups, the largest first and drifts last.
+std::vector<Block> slower(const Looked& scan);
+std::vector<Block> faster(const Looked& scan);
+// Returns the changes of counters whose better direction is unknown.
+std::vector<Block> changed(const Looked& scan);
 
-// When a point stands in the history: its commit's time, else that of its measurement.
+// Returns the time that orders a point in the history: that of its commit, or else that of its measurement.
 std::int64_t when_ns(const harness::Point& point);
 
 }  // namespace trend

@@ -18,10 +18,10 @@ namespace {
 using harness::number_of;
 using harness::short_commit;
 
-constexpr std::size_t commits_asked = 50;
+constexpr std::size_t max_counted_commits = 50;
 constexpr std::int64_t second_ns = 1'000'000'000, day_ns = 86400 * second_ns;
 
-std::size_t benchmarks(std::span<const Block> blocks) {
+std::size_t count_benchmarks(std::span<const Block> blocks) {
   std::set<std::string> names;
   for (const Block& block : blocks) {
     for (const Standing& s : block.entries) names.insert(s.history->stored.series.benchmark);
@@ -31,12 +31,12 @@ std::size_t benchmarks(std::span<const Block> blocks) {
 
 }  // namespace
 
-Commits commits_of(const Looked& looked, const std::string& db, const std::string& project) {
+Commits commits_of(const Looked& scan, const std::string& db, const std::string& project) {
   Commits commits{project, {}};
   for (const harness::StoredName& c : harness::named_commits(db))
     commits.names[c.commit] = {c.commit, c.subject, c.author};
   std::vector<std::string> unknown;
-  for (const harness::ChangePoint& c : looked.changes) {
+  for (const harness::ChangePoint& c : scan.changes) {
     if (!commits.names.contains(c.commit_after)) unknown.push_back(c.commit_after);
   }
   for (harness::CommitName& c : harness::commit_names(project, unknown)) commits.names[c.id] = std::move(c);
@@ -49,18 +49,18 @@ BlockName name_of(const Block& block, const Commits& commits) {
   if (block.commit_before == block.commit_after)
     return {"Not the code: both levels were measured at commit " + short_commit(block.commit_after)};
   const std::size_t between =
-      harness::commits_between(commits.project, block.commit_before, block.commit_after, commits_asked).size();
-  if (between > 1) return {fmt::format("One of {}{} commits", between, between == commits_asked ? " or more" : "")};
+      harness::commits_between(commits.project, block.commit_before, block.commit_after, max_counted_commits).size();
+  if (between > 1) return {fmt::format("One of {}{} commits", between, between == max_counted_commits ? " or more" : "")};
   const auto known = commits.names.find(block.commit_after);
   if (known == commits.names.end() || known->second.subject.empty())
     return {"Commit " + short_commit(block.commit_after), {block.commit_after, "", ""}};
   return {known->second.subject, known->second};
 }
 
-std::string headline(const Looked& looked, std::span<const Block> slower) {
-  const std::size_t worse = benchmarks(slower), noisy = looked.noisy.size();
+std::string headline(const Looked& scan, std::span<const Block> slower) {
+  const std::size_t worse = count_benchmarks(slower), noisy = scan.noisy.size();
   std::set<std::string> all;
-  for (const harness::SeriesHistory& h : looked.histories) all.insert(h.stored.series.benchmark);
+  for (const harness::SeriesHistory& h : scan.histories) all.insert(h.stored.series.benchmark);
   if (worse == 0) {
     if (noisy == 0) return "No benchmark is slower";
     if (noisy < all.size())
@@ -74,30 +74,30 @@ std::string headline(const Looked& looked, std::span<const Block> slower) {
                      worse == 1 ? "is" : "are");
 }
 
-std::vector<std::string> grounds(const Looked& looked, std::span<const Block> slower) {
+std::vector<std::string> grounds(const Looked& scan, std::span<const Block> slower) {
   const auto first_drift = std::find_if(slower.begin(), slower.end(), [](const Block& b) { return b.is_drift; });
   const auto commits = std::size_t(first_drift - slower.begin());
-  const std::size_t stepped = benchmarks(slower.first(commits)), drifts = benchmarks(slower.subspan(commits));
+  const std::size_t stepped = count_benchmarks(slower.first(commits)), drifts = count_benchmarks(slower.subspan(commits));
   std::vector<std::string> out;
   if (stepped > 1)
     out.push_back(fmt::format("{} changed at {}.", stepped, commits == 1 ? "once" : number_of(commits, "commit")));
   if (drifts > 0) out.push_back(fmt::format("{} crept up slowly.", drifts));
-  const auto fresh = std::count_if(looked.regressions.begin(), looked.regressions.end(), [&](const auto& r) {
-    return r.session == looked.newest && r.state != harness::RegressionState::fixed &&
+  const auto new_regressions = std::count_if(scan.regressions.begin(), scan.regressions.end(), [&](const auto& r) {
+    return r.session == scan.newest && r.state != harness::RegressionState::fixed &&
            r.state != harness::RegressionState::acknowledged;
   });
-  out.push_back(fresh == 0 ? "The newest run shows nothing new."
-                           : fmt::format("{} of them since the newest run.", fresh));
-  if (!looked.noisy.empty()) {
-    const std::size_t others = looked.noisy.size() - 1;
+  out.push_back(new_regressions == 0 ? "The newest run shows nothing new."
+                           : fmt::format("{} of them since the newest run.", new_regressions));
+  if (!scan.noisy.empty()) {
+    const std::size_t others = scan.noisy.size() - 1;
     out.push_back(fmt::format(
         "{}{} could take a third longer without showing it: measure more runs, or on a quieter "
         "machine.",
-        harness::visible(*looked.noisy.begin()), others == 0 ? "" : " and " + number_of(others, "other benchmark")));
+        harness::visible(*scan.noisy.begin()), others == 0 ? "" : " and " + number_of(others, "other benchmark")));
   }
-  if (const std::size_t better = benchmarks(faster(looked)); better > 0)
+  if (const std::size_t better = count_benchmarks(faster(scan)); better > 0)
     out.push_back(number_of(better, "benchmark") + " became faster.");
-  if (const std::size_t other = benchmarks(changed(looked)); other > 0)
+  if (const std::size_t other = count_benchmarks(changed(scan)); other > 0)
     out.push_back(number_of(other, "benchmark") +
                   " changed in a counter; only you know whether that's better or worse.");
   return out;

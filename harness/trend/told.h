@@ -1,5 +1,5 @@
-// What a history says in words, the same on every screen: how many benchmarks are slower, what a block of changes is
-// called, and how long ago it came.
+// The text that describes a history on every screen: how many benchmarks are slower, the title of a block of changes,
+// and its age.
 #pragma once
 
 #include <map>
@@ -12,26 +12,26 @@
 
 namespace trend {
 
-// What is known of the commits of a history.
+// The subjects and authors of the commits in a history.
 struct Commits {
-  std::string project;                               // whose repository has them, or ""
+  std::string project;  // a folder of their repository, or ""
   std::map<std::string, harness::CommitName> names;  // by hash
 };
-// From the database at `db`, and for changes whose commits it can't name, from the repository around `project`.
-Commits commits_of(const Looked& looked, const std::string& db, const std::string& project);
+// Reads them from the database at `db`, and from the repository around `project` for changes that the database lacks.
+Commits commits_of(const Looked& scan, const std::string& db, const std::string& project);
 
 struct BlockName {
   std::string title;                // "Mix the high bits", "One of 3 commits", "Slow drift, no single commit"
-  harness::CommitName commit = {};  // the one that did it, if only one can have
+  harness::CommitName commit = {};  // the culprit, if the range has only one commit
 };
 BlockName name_of(const Block& block, const Commits& commits);
 
-// "2 of 4 benchmarks became slower and still are", "No benchmark is slower", or that the runs are too noisy to tell.
-std::string headline(const Looked& looked, std::span<const Block> slower);
-// From how many commits that comes, whether the newest run shows more, and what else changed: a sentence each.
-std::vector<std::string> grounds(const Looked& looked, std::span<const Block> slower);
+// Returns "2 of 4 benchmarks became slower and still are", "No benchmark is slower", or that the runs are too noisy.
+std::string headline(const Looked& scan, std::span<const Block> slower);
+// Returns the sentences below the headline: how many commits are to blame, what's new, and what else changed.
+std::vector<std::string> grounds(const Looked& scan, std::span<const Block> slower);
 
-std::string age_text(std::int64_t ns);  // in the unit that people would use: "today", "6 days", "2 months"
+std::string age_text(std::int64_t ns);  // in a natural unit: "today", "6 days", "2 months"
 std::string day_text(std::int64_t ns);  // "11 May 2026", in UTC
 
 }  // namespace trend

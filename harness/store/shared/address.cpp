@@ -21,7 +21,7 @@ std::string_view scheme_of(std::string_view text) {
   return found == schemes.end() ? std::string_view() : *found;
 }
 
-// Hides more rather than less: a password with an '@' that should have been written as %40 is hidden, too.
+// Errs on the side of hiding: a password with an '@' that should have been written as %40 is hidden, too.
 std::string masked_address(std::string_view address) {
   std::string out(address);
   const std::size_t first = scheme_of(address).size(), at = out.rfind('@');
@@ -57,13 +57,13 @@ std::string masked(std::string_view text) {
   return out;
 }
 
-// The text isn't repeated, because it may have a password that nobody could find in there.
+// The message doesn't quote the text, because a password in a malformed address can't be found and masked.
 void refuse_near_address(const std::string& db) {
   const std::string start = lower_case(db.substr(0, db.find('/')));
   const bool has_scheme = db.find("://") != std::string::npos;
-  const bool is_near = has_scheme || (start.size() < db.size() && (start.starts_with("postgres") || start == "pg:"));
-  std::error_code none;
-  if (!is_near || is_shared(db) || std::filesystem::exists(std::filesystem::path(db).parent_path(), none)) return;
+  const bool looks_like_address = has_scheme || (start.size() < db.size() && (start.starts_with("postgres") || start == "pg:"));
+  std::error_code ignored_error;
+  if (!looks_like_address || is_shared(db) || std::filesystem::exists(std::filesystem::path(db).parent_path(), ignored_error)) return;
   throw Error(Exit::usage,
               "the database looks like an address, but addresses begin with postgresql://, as in "
               "postgresql://USER@HOST/DATABASE",
@@ -77,10 +77,10 @@ void check_address(const std::string& address) {
   const std::size_t at = server.find('@');
   const std::string user = at == std::string::npos ? "" : server.substr(0, at);
   const std::string host = at == std::string::npos ? server : server.substr(at + 1);
-  const std::size_t bracket = host.find(']');  // of [::1]
+  const std::size_t bracket = host.find(']');  // ends an IPv6 address such as [::1]
   const std::size_t port = host.find(':', bracket == std::string::npos ? 0 : bracket);
   const auto is_digit = [](unsigned char c) { return std::isdigit(c) != 0 || c == ','; };
-  const bool is_clear = host.find('@') == std::string::npos && std::count(user.begin(), user.end(), ':') <= 1 &&
+  const bool is_unambiguous = host.find('@') == std::string::npos && std::count(user.begin(), user.end(), ':') <= 1 &&
                         rest.substr(0, rest.find('?')).find('@') == std::string::npos &&
                         (host.find(',') != std::string::npos || port == std::string::npos ||
                          std::all_of(host.begin() + std::ptrdiff_t(port) + 1, host.end(), is_digit));
@@ -89,7 +89,7 @@ void check_address(const std::string& address) {
     is_encoded = is_encoded && i + 2 < address.size() && std::isxdigit(static_cast<unsigned char>(address[i + 1])) &&
                  std::isxdigit(static_cast<unsigned char>(address[i + 2]));
   }
-  if (is_clear && is_encoded) return;
+  if (is_unambiguous && is_encoded) return;
   throw Error(
       Exit::usage,
       "cannot read the address of the database; it has to look like postgresql://USER:PASSWORD@HOST:PORT/DATABASE. "
@@ -100,16 +100,16 @@ void check_address(const std::string& address) {
 std::string for_library(std::string address, int version, const std::string& authorities) {
   static const std::regex negotiation("([?&])sslnegotiation=[^&]*(&|$)"), system("([?&])sslrootcert=system(&|$)");
   if (version < 170000) address = std::regex_replace(address, negotiation, "$1");
-  if (version < 160000 && !authorities.empty())  // whoever trusts so many has to check the name, too
+  if (version < 160000 && !authorities.empty())  // trusting every system CA requires checking the host name
     address = std::regex_replace(address, system, "$1sslrootcert=" + authorities + "&sslmode=verify-full$2");
   return address;
 }
 
 std::string trusted_authorities() {
-  std::error_code none;
+  std::error_code ignored_error;
   for (const char* file : {"/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt",
                            "/etc/ssl/ca-bundle.pem", "/etc/ssl/cert.pem"}) {
-    if (std::filesystem::exists(file, none)) return file;
+    if (std::filesystem::exists(file, ignored_error)) return file;
   }
   return "";
 }

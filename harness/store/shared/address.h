@@ -1,4 +1,4 @@
-// The address of a team's results, as people type it where a database file may stand:
+// Parses and masks the address of a shared database, which users can give wherever a database file is accepted:
 // postgresql://USER:PASSWORD@HOST:PORT/DATABASE?OPTIONS
 #pragma once
 
@@ -9,24 +9,24 @@ namespace harness {
 
 bool is_shared(std::string_view db);
 
-// Any text, with *** for the password of every such address in it. Nothing that is shown or kept may hold one.
+// Returns `text` with the password of every such address replaced by ***. Passwords must never be shown or stored.
 std::string masked(std::string_view text);
 
-// Throws Error(usage) for what is neither an address nor a file, such as postgres//HOST/DATABASE.
+// Throws Error(usage) for a mistyped address that isn't a file either, such as postgres//HOST/DATABASE.
 void refuse_near_address(const std::string& db);
 
-// Throws Error(usage) for an address that can't be read as it's meant. What libpq says about one may quote a part of
-// the password, and nobody could tell which.
+// Throws Error(usage) if the address is ambiguous or wrongly encoded. libpq's own error message might quote a part of
+// the password, which couldn't be recognised and masked.
 void check_address(const std::string& address);
 
-// The address as a libpq of this version understands it (PQlibVersion()). Hosted databases name options of newer ones:
-// before 16 there is no `sslrootcert=system`, and before 17 no `sslnegotiation`. `authorities` is the system's file.
+// Rewrites the address for an older libpq (`version` is PQlibVersion()). Hosted databases use newer options:
+// `sslrootcert=system` needs version 16, and `sslnegotiation` needs 17. `authorities` is the system's CA file.
 std::string for_library(std::string address, int version, const std::string& authorities);
 
-// The file with the certificates that this system trusts, or "".
+// Returns the path of the system's file of trusted certificates, or "".
 std::string trusted_authorities();
 
-// A file name for the address: readable, without a password, and another one for another address.
+// Returns a readable file name that is unique to the address, and contains no password.
 std::string file_name_of(const std::string& address);
 
 }  // namespace harness

@@ -7,12 +7,12 @@
 namespace harness {
 namespace {
 
-TEST(Address, ASlipIsNotTakenForAFile) {
-  for (const char* slip : {"postgres//me:secret@host/x", "postgresql:/host/x", "Postgresql://host/x",
+TEST(Address, ATypoIsNotTreatedAsAFileName) {
+  for (const char* typo : {"postgres//me:secret@host/x", "postgresql:/host/x", "Postgresql://host/x",
                            "postgress://host/x", "mysql://host/x", "pg://host/x"}) {
     try {
-      refuse_near_address(slip);
-      ADD_FAILURE() << slip;
+      refuse_near_address(typo);
+      ADD_FAILURE() << typo;
     } catch (const Error& error) {
       EXPECT_EQ(error.exit, Exit::usage);
       EXPECT_NE(std::string(error.what()).find("looks like an address"), std::string::npos);
@@ -27,7 +27,7 @@ TEST(Address, FilesAndAddressesAreFine) {
     EXPECT_NO_THROW(refuse_near_address(db)) << db;
 }
 
-TEST(Address, OptionsOfANewerLibraryAreWrittenForAnOlderOne) {
+TEST(Address, NewOptionsAreRewrittenForAnOlderLibpq) {
   const std::string hosted = "postgresql://me@host/x?sslrootcert=system&sslnegotiation=direct&sslmode=require";
   EXPECT_EQ(for_library(hosted, 170000, "/ca"), hosted);
   EXPECT_EQ(for_library(hosted, 160000, "/ca"), "postgresql://me@host/x?sslrootcert=system&sslmode=require");

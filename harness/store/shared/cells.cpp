@@ -24,7 +24,7 @@ Number number(const char*& from, const char* end) {
   return value;
 }
 
-// {1.5,2e-09}
+// Parses a PostgreSQL array such as {1.5,2e-09}.
 std::vector<double> values_of(const char* cell) {
   const char* const end = cell + std::strlen(cell);
   std::vector<double> values;

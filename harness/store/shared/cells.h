@@ -1,4 +1,4 @@
-// Values on their way between a file and a server, in the text format of PostgreSQL's COPY.
+// Converts values between SQLite and the text format of PostgreSQL's COPY.
 #pragma once
 
 #include <string>
@@ -8,12 +8,12 @@
 
 namespace harness {
 
-// PostgreSQL refuses text that is no UTF-8, or that holds a zero: such bytes become U+FFFD.
+// Replaces invalid UTF-8 and zero bytes with U+FFFD, because PostgreSQL rejects them.
 std::string clean(std::string_view text);
 
 void append_text(std::string& line, std::string_view cleaned);
 void append_cell(std::string& line, SharedColumn::Type type, const SQLite::Column& value);
-// `cell` as a server gives it; a null pointer is NULL.
+// Binds a value in the server's text format to a parameter. A null pointer means NULL.
 void bind_cell(SQLite::Statement& statement, int index, SharedColumn::Type type, const char* cell);
 
 }  // namespace harness

@@ -18,7 +18,7 @@ constexpr std::array counted = {"launches", "nanoseconds", "samples",  "operatio
 
 struct Totals {
   std::array<std::int64_t, counted.size()> counts{};
-  double sum = 0;  // of the values; its last digits depend on the order
+  double sum = 0;  // the sum of the values; its last digits depend on the order
 };
 
 struct Contents {
@@ -26,9 +26,9 @@ struct Contents {
   std::map<std::string, std::int64_t> found;
 };
 
-// What both databases understand: a uuid, then one or two totals that begin at `first`.
+// A query that both databases understand. It selects a UUID and `count` totals, which are stored from index `first` on.
 struct Query {
-  std::size_t first, many;
+  std::size_t first, count;
   const char* sql;
 };
 constexpr std::array queries = {
@@ -46,7 +46,7 @@ constexpr std::array queries = {
 };
 constexpr std::array tables = {"regression", "regression_event", "trend_look", "change_point", "scorecard", "score"};
 
-Contents of_file(const std::string& path) {
+Contents contents_of_file(const std::string& path) {
   Connection file(path, Access::read);
   return file.guarded([&] {
     Contents out;
@@ -54,7 +54,7 @@ Contents of_file(const std::string& path) {
       SQLite::Statement& row = file.query(query.sql);
       while (row.executeStep()) {
         Totals& totals = out.sessions[text(row.getColumn(0))];
-        for (std::size_t i = 0; i < query.many; ++i)
+        for (std::size_t i = 0; i < query.count; ++i)
           totals.counts[query.first + i] = row.getColumn(int(i) + 1).getInt64();
       }
     }
@@ -90,14 +90,14 @@ Contents of_file(const std::string& path) {
   });
 }
 
-Contents on_server(const std::string& address) {
+Contents contents_on_server(const std::string& address) {
   Server server(address);
   Contents out;
   server.begin("ISOLATION LEVEL REPEATABLE READ READ ONLY");
   for (const Query& query : queries) {
     server.read(query.sql, [&](Server::Row row) {
       Totals& totals = out.sessions[row[0]];
-      for (std::size_t i = 0; i < query.many; ++i) totals.counts[query.first + i] = std::stoll(row[i + 1]);
+      for (std::size_t i = 0; i < query.count; ++i) totals.counts[query.first + i] = std::stoll(row[i + 1]);
     });
   }
   server.read(
@@ -123,16 +123,16 @@ Contents on_server(const std::string& address) {
   return out;
 }
 
-Contents contents_of(const std::string& db) { return is_shared(db) ? on_server(db) : of_file(db); }
+Contents contents_of(const std::string& db) { return is_shared(db) ? contents_on_server(db) : contents_of_file(db); }
 
 }  // namespace
 
 std::vector<std::string> differences(const std::string& from, const std::string& to) {
-  constexpr std::size_t enough = 5;
+  constexpr std::size_t max_differences = 5;
   const Contents source = contents_of(from), copy = contents_of(to);
   std::vector<std::string> out;
   for (const auto& [uuid, totals] : source.sessions) {
-    if (out.size() == enough) return out;
+    if (out.size() == max_differences) return out;
     const auto found = copy.sessions.find(uuid);
     if (found == copy.sessions.end()) {
       out.push_back(fmt::format("session {} is missing", uuid.substr(0, 8)));
@@ -144,9 +144,9 @@ std::vector<std::string> differences(const std::string& from, const std::string&
                                 counted[i], totals.counts[i]));
       break;
     }
-    const double here = totals.sum, there = found->second.sum;
-    if (std::isfinite(here) && !(std::abs(here - there) <= 1e-9 * std::abs(here)))
-      out.push_back(fmt::format("the values of session {} add up to {} instead of {}", uuid.substr(0, 8), there, here));
+    const double source_sum = totals.sum, copy_sum = found->second.sum;
+    if (std::isfinite(source_sum) && !(std::abs(source_sum - copy_sum) <= 1e-9 * std::abs(source_sum)))
+      out.push_back(fmt::format("the values of session {} add up to {} instead of {}", uuid.substr(0, 8), copy_sum, source_sum));
   }
   for (const auto& [table, rows] : source.found) {
     if (copy.found.at(table) < rows)

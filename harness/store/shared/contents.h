@@ -1,4 +1,4 @@
-// What a copy is checked by: counts and sums of each finished session, and how much was found over many of them.
+// Verifies a copied database by comparing the counts and sums of each finished session, and the rows of derived tables.
 #pragma once
 
 #include <string>
@@ -6,8 +6,8 @@
 
 namespace harness {
 
-// Compares all that `from` has with the same in `to`; each is a file or an address. Returns what differs, in sentences;
-// a few of them where there are many.
+// Checks that `to` has everything that `from` has. Each is a file or an address. Returns a sentence for each difference,
+// or only the first few if there are many.
 std::vector<std::string> differences(const std::string& from, const std::string& to);
 
 }  // namespace harness

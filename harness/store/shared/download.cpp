@@ -1,5 +1,5 @@
-// One transaction on either side: what the server had at one moment becomes visible in the file at once. Ids of the
-// file are given anew; the server's own only say which rows belong together.
+// Downloads a server's results in one transaction on each side, so that a consistent snapshot appears in the file all at
+// once. The file assigns its own ids; the server's ids only link the rows.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -25,14 +25,14 @@ constexpr std::size_t sessions_at_once = 200;
 class Download {
  public:
   Download(const std::string& path, Connection& file, Server& server, const std::vector<SharedTable>& tables,
-           std::set<std::int64_t> ours)
+           std::set<std::int64_t> pending_sessions)
       : path_(path),
         file_(file),
         server_(server),
         tables_(tables),
-        things_(file, tables),
+        ids_(file, tables),
         long_texts_(long_texts(server)),
-        ours_(std::move(ours)) {}
+        pending_sessions_(std::move(pending_sessions)) {}
 
   Moved take(std::int64_t after) {
     for (const char* name : {"machine", "build", "code_identity", "arm", "series"}) take_rows(table_of(name), after);
@@ -40,8 +40,8 @@ class Download {
     for (const char* name :
          {"regression", "regression_event", "trend_look", "scorecard", "budget_result", "metric_value", "score"})
       take_rows(table_of(name), after);
-    take_parts(table_of("change_point"), looked_at_);
-    return moved_;
+    take_parts(table_of("change_point"), scanned_series_);
+    return result_;
   }
 
  private:
@@ -55,7 +55,7 @@ class Download {
     return names;
   }
 
-  // The cells of a row from `first` on. A session's parent may come after it, and is set at the end.
+  // Binds the cells of a row, starting at `first`. A session's parent may arrive later, so it's set at the end.
   void bind(SQLite::Statement& statement, const SharedTable& table, Server::Row row, std::size_t first) {
     int index = 0;
     for (const SharedColumn& c : table.columns) {
@@ -71,13 +71,13 @@ class Download {
       } else if (c.name == "parent") {
         statement.bind(index);
       } else {
-        statement.bind(index, here(c.refers_to, std::stoll(cell)));
+        statement.bind(index, local_id(c.refers_to, std::stoll(cell)));
       }
     }
   }
 
-  std::int64_t here(const std::string& table, std::int64_t on_server) {
-    if (const auto id = things_.here(table, on_server)) return *id;
+  std::int64_t local_id(const std::string& table, std::int64_t on_server) {
+    if (const auto id = ids_.here(table, on_server)) return *id;
     throw Error(Exit::store, fmt::format("the server's results refer to a {} that is not there", table));
   }
 
@@ -102,30 +102,30 @@ class Download {
   }
 
   void take_rows(const SharedTable& table, std::int64_t after) {
-    const bool is_thing = table.kind == Kind::thing;
+    const bool is_entity = table.kind == Kind::thing;
     server_.read(fmt::format("SELECT {}, {} FROM {} WHERE revision > {} ORDER BY revision, place",
-                             is_thing ? "id" : "0", fmt::join(quoted(table), ", "), table.name, after),
+                             is_entity ? "id" : "0", fmt::join(quoted(table), ", "), table.name, after),
                  [&](Server::Row row) {
                    if (table.name == "trend_look") {
-                     take_look(table, row);
-                   } else if (!is_thing) {
+                     take_trend_scan(table, row);
+                   } else if (!is_entity) {
                      insert(table, row, 1);
                    } else {
-                     take_thing(table, row);
+                     take_entity(table, row);
                    }
                  });
   }
 
-  void take_thing(const SharedTable& table, Server::Row row) {
-    const std::int64_t name = std::stoll(row[0]);
-    const auto known = things_.here(table.name, name);
+  void take_entity(const SharedTable& table, Server::Row row) {
+    const std::int64_t server_id = std::stoll(row[0]);
+    const auto known = ids_.here(table.name, server_id);
     if (!known) {
-      things_.add(table.name, name, insert(table, row, 1));
+      ids_.add(table.name, server_id, insert(table, row, 1));
       return;
     }
-    if (table.name == "series") refuse_other_unit(table, row, *known);
+    if (table.name == "series") check_same_unit(table, row, *known);
     if (table.newer == "*" ||
-        (!table.newer.empty() && value(table, row, table.newer) > ours(table, table.newer, *known)))
+        (!table.newer.empty() && value(table, row, table.newer) > local_value(table, table.newer, *known)))
       update(table, row, 1, *known);
   }
 
@@ -137,7 +137,7 @@ class Download {
                                     [&](const SharedColumn& c) { return c.name == column; });
     return row[std::size_t(found - table.columns.begin()) + 1];
   }
-  std::int64_t ours(const SharedTable& table, const std::string& column, std::int64_t id) {
+  std::int64_t local_value(const SharedTable& table, const std::string& column, std::int64_t id) {
     SQLite::Statement& row = file_.query(fmt::format("SELECT {} FROM {} WHERE id = ?", column, table.name), id);
     row.executeStep();
     const std::int64_t found = row.getColumn(0).getInt64();
@@ -145,24 +145,24 @@ class Download {
     return found;
   }
 
-  void refuse_other_unit(const SharedTable& table, Server::Row row, std::int64_t id) {
-    // As long as nobody says which way is better, a series has no direction.
+  void check_same_unit(const SharedTable& table, Server::Row row, std::int64_t id) {
+    // The direction of a series only counts if both databases know it.
     const std::string better = cell(table, row, "better");
     SQLite::Statement& known = file_.query("SELECT kind, unit, iif(judged AND ?, better, ?) FROM series WHERE id = ?",
                                            value(table, row, "judged"), better, id);
     known.executeStep();
-    const std::string here = unit_text(text(known.getColumn(0)), text(known.getColumn(1)), text(known.getColumn(2)));
+    const std::string local_unit = unit_text(text(known.getColumn(0)), text(known.getColumn(1)), text(known.getColumn(2)));
     known.tryReset();
-    const std::string there = unit_text(cell(table, row, "kind"), cell(table, row, "unit"), better);
-    if (here == there) return;
+    const std::string server_unit = unit_text(cell(table, row, "kind"), cell(table, row, "unit"), better);
+    if (local_unit == server_unit) return;
     const std::string why = fmt::format(
         "{} of {} is {} in {}, but on the server, it's {}. To get the server's results, move that file away",
-        cell(table, row, "metric"), cell(table, row, "benchmark"), here, path_, there);
+        cell(table, row, "metric"), cell(table, row, "benchmark"), local_unit, path_, server_unit);
     throw Refused(why, why, Exit::usage);
   }
 
-  void take_look(const SharedTable& table, Server::Row row) {
-    const std::int64_t on_server = value(table, row, "series"), series = here("series", on_server);
+  void take_trend_scan(const SharedTable& table, Server::Row row) {
+    const std::int64_t on_server = value(table, row, "series"), series = local_id("series", on_server);
     SQLite::Statement& known = file_.query("SELECT at_ns FROM trend_look WHERE series = ?", series);
     const bool is_newer = !known.executeStep() || known.getColumn(0).getInt64() < value(table, row, "at_ns");
     known.tryReset();
@@ -170,7 +170,7 @@ class Download {
     file_.run("DELETE FROM trend_look WHERE series = ?", series);
     file_.run("DELETE FROM change_point WHERE series = ?", series);
     insert(table, row, 1);
-    looked_at_.push_back(on_server);
+    scanned_series_.push_back(on_server);
   }
 
   void take_sessions(std::int64_t after) {
@@ -180,7 +180,7 @@ class Download {
     server_.read(fmt::format("SELECT id, {}, {} FROM session WHERE revision > {} ORDER BY revision, place",
                              fmt::join(quoted(table), ", "), session_stamp, after),
                  [&](Server::Row row) {
-                   const std::int64_t name = std::stoll(row[0]);
+                   const std::int64_t server_id = std::stoll(row[0]);
                    const std::string uuid = cell(table, row, "uuid");
                    SQLite::Statement& found = file_.query(
                        fmt::format("SELECT id, {}, state FROM session WHERE uuid = ?", session_stamp), uuid);
@@ -188,7 +188,7 @@ class Download {
                    bool is_kept = false;
                    if (found.executeStep()) {
                      id = found.getColumn(0).getInt64();
-                     is_kept = text(found.getColumn(1)) == row[table.columns.size() + 1] || ours_.contains(id) ||
+                     is_kept = text(found.getColumn(1)) == row[table.columns.size() + 1] || pending_sessions_.contains(id) ||
                                text(found.getColumn(2)) == text_of(SessionState::running);
                    }
                    found.tryReset();
@@ -197,23 +197,23 @@ class Download {
                      id = insert(table, row, 1);
                    } else {
                      update(table, row, 1, id);
-                     forget_parts(id);
+                     delete_parts(id);
                    }
-                   things_.add("session", name, id);
-                   wanted.push_back(name);
+                   ids_.add("session", server_id, id);
+                   wanted.push_back(server_id);
                    const char* parent = row[std::size_t(column_of(table, "parent"))];
                    if (parent != nullptr) parents.emplace_back(id, std::stoll(parent));
                  });
     for (const auto& [id, parent] : parents)
-      file_.run("UPDATE session SET parent = ? WHERE id = ?", here("session", parent), id);
-    moved_.sessions = std::int64_t(wanted.size());
+      file_.run("UPDATE session SET parent = ? WHERE id = ?", local_id("session", parent), id);
+    result_.sessions = std::int64_t(wanted.size());
     for (std::size_t at = 0; at < wanted.size(); at += sessions_at_once) {
-      const std::vector<std::int64_t> some(
+      const std::vector<std::int64_t> batch(
           wanted.begin() + std::ptrdiff_t(at),
           wanted.begin() + std::ptrdiff_t(std::min(at + sessions_at_once, wanted.size())));
       launches_.clear();
-      for (const char* part : {"launch", "sample", "thinned", "verdict", "finding"}) take_parts(table_of(part), some);
-      moved_.launches += std::int64_t(launches_.size());
+      for (const char* part : {"launch", "sample", "thinned", "verdict", "finding"}) take_parts(table_of(part), batch);
+      result_.launches += std::int64_t(launches_.size());
     }
   }
 
@@ -223,13 +223,13 @@ class Download {
            table.columns.begin() + 1;
   }
 
-  void forget_parts(std::int64_t session) {
+  void delete_parts(std::int64_t session) {
     file_.run("DELETE FROM sample WHERE launch IN (SELECT id FROM launch WHERE session = ?)", session);
     for (const char* part : {"launch", "thinned", "verdict", "finding"})
       file_.run(fmt::format("DELETE FROM {} WHERE session = ?", part), session);
   }
 
-  // Of sessions, or of series.
+  // Downloads the rows that belong to the given sessions or series.
   void take_parts(const SharedTable& table, const std::vector<std::int64_t>& owners) {
     if (owners.empty()) return;
     const bool is_launch = table.name == "launch";
@@ -246,43 +246,43 @@ class Download {
   Connection& file_;
   Server& server_;
   const std::vector<SharedTable>& tables_;
-  Things things_;
+  Things ids_;
   const LongTexts long_texts_;
-  std::set<std::int64_t> ours_;                                             // sessions that wait for an upload
-  std::map<std::pair<std::int64_t, std::int64_t>, std::int64_t> launches_;  // by session and place in it
-  std::vector<std::int64_t> looked_at_;                                     // series, on the server
-  Moved moved_;
+  std::set<std::int64_t> pending_sessions_;  // sessions not yet uploaded
+  std::map<std::pair<std::int64_t, std::int64_t>, std::int64_t> launches_;  // by session and position
+  std::vector<std::int64_t> scanned_series_;  // server ids of scanned series
+  Moved result_;
 };
 
 }  // namespace
 
-Moved download(const std::string& address, const std::string& path, FileIs is) {
+Moved download(const std::string& address, const std::string& path, FileIs role) {
   Server server(address);
   server.begin("ISOLATION LEVEL REPEATABLE READ READ ONLY");
   const StoreOnServer store = store_on(server);
-  Connection file(path, Access::write);  // now, so that no file is left where the server refuses
+  Connection file(path, Access::write);  // opened late, so that a server error leaves no file behind
   return file.guarded([&] {
-    Moved moved;
+    Moved result;
     SQLite::Transaction transaction = file.transaction();
-    Sent sent(file, is == FileIs::copy);
-    const std::int64_t after = sent.revision(store.id, store.revision);
+    Sent upload_state(file, role == FileIs::copy);
+    const std::int64_t after = upload_state.revision(store.id, store.revision);
     if (!store.id.empty() && after < store.revision) {
       std::map<std::string, std::set<std::int64_t>> waiting;
       for (const char* kind : kinds_sent) {
-        for (const Sent::Item& item : sent.waiting(kind)) waiting[kind].insert(item.id);
+        for (const Sent::Item& item : upload_state.waiting(kind)) waiting[kind].insert(item.id);
       }
       const std::vector<SharedTable> tables = shared_tables(file);
-      moved = Download(path, file, server, tables, waiting["session"]).take(after);
-      // What came is there; what waited still does.
+      result = Download(path, file, server, tables, waiting["session"]).take(after);
+      // Mark the downloaded items as uploaded. Items that were already waiting still have to be sent.
       for (const char* kind : kinds_sent) {
-        std::vector<Sent::Item> came = sent.waiting(kind);
-        std::erase_if(came, [&](const Sent::Item& item) { return waiting[kind].contains(item.id); });
-        sent.mark(kind, came);
+        std::vector<Sent::Item> downloaded = upload_state.waiting(kind);
+        std::erase_if(downloaded, [&](const Sent::Item& item) { return waiting[kind].contains(item.id); });
+        upload_state.mark(kind, downloaded);
       }
-      sent.reach(store.id, store.revision);
+      upload_state.reach(store.id, store.revision);
     }
     transaction.commit();
-    return moved;
+    return result;
   });
 }
 

@@ -1,5 +1,5 @@
-// Moves sessions, and what was found over many of them, between a database file and a server. Both ways can be repeated
-// and interrupted at any point: a session is known by its uuid, and each step is one transaction on either side.
+// Transfers sessions and derived results between a database file and a server. Both directions can be repeated, and
+// interrupted at any point: a session is identified by its UUID, and each step is one transaction on each side.
 #pragma once
 
 #include <cstdint>
@@ -9,29 +9,29 @@
 namespace harness {
 
 struct Moved {
-  // Something that the server refuses, for example because of a constraint. It waits in the file, with everything that
-  // belongs to it.
+  // An item that the server rejected, for example because of a constraint. It stays pending in the file, with everything
+  // that belongs to it.
   struct Refusal {
     std::string what;          // such as "session #12"
-    std::int64_t session = 0;  // 0 if it's something else
+    std::int64_t session = 0;  // 0 if the item isn't a session
     std::string why;
   };
   std::int64_t sessions = 0, launches = 0;
   std::vector<Refusal> refused = {};
 };
 
-// A server's copy remembers what it has sent and got (sent.h). Another file is compared as a whole each time.
+// A local `copy` of a server records its upload state (upload_state.h). Any `other` file is compared in full each time.
 enum class FileIs { copy, other };
 
-// Brings what the file lacks. Throws Error(store) where the server refuses, breaks off or is of another schema; the
-// file is then as it was. A server without a store has nothing to bring.
-Moved download(const std::string& address, const std::string& file, FileIs is);
+// Downloads everything that the file lacks. Throws Error(store) if the server refuses, disconnects or has another
+// schema; the file is then unchanged. A server without a store has nothing to download.
+Moved download(const std::string& address, const std::string& file, FileIs role);
 
-// Sends what the server lacks; the first one creates its tables. After an error, what was not sent waits in the file.
-Moved upload(const std::string& address, const std::string& file, FileIs is);
+// Uploads everything that the server lacks. The first upload creates the tables. After an error, the rest stays pending.
+Moved upload(const std::string& address, const std::string& file, FileIs role);
 
-// From now on, the session and what belongs to it stay in the copy, and nobody tries to send them. Throws Error(usage)
-// for one that the server has.
+// Excludes a session, and everything that belongs to it, from all future uploads. Throws Error(usage) if the server
+// already has it.
 void leave_out(const std::string& file, std::int64_t session);
 
 bool has_sessions(const std::string& file);

@@ -8,11 +8,11 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t longest = 1000;  // of two in one key, with room for its numbers
-constexpr std::size_t kept = 200;
+constexpr std::size_t max_key_text_bytes = 1000;  // a key may hold two such texts, plus its numbers
+constexpr std::size_t key_prefix_bytes = 200;
 
-// Users get the same rights as for the other tables.
-const char* const creating_it = R"(
+// Creates the table, and grants users the same rights as for the other tables.
+const char* const create_long_text_sql = R"(
   CREATE TABLE long_text(short text PRIMARY KEY, whole text NOT NULL);
   COMMENT ON TABLE long_text IS 'texts that are too long for a key, by what stands in the key';
   DO $$ DECLARE one record; BEGIN
@@ -31,9 +31,9 @@ bool is_in_key(const SharedTable& table, const SharedColumn& column) {
 }
 
 std::string key_text(std::string text, LongTexts& known) {
-  if (text.size() <= longest) return text;
-  std::size_t end = kept;
-  while ((static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;  // not within a character
+  if (text.size() <= max_key_text_bytes) return text;
+  std::size_t end = key_prefix_bytes;
+  while ((static_cast<unsigned char>(text[end]) & 0xC0) == 0x80) --end;  // don't split a character
   std::string shorter = text.substr(0, end) + "..." + hash_text(text);
   known.emplace(shorter, std::move(text));
   return shorter;
@@ -41,7 +41,7 @@ std::string key_text(std::string text, LongTexts& known) {
 
 void send_long_texts(Server& server, const LongTexts& texts) {
   if (texts.empty()) return;
-  if (server.value("SELECT to_regclass('swarmperf.long_text')").empty()) server.run(creating_it);
+  if (server.value("SELECT to_regclass('swarmperf.long_text')").empty()) server.run(create_long_text_sql);
   server.run("CREATE TEMP TABLE incoming (LIKE long_text) ON COMMIT DROP");
   auto text = texts.begin();
   server.copy("incoming", "short, whole", [&](std::string& lines) {

@@ -5,7 +5,7 @@
 namespace harness {
 namespace {
 
-TEST(LongText, KeysOfAnyNamesFitIntoAnIndexAndStayApart) {
+TEST(LongText, ShortenedKeysFitAnIndexAndStayDistinct) {
   LongTexts known;
   EXPECT_EQ(key_text("BM_Parse", known), "BM_Parse");
   EXPECT_TRUE(known.empty());

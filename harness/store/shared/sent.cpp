@@ -7,11 +7,11 @@
 namespace harness {
 namespace {
 
-struct Kind {
+struct UploadQueryParts {
   std::string id, stamp, is_ready;
 };
 
-// SQL: whether the server has all sessions that `ids` selects.
+// Returns an SQL condition that holds if the server has all sessions that `ids` selects.
 std::string are_sent(const std::string& ids) {
   return fmt::format(
       "NOT EXISTS (SELECT 1 FROM session AS its WHERE its.id IN ({}) AND NOT EXISTS (SELECT 1 FROM shared_sent AS done "
@@ -19,7 +19,7 @@ std::string are_sent(const std::string& ids) {
       ids);
 }
 
-Kind kind_of(const std::string& name) {
+UploadQueryParts upload_query_parts(const std::string& name) {
   if (name == "session") {
     return {
         "id", session_stamp,
@@ -47,17 +47,17 @@ Kind kind_of(const std::string& name) {
 
 }  // namespace
 
-Sent::Sent(Connection& file, bool is_kept) : file_(file) {
-  const char* const where = is_kept ? "TABLE IF NOT EXISTS main" : "TEMP TABLE IF NOT EXISTS temp";
+Sent::Sent(Connection& file, bool is_persistent) : file_(file) {
+  const char* const table_clause = is_persistent ? "TABLE IF NOT EXISTS main" : "TEMP TABLE IF NOT EXISTS temp";
   file_.run(
       fmt::format("CREATE {}.shared_sent(kind TEXT NOT NULL, id INTEGER NOT NULL, stamp TEXT NOT NULL, "
                   "PRIMARY KEY (kind, id)) WITHOUT ROWID",
-                  where));
-  file_.run(fmt::format("CREATE {}.shared_store(id TEXT NOT NULL, revision INTEGER NOT NULL)", where));
+                  table_clause));
+  file_.run(fmt::format("CREATE {}.shared_store(id TEXT NOT NULL, revision INTEGER NOT NULL)", table_clause));
 }
 
 std::vector<Sent::Item> Sent::waiting(const std::string& name) {
-  const Kind kind = kind_of(name);
+  const UploadQueryParts kind = upload_query_parts(name);
   SQLite::Statement& row = file_.query(
       fmt::format(
           "SELECT {0}.{1}, {2} AS now FROM {0} LEFT JOIN shared_sent ON shared_sent.kind = ? AND shared_sent.id = "

@@ -1,5 +1,5 @@
-// What of a file is on the server already. It stands in two tables of the file itself, so that it can't be lost apart
-// from it; other commands don't see them.
+// Tracks which rows of a file were uploaded to the server. The state is kept in two tables of the same file, so that it
+// can't get separated from the data. Other commands don't see those tables.
 #pragma once
 
 #include <array>
@@ -17,23 +17,25 @@ inline constexpr std::array kinds_sent = {"session", "regression", "trend_look",
 
 class Sent {
  public:
-  // Without `is_kept`, nothing is known at first and nothing stays: for a file that is no server's copy.
-  Sent(Connection& file, bool is_kept);
+  // Unless `is_persistent` is set, the state starts empty and isn't saved. That suits a file that isn't a server's copy.
+  Sent(Connection& file, bool is_persistent);
 
   struct Item {
     std::int64_t id = 0;
-    std::string stamp;  // differs whenever the item has changed
+    std::string stamp;  // changes whenever the item does
   };
-  // The items that the server lacks, or has an earlier state of. `kind` is one of `kinds_sent`.
-  // Nothing that belongs to a running measurement is among them, and findings wait until their session was sent.
+  // Returns the items that the server lacks or has an older state of. `kind` is one of `kinds_sent`. Items of a running
+  // measurement are left out, and so are derived results whose sessions haven't been uploaded yet.
   std::vector<Item> waiting(const std::string& kind);
+  // Records that the items were uploaded.
   void mark(const std::string& kind, std::span<const Item> sent);
-  // Sessions that somebody keeps from the server.
+  // Returns the sessions that the user has excluded from uploads.
   std::set<std::int64_t> left_out();
 
-  // The server's number of the newest upload that the file has, and which store that was. For another store, or one
-  // that was set back to an earlier state, everything waits again that isn't left out.
+  // Returns the latest revision of the server's store that the file has. If the store is a different one, or was reset to
+  // an earlier state, everything that isn't excluded becomes pending again.
   std::int64_t revision(const std::string& store, std::int64_t revision_now);
+  // Records that the file has everything up to this revision.
   void reach(const std::string& store, std::int64_t revision);
 
  private:

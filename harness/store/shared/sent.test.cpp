@@ -12,7 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-TEST(Sent, WhatIsLeftOutStaysSoWhateverTheServerHas) {
+TEST(Sent, ExcludedSessionsStayExcludedOnANewServer) {
   const fs::path folder = fs::temp_directory_path() / ("sent-test-" + std::to_string(getpid()));
   fs::create_directories(folder);
   std::vector<Record> records(2);
@@ -25,15 +25,15 @@ TEST(Sent, WhatIsLeftOutStaysSoWhateverTheServerHas) {
   add_records(folder / "x.db", records);
   {
     Connection file(folder / "x.db", Access::write);
-    Sent sent(file, true);
-    const std::vector<Sent::Item> all = sent.waiting("session");
+    Sent state(file, true);
+    const std::vector<Sent::Item> all = state.waiting("session");
     ASSERT_EQ(all.size(), 2u);
-    sent.mark("left out", std::span(all).first(1));
-    sent.mark("session", std::span(all).last(1));
-    EXPECT_TRUE(sent.waiting("session").empty());
-    EXPECT_EQ(sent.revision("a new store", 0), 0);
-    ASSERT_EQ(sent.waiting("session").size(), 1u);
-    EXPECT_EQ(sent.waiting("session")[0].id, all[1].id);
+    state.mark("left out", std::span(all).first(1));
+    state.mark("session", std::span(all).last(1));
+    EXPECT_TRUE(state.waiting("session").empty());
+    EXPECT_EQ(state.revision("a new store", 0), 0);
+    ASSERT_EQ(state.waiting("session").size(), 1u);
+    EXPECT_EQ(state.waiting("session")[0].id, all[1].id);
   }
   fs::remove_all(folder);
 }

@@ -17,15 +17,15 @@
 namespace harness {
 namespace {
 
-// A working server says something within seconds, even about a large batch.
-constexpr int silence_ms = 60'000;
+// A working server responds within seconds, even to a large batch.
+constexpr int response_timeout_ms = 60'000;
 
-struct Cleared {
+struct ResultDeleter {
   void operator()(PGresult* result) const { PQclear(result); }
 };
-using Result = std::unique_ptr<PGresult, Cleared>;
+using Result = std::unique_ptr<PGresult, ResultDeleter>;
 
-// The first line says what happened; the others repeat the statement.
+// Returns the first line of an error message. The other lines only repeat the statement.
 std::string first_line(const char* message) {
   std::string text = message == nullptr ? "" : message;
   text = text.substr(0, text.find('\n'));
@@ -40,24 +40,24 @@ std::string field(const PGresult* result, int name) {
   return text == nullptr ? "" : masked(std::string_view(text).substr(0, std::string_view(text).find('\n')));
 }
 
-// The server's message, with its hint, for example to free some space.
+// Returns the server's message along with its hint, for example to free some space.
 std::string reason_of(const PGresult* result) {
   const std::string what = field(result, PG_DIAG_MESSAGE_PRIMARY), hint = field(result, PG_DIAG_MESSAGE_HINT);
   if (what.empty()) return first_line(PQresultErrorMessage(result));
   return hint.empty() ? what : fmt::format("{} (hint: {})", what, hint);
 }
 
-// By the class of its SQLSTATE, https://www.postgresql.org/docs/current/errcodes-appendix.html: wrong number of rows,
-// data, constraints, views, limits, triggers, and internal errors such as a value that is too large.
+// Decides by the class of the SQLSTATE (https://www.postgresql.org/docs/current/errcodes-appendix.html): wrong number of
+// rows, data, constraints, views, limits, triggers, and internal errors such as a value that is too large.
 bool is_about_data(const PGresult* result) {
   const std::string state = field(result, PG_DIAG_SQLSTATE).substr(0, 2);
   return state == "21" || state == "22" || state == "23" || state == "44" || state == "54" || state == "P0" ||
          state == "XX";
 }
 
-// The C library finds names of hosts and users by itself, or by shared libraries that the system's settings name. A
-// program without any must not load them: they are for the system's own C library.
-void look_up_names_alone() {
+// glibc looks up host and user names either itself or through NSS modules that the system's settings name. A static
+// program must not load those modules, because they're built for the system's own C library.
+void disable_nss_modules() {
 #ifdef SWARMPERF_WITHOUT_SHARED_LIBRARIES
   __nss_configure_lookup("hosts", "files dns");
   __nss_configure_lookup("passwd", "files");
@@ -87,9 +87,9 @@ struct Server::Open {
     int ready = 0;
     do {
       each_step();
-      ready = poll(&socket, 1, silence_ms);
+      ready = poll(&socket, 1, response_timeout_ms);
     } while (ready < 0 && errno == EINTR);
-    if (ready == 0) refuse(fmt::format("the server has not answered for {} seconds", silence_ms / 1000));
+    if (ready == 0) refuse(fmt::format("the server has not answered for {} seconds", response_timeout_ms / 1000));
   }
   void flush() const {
     each_step();
@@ -102,7 +102,7 @@ struct Server::Open {
   void send(const std::string& sql) const {
     if (PQsendQuery(connection, sql.c_str()) == 0) refuse();
   }
-  // The next result of what was sent, or nothing. An error ends the connection's use: the caller leaves by it.
+  // Returns the next result of the pending query, or null. An error throws, and the connection isn't used afterwards.
   Result next() const {
     flush();
     while (PQisBusy(connection) != 0) {
@@ -120,11 +120,11 @@ struct Server::Open {
 
 Server::Server(const std::string& address) : open_(new Open{nullptr, masked(address)}) {
   check_address(address);
-  look_up_names_alone();
-  // What stands in the address goes before what stands in front of it here.
-  const std::string understood = for_library(address, PQlibVersion(), trusted_authorities());
+  disable_nss_modules();
+  // Options in the address (`dbname`) override those that precede it in this list.
+  const std::string compatible_address = for_library(address, PQlibVersion(), trusted_authorities());
   const char* const names[] = {"connect_timeout", "application_name", "dbname", "client_encoding", nullptr};
-  const char* const values[] = {"10", "swarmperf", understood.c_str(), "UTF8", nullptr};
+  const char* const values[] = {"10", "swarmperf", compatible_address.c_str(), "UTF8", nullptr};
   open_->connection = PQconnectdbParams(names, values, 1);
   if (PQstatus(open_->connection) != CONNECTION_OK) {
     const std::string why = first_line(PQerrorMessage(open_->connection));
@@ -154,7 +154,7 @@ std::string Server::value(const std::string& sql) {
   return found;
 }
 
-void Server::read(const std::string& sql, const std::function<void(Row)>& take) {
+void Server::read(const std::string& sql, const std::function<void(Row)>& on_row) {
   open_->send(sql);
   PQsetSingleRowMode(open_->connection);
   std::vector<const char*> cells;
@@ -163,7 +163,7 @@ void Server::read(const std::string& sql, const std::function<void(Row)>& take) 
     for (int row = 0; row < PQntuples(result.get()); ++row) {
       for (int i = 0; i < int(cells.size()); ++i)
         cells[std::size_t(i)] = PQgetisnull(result.get(), row, i) != 0 ? nullptr : PQgetvalue(result.get(), row, i);
-      take(cells);
+      on_row(cells);
     }
   }
 }
@@ -171,11 +171,11 @@ void Server::read(const std::string& sql, const std::function<void(Row)>& take) 
 void Server::copy(const std::string& table, const std::string& columns, const std::function<bool(std::string&)>& next) {
   open_->send(fmt::format("COPY {}({}) FROM STDIN", table, columns));
   if (const Result begun = open_->next(); !begun || PQresultStatus(begun.get()) != PGRES_COPY_IN) open_->refuse();
-  constexpr std::size_t enough = 1 << 16;
+  constexpr std::size_t chunk_bytes = 1 << 16;
   std::string lines;
   for (bool more = true; more;) {
     lines.clear();
-    while (more && lines.size() < enough) more = next(lines);
+    while (more && lines.size() < chunk_bytes) more = next(lines);
     while (true) {
       const int taken = PQputCopyData(open_->connection, lines.data(), int(lines.size()));
       if (taken < 0) open_->refuse();

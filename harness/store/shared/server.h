@@ -1,8 +1,8 @@
-// One connection to a PostgreSQL server: the only door to libpq. Every wait has an end, since a server that hangs must
-// not hang a measurement. A connection that is closed in the middle of a transaction leaves nothing behind.
+// A connection to a PostgreSQL server, and the only wrapper around libpq. Every wait has a timeout, because a server
+// that hangs must not hang a measurement. Closing the connection in the middle of a transaction rolls it back.
 //
-// libpq, and not libpqxx: version 6 of that copies a row into a table only where its columns are known at compile time,
-// and version 7 is another interface.
+// This uses libpq rather than libpqxx. Version 6 of libpqxx can copy a row into a table only if the columns are known at
+// compile time, and version 7 has a different interface.
 #pragma once
 
 #include <functional>
@@ -15,7 +15,7 @@
 
 namespace harness {
 
-// The server refuses the data for a reason of its own, and would again. Other data may still be welcome.
+// The server rejected this data, and would do so again. It may still accept other data.
 struct Refused : Error {
   Refused(const std::string& text, std::string why, Exit code = Exit::store)
       : Error(code, text, Setting::store), reason(std::move(why)) {}
@@ -24,26 +24,26 @@ struct Refused : Error {
 
 class Server {
  public:
-  // Throws Error(store), like all members, and Error(usage) for an address that cannot be read.
+  // Throws Error(store), as all member functions do, and Error(usage) for an address that cannot be parsed.
   explicit Server(const std::string& address);
   ~Server();
   Server(const Server&) = delete;
 
-  // Called again and again while a server is worked with. To throw ends that, as after Ctrl-C.
+  // Called repeatedly during every operation. It may throw to cancel the operation, for example after Ctrl-C.
   static inline std::function<void()> each_step = [] {};
 
-  // Begins a transaction. What belongs to all of them is set anew in each: behind pgbouncer, the next one may be in
+  // Begins a transaction. The settings are repeated for each one, because behind pgbouncer, each transaction may run in
   // another session.
   void begin(const std::string& mode = "");
-  // Any statements whose rows nobody wants.
+  // Runs statements, and discards their rows.
   void run(const std::string& sql);
-  // The value of a query that has one; "" where it is NULL or there is no row.
+  // Returns the single value that a query selects, or "" if it's NULL or there is no row.
   std::string value(const std::string& sql);
-  // Gives the rows of a query one by one, as text; NULL is a null pointer.
+  // read() passes the rows of a query to `on_row` one by one, as text. NULL is a null pointer.
   using Row = std::span<const char* const>;
-  void read(const std::string& sql, const std::function<void(Row)>& take);
-  // Writes rows to a table, `columns` being names with commas between. `next` appends lines of COPY's text format, and
-  // returns whether there may be more.
+  void read(const std::string& sql, const std::function<void(Row)>& on_row);
+  // Writes rows to a table. `columns` is a comma-separated list. `next` appends lines in COPY's text format, and returns
+  // whether there may be more.
   void copy(const std::string& table, const std::string& columns, const std::function<bool(std::string& lines)>& next);
 
  private:

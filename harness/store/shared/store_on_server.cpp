@@ -9,24 +9,24 @@ namespace harness {
 
 StoreOnServer store_on(Server& server) {
   StoreOnServer found;
-  // By way of a table: only to open one has a server look again for what it didn't find before.
+  // Query pg_class, because only opening a table makes the server retry a name lookup that failed before.
   if (server.value("SELECT oid FROM pg_class WHERE oid = to_regclass('swarmperf.store')").empty()) return found;
   std::int64_t schema = 0;
   server.read("SELECT id, schema, revision FROM swarmperf.store", [&](Server::Row row) {
     found = {row[0], std::stoll(row[2])};
     schema = std::stoll(row[1]);
   });
-  const auto ours = std::int64_t(schemas.size());
-  if (schema > ours) {
+  const auto supported_schema = std::int64_t(schemas.size());
+  if (schema > supported_schema) {
     throw Error(Exit::store,
                 fmt::format("the server's results are of schema {}, and this swarmperf knows {}; use a newer one",
-                            schema, ours));
+                            schema, supported_schema));
   }
-  if (schema < ours) {
+  if (schema < supported_schema) {
     throw Error(Exit::store,
                 fmt::format("the server's results are of schema {}, and this swarmperf writes {}. To move them, see "
                             "'After an update' in docs/team.md",
-                            schema, ours));
+                            schema, supported_schema));
   }
   return found;
 }
@@ -35,13 +35,13 @@ StoreOnServer make_store(Server& server, const std::vector<SharedTable>& tables)
   if (StoreOnServer found = store_on(server); !found.id.empty()) return found;
   server.begin();
   server.run("SELECT pg_advisory_xact_lock(hashtext('swarmperf.store'))");
-  StoreOnServer made = store_on(server);
-  if (made.id.empty()) {
+  StoreOnServer store = store_on(server);
+  if (store.id.empty()) {
     server.run(creating(tables));
-    made = store_on(server);
+    store = store_on(server);
   }
   server.run("COMMIT");
-  return made;
+  return store;
 }
 
 }  // namespace harness

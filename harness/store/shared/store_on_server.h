@@ -1,4 +1,4 @@
-// The row that says what the tables of a server are.
+// Reads or creates the row that identifies a server's store and its schema version.
 #pragma once
 
 #include <cstdint>
@@ -11,13 +11,13 @@
 namespace harness {
 
 struct StoreOnServer {
-  std::string id;  // "" where there is none
+  std::string id;  // "" if the server has no store
   std::int64_t revision = 0;
 };
 
-// Throws Error(store) for a store of another schema.
+// Reads the server's store. Throws Error(store) if it has another schema.
 StoreOnServer store_on(Server& server);
-// The same; makes the tables where there are none. Of several that come first at once, one makes them.
+// Like store_on(), but creates the tables if there are none. If several clients race, only one creates them.
 StoreOnServer make_store(Server& server, const std::vector<SharedTable>& tables);
 
 }  // namespace harness

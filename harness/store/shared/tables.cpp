@@ -13,7 +13,7 @@ namespace {
 using Kind = SharedTable::Kind;
 using Type = SharedColumn::Type;
 
-std::vector<SharedTable> known() {
+std::vector<SharedTable> table_definitions() {
   return {
       {"machine", Kind::thing, {"fingerprint"}, "", {}},
       {"build", Kind::thing, {"key"}, "", {}},
@@ -55,7 +55,7 @@ std::string type_name(Type type) {
   return "";
 }
 
-std::string listed(const std::vector<std::string>& names) { return fmt::format("\"{}\"", fmt::join(names, "\", \"")); }
+std::string quoted_names(const std::vector<std::string>& names) { return fmt::format("\"{}\"", fmt::join(names, "\", \"")); }
 
 }  // namespace
 
@@ -74,13 +74,13 @@ std::string SharedTable::names() const {
   if (name == "sample") all = {"session"};
   if (kind == Kind::part && std::find(key.begin(), key.end(), "id") != key.end()) all = {"id"};
   for (const SharedColumn& c : columns) all.push_back(c.name);
-  return listed(all);
+  return quoted_names(all);
 }
 
 std::vector<SharedTable> shared_tables(Connection& file) {
   const std::map<std::string, Type> types = {
       {"INTEGER", Type::integer}, {"REAL", Type::real}, {"TEXT", Type::text}, {"BLOB", Type::values}};
-  std::vector<SharedTable> tables = known();
+  std::vector<SharedTable> tables = table_definitions();
   for (SharedTable& table : tables) {
     std::map<std::string, std::string> refers;
     SQLite::Statement& foreign = file.query("SELECT \"from\", \"table\" FROM pragma_foreign_key_list(?)", table.name);
@@ -111,7 +111,7 @@ std::string creating(const std::vector<SharedTable>& tables) {
     if (table.name == "sample") sql += "session bigint NOT NULL, ";
     for (const SharedColumn& c : table.columns)
       sql += fmt::format("\"{}\" {}{}, ", c.name, type_name(c.type), c.is_required ? " NOT NULL" : "");
-    sql += fmt::format("PRIMARY KEY ({}));", table.kind == Kind::thing ? "id" : listed(table.key));
+    sql += fmt::format("PRIMARY KEY ({}));", table.kind == Kind::thing ? "id" : quoted_names(table.key));
     if (table.kind != Kind::part) sql += fmt::format("CREATE INDEX ON {}(revision, place);", table.name);
   }
   return sql;

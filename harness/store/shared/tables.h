@@ -1,8 +1,8 @@
-// How the tables of a database file stand on a server: the same columns, in the schema `swarmperf`, for people to
-// query. The columns are read from the file, so that one place describes them (store/schema/).
+// Describes how the tables of a database file map to a server. They have the same columns, in the schema `swarmperf`,
+// so that people can query them. The columns are read from the file, so that only store/schema/ defines them.
 //
-// Ids of a file mean nothing elsewhere. What several files may know, a `thing`, has an id on the server that follows
-// from its key: nobody asks for one, and an upload that is repeated finds what it wrote.
+// A file's ids are meaningless elsewhere. An entity that several files may share (a `thing`) gets a server id that is
+// derived from its key. Clients therefore never request an id, and a repeated upload finds the rows that it wrote.
 #pragma once
 
 #include <optional>
@@ -17,33 +17,33 @@ struct SharedColumn {
   std::string name;
   enum class Type { integer, real, text, values } type;
   bool is_required;
-  std::string refers_to;  // table, or ""
+  std::string refers_to;  // the table that this foreign key refers to, or ""
 };
 
 struct SharedTable {
   std::string name;
   enum class Kind {
-    thing,  // has an id in the file, and one by its key on the server
-    fact,   // about things: its key is all that it is known by
-    part,   // of a session or a series, and replaced with it. An `id` is its place in there
+    thing,  // an entity: has an id in the file, and one derived from its key on the server
+    fact,  // describes entities, and is identified only by its key
+    part,  // belongs to a session or a series, and is replaced with it; `id` is its position there
   } kind;
   std::vector<std::string> key;
-  // Where both have it: "" it stays as it is; "*" what comes last counts; else the greater value of that column does.
+  // Resolves conflicts: "" keeps the existing row, "*" takes the latest write, and a column name takes the greater value.
   std::string newer;
   std::vector<SharedColumn> columns;  // as in the file, without `id`
 
   bool has(const std::string& column) const;
-  // As they are sent, with commas between.
+  // Returns the comma-separated column names, in the order of an upload.
   std::string names() const;
 };
 
-// The tables in an order in which nothing refers to what comes later, but for sessions to their parents.
+// Returns the tables, ordered so that none refers to a later one. Only a session's parent may be a forward reference.
 std::vector<SharedTable> shared_tables(Connection& file);
 
-// The statements that make them on a server.
+// Returns the statements that create the tables on a server.
 std::string creating(const std::vector<SharedTable>& tables);
 
-// What changes when a finished session does: SQL for a row of `session`, which both databases understand.
+// An SQL expression over a row of `session` that changes whenever a finished session does. It works in both databases.
 extern const char* const session_stamp;
 
 }  // namespace harness

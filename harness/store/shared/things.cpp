@@ -15,7 +15,7 @@ Things::Things(Connection& file, const std::vector<SharedTable>& tables) : file_
   }
 }
 
-// The key's values with their lengths, so that no two keys are one text.
+// Hashes the key's values along with their lengths, so that different keys never produce the same text.
 std::int64_t Things::named(Known& known, std::int64_t id) {
   const SharedTable& table = *known.table;
   SQLite::Statement& row =
@@ -39,10 +39,10 @@ std::int64_t Things::named(Known& known, std::int64_t id) {
 std::int64_t Things::on_server(const std::string& table, std::int64_t id) {
   Known& known = known_.at(table);
   if (const auto found = known.on_server.find(id); found != known.on_server.end()) return found->second;
-  const std::int64_t name = named(known, id);
-  add(table, name, id);
-  if (met) met(*known.table, id, name);
-  return name;
+  const std::int64_t server_id = named(known, id);
+  add(table, server_id, id);
+  if (met) met(*known.table, id, server_id);
+  return server_id;
 }
 
 std::optional<std::int64_t> Things::here(const std::string& table, std::int64_t on_server_id) {

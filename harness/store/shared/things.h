@@ -1,5 +1,4 @@
-// What machines, builds, series, sessions and regressions are called on the server, and which of a file's rows they
-// are.
+// Maps between the file's ids and the server's ids of machines, builds, series, sessions and regressions.
 #pragma once
 
 #include <cstdint>
@@ -17,12 +16,12 @@ class Things {
  public:
   Things(Connection& file, const std::vector<SharedTable>& tables);
 
-  // Called for each thing that `on_server` hears of for the first time, after it is named.
+  // Called when on_server() sees an entity for the first time, after its server id is computed.
   std::function<void(const SharedTable& table, std::int64_t id, std::int64_t on_server)> met;
 
-  // 63 bits of a hash over the key: two of a million things share one with a probability of 5e-8.
+  // Returns the server id, a 63-bit hash of the key. Among a million entities, a collision has a probability of 5e-8.
   std::int64_t on_server(const std::string& table, std::int64_t id);
-  // The id in the file, if it has that thing.
+  // Returns the id in the file, if the file has that entity.
   std::optional<std::int64_t> here(const std::string& table, std::int64_t on_server);
   void add(const std::string& table, std::int64_t on_server, std::int64_t id);
 
@@ -30,8 +29,9 @@ class Things {
   struct Known {
     const SharedTable* table = nullptr;
     std::unordered_map<std::int64_t, std::int64_t> on_server, here;
-    bool is_complete = false;  // `here` has all of the file
+    bool is_complete = false;  // `here` covers every row of the file
   };
+  // Computes the server id of a row from its key.
   std::int64_t named(Known& known, std::int64_t id);
 
   Connection& file_;

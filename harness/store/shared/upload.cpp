@@ -1,6 +1,6 @@
-// What is large, the process runs, is written side by side with other uploads. What several may bring, as the same
-// series, is written at the end, one upload after the other: so uploads never wait for each other in a circle, and the
-// numbers of uploads are in the order in which they become visible.
+// Uploads a file's results to a server. The bulk of the data, the launches, is written concurrently with other uploads.
+// Rows that several uploads may share, such as a series, are written at the end, one upload at a time. Uploads therefore
+// never deadlock, and their revisions are numbered in the order in which they become visible.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -31,31 +31,31 @@ std::string array(const std::vector<std::int64_t>& ids) {
 class Upload {
  public:
   Upload(Connection& file, Server& server, const std::vector<SharedTable>& tables)
-      : file_(file), server_(server), tables_(tables), things_(file, tables) {
-    things_.met = [this](const SharedTable& table, std::int64_t id, std::int64_t on_server) {
+      : file_(file), server_(server), tables_(tables), ids_(file, tables) {
+    ids_.met = [this](const SharedTable& table, std::int64_t id, std::int64_t on_server) {
       if (table.name == "machine" || table.name == "build" || table.name == "arm" || table.name == "series")
-        add_thing(table, id, on_server);
+        add_entity(table, id, on_server);
       if (table.name == "build") add_rows(table_of("code_identity"), "build", id);
     };
   }
 
-  // Returns the number of the upload, 0 where the server had all of them.
-  std::int64_t send_sessions(const Items& items, Moved& moved) {
+  // Returns the upload's revision, or 0 if the server already had all of the sessions.
+  std::int64_t send_sessions(const Items& items, Moved& result) {
     server_.begin();
     std::vector<std::int64_t> names;
-    for (const Sent::Item& item : items) names.push_back(things_.on_server("session", item.id));
+    for (const Sent::Item& item : items) names.push_back(ids_.on_server("session", item.id));
     std::vector<std::int64_t> sorted = names;
     std::sort(sorted.begin(), sorted.end());
     server_.run(fmt::format("SELECT pg_advisory_xact_lock(id) FROM unnest({}) AS id", array(sorted)));
-    std::map<std::int64_t, std::string> there;
+    std::map<std::int64_t, std::string> server_stamps;
     server_.read(fmt::format("SELECT id, {} FROM session WHERE id = ANY ({})", session_stamp, array(sorted)),
-                 [&](Server::Row row) { there[std::stoll(row[0])] = row[1]; });
+                 [&](Server::Row row) { server_stamps[std::stoll(row[0])] = row[1]; });
     std::vector<std::int64_t> changed, replaced;
     for (std::size_t i = 0; i < items.size(); ++i) {
-      const auto known = there.find(names[i]);
-      if (known != there.end() && known->second == items[i].stamp) continue;
+      const auto known = server_stamps.find(names[i]);
+      if (known != server_stamps.end() && known->second == items[i].stamp) continue;
       changed.push_back(items[i].id);
-      if (known != there.end()) replaced.push_back(names[i]);
+      if (known != server_stamps.end()) replaced.push_back(names[i]);
     }
     std::int64_t revision = 0;
     if (!changed.empty()) {
@@ -65,26 +65,26 @@ class Upload {
           server_.run(fmt::format("DELETE FROM {} WHERE session = ANY ({})", table.name, array(replaced)));
         send_parts(table, changed);
       }
-      for (const std::int64_t id : changed) add_thing(table_of("session"), id, things_.on_server("session", id));
+      for (const std::int64_t id : changed) add_entity(table_of("session"), id, ids_.on_server("session", id));
       revision = next_revision();
       send_waiting(revision);
     }
     server_.run("COMMIT");
-    moved.sessions += std::int64_t(changed.size());
-    moved.launches += std::int64_t(places_.size());
-    places_.clear();
+    result.sessions += std::int64_t(changed.size());
+    result.launches += std::int64_t(launch_positions_.size());
+    launch_positions_.clear();
     return revision;
   }
 
-  // The same for a kind of what was found over many sessions.
-  std::int64_t send_findings(const std::string& kind, const Items& items) {
+  // Uploads one kind of derived result, such as regressions, and returns the upload's revision.
+  std::int64_t send_derived_results(const std::string& kind, const Items& items) {
     server_.begin();
     const std::int64_t revision = next_revision();
     if (kind == "trend_look") {
-      send_looks(items);
+      send_trend_scans(items);
     } else {
       for (const Sent::Item& item : items) {
-        add_thing(table_of(kind), item.id, things_.on_server(kind, item.id));
+        add_entity(table_of(kind), item.id, ids_.on_server(kind, item.id));
         if (kind == "scorecard") {
           for (const char* table : {"budget_result", "metric_value", "score"})
             add_rows(table_of(table), "scorecard", item.id);
@@ -92,7 +92,7 @@ class Upload {
         }
         for (const std::int64_t event :
              ids("SELECT id FROM regression_event WHERE regression = ? ORDER BY id", item.id))
-          add_thing(table_of("regression_event"), event, things_.on_server("regression_event", event));
+          add_entity(table_of("regression_event"), event, ids_.on_server("regression_event", event));
       }
     }
     send_waiting(revision);
@@ -101,17 +101,17 @@ class Upload {
   }
 
  private:
-  void send_looks(const Items& looks) {
-    // Somebody else may have looked later.
+  void send_trend_scans(const Items& scans) {
+    // Skip the series that another client has scanned more recently.
     std::vector<std::int64_t> series, names;
-    std::map<std::int64_t, std::int64_t> looked;
-    for (const Sent::Item& item : looks) names.push_back(things_.on_server("series", item.id));
+    std::map<std::int64_t, std::int64_t> scan_times;
+    for (const Sent::Item& item : scans) names.push_back(ids_.on_server("series", item.id));
     server_.read(fmt::format("SELECT series, at_ns FROM trend_look WHERE series = ANY ({})", array(names)),
-                 [&](Server::Row row) { looked[std::stoll(row[0])] = std::stoll(row[1]); });
+                 [&](Server::Row row) { scan_times[std::stoll(row[0])] = std::stoll(row[1]); });
     names.clear();
-    for (const Sent::Item& item : looks) {
-      const std::int64_t name = things_.on_server("series", item.id);
-      if (const auto known = looked.find(name); known != looked.end() && known->second >= std::stoll(item.stamp))
+    for (const Sent::Item& item : scans) {
+      const std::int64_t name = ids_.on_server("series", item.id);
+      if (const auto known = scan_times.find(name); known != scan_times.end() && known->second >= std::stoll(item.stamp))
         continue;
       series.push_back(item.id);
       names.push_back(name);
@@ -122,7 +122,7 @@ class Upload {
     send_parts(table_of("change_point"), series);
   }
 
-  // Whoever has it is alone until the end of the transaction.
+  // Incrementing the revision locks out other uploads until the end of the transaction.
   std::int64_t next_revision() {
     return std::stoll(server_.value("UPDATE store SET revision = revision + 1 RETURNING revision"));
   }
@@ -131,14 +131,14 @@ class Upload {
     return *std::find_if(tables_.begin(), tables_.end(), [&](const SharedTable& t) { return t.name == name; });
   }
 
-  std::vector<std::int64_t> ids(const std::string& sql, std::int64_t of) {
-    SQLite::Statement& row = file_.query(sql, of);
+  std::vector<std::int64_t> ids(const std::string& sql, std::int64_t owner) {
+    SQLite::Statement& row = file_.query(sql, owner);
     std::vector<std::int64_t> out;
     while (row.executeStep()) out.push_back(row.getColumn(0).getInt64());
     return out;
   }
 
-  // The columns from `first` on, as a line of COPY goes on.
+  // Appends the row's columns, starting at `first`, to a line in COPY's format.
   void append(std::string& line, const SharedTable& table, SQLite::Statement& row, int first) {
     for (const SharedColumn& c : table.columns) {
       const SQLite::Column value = row.getColumn(first++);
@@ -148,9 +148,9 @@ class Upload {
       } else if (c.refers_to.empty() || value.isNull()) {
         append_cell(line, c.type, value);
       } else if (c.refers_to == "launch") {
-        fmt::format_to(std::back_inserter(line), "{}", places_.at(value.getInt64()));
+        fmt::format_to(std::back_inserter(line), "{}", launch_positions_.at(value.getInt64()));
       } else {
-        fmt::format_to(std::back_inserter(line), "{}", things_.on_server(c.refers_to, value.getInt64()));
+        fmt::format_to(std::back_inserter(line), "{}", ids_.on_server(c.refers_to, value.getInt64()));
       }
     }
     line += '\n';
@@ -162,8 +162,8 @@ class Upload {
     return out;
   }
 
-  void add_thing(const SharedTable& table, std::int64_t id, std::int64_t on_server) {
-    // Not a prepared one: to write a thing may be to meet another of its kind.
+  void add_entity(const SharedTable& table, std::int64_t id, std::int64_t on_server) {
+    // This can't use a cached statement, because writing one entity may recursively write another of the same kind.
     SQLite::Statement row(file_.database(),
                           fmt::format("SELECT id{} FROM {} WHERE id = ?", columns(table), table.name));
     row.bind(1, id);
@@ -173,9 +173,9 @@ class Upload {
     waiting_[table.name][on_server] = std::move(line);
   }
 
-  void add_rows(const SharedTable& table, const std::string& of, std::int64_t id) {
+  void add_rows(const SharedTable& table, const std::string& owner, std::int64_t id) {
     SQLite::Statement row(file_.database(),
-                          fmt::format("SELECT 0{} FROM {} WHERE {} = ?", columns(table), table.name, of));
+                          fmt::format("SELECT 0{} FROM {} WHERE {} = ?", columns(table), table.name, owner));
     row.bind(1, id);
     std::map<std::int64_t, std::string>& lines = waiting_[table.name];
     while (row.executeStep()) {
@@ -186,7 +186,7 @@ class Upload {
     }
   }
 
-  // The rows of each owner in turn, a session or a series.
+  // Sends the rows of each owner in turn. An owner is a session or a series.
   void send_parts(const SharedTable& table, const std::vector<std::int64_t>& owners) {
     const std::string& owner = table.key.front();
     const bool has_id = std::find(table.key.begin(), table.key.end(), "id") != table.key.end();
@@ -205,13 +205,13 @@ class Upload {
       while (row.executeStep()) {
         ++place;
         std::string start;
-        if (table.name == "sample") start = std::to_string(things_.on_server("session", *at));
+        if (table.name == "sample") start = std::to_string(ids_.on_server("session", *at));
         if (has_id) start = std::to_string(place);
-        if (table.name == "launch") places_[row.getColumn(0).getInt64()] = place;
+        if (table.name == "launch") launch_positions_[row.getColumn(0).getInt64()] = place;
         const std::size_t from = lines.size();
         lines += start;
         append(lines, table, row, 1);
-        if (start.empty()) lines.erase(from, 1);  // the tabulator before the first column
+        if (start.empty()) lines.erase(from, 1);  // the tab before the first column
       }
       return ++at != owners.end();
     });
@@ -232,10 +232,10 @@ class Upload {
         lines += line->second;
         return ++line != found->second.end();
       });
-      if (table.name == "series") refuse_other_units();
+      if (table.name == "series") check_same_units();
       server_.run(
           fmt::format("INSERT INTO {} SELECT * FROM incoming ORDER BY place ON CONFLICT ({}) {}; DROP TABLE incoming",
-                      table.name, key_of(table), taking(table)));
+                      table.name, key_of(table), conflict_action(table)));
     }
     waiting_.clear();
   }
@@ -244,8 +244,8 @@ class Upload {
     return table.kind == Kind::thing ? "id" : fmt::format("{}", fmt::join(table.key, ", "));
   }
 
-  // What becomes of a row that is there.
-  static std::string taking(const SharedTable& table) {
+  // Returns the ON CONFLICT action for a row that already exists.
+  static std::string conflict_action(const SharedTable& table) {
     if (table.newer.empty()) return "DO NOTHING";
     std::vector<std::string> set = {"revision = EXCLUDED.revision"}, ours, theirs;
     for (const SharedColumn& c : table.columns) {
@@ -254,40 +254,40 @@ class Upload {
       theirs.push_back(fmt::format("EXCLUDED.\"{}\"", c.name));
     }
     std::string update = fmt::format("DO UPDATE SET {}", fmt::join(set, ", "));
-    if (table.name == "session") return update;  // its parts have changed, if nothing else
+    if (table.name == "session") return update;  // at least its parts have changed
     if (table.newer == "*")
       return fmt::format("{} WHERE ({}) IS DISTINCT FROM ({})", update, fmt::join(ours, ", "), fmt::join(theirs, ", "));
     return fmt::format("{0} WHERE {1}.{2} < EXCLUDED.{2}", update, table.name, table.newer);
   }
 
-  void refuse_other_units() {
-    std::string series, here, there;
+  void check_same_units() {
+    std::string series, local_unit, server_unit;
     server_.read(
         "SELECT i.metric || ' of ' || i.benchmark, i.kind, i.unit, i.better, s.kind, s.unit, s.better FROM incoming AS "
         "i JOIN series AS s USING (id) WHERE (i.kind, i.unit) <> (s.kind, s.unit) OR (i.better <> s.better AND "
         "i.judged <> 0 AND s.judged <> 0) LIMIT 1",
         [&](Server::Row row) {
           series = row[0];
-          here = unit_text(row[1], row[2], row[3]);
-          there = unit_text(row[4], row[5], row[6]);
+          local_unit = unit_text(row[1], row[2], row[3]);
+          server_unit = unit_text(row[4], row[5], row[6]);
         });
     if (series.empty()) return;
     const std::string why =
         fmt::format("{} is {}, but on the server, it's {}; give the benchmark another version, and measure it again",
-                    series, here, there);
+                    series, local_unit, server_unit);
     throw Refused(why, why);
   }
 
   Connection& file_;
   Server& server_;
   const std::vector<SharedTable>& tables_;
-  Things things_;
+  Things ids_;
   std::map<std::string, std::map<std::int64_t, std::string>> waiting_;  // lines by table and id
-  std::unordered_map<std::int64_t, std::int64_t> places_;               // of launches in their sessions
+  std::unordered_map<std::int64_t, std::int64_t> launch_positions_;  // each launch's position in its session
   LongTexts long_texts_;
 };
 
-// As many sessions as one transaction should have.
+// Takes as many sessions from `waiting` as one transaction should hold.
 Items next_batch(Connection& file, Items& waiting) {
   Items batch;
   std::int64_t launches = 0;
@@ -303,27 +303,27 @@ Items next_batch(Connection& file, Items& waiting) {
   return batch;
 }
 
-// Sends what waits. If the server refuses an item, all others are sent nevertheless.
-class Sending {
+// Sends all pending items. If the server rejects one, the others are still sent.
+class PendingUploads {
  public:
-  Sending(const std::string& address, Connection& file, Sent& sent)
-      : address_(address), file_(file), sent_(sent), tables_(shared_tables(file)) {
+  PendingUploads(const std::string& address, Connection& file, Sent& upload_state)
+      : address_(address), file_(file), upload_state_(upload_state), tables_(shared_tables(file)) {
     link_.emplace(address_, file_, tables_);
     store_ = make_store(link_->server, tables_);
-    reached_ = sent_.revision(store_.id, store_.revision);
-    held_ = sent_.left_out();
+    known_revision_ = upload_state_.revision(store_.id, store_.revision);
+    held_ = upload_state_.left_out();
   }
 
   Moved send_all() {
-    for (Items sessions = sent_.waiting("session"); !sessions.empty();) send("session", next_batch(file_, sessions));
+    for (Items sessions = upload_state_.waiting("session"); !sessions.empty();) send("session", next_batch(file_, sessions));
     for (const char* kind : kinds_sent) {
-      if (std::string(kind) != "session") send(kind, sent_.waiting(kind));
+      if (std::string(kind) != "session") send(kind, upload_state_.waiting(kind));
     }
-    return moved_;
+    return result_;
   }
 
  private:
-  // After an error, neither the connection nor what it was told is used again.
+  // After an error, both the connection and the upload's state are discarded.
   struct Link {
     Link(const std::string& address, Connection& file, const std::vector<SharedTable>& tables)
         : server(address), upload(file, server, tables) {}
@@ -336,8 +336,8 @@ class Sending {
     if (items.empty()) return;
     try {
       const std::int64_t revision =
-          kind == "session" ? link_->upload.send_sessions(items, moved_) : link_->upload.send_findings(kind, items);
-      keep(kind, items, revision);
+          kind == "session" ? link_->upload.send_sessions(items, result_) : link_->upload.send_derived_results(kind, items);
+      record_upload(kind, items, revision);
       return;
     } catch (const Refused& error) {
       if (items.size() == 1) hold(kind, items.front().id, error);
@@ -349,68 +349,68 @@ class Sending {
     send(kind, Items(half, items.end()));
   }
 
-  // A session stays with its parent, which comes before it.
+  // Returns whether the session's parent, which is sent before it, is held back. The session is then held back, too.
   bool is_held(std::int64_t session) {
     SQLite::Statement& row = file_.query("SELECT parent FROM session WHERE id = ?", session);
-    const bool is = row.executeStep() && held_.contains(row.getColumn(0).getInt64());
+    const bool is_parent_held = row.executeStep() && held_.contains(row.getColumn(0).getInt64());
     row.tryReset();
-    if (is) held_.insert(session);
-    return is;
+    if (is_parent_held) held_.insert(session);
+    return is_parent_held;
   }
 
   void hold(const std::string& kind, std::int64_t id, const Refused& error) {
-    constexpr std::size_t most = 10;  // more of them have a cause in common, and each costs several tries
-    if (moved_.refused.size() == most) throw Error(error);
+    constexpr std::size_t max_rejections = 10;  // more rejections have a common cause, and each costs several attempts
+    if (result_.refused.size() == max_rejections) throw Error(error);
     if (kind != "session") {
-      moved_.refused.push_back({kind == "trend_look" ? "a result of trend" : "a " + kind, 0, error.reason});
+      result_.refused.push_back({kind == "trend_look" ? "a result of trend" : "a " + kind, 0, error.reason});
       return;
     }
     held_.insert(id);
-    moved_.refused.push_back({fmt::format("session #{}", id), id, error.reason});
+    result_.refused.push_back({fmt::format("session #{}", id), id, error.reason});
   }
 
-  void keep(const std::string& kind, const Items& items, std::int64_t revision) {
+  void record_upload(const std::string& kind, const Items& items, std::int64_t revision) {
     SQLite::Transaction transaction = file_.transaction();
-    sent_.mark(kind, items);
-    // Who had all that was there before this upload has all that is there after it.
-    if (revision == reached_ + 1) sent_.reach(store_.id, reached_ = revision);
+    upload_state_.mark(kind, items);
+    // If the file was up to date before this upload, it's still up to date after it.
+    if (revision == known_revision_ + 1) upload_state_.reach(store_.id, known_revision_ = revision);
     transaction.commit();
   }
 
   const std::string& address_;
   Connection& file_;
-  Sent& sent_;
+  Sent& upload_state_;
   const std::vector<SharedTable> tables_;
-  std::set<std::int64_t> held_;  // sessions that the server doesn't get
+  std::set<std::int64_t> held_;  // sessions that aren't uploaded
   std::optional<Link> link_;
   StoreOnServer store_;
-  std::int64_t reached_ = 0;
-  Moved moved_;
+  std::int64_t known_revision_ = 0;
+  Moved result_;
 };
 
 }  // namespace
 
-Moved upload(const std::string& address, const std::string& path, FileIs is) {
-  Connection file(path, is == FileIs::copy ? Access::write : Access::read);
+Moved upload(const std::string& address, const std::string& path, FileIs role) {
+  Connection file(path, role == FileIs::copy ? Access::write : Access::read);
   return file.guarded([&] {
-    if (is == FileIs::other) file.database().exec("PRAGMA query_only = OFF");  // for temporary tables
-    Sent sent(file, is == FileIs::copy);
+    if (role == FileIs::other) file.database().exec("PRAGMA query_only = OFF");  // for temporary tables
+    Sent upload_state(file, role == FileIs::copy);
     const bool has_any = std::any_of(kinds_sent.begin(), kinds_sent.end(),
-                                     [&](const char* kind) { return !sent.waiting(kind).empty(); });
-    return has_any ? Sending(address, file, sent).send_all() : Moved();
+                                     [&](const char* kind) { return !upload_state.waiting(kind).empty(); });
+    return has_any ? PendingUploads(address, file, upload_state).send_all() : Moved();
   });
 }
 
 void leave_out(const std::string& path, std::int64_t session) {
   Connection file(path, Access::write);
   file.guarded([&] {
-    Sent sent(file, true);
-    const Items waiting = sent.waiting("session");
+    Sent upload_state(file, true);
+    const Items waiting = upload_state.waiting("session");
     const auto found =
         std::find_if(waiting.begin(), waiting.end(), [&](const Sent::Item& item) { return item.id == session; });
     if (found == waiting.end())
       throw Error(Exit::usage, fmt::format("session #{} doesn't wait for the server; see swarmperf log", session));
-    sent.mark("left out", std::span(&*found, 1));
+    upload_state.mark("left out", std::span(&*found, 1));
   });
 }
 
