@@ -19,7 +19,8 @@ struct Files {
   std::vector<std::string> left_out;  // files that git used to ignore, although it no longer does
 };
 
-// The start of a loop, and the version that a work tree is based on. An idea can't un-ignore a file that either ignores.
+// The start of a loop, and the version that a work tree is based on. An idea can't un-ignore a file that either
+// ignores.
 struct LoopVersions {
   std::string start, based_on;
 };

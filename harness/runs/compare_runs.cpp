@@ -98,7 +98,8 @@ std::size_t split_single_process_series(std::vector<Launch>& launches, Metrics m
   for (const Launch& launch : launches) {
     for (const Sample& sample : launch.samples) ++processes[key_of(sample.series)];
   }
-  std::map<std::pair<std::string, std::size_t>, Launch> extra_launches;  // by lane and index; one per value would take gigabytes
+  // Keyed by lane and index, because a separate launch for each value would take gigabytes.
+  std::map<std::pair<std::string, std::size_t>, Launch> extra_launches;
   std::size_t split = 0;
   for (Launch& launch : launches) {
     for (Sample& sample : launch.samples) {

@@ -1,4 +1,5 @@
-// Compares a run with the previous one. Two runs at different times only suggest a change; a history of six can prove it.
+// Compares a run with the previous one. Two runs at different times only suggest a change; a history of six can prove
+// it.
 #pragma once
 
 #include <optional>
@@ -9,7 +10,8 @@
 
 namespace harness {
 
-// Compares with the newest earlier run on the same kind of machine that shares a benchmark. Returns nothing if none does.
+// Compares with the newest earlier run on the same kind of machine that shares a benchmark. Returns nothing if none
+// does.
 std::optional<ComparedRuns> compare_with_earlier(const Session& run, Store& store);
 
 // Returns the rows of the project's own implementation that have this verdict, the largest change first.

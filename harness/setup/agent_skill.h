@@ -1,9 +1,9 @@
-// The text of ci/agents/SKILL.md, put here by the build: how a coding agent works with swarmperf.
+// The text of ci/agents/SKILL.md, which explains swarmperf to coding agents. The build embeds it.
 #pragma once
 
 namespace setup {
 extern const char* const agent_skill;
 
-// Where agents look for skills, from the root of a repository: Claude Code, and Codex with others.
+// The paths, relative to a repository's root, at which agents look for skills: Claude Code, then Codex and others.
 inline constexpr const char* skill_paths[] = {".claude/skills/swarmperf/SKILL.md", ".agents/skills/swarmperf/SKILL.md"};
 }  // namespace setup

@@ -8,22 +8,22 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* own_build_folder = "build-swarmperf";  // where `build` holds somebody's work
-constexpr const char* mark = ".swarmperf";
+constexpr const char* own_build_folder = "build-swarmperf";  // used if `build` holds the user's own files
+constexpr const char* marker_file = ".swarmperf";
 
 }  // namespace
 
 std::string free_build_folder() {
-  std::error_code none;
-  const bool is_free = !fs::exists("build", none) || fs::exists("build/.cmake/api/v1/query/client-swarmperf", none) ||
-                       fs::exists(fs::path("build") / mark, none);
+  std::error_code ignored_error;
+  const bool is_free = !fs::exists("build", ignored_error) || fs::exists("build/.cmake/api/v1/query/client-swarmperf", ignored_error) ||
+                       fs::exists(fs::path("build") / marker_file, ignored_error);
   return is_free ? "build" : own_build_folder;
 }
 
 void mark_build_folder(const std::string& folder) {
-  std::error_code none;
-  fs::create_directories(folder, none);
-  std::ofstream(fs::path(folder) / mark) << "made by swarmperf init, which may build here again\n";
+  std::error_code ignored_error;
+  fs::create_directories(folder, ignored_error);
+  std::ofstream(fs::path(folder) / marker_file) << "made by swarmperf init, which may build here again\n";
 }
 
 }  // namespace setup

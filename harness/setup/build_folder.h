@@ -1,14 +1,14 @@
-// Where init lets a project be built.
+// Chooses the folder in which init builds a project.
 #pragma once
 
 #include <string>
 
 namespace setup {
 
-// A folder that a build system may configure anew: none of somebody's own builds, nor one that holds sources.
+// Returns a folder that is safe to reconfigure: it holds neither one of the user's own builds nor any sources.
 std::string free_build_folder();
 
-// The mark by which a folder is known later as made by init: the file in it, and who writes it.
+// Writes a marker file, by which init later recognises the folder as its own.
 void mark_build_folder(const std::string& folder);
 
 }  // namespace setup

@@ -23,17 +23,17 @@ using nlohmann::json;
 namespace fs = std::filesystem;
 
 constexpr const char* client = "client-swarmperf";
-constexpr double configure_limit_s = 1800;  // it may download and build what the project needs
+constexpr double configure_limit_s = 1800;  // configuring may download and build dependencies
 
 json read_reply(const fs::path& folder, const std::string& name) {
   return json::parse(whole_file((folder / name).string()).value_or("{}"), nullptr, false);
 }
 
-// The newest index says which files hold the answers.
+// Returns the name of the newest index file, which lists the files of CMake's reply.
 std::string index_in(const fs::path& replies) {
   std::string newest;
-  std::error_code none;
-  for (const fs::directory_entry& entry : fs::directory_iterator(replies, none)) {
+  std::error_code ignored_error;
+  for (const fs::directory_entry& entry : fs::directory_iterator(replies, ignored_error)) {
     const std::string name = entry.path().filename().string();
     if (name.starts_with("index-")) newest = std::max(newest, name);
   }
@@ -52,43 +52,43 @@ bool links_google_benchmark(const json& target) {
   return false;
 }
 
-// The texts that the parts of a list have under `key`.
-std::string joined(const json& from, const char* list, const char* key) {
+// Concatenates the strings under `key` in all elements of the array `list`.
+std::string concatenate_values(const json& from, const char* list, const char* key) {
   std::string text;
   for (const json& part : from.value(list, json::array())) text += " " + part.value(key, "");
   return text;
 }
 
-// How a source of the target is compiled; "" for a header.
+// Returns the compiler options of one of the target's sources, or "" for a header.
 std::string options_of(const json& source, const json& target) {
   if (!source.contains("compileGroupIndex")) return "";
   const json& group = target.at("compileGroups").at(source.at("compileGroupIndex").get<std::size_t>());
-  return joined(group, "compileCommandFragments", "fragment") + joined(group, "defines", "define") +
-         joined(group, "includes", "path");
+  return concatenate_values(group, "compileCommandFragments", "fragment") + concatenate_values(group, "defines", "define") +
+         concatenate_values(group, "includes", "path");
 }
 
-// Whether a folder of sources belongs to something that the project brought along: downloaded into the build, a
-// repository of its own inside, or elsewhere.
-bool is_foreign(const fs::path& root, const fs::path& build, fs::path folder) {
+// Returns whether a source folder belongs to a dependency: it's downloaded into the build folder, is inside a nested
+// repository, or is outside the project.
+bool is_third_party(const fs::path& root, const fs::path& build, fs::path folder) {
   if (folder == ".") return false;
   folder = (root / folder).lexically_normal();
   if (!lies_in(root, folder) || lies_in(build, folder)) return true;
-  std::error_code none;
+  std::error_code ignored_error;
   for (; folder != root && lies_in(root, folder); folder = folder.parent_path()) {
-    if (fs::exists(folder / ".git", none)) return true;
+    if (fs::exists(folder / ".git", ignored_error)) return true;
   }
   return false;
 }
 
-// Whether a project is a copy of Google Benchmark. Other projects may have the name "benchmark", too.
-bool is_google_benchmarks_own(const json& configuration, std::size_t project, const fs::path& root) {
+// Returns whether a project is a copy of Google Benchmark. Other projects may be named "benchmark", too.
+bool is_google_benchmark_copy(const json& configuration, std::size_t project, const fs::path& root) {
   const json& entry = configuration.at("projects").at(project);
   if (entry.value("name", "") != "benchmark") return false;
   const json& folders = entry.at("directoryIndexes");
   return std::any_of(folders.begin(), folders.end(), [&](const json& index) {
     const auto folder = configuration.at("directories").at(index.get<std::size_t>()).at("source").get<std::string>();
-    std::error_code none;
-    return fs::exists(root / folder / "include/benchmark/benchmark.h", none);
+    std::error_code ignored_error;
+    return fs::exists(root / folder / "include/benchmark/benchmark.h", ignored_error);
   });
 }
 
@@ -101,8 +101,8 @@ std::vector<CMakeExecutable> executables_in(const json& model, const fs::path& r
     const json target = read_reply(replies, entry.at("jsonFile"));
     if (target.value("type", "") != "EXECUTABLE" || !target.contains("artifacts")) continue;
     const std::size_t project = entry.value("projectIndex", std::size_t(0));
-    if (project != 0 && is_google_benchmarks_own(configuration, project, root)) continue;  // its own tests link it, too
-    if (is_foreign(root, build, target.at("paths").at("source").get<std::string>())) continue;
+    if (project != 0 && is_google_benchmark_copy(configuration, project, root)) continue;  // its own tests link it, too
+    if (is_third_party(root, build, target.at("paths").at("source").get<std::string>())) continue;
     const fs::path path = (build / target.at("artifacts").at(0).at("path").get<std::string>()).lexically_normal();
     CMakeExecutable executable = {target.at("name"), path.lexically_relative(build).string(),
                                   links_google_benchmark(target)};
@@ -112,7 +112,7 @@ std::vector<CMakeExecutable> executables_in(const json& model, const fs::path& r
       executable.sources.push_back((root / path_in_project).string());
       executable.inputs.insert(executable.sources.back() + options_of(source, target));
     }
-    if (target.contains("link")) executable.link_options = joined(target.at("link"), "commandFragments", "fragment");
+    if (target.contains("link")) executable.link_options = concatenate_values(target.at("link"), "commandFragments", "fragment");
     found.push_back(std::move(executable));
   }
   return found;
@@ -127,7 +127,7 @@ std::vector<CMakeEntry> entries_in(const json& cache) {
   return found;
 }
 
-// Of a configuration that failed, for which there is no reply: "X_WITH_SSL:BOOL=ON".
+// Parses lines such as "X_WITH_SSL:BOOL=ON" from CMakeCache.txt. A failed configuration gives no file API reply.
 std::vector<CMakeEntry> switches_in(const std::string& cache_file) {
   constexpr std::string_view type = ":BOOL=";
   std::vector<CMakeEntry> found;
@@ -155,7 +155,7 @@ std::string build_command(const CMakeRequest& request, const std::vector<std::st
   return line;
 }
 
-// The generator is given as "-G Ninja" or "-GNinja". The last one counts, which the user may have added.
+// The generator is given as "-G Ninja" or "-GNinja". The last one wins, and the user may have added it.
 bool uses_ninja(const CMakeRequest& request) {
   std::string generator;
   for (std::size_t i = 0; i < request.arguments.size(); ++i) {
@@ -169,25 +169,25 @@ bool uses_ninja(const CMakeRequest& request) {
 
 CMakeProject ask_cmake(const CMakeRequest& request) {
   const fs::path build = request.build, api = build / ".cmake/api/v1";
-  std::error_code none;
-  fs::remove(build / "CMakeCache.txt", none);
-  fs::remove_all(build / "CMakeFiles", none);
-  fs::remove_all(api, none);
-  fs::create_directories(api / "query" / client, none);
+  std::error_code ignored_error;
+  fs::remove(build / "CMakeCache.txt", ignored_error);
+  fs::remove_all(build / "CMakeFiles", ignored_error);
+  fs::remove_all(api, ignored_error);
+  fs::create_directories(api / "query" / client, ignored_error);
   for (const char* kind : {"codemodel-v2", "cache-v2"}) write_file(api / "query" / client / kind, "");
 
   CMakeProject project;
-  const ShellResult done = try_line(configure_command(request), configure_limit_s);
-  if (done.exit != 0) {
-    project.error = error_in(done.output);
+  const ShellResult result = try_line(configure_command(request), configure_limit_s);
+  if (result.exit != 0) {
+    project.error = error_in(result.output);
     project.cache = switches_in(whole_file((build / "CMakeCache.txt").string()).value_or(""));
     return project;
   }
   const fs::path replies = api / "reply";
   try {
-    const json answers = read_reply(replies, index_in(replies)).at("reply").at(client);
-    project.executables = executables_in(read_reply(replies, answers.at("codemodel-v2").at("jsonFile")), replies);
-    project.cache = entries_in(read_reply(replies, answers.at("cache-v2").at("jsonFile")));
+    const json reply = read_reply(replies, index_in(replies)).at("reply").at(client);
+    project.executables = executables_in(read_reply(replies, reply.at("codemodel-v2").at("jsonFile")), replies);
+    project.cache = entries_in(read_reply(replies, reply.at("cache-v2").at("jsonFile")));
   } catch (const json::exception&) {
     project.error = "this CMake cannot describe the project; CMake 3.14 or newer is needed";
   }

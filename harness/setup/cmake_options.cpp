@@ -22,14 +22,14 @@ bool has_any(const std::string& text, std::initializer_list<const char*> parts) 
                      [&](const char* part) { return text.find(part) != std::string::npos; });
 }
 
-// Of Google Benchmark itself, where a project brings it along.
-bool is_of_google_benchmark(const std::string& name) {
+// Returns whether the option belongs to a bundled copy of Google Benchmark.
+bool is_google_benchmark_option(const std::string& name) {
   return has_any(name, {"BENCHMARK_ENABLE_", "BENCHMARK_USE_", "BENCHMARK_BUILD_32", "BENCHMARK_DOWNLOAD_",
                         "BENCHMARK_FORCE_", "BENCHMARK_INSTALL"}) &&
          name.starts_with("BENCHMARK_");
 }
 
-std::optional<bool> truth(const std::string& value) {
+std::optional<bool> parse_cmake_bool(const std::string& value) {
   const std::string word = upper(value);
   constexpr std::array<std::string_view, 5> yes = {"ON", "TRUE", "YES", "Y", "1"},
                                             no = {"OFF", "FALSE", "NO", "N", "0"};
@@ -38,45 +38,45 @@ std::optional<bool> truth(const std::string& value) {
   return std::nullopt;
 }
 
-// The argument that turns the option the other way, where that gives more: X_NO_BENCH is turned off.
-std::optional<std::string> turned(const CMakeEntry& entry) {
+// Returns the argument that enables a disabled feature: X_BENCH is turned on, and X_NO_BENCH is turned off.
+std::optional<std::string> enabling_argument(const CMakeEntry& entry) {
   const std::string name = "_" + upper(entry.name) + "_";
   const bool is_negative = has_any(name, {"_NO_", "_DISABLE_", "_DISABLED_", "_WITHOUT_", "_SKIP_", "_EXCLUDE_"});
-  const std::optional<bool> is_on = truth(entry.value);
+  const std::optional<bool> is_on = parse_cmake_bool(entry.value);
   if (!is_on || *is_on != is_negative) return std::nullopt;
   return "-D" + entry.name + (is_negative ? "=OFF" : "=ON");
 }
 
-// The package that CMake or pkg-config did not find, in capitals; "" where the error is another.
+// Returns the package that CMake or pkg-config did not find, in upper case, or "" for any other error.
 std::string missing_package(const std::string& error) {
-  static const std::regex signs(
+  static const std::regex pattern(
       R"re(Could NOT find (\w+)|provided by "(\w+)"|Find(\w+)\.cmake|[Pp]ackage '([\w.+-]+)'|packages were not found: - ([\w.+-]+)|cannot find -l(\w+))re");
   std::smatch found;
-  if (!std::regex_search(error, found, signs)) return "";
+  if (!std::regex_search(error, found, pattern)) return "";
   for (std::size_t i = 1; i < found.size(); ++i) {
     if (found[i].matched) return upper(found[i].str());
   }
   return "";
 }
 
-// Whether a word of the option speaks of the package: X_WITH_SSL of OpenSSL, BUILD_TESTS of GTest.
-bool speaks_of(const std::string& option, const std::string& package) {
-  static const std::set<std::string> of_any = {"BUILD", "ENABLE", "ENABLED", "WITH", "USE",
+// Returns whether a word of the option refers to the package, as X_WITH_SSL does to OpenSSL, and BUILD_TESTS to GTest.
+bool mentions_package(const std::string& option, const std::string& package) {
+  static const std::set<std::string> generic_words = {"BUILD", "ENABLE", "ENABLED", "WITH", "USE",
                                                "LIB",   "OPEN",   "FOR",     "CMAKE"};
   std::istringstream words(std::regex_replace(upper(option), std::regex("_"), " "));
   for (std::string word; words >> word;) {
     if (word.size() > 3 && word.ends_with('S')) word.pop_back();
-    if (word.size() < 3 || of_any.contains(word)) continue;
+    if (word.size() < 3 || generic_words.contains(word)) continue;
     if (package.find(word) != std::string::npos || word.find(package) != std::string::npos) return true;
   }
   return false;
 }
 
-bool lacks_download(const std::string& error) {
-  static const std::regex signs(
+bool is_download_error(const std::string& error) {
+  static const std::regex pattern(
       "[Ff]ailed to (clone|download|update)|[Cc]ould not resolve|error downloading|"
       "status_code: |unable to access|for [Ff]etch[Cc]ontent|CPM");
-  return std::regex_search(error, signs);
+  return std::regex_search(error, pattern);
 }
 
 }  // namespace
@@ -84,11 +84,11 @@ bool lacks_download(const std::string& error) {
 std::vector<CMakeEntry> free_entries(std::vector<CMakeEntry> cache, const std::vector<std::string>& arguments) {
   std::set<std::string> given;
   for (std::size_t i = 0; i < arguments.size(); ++i) {
-    // As one argument or as two: -DNAME=VALUE, -D NAME:BOOL=VALUE.
+    // A definition is either one argument or two: -DNAME=VALUE, -D NAME:BOOL=VALUE.
     const std::string text = arguments[i] == "-D" && i + 1 < arguments.size() ? "-D" + arguments[i + 1] : arguments[i];
     if (text.starts_with("-D")) given.insert(text.substr(2, text.find_first_of(":=") - 2));
   }
-  // CMake's own, which many projects ask for without declaring it.
+  // This is a standard CMake option, which many projects use without declaring it.
   const std::string testing = "BUILD_TESTING";
   if (std::none_of(cache.begin(), cache.end(), [&](const CMakeEntry& entry) { return entry.name == testing; }))
     cache.push_back({testing, "OFF"});
@@ -97,24 +97,24 @@ std::vector<CMakeEntry> free_entries(std::vector<CMakeEntry> cache, const std::v
 }
 
 std::vector<std::string> options_against(const std::string& error, const std::vector<CMakeEntry>& cache) {
-  constexpr std::size_t most = 3;
+  constexpr std::size_t max_options = 3;
   const std::string package = missing_package(error);
-  const bool is_download = lacks_download(error);
+  const bool is_download = is_download_error(error);
   std::vector<std::string> found;
   for (const CMakeEntry& entry : cache) {
     const std::string name = upper(entry.name);
-    const std::optional<bool> is_on = truth(entry.value);
+    const std::optional<bool> is_on = parse_cmake_bool(entry.value);
     if (!is_on || name.starts_with("CMAKE_") || name.starts_with("FETCHCONTENT_")) continue;
     if (!*is_on && is_download &&
         has_any(name, {"USE_SYSTEM", "SYSTEM_", "_SYSTEM", "USE_EXTERNAL", "USE_INSTALLED"})) {
       found.push_back("-D" + entry.name + "=ON");
     } else if (*is_on && !has_any(name, {"BENCH", "PERF"}) &&
                ((is_download && has_any(name, {"FETCH", "DOWNLOAD", "BUNDLED", "VENDORED", "CPM", "TEST"})) ||
-                (!package.empty() && speaks_of(entry.name, package)))) {
+                (!package.empty() && mentions_package(entry.name, package)))) {
       found.push_back("-D" + entry.name + "=OFF");
     }
   }
-  if (found.size() > most) found.resize(most);
+  if (found.size() > max_options) found.resize(max_options);
   return found;
 }
 
@@ -128,8 +128,8 @@ std::vector<std::vector<std::string>> benchmark_options(const std::vector<CMakeE
   std::vector<std::string> benches, others;
   for (const CMakeEntry& entry : cache) {
     const std::string name = upper(entry.name);
-    const std::optional<std::string> argument = turned(entry);
-    if (!argument || name.starts_with("CMAKE_") || is_of_google_benchmark(name)) continue;
+    const std::optional<std::string> argument = enabling_argument(entry);
+    if (!argument || name.starts_with("CMAKE_") || is_google_benchmark_option(name)) continue;
     if (has_any(name, {"BENCH", "PERF_TEST", "PERFTEST", "PERFORMANCE"})) {
       benches.push_back(*argument);
     } else if (has_any(name, {"TESTING", "BUILD_TEST", "ENABLE_TEST", "WITH_TEST", "_TESTS", "DEVELOPER", "DEV_MODE",
@@ -137,16 +137,16 @@ std::vector<std::vector<std::string>> benchmark_options(const std::vector<CMakeE
       others.push_back(*argument);
     }
   }
-  std::vector<std::vector<std::string>> tried;
-  if (!benches.empty()) tried.push_back(benches);
+  std::vector<std::vector<std::string>> combinations;
+  if (!benches.empty()) combinations.push_back(benches);
   if (benches.size() > 1) {
-    for (const std::string& one : benches) tried.push_back({one});
+    for (const std::string& bench : benches) combinations.push_back({bench});
   }
   for (const std::string& other : others) {
-    tried.push_back(benches);
-    tried.back().push_back(other);
+    combinations.push_back(benches);
+    combinations.back().push_back(other);
   }
-  return tried;
+  return combinations;
 }
 
 }  // namespace setup

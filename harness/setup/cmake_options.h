@@ -1,4 +1,4 @@
-// The options of a CMake project that switch its benchmarks on.
+// Finds the CMake options that enable a project's benchmarks, or that work around a configuration error.
 #pragma once
 
 #include <string>
@@ -8,20 +8,19 @@
 
 namespace setup {
 
-// Without the entries that these arguments set, as -DX_BUILD_TESTS=OFF does: what somebody gave himself isn't changed.
+// Removes the entries that `arguments` set, such as -DX_BUILD_TESTS=OFF, because init never overrides the user.
 std::vector<CMakeEntry> free_entries(std::vector<CMakeEntry> cache, const std::vector<std::string>& arguments);
 
-// Arguments such as -DX_BUILD_BENCH=ON that can be tried, each list by itself, the likeliest first: all that speak of
-// benchmarks, each of those alone, then with what builds tests or is for developers, because benchmarks often hang on
-// it.
+// Returns lists of arguments to try, such as -DX_BUILD_BENCH=ON, the likeliest first: all benchmark options together,
+// then each of them alone, then combined with a test or developer option, because benchmarks often depend on one.
 std::vector<std::vector<std::string>> benchmark_options(const std::vector<CMakeEntry>& cache);
 
-// Arguments without which CMake may have ended with this error: they switch off what needs a package that is missing,
-// or take an installed one instead of a download. At most three.
+// Returns up to three arguments that may avoid this CMake error. They disable a feature whose package is missing, or
+// use an installed package instead of a download.
 std::vector<std::string> options_against(const std::string& error, const std::vector<CMakeEntry>& cache);
 
-// Returns the argument with which CMake 4 configures a project that was written for a version before 3.5, as its error
-// names it, or "" if the error is another one.
+// Returns the argument that CMake 4 needs for a project written for a version before 3.5, taken from the error message.
+// Returns "" for any other error.
 std::string option_for_old_project(const std::string& error);
 
 }  // namespace setup

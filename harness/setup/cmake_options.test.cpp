@@ -10,15 +10,15 @@ const std::vector<CMakeEntry> cache = {{"X_WITH_SSL", "ON"},        {"X_BUILD_TE
                                        {"CMAKE_SKIP_RPATH", "ON"},  {"X_PREFIX", "/usr/local"}};
 using Options = std::vector<std::string>;
 
-TEST(CMakeOptions, ThatMayHoldBackBenchmarksAreTriedTheOtherWay) {
-  const std::vector<CMakeEntry> theirs = {
+TEST(CMakeOptions, OptionsThatDisableBenchmarksAreFlipped) {
+  const std::vector<CMakeEntry> entries = {
       {"X_BUILD_BENCH", "OFF"}, {"X_NO_BENCHMARKS", "ON"},       {"X_SHARED", "OFF"},
       {"X_DEV_MODE", "OFF"},    {"BENCHMARK_ENABLE_LTO", "OFF"}, {"X_BENCH_DATA", "a"}};
   const std::string on = "-DX_BUILD_BENCH=ON", off = "-DX_NO_BENCHMARKS=OFF", developer = "-DX_DEV_MODE=ON";
-  EXPECT_EQ(benchmark_options(theirs), (std::vector<Options>{{on, off}, {on}, {off}, {on, off, developer}}));
+  EXPECT_EQ(benchmark_options(entries), (std::vector<Options>{{on, off}, {on}, {off}, {on, off, developer}}));
 }
 
-TEST(CMakeOptions, WhatNeedsAMissingPackageIsSwitchedOff) {
+TEST(CMakeOptions, AFeatureWithAMissingPackageIsDisabled) {
   EXPECT_EQ(options_against("CMake Error at x.cmake:1: Could NOT find OpenSSL, try to set", cache),
             Options{"-DX_WITH_SSL=OFF"});
   EXPECT_EQ(options_against("By not providing \"FindGTest.cmake\" in CMAKE_MODULE_PATH", cache),
@@ -28,12 +28,12 @@ TEST(CMakeOptions, WhatNeedsAMissingPackageIsSwitchedOff) {
   EXPECT_TRUE(options_against("Could NOT find Boost", cache).empty());
 }
 
-TEST(CMakeOptions, AnInstalledPackageStandsForADownload) {
+TEST(CMakeOptions, AnInstalledPackageReplacesAFailedDownload) {
   const Options found = options_against("Error: Failed to clone repository: 'https://example.org/fmt.git'", cache);
   EXPECT_EQ(found, (Options{"-DX_BUILD_TESTS=OFF", "-DX_USE_SYSTEM_FMT=ON", "-DX_FETCH_FMT=OFF"}));
 }
 
-TEST(CMakeOptions, WhatSomebodySetIsNotChanged) {
+TEST(CMakeOptions, TheUsersOptionsAreNotOverridden) {
   const Options given = {
       "-DX_BUILD_TESTS=OFF", "-DBUILD_TESTING=OFF", "-D", "X_USE_SYSTEM_FMT:BOOL=OFF", "-G", "Ninja"};
   const std::string error = "Error: Failed to clone repository: 'https://example.org/fmt.git'";
@@ -41,14 +41,14 @@ TEST(CMakeOptions, WhatSomebodySetIsNotChanged) {
   EXPECT_TRUE(benchmark_options(free_entries({{"X_BUILD_TESTS", "OFF"}}, given)).empty());
 }
 
-TEST(CMakeOptions, BuildTestingIsTriedAlsoWhereNobodyDeclaresIt) {
+TEST(CMakeOptions, BuildTestingIsTriedEvenIfUndeclared) {
   const std::vector<Options> tried = {{"-DBUILD_TESTING=ON"}};
   EXPECT_EQ(benchmark_options(free_entries({}, {})), tried);
   EXPECT_EQ(benchmark_options(free_entries({{"BUILD_TESTING", "OFF"}}, {})), tried);
   EXPECT_TRUE(benchmark_options(free_entries({{"BUILD_TESTING", "ON"}}, {})).empty());
 }
 
-TEST(CMakeOptions, AnotherErrorHasNone) {
+TEST(CMakeOptions, OtherErrorsHaveNoWorkaround) {
   EXPECT_TRUE(options_against("CMake Error: The source directory does not exist", cache).empty());
 }
 

@@ -23,31 +23,31 @@ namespace {
 
 using namespace harness;
 namespace fs = std::filesystem;
-using Say = std::function<void(const std::string&)>;
+using LogFunction = std::function<void(const std::string&)>;
 
 constexpr std::size_t most_tries = 12;     // each configures the project once
-constexpr std::size_t most_explained = 5;  // targets that are built once more, for their errors
+constexpr std::size_t most_explained = 5;  // failed targets that are rebuilt to get their errors
 constexpr int deepest_project = 5;         // folders below the root
 constexpr std::size_t most_projects = 20;
 
 bool is_cmake_file(const fs::path& path) { return path.filename() == "CMakeLists.txt" || path.extension() == ".cmake"; }
 
-// Calls `visit` for the CMake files below a folder, without those of builds and of other repositories.
+// Calls `visit` for each CMake file below a folder, skipping build folders and nested repositories.
 void for_cmake_files(const fs::path& root, const std::function<void(const fs::path&)>& visit) {
-  std::error_code failed, none;
+  std::error_code failed, ignored_error;
   for (fs::recursive_directory_iterator at(root, fs::directory_options::skip_permission_denied, failed), end;
        !failed && at != end; at.increment(failed)) {
     const std::string name = at->path().filename().string();
-    if (!at->is_directory(none)) {
+    if (!at->is_directory(ignored_error)) {
       if (is_cmake_file(at->path())) visit(at->path());
     } else if (name.starts_with('.') || name == "node_modules" || at.depth() >= deepest_project ||
-               fs::exists(at->path() / "CMakeCache.txt", none) || fs::exists(at->path() / ".git", none)) {
+               fs::exists(at->path() / "CMakeCache.txt", ignored_error) || fs::exists(at->path() / ".git", ignored_error)) {
       at.disable_recursion_pending();
     }
   }
 }
 
-bool speaks_of_benchmarks(const fs::path& root) {
+bool mentions_benchmarks(const fs::path& root) {
   static const std::regex word("benchmark", std::regex::icase);
   bool found = false;
   for_cmake_files(root, [&](const fs::path& path) {
@@ -56,8 +56,8 @@ bool speaks_of_benchmarks(const fs::path& root) {
   return found;
 }
 
-// Whether a source has a benchmark of Catch2, which is called by a text. Google Benchmark's are functions. Projects may
-// have macros of their own around it.
+// Returns whether a source has a Catch2 benchmark. Its name is a string literal, whereas Google Benchmark takes a
+// function. Projects may wrap the macro in their own.
 bool has_catch2_benchmark(const std::string& source) {
   if (source.find("catch2/benchmark/catch_benchmark") != std::string::npos) return true;
   for (const std::string_view macro : {"BENCHMARK(", "BENCHMARK_ADVANCED("}) {
@@ -69,7 +69,7 @@ bool has_catch2_benchmark(const std::string& source) {
   return false;
 }
 
-// How a program measures, by what it links and what its sources say; nothing if neither says anything.
+// Detects a program's benchmark framework from its libraries and sources. Returns nothing if there's no sign of one.
 std::optional<SuiteKind> framework_in(const CMakeExecutable& program) {
   if (program.links_google_benchmark) return SuiteKind::benchmark;
   for (const std::string& source : program.sources) {
@@ -81,37 +81,37 @@ std::optional<SuiteKind> framework_in(const CMakeExecutable& program) {
 }
 
 struct Candidate {
-  std::string target, path;  // the path from the build folder
+  std::string target, path;  // the path is relative to the build folder
   SuiteKind kind;
 };
 
-bool lies_among_benchmarks(const CMakeExecutable& program) {
+bool is_in_benchmark_folder(const CMakeExecutable& program) {
   const fs::path folder = program.folder;
   return std::any_of(folder.begin(), folder.end(), [](const fs::path& part) { return is_called_benchmark(part); });
 }
 
-// The programs of a project that measure: those with a framework, else those that are called benchmarks, else those in
-// a folder that is called so.
+// Returns a project's benchmark programs: those with a framework, or else those named like benchmarks, or else those in
+// a folder with such a name.
 std::vector<Candidate> candidates_in(const CMakeProject& project) {
-  std::vector<Candidate> found, by_name, by_place;
-  for (const CMakeExecutable& each : project.executables) {
-    if (const auto kind = framework_in(each)) {
-      found.push_back({each.target, each.path, *kind});
-    } else if (is_called_benchmark(each.target)) {
-      by_name.push_back({each.target, each.path, SuiteKind::command});
-    } else if (lies_among_benchmarks(each)) {
-      by_place.push_back({each.target, each.path, SuiteKind::command});
+  std::vector<Candidate> found, by_name, by_folder;
+  for (const CMakeExecutable& entry : project.executables) {
+    if (const auto kind = framework_in(entry)) {
+      found.push_back({entry.target, entry.path, *kind});
+    } else if (is_called_benchmark(entry.target)) {
+      by_name.push_back({entry.target, entry.path, SuiteKind::command});
+    } else if (is_in_benchmark_folder(entry)) {
+      by_folder.push_back({entry.target, entry.path, SuiteKind::command});
     }
   }
   if (!found.empty()) return found;
-  return by_name.empty() ? by_place : by_name;
+  return by_name.empty() ? by_folder : by_name;
 }
 
 bool have_framework(const std::vector<Candidate>& candidates) {
   return !candidates.empty() && candidates[0].kind != SuiteKind::command;
 }
 
-// Where a package was looked for and is not installed, CMake remembers that.
+// CMake's cache records the packages that it searched for and didn't find.
 bool lacks_google_benchmark(const CMakeProject& project) {
   return std::any_of(project.cache.begin(), project.cache.end(), [](const CMakeEntry& entry) {
     return entry.name == "benchmark_DIR" && entry.value.ends_with("-NOTFOUND");
@@ -120,23 +120,23 @@ bool lacks_google_benchmark(const CMakeProject& project) {
 
 constexpr const char* not_installed = "Google Benchmark is not installed: apt-get install libbenchmark-dev";
 
-// Which options may let it be configured, as they are typed; "" where none is known.
-std::string advice_against(const CMakeProject& failed, const std::vector<std::string>& given) {
+// Returns a hint with the command line that may fix the configuration, or "" if no workaround is known.
+std::string workaround_hint(const CMakeProject& failed, const std::vector<std::string>& given) {
   const std::vector<std::string> options = options_against(failed.error, free_entries(failed.cache, given));
   if (options.empty()) return "";
-  std::string typed = "swarmperf init";
-  for (const std::string& option : options) typed += " --cmake=" + harness::quoted(option);
-  return fmt::format("\n{} may help: {}", options.size() == 1 ? "this option" : "these options", typed);
+  std::string command_line = "swarmperf init";
+  for (const std::string& option : options) command_line += " --cmake=" + harness::quoted(option);
+  return fmt::format("\n{} may help: {}", options.size() == 1 ? "this option" : "these options", command_line);
 }
 
-struct Configured {
+struct CMakeConfiguration {
   CMakeRequest request;  // with the options that were needed
   CMakeProject project;
   std::vector<Candidate> candidates = {};
 };
 
-// Adds the argument that CMake 4 needs for an old project.
-CMakeProject ask_about_any_age(CMakeRequest& request) {
+// Configures the project, and retries with the argument that CMake 4 needs if the project is old.
+CMakeProject query_with_policy_fallback(CMakeRequest& request) {
   CMakeProject project = ask_cmake(request);
   const std::string option = option_for_old_project(project.error);
   if (option.empty()) return project;
@@ -144,15 +144,15 @@ CMakeProject ask_about_any_age(CMakeRequest& request) {
   return ask_cmake(request);
 }
 
-// Configures the project, with more and more options as long as no framework measures in it. Those that `first` sets
-// stay as they are.
-Configured configured(CMakeRequest first, const Say& say) {
+// Configures the project with more and more options until a program uses a benchmark framework. The options that
+// `first` sets are never changed.
+CMakeConfiguration configure_with_benchmarks(CMakeRequest first, const LogFunction& say) {
   say("asking CMake about " + (first.source == "." ? "this project" : first.source));
-  CMakeProject found = ask_about_any_age(first);
-  Configured plain = {first, std::move(found)};
+  CMakeProject found = query_with_policy_fallback(first);
+  CMakeConfiguration plain = {first, std::move(found)};
   plain.candidates = candidates_in(plain.project);
-  if (!plain.project.error.empty()) plain.project.error += advice_against(plain.project, first.arguments);
-  if (!plain.project.error.empty() || have_framework(plain.candidates) || !speaks_of_benchmarks(first.source))
+  if (!plain.project.error.empty()) plain.project.error += workaround_hint(plain.project, first.arguments);
+  if (!plain.project.error.empty() || have_framework(plain.candidates) || !mentions_benchmarks(first.source))
     return plain;
   std::string error = lacks_google_benchmark(plain.project) ? not_installed : "";
   const auto options_of = [&](const CMakeProject& project) {
@@ -162,24 +162,24 @@ Configured configured(CMakeRequest first, const Say& say) {
   std::set<std::vector<std::string>> tried;
   for (std::size_t i = 0; i < options.size() && tried.size() < most_tries; ++i) {
     if (!tried.insert(options[i]).second) continue;
-    Configured more = {first, {}};
-    more.request.arguments.insert(more.request.arguments.end(), options[i].begin(), options[i].end());
+    CMakeConfiguration attempt = {first, {}};
+    attempt.request.arguments.insert(attempt.request.arguments.end(), options[i].begin(), options[i].end());
     say(fmt::format("trying {}", fmt::join(options[i], " ")));
-    more.project = ask_about_any_age(more.request);
-    more.candidates = candidates_in(more.project);
-    if (have_framework(more.candidates)) return more;
-    if (error.empty() && lacks_google_benchmark(more.project)) error = not_installed;
-    if (error.empty() && !more.project.error.empty())
-      error = fmt::format("with {}: {}{}", fmt::join(options[i], " "), more.project.error,
-                          advice_against(more.project, more.request.arguments));
-    // An option may stand behind another.
-    for (std::vector<std::string>& next : options_of(more.project)) {
+    attempt.project = query_with_policy_fallback(attempt.request);
+    attempt.candidates = candidates_in(attempt.project);
+    if (have_framework(attempt.candidates)) return attempt;
+    if (error.empty() && lacks_google_benchmark(attempt.project)) error = not_installed;
+    if (error.empty() && !attempt.project.error.empty())
+      error = fmt::format("with {}: {}{}", fmt::join(options[i], " "), attempt.project.error,
+                          workaround_hint(attempt.project, attempt.request.arguments));
+    // Enabling one option may reveal further ones.
+    for (std::vector<std::string>& next : options_of(attempt.project)) {
       next.insert(next.begin(), options[i].begin(), options[i].end());
       std::sort(next.begin(), next.end());
       next.erase(std::unique(next.begin(), next.end()), next.end());
       options.push_back(std::move(next));
     }
-    if (plain.candidates.empty() && !more.candidates.empty()) plain = std::move(more);
+    if (plain.candidates.empty() && !attempt.candidates.empty()) plain = std::move(attempt);
   }
   if (plain.candidates.empty()) {
     plain.project.error = error;
@@ -189,7 +189,7 @@ Configured configured(CMakeRequest first, const Say& say) {
   return plain;
 }
 
-// Debian's packages that hold what the configuration found outside of the project.
+// Returns the Debian packages that own the system files which the configuration found.
 std::vector<std::string> packages_of(const CMakeProject& project) {
   std::string paths;
   for (const CMakeEntry& entry : project.cache) {
@@ -201,7 +201,7 @@ std::vector<std::string> packages_of(const CMakeProject& project) {
   std::istringstream lines(shell("dpkg-query -S" + paths + " 2>/dev/null").output);  // PACKAGE[:ARCH]: PATH
   for (std::string line; std::getline(lines, line);) {
     const std::string owner = line.substr(0, line.find(": "));
-    // What many packages share, as /usr/include, is none of theirs.
+    // Skip paths that many packages share, such as /usr/include.
     if (owner.find(',') == std::string::npos && owner.find(' ') == std::string::npos)
       found.push_back(owner.substr(0, owner.find(':')));
   }
@@ -210,12 +210,12 @@ std::vector<std::string> packages_of(const CMakeProject& project) {
   return found;
 }
 
-// Builds all that can be built, and says of the rest why it cannot.
+// Builds every suite that compiles, and records the errors of the others.
 void build_once(const CMakeRequest& request, std::vector<FoundSuite>& suites, const std::vector<std::string>& paths) {
   std::vector<std::string> targets;
   for (const FoundSuite& suite : suites) targets.push_back(suite.name);
-  std::error_code none;
-  for (const std::string& path : paths) fs::remove(path, none);  // or an earlier build would hide that this one fails
+  std::error_code ignored_error;
+  for (const std::string& path : paths) fs::remove(path, ignored_error);  // an old file would hide a failure
   try_line(build_command(request, targets) + (uses_ninja(request) ? " -- -k 0" : " -- -k"));
   std::size_t explained = 0;
   for (std::size_t i = 0; i < suites.size(); ++i) {
@@ -226,8 +226,8 @@ void build_once(const CMakeRequest& request, std::vector<FoundSuite>& suites, co
   }
 }
 
-// What each of them measures. Only those of Google Benchmark say it without running.
-void ask_each(std::vector<FoundSuite>& suites, const std::vector<std::string>& paths, Search& search) {
+// Lists the benchmarks of each suite. Only Google Benchmark programs can list them without running them.
+void list_cmake_benchmarks(std::vector<FoundSuite>& suites, const std::vector<std::string>& paths, Search& search) {
   for (std::size_t i = 0; i < suites.size(); ++i) {
     if (!suites[i].problem.empty()) continue;
     suites[i].kind = framework_of(paths[i]).value_or(suites[i].kind);
@@ -239,17 +239,17 @@ void ask_each(std::vector<FoundSuite>& suites, const std::vector<std::string>& p
   }
 }
 
-// Leaves out programs that are compiled into another one, too. If two have the same benchmarks, but only one of them
-// has a further source, such as an allocator, they're there to be compared.
+// Removes programs whose sources are also compiled into another one. Two programs with the same benchmarks are both
+// kept if one has an extra source, such as an allocator, because they're meant to be compared.
 void remove_included(std::vector<FoundSuite>& suites, const std::vector<CMakeExecutable>& executables) {
   const auto program_of = [&](const FoundSuite& suite) -> const CMakeExecutable& {
     return *std::ranges::find(executables, suite.name, &CMakeExecutable::target);
   };
   remove_parts(suites, [&](const FoundSuite& whole, const FoundSuite& part) {
     const CMakeExecutable &one = program_of(whole), &other = program_of(part);
-    const bool has_more = whole.benchmarks != part.benchmarks;
+    const bool has_more_benchmarks = whole.benchmarks != part.benchmarks;
     return one.link_options == other.link_options &&
-           (has_more ? std::ranges::includes(one.inputs, other.inputs) : one.inputs == other.inputs);
+           (has_more_benchmarks ? std::ranges::includes(one.inputs, other.inputs) : one.inputs == other.inputs);
   });
 }
 
@@ -257,13 +257,13 @@ void remove_included(std::vector<FoundSuite>& suites, const std::vector<CMakeExe
 
 CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
   CMakeSuites found;
-  const auto [request, project, candidates] = configured(first, search.say);
+  const auto [request, project, candidates] = configure_with_benchmarks(first, search.say);
   found.error = project.error;
   std::vector<std::string> targets, paths;
-  for (const Candidate& each : candidates) {
-    targets.push_back(each.target);
-    paths.push_back(request.build + "/" + each.path);
-    found.suites.push_back({each.target, harness::quoted(paths.back()), "", each.kind});
+  for (const Candidate& candidate : candidates) {
+    targets.push_back(candidate.target);
+    paths.push_back(request.build + "/" + candidate.path);
+    found.suites.push_back({candidate.target, harness::quoted(paths.back()), "", candidate.kind});
   }
   if (targets.empty()) return found;
   found.packages = packages_of(project);
@@ -271,10 +271,10 @@ CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
                          targets.size() == 1 ? "it" : "them"));
   if (!search.build_shared({configure_command(request), build_command(request, targets)}, paths))
     build_once(request, found.suites, paths);
-  ask_each(found.suites, paths, search);
+  list_cmake_benchmarks(found.suites, paths, search);
   remove_included(found.suites, project.executables);
   take_names(found.suites, search.taken);
-  // What does not build now would keep all others from being built.
+  // A target that does not build now would prevent all the others from being built.
   std::erase_if(targets, [&](const std::string& target) {
     return std::none_of(found.suites.begin(), found.suites.end(),
                         [&](const FoundSuite& suite) { return suite.name == target && suite.problem.empty(); });
@@ -290,7 +290,7 @@ std::vector<std::string> cmake_projects_below(const std::string& root) {
   for_cmake_files(root, [&](const fs::path& path) {
     const fs::path folder = path.parent_path();
     if (path.filename() != "CMakeLists.txt" || fs::equivalent(folder, root)) return;
-    if (std::regex_search(whole_file(path.string()).value_or(""), project) && speaks_of_benchmarks(folder))
+    if (std::regex_search(whole_file(path.string()).value_or(""), project) && mentions_benchmarks(folder))
       folders.push_back(folder.lexically_relative(root));
   });
   std::sort(folders.begin(), folders.end());

@@ -1,5 +1,5 @@
-// The benchmarks of a CMake project: which options switch them on, which targets they are, and what they say of
-// themselves once they are built.
+// Finds the benchmarks of a CMake project: the options that enable them, their targets, and the names that they list
+// once they are built.
 #pragma once
 
 #include <string>
@@ -11,18 +11,18 @@
 namespace setup {
 
 struct CMakeSuites {
-  std::vector<std::string> commands;  // that build them
+  std::vector<std::string> commands;  // the commands that build the suites
   std::vector<FoundSuite> suites;
-  std::vector<std::string> packages;  // Debian's, which the configuration found things in
+  std::vector<std::string> packages;  // the Debian packages that the configuration uses
   std::vector<std::string> data;      // unused
-  std::string error;                  // why CMake could not be asked, and what may help; or ""
+  std::string error;  // why CMake failed, with a hint; or ""
 };
 
-// Looks below `source` with these arguments of CMake, and with more where only those give benchmarks: programs with a
-// framework, else those that are called benchmarks. Builds what it finds in `build` and lets each suite list itself.
+// Configures the project as `first` requests, and adds options if that's needed to get benchmarks. It prefers programs
+// with a framework to those that are only named like benchmarks. Builds them, and lists each suite's benchmarks.
 CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search);
 
-// Folders of CMake projects that lie in `root` and that no other CMakeLists.txt above them can have added.
+// Returns the folders of the CMake projects below `root` that no CMakeLists.txt above them can have added.
 std::vector<std::string> cmake_projects_below(const std::string& root);
 
 }  // namespace setup

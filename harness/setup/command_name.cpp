@@ -17,17 +17,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A program or a word of the shell that may come before the command itself.
-struct Starter {
+// A wrapper program or shell builtin that may precede the actual command.
+struct CommandWrapper {
   std::set<std::string> with_value = {};  // options whose value is the next word
-  std::size_t own_words = 0;              // other words that belong to it: the cores for taskset, "run" for uv
+  std::size_t own_words = 0;  // its positional arguments: the cores for taskset, "run" for uv
 };
 
-// Whether an option's value is the next word, as after -o and -euo, but not after -oL.
-bool takes_next_word(const Starter& starter, const std::string& option) {
-  if (option.starts_with("--")) return starter.with_value.contains(option);
+// Returns whether an option's value is the next word, as after -o and -euo, but not after -oL.
+bool takes_next_word(const CommandWrapper& wrapper, const std::string& option) {
+  if (option.starts_with("--")) return wrapper.with_value.contains(option);
   const auto with_value = std::ranges::find_if(option, [&](char letter) {
-    return starter.with_value.contains(std::string{'-', letter});
+    return wrapper.with_value.contains(std::string{'-', letter});
   });
   return with_value != option.end() && with_value + 1 == option.end();
 }
@@ -52,7 +52,7 @@ std::vector<std::string> command_in(std::string text) {
 }  // namespace
 
 harness::StartedCommand without_starters(std::vector<std::string> words) {
-  static const std::map<std::string, Starter> starters = {
+  static const std::map<std::string, CommandWrapper> wrappers = {
       {"cd", {{}, 1}},
       {"chrt", {{"-D", "-P", "-T"}, 1}},
       {"exec", {}},
@@ -81,42 +81,42 @@ harness::StartedCommand without_starters(std::vector<std::string> words) {
       if (!started.entered.empty()) command.entered /= started.entered;
       command.is_split = command.is_split || started.is_split;
     }
-    std::vector<std::string>& left = command.arguments;
-    const fs::path program = left[0];  // ./time is the project's own
-    const auto starter = starters.find(program.is_absolute() ? program.filename() : program);
-    if (starter == starters.end()) return command;
-    std::size_t at = 1, own_words = starter->second.own_words;
-    for (; at < left.size(); ++at) {
-      if (left[at].starts_with('-') || left[at].starts_with('+')) {  // `set +e` turns an option off
-        if (takes_next_word(starter->second, left[at])) ++at;
-      } else if (left[at].find('=') == std::string::npos) {
+    std::vector<std::string>& remaining = command.arguments;
+    const fs::path program = remaining[0];  // ./time is the project's own
+    const auto wrapper = wrappers.find(program.is_absolute() ? program.filename() : program);
+    if (wrapper == wrappers.end()) return command;
+    std::size_t at = 1, own_words = wrapper->second.own_words;
+    for (; at < remaining.size(); ++at) {
+      if (remaining[at].starts_with('-') || remaining[at].starts_with('+')) {  // `set +e` turns an option off
+        if (takes_next_word(wrapper->second, remaining[at])) ++at;
+      } else if (remaining[at].find('=') == std::string::npos) {
         if (own_words == 0) break;
         --own_words;
       }
     }
-    if (at >= left.size()) return command;
-    left.erase(left.begin(), left.begin() + std::ptrdiff_t(at));
+    if (at >= remaining.size()) return command;
+    remaining.erase(remaining.begin(), remaining.begin() + std::ptrdiff_t(at));
   }
 }
 
 std::string name_by_command(const std::vector<std::string>& words) {
   static const std::regex interpreter(
       "(Rscript|bash|bun|dash|deno|java|julia|lua|node|nodejs|perl|php|pypy|python|ruby|sh|tsx|zsh)[0-9.]*");
-  // By its ending, because it isn't here if `env -C` or `cd` enters its folder.
+  // Scripts are recognised by their extension, because after `env -C` or `cd`, the path doesn't exist from here.
   static const std::regex script(R"([^-=][^=]*\.(R|[cm]?[jt]s|jl|lua|php|pl|py|rb|sh))");
-  static const std::regex has_text("-[a-z]*c");
+  static const std::regex command_option("-[a-z]*c");
   const std::vector<std::string> command = without_starters(words).arguments;
   const fs::path program = fs::path(command[0]).filename();
   if (!std::regex_match(program.string(), interpreter))
     return std::regex_match(program.string(), script) ? program.stem() : program;
   for (std::size_t i = 1; i < command.size(); ++i) {
     if (command[i - 1] == "-m") return command[i];
-    if (program.string().ends_with("sh") && std::regex_match(command[i - 1], has_text)) {
+    if (program.string().ends_with("sh") && std::regex_match(command[i - 1], command_option)) {
       const std::vector<std::string> inner = command_in(command[i]);
       return inner.empty() ? program.string() : name_by_command(inner);
     }
-    std::error_code none;
-    if (fs::is_regular_file(command[i], none) || std::regex_match(command[i], script))
+    std::error_code ignored_error;
+    if (fs::is_regular_file(command[i], ignored_error) || std::regex_match(command[i], script))
       return fs::path(command[i]).stem();
   }
   return program;

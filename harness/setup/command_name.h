@@ -1,4 +1,4 @@
-// Finds the program that a command starts, and names a suite that's given by its command.
+// Finds the program that a command starts, and derives a suite's name from its command.
 #pragma once
 
 #include <string>
@@ -8,12 +8,12 @@
 
 namespace setup {
 
-// Returns the command without words that only start it: `./speed 3` for `env A=1 nice -n 5 ./speed 3`. Neither `words`
-// nor the result is empty.
+// Strips wrappers from a command: it returns `./speed 3` for `env A=1 nice -n 5 ./speed 3`. Neither `words` nor the
+// result is empty.
 harness::StartedCommand without_starters(std::vector<std::string> words);
 
-// The program, script or module that has the benchmarks, without what only starts it: "speed" for
-// `env A=1 nice -n 5 python3 speed.py` and for `sh -c 'cd bench && ./speed'`. `words` has at least one.
+// Returns the name of the program, script or module that has the benchmarks, ignoring wrappers: "speed" for
+// `env A=1 nice -n 5 python3 speed.py` and for `sh -c 'cd bench && ./speed'`. `words` must not be empty.
 std::string name_by_command(const std::vector<std::string>& words);
 
 }  // namespace setup

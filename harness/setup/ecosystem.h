@@ -1,5 +1,5 @@
-// The kinds of projects that init knows. Each is one file in harness/setup/ecosystems/ that announces itself with
-// ECOSYSTEM: it looks whether the folder has such a project, builds it once, and lets each suite list itself.
+// The kinds of projects that init supports. Each is one source file that registers itself with ECOSYSTEM. It checks
+// whether the folder has such a project, builds it once, and lists the benchmarks of each suite.
 #pragma once
 
 #include <functional>
@@ -10,25 +10,26 @@
 
 namespace setup {
 
+// The settings and state of one search for suites.
 struct Search {
-  bool may_build = true;                          // false: files are only read
-  bool has_native = true;                         // false: C and C++ are left out
-  std::vector<std::string> cmake_arguments = {};  // that the project needs
+  bool may_build = true;  // if false, files are only read
+  bool has_native = true;  // if false, C and C++ are skipped
+  std::vector<std::string> cmake_arguments = {};  // extra arguments that the project needs
   std::function<void(const std::string&)> say = [](const std::string&) {};
-  TakenNames taken = {};     // by the benchmarks that were found before
-  std::string program = {};  // that somebody named as a suite, if the project has to build it
-  // Tries to run build commands where the gate can use the result, and returns whether the project's folder has the
-  // products now. If not, the caller builds them there.
+  TakenNames taken = {};  // the names of the benchmarks found so far
+  std::string program = {};  // the program that the user named as a suite, if the project has to build it
+  // Tries to run the build commands in the cache, so that the gate can reuse the result. Returns whether the project's
+  // folder now has the products. If not, the caller builds them there.
   std::function<bool(const std::vector<std::string>& commands, const std::vector<std::string>& products)> build_shared =
       [](const std::vector<std::string>&, const std::vector<std::string>&) { return false; };
 };
 
 struct Ecosystem {
-  // Lower ones are asked first: their suites keep their names.
+  // Ecosystems with a lower rank are searched first, so their suites keep their names.
   int rank;
-  // A C or C++ project is often described for several build systems. The first one whose build has a suite counts.
+  // A C or C++ project often supports several build systems. The first one that yields a suite is used.
   bool builds_native = false;
-  // Whether it is only asked if no other ecosystem has a suite: many projects have a Makefile for their chores.
+  // If set, it's only searched if no other ecosystem has a suite, because many projects use a Makefile for chores.
   bool is_last_resort = false;
   std::function<Recipe(Search&)> find;
 };

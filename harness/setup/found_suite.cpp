@@ -38,7 +38,7 @@ void take_names(std::vector<FoundSuite>& suites, TakenNames& taken) {
     const auto is_taken = [&](const auto& benchmark) {
       return taken.contains({benchmark.first, suite.prefix + benchmark.second});
     };
-    // A whole program is called like its suite, and suites have different names.
+    // A whole-program benchmark is named after its suite, and suite names are already unique.
     while (!is_whole_program(suite.kind) && std::ranges::any_of(suite.benchmarks, is_taken))
       suite.prefix.insert(0, suite.name + "/");
     for (const auto& [lane, name] : suite.benchmarks) taken.emplace(lane, suite.prefix + name);
@@ -54,10 +54,10 @@ void remove_parts(std::vector<FoundSuite>& suites,
                   const std::function<bool(const FoundSuite& whole, const FoundSuite& part)>& runs) {
   for (std::size_t i = suites.size(); i-- > 0;) {
     const FoundSuite& part = suites[i];
-    const auto has_it = [&](const FoundSuite& whole) {
+    const auto contains_part = [&](const FoundSuite& whole) {
       return &whole != &part && std::ranges::includes(whole.benchmarks, part.benchmarks) && runs(whole, part);
     };
-    if (part.problem.empty() && std::ranges::any_of(suites, has_it)) suites.erase(suites.begin() + std::ptrdiff_t(i));
+    if (part.problem.empty() && std::ranges::any_of(suites, contains_part)) suites.erase(suites.begin() + std::ptrdiff_t(i));
   }
 }
 

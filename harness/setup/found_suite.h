@@ -1,4 +1,4 @@
-// A program that may measure, and whether it does: each is asked for its benchmarks once it is built.
+// A candidate suite that init found. Once it's built, init lists its benchmarks to check that it works.
 #pragma once
 
 #include <functional>
@@ -16,33 +16,33 @@ using TakenNames = std::set<std::pair<std::string, std::string>>;
 
 struct FoundSuite {
   std::string name;
-  std::string command;       // from the folder of bench.toml
+  std::string command;  // relative to the folder of bench.toml
   std::string problem = {};  // why it cannot be measured as it is, or ""
   harness::Word<harness::SuiteKind> kind = harness::SuiteKind::benchmark;
-  std::vector<harness::PrintedNumbers::Number> numbers = {};  // that it prints, if that's how it measures
+  std::vector<harness::PrintedNumbers::Number> numbers = {};  // the metrics that it prints, if any
   // The commands of the recipe that only this suite needs. `artefacts` is unused.
   std::vector<std::string> build = {}, artefacts = {};
-  std::string prefix = {};     // before the names of its benchmarks, if another suite has the same
-  TakenNames benchmarks = {};  // that it listed, without the prefix
+  std::string prefix = {};  // added to its benchmarks' names if they collide with another suite's
+  TakenNames benchmarks = {};  // the benchmarks that it listed, without the prefix
 };
 
 harness::SuiteSpec spec_of(const FoundSuite& suite);
 
-// Asks each suite for its benchmarks, and writes down the problem of one that has none to give.
+// Lists the benchmarks of each suite, and records a problem for each suite that fails or has none.
 void list_each(std::vector<FoundSuite>& suites);
 
-// Gives the benchmarks of each suite its name as a prefix if one of their names is taken.
+// Reserves the benchmarks' names in `taken`. If one is already taken, the suite's name becomes their prefix.
 void take_names(std::vector<FoundSuite>& suites, TakenNames& taken);
 
-// Both in one.
+// Lists the benchmarks of each suite, and then reserves their names.
 void list_each(std::vector<FoundSuite>& suites, TakenNames& taken);
 
-// Removes each suite whose benchmarks are all in another one, too, so that none is measured twice: by their names, and
-// if `runs` confirms that the other suite runs the same code. Comes before take_names().
+// Removes each suite whose benchmarks all appear in another one, so that none is measured twice. The names must match,
+// and `runs` must confirm that the other suite runs the same code. Call this before reserve_names().
 void remove_parts(std::vector<FoundSuite>& suites,
                   const std::function<bool(const FoundSuite& whole, const FoundSuite& part)>& runs);
 
-// Gives each suite a name that none of `others` has, with that of its folder before it.
+// Prefixes a suite's name with `folder` if one of `others` has the same name.
 void name_apart(std::vector<FoundSuite>& suites, const std::vector<FoundSuite>& others, const std::string& folder);
 
 }  // namespace setup

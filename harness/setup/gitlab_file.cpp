@@ -12,52 +12,52 @@ namespace setup {
 namespace {
 
 constexpr const char* job = "performance";
-constexpr const char* builds_it = "swarmperf";  // the job that it may need (ci/sources/gitlab.yml)
-constexpr const char* whole = ".gitlab-ci.yml";
+constexpr const char* swarmperf_build_job = "swarmperf";  // the job that builds swarmperf (ci/sources/gitlab.yml)
+constexpr const char* gitlab_ci_file = ".gitlab-ci.yml";
 
-struct Part {
+struct YamlSection {
   std::string key, text;  // a comment has no key
 
-  bool is_ours() const { return key == job || key == builds_it; }
+  bool is_ours() const { return key == job || key == swarmperf_build_job; }
 };
 
 std::string trimmed(const std::string& text) {
-  constexpr const char* around = " \t\r\n\"'";
-  const std::size_t first = text.find_first_not_of(around);
-  return first == text.npos ? "" : text.substr(first, text.find_last_not_of(around) - first + 1);
+  constexpr const char* padding = " \t\r\n\"'";
+  const std::size_t first = text.find_first_not_of(padding);
+  return first == text.npos ? "" : text.substr(first, text.find_last_not_of(padding) - first + 1);
 }
 
-// Each from a key of the top level to the next one.
-std::vector<Part> parts_of(const std::string& text) {
-  std::vector<Part> parts;
+// Splits the text into sections, each from one top-level key to the next.
+std::vector<YamlSection> yaml_sections(const std::string& text) {
+  std::vector<YamlSection> sections;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
     const bool begins = !trimmed(line).empty() && std::string_view(" \t-").find(line[0]) == std::string_view::npos;
-    if (begins || parts.empty()) parts.push_back({line[0] == '#' ? "" : trimmed(line.substr(0, line.find(':'))), ""});
-    parts.back().text += line + "\n";
+    if (begins || sections.empty()) sections.push_back({line[0] == '#' ? "" : trimmed(line.substr(0, line.find(':'))), ""});
+    sections.back().text += line + "\n";
   }
-  return parts;
+  return sections;
 }
 
-std::string part_of(const std::string& text, const std::string& key) {
-  for (const Part& part : parts_of(text)) {
-    if (part.key == key) return part.text;
+std::string yaml_section(const std::string& text, const std::string& key) {
+  for (const YamlSection& section : yaml_sections(text)) {
+    if (section.key == key) return section.text;
   }
   return "";
 }
 
-// Of the project: those that init wrote are for merge requests themselves.
-bool is_job(const Part& part) {
+// Returns whether the section is one of the project's own jobs. The jobs that init wrote already run on merge requests.
+bool is_job(const YamlSection& section) {
   constexpr std::array<std::string_view, 12> settings = {"",      "---",      "default",       "include",
                                                          "image", "services", "before_script", "after_script",
                                                          "cache", "stages",   "variables",     "workflow"};
-  return !part.key.starts_with('.') && !part.key.starts_with(job) && !part.is_ours() &&
-         std::find(settings.begin(), settings.end(), part.key) == settings.end();
+  return !section.key.starts_with('.') && !section.key.starts_with(job) && !section.is_ours() &&
+         std::find(settings.begin(), settings.end(), section.key) == settings.end();
 }
 
-// As [build, test], or one a line.
+// The list is either inline, as in [build, test], or has one stage per line.
 std::vector<std::string> stages_in(const std::string& text) {
-  std::string list = part_of(text, "stages");
+  std::string list = yaml_section(text, "stages");
   list.erase(0, std::min(list.find(':'), list.size() - 1) + 1);
   std::replace_if(
       list.begin(), list.end(), [](char c) { return c == ',' || c == '[' || c == ']'; }, '\n');
@@ -73,23 +73,23 @@ std::vector<std::string> stages_in(const std::string& text) {
 
 }  // namespace
 
-std::string performance_job_in(const std::string& text) { return part_of(text, job); }
+std::string performance_job_in(const std::string& text) { return yaml_section(text, job); }
 
 std::string without_performance_job(const std::string& text) {
   std::string rest;
-  for (const Part& part : parts_of(text)) rest += part.is_ours() ? "" : part.text;
+  for (const YamlSection& section : yaml_sections(text)) rest += section.is_ours() ? "" : section.text;
   return rest;
 }
 
 bool has_more(const std::string& text) {
-  const std::vector<Part> parts = parts_of(text);
-  return std::any_of(parts.begin(), parts.end(), [](const Part& part) { return !part.key.empty() && !part.is_ours(); });
+  const std::vector<YamlSection> sections = yaml_sections(text);
+  return std::any_of(sections.begin(), sections.end(), [](const YamlSection& section) { return !section.key.empty() && !section.is_ours(); });
 }
 
 std::string with_included(const std::string& root) {
   static const std::regex local(R"re((?:^|[\s"'\[,])/?([\w./-]+\.ya?ml)["']?\s*(?:$|[\n,\]}]))re");
-  std::string text = harness::whole_file(root + "/" + whole).value_or("");
-  const std::string include = part_of(text, "include");
+  std::string text = harness::whole_file(root + "/" + gitlab_ci_file).value_or("");
+  const std::string include = yaml_section(text, "include");
   for (std::sregex_iterator file(include.begin(), include.end(), local); file != std::sregex_iterator(); ++file)
     text += "\n" + harness::whole_file(root + "/" + (*file)[1].str()).value_or("");
   return text;
@@ -98,16 +98,16 @@ std::string with_included(const std::string& root) {
 std::string stage_of_one_more(const std::string& text) {
   std::vector<std::string> stages = stages_in(text);
   if (stages.empty() || std::count(stages.begin(), stages.end(), "test") > 0) return "";
-  // The last one, so that no other job waits for this one. A pipeline that has only jobs of .pre and .post doesn't
-  // start.
+  // Use the last stage, so that no other job waits for this one. A pipeline doesn't start if all its jobs are in .pre
+  // and .post.
   std::erase_if(stages, [](const std::string& stage) { return stage == ".pre" || stage == ".post"; });
   return stages.empty() ? "" : stages.back();
 }
 
 bool parts_pipelines(const std::string& text) {
-  const std::vector<Part> parts = parts_of(text);
-  const bool has_jobs = std::any_of(parts.begin(), parts.end(), is_job);
-  return has_jobs && part_of(text, "workflow").empty();
+  const std::vector<YamlSection> sections = yaml_sections(text);
+  const bool has_jobs = std::any_of(sections.begin(), sections.end(), is_job);
+  return has_jobs && yaml_section(text, "workflow").empty();
 }
 
 const char* const one_pipeline =

@@ -1,31 +1,31 @@
-// What a project's .gitlab-ci.yml has already, as far as one more job depends on it. There's no need to read all of
-// YAML for this: keys of the top level begin their lines.
+// Reads as much of a project's .gitlab-ci.yml as is needed to add a job. That takes no full YAML parser, because
+// top-level keys begin their lines.
 #pragma once
 
 #include <string>
 
 namespace setup {
 
-// The text of the job `performance`; "" if it isn't there.
+// Returns the text of the job `performance`, or "" if there is none.
 std::string performance_job_in(const std::string& text);
-// Without that job, and the one that builds swarmperf for it.
+// Returns the text without that job, and without the one that builds swarmperf for it.
 std::string without_performance_job(const std::string& text);
 
-// Whether it has anything but these two and comments.
+// Returns whether the text has anything other than those two jobs and comments.
 bool has_more(const std::string& text);
 
-// The file at the root of the repository, followed by those that it includes from there.
+// Returns the text of the repository's .gitlab-ci.yml, followed by the local files that it includes.
 std::string with_included(const std::string& root);
 
-// The stage of one more job; "" if it may have the default one, `test`. A job of a stage that isn't listed makes the
+// Returns the stage for a new job, or "" if the default stage `test` will do. A job in an unlisted stage makes the
 // whole file invalid, and then nothing runs.
 std::string stage_of_one_more(const std::string& text);
 
-// Whether a job for merge requests would get a pipeline of its own. GitLab then looks only at that one before it
+// Returns whether a merge request job would get a separate pipeline. GitLab then checks only that pipeline before it
 // merges, so the project's tests could fail unnoticed.
 bool parts_pipelines(const std::string& text);
 
-// What puts all jobs into one pipeline, as GitLab's manual has it.
+// The workflow rules that put all jobs into one pipeline, from GitLab's manual.
 extern const char* const one_pipeline;
 
 }  // namespace setup

@@ -20,7 +20,7 @@ TEST(GitlabFile, AJobGetsAStageThatTheProjectHas) {
   EXPECT_EQ(stage_of_one_more("stages:\n  - build\n  - deploy\n"), "deploy");
 }
 
-TEST(GitlabFile, JobsForMergeRequestsLeaveTheOthersBehindWithoutAWorkflow) {
+TEST(GitlabFile, AMergeRequestJobSplitsThePipelineWithoutWorkflowRules) {
   EXPECT_TRUE(parts_pipelines(tests));
   EXPECT_FALSE(parts_pipelines(tests + one_pipeline));
   EXPECT_FALSE(parts_pipelines("stages: [test]\n.hidden:\n  script: x\nperformance:\n  script: y\n")) << "no other job";
@@ -36,7 +36,7 @@ TEST(GitlabFile, TheJobIsReplacedAndAllElseStays) {
   EXPECT_FALSE(has_more(comment + job + builds));
 }
 
-TEST(GitlabFile, IncludedFilesCount) {
+TEST(GitlabFile, IncludedFilesAreRead) {
   const harness::TemporaryFolder folder;
   std::filesystem::create_directory(folder.path + "/ci");
   std::ofstream(folder.path + "/ci/stages.yml") << "stages: [build]\n";

@@ -14,12 +14,12 @@ harness::ShellResult ask_make(const std::string& arguments, const std::string& f
 struct MakePlan {
   bool builds = false;
   std::string outside_change = {};  // as in ShellEffects
-  std::string error = {};           // why make couldn't tell the whole plan, or ""
+  std::string error = {};  // why the dry run was incomplete, or ""
 
   bool is_build() const { return builds && outside_change.empty(); }
 };
 
-// The default target is "".
+// Returns what make would do for the target. Pass "" for the default target.
 MakePlan plan_of_make(const std::string& target, const std::string& folder = ".");
 
 // Explains why init doesn't run a target whose plan isn't a build.

@@ -12,16 +12,16 @@ namespace setup {
 namespace {
 
 bool is_program(const std::string& target) {
-  // What make writes beside them: objects, sources and lists of dependencies.
+  // Targets with an extension are by-products: objects, sources and dependency lists.
   return std::filesystem::path(target).extension().empty() && target.find_first_of("%$*()|") == std::string::npos;
 }
 
 }  // namespace
 
-std::vector<std::string> benchmark_targets_in(const std::string& data_base) {
-  // `users` need another benchmark, and their recipe makes no file: they run it, or are only another name for it.
+std::vector<std::string> benchmark_targets_in(const std::string& database) {
+  // `users` depend on another benchmark and create no file. They either run that benchmark, or are an alias for it.
   std::set<std::string> targets, phony, users;
-  std::istringstream lines(data_base);
+  std::istringstream lines(database);
   bool is_target = true;
   std::string last;
   for (std::string line; std::getline(lines, line);) {
@@ -36,13 +36,13 @@ std::vector<std::string> benchmark_targets_in(const std::string& data_base) {
     const std::string name = last = line.substr(0, colon);
     std::istringstream needed(line.substr(std::min(line.size(), line.find_first_not_of(':', colon))));
     if (name == ".PHONY") {
-      for (std::string each; needed >> each;) phony.insert(each);
+      for (std::string word; needed >> word;) phony.insert(word);
     } else if (is_target && is_called_benchmark(name)) {
       targets.insert(name);
-      for (std::string each; needed >> each;) {
-        if (!is_called_benchmark(each)) continue;
-        targets.insert(each);
-        if (is_program(each)) users.insert(name);
+      for (std::string word; needed >> word;) {
+        if (!is_called_benchmark(word)) continue;
+        targets.insert(word);
+        if (is_program(word)) users.insert(name);
       }
     }
     is_target = true;
@@ -61,15 +61,15 @@ bool has_target(const std::string& makefile, const std::string& target) {
     const bool sets_variable = line.find('=') <= colon + 1;  // "X := y", or "X = y:z"
     if (colon == std::string::npos || sets_variable || line[0] == '\t' || line[0] == '#') continue;
     std::istringstream targets(line.substr(0, colon));
-    for (std::string each; targets >> each;) {
-      if (each == target) return true;
+    for (std::string word; targets >> word;) {
+      if (word == target) return true;
     }
   }
   return false;
 }
 
 std::vector<std::string> benchmark_targets(const std::string& folder) {
-  // The exit code only says that something is to be done.
+  // The exit code is ignored, because it only shows whether a target is out of date.
   return benchmark_targets_in(ask_make("--print-data-base --question --no-builtin-rules", folder).output);
 }
 

@@ -1,4 +1,4 @@
-// Programs that a Makefile can make, for projects that are built by make alone or by the autotools.
+// Finds the benchmark programs that a Makefile can build, for projects that use plain make or the autotools.
 #pragma once
 
 #include <string>
@@ -6,14 +6,14 @@
 
 namespace setup {
 
-// Targets of the Makefile in a folder that are called as benchmarks are, and are files: `make bench` often runs what it
-// has built, so of such a target the programs count that it needs.
+// Returns the file targets of the folder's Makefile that are named like benchmarks. `make bench` often runs what it has
+// built, so such a target is replaced by the programs that it depends on.
 std::vector<std::string> benchmark_targets(const std::string& folder);
 
-// The same from what `make --print-data-base` says.
-std::vector<std::string> benchmark_targets_in(const std::string& data_base);
+// Like benchmark_targets(), but parses the output of `make --print-data-base`.
+std::vector<std::string> benchmark_targets_in(const std::string& database);
 
-// Whether the text of a Makefile has a rule for the target.
+// Returns whether the text of a Makefile has a rule for the target.
 bool has_target(const std::string& makefile, const std::string& target);
 
 }  // namespace setup

@@ -32,23 +32,23 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-constexpr double trial_limit_s = 60;  // as a suite has it
+constexpr double trial_limit_s = 60;  // the same as a suite's default limit
 
-// "env PYTHONPATH=src", with which a suite of the same tool was found to work.
+// Returns the environment prefix of a command, such as "env PYTHONPATH=src", so that another suite can reuse it.
 std::string variables_of(const std::string& command) {
-  std::string before;
+  std::string env_prefix;
   const std::vector<std::string> words = split_arguments(command);
   for (std::size_t i = 1; i < words.size() && words[0] == "env" && words[i].find('=') != std::string::npos; ++i)
-    before += " " + harness::quoted(words[i]);
-  return before.empty() ? "" : "env" + before + " ";
+    env_prefix += " " + harness::quoted(words[i]);
+  return env_prefix.empty() ? "" : "env" + env_prefix + " ";
 }
 
-// `cargo bench` starts benches of divan, too.
-bool starts(SuiteKind tool, SuiteKind suite) {
+// `cargo bench` also runs divan benches.
+bool tool_runs_suite(SuiteKind tool, SuiteKind suite) {
   return suite == tool || (tool == SuiteKind::criterion && suite == SuiteKind::divan);
 }
 
-// Options that change what is built. init builds the programs itself, and without them.
+// Returns the options that affect the build. init builds the programs itself, without these options.
 std::string build_options_in(const std::vector<std::string>& words) {
   static const std::set<std::string> known = {"--all-features", "--features", "--no-default-features",
                                               "--profile",      "-F",         "-gcflags",
@@ -61,8 +61,8 @@ std::string build_options_in(const std::vector<std::string>& words) {
   return found;
 }
 
-// What `cargo bench --bench NAME` or `go test ./FOLDER` would run, of all that they can.
-bool is_meant(const FoundSuite& suite, const std::vector<std::string>& words) {
+// Returns whether `cargo bench --bench NAME` or `go test ./FOLDER` would run this suite.
+bool is_selected_by(const FoundSuite& suite, const std::vector<std::string>& words) {
   const auto named = std::find(words.begin(), words.end(), "--bench");
   if (named != words.end() && named + 1 != words.end())
     return suite.name == named[1] || suite.name.ends_with("/" + named[1]);
@@ -73,55 +73,55 @@ bool is_meant(const FoundSuite& suite, const std::vector<std::string>& words) {
   return true;
 }
 
-std::string unknown_build_of(const std::string& program, const std::string& command) {
+std::string unknown_build_message(const std::string& program, const std::string& command) {
   return fmt::format(
       "nothing here says how {} is built; name the command that does it: swarmperf init --force --build COMMAND "
       "--suite {}",
       program, harness::quoted(command));
 }
 
-// Whether a word of a command starts JMH: its main class, or a jar with the list that its annotation processor writes.
+// Returns whether the word starts JMH: it's the main class, or a jar with the list from JMH's annotation processor.
 bool starts_jmh(const std::string& word) {
   return word == "org.openjdk.jmh.Main" ||
          (word.ends_with(".jar") && whole_file(word).value_or("").find("META-INF/BenchmarkList") != std::string::npos);
 }
 
-// A tool of a language. What its project needs is known from the suites that init finds itself. cargo and go build what
-// they measure while they run, so the programs that they make are started instead.
-Recipe with_tool(const std::string& command, SuiteKind kind, Search& search) {
+// Returns the recipe for a command that starts a known benchmark tool. The project's needs are taken from the suites
+// that init finds itself. cargo and go compile as they run, so the programs that they build are started instead.
+Recipe recipe_for_tool(const std::string& command, SuiteKind kind, Search& search) {
   search.may_build = true;
   search.has_native = false;
   const std::vector<std::string> words = split_arguments(command);
   Recipe recipe = recipe_here(search);
   std::erase_if(recipe.suites,
-                [&](const FoundSuite& suite) { return !starts(kind, suite.kind) || !suite.problem.empty(); });
+                [&](const FoundSuite& suite) { return !tool_runs_suite(kind, suite.kind) || !suite.problem.empty(); });
   const bool builds = kind == SuiteKind::criterion || kind == SuiteKind::go;
   if (builds && !recipe.suites.empty()) {
-    std::vector<FoundSuite> meant = recipe.suites;
-    std::erase_if(meant, [&](const FoundSuite& suite) { return !is_meant(suite, words); });
-    if (!meant.empty()) recipe.suites = std::move(meant);
+    std::vector<FoundSuite> selected = recipe.suites;
+    std::erase_if(selected, [&](const FoundSuite& suite) { return !is_selected_by(suite, words); });
+    if (!selected.empty()) recipe.suites = std::move(selected);
     if (const std::string options = build_options_in(words); !options.empty())
       recipe.remarks.push_back(fmt::format(
           "the benchmarks are built without {}; if they need that, add it to [build] commands in bench.toml", options));
     return recipe;
   }
-  // The command names the script that loads one of these. Other tools are started by their own names.
+  // For these libraries, the command names a script that loads them. Other tools are started by their own names.
   const bool is_loaded = kind == SuiteKind::tinybench || kind == SuiteKind::mitata || kind == SuiteKind::benchmarkjs;
-  std::string before;
+  std::string env_prefix;
   if (recipe.suites.empty()) {
     recipe = {.what = "a project", .has_build = false};
     if (is_loaded || kind == SuiteKind::vitest) add_package(search, recipe);
   } else {
-    before = variables_of(recipe.suites[0].command);
+    env_prefix = variables_of(recipe.suites[0].command);
   }
   recipe.suites = {{is_loaded ? name_by_command(words) : std::string(text_of(kind)),
-                    (words[0] == "env" ? "" : before) + command, "", kind}};
+                    (words[0] == "env" ? "" : env_prefix) + command, "", kind}};
   search.say("running it once, to see what it measures");
   list_each(recipe.suites);
   if (!recipe.suites[0].problem.empty()) throw Error(Exit::usage, "--suite: " + recipe.suites[0].problem);
   for (const std::string& word : words) {
     if (kind != SuiteKind::jmh || !word.ends_with(".jar") || !fs::is_regular_file(word)) continue;
-    if (recipe.commands.empty()) recipe.remarks.push_back(unknown_build_of(word, command));
+    if (recipe.commands.empty()) recipe.remarks.push_back(unknown_build_message(word, command));
   }
   return recipe;
 }
@@ -144,18 +144,18 @@ Outcome run_with(const std::string& command, const std::vector<std::string>& mor
   return run(started, limits);
 }
 
-// Whether it lists benchmarks if it's asked to, as a script does that starts a program of Google Benchmark. Other
-// programs pass over the question, and print the same whatever is asked.
+// Returns whether the command lists benchmarks on request, as a wrapper script for Google Benchmark does. Other
+// programs ignore the flags, and print the same output with any filter.
 bool lists_benchmarks(const std::string& command) {
-  const std::string question = "--benchmark_list_tests=true";
-  const Outcome listed = run_with(command, {question});
+  const std::string list_flag = "--benchmark_list_tests=true";
+  const Outcome listed = run_with(command, {list_flag});
   if (listed.exit != 0 || !listed.failure.empty()) return false;
-  const Outcome none = run_with(command, {question, "--benchmark_filter=^no benchmark has this name$"});
-  return without_numbers(listed.output) != without_numbers(none.output);
+  const Outcome filtered = run_with(command, {list_flag, "--benchmark_filter=^no benchmark has this name$"});
+  return without_numbers(listed.output) != without_numbers(filtered.output);
 }
 
-// Finds out by one run how the suite measures, as far as that shows it. Throws Error(usage) if it fails.
-void try_once(FoundSuite& suite, const std::string& program) {
+// Runs the suite once to detect its kind, as far as the output shows it. Throws Error(usage) if it fails.
+void detect_kind_by_running(FoundSuite& suite, const std::string& program) {
   const std::string& command = suite.command;
   const Outcome outcome = run_with(command, {});
   if (outcome.took_too_long)
@@ -170,7 +170,7 @@ void try_once(FoundSuite& suite, const std::string& program) {
       return;
     }
   } catch (const std::runtime_error&) {
-    // It printed something else.
+    // The output isn't nanobench's.
   }
   for (const std::string& name : metric_names(outcome)) suite.numbers.push_back({name, better_by_name(name)});
   if (!suite.numbers.empty()) {
@@ -180,14 +180,14 @@ void try_once(FoundSuite& suite, const std::string& program) {
   }
 }
 
-// Returns the path of a command's program from this folder: the project's program that nice or env starts, or else the
-// first word.
+// Returns the relative path of a command's program: the project's program that nice or env starts, or else the first
+// word.
 std::string program_in(const std::vector<std::string>& words) {
   const StartedCommand started = without_starters(words);
   const std::string& name = started.arguments[0];
   const fs::path path = started.entered / name;
-  const bool is_of_project = path.is_relative() && name.find('/') != std::string::npos;
-  return is_of_project && (is_machine_code(path) || !fs::exists(path)) ? path.string() : words[0];
+  const bool is_in_project = path.is_relative() && name.find('/') != std::string::npos;
+  return is_in_project && (is_machine_code(path) || !fs::exists(path)) ? path.string() : words[0];
 }
 
 bool runs_node(const std::vector<std::string>& words) {
@@ -225,11 +225,11 @@ std::string with_python_extensions(const std::string& command, const Search& sea
 
 std::optional<Better> better_by_name(const std::string& number) {
   static const std::regex rate(R"((/|_per_)([mun]?s|sec|second|minute|hour)$)"), amount("_([mun]s|seconds|bytes)$");
-  // Fewer errors_per_second are better, and more saved_bytes.
-  static const std::regex turned(
+  // These words can reverse the direction: fewer errors_per_second are better, and so are more saved_bytes.
+  static const std::regex ambiguous(
       "alloc|collision|cost|crash|drop|err|evict|fail|fault|free|idle|interrupt|lost|miss|processed|retr|saved|stall|"
       "switch|throughput|timeout|uptime");
-  if (std::regex_search(number, turned)) return std::nullopt;
+  if (std::regex_search(number, ambiguous)) return std::nullopt;
   if (std::regex_search(number, rate)) return Better::more;
   return std::regex_search(number, amount) ? std::optional(Better::less) : std::nullopt;
 }
@@ -262,17 +262,17 @@ Recipe recipe_with(const std::string& given, const std::vector<std::string>& bui
                             "sh -c 'COMMAND' for a line of the shell",
                             words[0]));
   if (const auto tool = tool_in(words)) {
-    Recipe recipe = with_tool(command, *tool, search);
+    Recipe recipe = recipe_for_tool(command, *tool, search);
     if (!build.empty()) {
       recipe.commands = build;
-      recipe.remarks.clear();  // on those that init found
+      recipe.remarks.clear();  // they were about the commands that init found
     }
     return recipe;
   }
   const std::string typed = program_in(words), program = fs::path(typed).lexically_normal();
-  const bool is_of_system =
+  const bool is_system_program =
       program.starts_with("node_modules/") || (typed.find('/') == std::string::npos && !fs::exists(program));
-  const bool is_built = !is_of_system && (is_machine_code(program) || !fs::exists(program));
+  const bool is_built = !is_system_program && (is_machine_code(program) || !fs::exists(program));
   search.may_build = false;
   if (is_built) search.program = program;
   Recipe recipe = recipe_here(search);
@@ -280,22 +280,22 @@ Recipe recipe_with(const std::string& given, const std::vector<std::string>& bui
   if (!build.empty()) {
     recipe.commands = build;
   } else if (!recipe.has_build && is_built) {
-    recipe.remarks.push_back(unknown_build_of(program, command));
+    recipe.remarks.push_back(unknown_build_message(program, command));
   }
   recipe.suites = {{name_by_command(words), command, "", kind_of(program)}};
   if (build.empty() && !is_built && runs_python(words))
     recipe.suites[0].command = with_python_extensions(command, search, recipe);
   recipe.sure = true;
-  // Somebody's own build keeps its settings.
+  // Don't build in the user's own build folder, so that it keeps its settings.
   const bool is_free =
       recipe.build_folder.empty() || !fs::exists(recipe.build_folder) || recipe.build_folder == free_build_folder();
   std::string why = program + " isn't there yet";
-  if (!is_of_system && !fs::exists(program) && !recipe.commands.empty() && is_free) {
+  if (!is_system_program && !fs::exists(program) && !recipe.commands.empty() && is_free) {
     search.say("building " + program + ", to try it");
     const std::string error = error_of(recipe.commands);
     why = error.empty() ? "the build makes no " + program : fmt::format("{} doesn't build: {}", program, error);
   }
-  if (!is_of_system && !fs::exists(program)) {
+  if (!is_system_program && !fs::exists(program)) {
     recipe.remarks.push_back(
         fmt::format("{}; init assumes that it's a Google Benchmark executable. If it isn't, type this once it's built: "
                     "swarmperf init --force --suite {}",
@@ -306,7 +306,7 @@ Recipe recipe_with(const std::string& given, const std::vector<std::string>& bui
     recipe.suites[0].kind = *framework;
   } else {
     search.say("running it once, to see what it measures");
-    try_once(recipe.suites[0], program);
+    detect_kind_by_running(recipe.suites[0], program);
   }
   std::vector<std::string> known;
   for (const PrintedNumbers::Number& number : recipe.suites[0].numbers) {

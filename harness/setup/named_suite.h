@@ -1,5 +1,5 @@
-// A suite that somebody names by its command, such as './tool 3000000' or 'python3 -m pytest bench'. It's tried before
-// it is written down: only that shows how it measures, and what it needs.
+// Sets up a suite that the user gives as a command, such as './tool 3000000' or 'python3 -m pytest bench'. The command
+// is run before it's written to bench.toml, because only that shows its kind and its requirements.
 #pragma once
 
 #include <optional>
@@ -10,14 +10,14 @@
 
 namespace setup {
 
-// The project with this suite alone. It's built by `build`, or as its files say. Throws Error(usage) if the command is
-// none, or fails.
+// Returns a recipe with only this suite. It's built by `build`, or else by the project's build system. Throws
+// Error(usage) if the command is invalid or fails.
 Recipe recipe_with(const std::string& given, const std::vector<std::string>& build, Search search);
 
-// Whether less or more of a number is better, if its name leaves no doubt: less of parse_ms, more of words_per_second.
+// Infers the better direction from a metric's name, if it's unambiguous: less for parse_ms, more for words_per_second.
 std::optional<harness::Better> better_by_name(const std::string& number);
 
-// The tool that a command starts, as its words say; nothing for any other program.
+// Returns the benchmark tool that a command starts, judging by its words, or nothing for any other program.
 std::optional<harness::SuiteKind> tool_in(const std::vector<std::string>& words);
 
 }  // namespace setup

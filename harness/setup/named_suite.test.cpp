@@ -1,4 +1,4 @@
-// A suite that is named by its command is tried: what it prints says how it measures.
+// Tests suites that the user gives as a command. Their output determines their kind.
 #include "harness/setup/named_suite.h"
 
 #include <gtest/gtest.h>
@@ -19,17 +19,17 @@ namespace {
 namespace fs = std::filesystem;
 using harness::SuiteKind;
 
-class NamedSuites : public testing::Test {
+class UserSuites : public testing::Test {
  protected:
-  NamedSuites() { fs::current_path(folder_.path); }
-  ~NamedSuites() override { fs::current_path(before_); }
+  UserSuites() { fs::current_path(folder_.path); }
+  ~UserSuites() override { fs::current_path(before_); }
 
   static void write_script(const std::string& lines) {
     std::ofstream("tool") << "#!/bin/sh\n" << lines << "\n";
     fs::permissions("tool", fs::perms::owner_all);
   }
-  // Returns the recipe if that script stands in for cargo, or for another program.
-  static Recipe recipe_with_cargo(const std::string& command, const std::string& program = "cargo") {
+  // Returns the recipe, with the script `tool` installed in place of cargo or another program.
+  static Recipe recipe_with_fake_tool(const std::string& command, const std::string& program = "cargo") {
     fs::copy("tool", program, fs::copy_options::overwrite_existing);
     const std::string path = std::getenv("PATH");
     setenv("PATH", (fs::current_path().string() + ":" + path).c_str(), 1);
@@ -43,7 +43,7 @@ class NamedSuites : public testing::Test {
   const harness::TemporaryFolder folder_;
 };
 
-TEST_F(NamedSuites, ToolsAreKnownByTheirNames) {
+TEST_F(UserSuites, ToolsAreKnownByTheirNames) {
   const auto tool = [](const std::string& command) { return tool_in(harness::split_arguments(command)); };
   EXPECT_EQ(tool("python3 -m pytest benchmarks"), SuiteKind::pytest);
   EXPECT_EQ(tool("env A=1 cargo bench --bench speed"), SuiteKind::criterion);
@@ -55,7 +55,7 @@ TEST_F(NamedSuites, ToolsAreKnownByTheirNames) {
   EXPECT_EQ(tool("node bench.mjs"), SuiteKind::tinybench);
 }
 
-TEST_F(NamedSuites, AScriptOfNpmIsStartedWithoutIt) {
+TEST_F(UserSuites, AnNpmScriptIsStartedDirectly) {
   fs::create_directories("node_modules/.bin");
   std::ofstream("node_modules/.bin/vitest").flush();
   std::ofstream("package.json")
@@ -75,7 +75,7 @@ TEST_F(NamedSuites, AScriptOfNpmIsStartedWithoutIt) {
   EXPECT_EQ(recipe.suites.at(0).command, "cat speed.txt");
 }
 
-TEST_F(NamedSuites, OthersAreKnownByWhatTheyPrint) {
+TEST_F(UserSuites, OtherKindsAreDetectedFromTheOutput) {
   const auto kind = [](const std::string& lines) {
     write_script(lines);
     const Recipe recipe = recipe_with("./tool 3000", {}, {});
@@ -91,18 +91,18 @@ TEST_F(NamedSuites, OthersAreKnownByWhatTheyPrint) {
 }
 
 // Running a jar of JMH to its end takes many minutes, but it lists its benchmarks in a moment.
-TEST_F(NamedSuites, AJarOfJmhIsOnlyListed) {
+TEST_F(UserSuites, AJmhJarIsOnlyListed) {
   std::ofstream("speed.jar") << "META-INF/BenchmarkList";
   write_script(
       "while [ \"${1:--rff}\" != -rff ]; do shift; done\n"
       "echo '[{\"benchmark\": \"org.x.Parse\", \"mode\": \"avgt\", \"primaryMetric\": "
       "{\"score\": 5, \"scoreUnit\": \"ns/op\", \"rawData\": [[5]]}}]' > \"$2\"");
-  const Recipe recipe = recipe_with_cargo("java -jar speed.jar", "java");
+  const Recipe recipe = recipe_with_fake_tool("java -jar speed.jar", "java");
   EXPECT_EQ(SuiteKind(recipe.suites.at(0).kind), SuiteKind::jmh);
   EXPECT_EQ(recipe.remarks.at(0).find("nothing here says how speed.jar is built; "), 0U);
 }
 
-TEST_F(NamedSuites, AreCalledAfterTheScriptThatIsRun) {
+TEST_F(UserSuites, AreNamedAfterTheirScript) {
   const auto name = [](const std::string& command) { return recipe_with(command, {}, {}).suites.at(0).name; };
   std::ofstream("speed.sh") << "echo METRIC parse_ms=2\n";
   for (const char* command : {"sh speed.sh", "bash -e ./speed.sh 3", "env A=1 sh speed.sh"})
@@ -112,7 +112,7 @@ TEST_F(NamedSuites, AreCalledAfterTheScriptThatIsRun) {
   EXPECT_EQ(name("./tool speed.sh"), "tool");
 }
 
-TEST_F(NamedSuites, AreNotCalledAfterWhatStartsThem) {
+TEST_F(UserSuites, AreNotNamedAfterWrappers) {
   const std::vector<std::pair<std::string, std::string>> names = {
       {"env A=1 /usr/bin/python3 speed.py", "speed"},
       {"env -u A -C bench python3.11 speed.py 3", "speed"},
@@ -139,7 +139,7 @@ TEST_F(NamedSuites, AreNotCalledAfterWhatStartsThem) {
   for (const auto& [command, name] : names) EXPECT_EQ(name_by_command(harness::split_arguments(command)), name);
 }
 
-TEST_F(NamedSuites, FindTheBuiltProgramBehindWhatStartsIt) {
+TEST_F(UserSuites, FindTheBuiltProgramBehindWrappers) {
   const auto lacks_build_of = [](const std::string& command, const std::string& program) {
     return recipe_with(command, {}, {}).remarks.at(0).starts_with("nothing here says how " + program + " is built");
   };
@@ -160,7 +160,7 @@ TEST(BetterByName, IsOnlyKnownIfTheNameLeavesNoDoubt) {
     EXPECT_EQ(better_by_name(name), std::nullopt) << name;
 }
 
-TEST_F(NamedSuites, SayWhatTheirNumbersNamesTell) {
+TEST_F(UserSuites, ReportTheDirectionsInferredFromMetricNames) {
   std::ofstream("both.sh") << "echo METRIC parse_ms=2; echo METRIC words_per_s=9\n";
   EXPECT_EQ(
       recipe_with("sh both.sh", {}, {}).remarks,
@@ -168,7 +168,7 @@ TEST_F(NamedSuites, SayWhatTheirNumbersNamesTell) {
                                "change `better` in bench.toml"});
 }
 
-TEST_F(NamedSuites, AProgramOfCMakeIsBuiltWhereItIs) {
+TEST_F(UserSuites, ACMakeProgramIsBuiltInItsExistingFolder) {
   fs::create_directories("build/bin");
   std::ofstream("CMakeLists.txt") << "project(tool)\n";
   std::ofstream("build/CMakeCache.txt").flush();
@@ -187,7 +187,7 @@ TEST_F(NamedSuites, AProgramOfCMakeIsBuiltWhereItIs) {
   EXPECT_EQ(recipe_with("build/speed", {}, {}).commands.at(1), "cmake --build build --parallel --target speed");
 }
 
-TEST_F(NamedSuites, AProgramOfGoOrRustIsBuiltByItsTool) {
+TEST_F(UserSuites, AGoOrRustProgramIsBuiltByItsTool) {
   using Commands = std::vector<std::string>;
   fs::create_directories("target/release/examples");
   for (const char* program : {"speed", "target/release/speed", "target/release/examples/speed"})
@@ -195,16 +195,16 @@ TEST_F(NamedSuites, AProgramOfGoOrRustIsBuiltByItsTool) {
   std::ofstream("go.mod").flush();
   std::ofstream("Cargo.toml").flush();
   write_script("printf 'speed: go1.26\\n\\tpath\\texample.org/x/cmd/speed\\n\\tmod\\texample.org/x\\n'");
-  EXPECT_EQ(recipe_with_cargo("./speed 3", "go").commands, Commands{"go build -o speed example.org/x/cmd/speed"});
+  EXPECT_EQ(recipe_with_fake_tool("./speed 3", "go").commands, Commands{"go build -o speed example.org/x/cmd/speed"});
   write_script("printf 'speed: go1.26\\n\\tpath\\texample.org/x/words.test\\n'");
-  EXPECT_EQ(recipe_with_cargo("./speed 3", "go").commands, Commands{"go test -c -o speed example.org/x/words"});
+  EXPECT_EQ(recipe_with_fake_tool("./speed 3", "go").commands, Commands{"go test -c -o speed example.org/x/words"});
   fs::remove("go.mod");
   EXPECT_EQ(recipe_with("target/release/speed", {}, {}).commands, Commands{"cargo build --release --bin speed"});
   EXPECT_EQ(recipe_with("target/release/examples/speed", {}, {}).commands,
             Commands{"cargo build --release --example speed"});
 }
 
-TEST_F(NamedSuites, ACommittedMakefileStaysAsItIsUnlessItNeedsConfigure) {
+TEST_F(UserSuites, ACommittedMakefileStaysAsItIsUnlessItNeedsConfigure) {
   write_script("echo done");
   fs::copy("tool", "configure");
   std::ofstream("tool.c").flush();
@@ -221,7 +221,7 @@ TEST_F(NamedSuites, ACommittedMakefileStaysAsItIsUnlessItNeedsConfigure) {
   EXPECT_EQ(commands(), (std::vector<std::string>{"./configure", "make"}));
 }
 
-TEST_F(NamedSuites, CargoStartsBenchesOfDivan) {
+TEST_F(UserSuites, CargoRunsDivanBenches) {
   std::ofstream("Cargo.toml").flush();
   fs::create_directory("part");
   std::ofstream("part/speed.rs") << "fn main() { divan::main(); }\n";
@@ -234,7 +234,7 @@ TEST_F(NamedSuites, CargoStartsBenchesOfDivan) {
       "*) echo 'speed      fastest  │ slowest  │ median  │ mean  │ samples │ iters'\n"
       "   echo '╰─ parse   1 ns     │ 2 ns     │ 1 ns    │ 1 ns  │ 1       │ 1';;\n"
       "esac");
-  const Recipe recipe = recipe_with_cargo("cargo bench --features=fast --bench speed");
+  const Recipe recipe = recipe_with_fake_tool("cargo bench --features=fast --bench speed");
   ASSERT_EQ(recipe.suites.size(), 1U);
   EXPECT_EQ(recipe.suites[0].kind, SuiteKind::divan) << recipe.suites[0].problem;
   EXPECT_EQ(recipe.suites[0].command, "env -C part ../target/swarmperf/speed");
@@ -245,8 +245,8 @@ TEST_F(NamedSuites, CargoStartsBenchesOfDivan) {
   EXPECT_EQ(recipe.remarks[0].find("the benchmarks are built without --features; "), 0U);
 }
 
-// What a group sets can't be overruled, and what is set for all of them can.
-TEST_F(NamedSuites, GroupsOfCriterionWithTimesOfTheirOwnAreMeasuredQuickly) {
+// The command line can override criterion's global times, but not those of a group.
+TEST_F(UserSuites, CriterionGroupsWithCustomTimesUseQuickMode) {
   std::ofstream("Cargo.toml").flush();
   fs::create_directory("benches");
   write_script(
@@ -259,14 +259,14 @@ TEST_F(NamedSuites, GroupsOfCriterionWithTimesOfTheirOwnAreMeasuredQuickly) {
       "esac");
   const auto command_for = [](const std::string& source) {
     std::ofstream("benches/speed.rs") << "use criterion::*;\nfn bench(c: &mut Criterion) {\n" << source;
-    return recipe_with_cargo("cargo bench").suites.at(0).command;
+    return recipe_with_fake_tool("cargo bench").suites.at(0).command;
   };
-  const std::string of_all = "config = Criterion::default()\n  .measurement_time(TEN);\n";
-  EXPECT_EQ(command_for(of_all), "target/swarmperf/speed");
-  EXPECT_EQ(command_for("group.measurement_time(TEN);\n" + of_all), "target/swarmperf/speed --quick");
+  const std::string global_times = "config = Criterion::default()\n  .measurement_time(TEN);\n";
+  EXPECT_EQ(command_for(global_times), "target/swarmperf/speed");
+  EXPECT_EQ(command_for("group.measurement_time(TEN);\n" + global_times), "target/swarmperf/speed --quick");
 }
 
-TEST_F(NamedSuites, CratesOutsideOfTheWorkspaceAreBuiltToo) {
+TEST_F(UserSuites, CratesOutsideOfTheWorkspaceAreBuiltToo) {
   for (const fs::path folder : {".", "bench"}) {
     fs::create_directories(folder / "benches");
     std::ofstream(folder / "Cargo.toml").flush();
@@ -285,7 +285,7 @@ TEST_F(NamedSuites, CratesOutsideOfTheWorkspaceAreBuiltToo) {
       "   echo 'speed      fastest  │ slowest  │ median  │ mean  │ samples │ iters'\n"
       "   echo \"╰─ $name   1 ns     │ 2 ns     │ 1 ns    │ 1 ns  │ 1       │ 1\";;\n"
       "esac");
-  const Recipe recipe = recipe_with_cargo("cargo bench");
+  const Recipe recipe = recipe_with_fake_tool("cargo bench");
   ASSERT_EQ(recipe.suites.size(), 2U);
   EXPECT_EQ(recipe.suites[1].command, "env -C bench ../target/swarmperf/bench-speed") << recipe.suites[1].problem;
   ASSERT_EQ(recipe.commands.size(), 2U);
@@ -293,8 +293,8 @@ TEST_F(NamedSuites, CratesOutsideOfTheWorkspaceAreBuiltToo) {
       << recipe.commands[1];
 }
 
-// cargo's answer can't be parsed.
-TEST_F(NamedSuites, AreKeptIfAnotherToolOfTheProjectFails) {
+// The script prints output for cargo that can't be parsed.
+TEST_F(UserSuites, AreKeptIfAnotherToolOfTheProjectFails) {
   for (const char* file : {"go.mod", "Cargo.toml"}) std::ofstream(file).flush();
   std::ofstream("x_test.go") << "func BenchmarkSum(b *testing.B) {}\n";
   write_script(
@@ -304,14 +304,14 @@ TEST_F(NamedSuites, AreKeptIfAnotherToolOfTheProjectFails) {
       "*) printf 'pkg: example.org/x\\nBenchmarkSum \\t1000\\t5 ns/op\\nPASS\\n';;\n"
       "esac");
   fs::copy("tool", "cargo");
-  const Recipe recipe = recipe_with_cargo("go test", "go");
+  const Recipe recipe = recipe_with_fake_tool("go test", "go");
   ASSERT_EQ(recipe.suites.size(), 1U);
   EXPECT_EQ(recipe.suites[0].command, "./bench.test");
   ASSERT_EQ(recipe.left_out.size(), 1U);
   EXPECT_EQ(recipe.left_out[0].find("a part of the project: "), 0U) << recipe.left_out[0];
 }
 
-TEST_F(NamedSuites, OneThatFailsIsNotWrittenDown) {
+TEST_F(UserSuites, AFailingCommandIsRejected) {
   write_script("echo 'usage: tool COUNT' >&2; exit 2");
   const auto expect_refusal = [](const std::string& command, const std::string& text) {
     try {
@@ -326,7 +326,7 @@ TEST_F(NamedSuites, OneThatFailsIsNotWrittenDown) {
   expect_refusal("tool 1000", "there's no program called tool; install it, type ./tool if it's in this folder");
 }
 
-TEST_F(NamedSuites, SayWhyTheirProgramIsNotThere) {
+TEST_F(UserSuites, ExplainWhyTheirProgramIsMissing) {
   const auto remark = [](const std::vector<std::string>& build) {
     return recipe_with("./tool", build, {}).remarks.at(0);
   };

@@ -19,16 +19,16 @@ using harness::SuiteKind;
 namespace fs = std::filesystem;
 
 bool is_typescript(const std::string& file) {
-  const std::string ending = fs::path(file).extension();
-  return ending == ".ts" || ending == ".mts" || ending == ".cts";
+  const std::string extension = fs::path(file).extension();
+  return extension == ".ts" || extension == ".mts" || extension == ".cts";
 }
 
 bool is_script(const std::string& file) {
-  const std::string ending = fs::path(file).extension();
-  return is_typescript(file) || ending == ".js" || ending == ".mjs" || ending == ".cjs";
+  const std::string extension = fs::path(file).extension();
+  return is_typescript(file) || extension == ".js" || extension == ".mjs" || extension == ".cjs";
 }
 
-// Node does from 22.18 on.
+// Node can run TypeScript from version 22.18 on.
 bool runs_typescript() {
   static const bool strips =
       harness::shell("node -p process.features.typescript | grep -Eq 'strip|transform'").exit == 0;
@@ -43,15 +43,15 @@ std::optional<SuiteKind> tool_in(const std::string& script) {
   return found[2] == "mitata" ? SuiteKind::mitata : SuiteKind::benchmarkjs;
 }
 
-// Whether a text has the name between quotes, alone or behind a path, with or without its ending.
-bool names(const std::string& text, const fs::path& file) {
+// Returns whether the text has the file's name in quotes, with or without a path and an extension.
+bool mentions_file(const std::string& text, const fs::path& file) {
   const std::string stem = file.stem();
   for (std::size_t at = text.find(stem); at != std::string::npos; at = text.find(stem, at + 1)) {
     std::size_t end = at + stem.size();
     if (text.compare(end, file.extension().string().size(), file.extension()) == 0)
       end += file.extension().string().size();
-    const auto is_one_of = [&](std::size_t place, std::string_view set) {
-      return place < text.size() && set.find(text[place]) != std::string_view::npos;
+    const auto is_one_of = [&](std::size_t position, std::string_view set) {
+      return position < text.size() && set.find(text[position]) != std::string_view::npos;
     };
     if (at > 0 && is_one_of(at - 1, "/\"'`") && is_one_of(end, "\"'`")) return true;
   }
@@ -61,8 +61,8 @@ bool names(const std::string& text, const fs::path& file) {
 }  // namespace
 
 bool is_for_vitest(const std::string& file) {
-  static const std::regex ending(R"(\.(bench|benchmark)\.[cm]?[jt]sx?$)");
-  return std::regex_search(file, ending);
+  static const std::regex extension(R"(\.(bench|benchmark)\.[cm]?[jt]sx?$)");
+  return std::regex_search(file, extension);
 }
 
 std::string installed_program(const std::string& name, const std::string& folder, const std::string& from) {
@@ -76,7 +76,7 @@ std::string installed_program(const std::string& name, const std::string& folder
 std::string command_run_by(const std::vector<std::string>& words) {
   static const std::set<std::string> programs = {"npm", "pnpm", "yarn"};
   static const std::regex build_first(R"(^\s*(npm run|pnpm|pnpm run|yarn|yarn run) build\s*&&)");
-  // They may call programs of packages, which npm adds to PATH.
+  // These may call the programs of packages, which only npm adds to PATH.
   static const std::regex calls_others(R"((.*/)?(ba|da|z)?sh|make|.*\.sh)");
   const std::size_t at = words.size() > 1 && words[1] == "run" ? 2 : 1;
   const nlohmann::json package = package_in(".");
@@ -96,7 +96,7 @@ std::string command_run_by(const std::vector<std::string>& words) {
       std::ranges::find_if(command, [](const std::string& word) { return word.find('=') == std::string::npos; });
   if (program == command.end() || std::regex_match(*program, calls_others)) return "";
   const auto given = words.begin() + std::ptrdiff_t(at) + 1, end = std::find(given, words.end(), "--");
-  // npm takes the options before "--" for itself, such as --workspace.
+  // npm consumes the options before "--" itself, such as --workspace.
   if (words[0] == "npm" && std::any_of(given, end, [](const std::string& word) { return word.starts_with('-'); }))
     return "";
   // A program that isn't found may come with the packages, once they're installed.
@@ -144,7 +144,7 @@ std::vector<Script> users_of(const Script& script, const std::set<std::string>& 
   std::vector<Script> users;
   for (const std::string& file : files) {
     if (file == script.file || !is_script(file) || folder_of(file) != folder_of(script.file)) continue;
-    if (names(harness::whole_file(file).value_or(""), script.file)) users.push_back({file, script.kind});
+    if (mentions_file(harness::whole_file(file).value_or(""), script.file)) users.push_back({file, script.kind});
   }
   return users;
 }

@@ -1,4 +1,4 @@
-// Scripts of an npm project that measure, by the tool that they load.
+// Finds the benchmark scripts of an npm project, by the library that they load.
 #pragma once
 
 #include <set>
@@ -10,33 +10,33 @@
 namespace setup {
 
 struct Script {
-  std::string file;  // from the folder of bench.toml
+  std::string file;  // relative to the folder of bench.toml
   harness::SuiteKind kind;
 };
 
-// Those that load tinybench, mitata or benchmark.js. Benchmarks of Vitest have a tool that starts them.
+// Returns the scripts that load tinybench, mitata or benchmark.js. Vitest's benchmarks are started by Vitest instead.
 std::vector<Script> measuring_scripts(const std::set<std::string>& files);
 
-// How one is started. TypeScript is run by tsx, which the project may lack (`has_tsx`), or by a new Node itself.
+// Returns the suite that runs a script. TypeScript is run by tsx if the project has it, or else by a recent Node.
 FoundSuite suite_of(const Script& script, bool has_tsx);
 
-// Other scripts of its folder that name it: some are made to be started or imported by another, which tells them what
-// to measure, and do nothing alone.
+// Returns the other scripts in the same folder that mention this one. Some scripts do nothing on their own, and are
+// meant to be started or imported by another one that chooses what to measure.
 std::vector<Script> users_of(const Script& script, const std::set<std::string>& files);
 
-// Whether a script imports another one, whose benchmarks run then. False if the other may check how it was started.
+// Returns whether `script` imports `other`, and so runs its benchmarks. False if `other` may check how it was started.
 bool imports(const std::string& script, const std::string& other);
 
-// How a command that starts in `from` calls the program of a package, such as vitest, that the scripts in `folder` use:
-// npx would start npm first, which takes as long as a benchmark.
+// Returns the path, relative to `from`, of a package's program, such as vitest, that the scripts in `folder` use. This
+// avoids npx, which starts npm first and so takes as long as a benchmark.
 std::string installed_program(const std::string& name, const std::string& folder = ".", const std::string& from = ".");
 
-// Returns the command that `npm run NAME`, or the same with pnpm or yarn, starts according to package.json, because npm
-// itself takes as long as a benchmark. Returns "" for any other command, and for a script that needs a shell, or
-// something else that npm does.
+// Returns the command that `npm run NAME` (or pnpm or yarn) would start according to package.json, because npm itself
+// takes as long as a benchmark. Returns "" for any other command, and for a script that needs a shell or another
+// feature of npm.
 std::string command_run_by(const std::vector<std::string>& words);
 
-// Of "bench/parse.bench.ts": Vitest finds them by their names.
+// Vitest finds benchmarks by their file names, such as "bench/parse.bench.ts".
 bool is_for_vitest(const std::string& file);
 
 }  // namespace setup

@@ -23,15 +23,15 @@ namespace setup {
 namespace {
 
 using namespace harness;
-using Files = std::vector<std::string>;
+using ProjectFileList = std::vector<std::string>;
 
-// Of its own, and without a type of build: a release build leaves out assertions, and many tests are nothing else.
+// Tests get a separate folder with no build type, because a release build removes the assertions that they rely on.
 constexpr const char* test_build = "build-swarmperf-tests";
 
-bool has_file(const Files& files, const char* name) { return std::binary_search(files.begin(), files.end(), name); }
+bool has_file(const ProjectFileList& files, const char* name) { return std::binary_search(files.begin(), files.end(), name); }
 
-// Whether a file with such a name has such a text.
-bool any_has(const Files& files, const std::regex& name, const std::regex& text) {
+// Returns whether any file matches `name` with its path and `text` with its contents.
+bool any_file_matches(const ProjectFileList& files, const std::regex& name, const std::regex& text) {
   return std::any_of(files.begin(), files.end(), [&](const std::string& file) {
     return std::regex_search(file, name) && std::regex_search(whole_file(file).value_or(""), text);
   });
@@ -41,7 +41,7 @@ OwnTests run_by(const std::string& program, const std::string& arguments) {
   return {{program + " " + arguments}, is_installed(program) ? "" : program + " is not installed"};
 }
 
-// The target that a project's own Makefile has for its tests. It may run those of any language.
+// Uses the test target of the project's own Makefile, which may run tests in any language.
 OwnTests run_by_make() {
   std::optional<std::string> makefile;
   for (const char* file : {"GNUmakefile", "makefile", "Makefile"}) {  // make reads the first one that's there
@@ -70,21 +70,21 @@ OwnTests run_by_ctest(std::vector<std::string> cmake_arguments) {
   if (!error.empty()) {
     tests.problem = "CMake can't configure this project: " + error;
   } else if (shell("ctest --show-only", test_build).output.ends_with("Total Tests: 0")) {
-    std::error_code none;
-    std::filesystem::remove_all(test_build, none);
-    return {};  // an option switches them on, or they belong to a library that was copied here
+    std::error_code ignored_error;
+    std::filesystem::remove_all(test_build, ignored_error);
+    return {};  // the tests need an option, or belong to a bundled library
   }
   return tests;
 }
 
-OwnTests run_by_pytest(const Files& files, bool have_benchmarks) {
-  const PythonWay way = python_ways(files).front();
+OwnTests run_by_pytest(const ProjectFileList& files, bool have_benchmarks) {
+  const PythonWay python_setup = python_ways(files).front();
   const auto has_module = [](const std::string& name) { return shell("python3 -c 'import " + name + "'").exit == 0; };
-  OwnTests tests = {way.commands};
-  tests.commands.push_back((way.path == "." ? "" : fmt::format("env PYTHONPATH={} ", way.path)) + "python3 -m pytest");
+  OwnTests tests = {python_setup.commands};
+  tests.commands.push_back((python_setup.path == "." ? "" : fmt::format("env PYTHONPATH={} ", python_setup.path)) + "python3 -m pytest");
   if (!has_module("pytest")) {
     tests.problem = "pytest is not installed: python3 -m pip install pytest";
-  } else if (!way.commands.empty()) {
+  } else if (!python_setup.commands.empty()) {
     tests.problem = "the package has to be compiled first";
   } else if (have_benchmarks && has_module("pytest_benchmark")) {
     tests.commands.back() += " --benchmark-disable";  // each benchmark runs once, as a test
@@ -96,7 +96,7 @@ bool has_npm_test() {
   const nlohmann::json package = package_in(".");
   if (!package.is_object()) return false;
   const nlohmann::json scripts = package.value("scripts", nlohmann::json::object());
-  // npm init writes one that only fails.
+  // `npm init` writes a test script that only fails.
   return scripts.contains("test") && scripts["test"].dump().find("no test specified") == std::string::npos;
 }
 
@@ -110,20 +110,20 @@ OwnTests own_tests(const std::vector<std::string>& cmake_arguments,
   static const std::regex java(R"((^|/)src/test/.*\.java$)"), java_test("@Test");
   static const std::regex python(R"((^|/)(test_[^/]*|[^/]*_test)\.py$)"), python_test(R"((^|\n)\s*(async )?def test)");
   if (OwnTests tests = run_by_make(); !tests.commands.empty()) return tests;
-  const Files files = project_files();
+  const ProjectFileList files = project_files();
   std::vector<OwnTests> found;
-  if (has_file(files, "CMakeLists.txt") && is_installed("cmake") && any_has(files, cmake, ctest)) {
+  if (has_file(files, "CMakeLists.txt") && is_installed("cmake") && any_file_matches(files, cmake, ctest)) {
     say("asking CMake for the tests");
     found.push_back(run_by_ctest(cmake_arguments));
   }
-  if (has_file(files, "go.mod") && any_has(files, go, go_test)) found.push_back(run_by("go", "test ./..."));
-  if (has_file(files, "Cargo.toml") && any_has(files, rust, rust_test)) found.push_back(run_by("cargo", "test"));
-  if (has_file(files, "pom.xml") && any_has(files, java, java_test)) found.push_back(run_by("mvn", "--quiet test"));
+  if (has_file(files, "go.mod") && any_file_matches(files, go, go_test)) found.push_back(run_by("go", "test ./..."));
+  if (has_file(files, "Cargo.toml") && any_file_matches(files, rust, rust_test)) found.push_back(run_by("cargo", "test"));
+  if (has_file(files, "pom.xml") && any_file_matches(files, java, java_test)) found.push_back(run_by("mvn", "--quiet test"));
   if (has_npm_test()) found.push_back(run_by("npm", "test"));
   std::erase_if(found, [](const OwnTests& tests) { return tests.commands.empty(); });
-  // Projects in other languages have scripts in Python, too.
-  if ((found.empty() || is_python_project(files)) && any_has(files, python, python_test))
-    found.push_back(run_by_pytest(files, any_has(files, python, std::regex("benchmark"))));
+  // Projects in other languages have Python scripts, too.
+  if ((found.empty() || is_python_project(files)) && any_file_matches(files, python, python_test))
+    found.push_back(run_by_pytest(files, any_file_matches(files, python, std::regex("benchmark"))));
   if (found.empty()) return {};
   OwnTests all = found.front();
   for (std::size_t i = 1; i < found.size(); ++i) {

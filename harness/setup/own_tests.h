@@ -1,5 +1,5 @@
-// The commands that run a project's own tests: [try] checks in bench.toml, so that `swarmperf try` keeps no change that
-// breaks the program.
+// Finds the commands that run a project's own tests. They become [try] checks in bench.toml, so that `swarmperf try`
+// never keeps a change that breaks the program.
 #pragma once
 
 #include <functional>
@@ -10,7 +10,7 @@
 
 namespace setup {
 
-// Of the project in this folder. CMake is asked for its tests, with these arguments that the project needs.
+// Returns the test commands of the project in this folder. A CMake project is configured with `cmake_arguments`.
 OwnTests own_tests(const std::vector<std::string>& cmake_arguments, const std::function<void(const std::string&)>& say);
 
 }  // namespace setup

@@ -44,7 +44,7 @@ TEST_F(ProjectsWithTests, RunThemByTheUsualCommand) {
   EXPECT_EQ(found_in({{"test_a.py", "def test_a(): pass\n"}}).commands, Commands{"python3 -m pytest"});
 }
 
-TEST_F(ProjectsWithTests, NoneAreMadeUp) {
+TEST_F(ProjectsWithTests, GetNoCommandWithoutTests) {
   EXPECT_TRUE(found_in({}).commands.empty());
   EXPECT_TRUE(found_in({{"Makefile", "words: words.c\n"}, {"a_test.go", "func BenchmarkA() {}\n"}}).commands.empty());
   const std::string by_npm = R"({"scripts": {"test": "echo \"Error: no test specified\" && exit 1"}})";
@@ -52,7 +52,7 @@ TEST_F(ProjectsWithTests, NoneAreMadeUp) {
   EXPECT_TRUE(found_in({{"package.json", "{\"scripts\": 1}"}}).commands.empty());
 }
 
-TEST_F(ProjectsWithTests, OfSeveralKindsSomebodyHasToChoose) {
+TEST_F(ProjectsWithTests, LeaveTheChoiceToTheUserIfThereAreSeveralKinds) {
   const OwnTests found = found_in({{"package.json", R"({"scripts": {"test": "node --test"}})"},
                                    {"pyproject.toml", ""},
                                    {"test_a.py", "def test_a(): pass\n"}});

@@ -23,18 +23,18 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-// Of processor time. A program that only prints how it is called ends at once. A long one is started some twenty times
-// by each gate.
+// Limits on processor time. A program that only prints its usage ends at once, and a long one is too expensive, because
+// each gate starts it about twenty times.
 constexpr double shortest_work_s = 0.02, longest_work_s = 20;
-constexpr double busy = 6;  // times as long as it works, if others need the processor too
+constexpr double busy_machine_factor = 6;  // wall time may be this many times the processor time on a busy machine
 
 bool is_executable(const fs::path& path) {
-  std::error_code none;
-  const fs::file_status status = fs::status(path, none);
-  return fs::is_regular_file(status) && (status.permissions() & fs::perms::owner_exec) != fs::perms::none;
+  std::error_code ignored_error;
+  const fs::file_status status = fs::status(path, ignored_error);
+  return fs::is_regular_file(status) && (status.permissions() & fs::perms::owner_exec) != fs::perms::ignored_error;
 }
 
-std::string text_of_program(const fs::path& path) {
+std::string program_contents(const fs::path& path) {
   std::string text = whole_file(path).value_or("");
   if (text.starts_with("#!") && text.find("libtool") != std::string::npos)
     text = whole_file(path.parent_path() / ".libs" / path.filename()).value_or("");
@@ -43,39 +43,39 @@ std::string text_of_program(const fs::path& path) {
 
 double processor_s(const Outcome& outcome) { return double(outcome.user_ns + outcome.system_ns) * 1e-9; }
 
-// Ends the command after so many seconds of processor time: on a busy machine, others say little.
-Command with_limit(Command command, const std::string& starter, double most_s) {
+// Limits the command's processor time, because wall time means little on a busy machine.
+Command with_limit(Command command, const std::string& wrapper, double most_s) {
   const std::string limit = std::to_string(int(std::ceil(most_s)));
   command.arguments.insert(command.arguments.begin(),
-                           {"sh", "-c", "ulimit -t \"$0\" && exec " + starter + "\"$@\"", limit});
+                           {"sh", "-c", "ulimit -t \"$0\" && exec " + wrapper + "\"$@\"", limit});
   return command;
 }
 
-// The processor time that a command takes under Valgrind; nothing if it is more than so many seconds. Instructions are
-// translated one by one: in larger blocks, a simple loop takes hardly twice as long as by itself.
-std::optional<double> slowed_s(const Command& plain, double most_s) {
+// Returns the processor time of a command under Valgrind, or nothing if it exceeds `most_s`. Instructions are
+// translated one by one, because with larger blocks, a simple loop takes hardly twice its native time.
+std::optional<double> time_under_valgrind_s(const Command& plain, double most_s) {
   const Command command =
       with_limit(plain, "valgrind --quiet --tool=none --vex-guest-max-insns=1 --trace-children=yes ", most_s);
   Limits limits;
-  limits.seconds = 30 * most_s;  // other programs may need the processor
+  limits.seconds = 30 * most_s;  // other programs may be using the processor
   const Outcome outcome = run(command, limits);
   return outcome.exit < 0 || outcome.took_too_long ? std::nullopt : std::optional(processor_s(outcome));
 }
 
-// Some programs count how much they can do in a second: they take equally long in any version. Valgrind makes every
-// program several times slower, but not the clock by which those end.
-std::string problem_of_measure(const Command& command, double alone_s) {
+// Some programs count how much they can do in a second, so they take equally long in any version. Valgrind makes a
+// fixed amount of work several times slower, but doesn't affect a program that stops by the clock.
+std::string fixed_duration_problem(const Command& command, double native_s) {
   if (!is_installed("valgrind"))
     return "valgrind has to check that it always does the same work: apt-get install valgrind";
-  Command nothing;
-  nothing.arguments = {"true"};
-  const double start_s = slowed_s(nothing, 60).value_or(0);
-  const std::optional<double> slowed = slowed_s(command, start_s + 2 * alone_s + 1);
-  const bool has_fixed_work = !slowed || *slowed - start_s > 2 * alone_s;
+  Command empty_command;
+  empty_command.arguments = {"true"};
+  const double start_s = time_under_valgrind_s(empty_command, 60).value_or(0);
+  const std::optional<double> slowed = time_under_valgrind_s(command, start_s + 2 * native_s + 1);
+  const bool has_fixed_work = !slowed || *slowed - start_s > 2 * native_s;
   return has_fixed_work ? "" : "it works for a fixed time, so it takes equally long in any version";
 }
 
-// The shared libraries of a program that lie below this folder, but that the loader doesn't find, as after
+// Returns the program's shared libraries that are below this folder, but that the loader doesn't find, as after
 // `c++ -L. -lparse`.
 std::vector<std::string> libraries_not_found_by(const std::string& program) {
   std::vector<std::string> found;
@@ -84,10 +84,10 @@ std::vector<std::string> libraries_not_found_by(const std::string& program) {
     const std::size_t begin = line.find_first_not_of('\t'), end = line.find(" => not found");
     if (end == std::string::npos) continue;
     const std::string name = line.substr(begin, end - begin);
-    std::error_code failed, none;
+    std::error_code failed, ignored_error;
     for (fs::recursive_directory_iterator at(".", fs::directory_options::skip_permission_denied, failed), last;
          !failed && at != last; at.increment(failed)) {
-      if (at->path().filename() != name || !at->is_regular_file(none)) continue;
+      if (at->path().filename() != name || !at->is_regular_file(ignored_error)) continue;
       found.push_back(at->path().lexically_normal());
       break;
     }
@@ -95,9 +95,9 @@ std::vector<std::string> libraries_not_found_by(const std::string& program) {
   return found;
 }
 
-// No script.
+// Returns whether the program is an ELF binary rather than a script.
 bool is_machine_code(const fs::path& path) {
-  return text_of_program(path).starts_with(
+  return program_contents(path).starts_with(
       "\x7f"
       "ELF");
 }
@@ -105,11 +105,11 @@ bool is_machine_code(const fs::path& path) {
 }  // namespace
 
 std::optional<SuiteKind> framework_of(const std::string& path) {
-  const std::string text = text_of_program(path);
+  const std::string text = program_contents(path);
   const auto has = [&](const char* words) { return text.find(words) != std::string::npos; };
   if (has("benchmark_list_tests") || has("libbenchmark.so")) return SuiteKind::benchmark;
   if (has("benchmark-samples")) return SuiteKind::catch2;
-  if (has("9nanobench")) return SuiteKind::nanobench;  // ankerl::nanobench, as the compiler writes it
+  if (has("9nanobench")) return SuiteKind::nanobench;  // the mangled form of ankerl::nanobench
   return std::nullopt;
 }
 
@@ -121,14 +121,14 @@ std::string problem_of_program(const FoundSuite& suite) {
   Command command;
   command.arguments = split_arguments(suite.command);
   Limits limits;
-  limits.seconds = busy * longest_work_s;
+  limits.seconds = busy_machine_factor * longest_work_s;
   const Outcome outcome = run(with_limit(command, "", longest_work_s), limits);
   // The kernel ends a process at its limit, give or take a tick of its clock.
   if (outcome.took_too_long || processor_s(outcome) >= 0.99 * longest_work_s)
     return fmt::format("it runs for more than {:.0f} s", longest_work_s);
   if (outcome.exit != 0 || !outcome.failure.empty()) return "it fails without arguments: " + how_it_ended(outcome);
   if (processor_s(outcome) < shortest_work_s) return "it ends at once, so it probably needs arguments";
-  return problem_of_measure(command, processor_s(outcome));
+  return fixed_duration_problem(command, processor_s(outcome));
 }
 
 bool is_called_benchmark(const std::string& path) {
@@ -139,13 +139,13 @@ bool is_called_benchmark(const std::string& path) {
 
 std::vector<std::string> executables_below(const std::string& folder) {
   std::vector<std::string> found;
-  std::error_code failed, none;
+  std::error_code failed, ignored_error;
   for (fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, failed), end;
        !failed && at != end; at.increment(failed)) {
     const fs::path& path = at->path();
     const std::string name = path.filename();
-    if (at->is_directory(none)) {
-      if (name.starts_with('.') || name == "node_modules" || name == "CMakeFiles" || fs::exists(path / ".git", none))
+    if (at->is_directory(ignored_error)) {
+      if (name.starts_with('.') || name == "node_modules" || name == "CMakeFiles" || fs::exists(path / ".git", ignored_error))
         at.disable_recursion_pending();
     } else if (is_executable(path) && name.find(".so") == std::string::npos && is_machine_code(path)) {
       found.push_back(path.lexically_normal());
@@ -161,7 +161,7 @@ void add_programs(const std::vector<Program>& programs, Search& search, Recipe& 
     const std::optional<SuiteKind> kind = framework_of(program.path);
     const bool is_benchmark = program.is_benchmark || is_called_benchmark(program.path);
     if (!kind && !is_benchmark) continue;
-    if (!seen.insert(hash_text(text_of_program(program.path))).second) continue;  // a copy of another one
+    if (!seen.insert(hash_text(program_contents(program.path))).second) continue;  // a copy of another one
     std::string command = program.path.find('/') == std::string::npos ? "./" + program.path : program.path;
     command = harness::quoted(command);
     for (const std::string& variable : program.variables) command.insert(0, harness::quoted(variable) + " ");

@@ -1,4 +1,4 @@
-// Programs of a build that measure, whatever it was built with: by what their files hold.
+// Recognises the benchmark programs of any build system by the contents of their files.
 #pragma once
 
 #include <optional>
@@ -9,37 +9,36 @@
 
 namespace setup {
 
-// The framework that measures in an executable, or in the one that a script of libtool starts; nothing where none does.
+// Returns the benchmark framework in an executable, or in the one that a libtool script starts, if there is any.
 std::optional<harness::SuiteKind> framework_of(const std::string& path);
 
-// How a program that somebody names is measured: by its framework, or timed as a whole if it has none. Scripts and what
-// isn't built yet are taken for Google Benchmark's.
+// Returns the kind of a program that the user named: its framework, or `command` if it has none. Scripts and programs
+// that aren't built yet are assumed to use Google Benchmark.
 harness::SuiteKind kind_of(const std::string& path);
 
-// Why a program without a framework can't be timed as a whole, or "": it fails or ends at once without arguments, runs
-// for long, or works for a fixed time.
+// Returns why a program without a framework can't be timed as a whole, or "". It may fail or end at once without
+// arguments, run for too long, or run for a fixed time.
 std::string problem_of_program(const FoundSuite& suite);
 
-// Whether a program, a target or a file is called as what measures is.
+// Returns whether a program, a target or a file has a name that's typical of benchmarks.
 bool is_called_benchmark(const std::string& path);
 
-// The executables below a folder, by path, without scripts and without those of other repositories in it.
+// Returns the sorted paths of the executables below a folder, without scripts and nested repositories.
 std::vector<std::string> executables_below(const std::string& folder);
 
 struct Program {
-  std::string path;                         // from here
-  bool is_benchmark = false;                // the project says so
-  std::vector<std::string> variables = {};  // that it needs, as NAME=VALUE
+  std::string path;  // relative to the current folder
+  bool is_benchmark = false;  // the project declares it as a benchmark
+  std::vector<std::string> variables = {};  // the environment that it needs, as NAME=VALUE
   std::vector<std::string> files = {};      // unused
 };
 
-// Adds what the programs of a build measure, each of them asked for its benchmarks.
-// Unit tests of Catch2 are left alone. A benchmark that measures in a way of its own is timed as a whole, if it always
-// does the same work.
+// Adds the benchmark programs of a build to the recipe, and lists their benchmarks. Catch2 unit tests are skipped. A
+// benchmark without a known framework is timed as a whole, if it always does the same work.
 void add_programs(const std::vector<Program>& programs, Search& search, Recipe& recipe);
 
-// The same for all executables here. If the loader can't find a program's library, but this folder has it, the program
-// is started with LD_LIBRARY_PATH.
+// Calls add_programs() for all executables below this folder. If the loader can't find a program's library, but this
+// folder has it, the program is started with LD_LIBRARY_PATH.
 void add_programs_here(Search& search, Recipe& recipe);
 
 }  // namespace setup

@@ -1,4 +1,4 @@
-// The files that a project consists of: what git knows or would take in, without anything that a build made.
+// Lists a project's files: those that git tracks or would add, without build products.
 #pragma once
 
 #include <filesystem>
@@ -9,18 +9,18 @@
 
 namespace setup {
 
-// By their paths from here. Without git, all that lies here and below, but nothing hidden.
+// Returns paths relative to the current folder. Without git, it returns all files below it that aren't hidden.
 std::vector<std::string> project_files();
 
-// Those of them that git does not know and does not ignore, folders as a whole with a slash at the end; none without
-// git.
+// Returns the untracked files that git doesn't ignore. An untracked folder is one entry that ends with a slash. Returns
+// none without git.
 std::vector<std::string> unknown_to_git();
 
 // This is only declared, for the reason that data_files.h gives.
 std::vector<std::string> data_read_by(const FoundSuite& suite, const std::vector<std::string>& files,
                                       const std::vector<std::string>& arguments = {});
 
-// "a/b" for "a/b/c.go"; "." for a file that lies here.
+// Returns "a/b" for "a/b/c.go", and "." for a file in the current folder.
 std::string folder_of(const std::string& file);
 
 }  // namespace setup

@@ -20,9 +20,9 @@ void append(std::vector<T>& to, const std::vector<T>& more) {
   to.insert(to.end(), more.begin(), more.end());
 }
 
-// One project can have several: a module in Go beside one for Python.
+// Merges the recipe of one ecosystem into the project's. A project can have several, such as Go and Python.
 void add(Recipe& all, Recipe more) {
-  if (!more.has_suite()) {  // what it has is named with the reasons
+  if (!more.has_suite()) {  // keep its suites only to report their problems
     if (!more.obstacle.empty()) all.left_out.push_back(more.what + ": " + more.obstacle);
     return append(all.suites, more.suites);
   }
@@ -39,14 +39,14 @@ void add(Recipe& all, Recipe more) {
   if (all.preparation.image.empty()) all.preparation.image = more.preparation.image;
 }
 
-// What the others found stays, if one fails.
-Recipe found_by(const Ecosystem& ecosystem, Search& search) {
+// Turns an error into an obstacle, so that one failing ecosystem doesn't lose the results of the others.
+Recipe search_ecosystem(const Ecosystem& ecosystem, Search& search) {
   try {
     return ecosystem.find(search);
   } catch (const harness::Error& error) {
     if (error.is_interrupt()) throw;
     return {.what = "a part of the project", .obstacle = error.what()};
-  } catch (const std::exception& error) {  // what a tool answered can't be read
+  } catch (const std::exception& error) {  // a tool's output couldn't be parsed
     return {.what = "a part of the project", .obstacle = error.what()};
   }
 }
@@ -56,8 +56,8 @@ Recipe unknown_project() { return {.what = "a project", .preparation = {.package
 }  // namespace
 
 void append_new(std::vector<std::string>& to, const std::vector<std::string>& more) {
-  for (const std::string& each : more) {
-    if (std::find(to.begin(), to.end(), each) == to.end()) to.push_back(each);
+  for (const std::string& element : more) {
+    if (std::find(to.begin(), to.end(), element) == to.end()) to.push_back(element);
   }
 }
 
@@ -85,12 +85,12 @@ Recipe recipe_here(Search search) {
   Recipe found;
   std::vector<Recipe> unfinished;  // without a suite
   bool has_native = false;
-  for (const Ecosystem& each : ecosystems) {
-    if (each.builds_native && (has_native || !search.has_native)) continue;
-    if (each.is_last_resort && found.has_suite()) continue;
-    Recipe recipe = found_by(each, search);
+  for (const Ecosystem& ecosystem : ecosystems) {
+    if (ecosystem.builds_native && (has_native || !search.has_native)) continue;
+    if (ecosystem.is_last_resort && found.has_suite()) continue;
+    Recipe recipe = search_ecosystem(ecosystem, search);
     if (recipe.what.empty()) continue;
-    has_native = has_native || (each.builds_native && recipe.has_suite());
+    has_native = has_native || (ecosystem.builds_native && recipe.has_suite());
     if (recipe.has_suite()) {
       add(found, std::move(recipe));
     } else {
@@ -110,7 +110,7 @@ Recipe recipe_here(Search search) {
     return recipe;
   }
   for (Recipe& recipe : unfinished) {
-    std::erase_if(recipe.suites, [](const FoundSuite& suite) { return suite.problem.empty(); });  // only files name it
+    std::erase_if(recipe.suites, [](const FoundSuite& suite) { return suite.problem.empty(); });  // unconfirmed guesses
     add(found, std::move(recipe));
   }
   return found;

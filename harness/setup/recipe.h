@@ -1,4 +1,4 @@
-// What init learns of a project: how a clean checkout is built, and what of it measures.
+// The result of init's search: how to build a clean checkout of the project, and which suites it has.
 #pragma once
 
 #include <string>
@@ -8,37 +8,37 @@
 
 namespace setup {
 
-// How the project runs its own tests.
+// The commands that run the project's own tests.
 struct OwnTests {
-  std::vector<std::string> commands = {};  // of the shell, in somebody's own folder; none: no tests were found
+  std::vector<std::string> commands = {};  // shell commands for the user's folder; empty if no tests were found
   std::string problem = {};                // why they may not work as they are, or ""
 
   bool can_run() const { return !commands.empty() && problem.empty(); }
 };
 
-// What a CI job needs before it can build the project.
+// The setup that a CI job needs before it can build the project.
 struct Preparation {
-  std::vector<std::string> packages = {};  // Debian's
-  std::vector<std::string> commands = {};  // of the shell, after those are installed; in the project's folder
-  std::string programs = {};               // a folder that the commands fill with programs, or ""
+  std::vector<std::string> packages = {};  // Debian packages
+  std::vector<std::string> commands = {};  // shell commands that then run in the project's folder
+  std::string programs = {};  // a folder to add to PATH, which the commands fill, or ""
   std::string image = {};                  // for GitLab, whose machines have no compilers; "" for Debian
 };
 
 struct Recipe {
-  std::string what = {};  // for people; "" where the folder has no such project
+  std::string what = {};  // a description for the user; "" if the folder has no such project
   std::vector<std::string> commands = {};
   std::vector<std::string> artefacts = {};  // only those that the user names
   std::vector<FoundSuite> suites = {};
   Preparation preparation = {};
-  std::string build_folder = {};           // that holds nothing else, or ""
-  std::string obstacle = {};               // why nothing could be built, with what to do; or ""
-  std::vector<std::string> left_out = {};  // the obstacles of its other parts
-  std::vector<std::string> remarks = {};   // on what was found
-  bool has_build = true;                   // false: nothing says how it's built
-  bool sure = true;                        // false: nothing here can be measured yet
+  std::string build_folder = {};  // a folder that holds only the build, or ""
+  std::string obstacle = {};  // why nothing could be built, with advice; or ""
+  std::vector<std::string> left_out = {};  // the obstacles of the project's other parts
+  std::vector<std::string> remarks = {};  // notes for the user
+  bool has_build = true;  // false if the build system is unknown
+  bool sure = true;  // false if nothing can be measured yet
   OwnTests tests = {};
 
-  bool has_suite() const;  // that can be measured as it is
+  bool has_suite() const;  // whether any suite can be measured as it is
   // Explains why nothing can be measured; "" if something can, or if the project simply has no benchmark.
   std::string problem() const;
 };
@@ -46,11 +46,11 @@ struct Recipe {
 // Adds the elements that `to` doesn't have yet.
 void append_new(std::vector<std::string>& to, const std::vector<std::string>& more);
 
-// Of the project in this folder, by all ecosystems that it belongs to (ecosystem.h).
+// recipe_here() returns the recipe of the project in this folder, combined from all its ecosystems (ecosystem.h).
 struct Search;
 Recipe recipe_here(Search search);
 
-// The text of a bench.toml, with comments on what can be added.
+// Returns the text of a bench.toml, with comments on the settings that can be added.
 std::string config_text(const Recipe& recipe);
 
 }  // namespace setup

@@ -1,4 +1,4 @@
-// The bench.toml that init writes.
+// Generates the bench.toml that init writes.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -22,7 +22,7 @@ std::string toml_list(const std::vector<std::string>& items) {
   return out + (items.size() > 1 ? "\n]" : "]");
 }
 
-// As a comment of one line, whatever a program printed.
+// Replaces control characters, so that any output of a program fits into a one-line comment.
 std::string in_one_line(const std::string& text) {
   std::string out;
   for (const char c : text) out += static_cast<unsigned char>(c) < ' ' || c == '\x7f' ? ' ' : c;
@@ -36,22 +36,22 @@ std::string commented(const std::string& text) {
   return out;
 }
 
-// The line that says whether less or more of the numbers is better. Of several, only those that it names are measured.
+// Returns the `better` setting for the printed metrics. If there are several, only those that it names are measured.
 std::string better_line(std::vector<harness::PrintedNumbers::Number> numbers) {
-  const auto is_open = [](const harness::PrintedNumbers::Number& number) { return !number.better; };
-  const bool is_alone = numbers.size() < 2, are_open = std::all_of(numbers.begin(), numbers.end(), is_open);
-  if (!are_open) std::erase_if(numbers, is_open);
+  const auto has_no_direction = [](const harness::PrintedNumbers::Number& number) { return !number.better; };
+  const bool is_alone = numbers.size() < 2, have_no_direction = std::all_of(numbers.begin(), numbers.end(), has_no_direction);
+  if (!have_no_direction) std::erase_if(numbers, has_no_direction);
   std::string words;
   for (const auto& [name, better] : numbers) {
     const std::string word = toml_string(harness::text_of(better.value_or(harness::Better::less)));
     words += is_alone ? word : fmt::format("{}{} = {}", words.empty() ? "" : ", ", toml_string(name), word);
   }
   if (!is_alone) words = "{ " + words + " }";
-  return are_open ? "# better = " + words + "        # or \"more\"; needed for a verdict" : "better = " + words;
+  return have_no_direction ? "# better = " + words + "        # or \"more\"; needed for a verdict" : "better = " + words;
 }
 
 // If there are several suites, each gets its own commands, because an older commit may lack one of the suites.
-void keep_with_suites(Recipe& recipe) {
+void move_builds_to_suites(Recipe& recipe) {
   const auto is_usable = [](const FoundSuite& suite) { return suite.problem.empty(); };
   const bool has_several = std::count_if(recipe.suites.begin(), recipe.suites.end(), is_usable) > 1;
   for (FoundSuite& suite : recipe.suites) {
@@ -96,7 +96,7 @@ std::string checks_text(const OwnTests& tests) {
   return (tests.problem.empty() ? "" : fmt::format("# Left out: {}\n", in_one_line(tests.problem))) + commented(entry);
 }
 
-// Whether swarmperf has the compiler make another code layout for each process.
+// Returns whether swarmperf can randomise the suite's code layout for each process.
 bool is_compiled(const FoundSuite& suite) {
   return suite.kind == SuiteKind::benchmark || suite.kind == SuiteKind::catch2 || suite.kind == SuiteKind::nanobench;
 }
@@ -113,7 +113,7 @@ std::string build_text(const Recipe& recipe) {
 
 std::string config_text(const Recipe& found) {
   Recipe recipe = found;
-  keep_with_suites(recipe);
+  move_builds_to_suites(recipe);
   return fmt::format(
       R"(# What swarmperf measures in this project, and how. An unknown key is an error, shown with its line and column.
 schema = 1

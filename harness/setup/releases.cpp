@@ -24,7 +24,7 @@ void replace_all(std::string& text, const std::string& what, const std::string& 
 std::string built_in_releases() { return SWARMPERF_RELEASES; }
 
 std::string archive_at(const std::string& address) {
-  // It becomes part of a script: no quote, no space, no dollar.
+  // The address becomes part of a script, so it must have no quotes, spaces or dollar signs.
   static const std::regex plain(R"((https?|file)://[A-Za-z0-9._~:/?#@%+=&,{}-]+)");
   static const std::regex on_github(R"((https://github\.com/[^/]+/[^/]+?)(\.git)?(/releases)?/?)");
   if (!std::regex_match(address, plain)) {
@@ -42,7 +42,7 @@ std::string archive_at(const std::string& address) {
 }
 
 std::string sha256_of(const std::string& archive) {
-  // The status of the download decides: an empty one has a checksum too.
+  // Return the download's exit status, because an empty file has a checksum, too.
   const std::string from = harness::quoted(archive);
   const std::string line = fmt::format(
       "f=$(mktemp) && {{ if command -v curl > /dev/null; then curl -fsSL --max-time 100 -o \"$f\" {0}; "
@@ -53,7 +53,7 @@ std::string sha256_of(const std::string& archive) {
 }
 
 Sources sources_at(const std::string& text) {
-  // Both become part of a script, which everybody can read.
+  // The address and the commit become part of a script that everybody can read.
   static const std::regex plain(R"(((?:https?|file)://[A-Za-z0-9._~:/%+-]+)(?:#([0-9a-f]{7,64}))?)");
   std::smatch found;
   if (!std::regex_match(text, found, plain)) {

@@ -1,4 +1,4 @@
-// Where a CI gets swarmperf from: a released archive, or sources that it builds.
+// Determines how a CI job gets swarmperf: from a released archive, or by building the sources.
 #pragma once
 
 #include <string>
@@ -6,30 +6,30 @@
 namespace setup {
 
 struct Release {
-  std::string archive;  // its address; "" where it is not known
-  std::string sha256;   // "" where the archive could not be read
+  std::string archive;  // its URL, or "" if unknown
+  std::string sha256;  // "" if the archive could not be read
 };
 
 struct Sources {
-  std::string address;  // of a repository, for git; "" where it is not known
+  std::string address;  // the URL of a git repository, or "" if unknown
   std::string commit;
 };
 
-// The address of the releases that this program is one of; "" if it was built by somebody else.
+// Returns the address of the releases that this program belongs to, or "" if it isn't an official build.
 std::string built_in_releases();
 
-// The archive of this version among the releases at `address`: a folder, in whose name {version} stands for it, a
-// project on GitHub, or the archive itself. Throws Error(usage) for what is no address.
+// Returns the URL of this version's archive. `address` is a folder, in which {version} is replaced, a GitHub project,
+// or the archive itself. Throws Error(usage) for an invalid address.
 std::string archive_at(const std::string& address);
 
-// The checksum of what lies there; "" where it cannot be had.
+// Downloads the archive and returns its checksum, or "" if that fails.
 std::string sha256_of(const std::string& archive);
 
 // The clone that this program was built in, if others can reach its origin (cmake/built_from.cmake).
 extern const Sources built_from;
 
-// As `init --sources` has it, ADDRESS or ADDRESS#COMMIT. Without a commit, it's the one that this program was built
-// from. Throws Error(usage) for what is no address, has a password, or leaves the commit open.
+// Parses the argument of `init --sources`: ADDRESS or ADDRESS#COMMIT. The default commit is the one that this program
+// was built from. Throws Error(usage) if the address is invalid or has a password, or if the commit is unknown.
 Sources sources_at(const std::string& text);
 
 }  // namespace setup

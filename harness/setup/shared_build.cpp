@@ -13,7 +13,7 @@ using namespace harness;
 
 SharedBuild::SharedBuild(std::function<void(const std::string&)> say) : say_(std::move(say)) {}
 
-// init works without a repository, and without a cache. The gate explains what's wrong with them.
+// Errors are ignored, because init works without a repository or a cache. The gate reports such problems later.
 bool SharedBuild::attempt(const std::function<bool()>& step) {
   try {
     return step();

@@ -25,7 +25,7 @@ bool has_listed(const ShellWords& words, WordList list) {
   return std::ranges::any_of(words, [&](const std::string& word) { return is_listed(word, list); });
 }
 
-// Splits the line that starts at `at` into its simple commands, and moves `at` behind it. ">" is a word of its own.
+// Splits the line that starts at `at` into its simple commands, and moves `at` past it. ">" is a separate word.
 std::vector<ShellWords> next_shell_line(const std::string& text, std::size_t& at) {
   std::vector<ShellWords> commands(1);
   std::string word;
@@ -56,7 +56,7 @@ std::vector<ShellWords> next_shell_line(const std::string& text, std::size_t& at
 }
 
 // Removes keywords, variables and wrappers in front of the program.
-ShellWords from_program_on(ShellWords words) {
+ShellWords without_command_prefix(ShellWords words) {
   const auto program = std::ranges::find_if(words, [](const std::string& word) {
     return word.find('=') == std::string::npos && !word.starts_with('-') &&
            !is_listed(word, {"!", "{", "cross-env", "do", "else", "env", "exec", "if", "nice", "npx", "then", "time"});
@@ -126,7 +126,7 @@ ShellEffects effects_of(const std::string& lines, const std::string& folder) {
       return !path.starts_with("/dev/") && !harness::lies_in(root, resolved_from(here, path));
     };
     for (const ShellWords& command : next_shell_line(lines, at)) {
-      const ShellWords words = from_program_on(command);
+      const ShellWords words = without_command_prefix(command);
       if (words.empty()) continue;
       if (words[0].starts_with('#')) break;
       const std::string program = fs::path(words[0]).filename();

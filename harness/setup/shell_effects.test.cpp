@@ -49,7 +49,7 @@ TEST_F(ProjectChores, AreKnownByTheirCommands) {
   EXPECT_FALSE(effects_of("clang-format -i a.c; pytest").builds);
 }
 
-TEST_F(ProjectChores, AreNotRunByAQuestionToMake) {
+TEST_F(ProjectChores, AreNotRunByADryRun) {
   std::ofstream("Makefile") << "all:\n\ttouch ../changed && $(MAKE) words\n-include tools.mk\n"
                                "tools.mk:\n\t@touch ../changed $@\n";
   EXPECT_TRUE(benchmark_targets(".").empty());

@@ -19,16 +19,16 @@ ShownBuilds::~ShownBuilds() { build_display() = {}; }
 ShellResult try_line(const std::string& line, double limit_s) {
   const TemporaryFolder folder;
   const std::string log = folder.path + "/log";
-  ShellResult done = shell_for_build("{ " + line + "\n} > " + harness::quoted(log) + " 2>&1", "", {}, limit_s, log,
+  ShellResult result = shell_for_build("{ " + line + "\n} > " + harness::quoted(log) + " 2>&1", "", {}, limit_s, log,
                                      [](const std::string&) {});
-  done.output = whole_file(log).value_or("") + done.errors;
-  return done;
+  result.output = whole_file(log).value_or("") + result.errors;
+  return result;
 }
 
-std::string error_in(const std::string& said) {
-  if (std::string missing = missing_program(said); !missing.empty()) return missing;
-  std::string text = first_error(said);
-  if (text.empty()) text = last_lines(said, 1);
+std::string error_in(const std::string& output) {
+  if (std::string missing = missing_program(output); !missing.empty()) return missing;
+  std::string text = first_error(output);
+  if (text.empty()) text = last_lines(output, 1);
   std::istringstream words(text);
   std::string line;
   for (std::string word; words >> word;) line += (line.empty() ? "" : " ") + word;
@@ -37,8 +37,8 @@ std::string error_in(const std::string& said) {
 
 std::string error_of(const std::vector<std::string>& commands) {
   for (const std::string& line : commands) {
-    const ShellResult done = try_line(line);
-    if (done.exit != 0) return error_in(done.output);
+    const ShellResult result = try_line(line);
+    if (result.exit != 0) return error_in(result.output);
   }
   return "";
 }

@@ -1,4 +1,4 @@
-// The build that init tries once, as it will stand in bench.toml.
+// Runs build commands once during init, exactly as they will be written to bench.toml.
 #pragma once
 
 #include <functional>
@@ -11,8 +11,8 @@ namespace setup {
 
 constexpr double build_limit_s = 3600;
 
-// As long as one lives, `show` is told now and then the last line that a trial build said: the builds of large projects
-// take minutes.
+// While an instance exists, `show` periodically receives the latest line of a trial build's output, because large
+// projects take minutes to build.
 class ShownBuilds {
  public:
   explicit ShownBuilds(std::function<void(const std::string&)> show);
@@ -21,13 +21,13 @@ class ShownBuilds {
   ShownBuilds& operator=(const ShownBuilds&) = delete;
 };
 
-// Runs a line in the shell. All that it says is in the output.
+// Runs a command line in the shell. The result's `output` has both stdout and stderr.
 harness::ShellResult try_line(const std::string& line, double limit_s = build_limit_s);
 
-// The first error in what a build said, in one line; its last line where none is marked.
-std::string error_in(const std::string& said);
+// Returns the first error in a build's output as one line, or the last line if no error is recognised.
+std::string error_in(const std::string& output);
 
-// Runs the lines in the shell, one after the other. Returns what went wrong, or "".
+// Runs the commands in the shell, one after the other. Returns the first error, or "".
 std::string error_of(const std::vector<std::string>& commands);
 
 bool is_installed(const std::string& program);

@@ -15,19 +15,19 @@ namespace {
 
 using namespace harness;
 
-// Every text has these, and init has a text for each.
-void put(std::string& text, const std::string& what, const std::string& by) {
+// Replaces the first occurrence of `what`. The templates contain every such text, so a missing one is a bug.
+void replace_in_template(std::string& text, const std::string& what, const std::string& replacement) {
   const std::size_t at = text.find(what);
   if (at == std::string::npos) throw Error(Exit::internal, "the workflow has no '" + what + "'");
-  text.replace(at, what.size(), by);
+  text.replace(at, what.size(), replacement);
 }
 
-// The lines from the one that begins with `first` up to the one that begins with `next`.
-void put_lines(std::string& text, const std::string& first, const std::string& next, const std::string& by) {
+// Replaces the lines from the one that begins with `first` up to the one that begins with `next`.
+void replace_template_lines(std::string& text, const std::string& first, const std::string& next, const std::string& replacement) {
   const std::size_t begin = text.find("\n" + first), end = text.find("\n" + next, begin + 1);
   if (begin == std::string::npos || end == std::string::npos)
     throw Error(Exit::internal, "the workflow has no lines from '" + first + "' to '" + next + "'");
-  text.replace(begin + 1, end - begin, by);
+  text.replace(begin + 1, end - begin, replacement);
 }
 
 std::string yaml_string(const std::string& text) { return nlohmann::json(text).dump(); }
@@ -36,15 +36,15 @@ std::string line_of_folder(Ci ci, const std::string& folder) {
   return (ci == Ci::github ? "working-directory: " : "PROJECT: ") + (folder.empty() ? "." : yaml_string(folder)) + "\n";
 }
 
-// What the texts install is what a CMake project needs.
-constexpr const char* for_cmake = "g++ cmake ninja-build";
+// The templates install the packages that a CMake project needs.
+constexpr const char* cmake_packages = "g++ cmake ninja-build";
 
-void put_preparation(std::string& text, Ci ci, const Preparation& needed) {
+void insert_preparation(std::string& text, Ci ci, const Preparation& needed) {
   const bool is_github = ci == Ci::github;
   std::string packages, lines;
   for (const std::string& package : needed.packages) {
     if (text.find(" " + package + " ") == std::string::npos ||
-        std::string(for_cmake).find(package) != std::string::npos)
+        std::string(cmake_packages).find(package) != std::string::npos)
       packages += (packages.empty() ? "" : " ") + package;
   }
   for (const std::string& command : needed.commands)
@@ -55,8 +55,8 @@ void put_preparation(std::string& text, Ci ci, const Preparation& needed) {
                        : "    - export PATH=" + needed.programs + ":$PATH\n";
   }
   if (!is_github) {
-    put(text, std::string(" ") + for_cmake + "\n", (packages.empty() ? "" : " ") + packages + "\n" + lines);
-    if (!needed.image.empty()) put(text, "image: debian:12", "image: " + needed.image);
+    replace_in_template(text, std::string(" ") + cmake_packages + "\n", (packages.empty() ? "" : " ") + packages + "\n" + lines);
+    if (!needed.image.empty()) replace_in_template(text, "image: debian:12", "image: " + needed.image);
     return;
   }
   const std::string install = "sudo apt-get update && sudo apt-get install --yes --no-install-recommends ";
@@ -65,56 +65,56 @@ void put_preparation(std::string& text, Ci ci, const Preparation& needed) {
   std::string run;
   if (lines.empty() && !all.empty()) run = step + before + all;
   if (!lines.empty()) run = step + before + "|\n" + (all.empty() ? "" : "          " + all) + lines;
-  put(text, step + before + install + for_cmake + "\n", run);
+  replace_in_template(text, step + before + install + cmake_packages + "\n", run);
 }
 
-void put_stage(std::string& text, const std::string& stage) {
-  if (!stage.empty()) put(text, "\n  image: ", "\n  stage: " + yaml_string(stage) + "\n  image: ");
+void insert_stage(std::string& text, const std::string& stage) {
+  if (!stage.empty()) replace_in_template(text, "\n  image: ", "\n  stage: " + yaml_string(stage) + "\n  image: ");
 }
 
-// Lets the finished text of a job build swarmperf instead of downloading it.
-void put_sources(std::string& text, Ci ci, const Job& job) {
-  std::string own = ci == Ci::github ? pull_request_sources : gitlab_sources;
-  put(own, "SOURCES: \"\"", "SOURCES: " + yaml_string(job.sources.address));
-  put(own, "COMMIT: \"\"", "COMMIT: " + yaml_string(job.sources.commit));
+// Changes the finished text of a job so that it builds swarmperf instead of downloading it.
+void insert_source_build(std::string& text, Ci ci, const Job& job) {
+  std::string build_job = ci == Ci::github ? pull_request_sources : gitlab_sources;
+  replace_in_template(build_job, "SOURCES: \"\"", "SOURCES: " + yaml_string(job.sources.address));
+  replace_in_template(build_job, "COMMIT: \"\"", "COMMIT: " + yaml_string(job.sources.commit));
   const std::string key = "key: swarmperf-" + job.sources.commit.substr(0, 12);
-  put(own, "key: swarmperf-COMMIT", key);
+  replace_in_template(build_job, "key: swarmperf-COMMIT", key);
   if (ci == Ci::gitlab) {
-    put_lines(text, "    ARCHIVE:", "  before_script:", "");
-    put_lines(text, "      curl ", "      mkdir ", "      mv swarmperf.tar.xz /tmp\n");
-    put(text, "\n  image: ", "\n  needs: [swarmperf]\n  image: ");
-    put_stage(own, job.stage);
-    text += "\n" + own;
+    replace_template_lines(text, "    ARCHIVE:", "  before_script:", "");
+    replace_template_lines(text, "      curl ", "      mkdir ", "      mv swarmperf.tar.xz /tmp\n");
+    replace_in_template(text, "\n  image: ", "\n  needs: [swarmperf]\n  image: ");
+    insert_stage(build_job, job.stage);
+    text += "\n" + build_job;
     return;
   }
-  put(own, "key: swarmperf-COMMIT", key);  // it is read, and written
-  put_lines(text, "      - name: install swarmperf", "      - ", own);
-  put(text, "\non: [pull_request, merge_group]\n",
+  replace_in_template(build_job, "key: swarmperf-COMMIT", key);  // it appears twice: to restore and to save
+  replace_template_lines(text, "      - name: install swarmperf", "      - ", build_job);
+  replace_in_template(text, "\non: [pull_request, merge_group]\n",
       "\non:\n  pull_request:\n  merge_group:\n  push: # builds swarmperf, and measures nothing\n    branches: [main, "
       "master]\n");
-  put(text, "cancel-in-progress: true", "cancel-in-progress: ${{ github.event_name != 'push' }}");
-  put(text, "      - name: gate\n", "      - name: gate\n        if: github.event_name != 'push'\n");
+  replace_in_template(text, "cancel-in-progress: true", "cancel-in-progress: ${{ github.event_name != 'push' }}");
+  replace_in_template(text, "      - name: gate\n", "      - name: gate\n        if: github.event_name != 'push'\n");
 }
 
 }  // namespace
 
 Ci ci_here() {
   const std::string root = git("rev-parse --show-toplevel", "").output;
-  std::error_code none;
-  if (std::filesystem::exists(std::filesystem::path(root) / ".gitlab-ci.yml", none)) return Ci::gitlab;
+  std::error_code ignored_error;
+  if (std::filesystem::exists(std::filesystem::path(root) / ".gitlab-ci.yml", ignored_error)) return Ci::gitlab;
   return git("remote get-url origin", "").output.find("gitlab") != std::string::npos ? Ci::gitlab : Ci::github;
 }
 
 JobFile file_of_job(Ci ci, const std::string& root, const std::string& folder) {
-  const std::string whole = ".gitlab-ci.yml", workflows = ".github/workflows/", parts = ".gitlab/";
+  const std::string main_file = ".gitlab-ci.yml", workflows = ".github/workflows/", parts = ".gitlab/";
   const auto text_of = [&](const std::string& path) { return whole_file(root + "/" + path).value_or(""); };
   const auto is_free = [&](const std::string& text) {
     return text.empty() || text.find(line_of_folder(ci, folder)) != std::string::npos;
   };
   // GitLab prefers a job of the main file to one of the same name in an included file.
-  const std::string first = ci == Ci::gitlab ? text_of(whole) : "", job = performance_job_in(first);
+  const std::string first = ci == Ci::gitlab ? text_of(main_file) : "", job = performance_job_in(first);
   if (ci == Ci::gitlab && (first.empty() || (!job.empty() && !has_more(first))) && is_free(job))
-    return {whole, Job().name};
+    return {main_file, Job().name};
   const std::string plain = (ci == Ci::github ? workflows : parts) + "performance.yml";
   if (is_free(job) && is_free(text_of(plain))) return {plain, Job().name};
   std::string slug = folder.empty() ? "root" : folder;
@@ -135,26 +135,26 @@ std::string with_include(std::string text, const std::string& path) {
 
 std::string job_text(Ci ci, const Job& job) {
   std::string text = ci == Ci::github ? pull_request_workflow : gitlab_job;
-  put_preparation(text, ci, job.preparation);
+  insert_preparation(text, ci, job.preparation);
   if (job.name != Job().name) {
-    if (ci == Ci::github) put(text, "\nname: performance\n", "\nname: " + yaml_string(job.name) + "\n");
-    if (ci == Ci::gitlab) put(text, "\nperformance:\n", "\n" + yaml_string(job.name) + ":\n");
+    if (ci == Ci::github) replace_in_template(text, "\nname: performance\n", "\nname: " + yaml_string(job.name) + "\n");
+    if (ci == Ci::gitlab) replace_in_template(text, "\nperformance:\n", "\n" + yaml_string(job.name) + ":\n");
   }
-  if (ci == Ci::gitlab) put_stage(text, job.stage);
+  if (ci == Ci::gitlab) insert_stage(text, job.stage);
   if (!job.folder.empty()) {
-    put(text, line_of_folder(ci, ""), line_of_folder(ci, job.folder));
+    replace_in_template(text, line_of_folder(ci, ""), line_of_folder(ci, job.folder));
     if (ci == Ci::github) {
-      put(text, "path: performance/", "path: " + yaml_string(job.folder + "/performance/"));
+      replace_in_template(text, "path: performance/", "path: " + yaml_string(job.folder + "/performance/"));
     } else {
-      put(text, "paths: [performance/]", "paths: [" + yaml_string(job.folder + "/performance/") + "]");
-      put(text, "junit: performance/junit.xml", "junit: " + yaml_string(job.folder + "/performance/junit.xml"));
+      replace_in_template(text, "paths: [performance/]", "paths: [" + yaml_string(job.folder + "/performance/") + "]");
+      replace_in_template(text, "junit: performance/junit.xml", "junit: " + yaml_string(job.folder + "/performance/junit.xml"));
     }
   }
   if (job.release.archive.empty()) {
-    put_sources(text, ci, job);
+    insert_source_build(text, ci, job);
   } else {
-    put(text, "ARCHIVE: \"\"", "ARCHIVE: " + yaml_string(job.release.archive));
-    put(text, "SHA256: \"\"", "SHA256: " + yaml_string(job.release.sha256));
+    replace_in_template(text, "ARCHIVE: \"\"", "ARCHIVE: " + yaml_string(job.release.archive));
+    replace_in_template(text, "SHA256: \"\"", "SHA256: " + yaml_string(job.release.sha256));
   }
   return text;
 }

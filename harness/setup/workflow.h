@@ -1,5 +1,5 @@
-// The jobs that init writes, from the texts of ci/, put here by the build: pull_request.yml and gitlab.yml install a
-// release. The files of the same names in ci/sources take the place of that, and build swarmperf.
+// Generates the CI jobs that init writes, from the templates in ci/, which the build embeds. pull_request.yml and
+// gitlab.yml install a release. The files of the same names in ci/sources replace that step by building swarmperf.
 #pragma once
 
 #include <string>
@@ -16,21 +16,21 @@ extern const char* const gitlab_sources;
 
 enum class Ci { github, gitlab };
 
-// What differs from project to project.
+// The settings of a job that differ between projects.
 struct Job {
   std::string name = "performance";
-  std::string folder = {};  // of the project, from the root of its repository; "" is the root
-  Release release = {};     // without an archive, the sources count
+  std::string folder = {};  // the project's folder, relative to the repository's root; "" is the root
+  Release release = {};  // if it has no archive, `sources` is used
   Preparation preparation = {};
-  std::string stage = {};  // of GitLab; "" is the default one
+  std::string stage = {};  // the GitLab stage; "" is the default
   Sources sources = {};
 };
 
-// The CI of the repository around this folder, by its files and the address of origin; GitHub where nothing says.
+// Detects the CI service of the current repository from its files and its origin's URL. The default is GitHub.
 Ci ci_here();
 
-// Where a job for that folder is written in the repository at `root`, as a path from there. One that is there for
-// another folder keeps its file, and this one gets a name of its own.
+// file_of_job() returns the file, relative to the repository's `root`, and the name for the job of `folder`. If a job
+// exists for another folder, that one keeps its file, and the new one gets a different name.
 struct JobFile {
   std::string path, name;
 };
@@ -38,8 +38,8 @@ JobFile file_of_job(Ci ci, const std::string& root, const std::string& folder);
 
 std::string job_text(Ci ci, const Job& job);
 
-// The text of .gitlab-ci.yml with the job's file included; as it was where it names that file already or where that is
-// for the reader to do, because it has a list of its own.
+// Returns the text of .gitlab-ci.yml with an include for the job's file. The text is unchanged if it already names that
+// file, or if it has its own include list, which the user has to extend.
 std::string with_include(std::string text, const std::string& path);
 
 }  // namespace setup

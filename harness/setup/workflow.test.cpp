@@ -10,7 +10,7 @@ namespace {
 const std::string address = "https://example.org/somebody/swarmperf.git", commit = "0123456789abcdef0123";
 const std::string key = "key: swarmperf-0123456789ab\n";
 
-std::size_t times(const std::string& text, const std::string& part) {
+std::size_t count_occurrences(const std::string& text, const std::string& part) {
   std::size_t count = 0;
   for (std::size_t at = 0; (at = text.find(part, at)) != std::string::npos; at += part.size()) ++count;
   return count;
@@ -19,31 +19,31 @@ std::size_t times(const std::string& text, const std::string& part) {
 TEST(JobText, WithAReleaseNothingIsBuilt) {
   for (const Ci ci : {Ci::github, Ci::gitlab}) {
     const std::string text = job_text(ci, {.release = {"https://example.org/a.tar.xz", "0a1b"}});
-    EXPECT_EQ(times(text, "ARCHIVE: \"https://example.org/a.tar.xz\"\n"), 1u);
-    EXPECT_EQ(times(text, "SHA256: \"0a1b\"\n"), 1u);
-    EXPECT_EQ(times(text, "scripts/package"), 0u);
+    EXPECT_EQ(count_occurrences(text, "ARCHIVE: \"https://example.org/a.tar.xz\"\n"), 1u);
+    EXPECT_EQ(count_occurrences(text, "SHA256: \"0a1b\"\n"), 1u);
+    EXPECT_EQ(count_occurrences(text, "scripts/package"), 0u);
   }
 }
 
 TEST(JobText, WithoutAReleaseTheSourcesAreBuiltAndKept) {
   for (const Ci ci : {Ci::github, Ci::gitlab}) {
-    // With and without a step for packages, which follows.
+    // The step that installs packages comes next, so test both with and without it.
     for (const Preparation& needed : {Preparation{}, Preparation{.packages = {"libbenchmark-dev"}}}) {
       const std::string text = job_text(ci, {.preparation = needed, .sources = {address, commit}});
-      EXPECT_EQ(times(text, "SOURCES: \"" + address + "\"\n"), 1u);
-      EXPECT_EQ(times(text, "COMMIT: \"" + commit + "\"\n"), 1u);
-      EXPECT_EQ(times(text, key), ci == Ci::github ? 2u : 1u) << "GitHub reads and writes it in two steps";
-      EXPECT_EQ(times(text, "ARCHIVE") + times(text, "SHA256"), 0u);
-      EXPECT_EQ(times(text, "libbenchmark-dev"), needed.packages.size());
-      EXPECT_EQ(times(text, "swarmperf gate --base"), 1u);
+      EXPECT_EQ(count_occurrences(text, "SOURCES: \"" + address + "\"\n"), 1u);
+      EXPECT_EQ(count_occurrences(text, "COMMIT: \"" + commit + "\"\n"), 1u);
+      EXPECT_EQ(count_occurrences(text, key), ci == Ci::github ? 2u : 1u) << "GitHub reads and writes it in two steps";
+      EXPECT_EQ(count_occurrences(text, "ARCHIVE") + count_occurrences(text, "SHA256"), 0u);
+      EXPECT_EQ(count_occurrences(text, "libbenchmark-dev"), needed.packages.size());
+      EXPECT_EQ(count_occurrences(text, "swarmperf gate --base"), 1u);
     }
   }
 }
 
 TEST(JobText, OnGitlabBothJobsHaveAStageThatTheProjectHas) {
   const std::string text = job_text(Ci::gitlab, {.stage = "check", .sources = {address, commit}});
-  EXPECT_EQ(times(text, "\n  stage: \"check\"\n"), 2u);
-  EXPECT_EQ(times(text, "\n  needs: [swarmperf]\n"), 1u);
+  EXPECT_EQ(count_occurrences(text, "\n  stage: \"check\"\n"), 2u);
+  EXPECT_EQ(count_occurrences(text, "\n  needs: [swarmperf]\n"), 1u);
 }
 
 TEST(Sources, AreAnAddressAndACommit) {

@@ -1,5 +1,5 @@
-// Maps each member of the stored structs to its column. The store uses these lists to write, read and merge rows, and so
-// does our own JSON format. A new column needs a member in model.h, a line here, and a file in store/schema/.
+// Maps each member of the stored structs to its column. The store uses these lists to write, read and merge rows, and
+// so does our own JSON format. A new column needs a member in model.h, a line here, and a file in store/schema/.
 #pragma once
 
 #include <concepts>

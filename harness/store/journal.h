@@ -49,8 +49,8 @@ class Journal {
   // Adds an idea for this process, and returns it with its id. `prepare` receives the loop's earlier ideas, and may
   // update the new one. No other idea can begin in the meantime.
   virtual Idea begin(Idea idea, const std::function<void(Idea&, std::span<const Idea>)>& prepare) = 0;
-  // Writes the answer. `settle` receives the current state of the loop's other ideas, and may change the answer. No other
-  // idea is written in the meantime.
+  // Writes the answer. `settle` receives the current state of the loop's other ideas, and may change the answer. No
+  // other idea is written in the meantime.
   virtual Idea end(Idea idea, const std::function<void(Idea&, std::span<const Idea>)>& settle) = 0;
   // Updates an idea with later results, such as the total gain.
   virtual void write(const Idea& idea) = 0;

@@ -16,7 +16,8 @@ constexpr double t_threshold_factor = 2;  // Student's t must reach this times l
 // A level of fewer than five points may be a spike that isn't over yet. Spikes are seldom ten times the noise.
 constexpr double spike_noise_ratio = 10;
 constexpr double position_drop = 3;  // the drop in log-likelihood that bounds the position, as in steps.cpp
-constexpr double neighbour_distance = 0.25;  // a point this close to a neighbouring level, relative to the gap, belongs to it
+// A point belongs to a neighbouring level if it is within this fraction of the gap between the two levels.
+constexpr double neighbour_distance = 0.25;
 constexpr double inf = std::numeric_limits<double>::infinity();
 
 // A table of the sum of squared deviations from the mean, for every range [begin, end) of the values.

@@ -1,4 +1,4 @@
-// Python projects with benchmarks of asv (airspeed velocity), which asv.conf.json names.
+// Detects Python projects with benchmarks for asv (airspeed velocity), by their asv.conf.json.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -18,18 +18,18 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-// The folder of the benchmarks from here, by the settings at this path. They are JSON with comments.
-std::string benchmarks_of(const std::string& settings) {
-  static const std::regex own(R"re((^|\n)\s*"benchmark_dir"\s*:\s*"([^"]+)")re");
+// Returns the benchmark folder named in the settings file, relative to the current one. The file is JSON with comments.
+std::string benchmark_folder(const std::string& settings) {
+  static const std::regex pattern(R"re((^|\n)\s*"benchmark_dir"\s*:\s*"([^"]+)")re");
   const std::string text = whole_file(settings).value_or("");
   std::smatch found;
-  const std::string folder = std::regex_search(text, found, own) ? found[2].str() : "benchmarks";
+  const std::string folder = std::regex_search(text, found, pattern) ? found[2].str() : "benchmarks";
   std::string path = (fs::path(settings).parent_path() / folder).lexically_normal();
   if (path.ends_with('/')) path.pop_back();
   return path;
 }
 
-std::string python_here() {
+std::string python_with_asv() {
   for (const char* python : {"python3", "python"}) {
     if (shell(std::string(python) + " -c 'import asv'").exit == 0) return python;
   }
@@ -46,28 +46,28 @@ Recipe find(Search& search) {
   recipe.preparation = {.commands = {"python3 -m venv /tmp/python", "/tmp/python/bin/pip install asv ."},
                         .programs = "/tmp/python/bin",
                         .image = "python:3"};
-  const std::string python = python_here(), folder = benchmarks_of(*settings);
+  const std::string python = python_with_asv(), folder = benchmark_folder(*settings);
   if (python.empty()) {
     recipe.obstacle = why_absent("asv");
     return recipe;
   }
   search.say("asking asv for the benchmarks in " + folder);
   std::string first_problem;
-  for (const PythonWay& way : python_ways(files)) {
-    if (way.sets_no_options) continue;
-    const std::string command = fmt::format("env PYTHONPATH={} {} {}", way.path, python, harness::quoted(folder));
+  for (const PythonWay& python_setup : python_ways(files)) {
+    if (python_setup.sets_no_options) continue;
+    const std::string command = fmt::format("env PYTHONPATH={} {} {}", python_setup.path, python, harness::quoted(folder));
     std::vector<FoundSuite> suites = {{"asv", command, "", SuiteKind::asv}};
-    const std::string error = error_of(way.commands);
+    const std::string error = error_of(python_setup.commands);
     if (!error.empty()) suites[0].problem = "the package cannot be installed: " + error;
     list_each(suites, search.taken);
     if (first_problem.empty()) first_problem = suites[0].problem;
     recipe.suites = suites;
-    recipe.commands = way.commands;
+    recipe.commands = python_setup.commands;
     if (!suites[0].problem.empty()) continue;
     recipe.remarks = remarks_on_extensions(files);
     return recipe;
   }
-  recipe.suites[0].problem = first_problem;  // of the plainest way
+  recipe.suites[0].problem = first_problem;  // report the error of the simplest setup
   return recipe;
 }
 

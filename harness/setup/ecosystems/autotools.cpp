@@ -1,5 +1,5 @@
-// Projects with a configure script. They are built in place, as their own manuals say: many of them can do nothing
-// else.
+// Detects autotools projects. They are built in the source tree, as their manuals describe, because many of them
+// support nothing else.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,7 +20,7 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-// " --enable-benchmark", of the switches that `configure --help` lists as off.
+// Returns the benchmark switches that `configure --help` lists as off, such as " --enable-benchmark".
 std::string benchmark_options() {
   static const std::regex switches(R"(\n\s+--(enable|with)-([\w-]+))");
   const std::string help = shell("./configure --help", "", {}, 120, Command::Keep::whole).output;
@@ -31,8 +31,8 @@ std::string benchmark_options() {
   return options;
 }
 
-// Folders whose Makefile makes benchmarks that `make` alone leaves out.
-std::vector<std::string> more_commands(const std::vector<std::string>& files) {
+// Returns the commands for benchmark targets that a plain `make` doesn't build.
+std::vector<std::string> extra_target_commands(const std::vector<std::string>& files) {
   std::vector<std::string> commands;
   for (const std::string& file : files) {
     if (fs::path(file).filename() != "Makefile.am") continue;
@@ -63,7 +63,7 @@ Recipe find(Search& search) {
   }
   const std::string options = benchmark_options();
   const std::string configure = "./configure" + options;
-  // Somebody's own settings may leave the benchmarks out.
+  // Reconfigure if there are benchmark options, because the user's own configuration may omit them.
   if (const std::string error = options.empty() && fs::exists("config.status") ? "" : error_of({configure});
       !error.empty()) {
     recipe.obstacle = configure + " fails: " + error;
@@ -76,7 +76,7 @@ Recipe find(Search& search) {
     recipe.obstacle = "make fails: " + error;
     return recipe;
   }
-  for (const std::string& command : more_commands(files)) {
+  for (const std::string& command : extra_target_commands(files)) {
     if (const std::string error = error_of({command}); error.empty()) {
       recipe.commands.push_back(command);
     } else {

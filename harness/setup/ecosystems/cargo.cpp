@@ -1,5 +1,5 @@
-// Packages of Cargo whose benches use criterion or divan. Cargo names its executables by a hash of their settings, and
-// leaves those of other commits beside them: it is asked which one it made.
+// Detects Cargo packages whose benches use criterion or divan. Cargo names executables by a hash of their settings, and
+// keeps those of other commits, so the build command asks cargo which one it just built.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -23,16 +23,16 @@ using namespace harness;
 using nlohmann::json;
 namespace fs = std::filesystem;
 
-constexpr const char* programs = "target/swarmperf";  // target/ is ignored in every package that cargo made
+constexpr const char* programs = "target/swarmperf";  // every package that cargo creates ignores target/
 
 struct Bench {
-  std::string name, package, folder, source;  // paths from here
-  std::string features;                       // without which cargo doesn't build it, with commas
-  std::string workspace;                      // a folder in it, where cargo knows the package by its name
+  std::string name, package, folder, source;  // paths are relative to the current folder
+  std::string features;  // the required features, comma-separated
+  std::string workspace;  // a workspace folder in which cargo can find the package by name
 };
 
-// Folders of packages that may have benches, this one first: not all need to be in its workspace. What `cargo vendor`
-// copied belongs to other projects.
+// Returns the folders of packages that may have benches, the current one first. They needn't all be in its workspace.
+// Packages that `cargo vendor` copied belong to other projects.
 std::vector<std::string> likely_folders(const std::vector<std::string>& files) {
   const std::set<std::string> known(files.begin(), files.end());
   std::vector<std::string> folders;
@@ -49,7 +49,7 @@ std::vector<std::string> likely_folders(const std::vector<std::string>& files) {
   return folders;
 }
 
-// The benches of one workspace. Adds the folders of its packages to `seen`.
+// Returns the benches of one workspace, and adds the folders of its packages to `seen`.
 std::vector<Bench> benches_of(const json& metadata, const std::string& workspace, std::set<std::string>& seen) {
   const fs::path here = fs::canonical(".");
   std::vector<Bench> found;
@@ -69,8 +69,8 @@ std::vector<Bench> benches_of(const json& metadata, const std::string& workspace
   return found;
 }
 
-// What a bench measures with; nothing for one of another kind. It may stand in its modules, too. CodSpeed's crates have
-// names such as codspeed_divan_compat, and work as those that they replace.
+// Returns the framework that a bench or its modules use, or nothing if it's unsupported. CodSpeed's crates have names
+// such as codspeed_divan_compat, and work like the crates that they replace.
 std::optional<SuiteKind> kind_of(const Bench& bench, const std::vector<std::string>& files) {
   static const std::regex criterion("criterion(_compat)?(::|;|_main)"), divan("divan(_compat)?(::|;)");
   std::string text = whole_file(bench.source).value_or("");
@@ -89,7 +89,7 @@ std::optional<SuiteKind> kind_of(const Bench& bench, const std::vector<std::stri
 // If a group of benchmarks sets its own times, criterion ignores those of the command line, and they are often several
 // seconds for each benchmark. The quick mode, which criterion has since version 0.4, ends once the result is steady.
 bool needs_quick_mode(const Bench& bench, const std::string& program) {
-  const std::string all_groups = "Criterion::default()";  // the command line can change their times
+  const std::string all_groups = "Criterion::default()";  // the command line can override these times
   std::string source = whole_file(bench.source).value_or("");
   for (std::size_t at = source.find(all_groups); at != std::string::npos; at = source.find(all_groups, at))
     source.erase(at, source.find(';', at) - at);
@@ -99,32 +99,32 @@ bool needs_quick_mode(const Bench& bench, const std::string& program) {
          whole_file(program).value_or("").find("until the significance level has been reached") != std::string::npos;
 }
 
-std::string obstacle_of(const Bench& bench) {
+std::string unsupported_reason(const Bench& bench) {
   const bool is_nightly = whole_file(bench.source).value_or("").find("#[bench]") != std::string::npos;
   return is_nightly ? "it measures with #[bench], which only nightly Rust has; swarmperf runs benchmarks of criterion "
                       "and divan"
                     : "it uses neither criterion nor divan, and swarmperf runs only benchmarks of these";
 }
 
-// Of a suite, whose name may be "package/bench".
+// Returns the path of a suite's executable. The suite's name may be "package/bench".
 std::string program_of(std::string suite) {
   std::replace(suite.begin(), suite.end(), '/', '-');
   return fmt::format("{}/{}", programs, suite);
 }
 
-// A dependency may have the name of the package, which then needs its place, too.
-enum class Named { by_name, by_place };
+// If a dependency has the same name as the package, the package has to be identified by its path, too.
+enum class PackageSpec { by_name, by_path };
 
-// cargo also builds the package's own program, and names the two in the order in which they were ready.
-std::string build_command(const Bench& bench, const std::string& program, Named named) {
+// cargo also builds the package's own program, and reports the two in the order in which they finish.
+std::string build_command(const Bench& bench, const std::string& program, PackageSpec spec) {
   const std::string enter = bench.workspace == "." ? "" : "cd " + harness::quoted(bench.workspace) + " && ";
-  const std::string way = fs::path(bench.folder).lexically_relative(bench.workspace);
-  const std::string package = named == Named::by_name ? harness::quoted(bench.package)
+  const std::string relative_path = fs::path(bench.folder).lexically_relative(bench.workspace);
+  const std::string package = spec == PackageSpec::by_name ? harness::quoted(bench.package)
                                                       : fmt::format("\"path+file://$(cd {} && pwd -P)#{}\"",
-                                                                    harness::quoted(way), bench.package);
+                                                                    harness::quoted(relative_path), bench.package);
   std::string features = bench.features.empty() ? "" : " --features " + harness::quoted(bench.features);
-  // Before the 2021 edition, features are those of the package where cargo starts, whichever one it builds.
-  if (!features.empty() && way != ".") features.insert(0, " --manifest-path " + harness::quoted(way + "/Cargo.toml"));
+  // Before the 2021 edition, --features applies to the package in which cargo starts, whichever one it builds.
+  if (!features.empty() && relative_path != ".") features.insert(0, " --manifest-path " + harness::quoted(relative_path + "/Cargo.toml"));
   return fmt::format(
       "mkdir -p {0} && cp \"$({5}cargo bench --no-run --package {1} --bench {2}{4} "
       "--message-format=json-render-diagnostics "
@@ -135,15 +135,15 @@ std::string build_command(const Bench& bench, const std::string& program, Named 
 // cargo starts a bench in the folder of its package.
 std::string command_of(const Bench& bench, const std::string& program) {
   if (bench.folder == ".") return harness::quoted(program);
-  const std::string way = fs::path(program).lexically_relative(bench.folder);
-  return fmt::format("env -C {} {}", harness::quoted(bench.folder), harness::quoted(way));
+  const std::string relative_path = fs::path(program).lexically_relative(bench.folder);
+  return fmt::format("env -C {} {}", harness::quoted(bench.folder), harness::quoted(relative_path));
 }
 
 // Returns how to build a program that the user named. Its path shows which target it is.
 Recipe recipe_for(const std::string& named) {
-  static const std::regex place("target/release/(examples/)?([^/]+)");
+  static const std::regex pattern("target/release/(examples/)?([^/]+)");
   std::smatch found;
-  if (!fs::exists("Cargo.toml") || !std::regex_match(named, found, place)) return {};
+  if (!fs::exists("Cargo.toml") || !std::regex_match(named, found, pattern)) return {};
   const char* const kind = found[1].matched ? "example" : "bin";
   return {.what = "a Rust package",
           .commands = {fmt::format("cargo build --release --{} {}", kind, harness::quoted(found[2].str()))},
@@ -164,15 +164,15 @@ Recipe find(Search& search) {
   std::vector<Bench> benches;
   std::set<std::string> seen;
   for (const std::string& folder : folders) {
-    if (seen.contains(folder)) continue;  // its workspace has it
-    const ShellResult answer =
+    if (seen.contains(folder)) continue;  // already covered by its workspace
+    const ShellResult metadata =
         shell("cargo metadata --no-deps --format-version 1", folder, {}, 600, Command::Keep::whole);
-    if (answer.exit != 0) {
+    if (metadata.exit != 0) {
       recipe.suites.push_back({folder == "." ? "cargo" : folder, "env -C " + harness::quoted(folder) + " cargo bench",
-                               "cargo cannot describe the package: " + error_in(answer.errors), SuiteKind::criterion});
+                               "cargo cannot describe the package: " + error_in(metadata.errors), SuiteKind::criterion});
       continue;
     }
-    const std::vector<Bench> more = benches_of(json::parse(answer.output, nullptr, false), folder, seen);
+    const std::vector<Bench> more = benches_of(json::parse(metadata.output, nullptr, false), folder, seen);
     benches.insert(benches.end(), more.begin(), more.end());
   }
   if (benches.empty() && recipe.suites.empty()) return {};
@@ -181,17 +181,17 @@ Recipe find(Search& search) {
                                         [&](const Bench& other) { return other.name == bench.name; }) == 1;
     const std::optional<SuiteKind> kind = kind_of(bench, files);
     std::vector<FoundSuite> suite = {{is_alone ? bench.name : bench.package + "/" + bench.name, "",
-                                      kind ? "" : obstacle_of(bench), kind.value_or(SuiteKind::criterion)}};
+                                      kind ? "" : unsupported_reason(bench), kind.value_or(SuiteKind::criterion)}};
     name_apart(suite, recipe.suites, bench.folder);
     const std::string program = program_of(suite[0].name);
     suite[0].command = command_of(bench, program);
-    std::string build = build_command(bench, program, Named::by_name);
+    std::string build = build_command(bench, program, PackageSpec::by_name);
     if (suite[0].problem.empty()) {
       search.say("building " + suite[0].name);
       const auto try_build = [&] { return search.build_shared({build}, {program}) ? "" : error_of({build}); };
       std::string error = try_build();
       if (error.find("ambiguous") != std::string::npos) {
-        build = build_command(bench, program, Named::by_place);
+        build = build_command(bench, program, PackageSpec::by_path);
         error = try_build();
       }
       if (!error.empty()) suite[0].problem = "it does not build: " + error;

@@ -1,4 +1,4 @@
-// CMake projects: CMake itself says which programs they have, and what those link.
+// Detects CMake projects. CMake itself reports their programs, and the libraries that those link.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -22,13 +22,13 @@ const std::vector<std::string> tools = {"g++", "cmake", "ninja-build"};
 
 std::vector<std::string> release_build(const std::vector<std::string>& more) {
   std::vector<std::string> arguments = {"-DCMAKE_BUILD_TYPE=Release"};
-  // Its link commands are what layouts are shuffled by.
+  // Prefer Ninja, because its link commands are used to randomise the code layout.
   if (shell("ninja --version").exit == 0) arguments.insert(arguments.begin(), {"-G", "Ninja"});
   arguments.insert(arguments.end(), more.begin(), more.end());
   return arguments;
 }
 
-// Adds what the CMake project in `folder` gives; returns whether there is a suite in it.
+// Adds the suites of the CMake project in `folder` to the recipe, and returns whether there are any.
 bool add(CMakeSuites found, const std::string& folder, Recipe& recipe) {
   name_apart(found.suites, recipe.suites, folder);
   if (recipe.obstacle.empty()) recipe.obstacle = found.error;
@@ -39,24 +39,24 @@ bool add(CMakeSuites found, const std::string& folder, Recipe& recipe) {
   return !found.suites.empty();
 }
 
-std::string linking(const std::vector<std::string>& names) {
+std::string links_benchmark_text(const std::vector<std::string>& names) {
   return fmt::format("{} {} Google Benchmark", fmt::join(names, ", "), names.size() == 1 ? "links" : "link");
 }
 
-// By CMake itself: the project here, else those in folders below, which a repository of several has.
-Recipe asked_of_cmake(Search& search) {
+// Queries CMake for the project in this folder, or else for those in subfolders, as in a monorepo.
+Recipe recipe_from_cmake(Search& search) {
   Recipe recipe;
   recipe.preparation.packages = tools;
   const std::string build = free_build_folder();
   const std::vector<std::string> arguments = release_build(search.cmake_arguments);
   const bool is_here = fs::exists("CMakeLists.txt");
   std::vector<std::string> projects;
-  const auto found_in = [&](const std::string& folder, const std::string& built) {
+  const auto search_project = [&](const std::string& folder, const std::string& built) {
     if (add(find_cmake_suites({folder, built, arguments}, search), folder, recipe)) projects.push_back(folder);
   };
-  if (is_here) found_in(".", build);
+  if (is_here) search_project(".", build);
   if (projects.empty()) {
-    for (const std::string& folder : cmake_projects_below(".")) found_in(folder, fmt::format("{}/{}", build, folder));
+    for (const std::string& folder : cmake_projects_below(".")) search_project(folder, fmt::format("{}/{}", build, folder));
   }
   if (projects.empty()) {
     recipe.what = is_here || !recipe.obstacle.empty() ? "a CMake project" : "";
@@ -68,14 +68,14 @@ Recipe asked_of_cmake(Search& search) {
                                       [](const FoundSuite& suite) { return suite.kind == SuiteKind::benchmark; });
   recipe.what =
       fmt::format("a CMake project{} {}", projects[0] == "." ? "" : fmt::format(" in {}", fmt::join(projects, ", ")),
-                  are_linked ? "whose " + linking(names) : fmt::format("with {}", fmt::join(names, ", ")));
+                  are_linked ? "whose " + links_benchmark_text(names) : fmt::format("with {}", fmt::join(names, ", ")));
   recipe.build_folder = build;
   if (!recipe.obstacle.empty()) recipe.left_out.push_back("another CMake project: " + recipe.obstacle);
   recipe.obstacle.clear();
   return recipe;
 }
 
-// Where a clean checkout is built: as the path of the program that somebody named says, or else in a free folder.
+// Returns the build folder for a clean checkout: the one in the path of the user's program, or else a free one.
 std::string build_folder_for(const fs::path& program) {
   if (!program.has_parent_path() || program.is_absolute() || *program.begin() == "..") return free_build_folder();
   for (fs::path folder = program.parent_path(); !folder.empty(); folder = folder.parent_path()) {
@@ -85,8 +85,8 @@ std::string build_folder_for(const fs::path& program) {
   return fs::exists(first) ? free_build_folder() : first;
 }
 
-// What the files of a CMake project say where CMake cannot be asked.
-Recipe read_from_files(const Search& search) {
+// Guesses the recipe from the text of the CMake files, for use when CMake cannot be queried.
+Recipe recipe_from_files(const Search& search) {
   Recipe recipe;
   recipe.preparation.packages = tools;
   const std::string build = build_folder_for(search.program);
@@ -95,10 +95,10 @@ Recipe read_from_files(const Search& search) {
     targets.push_back(fs::path(path).filename().string());
     recipe.suites.push_back({targets.back(), harness::quoted(fmt::format("{}/{}", build, path))});
   }
-  recipe.what = targets.empty() ? "a CMake project" : "a CMake project whose " + linking(targets);
+  recipe.what = targets.empty() ? "a CMake project" : "a CMake project whose " + links_benchmark_text(targets);
   const std::string program = fs::path(search.program).filename();
   if (!program.empty() && std::count(targets.begin(), targets.end(), program) == 0) {
-    // It isn't one of these, so its target may have any name, and all targets are built.
+    // The program isn't a known benchmark, so its target may have any name, and all targets are built.
     targets = targets.empty() ? std::vector{program} : std::vector<std::string>();
   }
   const CMakeRequest request = {".", build, release_build(search.cmake_arguments)};
@@ -110,16 +110,16 @@ Recipe read_from_files(const Search& search) {
 Recipe find(Search& search) {
   std::string obstacle;
   if (search.may_build && is_installed("cmake")) {
-    Recipe recipe = asked_of_cmake(search);
+    Recipe recipe = recipe_from_cmake(search);
     if (!recipe.suites.empty() || !fs::exists("CMakeLists.txt")) return recipe;
     obstacle = recipe.obstacle;
   }
   if (!fs::exists("CMakeLists.txt")) return {};
-  Recipe recipe = read_from_files(search);
+  Recipe recipe = recipe_from_files(search);
   if (search.may_build && recipe.suites.empty() && !is_installed("cmake"))
     obstacle = "cmake is not installed: apt-get install cmake";
   recipe.obstacle = obstacle;
-  // What the files name was not found by CMake, so nothing of it is sure.
+  // CMake didn't confirm the suites that the files name, so they're uncertain.
   if (!obstacle.empty()) recipe.sure = false;
   return recipe;
 }

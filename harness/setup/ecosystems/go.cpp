@@ -1,4 +1,4 @@
-// Modules of Go: each package whose tests have a benchmark is compiled into a program beside it.
+// Detects Go modules. Each package with a benchmark is compiled into a test binary in the package's folder.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -20,16 +20,16 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-constexpr const char* program = "bench.test";  // most lists of ignored files have *.test
+constexpr const char* program = "bench.test";  // most .gitignore files list *.test
 
 struct Package {
-  std::string folder, module;  // from here; the module is "" where there is none, as before Go had them
+  std::string folder, module;  // relative paths; the module is "" for a project that predates modules
   bool ignores_workspace = false;
   FoundSuite suite = {};
   std::set<std::string> benchmarks = {};
 };
 
-// The nearest folder upwards with a go.mod, as Go looks for it; "" for none.
+// Returns the nearest enclosing folder with a go.mod, as Go searches for it, or "" if there is none.
 std::string module_of(std::string folder, const std::set<std::string>& files) {
   for (;; folder = folder_of(folder)) {
     if (files.contains(folder == "." ? "go.mod" : folder + "/go.mod")) return folder;
@@ -37,8 +37,8 @@ std::string module_of(std::string folder, const std::set<std::string>& files) {
   }
 }
 
-// Go itself passes over these.
-bool is_passed_over(const std::string& folder) {
+// Go itself ignores these folders.
+bool is_ignored_by_go(const std::string& folder) {
   static const std::regex parts(R"((^|/)([_.][^/]+|testdata|vendor)(/|$))");
   return std::regex_search(folder, parts);
 }
@@ -49,7 +49,7 @@ std::vector<Package> packages_in(const std::vector<std::string>& files) {
   std::map<std::string, Package> found;
   for (const std::string& file : files) {
     const std::string folder = folder_of(file);
-    if (!file.ends_with("_test.go") || found.contains(folder) || is_passed_over(folder)) continue;
+    if (!file.ends_with("_test.go") || found.contains(folder) || is_ignored_by_go(folder)) continue;
     if (!std::regex_search(whole_file(file).value_or(""), benchmark)) continue;
     found[folder] = {folder, module_of(folder, known)};
   }
@@ -69,13 +69,13 @@ std::string build_command(const Package& package) {
   return package.module == "." ? line : fmt::format("(cd {} && {})", harness::quoted(package.module), line);
 }
 
-// As `go test` does, its program is started in the folder of the package, whose data it reads.
+// Like `go test`, this starts the program in the package's folder, because it may read data from there.
 std::string command_of(const Package& package) {
   if (package.folder == ".") return std::string("./") + program;
   return fmt::format("env -C {} ./{}", harness::quoted(package.folder), program);
 }
 
-// Packages may use one name each for a benchmark of their own. In one suite, Go's lines say which package is which.
+// Packages whose benchmarks share a name run as one suite, in which Go's "pkg:" lines distinguish them.
 std::string joint_command(const std::vector<Package*>& packages) {
   std::string folders;
   for (const Package* package : packages) folders += " " + harness::quoted(package->folder);
@@ -83,8 +83,8 @@ std::string joint_command(const std::vector<Package*>& packages) {
   return "sh -c " + harness::quoted(script) + " sh";
 }
 
-// Builds the benchmarks, and returns what went wrong, or "". Go refuses a module that go.work doesn't list, unless it's
-// told to ignore that file. If git ignores it, a clean checkout has none.
+// Builds the benchmarks, and returns the error, or "". Go rejects a module that go.work doesn't list, unless GOWORK is
+// off. If git ignores go.work, a clean checkout doesn't have it.
 std::string build(Package& package) {
   const std::string workspace = shell("go env GOWORK", package.folder).output;
   if (!workspace.empty())
@@ -129,17 +129,17 @@ std::vector<FoundSuite> suites_of(std::vector<Package>& packages) {
   return suites;
 }
 
-// Returns how to build a program that the user named. Go writes the path of its package into it.
+// Returns how to build a program that the user named. Go embeds the package's path in the binary.
 Recipe recipe_for(const std::string& named) {
   static const std::regex path(R"((^|\n)\tpath\t(\S+))");
   if (named.empty() || !fs::exists("go.mod") || !fs::exists(named)) return {};
-  const std::string said = shell("go version -m " + harness::quoted(named), "", {}, 60, Command::Keep::whole).output;
+  const std::string output = shell("go version -m " + harness::quoted(named), "", {}, 60, Command::Keep::whole).output;
   std::smatch found;
-  if (!std::regex_search(said, found, path)) return {};
+  if (!std::regex_search(output, found, path)) return {};
   std::string package = found[2];
-  const bool is_test = package.ends_with(".test");  // of `go test -c`
+  const bool is_test = package.ends_with(".test");  // built by `go test -c`
   if (is_test) package.resize(package.rfind('.'));
-  if (package == "command-line-arguments") return {};  // built of files
+  if (package == "command-line-arguments") return {};  // built from a list of files
   return {.what = "a Go module",
           .commands = {fmt::format("go {} -o {} {}", is_test ? "test -c" : "build", harness::quoted(named), package)},
           .preparation = {.image = "golang:latest"}};

@@ -1,5 +1,5 @@
-// C and C++ projects with a Makefile, or a configure script that somebody wrote by hand, and no other build system that
-// has a benchmark.
+// Detects C and C++ projects that have a Makefile or a hand-written configure script, if no other build system yields a
+// benchmark.
 
 #include <algorithm>
 #include <filesystem>
@@ -25,8 +25,8 @@ bool is_c(const std::string& file) {
   return ending == ".c" || ending == ".cc" || ending == ".cpp" || ending == ".cxx" || ending == ".C";
 }
 
-// autotools.cpp handles those of autoconf. The script may overwrite a committed Makefile, so it only runs if the
-// Makefile mentions it, as those of FFmpeg and zlib do, which can't build without it.
+// autotools.cpp handles autoconf's scripts. A script may overwrite a committed Makefile, so it only runs if the
+// Makefile mentions it, as in FFmpeg and zlib, which can't be built without it.
 bool has_own_configure() {
   constexpr const char* condition =
       "test -f configure && test -x configure && "
@@ -47,7 +47,8 @@ void add_named_build(const std::string& program, bool may_run_default, Recipe& r
   }
 }
 
-// Returns the arguments for the targets that init may run, or nothing if there are none. The recipe gets the reasons.
+// Returns the make arguments for the targets that init may run, or nothing. Adds the reasons for skipping to the
+// recipe.
 std::optional<std::string> targets_to_build(bool may_run_default, Recipe& recipe) {
   std::string targets;
   for (const std::string& target : benchmark_targets(".")) {

@@ -1,4 +1,4 @@
-// Maven projects with benchmarks of JMH, as a jar that runs them or among the classes of a module.
+// Detects Maven projects with JMH benchmarks, either in an executable jar or among the classes of a module.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -18,9 +18,9 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-constexpr const char* listed = "META-INF/BenchmarkList";  // which JMH's annotation processor writes
+constexpr const char* benchmark_list = "META-INF/BenchmarkList";  // written by JMH's annotation processor
 
-// Modules that use JMH, as folders from here.
+// Returns the folders of the modules that use JMH.
 std::vector<std::string> modules_in(const std::vector<std::string>& files) {
   std::vector<std::string> found;
   for (const std::string& file : files) {
@@ -30,7 +30,7 @@ std::vector<std::string> modules_in(const std::vector<std::string>& files) {
   return found;
 }
 
-// Whether a module has benchmarks, and not only a parent's list of versions.
+// Returns whether a module has benchmarks. A parent module may only list JMH's version.
 bool has_benchmarks(const std::string& module, const std::vector<std::string>& files) {
   return std::any_of(files.begin(), files.end(), [&](const std::string& file) {
     return (module == "." || file.starts_with(module + "/")) && file.ends_with(".java") &&
@@ -38,19 +38,19 @@ bool has_benchmarks(const std::string& module, const std::vector<std::string>& f
   });
 }
 
-// The jar that has the benchmarks with JMH, if the module makes one.
+// Returns the jar that contains both the benchmarks and JMH, if the module builds one.
 std::optional<fs::path> jar_in(const fs::path& target) {
   std::error_code none;
   for (const fs::directory_entry& entry : fs::directory_iterator(target, none)) {
     if (entry.path().extension() != ".jar") continue;
     const std::string files = shell("jar tf " + harness::quoted(entry.path()), "", {}, 60, Command::Keep::whole).output;
-    if (files.find(listed) != std::string::npos && files.find("org/openjdk/jmh/Main.class") != std::string::npos)
+    if (files.find(benchmark_list) != std::string::npos && files.find("org/openjdk/jmh/Main.class") != std::string::npos)
       return entry.path();
   }
   return std::nullopt;
 }
 
-// "target/parser-1.2.3-benchmarks.jar" to "target/parser-*-benchmarks.jar": the version is another one some day.
+// Turns "target/parser-1.2.3-benchmarks.jar" into "target/parser-*-benchmarks.jar", because the version will change.
 std::string without_version(const std::string& jar) {
   static const std::regex version(R"(-\d+(\.\d+)+(-SNAPSHOT)?)");
   return std::regex_replace(jar, version, "-*");
@@ -61,7 +61,7 @@ std::string path_in(const std::string& folder, const std::string& inside) {
 }
 
 // Returns ">parser<" for the project whose artifactId is "parser"; "" if it has none.
-std::string marked_name_of(std::string pom) {
+std::string delimited_artifact_id(std::string pom) {
   constexpr std::string_view tag = "<artifactId";
   if (const std::size_t parent = pom.find("<parent>"); parent != std::string::npos)
     pom.erase(parent, pom.find("</parent>") - parent);
@@ -77,7 +77,7 @@ std::vector<std::string> libraries_of(const std::string& module, const std::vect
     const std::string folder = folder_of(file);
     if (fs::path(file).filename() != "pom.xml" || folder == module || !fs::exists(path_in(folder, "src/main")))
       continue;
-    const std::string name = marked_name_of(whole_file(file).value_or(""));
+    const std::string name = delimited_artifact_id(whole_file(file).value_or(""));
     if (!name.empty() && pom.find(name) != std::string::npos) found.push_back(folder);
   }
   return found;
@@ -100,9 +100,9 @@ struct Module {
   static bool has_modules() { return whole_file("pom.xml").value_or("").find("<module>") != std::string::npos; }
 
   std::string build_command() const {
-    const std::string which =
+    const std::string selection =
         folder == "." ? "" : (has_modules() ? "--also-make --projects " : "--file ") + harness::quoted(folder) + " ";
-    return "mvn --batch-mode --quiet " + which + "-DskipTests package";
+    return "mvn --batch-mode --quiet " + selection + "-DskipTests package";
   }
 
   // Returns what went wrong, or "".
@@ -127,8 +127,8 @@ struct Module {
       }
       add(classes.empty() ? "java -jar " + harness::quoted(name) : command_for(classes + name));
     } else {
-      // In one run with the build, which knows the other modules as they are now. Alone, Maven takes those that
-      // somebody installed before, or finds none.
+      // Copy the dependencies in the same Maven run as the build, which knows the current state of the other modules. A
+      // separate run would use previously installed ones, or find none.
       const std::string libraries = path("target/libraries");
       commands.front() += " " + harness::quoted(libraries) + "/*.jar";  // the next version may need others
       commands.back() += " dependency:copy-dependencies -DoutputDirectory=target/libraries";
@@ -148,7 +148,7 @@ Recipe find(Search& search) {
   if (!search.may_build) return {};
   std::vector<std::string> modules = modules_in(files);
   std::erase_if(modules, [&](const std::string& module) { return !has_benchmarks(module, files); });
-  // A parent names JMH for its modules.
+  // Drop parent modules, which only declare JMH for their children.
   std::erase_if(modules, [&](const std::string& module) {
     return std::any_of(modules.begin(), modules.end(), [&](const std::string& other) {
       return other != module && (module == "." || other.starts_with(module + "/"));

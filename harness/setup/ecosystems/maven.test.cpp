@@ -1,4 +1,4 @@
-// Projects of Maven, with stand-ins for Maven and Java.
+// Tests the detection of Maven projects, with shell scripts in place of Maven and Java.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -43,9 +43,8 @@ Recipe recipe_for(const std::string& pom) {
   return recipe;
 }
 
-// Alone, a module gets its neighbours from what somebody installed, so that each version would measure the same old
-// code.
-TEST(MavenProjects, AModuleGetsItsNeighboursFromTheSameBuild) {
+// A module that's built alone uses installed copies of its siblings, so every version would measure the same old code.
+TEST(MavenProjects, AModuleGetsItsSiblingsFromTheSameBuild) {
   const Recipe recipe = recipe_for("<project><modules><module>core</module><module>speed</module></modules></project>");
   ASSERT_EQ(recipe.suites.size(), 1U);
   EXPECT_EQ(recipe.suites[0].problem, "");

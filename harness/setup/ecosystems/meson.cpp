@@ -1,4 +1,4 @@
-// Meson projects: Meson itself says which programs it builds, and which option switches benchmarks on.
+// Detects Meson projects. Meson itself reports their programs, and the options that enable benchmarks.
 
 #include <algorithm>
 #include <filesystem>
@@ -20,12 +20,12 @@ using nlohmann::json;
 namespace fs = std::filesystem;
 
 json introspect(const std::string& arguments) {
-  const ShellResult answer = shell("meson introspect " + arguments, "", {}, 600, Command::Keep::whole);
-  const json found = json::parse(answer.output, nullptr, false);
+  const ShellResult result = shell("meson introspect " + arguments, "", {}, 600, Command::Keep::whole);
+  const json found = json::parse(result.output, nullptr, false);
   return found.is_array() ? found : json::array();
 }
 
-// " -Dbenchmark=enabled", of the project's own options that are off.
+// Returns the arguments that enable the project's disabled benchmark options, such as " -Dbenchmark=enabled".
 std::string benchmark_options() {
   std::string options;
   for (const json& option : introspect("--buildoptions meson.build")) {
@@ -39,8 +39,8 @@ std::string benchmark_options() {
   return options;
 }
 
-// Some projects say how to do without what is not installed: "You can disable X with -Denable-x=false". Returns such an
-// option with a blank before it, or "" where there is none that the error names and `given` lacks.
+// Some projects suggest a workaround for a missing dependency: "You can disable X with -Denable-x=false". Returns such
+// an option with a leading space, or "" if the error names none that `given` lacks.
 std::string option_named_in(const std::string& error, const std::string& given) {
   static const std::regex named(R"(-D[\w-]+=(false|disabled)\b)");
   for (std::sregex_iterator at(error.begin(), error.end(), named), end; at != end; ++at) {
@@ -50,41 +50,41 @@ std::string option_named_in(const std::string& error, const std::string& given) 
   return "";
 }
 
-struct Configured {
+struct SetupResult {
   std::string command, error;
 };
 
-Configured configure(const std::string& build, Search& search) {
+SetupResult configure(const std::string& build, Search& search) {
   std::string options = benchmark_options();
   for (;;) {
     const std::string command = "meson setup " + build + " --buildtype=release" + options;
-    const ShellResult done = try_line(command);
-    if (done.exit == 0) return {command, ""};
-    const std::string& said = done.output;
-    const std::string more = option_named_in(said.substr(std::min(said.find("ERROR: "), said.size())), options);
-    if (more.empty())
+    const ShellResult result = try_line(command);
+    if (result.exit == 0) return {command, ""};
+    const std::string& output = result.output;
+    const std::string workaround = option_named_in(output.substr(std::min(output.find("ERROR: "), output.size())), options);
+    if (workaround.empty())
       return {"", "Meson cannot configure this project" + (options.empty() ? "" : " with" + options) + ": " +
-                      error_in(said)};
-    search.say("Meson wants something that is not installed; trying without it:" + more);
-    options += more;
+                      error_in(output)};
+    search.say("Meson wants something that is not installed; trying without it:" + workaround);
+    options += workaround;
   }
 }
 
-// A path of this checkout in a variable leads to the same place in each version.
-std::string from_here(std::string value, const std::string& here) {
+// Makes a path inside this checkout relative, so that a variable works in the checkout of every version.
+std::string relative_to_checkout(std::string value, const std::string& here) {
   if (value == here) return ".";
   if (value.starts_with(here + "/")) value.erase(0, here.size() + 1);
   return value;
 }
 
-// Those that the project runs as benchmarks, with the variables that it sets for them, or that are called so.
+// Returns the programs that are declared as benchmarks, with their environment variables, and those named like one.
 std::vector<Program> programs_in(const std::string& build) {
   const std::string here = fs::canonical(".");
   std::map<std::string, std::vector<std::string>> declared;
   for (const json& benchmark : introspect(harness::quoted(build) + " --benchmarks")) {
     std::vector<std::string>& variables = declared[benchmark.at("cmd").at(0)];
     const json environment = benchmark.value("env", json::object());
-    for (const auto& [name, value] : environment.items()) variables.push_back(name + "=" + from_here(value, here));
+    for (const auto& [name, value] : environment.items()) variables.push_back(name + "=" + relative_to_checkout(value, here));
   }
   std::vector<Program> found;
   for (const json& target : introspect(harness::quoted(build) + " --targets")) {
@@ -112,9 +112,9 @@ Recipe find(Search& search) {
     return recipe;
   }
   search.say("asking Meson about this project");
-  std::error_code none;
-  if (fs::exists(fs::path(build) / ".swarmperf", none)) fs::remove_all(build, none);
-  const Configured configured = configure(build, search);
+  std::error_code ignored_error;
+  if (fs::exists(fs::path(build) / ".swarmperf", ignored_error)) fs::remove_all(build, ignored_error);
+  const SetupResult configured = configure(build, search);
   recipe.obstacle = configured.error;
   if (!recipe.obstacle.empty()) return recipe;
   mark_build_folder(build);

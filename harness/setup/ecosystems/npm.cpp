@@ -1,4 +1,4 @@
-// Packages of npm with benchmarks of Vitest, tinybench, mitata or benchmark.js.
+// Detects npm packages with benchmarks for Vitest, tinybench, mitata or benchmark.js.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -32,12 +32,12 @@ bool depends_on(const json& package, const std::string& name) {
 struct Package {
   json text;
   std::set<std::string> files;
-  std::vector<Script> scripts = {};                             // that load a tool, without benchmarks of Vitest
-  std::map<std::string, std::vector<std::string>> vitest = {};  // these, by the folder in which it's started
-  std::map<std::string, std::string> uninstalled = {};  // why a package can't be installed or built, by its folder
+  std::vector<Script> scripts = {};  // scripts that load a tool other than Vitest
+  std::map<std::string, std::vector<std::string>> vitest = {};  // Vitest's benchmarks, by its working folder
+  std::map<std::string, std::string> uninstalled = {};  // installation or build errors, by package folder
 
-  // The folder of the package that brings a tool to a file: this one if it depends on the tool, else the nearest one
-  // that does, as in a workspace. "" for none.
+  // Returns the folder of the package that provides a tool to a file: the root if it depends on the tool, or else the
+  // nearest package that does, as in a workspace. Returns "" if there is none.
   std::string folder_with(const std::string& tool, const std::string& file) const {
     if (depends_on(text, tool)) return ".";
     for (std::string folder = folder_of(file); folder != "."; folder = folder_of(folder)) {
@@ -77,61 +77,61 @@ Package package_here() {
   return package;
 }
 
-// If packages couldn't be installed, that may be the only reason why a suite in this folder fails.
-void explain(FoundSuite& suite, const Package& package, const std::string& folder) {
+// If the packages couldn't be installed, reports that error instead, because it may be why the suite fails.
+void blame_failed_install(FoundSuite& suite, const Package& package, const std::string& folder) {
   const auto why = package.uninstalled.find(folder);
   if (!suite.problem.empty() && why != package.uninstalled.end()) suite.problem = why->second;
 }
 
-// Where a package has benchmarks for Vitest: a build may leave compiled copies elsewhere, which it would find, too.
-std::string own_places(const std::string& folder, const std::vector<std::string>& benchmarks) {
-  std::set<std::string> places;
+// Returns the paths of a package's own Vitest benchmarks. Vitest would also find compiled copies that a build leaves.
+std::string benchmark_path_arguments(const std::string& folder, const std::vector<std::string>& benchmarks) {
+  std::set<std::string> paths;
   for (const std::string& benchmark : benchmarks) {
     const fs::path file = fs::path(benchmark).lexically_relative(folder);
     const std::string top = *file.begin();
-    places.insert(top == file ? top : top + "/");
+    paths.insert(top == file ? top : top + "/");
   }
   std::string text;
-  for (const std::string& place : places) text += " " + harness::quoted(place);
+  for (const std::string& path : paths) text += " " + harness::quoted(path);
   return text;
 }
 
 // Vitest reads the settings of the folder in which it starts.
-FoundSuite vitest_in(const std::string& folder, const std::string& places) {
-  const std::string command = installed_program("vitest", folder, folder) + " bench" + places;
+FoundSuite vitest_in(const std::string& folder, const std::string& paths) {
+  const std::string command = installed_program("vitest", folder, folder) + " bench" + paths;
   if (folder == ".") return {"vitest", command, "", SuiteKind::vitest};
   return {folder, fmt::format("env -C {} {}", harness::quoted(folder), command), "", SuiteKind::vitest};
 }
 
-// Starts Vitest where the package has it; if that fails, only for its own benchmarks, or in each package that has some:
-// their settings may be there.
+// Starts Vitest in the package that depends on it. If that fails, restricts it to the package's own benchmarks, and
+// then tries each package that has benchmarks, because their settings may be there.
 std::vector<FoundSuite> vitest_suites(const Package& package, const std::string& folder,
                                       const std::vector<std::string>& benchmarks) {
   std::set<std::string> packages;
   for (const std::string& benchmark : benchmarks) packages.insert(package.folder_of_package(benchmark));
   packages.erase(folder);
-  std::vector<std::vector<FoundSuite>> ways(3);
-  ways[0].push_back(vitest_in(folder, ""));
-  ways[1].push_back(vitest_in(folder, own_places(folder, benchmarks)));
-  for (const std::string& each : packages) ways[2].push_back(vitest_in(each, ""));
-  for (std::vector<FoundSuite>& way : ways) {
-    list_each(way);
-    if (std::ranges::any_of(way, [](const FoundSuite& suite) { return suite.problem.empty(); })) return way;
+  std::vector<std::vector<FoundSuite>> attempts(3);
+  attempts[0].push_back(vitest_in(folder, ""));
+  attempts[1].push_back(vitest_in(folder, benchmark_path_arguments(folder, benchmarks)));
+  for (const std::string& package_folder : packages) attempts[2].push_back(vitest_in(package_folder, ""));
+  for (std::vector<FoundSuite>& attempt : attempts) {
+    list_each(attempt);
+    if (std::ranges::any_of(attempt, [](const FoundSuite& suite) { return suite.problem.empty(); })) return attempt;
   }
-  explain(ways[0][0], package, folder);
-  return ways[0];
+  blame_failed_install(attempts[0][0], package, folder);
+  return attempts[0];
 }
 
-// Asks each script for its benchmarks, and where one has none alone, those that use it.
+// Lists the benchmarks of each script. If a script has none on its own, tries the scripts that use it.
 std::vector<FoundSuite> suites_of(const Package& package, TakenNames& taken) {
   std::vector<FoundSuite> suites;
-  std::set<std::string> asked;
-  const auto ask = [&](const Script& script) {
+  std::set<std::string> listed;
+  const auto list_script = [&](const Script& script) {
     std::vector<FoundSuite> one = {suite_of(script, !package.folder_with("tsx", script.file).empty())};
     name_apart(one, suites, folder_of(script.file));
-    asked.insert(script.file);
+    listed.insert(script.file);
     list_each(one);
-    explain(one[0], package, package.folder_of_package(script.file));
+    blame_failed_install(one[0], package, package.folder_of_package(script.file));
     return one[0];
   };
   for (const auto& [folder, benchmarks] : package.vitest) {
@@ -139,12 +139,12 @@ std::vector<FoundSuite> suites_of(const Package& package, TakenNames& taken) {
     suites.insert(suites.end(), found.begin(), found.end());
   }
   for (const Script& script : package.scripts) {
-    if (asked.contains(script.file)) continue;
-    FoundSuite suite = ask(script);
+    if (listed.contains(script.file)) continue;
+    FoundSuite suite = list_script(script);
     if (!suite.problem.empty()) {
       for (const Script& user : users_of(script, package.files)) {
-        if (asked.contains(user.file)) continue;
-        FoundSuite other = ask(user);
+        if (listed.contains(user.file)) continue;
+        FoundSuite other = list_script(user);
         if (!other.problem.empty()) continue;
         suite = std::move(other);
         break;

@@ -33,12 +33,12 @@ std::string install_command(const std::set<std::string>& files, const std::strin
   return has("package-lock.json") || has("npm-shrinkwrap.json") ? "npm ci" : "npm install --no-package-lock";
 }
 
-const char* option_against_scripts(const std::string& install) {
+const char* skip_scripts_option(const std::string& install) {
   return install.find("--immutable") == std::string::npos ? " --ignore-scripts" : " --mode=skip-build";
 }
 
 // A CI job runs this before it uses yarn or pnpm. Node doesn't include corepack from version 25 on.
-constexpr const char* enabling = "npm install --global corepack && corepack enable";
+constexpr const char* enable_corepack = "npm install --global corepack && corepack enable";
 
 // Returns a command that may change something outside the project, in these scripts of a package or in those that they
 // call; "" if there's none.
@@ -60,37 +60,37 @@ std::string outside_change_in(const std::string& folder, std::vector<std::string
   return effects_of(lines, folder).outside_change;
 }
 
-// The same for the scripts that run when the package is installed, also those of the packages in its workspace.
+// Like outside_change_in(), for the scripts that run on installation, including those of the workspace's packages.
 std::string outside_change_by_install(const std::string& folder, const std::set<std::string>& files) {
-  const json whole = package_in(folder);
+  const json root_package = package_in(folder);
   for (const std::string& file : files) {
     if (fs::path(file).filename() != "package.json") continue;
-    const std::string each = folder_of(file);
-    if (each != folder && (folder != "." || !is_in_workspace(each, whole))) continue;
-    std::string change = outside_change_in(each, {"install", "prepublish", "prepare"});
+    const std::string package_folder = folder_of(file);
+    if (package_folder != folder && (folder != "." || !is_in_workspace(package_folder, root_package))) continue;
+    std::string change = outside_change_in(package_folder, {"install", "prepublish", "prepare"});
     if (!change.empty()) return change;
   }
   return "";
 }
 
-// Installs the packages with this command. If that fails, it tries again without their install scripts, which download
-// a browser or set up git's hooks, and which benchmarks seldom need, and then without the lock file, which may be too
-// old for yarn or pnpm. Changes the command to the one that works, or returns the first error.
-std::string install_by(std::string& command, const std::string& before, bool may_run_scripts) {
+// Installs the packages with this command. If that fails, retries without their install scripts, which download a
+// browser or set up git hooks, and which benchmarks seldom need. Then it retries without the lock file, which may be
+// too old for yarn or pnpm. Sets `command` to the one that works, or returns the first error.
+std::string install_with_fallbacks(std::string& command, const std::string& cd_prefix, bool may_run_scripts) {
   const std::string program = command.substr(0, command.find(' '));
   if (!is_installed(program))
-    return program + " is not installed: " + (program == "npm" ? "apt-get install npm" : enabling);
+    return program + " is not installed: " + (program == "npm" ? "apt-get install npm" : enable_corepack);
   const bool is_new_yarn = command.find("--immutable") != std::string::npos;
-  std::vector<std::string> ways = {command};
-  if (may_run_scripts) ways.push_back(command + option_against_scripts(command));
+  std::vector<std::string> attempts = {command};
+  if (may_run_scripts) attempts.push_back(command + skip_scripts_option(command));
   if (program != "npm")
-    ways.push_back(program + (is_new_yarn ? " install --no-immutable" : " install --no-lockfile") +
-                   (may_run_scripts ? "" : option_against_scripts(command)));
+    attempts.push_back(program + (is_new_yarn ? " install --no-immutable" : " install --no-lockfile") +
+                   (may_run_scripts ? "" : skip_scripts_option(command)));
   std::string problem;
-  for (const std::string& way : ways) {
-    const std::string error = error_of({before + way});
+  for (const std::string& attempt : attempts) {
+    const std::string error = error_of({cd_prefix + attempt});
     if (error.empty()) {
-      command = way;
+      command = attempt;
       return "";
     }
     if (problem.empty()) problem = error;
@@ -101,7 +101,7 @@ std::string install_by(std::string& command, const std::string& before, bool may
 void add_texts(const json& value, std::set<std::string>& texts) {
   if (value.is_string()) texts.insert(value.get<std::string>());
   if (!value.is_structured()) return;
-  for (const json& each : value) add_texts(each, texts);
+  for (const json& element : value) add_texts(element, texts);
 }
 
 bool depends_on_others(const json& package) {
@@ -119,12 +119,12 @@ bool has_build(const json& package) {
   return package.is_object() && package.value("scripts", json::object()).contains("build");
 }
 
-bool is_in_workspace(const std::string& folder, const json& whole) {
+bool is_in_workspace(const std::string& folder, const json& root_package) {
   static const std::regex item(R"re((^|\n)\s*-\s*["']?([^"'\s]+))re");
-  const json listed = whole.value("workspaces", json());
+  const json listed = root_package.value("workspaces", json());
   std::set<std::string> patterns;
   add_texts(listed.is_object() ? listed.value("packages", json()) : listed, patterns);
-  const std::string text = harness::whole_file("pnpm-workspace.yaml").value_or("");  // pnpm has its list there
+  const std::string text = harness::whole_file("pnpm-workspace.yaml").value_or("");  // pnpm lists its packages there
   for (std::sregex_iterator at(text.begin(), text.end(), item), end; at != end; ++at) patterns.insert((*at)[2].str());
   return std::any_of(patterns.begin(), patterns.end(), [&](const std::string& pattern) {
     const fs::path plain = (fs::path(pattern) / "").lexically_normal().parent_path();
@@ -135,29 +135,29 @@ bool is_in_workspace(const std::string& folder, const json& whole) {
 
 std::string install_packages(const std::string& folder, const std::set<std::string>& files, const Search& search,
                              Recipe& recipe) {
-  const fs::path place = folder;
+  const fs::path package_path = folder;
   std::string command = install_command(files, folder);
-  if (!command.starts_with("npm ")) recipe.preparation.commands = {enabling};
-  const std::string before = folder == "." ? "" : "cd " + harness::quoted(folder) + " && ";
+  if (!command.starts_with("npm ")) recipe.preparation.commands = {enable_corepack};
+  const std::string cd_prefix = folder == "." ? "" : "cd " + harness::quoted(folder) + " && ";
   const std::string change = outside_change_by_install(folder, files);
   if (!change.empty()) {
-    command += option_against_scripts(command);
+    command += skip_scripts_option(command);
     recipe.remarks.push_back(
         fmt::format("the packages are installed without their scripts, because `{}` may change something outside the "
                     "project; if the benchmarks need them, remove{} in bench.toml",
-                    change, option_against_scripts(command)));
+                    change, skip_scripts_option(command)));
   }
-  if (!fs::exists(place / "node_modules")) {  // what is installed here is somebody's own
-    search.say("running " + before + command);
+  if (!fs::exists(package_path / "node_modules")) {  // leave the user's own installation alone
+    search.say("running " + cd_prefix + command);
     const bool is_installed_now =
-        (before + command).starts_with("npm ci") && search.build_shared({command}, {"node_modules"});
-    const std::string error = is_installed_now ? "" : install_by(command, before, change.empty());
-    if (!error.empty()) return before + command + " fails: " + error;
+        (cd_prefix + command).starts_with("npm ci") && search.build_shared({command}, {"node_modules"});
+    const std::string error = is_installed_now ? "" : install_with_fallbacks(command, cd_prefix, change.empty());
+    if (!error.empty()) return cd_prefix + command + " fails: " + error;
   }
-  if (fs::exists(place / ".pnp.cjs") && !fs::exists(place / "node_modules"))
+  if (fs::exists(package_path / ".pnp.cjs") && !fs::exists(package_path / "node_modules"))
     return "Yarn keeps the packages in archives, which swarmperf can't use; let it make a folder node_modules, and "
            "commit .yarnrc.yml: yarn config set nodeLinker node-modules && yarn install";
-  recipe.commands.push_back(before + command);
+  recipe.commands.push_back(cd_prefix + command);
   return "";
 }
 

@@ -1,4 +1,4 @@
-// Python projects whose tests measure with pytest-benchmark or pytest-codspeed.
+// Detects Python projects whose tests use pytest-benchmark or pytest-codspeed.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -21,7 +21,7 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-// Both plugins have a fixture `benchmark`. A test that is only marked is measured as a whole, by CodSpeed's plugin.
+// Both plugins have a fixture `benchmark`. CodSpeed's plugin also measures whole tests that only have the marker.
 bool takes_fixture(const std::string& text) {
   static const std::regex fixture(R"(def test\w*\s*\([^)]*\b(codspeed_)?benchmark\b)");
   return std::regex_search(text, fixture);
@@ -32,8 +32,8 @@ bool marks_tests(const std::string& text) {
   return std::regex_search(text, marker);
 }
 
-// Whether a marked test has no fixture: pytest-benchmark leaves it out.
-bool marks_alone(const std::string& text) {
+// Returns whether a marked test lacks the fixture. pytest-benchmark would skip it.
+bool has_marker_without_fixture(const std::string& text) {
   static const std::regex marked(
       R"(mark\.(codspeed_)?benchmark\b[^\n]*\n(\s*@[^\n]*\n)*\s*(async )?def test\w*\s*\(([^)]*)\))");
   for (std::sregex_iterator at(text.begin(), text.end(), marked), end; at != end; ++at) {
@@ -42,7 +42,7 @@ bool marks_alone(const std::string& text) {
   return false;
 }
 
-bool measures(const std::string& file) {
+bool has_benchmarks(const std::string& file) {
   const std::string name = fs::path(file).filename();
   const bool is_test = is_python(file) && (name.starts_with("test") || name.ends_with("_test.py") ||
                                            name.find("bench") != std::string::npos);
@@ -56,64 +56,64 @@ bool is_collected(const std::string& file) {
   return is_python(file) && (name.starts_with("test_") || name.ends_with("_test.py"));
 }
 
-// What pytest is given: a folder where most tests measure, so that a new file counts too; else the files. pytest only
-// looks at files by itself that are named as tests.
-std::vector<std::string> places_of(const std::vector<std::string>& files) {
-  std::map<std::string, std::vector<std::string>> measuring;
+// Returns the paths to pass to pytest. If most tests in a folder are benchmarks, it's the folder, so that new files are
+// included; otherwise it's the files. In a folder, pytest only collects files that are named like tests.
+std::vector<std::string> pytest_paths(const std::vector<std::string>& files) {
+  std::map<std::string, std::vector<std::string>> benchmark_files;
   std::map<std::string, std::size_t> tests;
   for (const std::string& file : files) {
     if (is_collected(file)) ++tests[folder_of(file)];
-    if (measures(file)) measuring[folder_of(file)].push_back(file);
+    if (has_benchmarks(file)) benchmark_files[folder_of(file)].push_back(file);
   }
-  std::vector<std::string> places;
-  for (const auto& [folder, found] : measuring) {
+  std::vector<std::string> paths;
+  for (const auto& [folder, found] : benchmark_files) {
     const bool is_whole =
         folder != "." && 2 * found.size() >= tests[folder] && std::all_of(found.begin(), found.end(), is_collected);
     if (is_whole) {
-      places.push_back(folder);
+      paths.push_back(folder);
     } else {
-      places.insert(places.end(), found.begin(), found.end());
+      paths.insert(paths.end(), found.begin(), found.end());
     }
   }
-  // A folder brings those below it.
-  std::erase_if(places, [&](const std::string& place) {
-    return std::any_of(places.begin(), places.end(),
-                       [&](const std::string& other) { return place.starts_with(other + "/"); });
+  // A folder includes its subfolders.
+  std::erase_if(paths, [&](const std::string& path) {
+    return std::any_of(paths.begin(), paths.end(),
+                       [&](const std::string& other) { return path.starts_with(other + "/"); });
   });
-  return places;
+  return paths;
 }
 
 struct Plugin {
   const char *name, *module;
-  const char* options;  // that make it measure
+  const char* options;  // the options that enable measuring
 };
 constexpr Plugin pytest_benchmark = {"pytest-benchmark", "pytest_benchmark", ""};
 constexpr Plugin pytest_codspeed = {"pytest-codspeed", "pytest_codspeed", " --codspeed"};
 
-// How the Python that has the plugin starts pytest; "" if none has it.
+// Returns the command that starts pytest with the plugin, or "" if no Python has it.
 std::string pytest_with(const Plugin& plugin) {
   for (const char* python : {"python3", "python"}) {
     if (shell(fmt::format("{} -c 'import pytest, {}'", python, plugin.module)).exit == 0)
       return std::string(python) + " -m pytest";
   }
-  // Elsewhere: here the project may ask for a newer pytest, which is another matter, and told when it lists.
-  const std::string is_there = fmt::format("pytest --version --version 2>&1 | grep -q {}", plugin.name);
-  return shell(is_there, "/").exit == 0 ? "pytest" : "";
+  // Run this outside the project, which may demand a newer pytest. That error is reported later, during the listing.
+  const std::string plugin_check = fmt::format("pytest --version --version 2>&1 | grep -q {}", plugin.name);
+  return shell(plugin_check, "/").exit == 0 ? "pytest" : "";
 }
 
-// The plugin that measures all of these files, if it's there, and then the other one.
+// Returns both plugins, starting with the one that can measure all of these files.
 std::vector<Plugin> plugins_for(const std::vector<std::string>& files) {
   const bool has_marked = std::any_of(files.begin(), files.end(), [](const std::string& file) {
-    const std::string text = measures(file) ? whole_file(file).value_or("") : "";
+    const std::string text = has_benchmarks(file) ? whole_file(file).value_or("") : "";
     return text.find("codspeed") != std::string::npos ||
-           (marks_tests(text) && (!takes_fixture(text) || marks_alone(text)));
+           (marks_tests(text) && (!takes_fixture(text) || has_marker_without_fixture(text)));
   });
   return has_marked ? std::vector{pytest_codspeed, pytest_benchmark} : std::vector{pytest_benchmark, pytest_codspeed};
 }
 
-std::string text_of(const std::vector<std::string>& places) {
+std::string path_arguments(const std::vector<std::string>& paths) {
   std::string text;
-  for (const std::string& place : places) text += " " + harness::quoted(place);
+  for (const std::string& path : paths) text += " " + harness::quoted(path);
   return text;
 }
 
@@ -128,15 +128,15 @@ std::string part_to_ignore(const std::string& file, const std::vector<std::strin
   return part;
 }
 
-// Leaves out the files that pytest can't measure, such as one that imports a package which isn't there. Returns them
-// with their problems, or nothing if no file is left.
-std::vector<FoundSuite> leave_out(const std::vector<std::string>& files, std::string& command,
-                                  std::vector<std::string> places) {
+// Excludes the files that pytest can't measure, such as one that imports a missing package. Returns them with their
+// problems, or nothing if no file is left.
+std::vector<FoundSuite> exclude_failing_files(const std::vector<std::string>& files, std::string& command,
+                                  std::vector<std::string> paths) {
   std::vector<FoundSuite> problems;
   std::vector<std::string> working, failing;
   for (const std::string& file : files) {
-    if (!measures(file)) continue;
-    std::vector<FoundSuite> one = {{"pytest/" + file, command + text_of({file}), "", SuiteKind::pytest}};
+    if (!has_benchmarks(file)) continue;
+    std::vector<FoundSuite> one = {{"pytest/" + file, command + path_arguments({file}), "", SuiteKind::pytest}};
     list_each(one);
     (one[0].problem.empty() ? working : failing).push_back(file);
     if (!one[0].problem.empty()) problems.push_back(one[0]);
@@ -146,18 +146,18 @@ std::vector<FoundSuite> leave_out(const std::vector<std::string>& files, std::st
   for (const std::string& file : failing) parts.insert(part_to_ignore(file, working));
   std::string ignored;
   for (const std::string& part : parts) {
-    const auto is_inside = [&](const std::string& place) { return (place + "/").starts_with(part + "/"); };
-    if (std::erase_if(places, is_inside) == 0) ignored += " " + harness::quoted("--ignore=" + part);
+    const auto is_inside = [&](const std::string& path) { return (path + "/").starts_with(part + "/"); };
+    if (std::erase_if(paths, is_inside) == 0) ignored += " " + harness::quoted("--ignore=" + part);
   }
-  command += text_of(places) + ignored;
+  command += path_arguments(paths) + ignored;
   return problems;
 }
 
 Recipe find(Search& search) {
   const std::vector<std::string> files = without_inner_packages(project_files());
   if (!search.may_build) return {};
-  const std::vector<std::string> places = places_of(files);
-  if (places.empty()) return {};
+  const std::vector<std::string> paths = pytest_paths(files);
+  if (paths.empty()) return {};
   Recipe recipe;
   recipe.what = "a Python project with pytest";
   std::string pytest;
@@ -169,7 +169,7 @@ Recipe find(Search& search) {
     break;
   }
   const char* const name = (used == nullptr ? plugins[0] : *used).name;
-  // Of its own: the system's Python takes no packages by pip.
+  // Use a virtual environment, because pip can't install into the system's Python.
   recipe.preparation = {
       .commands = {"python3 -m venv /tmp/python",
                    fmt::format("/tmp/python/bin/pip install pytest {}{}", name, pip_arguments(files))},
@@ -179,8 +179,8 @@ Recipe find(Search& search) {
     recipe.obstacle = why_absent(name);
     return recipe;
   }
-  search.say("asking pytest for the benchmarks in " + fmt::format("{}", fmt::join(places, ", ")));
-  const std::vector<PythonWay> ways = python_ways(files);
+  search.say("asking pytest for the benchmarks in " + fmt::format("{}", fmt::join(paths, ", ")));
+  const std::vector<PythonWay> python_setups = python_ways(files);
   // An installation that didn't help is removed again, unless the sources have links to its extension modules.
   const bool may_remove = !fs::exists(python_install_folder) && !has_extensions(files);
   const auto remove_installed = [&] {
@@ -188,17 +188,17 @@ Recipe find(Search& search) {
     if (may_remove) fs::remove_all(python_install_folder, ignored);
   };
   std::string first_problem;
-  const bool has_several = std::count_if(files.begin(), files.end(), measures) > 1;
+  const bool has_several = std::count_if(files.begin(), files.end(), has_benchmarks) > 1;
   for (const bool is_whole : {true, false}) {
     if (!is_whole && !has_several) break;
-    for (const PythonWay& way : ways) {
-      std::string command = fmt::format("env PYTHONPATH={} {}{}{}", way.path, pytest, used->options,
-                                        way.sets_no_options ? " -o addopts= -o filterwarnings=" : "");
-      const std::string error = error_of(way.commands);
+    for (const PythonWay& python_setup : python_setups) {
+      std::string command = fmt::format("env PYTHONPATH={} {}{}{}", python_setup.path, pytest, used->options,
+                                        python_setup.sets_no_options ? " -o addopts= -o filterwarnings=" : "");
+      const std::string error = error_of(python_setup.commands);
       std::vector<FoundSuite> left_out;
       if (is_whole) {
-        command += text_of(places);
-      } else if (!error.empty() || (left_out = leave_out(files, command, places)).empty()) {
+        command += path_arguments(paths);
+      } else if (!error.empty() || (left_out = exclude_failing_files(files, command, paths)).empty()) {
         continue;
       }
       std::vector<FoundSuite> suites = {{"pytest", command, "", SuiteKind::pytest}};
@@ -207,15 +207,15 @@ Recipe find(Search& search) {
       if (first_problem.empty()) first_problem = suites[0].problem;
       recipe.suites = suites;
       recipe.suites.insert(recipe.suites.end(), left_out.begin(), left_out.end());
-      recipe.commands = way.commands;
+      recipe.commands = python_setup.commands;
       if (!suites[0].problem.empty()) continue;
-      if (way.commands.empty()) remove_installed();
+      if (python_setup.commands.empty()) remove_installed();
       recipe.remarks = remarks_on_extensions(files);
       return recipe;
     }
   }
   remove_installed();
-  recipe.suites[0].problem = first_problem;  // of the plainest way
+  recipe.suites[0].problem = first_problem;  // report the error of the simplest setup
   return recipe;
 }
 

@@ -25,13 +25,13 @@ bool describes_package(const std::string& file) {
 }  // namespace
 
 bool has_extensions(const std::vector<std::string>& files) {
-  static const std::regex compiles(
+  static const std::regex extension_pattern(
       R"(ext[_-]modules|Extension\(|cythonize|cffi_modules|setuptools[_-]rust|maturin|scikit[_-]build|mesonpy|pybind11)"
       R"(|hatch-(cython|mypyc)|tool\.poetry\.build|\nbuild *= *"[\w/]+\.py")");
-  static const std::regex apart("(^|/)(bench|doc|example|test)[^/]*/");
+  static const std::regex auxiliary_folder("(^|/)(bench|doc|example|test)[^/]*/");
   return is_python_project(files) && std::any_of(files.begin(), files.end(), [](const std::string& file) {
-           if (file.ends_with(".pyx")) return !std::regex_search(file, apart);
-           return describes_package(file) && std::regex_search(harness::whole_file(file).value_or(""), compiles);
+           if (file.ends_with(".pyx")) return !std::regex_search(file, auxiliary_folder);
+           return describes_package(file) && std::regex_search(harness::whole_file(file).value_or(""), extension_pattern);
          });
 }
 

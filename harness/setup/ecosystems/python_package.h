@@ -1,4 +1,4 @@
-// A Python project whose benchmarks import its package: how a clean checkout makes that possible.
+// Makes a Python project's package importable for its benchmarks in a clean checkout.
 #pragma once
 
 #include <string>
@@ -6,21 +6,22 @@
 
 namespace setup {
 
-// The build installs a package here if it's compiled, or asks for its own version.
+// The build installs a package here if it's compiled, or if it looks up its own installed version.
 inline constexpr const char* python_install_folder = "build-python";
 
+// One way to make the package importable.
 struct PythonWay {
   std::vector<std::string> commands;
-  std::string path;  // of the packages, for PYTHONPATH
-  // pytest gets none of the options that the project sets for its daily tests, and doesn't treat warnings as errors.
+  std::string path;  // the value of PYTHONPATH
+  // If set, pytest ignores the project's default options, and doesn't treat warnings as errors.
   bool sets_no_options = false;
 };
 
-// From the sources, as most packages can be; without the project's options for pytest, such as those for coverage; and
-// installed into a folder of its own, which packages need that are compiled.
+// Returns the setups to try, in order: importing from the sources, which works for most packages; the same without the
+// project's pytest options, such as coverage; and installing into a separate folder, which compiled packages need.
 std::vector<PythonWay> python_ways(const std::vector<std::string>& files);
 
-// Whether a compiler has to make a part of the package.
+// Returns whether a part of the package has to be compiled.
 bool has_extensions(const std::vector<std::string>& files);
 
 // Returns a warning if the package was installed without its extension modules: an optional one fails silently.
@@ -32,7 +33,7 @@ bool is_python(const std::string& file);
 // isn't active.
 std::string why_absent(const std::string& package);
 
-// Whether the folder has a package, by the files of its project.
+// Returns whether the project's files describe a Python package.
 bool is_python_project(const std::vector<std::string>& files);
 
 // If the folder isn't a package itself, leaves out the packages below it. Their tests can't import them from here, and

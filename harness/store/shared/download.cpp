@@ -1,5 +1,5 @@
-// Downloads a server's results in one transaction on each side, so that a consistent snapshot appears in the file all at
-// once. The file assigns its own ids; the server's ids only link the rows.
+// Downloads a server's results in one transaction on each side, so that a consistent snapshot appears in the file all
+// at once. The file assigns its own ids; the server's ids only link the rows.
 #include <fmt/format.h>
 
 #include <algorithm>

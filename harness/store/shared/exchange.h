@@ -9,8 +9,8 @@
 namespace harness {
 
 struct Moved {
-  // An item that the server rejected, for example because of a constraint. It stays pending in the file, with everything
-  // that belongs to it.
+  // An item that the server rejected, for example because of a constraint. It stays pending in the file, with
+  // everything that belongs to it.
   struct Refusal {
     std::string what;          // such as "session #12"
     std::int64_t session = 0;  // 0 if the item isn't a session
@@ -27,7 +27,8 @@ enum class FileIs { copy, other };
 // schema; the file is then unchanged. A server without a store has nothing to download.
 Moved download(const std::string& address, const std::string& file, FileIs role);
 
-// Uploads everything that the server lacks. The first upload creates the tables. After an error, the rest stays pending.
+// Uploads everything that the server lacks. The first upload creates the tables. After an error, the rest stays
+// pending.
 Moved upload(const std::string& address, const std::string& file, FileIs role);
 
 // Excludes a session, and everything that belongs to it, from all future uploads. Throws Error(usage) if the server

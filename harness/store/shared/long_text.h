@@ -1,6 +1,6 @@
 // PostgreSQL's indexes allow at most 2,704 bytes per row, but benchmark names may have 10,000. In a key, a long text is
-// therefore replaced by its beginning and its hash, and the table `long_text` holds the full text. That table is created
-// on first use, so that servers need no migration, and earlier versions of swarmperf can still use them.
+// therefore replaced by its beginning and its hash, and the table `long_text` holds the full text. That table is
+// created on first use, so that servers need no migration, and earlier versions of swarmperf can still use them.
 #pragma once
 
 #include <map>

@@ -17,7 +17,8 @@ inline constexpr std::array kinds_sent = {"session", "regression", "trend_look",
 
 class Sent {
  public:
-  // Unless `is_persistent` is set, the state starts empty and isn't saved. That suits a file that isn't a server's copy.
+  // Unless `is_persistent` is set, the state starts empty and isn't saved. That suits a file that isn't a server's
+  // copy.
   Sent(Connection& file, bool is_persistent);
 
   struct Item {
@@ -32,8 +33,8 @@ class Sent {
   // Returns the sessions that the user has excluded from uploads.
   std::set<std::int64_t> left_out();
 
-  // Returns the latest revision of the server's store that the file has. If the store is a different one, or was reset to
-  // an earlier state, everything that isn't excluded becomes pending again.
+  // Returns the latest revision of the server's store that the file has. If the store is a different one, or was reset
+  // to an earlier state, everything that isn't excluded becomes pending again.
   std::int64_t revision(const std::string& store, std::int64_t revision_now);
   // Records that the file has everything up to this revision.
   void reach(const std::string& store, std::int64_t revision);

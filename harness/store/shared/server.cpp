@@ -47,8 +47,8 @@ std::string reason_of(const PGresult* result) {
   return hint.empty() ? what : fmt::format("{} (hint: {})", what, hint);
 }
 
-// Decides by the class of the SQLSTATE (https://www.postgresql.org/docs/current/errcodes-appendix.html): wrong number of
-// rows, data, constraints, views, limits, triggers, and internal errors such as a value that is too large.
+// Decides by the class of the SQLSTATE (https://www.postgresql.org/docs/current/errcodes-appendix.html): wrong number
+// of rows, data, constraints, views, limits, triggers, and internal errors such as a value that is too large.
 bool is_about_data(const PGresult* result) {
   const std::string state = field(result, PG_DIAG_SQLSTATE).substr(0, 2);
   return state == "21" || state == "22" || state == "23" || state == "44" || state == "54" || state == "P0" ||

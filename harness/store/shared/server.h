@@ -1,8 +1,8 @@
 // A connection to a PostgreSQL server, and the only wrapper around libpq. Every wait has a timeout, because a server
 // that hangs must not hang a measurement. Closing the connection in the middle of a transaction rolls it back.
 //
-// This uses libpq rather than libpqxx. Version 6 of libpqxx can copy a row into a table only if the columns are known at
-// compile time, and version 7 has a different interface.
+// This uses libpq rather than libpqxx. Version 6 of libpqxx can copy a row into a table only if the columns are known
+// at compile time, and version 7 has a different interface.
 #pragma once
 
 #include <functional>
@@ -42,8 +42,8 @@ class Server {
   // read() passes the rows of a query to `on_row` one by one, as text. NULL is a null pointer.
   using Row = std::span<const char* const>;
   void read(const std::string& sql, const std::function<void(Row)>& on_row);
-  // Writes rows to a table. `columns` is a comma-separated list. `next` appends lines in COPY's text format, and returns
-  // whether there may be more.
+  // Writes rows to a table. `columns` is a comma-separated list. `next` appends lines in COPY's text format, and
+  // returns whether there may be more.
   void copy(const std::string& table, const std::string& columns, const std::function<bool(std::string& lines)>& next);
 
  private:

@@ -28,7 +28,8 @@ struct SharedTable {
     part,  // belongs to a session or a series, and is replaced with it; `id` is its position there
   } kind;
   std::vector<std::string> key;
-  // Resolves conflicts: "" keeps the existing row, "*" takes the latest write, and a column name takes the greater value.
+  // Resolves conflicts: "" keeps the existing row, "*" takes the latest write, and a column name takes the greater
+  // value.
   std::string newer;
   std::vector<SharedColumn> columns;  // as in the file, without `id`
 

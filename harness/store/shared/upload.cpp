@@ -1,6 +1,6 @@
 // Uploads a file's results to a server. The bulk of the data, the launches, is written concurrently with other uploads.
-// Rows that several uploads may share, such as a series, are written at the end, one upload at a time. Uploads therefore
-// never deadlock, and their revisions are numbered in the order in which they become visible.
+// Rows that several uploads may share, such as a series, are written at the end, one upload at a time. Uploads
+// therefore never deadlock, and their revisions are numbered in the order in which they become visible.
 #include <fmt/format.h>
 
 #include <algorithm>
