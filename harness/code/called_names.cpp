@@ -28,24 +28,24 @@ std::string CalledNames::by_slot(std::uint64_t address) const {
 
 std::string CalledNames::before(std::uint64_t offset) const {
   const ElfBytes bytes(bytes_);
-  constexpr std::uint64_t operand = 4;  // bytes: how far away the other place is
-  if (offset < operand + 2) return "";
-  const auto distance = bytes.at<std::int32_t>(offset - operand);
-  const auto opcode = bytes.at<std::uint8_t>(offset - operand - 1),
-             first = bytes.at<std::uint8_t>(offset - operand - 2);
+  constexpr std::uint64_t operand_size = 4;  // size of the call's 32-bit displacement, in bytes
+  if (offset < operand_size + 2) return "";
+  const auto distance = bytes.at<std::int32_t>(offset - operand_size);
+  const auto opcode = bytes.at<std::uint8_t>(offset - operand_size - 1),
+             first = bytes.at<std::uint8_t>(offset - operand_size - 2);
   if (!distance || !opcode || !first) return "";
   for (const ElfSegment& s : segments_) {
     if (offset < s.offset || offset - s.offset >= s.size) continue;
     const std::uint64_t target = offset - s.offset + s.address + std::uint64_t(std::int64_t(*distance));
     if (*first == 0xff && *opcode == 0x15) return by_slot(target);  // call *slot(%rip), by -fno-plt
     if (*opcode != 0xe8) return "";
-    // A call of the linker's table, which jumps to what the slot has: [endbr64] [bnd] jmp *slot(%rip)
+    // The call goes to a PLT entry, which jumps through a GOT slot: [endbr64] [bnd] jmp *slot(%rip)
     std::uint64_t at = target - s.address + s.offset;
     if (bytes.at<std::uint32_t>(at) == 0xfa1e0ff3) at += 4;
     if (bytes.at<std::uint8_t>(at) == 0xf2) ++at;
     const auto slot = bytes.at<std::int32_t>(at + 2);
     if (bytes.at<std::uint16_t>(at) != 0x25ff || !slot) return "";
-    return by_slot(at + 2 + operand - s.offset + s.address + std::uint64_t(std::int64_t(*slot)));
+    return by_slot(at + 2 + operand_size - s.offset + s.address + std::uint64_t(std::int64_t(*slot)));
   }
   return "";
 }

@@ -1,5 +1,5 @@
-// Which function of another file a call is to, by the name that the linker looks for: what memcpy() is called as,
-// though its code has no name in a stripped libc. Known of x86-64.
+// Resolves calls into shared libraries to their dynamic symbols. This names functions such as memcpy(), whose code has
+// no symbol in a stripped libc. Only x86-64 is supported.
 #pragma once
 
 #include <cstdint>
@@ -12,10 +12,10 @@ namespace harness {
 
 class CalledNames {
  public:
-  // A file that is absent, is not 64-bit ELF or is damaged calls nothing.
+  // A missing or damaged file, or one that isn't 64-bit ELF, is treated as having no calls.
   explicit CalledNames(const std::string& file);
 
-  // The function that the call before this place of the file is to; "" if it's of the file itself, or not known.
+  // Returns the symbol called by the instruction that ends at this file offset, or "" if it's local or unknown.
   std::string before(std::uint64_t offset) const;
 
  private:
@@ -23,7 +23,7 @@ class CalledNames {
 
   std::string bytes_;
   std::vector<ElfSegment> segments_;
-  std::map<std::uint64_t, std::string> slots_;  // where the linker puts a function's address
+  std::map<std::uint64_t, std::string> slots_;  // symbol names, by the address of their GOT slot
 };
 
 }  // namespace harness

@@ -18,7 +18,7 @@ namespace {
 constexpr std::string_view archive_start = "!<arch>\n", thin_archive_start = "!<thin>\n";
 constexpr std::uint32_t no_part = UINT32_MAX;
 
-// Relocations whose addend counts from the end of four bytes (x86-64 psABI, table 4.9).
+// Whether the addend is relative to the end of a four-byte field (x86-64 psABI, table 4.9).
 bool is_relative(std::uint32_t type) {
   switch (type) {
     case R_X86_64_PC32:
@@ -32,19 +32,19 @@ bool is_relative(std::uint32_t type) {
   }
 }
 
-// One object file while it is read.
+// A parsed view of one ELF object file.
 class ObjectFile {
  public:
   explicit ObjectFile(std::string_view bytes) : file_(bytes) {
-    const auto head = file_.head();
-    // Other processors' relocations count in other ways; code that is not read here is measured.
-    if (!head || head->e_type != ET_REL || head->e_machine != EM_X86_64) return;
-    sections_ = file_.table<Elf64_Shdr>(head->e_shoff, head->e_shnum);
-    if (head->e_shstrndx >= sections_.size()) {
+    const auto header = file_.head();
+    // Relocations work differently on other processors. Code that can't be analysed is simply measured.
+    if (!header || header->e_type != ET_REL || header->e_machine != EM_X86_64) return;
+    sections_ = file_.table<Elf64_Shdr>(header->e_shoff, header->e_shnum);
+    if (header->e_shstrndx >= sections_.size()) {
       sections_.clear();
       return;
     }
-    names_ = sections_[head->e_shstrndx].sh_offset;
+    names_ = sections_[header->e_shstrndx].sh_offset;
     relocations_.resize(sections_.size());
     for (const Elf64_Shdr& section : sections_) {
       if (section.sh_type == SHT_SYMTAB && section.sh_link < sections_.size()) {
@@ -80,16 +80,16 @@ class ObjectFile {
 };
 
 bool is_local(const Elf64_Sym& symbol) { return ELF64_ST_BIND(symbol.st_info) == STB_LOCAL; }
-// A number with a name, which assemblers have.
+// Whether this is an absolute symbol: a named number defined in assembly.
 bool is_constant(const Elf64_Sym& symbol) {
   const int type = ELF64_ST_TYPE(symbol.st_info);
   return symbol.st_shndx == SHN_ABS && type != STT_FILE && type != STT_SECTION;
 }
 bool is_defined(const Elf64_Sym& symbol) { return symbol.st_shndx != SHN_UNDEF && symbol.st_shndx < SHN_LORESERVE; }
 
-// The constant that a reference into a section of mergeable ones means: the linker moves it, its value stays. The
-// reference counts from the end of its instruction, and is off by an operand that follows it ("cmppd $1, .LC0(%rip)").
-// So where it points between two constants, both are taken.
+// Returns the constant at an offset in a mergeable section. The linker may move it, so only its value matters. The
+// offset is relative to the end of the instruction, and an immediate operand skews it ("cmppd $1, .LC0(%rip)"). If it
+// points between two constants, both are returned.
 std::string_view constant_at(const ObjectFile& object, const Elf64_Shdr& section, std::int64_t offset) {
   const std::string_view data = object.data(section);
   const std::uint64_t size = std::max<std::uint64_t>(section.sh_entsize, 1);
@@ -97,14 +97,14 @@ std::string_view constant_at(const ObjectFile& object, const Elf64_Shdr& section
   if (begin >= data.size()) return {};
   const bool is_exact = offset >= 0 && begin == std::uint64_t(offset);
   if ((section.sh_flags & SHF_STRINGS) == 0) return data.substr(begin, is_exact || offset < 0 ? size : 2 * size);
-  const auto end_of = [&](std::uint64_t at) {  // of a text, whose characters may have several bytes
+  const auto end_of = [&](std::uint64_t at) {  // finds the terminator; characters may be several bytes wide
     while (at < data.size() && data.substr(at, size).find_first_not_of('\0') != std::string_view::npos) at += size;
     return std::min<std::uint64_t>(at, data.size());
   };
   return data.substr(begin, end_of(begin) - begin);
 }
 
-// Rust refers to a text by its address and length. Returns the text if it's the path of a Rust source, or "".
+// Rust refers to a string by address and length. Returns the string if it's the path of a Rust source, or else "".
 std::string_view rust_source_at(const ObjectFile& object, std::size_t section, const Elf64_Rela& relocation) {
   const Elf64_Sym* symbol = object.symbol_of(relocation);
   const auto length =
@@ -116,13 +116,13 @@ std::string_view rust_source_at(const ObjectFile& object, std::size_t section, c
   return text.size() == *length && text.ends_with(rust_ending) ? text : std::string_view();
 }
 
-// What exceptions do in each function: the frames of .eh_frame say which part of the exception tables is whose.
-struct Handlers {
-  std::size_t table;  // section
+// The exception table of one function. The records in .eh_frame map functions to ranges of these tables.
+struct ExceptionTableRange {
+  std::size_t table;  // index of the section
   std::uint64_t begin, end;
 };
-std::multimap<std::size_t, Handlers> handlers_of(const ObjectFile& object) {  // by the section of the function
-  std::multimap<std::size_t, Handlers> found;
+std::multimap<std::size_t, ExceptionTableRange> exception_tables_of(const ObjectFile& object) {  // by code section
+  std::multimap<std::size_t, ExceptionTableRange> found;
   std::map<std::size_t, std::set<std::uint64_t>> begins;  // by table
   for (std::size_t at = 0; at < object.sections().size(); ++at) {
     if (object.name(object.sections()[at]) != ".eh_frame") continue;
@@ -141,18 +141,18 @@ std::multimap<std::size_t, Handlers> handlers_of(const ObjectFile& object) {  //
         if (is_code && !function) {
           function = symbol->st_shndx;
         } else if (function && !is_code) {
-          const auto place = symbol->st_value + std::uint64_t(relocations[next].r_addend);
-          found.insert({*function, {symbol->st_shndx, place, 0}});
-          begins[symbol->st_shndx].insert(place);
+          const auto offset = symbol->st_value + std::uint64_t(relocations[next].r_addend);
+          found.insert({*function, {symbol->st_shndx, offset, 0}});
+          begins[symbol->st_shndx].insert(offset);
         }
       }
       record = end;
     }
   }
   // A table ends where the next one of its section begins.
-  for (auto& [function, one] : found) {
-    const auto next = begins[one.table].upper_bound(one.begin);
-    one.end = next == begins[one.table].end() ? object.sections()[one.table].sh_size : *next;
+  for (auto& [function, entry] : found) {
+    const auto next = begins[entry.table].upper_bound(entry.begin);
+    entry.end = next == begins[entry.table].end() ? object.sections()[entry.table].sh_size : *next;
   }
   return found;
 }
@@ -183,21 +183,21 @@ std::string name_in_record(std::string name) {
 std::string CodeGraph::add(const std::string& name, std::string_view bytes) {
   if (bytes.starts_with(thin_archive_start)) return name + " is a thin archive";
   if (!bytes.starts_with(archive_start)) {
-    const std::string why = add_object(bytes);
-    return why.empty() ? "" : name + " " + why;
+    const std::string problem = add_object(bytes);
+    return problem.empty() ? "" : name + " " + problem;
   }
-  // Members have a head of 60 bytes, with the size in decimal at 48, and begin at even places (ar(5)).
+  // Each member starts at an even offset, with a 60-byte header that has its decimal size at offset 48 (ar(5)).
   for (std::size_t at = archive_start.size(); at + 60 <= bytes.size();) {
     std::size_t size = 0;
     const std::string_view digits = bytes.substr(at + 48, 10);
     if (std::from_chars(digits.data(), digits.data() + digits.size(), size).ec != std::errc())
       return name + " is a damaged archive";
     const std::string_view member = bytes.substr(at + 60, size), member_name = bytes.substr(at, 16);
-    // The archive's index, or metadata from Rust's compiler.
-    const bool is_note = member_name.starts_with("/ ") || member_name.starts_with("//") ||
+    // Skip the archive's index and rustc's metadata.
+    const bool is_metadata = member_name.starts_with("/ ") || member_name.starts_with("//") ||
                          member_name.starts_with("/SYM64/") || member_name.starts_with("lib.rmeta/");
-    if (!is_note) {
-      if (const std::string why = add_object(member); !why.empty()) return fmt::format("{} {}", name, why);
+    if (!is_metadata) {
+      if (const std::string problem = add_object(member); !problem.empty()) return fmt::format("{} {}", name, problem);
     }
     at += 60 + size + size % 2;
   }
@@ -213,8 +213,8 @@ std::string CodeGraph::add_object(std::string_view bytes) {
     const Elf64_Shdr& section = object.sections()[at];
     const std::string name = object.name(section);
     if (name.starts_with(".gnu.lto_")) return "was made for link-time optimisation";
-    const bool is_side_note = name == ".eh_frame" || name.starts_with(".gcc_except_table") || name.starts_with(".note");
-    if ((section.sh_flags & SHF_ALLOC) == 0 || is_side_note) continue;
+    const bool is_metadata = name == ".eh_frame" || name.starts_with(".gcc_except_table") || name.starts_with(".note");
+    if ((section.sh_flags & SHF_ALLOC) == 0 || is_metadata) continue;
     part_of[at] = std::uint32_t(parts_.size());
     CodePart part;
     part.is_function = (section.sh_flags & SHF_EXECINSTR) != 0;
@@ -223,7 +223,7 @@ std::string CodeGraph::add_object(std::string_view bytes) {
         name.starts_with(".init_array") || name.starts_with(".preinit_array") || name.starts_with(".ctors");
     parts_.push_back(std::move(part));
   }
-  std::map<std::uint32_t, std::set<std::uint64_t>> places;  // where the names of each part point
+  std::map<std::uint32_t, std::set<std::uint64_t>> symbol_offsets;  // the distinct symbol offsets in each part
   for (const Elf64_Sym& symbol : object.symbols()) {
     if (is_constant(symbol) && !is_local(symbol)) {
       Hasher hasher;
@@ -239,29 +239,29 @@ std::string CodeGraph::add_object(std::string_view bytes) {
     CodePart& part = parts_[part_of[symbol.st_shndx]];
     if (part.name.empty() || !is_local(symbol)) part.name = name;
     if (!is_local(symbol)) defined_[name].push_back({part_of[symbol.st_shndx], symbol.st_value});
-    places[part_of[symbol.st_shndx]].insert(symbol.st_value);
+    symbol_offsets[part_of[symbol.st_shndx]].insert(symbol.st_value);
   }
-  // Compiled without a section for each function or variable: no one name says what it is.
-  for (const auto& [part, found] : places) {
+  // Without -ffunction-sections or -fdata-sections, a part holds several symbols, and no single name describes it.
+  for (const auto& [part, found] : symbol_offsets) {
     if (found.size() > 1) parts_[part].name.clear();
   }
-  // The constant that a relocation means, where its target may be merged with equal ones.
+  // Returns the constant that a relocation points to, if the target section is mergeable.
   const auto constant_of = [&](const Elf64_Rela& relocation, std::size_t from) -> std::optional<std::string_view> {
     const Elf64_Sym* symbol = object.symbol_of(relocation);
     if (symbol == nullptr || !is_defined(*symbol) || symbol->st_shndx >= part_of.size()) return std::nullopt;
     const Elf64_Shdr& target = object.sections()[symbol->st_shndx];
     if ((target.sh_flags & SHF_MERGE) == 0) return std::nullopt;
     const bool is_section = ELF64_ST_TYPE(symbol->st_info) == STT_SECTION;
-    const bool counts_from_here = is_relative(ELF64_R_TYPE(relocation.r_info));
-    // Data count from wherever their table begins, which nothing tells: then it may be any of them.
+    const bool is_pc_relative = is_relative(ELF64_R_TYPE(relocation.r_info));
+    // Offsets in data are relative to the start of a table, which is unknown, so any constant may be the target.
     const bool is_code = (object.sections()[from].sh_flags & SHF_EXECINSTR) != 0;
-    if (is_section && counts_from_here && !is_code) return object.data(target);
-    const std::int64_t place =
-        is_section ? relocation.r_addend + (counts_from_here ? 4 : 0) : std::int64_t(symbol->st_value);
-    return constant_at(object, target, place);
+    if (is_section && is_pc_relative && !is_code) return object.data(target);
+    const std::int64_t offset =
+        is_section ? relocation.r_addend + (is_pc_relative ? 4 : 0) : std::int64_t(symbol->st_value);
+    return constant_at(object, target, offset);
   };
-  // The bytes of a section, whose line numbers say what stands in their lines.
-  const auto comparable = [&](std::size_t at, std::uint64_t begin, std::uint64_t end) {
+  // Returns the bytes of a section, with line numbers replaced by hashes of their source lines.
+  const auto normalised_bytes = [&](std::size_t at, std::uint64_t begin, std::uint64_t end) {
     const std::string_view part = object.data(object.sections()[at]).substr(begin, end - begin);
     const bool is_code = (object.sections()[at].sh_flags & SHF_EXECINSTR) != 0;
     std::vector<PathReference> paths;
@@ -281,11 +281,11 @@ std::string CodeGraph::add_object(std::string_view bytes) {
     if (paths.empty()) return std::string(part);
     return is_code ? code_without_lines(part, paths, lines_, calls) : data_without_lines(part, paths, lines_);
   };
-  // Adds the bytes from `begin` to `end` of a section, and where they point, to a part.
-  const auto feed = [&](Hasher& hasher, std::uint32_t into, std::size_t at, std::uint64_t begin, std::uint64_t end) {
+  // Hashes the bytes from `begin` to `end` of a section, and adds their relocation targets to a part.
+  const auto hash_range = [&](Hasher& hasher, std::uint32_t into, std::size_t at, std::uint64_t begin, std::uint64_t end) {
     const Elf64_Shdr& section = object.sections()[at];
     if (section.sh_type == SHT_NOBITS) hasher.add(section.sh_size);
-    hasher.add(comparable(at, begin, end));
+    hasher.add(normalised_bytes(at, begin, end));
     const std::vector<Elf64_Rela>& all = object.relocations(at);
     const auto first = std::lower_bound(all.begin(), all.end(), begin,
                                         [](const Elf64_Rela& r, std::uint64_t offset) { return r.r_offset < offset; });
@@ -297,12 +297,12 @@ std::string CodeGraph::add_object(std::string_view bytes) {
       const Elf64_Sym* symbol = object.symbol_of(relocation);
       if (symbol == nullptr) continue;
       if (is_constant(*symbol)) hasher.add(symbol->st_value);
-      const bool is_here = is_defined(*symbol) && symbol->st_shndx < part_of.size();
+      const bool is_defined_here = is_defined(*symbol) && symbol->st_shndx < part_of.size();
       if (const auto constant = constant_of(relocation, at)) {
         if (ELF64_ST_TYPE(symbol->st_info) != STT_SECTION) hasher.add(std::uint64_t(relocation.r_addend));
         hasher.add(*constant);
         if (is_source_path(*constant)) wanted_.emplace_back(into, name_of_source(std::string(*constant)));
-      } else if (is_here && is_local(*symbol)) {
+      } else if (is_defined_here && is_local(*symbol)) {
         hasher.add(symbol->st_value + std::uint64_t(relocation.r_addend));
         if (part_of[symbol->st_shndx] != no_part) parts_[into].targets.push_back(part_of[symbol->st_shndx]);
       } else {
@@ -311,21 +311,21 @@ std::string CodeGraph::add_object(std::string_view bytes) {
       }
     }
   };
-  const auto handlers = handlers_of(object);
+  const auto exception_tables = exception_tables_of(object);
   for (std::size_t at = 0; at < part_of.size(); ++at) {
     if (part_of[at] == no_part) continue;
     Hasher hasher;
-    feed(hasher, part_of[at], at, 0, object.sections()[at].sh_size);
-    const auto [from, until] = handlers.equal_range(at);
-    for (auto one = from; one != until; ++one)
-      feed(hasher, part_of[at], one->second.table, one->second.begin, one->second.end);
+    hash_range(hasher, part_of[at], at, 0, object.sections()[at].sh_size);
+    const auto [from, until] = exception_tables.equal_range(at);
+    for (auto entry = from; entry != until; ++entry)
+      hash_range(hasher, part_of[at], entry->second.table, entry->second.begin, entry->second.end);
     parts_[part_of[at]].own = hasher.hash();
   }
   return "";
 }
 
-// A global name is a part of its own. Where several objects define it, as they do for inline functions, the linker
-// takes one of them: what refers to the name refers to all, so that no choice is missed.
+// Each global symbol becomes a part of its own, a "joint". If several objects define it, as with inline functions, the
+// linker picks one. The joint refers to all definitions, so the linker's choice doesn't matter.
 void CodeGraph::join(const std::set<std::string>& called_back) {
   std::map<std::string, std::uint32_t, std::less<>> joints;
   const auto joint_of = [&](const std::string& name) {
@@ -336,13 +336,13 @@ void CodeGraph::join(const std::set<std::string>& called_back) {
     Hasher hasher;
     const auto found = defined_.find(name);
     if (found == defined_.end()) {
-      hasher.add(name);  // of a library: the same one on both sides
+      hasher.add(name);  // It comes from a shared library, which is the same in both versions.
       part.name = name;
     } else {
-      std::set<std::uint64_t> values;  // one more copy of an inline function changes nothing
-      for (const Defined& one : found->second) {
-        if (values.insert(one.value).second) hasher.add(one.value);
-        part.targets.push_back(one.part);
+      std::set<std::uint64_t> values;  // Another copy of an inline function mustn't change the hash.
+      for (const Defined& entry : found->second) {
+        if (values.insert(entry.value).second) hasher.add(entry.value);
+        part.targets.push_back(entry.part);
       }
     }
     part.own = hasher.hash();

@@ -1,5 +1,5 @@
-// What the code of an executable refers to: functions, constants and data of its object files, each with a hash of its
-// own bytes. What a benchmark can reach in it is all that its measured code can depend on.
+// The reference graph of an executable: the functions, constants and data of its object files, each with a hash of its
+// own bytes. A benchmark's measured code can only depend on the parts that it can reach in this graph.
 #pragma once
 
 #include <xxhash.h>
@@ -23,39 +23,39 @@ struct CodeHash {
 };
 
 struct CodePart {
-  CodeHash own;      // of its bytes and of what they say of their targets; no local name is in it
-  std::string name;  // mangled; "" where it has none, or several; of a joint only where nothing here defines it
+  CodeHash own;  // hash of its bytes and relocations; local symbol names aren't included
+  std::string name;  // mangled; "" if it has none or several; a joint only has one if it's undefined
   bool is_function = false;
   bool is_writable = false;
   bool runs_before_main = false;  // a table of constructors
-  bool is_called_back = false;    // by shared libraries, which find it by its name
-  bool is_joint = false;          // a global name, which refers to all that define it
+  bool is_called_back = false;  // Shared libraries may call it by name.
+  bool is_joint = false;  // This part is a global symbol, and its targets are all of its definitions.
   std::vector<std::uint32_t> targets = {};
 };
 
-// Whether a text is what __FILE__ and std::source_location say.
+// Whether the text looks like a value of __FILE__ or std::source_location.
 bool is_source_path(std::string_view text);
-// The name of the part that stands for the path of a source file, which code refers to as a text. It holds no space,
-// which would end it in a record.
+// Returns the name of the part that represents a source path embedded in the code. The name contains no spaces,
+// because they separate the fields of a record.
 std::string name_of_source(std::string path);
-// Replaces blanks, which separate the words of a record. Go has functions such as "type:.eq.struct { A string }".
+// Escapes spaces, which separate the fields of a record. Go has functions such as "type:.eq.struct { A string }".
 std::string name_in_record(std::string name);
 
 class CodeGraph {
  public:
   CodeGraph() = default;
-  // `folder` is where the objects were compiled, for the paths of sources that they hold.
+  // `folder` is where the objects were compiled; their source paths are relative to it.
   explicit CodeGraph(const std::string& folder) : lines_(folder) {}
-  // Adds an object file of machine code or WebAssembly, or every member of an archive. Returns why its code cannot be
-  // told apart, or "".
+  // Adds an ELF or WebAssembly object file, or every member of an archive. Returns the reason why its code can't be
+  // analysed, or "".
   std::string add(const std::string& name, std::string_view bytes);
-  // Joins the parts by the names that they know each other by. Once, when everything was added. `called_back` are names
-  // that shared libraries may take from the executable.
+  // Resolves references to global symbols. Call it once, after the last add(). `called_back` are the symbols that
+  // shared libraries may import from the executable.
   void join(const std::set<std::string>& called_back = {});
 
   const std::vector<CodePart>& parts() const { return parts_; }
 
-  // As text, a line for each part; read() takes it back. Throws std::runtime_error where it is none.
+  // Serialises the graph, one line for each part. read() parses that, and throws std::runtime_error if it's malformed.
   std::string text() const;
   static CodeGraph read(std::string_view text);
 
@@ -71,8 +71,8 @@ class CodeGraph {
   SourceLines lines_;
   std::vector<CodePart> parts_;
   std::vector<std::uint32_t> inlined_later_;  // functions that an optimiser can still inline after linking
-  std::map<std::string, std::vector<Defined>, std::less<>> defined_;  // global names
-  std::vector<std::pair<std::uint32_t, std::string>> wanted_;         // a part and a global name that it refers to
+  std::map<std::string, std::vector<Defined>, std::less<>> defined_;  // global symbols
+  std::vector<std::pair<std::uint32_t, std::string>> wanted_;  // unresolved references: part and symbol
 };
 
 }  // namespace harness

@@ -22,15 +22,15 @@ void write_code(const CodeRecord& record, const std::string& executable) {
 std::optional<CodeRecord> read_code(const std::string& executable) {
   const auto text = whole_file(executable + code_ending);
   if (!text) return std::nullopt;
-  std::string_view left = *text;
+  std::string_view rest = *text;
   const auto line = [&] {
-    const std::size_t end = left.find('\n');
+    const std::size_t end = rest.find('\n');
     if (end == std::string_view::npos) throw std::runtime_error("the record of its code is damaged");
-    const std::string found(left.substr(0, end));
-    left.remove_prefix(end + 1);
+    const std::string found(rest.substr(0, end));
+    rest.remove_prefix(end + 1);
     return found;
   };
-  if (line() != first_line) return std::nullopt;  // of another version
+  if (line() != first_line) return std::nullopt;  // another version of the format
   CodeRecord record;
   record.obstacle = line();
   record.link_flags = line();
@@ -38,7 +38,7 @@ std::optional<CodeRecord> read_code(const std::string& executable) {
     const std::string path = line();
     record.libraries[path] = line();
   }
-  record.graph = CodeGraph::read(left);
+  record.graph = CodeGraph::read(rest);
   return record;
 }
 

@@ -1,5 +1,5 @@
-// What is kept of an executable's code beside its build: enough to tell later, without the objects, which benchmarks
-// run the same code as in another build.
+// A summary of an executable's code, stored next to its build. It's enough to decide later, without the object files,
+// which benchmarks run the same code as in another build.
 #pragma once
 
 #include <map>
@@ -11,18 +11,18 @@
 namespace harness {
 
 struct CodeRecord {
-  std::string obstacle = {};                          // why it is not known, or ""
-  std::string link_flags = {};                        // of the link command, without its inputs
-  std::map<std::string, std::string> libraries = {};  // shared ones of the project itself: path and hash
+  std::string obstacle = {};  // why the code couldn't be analysed, or ""
+  std::string link_flags = {};  // the link command, without its inputs
+  std::map<std::string, std::string> libraries = {};  // hashes of the project's shared libraries, by path
   CodeGraph graph = {};
 };
 
 inline constexpr const char* code_ending = ".code";
 
-// Beside `executable`, which was kept with its build.
+// Writes the record next to `executable`.
 void write_code(const CodeRecord& record, const std::string& executable);
-// Nothing where there is none, as of builds that an earlier version kept. Throws std::runtime_error where it is
-// damaged.
+// Returns nothing if there is no record, as in builds cached by an earlier version of swarmperf. Throws
+// std::runtime_error if it's damaged.
 std::optional<CodeRecord> read_code(const std::string& executable);
 
 }  // namespace harness

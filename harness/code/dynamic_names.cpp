@@ -6,10 +6,10 @@ namespace harness {
 
 std::set<std::string> dynamic_names(std::string_view file) {
   const ElfBytes bytes(file);
-  const auto head = bytes.head();
+  const auto header = bytes.head();
   std::set<std::string> names;
-  if (!head) return names;
-  const auto sections = bytes.table<Elf64_Shdr>(head->e_shoff, head->e_shnum);
+  if (!header) return names;
+  const auto sections = bytes.table<Elf64_Shdr>(header->e_shoff, header->e_shnum);
   for (const Elf64_Shdr& section : sections) {
     if (section.sh_type != SHT_DYNSYM || section.sh_link >= sections.size()) continue;
     for (const auto& symbol : bytes.table<Elf64_Sym>(section.sh_offset, section.sh_size / sizeof(Elf64_Sym)))

@@ -1,4 +1,4 @@
-// The names by which an executable and its shared libraries find each other's functions and variables.
+// Reads the dynamic symbols through which an executable and its shared libraries find each other's code and data.
 #pragma once
 
 #include <set>
@@ -7,7 +7,7 @@
 
 namespace harness {
 
-// All in the table .dynsym of an ELF file; none where it is no such file.
+// Returns the names in .dynsym, given the contents of an ELF file. The result is empty for any other file.
 std::set<std::string> dynamic_names(std::string_view file);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// The bytes of an ELF file or of a part of one (System V ABI), of which none beyond their end is ever read.
+// Bounds-checked access to the bytes of an ELF file, or of a part of one (System V ABI).
 #pragma once
 
 #include <elf.h>
@@ -15,13 +15,13 @@
 
 namespace harness {
 
-// What a regular file holds; "" for anything else, which may never end.
+// Returns the contents of a regular file. Anything else yields "", because reading a pipe or device may never end.
 inline std::string bytes_of(const std::string& file) {
-  std::error_code none;
-  return std::filesystem::is_regular_file(file, none) ? whole_file(file).value_or("") : "";
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(file, ignored) ? whole_file(file).value_or("") : "";
 }
 
-// A part of a file that is mapped to an address when it runs.
+// A range of the file that is mapped into memory at run time.
 struct ElfSegment {
   std::uint64_t offset, size, address;
 };
@@ -37,7 +37,7 @@ class ElfBytes {
     std::memcpy(&found, bytes_.data() + offset, sizeof found);
     return found;
   }
-  // The text that begins there and ends with a zero.
+  // Returns the NUL-terminated string at this offset.
   std::string text(std::uint64_t offset) const {
     if (offset >= bytes_.size()) return "";
     const char* start = bytes_.data() + offset;
@@ -46,7 +46,7 @@ class ElfBytes {
   std::string_view part(std::uint64_t offset, std::uint64_t size) const {
     return offset > bytes_.size() ? std::string_view() : bytes_.substr(offset, size);
   }
-  // The parts of a table of `count` entries, as far as they lie in the file.
+  // Reads a table of `count` entries, stopping at the end of the file.
   template <class T>
   std::vector<T> table(std::uint64_t offset, std::uint64_t count) const {
     std::vector<T> found;
@@ -57,7 +57,7 @@ class ElfBytes {
     }
     return found;
   }
-  // The head of a 64-bit file; nothing where it is none.
+  // Returns the ELF header, or nothing if this isn't a 64-bit ELF file.
   std::optional<Elf64_Ehdr> head() const {
     const auto head = at<Elf64_Ehdr>(0);
     const bool is_elf =

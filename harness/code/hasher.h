@@ -1,4 +1,4 @@
-// One hash over bytes and numbers that come one after the other.
+// An incremental 128-bit hash of bytes and numbers.
 #pragma once
 
 #include <xxhash.h>

@@ -15,22 +15,22 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t reach = 48;          // bytes between what is loaded for one call: a few instructions
-constexpr std::size_t lines_of_macro = 4;  // a call with more of them counts as changed
-constexpr std::size_t line_in_place = 16;  // bytes from the path, in C++ and in Rust; the column is next to it
-constexpr std::size_t bytes_of_place = 24;
+constexpr std::size_t max_setup_bytes = 48;  // bytes of argument setup before a call: a few instructions
+constexpr std::size_t max_macro_lines = 4;  // A macro call that spans more lines counts as changed.
+constexpr std::size_t line_field_offset = 16;  // in a C++ or Rust source location; the column follows the line
+constexpr std::size_t source_location_size = 24;
 
-// "LOG(", "CHECK_EQ (" or "assert(".
+// Matches calls such as "LOG(", "CHECK_EQ (" and "assert(".
 bool calls_macro(std::string_view text) {
   std::string word;
   for (const char c : text) {
     if (std::isalnum(static_cast<unsigned char>(c)) || c == '_') {
       word += c;
     } else if (c == '(') {
-      const bool is_loud = word.size() >= 3 && std::none_of(word.begin(), word.end(), [](char each) {
+      const bool is_upper_case = word.size() >= 3 && std::none_of(word.begin(), word.end(), [](char each) {
                              return std::islower(static_cast<unsigned char>(each));
                            });
-      if (is_loud || word == "assert") return true;
+      if (is_upper_case || word == "assert") return true;
       word.clear();
     } else if (c != ' ') {
       word.clear();
@@ -47,8 +47,8 @@ std::uint32_t number_at(std::string_view bytes, std::size_t at) {
   return number;
 }
 
-// Returns the length of the instruction at the start, if it only loads a register other than %rdx, and doesn't read
-// that one. Otherwise, it returns 0.
+// Returns the length of the first instruction if it only loads a register other than %rdx, and doesn't read %rdx.
+// Otherwise, it returns 0.
 std::size_t length_of_other_argument(std::string_view code) {
   constexpr unsigned rdx = 2, rsp = 4, rbp = 5;
   if (code.size() < 3) return 0;
@@ -74,7 +74,7 @@ bool sets_third_argument(std::string_view code, std::size_t at, std::size_t call
   return at == call;
 }
 
-void put_text(std::string& bytes, std::size_t at, std::string_view text) {
+void write_text_hash(std::string& bytes, std::size_t at, std::string_view text) {
   const auto hash = std::uint32_t(XXH3_64bits(text.data(), text.size()));
   std::memcpy(bytes.data() + at, &hash, sizeof hash);
 }
@@ -84,20 +84,20 @@ void put_text(std::string& bytes, std::size_t at, std::string_view text) {
 const std::vector<std::string>& SourceLines::lines_of(const std::string& path) {
   const auto [file, is_new] = files_.try_emplace(path);
   if (is_new) {
-    std::error_code none;
+    std::error_code ignored;
     std::filesystem::path folder = folder_;
-    while (!std::filesystem::exists(folder / path, none) && folder.has_relative_path()) folder = folder.parent_path();
+    while (!std::filesystem::exists(folder / path, ignored) && folder.has_relative_path()) folder = folder.parent_path();
     std::istringstream text(whole_file(folder / path).value_or(""));
     for (std::string line; std::getline(text, line);) file->second.push_back(line);
   }
   return file->second;
 }
 
-std::string_view SourceLines::asking(const std::string& path, std::uint32_t line, bool (*asks)(std::string_view)) {
+std::string_view SourceLines::asking(const std::string& path, std::uint32_t line, bool (*needs_line_number)(std::string_view)) {
   const std::vector<std::string>& all = lines_of(path);
   if (line == 0 || line > all.size()) return {};
-  const std::size_t first = line > lines_of_macro ? line - lines_of_macro : 0;
-  return std::any_of(all.begin() + std::ptrdiff_t(first), all.begin() + line, asks) ? std::string_view(all[line - 1])
+  const std::size_t first = line > max_macro_lines ? line - max_macro_lines : 0;
+  return std::any_of(all.begin() + std::ptrdiff_t(first), all.begin() + line, needs_line_number) ? std::string_view(all[line - 1])
                                                                                     : std::string_view();
 }
 
@@ -115,44 +115,44 @@ bool SourceLines::has_place(const std::string& path, std::uint32_t line, std::ui
 }
 
 bool takes_line_number(std::string_view symbol) {
-  const bool is_of_logger = symbol.starts_with("_ZN6google") || symbol.starts_with("_ZN4absl");
-  const bool makes_message = symbol.find("LogMessage") != std::string_view::npos &&
+  const bool is_logger = symbol.starts_with("_ZN6google") || symbol.starts_with("_ZN4absl");
+  const bool is_message_constructor = symbol.find("LogMessage") != std::string_view::npos &&
                              (symbol.find("C1EPKci") != std::string_view::npos);  // (const char* file, int line, ...)
-  return symbol == "__assert_fail" || (is_of_logger && makes_message);
+  return symbol == "__assert_fail" || (is_logger && is_message_constructor);
 }
 
 std::string code_without_lines(std::string_view code, const std::vector<PathReference>& paths, SourceLines& lines,
                                const std::vector<std::uint64_t>& calls) {
-  std::string without(code);
+  std::string normalised(code);
   for (const std::uint64_t call : calls) {
     for (const PathReference& reference : paths) {
-      if (reference.offset > call || reference.offset + reach < call) continue;
-      for (std::size_t at = call > reach ? call - reach : 0; at + 5 <= call; ++at) {
+      if (reference.offset > call || reference.offset + max_setup_bytes < call) continue;
+      for (std::size_t at = call > max_setup_bytes ? call - max_setup_bytes : 0; at + 5 <= call; ++at) {
         if (!sets_third_argument(code, at, call)) continue;
         const std::string_view text = lines.asking_by_macro(reference.path, number_at(code, at + 1));
-        if (!text.empty()) put_text(without, at + 1, text);
+        if (!text.empty()) write_text_hash(normalised, at + 1, text);
       }
     }
   }
-  return without;
+  return normalised;
 }
 
 std::string data_without_lines(std::string_view data, const std::vector<PathReference>& paths, SourceLines& lines) {
-  std::string without(data);
+  std::string normalised(data);
   for (const PathReference& reference : paths) {
-    const std::size_t at = reference.offset + line_in_place;
-    if (reference.offset + bytes_of_place > data.size()) continue;
+    const std::size_t at = reference.offset + line_field_offset;
+    if (reference.offset + source_location_size > data.size()) continue;
     if (reference.path.ends_with(rust_ending)) {
-      const bool is_place = lines.has_place(reference.path, number_at(data, at), number_at(data, at + 4));
-      if (is_place) std::fill_n(without.begin() + std::ptrdiff_t(at), bytes_of_place - line_in_place, '\0');
+      const bool is_location = lines.has_place(reference.path, number_at(data, at), number_at(data, at + 4));
+      if (is_location) std::fill_n(normalised.begin() + std::ptrdiff_t(at), source_location_size - line_field_offset, '\0');
       continue;
     }
     const std::string_view text = lines.asking_by_call(reference.path, number_at(data, at));
-    // A table of the project's own has no column that fits the line.
+    // The project's own tables may look like a source location, but their "column" won't fit the line.
     if (!text.empty() && lines.has_place(reference.path, number_at(data, at), number_at(data, at + 4)))
-      put_text(without, at, text);
+      write_text_hash(normalised, at, text);
   }
-  return without;
+  return normalised;
 }
 
 }  // namespace harness

@@ -1,6 +1,6 @@
-// Code that logs or checks says its source file and line. One more line above it changes that number, and nothing of
-// what the code does. So a line number is replaced by the text of its line before code is compared. Rust stores a line
-// and a column for each sum or index that may fail, and both are left out.
+// Removes line numbers from compiled code. Logging and assertions embed their source file and line, so inserting a line
+// above them changes the code but not its behaviour. Before code is compared, each line number is therefore replaced
+// by a hash of that line's text. Rust embeds a line and a column for each operation that may panic; both are zeroed.
 #pragma once
 
 #include <cstdint>
@@ -12,21 +12,21 @@
 
 namespace harness {
 
-// The files that code was compiled from, while they are there.
+// Reads and caches source files. They must still be on disk.
 class SourceLines {
  public:
-  // `folder`: where the compiler ran, so that relative paths start there, or a folder inside of it.
+  // Relative paths start at the folder where the compiler ran. `folder` is that folder, or one inside it.
   explicit SourceLines(std::string folder = "/") : folder_(std::move(folder)) {}
-  // The text of a line that can ask for its number: by a macro, or by a call whose default argument is the place. ""
-  // where it is none.
+  // These return the text of a line that may embed its own number, through a macro or through a call with a
+  // std::source_location default argument. For any other line, they return "".
   std::string_view asking_by_macro(const std::string& path, std::uint32_t line);
   std::string_view asking_by_call(const std::string& path, std::uint32_t line);
-  // Whether the source has a character other than a blank there; columns count from 1.
+  // Whether the source has a non-blank character at this position. Columns start at 1.
   bool has_place(const std::string& path, std::uint32_t line, std::uint32_t column);
 
  private:
-  // With the three lines before it, for a macro whose arguments take several.
-  std::string_view asking(const std::string& path, std::uint32_t line, bool (*asks)(std::string_view));
+  // Also checks the three preceding lines, because a macro's arguments may span several.
+  std::string_view asking(const std::string& path, std::uint32_t line, bool (*needs_line_number)(std::string_view));
   const std::vector<std::string>& lines_of(const std::string& path);
   std::string folder_;
   std::map<std::string, std::vector<std::string>> files_;
@@ -35,7 +35,7 @@ class SourceLines {
 inline constexpr std::string_view rust_ending = ".rs";
 
 struct PathReference {
-  std::uint64_t offset;  // in the bytes
+  std::uint64_t offset;  // within the code or data
   std::string path;
 };
 
@@ -43,12 +43,12 @@ struct PathReference {
 // glog and Abseil.
 bool takes_line_number(std::string_view symbol);
 
-// Machine code of x86-64. `calls` are the offsets of calls of such functions. Any other number may be a constant that
-// matters, even next to a path.
+// Normalises x86-64 machine code. `calls` are the offsets of calls to such functions. All other numbers are kept, even
+// next to a path, because they may be constants that matter.
 std::string code_without_lines(std::string_view code, const std::vector<PathReference>& paths, SourceLines& lines,
                                const std::vector<std::uint64_t>& calls = {});
-// Data: std::source_location is a path, the name of a function, a line and a column; Rust's core::panic::Location has
-// the length of the path instead of the name.
+// Normalises data. A std::source_location consists of a path, a function name, a line and a column. Rust's
+// core::panic::Location has the path's length instead of the name.
 std::string data_without_lines(std::string_view data, const std::vector<PathReference>& paths, SourceLines& lines);
 
 }  // namespace harness

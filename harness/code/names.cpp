@@ -15,7 +15,7 @@ bool starts_with_any(std::string_view text, std::initializer_list<std::string_vi
   return std::any_of(starts.begin(), starts.end(), [&](std::string_view start) { return text.starts_with(start); });
 }
 
-// "_benchmark_12BM_sort" is the variable of BENCHMARK(BM_sort), "my_benchmark_data" somebody's own.
+// "_benchmark_12BM_sort" is the variable that BENCHMARK(BM_sort) defines, whereas "my_benchmark_data" is the user's.
 bool is_registration(std::string_view symbol) {
   constexpr std::string_view word = "_benchmark_";
   for (std::size_t at = symbol.find(word); at != std::string_view::npos; at = symbol.find(word, at + 1)) {
@@ -29,8 +29,8 @@ bool is_registration(std::string_view symbol) {
   return false;
 }
 
-// A function that takes a const bench::Params&, or what std::function calls one by, in libstdc++ and in libc++.
-bool makes_work(std::string_view symbol) {
+// Matches a function that takes a const bench::Params&, or std::function's invoker for one in libstdc++ or libc++.
+bool is_work_factory(std::string_view symbol) {
   const auto has = [&](std::string_view word) { return symbol.find(word) != std::string_view::npos; };
   return symbol.ends_with("RKN5bench6ParamsE") ||
          (symbol.starts_with("_ZNSt17_Function_handlerIFSt10unique_ptrIN5bench4WorkE") && has("9_M_invoke")) ||
@@ -47,7 +47,7 @@ std::set<std::string_view> words_in(std::string_view text) {
   return words;
 }
 
-// "100", "-1", "n:100", "threads:2", "real_time".
+// Matches "100", "-1", "n:100", "threads:2" and "real_time".
 bool is_argument(std::string_view part) {
   if (part == "real_time" || part == "manual_time" || part == "process_time") return true;
   const std::size_t colon = part.rfind(':');
@@ -56,9 +56,9 @@ bool is_argument(std::string_view part) {
          value.find_first_of("0123456789") != std::string_view::npos;
 }
 
-// The headers of glibc give some functions another name: __isoc23_strtol, or __isoc99_sscanf, for what a newer standard
-// says of them, and __memcpy_chk where the compiler knows the size. Which ones depends on its version.
-std::string_view as_written(std::string_view symbol) {
+// Undoes the renaming in glibc's headers, which depends on its version: __isoc23_strtol and __isoc99_sscanf follow a
+// newer standard, and __memcpy_chk is used if the compiler knows the size.
+std::string_view without_glibc_renaming(std::string_view symbol) {
   constexpr std::string_view standard = "__isoc99_", checked = "_chk";
   if (symbol.starts_with("__isoc") && symbol.size() > standard.size()) return symbol.substr(standard.size());
   if (symbol.starts_with("__") && symbol.ends_with(checked))
@@ -73,7 +73,7 @@ bool is_initialiser(std::string_view symbol) {
                          {"_GLOBAL__", "_Z41__static_initialization_and_destruction_0", "__cxx_global_var_init"});
 }
 
-// "example.org/x.init", and "example.org/x.init.0" of a function init() in its sources.
+// Go's initialisers are "example.org/x.init", and "example.org/x.init.0" for an init() in the package's sources.
 namespace {
 
 std::string_view without_go_package(std::string_view symbol) {
@@ -99,17 +99,17 @@ bool runs_first_in_go(std::string_view symbol) {
 }
 
 Takes taken_by(std::string_view symbol) {
-  if (is_initialiser(symbol)) return Takes::nothing;  // it is called by the name of the first function of its file
-  if (makes_work(symbol)) return Takes::params;
+  if (is_initialiser(symbol)) return Takes::nothing;  // It's named after its file's first function.
+  if (is_work_factory(symbol)) return Takes::params;
   if (symbol.find(const_state) != std::string_view::npos) return Takes::const_state;
   const std::size_t at = symbol.find(state);
-  // Within that namespace its name is not said again: benchmark::internal::LambdaBenchmark<...>::Run.
+  // Inside that namespace, the mangled name abbreviates it, as in benchmark::internal::LambdaBenchmark<...>::Run.
   const bool is_inside = starts_with_any(symbol, {"_ZN9benchmark", "_ZNK9benchmark"});
   if (is_inside && symbol.find("RKNS_5StateE") != std::string_view::npos) return Takes::const_state;
   if (at == std::string_view::npos && is_inside && symbol.find("RNS_5StateE") != std::string_view::npos)
     return Takes::state_and_more;
   if (at == std::string_view::npos) return Takes::nothing;
-  // "BM_x(benchmark::State&)" ends with that type, unless the compiler adds a word (".cold").
+  // The symbol of "BM_x(benchmark::State&)" ends with that type, unless the compiler adds a suffix such as ".cold".
   const std::size_t end = at + state.size();
   return end == symbol.size() || symbol[end] == '.' ? Takes::state : Takes::state_and_more;
 }
@@ -122,7 +122,7 @@ std::string plain_name(std::string name) {
   return type == std::string::npos ? name : name.substr(type + 1);
 }
 
-// Its public functions one by one: projects have been seen to put benchmarks of their own into its namespace.
+// The public functions are listed individually, because some projects put their own benchmarks into this namespace.
 bool is_of_google_benchmark(std::string_view symbol) {
   std::string_view name = symbol;
   for (const std::string_view start : {"_ZN9benchmark", "_ZNK9benchmark"}) {
@@ -135,7 +135,7 @@ bool is_of_google_benchmark(std::string_view symbol) {
 }
 
 bool is_registry(std::string_view symbol) {
-  // Of Google Benchmark, of harness/bench, and what the standard library keeps for its streams.
+  // These are the registries of Google Benchmark and harness/bench, and the standard library's stream initialiser.
   return starts_with_any(symbol, {"_ZN9benchmark8internal", "_ZZN9benchmark8internal", "_ZGVZN9benchmark8internal",
                                   "_ZZN5bench12_GLOBAL__N_15specsEvE", "_ZGVZN5bench12_GLOBAL__N_15specsEvE"}) ||
          symbol.find("8__ioinit") != std::string_view::npos || is_registration(symbol);
@@ -172,7 +172,7 @@ bool has_hidden_effect(std::string_view symbol) {
       "sinf cosf tanf atanf atan2f tanhf expf exp2f logf log2f log10f powf sqrtf cbrtf hypotf fmodf floorf ceilf "
       "roundf "
       "truncf lroundf fminf fmaxf");
-  return !harmless.contains(as_written(symbol));
+  return !harmless.contains(without_glibc_renaming(symbol));
 }
 
 BenchmarkName parsed_name(const std::string& benchmark) {

@@ -1,5 +1,5 @@
-// Finds out from the names of functions and variables which part they play in a benchmark. C++ names follow the Itanium
-// C++ ABI, chapter 5; Go has names of its own.
+// Infers from a symbol's name which role a function or variable plays in a benchmark. C++ names follow the Itanium C++
+// ABI, chapter 5; Go has its own scheme.
 #pragma once
 
 #include <string>
@@ -8,38 +8,38 @@
 
 namespace harness {
 
-// Whether a function takes a benchmark::State&, and whether it takes more than that.
-// `params`: it makes what harness/bench times.
+// Classifies a function by its parameters: whether it takes a benchmark::State&, and whether it takes anything else.
+// `params` is a factory for the work that harness/bench times.
 enum class Takes { nothing, state, state_and_more, const_state, params };
 Takes taken_by(std::string_view symbol);
 
-// Whether a function gives static variables of a file their first values.
+// Whether a function initialises the static variables of a file.
 bool is_initialiser(std::string_view symbol);
 
 // Whether a Go program calls this function before its benchmarks: it initialises a package, or is TestMain.
 bool runs_first_in_go(std::string_view symbol);
-// Whether a function of Go is named like a test, which doesn't run while benchmarks do.
+// Whether a Go function is named like a test. Tests don't run during benchmarks.
 bool is_test_in_go(std::string_view symbol);
 // Go programs start other processes with this function.
 inline constexpr std::string_view go_starter = "syscall.forkExec";
 
-// "void (anonymous namespace)::BM_sort<std::vector<int>>" -> "BM_sort".
+// Strips the return type, scope and template arguments: "void ns::BM_sort<std::vector<int>>" -> "BM_sort".
 std::string plain_name(std::string name);
 
-// Functions of Google Benchmark itself: what they keep for themselves is no input of what is measured.
+// Whether a function belongs to Google Benchmark itself. Its internal state isn't an input of the measured code.
 bool is_of_google_benchmark(std::string_view symbol);
 
-// Lists of benchmarks, which every registration writes and no benchmark reads.
+// Whether a variable is a benchmark registry, which every registration writes and no benchmark reads.
 bool is_registry(std::string_view symbol);
 
-// Of a function of a shared library: whether a call can change how later code runs, other than by what it returns and
-// writes through pointers. A name that is not known may.
+// Whether calling this shared-library function can affect later code, other than through its result and its pointer
+// arguments. Unknown functions are assumed to.
 bool has_hidden_effect(std::string_view symbol);
 
-// A benchmark's name as Google Benchmark makes it: what its source gives, and then arguments.
+// The parts of a Google Benchmark name: the name from the source, followed by arguments.
 struct BenchmarkName {
-  std::string function;             // "BM_sort" of "BM_sort<int>/100/threads:2"
-  std::vector<std::string> others;  // parts that are no arguments: {"find"} of "Fixture/find/8"
+  std::string function;  // "BM_sort" in "BM_sort<int>/100/threads:2"
+  std::vector<std::string> others;  // the parts that aren't arguments: {"find"} in "Fixture/find/8"
 };
 BenchmarkName parsed_name(const std::string& benchmark);
 

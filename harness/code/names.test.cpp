@@ -9,7 +9,7 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-TEST(Names, SayWhatABenchmarkFunctionTakes) {
+TEST(SymbolRoles, ClassifiesBenchmarkSignatures) {
   EXPECT_EQ(taken_by("_ZL8BM_parseRN9benchmark5StateE"), Takes::state);
   EXPECT_EQ(taken_by("_ZL8BM_parseRN9benchmark5StateE.cold"), Takes::state);
   EXPECT_EQ(taken_by("_ZL8BM_parseRN9benchmark5StateEi"), Takes::state_and_more);
@@ -18,7 +18,7 @@ TEST(Names, SayWhatABenchmarkFunctionTakes) {
   EXPECT_EQ(taken_by("_GLOBAL__sub_I__Z8BM_parseRN9benchmark5StateE"), Takes::nothing) << "a constructor of its file";
 }
 
-TEST(Names, SayWhatGoRunsFirst) {
+TEST(SymbolRoles, RecognisesGoInitialisers) {
   for (const char* first : {"example.org/x.init", "example.org/x.init.0", "example.org/x.map.init.12", "main.init.0",
                             "example.org/x_test.TestMain"})
     EXPECT_TRUE(runs_first_in_go(first)) << first;
@@ -27,14 +27,14 @@ TEST(Names, SayWhatGoRunsFirst) {
     EXPECT_FALSE(runs_first_in_go(other)) << other;
 }
 
-TEST(Names, SayWhichFunctionsOfGoAreTests) {
+TEST(SymbolRoles, RecognisesGoTests) {
   for (const char* test : {"example.org/x/v3.TestParse", "x_test.TestParse.func1", "x.ExampleParse", "x.FuzzParse"})
     EXPECT_TRUE(is_test_in_go(test)) << test;
   for (const char* other : {"example.org/Test.Parse", "x.TestMain", "x.(*Rule).Test", "TestInC"})
     EXPECT_FALSE(is_test_in_go(other)) << other;
 }
 
-TEST(Names, SayWhatMakesTheWorkOfHarnessBench) {
+TEST(SymbolRoles, RecognisesWorkFactories) {
   for (const char* symbol :
        {"_ZN12_GLOBAL__N_13ownERKN5bench6ParamsE",
         "_ZNSt17_Function_handlerIFSt10unique_ptrIN5bench4WorkESt14default_deleteIS2_EERKNS1_6ParamsEEPS8_E9_M_"
@@ -46,7 +46,7 @@ TEST(Names, SayWhatMakesTheWorkOfHarnessBench) {
   EXPECT_EQ(taken_by("_ZNK5bench6Params4withERKS0_"), Takes::nothing);
 }
 
-TEST(Names, TellARegistrationFromSomebodysData) {
+TEST(SymbolRoles, DistinguishesRegistrationsFromUserData) {
   EXPECT_TRUE(is_registry("_ZL20_benchmark_2BM_parse"));
   EXPECT_TRUE(is_registry("_ZN12_GLOBAL__N_1L20_benchmark_2BM_parseE"));
   EXPECT_FALSE(is_registry("_ZL17my_benchmark_data"));
@@ -54,13 +54,13 @@ TEST(Names, TellARegistrationFromSomebodysData) {
   EXPECT_FALSE(is_registry("_ZN9benchmark5tableE"));
 }
 
-TEST(Names, TellGoogleBenchmarkFromWhatOthersPutBesideIt) {
+TEST(SymbolRoles, DistinguishesGoogleBenchmarkFromUserCodeInItsNamespace) {
   EXPECT_TRUE(is_of_google_benchmark("_ZN9benchmark8internal25RegisterBenchmarkInternalEPNS0_9BenchmarkE"));
   EXPECT_TRUE(is_of_google_benchmark("_ZNK9benchmark5State5rangeEm"));
   EXPECT_FALSE(is_of_google_benchmark("_ZN9benchmark10make_tableEv"));
 }
 
-TEST(Names, AreSplitFromTheirArguments) {
+TEST(SymbolRoles, SplitsArgumentsFromBenchmarkNames) {
   const BenchmarkName plain = parsed_name("BM_sort<std::pair<int, a/b>>/100/n:-5/threads:2/real_time");
   EXPECT_EQ(plain.function, "BM_sort");
   EXPECT_THAT(plain.others, IsEmpty());
@@ -68,7 +68,7 @@ TEST(Names, AreSplitFromTheirArguments) {
   EXPECT_THAT(parsed_name("sort/big").others, ElementsAre("big"));
 }
 
-TEST(Names, ACallThatIsNotKnownMayHaveAnEffect) {
+TEST(SymbolRoles, UnknownFunctionsMayHaveSideEffects) {
   EXPECT_TRUE(has_hidden_effect("setlocale"));
   EXPECT_TRUE(has_hidden_effect("strategy_init"));
   EXPECT_TRUE(has_hidden_effect("_ZNSt6locale6globalERKS_"));
@@ -76,7 +76,7 @@ TEST(Names, ACallThatIsNotKnownMayHaveAnEffect) {
   EXPECT_FALSE(has_hidden_effect("_Znwm"));
 }
 
-TEST(Names, AFunctionIsTheSameUnderTheNamesThatHeadersGiveIt) {
+TEST(SymbolRoles, RecognisesFunctionsThatGlibcRenames) {
   for (const char* harmless : {"__isoc99_sscanf", "__isoc23_sscanf", "__isoc23_strtol", "__memcpy_chk", "__strcat_chk"})
     EXPECT_FALSE(has_hidden_effect(harmless)) << harmless;
   for (const char* other : {"__isoc23_scanf", "__read_chk", "__longjmp_chk", "___chk", "__isoc"})

@@ -1,5 +1,5 @@
-// Reads the mangled names of Rust's functions (the rustc book, "Symbol Mangling"). There are two kinds: the older one
-// ends with a hash, the newer one begins with "_R".
+// Demangles Rust symbols (the rustc book, "Symbol Mangling"). There are two schemes: legacy symbols end with a hash,
+// and v0 symbols begin with "_R".
 #pragma once
 
 #include <string>
@@ -7,15 +7,15 @@
 
 namespace harness {
 
-// Turns "_ZN4core3fmt5write17h2f5c9d1a7b3e8064E" into "core::fmt::write". Returns "" for names of the newer kind and of
+// Turns "_ZN4core3fmt5write17h2f5c9d1a7b3e8064E" into "core::fmt::write". Returns "" for v0 symbols and for those of
 // other languages.
 std::string rust_name(std::string_view symbol);
 
-// The crate that has a function or a variable, such as "core"; "" if the name doesn't tell.
+// Returns the crate that defines a symbol, such as "core", or "" if the symbol doesn't contain it.
 std::string_view crate_of(std::string_view symbol);
 
-// A name without the number that the compiler adds where parts of a crate share a function. Any edit of such a part
-// changes it.
+// Strips the ".llvm.NUMBER" suffix that the compiler adds if codegen units share a function. Any edit of the unit
+// changes that number.
 inline std::string_view without_part_number(std::string_view symbol) { return symbol.substr(0, symbol.find(".llvm.")); }
 
 }  // namespace harness

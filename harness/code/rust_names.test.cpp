@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-TEST(RustNames, AreWhatPeopleWrite) {
+TEST(RustNames, DemanglesLegacySymbols) {
   const std::pair<const char*, const char*> cases[] = {
       {"_ZN20unicode_segmentation4word8is_emoji17h38a1f537c7f62dbfE", "unicode_segmentation::word::is_emoji"},
       {"_ZN5bench4main17h38a1f537c7f62dbfE.llvm.14418727323433249000", "bench::main"},
@@ -20,7 +20,7 @@ TEST(RustNames, AreWhatPeopleWrite) {
   for (const auto& [symbol, name] : cases) EXPECT_EQ(function_name(symbol), name) << symbol;
 }
 
-TEST(RustNames, SayWhichCrateHasAFunction) {
+TEST(RustNames, FindsTheCrate) {
   const std::pair<const char*, const char*> cases[] = {
       {"_ZN14criterion_plot7version17h0865bd3c42ed5d53E", "criterion_plot"},
       {"_RNvCs1yFgpIaSPHc_14criterion_plot7version", "criterion_plot"},

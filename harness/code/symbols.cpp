@@ -20,7 +20,7 @@ bool is_code(const Elf64_Sym& symbol, const std::vector<Elf64_Shdr>& sections) {
   return symbol.st_shndx < sections.size() && (sections[symbol.st_shndx].sh_flags & SHF_EXECINSTR) != 0;
 }
 
-// "ab/cdef...", by which Debian, Fedora, Arch and others name the files of debug packages.
+// Returns the build ID as "ab/cdef...", which is how Debian, Fedora, Arch and others name the files of debug packages.
 std::string build_id_of(const ElfBytes& bytes, const Elf64_Ehdr& head) {
   for (const Elf64_Phdr& part : bytes.table<Elf64_Phdr>(head.e_phoff, head.e_phnum)) {
     if (part.p_type != PT_NOTE) continue;
@@ -46,22 +46,22 @@ std::string build_id_of(const ElfBytes& bytes, const Elf64_Ehdr& head) {
 }  // namespace
 
 Symbols::Symbols(const std::string& file) {
-  const std::string all = bytes_of(file);
-  const ElfBytes bytes(all);
+  const std::string contents = bytes_of(file);
+  const ElfBytes bytes(contents);
   const auto head = bytes.head();
   if (!head) return;
   segments_ = bytes.segments(*head);
-  read_functions(all);
+  read_functions(contents);
 }
 
 Symbols Symbols::of_debug_package(const std::string& file) {
   Symbols found;
-  const std::string all = bytes_of(file);
-  const ElfBytes bytes(all);
+  const std::string contents = bytes_of(file);
+  const ElfBytes bytes(contents);
   const auto head = bytes.head();
   const std::string id = head ? build_id_of(bytes, *head) : "";
   if (id.empty()) return found;
-  found.segments_ = bytes.segments(*head);  // the package has none of the code
+  found.segments_ = bytes.segments(*head);  // The debug file contains no code.
   found.read_functions(bytes_of("/usr/lib/debug/.build-id/" + id + ".debug"));
   return found;
 }
@@ -98,7 +98,7 @@ std::string Symbols::at(std::uint64_t offset) const {
                                        [](std::uint64_t a, const Function& f) { return a < f.start; });
     if (next == functions_.begin()) return "";
     const Function& found = *std::prev(next);
-    // Hand-written code has no size: it goes on until the next name.
+    // Assembly functions may have no size. They extend to the next symbol.
     return found.size == 0 || address - found.start < found.size ? found.name : "";
   }
   return "";

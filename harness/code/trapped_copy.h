@@ -1,5 +1,5 @@
-// A copy of an executable that ends as soon as it enters one of certain functions. If it comes to its end, it entered
-// none of them. So one run tells whether a benchmark executes what a change altered.
+// Writes a copy of an executable that exits as soon as it enters one of the given functions. If the copy runs to
+// completion, it entered none of them, so a single run shows whether a benchmark executes changed code.
 #pragma once
 
 #include <set>
@@ -7,9 +7,9 @@
 
 namespace harness {
 
-inline constexpr const char* trapped_ending = ".trapped-";  // and a number, of a copy beside its original
+inline constexpr const char* trapped_ending = ".trapped-";  // A copy's name is its original's, this, and a number.
 
-// `functions` by their mangled names. Returns whether the copy was written: not where one of them cannot be found.
+// `functions` are mangled names. Returns false if the copy wasn't written, for example because one of them is missing.
 bool write_trapped(const std::string& executable, const std::set<std::string>& functions, const std::string& copy);
 
 }  // namespace harness

@@ -9,9 +9,9 @@
 namespace harness {
 namespace {
 
-#ifdef __x86_64__  // the traps are its machine code
+#ifdef __x86_64__  // The traps are x86-64 code.
 
-TEST(TrappedCopy, EndsWhereItEntersAFunction) {
+TEST(TrappedCopy, ExitsWhenItEntersATrappedFunction) {
   const std::string original = SWARMPERF_BINARIES "/swarmperf-control";
   const std::string copy = std::filesystem::temp_directory_path() / ("trapped-" + std::to_string(getpid()));
   const auto exit_of = [&](const std::set<std::string>& functions) {

@@ -9,8 +9,8 @@
 namespace harness {
 namespace {
 
-// A record of the graph has a line for each part, and words in it.
-std::string one_word(std::string name) {
+// Spaces and newlines separate the fields and lines of a serialised graph.
+std::string without_separators(std::string name) {
   std::replace_if(
       name.begin(), name.end(), [](char c) { return c == ' ' || c == '\n'; }, '_');
   return name;
@@ -38,10 +38,10 @@ std::string CodeGraph::add_module(std::string_view bytes) {
   for (const WasmSymbol& symbol : object.symbols) {
     if (symbol.piece < 0) continue;
     const std::uint32_t at = first + std::uint32_t(symbol.piece);
-    parts_[at].name = ++names[std::size_t(symbol.piece)] == 1 ? one_word(symbol.name) : "";
-    if (!symbol.is_local) defined_[one_word(symbol.name)].push_back({at, symbol.offset});
+    parts_[at].name = ++names[std::size_t(symbol.piece)] == 1 ? without_separators(symbol.name) : "";
+    if (!symbol.is_local) defined_[without_separators(symbol.name)].push_back({at, symbol.offset});
   }
-  // Adds to a part what one of its references means.
+  // Hashes one relocation, and adds its target to a part.
   const auto refer = [&](Hasher& hasher, std::uint32_t from, const WasmReference& reference) {
     hasher.add(reference.place);
     hasher.add(std::uint64_t(reference.type));
@@ -53,9 +53,9 @@ std::string CodeGraph::add_module(std::string_view bytes) {
     } else {
       hasher.add(std::uint64_t(reference.addend));
       if (symbol.is_code) {
-        wanted_.emplace_back(from, one_word(symbol.name));
+        wanted_.emplace_back(from, without_separators(symbol.name));
       } else {
-        hasher.add(symbol.name);  // the stack pointer, the table of functions
+        hasher.add(symbol.name);  // the stack pointer, or the function table
       }
     }
   };
@@ -70,7 +70,7 @@ std::string CodeGraph::add_module(std::string_view bytes) {
     const std::string_view text = std::string_view(piece.bytes).substr(0, piece.bytes.find('\0'));
     if (!piece.is_function && is_source_path(text)) wanted_.emplace_back(at, name_of_source(std::string(text)));
   }
-  // What runs before everything else, and what the host calls: it is to a module what main is to a program.
+  // Constructors run first. The exports, which the host calls, play the role of main in a module.
   CodePart table, host;
   table.runs_before_main = host.is_function = true;
   host.name = "main";
@@ -78,7 +78,7 @@ std::string CodeGraph::add_module(std::string_view bytes) {
     if (symbol.piece >= 0)
       part.targets.push_back(first + std::uint32_t(symbol.piece));
     else
-      wanted_.emplace_back(at, one_word(symbol.name));
+      wanted_.emplace_back(at, without_separators(symbol.name));
   };
   const auto at = std::uint32_t(parts_.size());
   for (const std::uint32_t symbol : object.constructors) refer_to(table, at, object.symbols[symbol]);
@@ -90,23 +90,23 @@ std::string CodeGraph::add_module(std::string_view bytes) {
   return "";
 }
 
-// Binaryen goes over a linked module and inlines a function that is called once, wherever that is: a change in one
-// benchmark can give it a second caller, and so another one other machine code.
+// Binaryen optimises the linked module, and inlines every function that has a single caller. A change in one benchmark
+// can add a second caller, and so change the machine code of another benchmark.
 void CodeGraph::count_callers() {
   if (inlined_later_.empty()) return;
   std::vector<std::uint32_t> found;
   std::vector<bool> seen(parts_.size());
   std::vector<int> callers(parts_.size());
-  const auto meet = [&](std::uint32_t part) {
+  const auto visit = [&](std::uint32_t part) {
     if (!seen[part]) found.push_back(part);
     seen[part] = true;
   };
   for (std::uint32_t i = 0; i < parts_.size(); ++i) {
-    if (parts_[i].runs_before_main || parts_[i].name == "main") meet(i);
+    if (parts_[i].runs_before_main || parts_[i].name == "main") visit(i);
   }
   for (std::size_t i = 0; i < found.size(); ++i) {
     for (const std::uint32_t target : parts_[found[i]].targets) {
-      meet(target);
+      visit(target);
       if (parts_[found[i]].is_joint) continue;
       ++callers[target];
       if (!parts_[target].is_joint) continue;

@@ -6,7 +6,7 @@
 namespace harness {
 namespace {
 
-// Sections (WebAssembly core specification, 5.5.2), parts of "linking", kinds and flags of symbols.
+// These are section IDs (WebAssembly core specification, 5.5.2), subsections of "linking", and symbol kinds and flags.
 enum Section { custom = 0, type = 1, import = 2, function = 3, code = 10, data = 11 };
 enum Linking { segment_info = 5, init_functions = 6, symbol_table = 8 };
 enum SymbolKind { function_symbol = 0, data_symbol = 1, section_symbol = 3 };
@@ -14,7 +14,7 @@ enum SymbolFlag { local = 0x02, undefined = 0x10, exported = 0x20, explicit_name
 
 [[noreturn]] void damaged() { throw std::runtime_error("is a damaged WebAssembly file"); }
 
-// Reads forward, and never beyond the end.
+// A sequential, bounds-checked reader.
 class Reader {
  public:
   explicit Reader(std::string_view bytes) : bytes_(bytes) {}
@@ -25,7 +25,7 @@ class Reader {
     if (ended()) damaged();
     return std::uint8_t(bytes_[at_++]);
   }
-  // LEB128; of a signed number, the sign goes on.
+  // Reads a LEB128 number. Signed numbers are sign-extended.
   std::uint64_t number(bool is_signed = false) {
     std::uint64_t value = 0;
     for (unsigned shift = 0; shift < 64; shift += 7) {
@@ -66,7 +66,7 @@ class ObjectReader {
   WasmObject object;
 
  private:
-  // The pieces of the code or the data section, with where they begin in it.
+  // The functions of the code section or the segments of the data section, with their offsets in it.
   struct Pieces {
     std::uint32_t section = UINT32_MAX;
     std::size_t first = 0;
@@ -81,7 +81,7 @@ class ObjectReader {
       read_imports(in);
     } else if (id == code) {
       code_ = {number, object.pieces.size(), {}};
-      for (std::uint64_t left = in.number(); left > 0; --left) read_piece(in, code_, true);
+      for (std::uint64_t remaining = in.number(); remaining > 0; --remaining) read_piece(in, code_, true);
     } else if (id == data) {
       read_data(in, number);
     } else if (id == custom) {
@@ -101,7 +101,7 @@ class ObjectReader {
   }
 
   void read_types(Reader& in) {
-    for (std::uint64_t left = in.number(); left > 0; --left) {
+    for (std::uint64_t remaining = in.number(); remaining > 0; --remaining) {
       std::string text(1, char(in.byte()));
       for (int list = 0; list < 2; ++list) text += std::string(in.take(in.number())) + ';';
       object.types.push_back(text);
@@ -110,11 +110,11 @@ class ObjectReader {
 
   void read_imports(Reader& in) {
     const auto limits = [&] {
-      const bool has_most = (in.byte() & 1) != 0;
+      const bool has_maximum = (in.byte() & 1) != 0;
       in.number();
-      if (has_most) in.number();
+      if (has_maximum) in.number();
     };
-    for (std::uint64_t left = in.number(); left > 0; --left) {
+    for (std::uint64_t remaining = in.number(); remaining > 0; --remaining) {
       in.name();
       const std::string name = in.name();
       switch (in.byte()) {
@@ -144,10 +144,10 @@ class ObjectReader {
 
   void read_data(Reader& in, std::uint32_t number) {
     data_ = {number, object.pieces.size(), {}};
-    for (std::uint64_t left = in.number(); left > 0; --left) {
+    for (std::uint64_t remaining = in.number(); remaining > 0; --remaining) {
       const std::uint64_t flags = in.number();
       if (flags == 2) in.number();
-      if (flags != 1) {  // where it is put: "i32.const PLACE; end"
+      if (flags != 1) {  // Skip the offset expression: "i32.const OFFSET; end"
         if (in.byte() != 0x41) damaged();
         in.number(true);
         if (in.byte() != 0x0b) damaged();
@@ -170,12 +170,12 @@ class ObjectReader {
           part.number(), part.number();  // alignment, flags
         }
       } else if (kind == init_functions) {
-        for (std::uint64_t left = part.number(); left > 0; --left) {
+        for (std::uint64_t remaining = part.number(); remaining > 0; --remaining) {
           part.number();  // priority
           object.constructors.push_back(std::uint32_t(part.number()));
         }
       } else if (kind == symbol_table) {
-        for (std::uint64_t left = part.number(); left > 0; --left) object.symbols.push_back(read_symbol(part));
+        for (std::uint64_t remaining = part.number(); remaining > 0; --remaining) object.symbols.push_back(read_symbol(part));
       }
     }
     for (const std::uint32_t symbol : object.constructors) {
@@ -215,8 +215,8 @@ class ObjectReader {
     return symbol;
   }
 
-  // How many bytes the linker writes (Linking.md, "Relocation Sections"), and whether an addend follows.
-  static std::pair<std::size_t, bool> form_of(std::uint8_t kind) {
+  // Returns the size of a relocation's field, and whether it has an addend (Linking.md, "Relocation Sections").
+  static std::pair<std::size_t, bool> relocation_format(std::uint8_t kind) {
     switch (kind) {
       case 0:
       case 1:
@@ -246,14 +246,14 @@ class ObjectReader {
 
   void apply(std::uint32_t section, std::string_view relocations) {
     const Pieces* const into = section == code_.section ? &code_ : section == data_.section ? &data_ : nullptr;
-    if (into == nullptr) return;  // of debugging information
+    if (into == nullptr) return;  // debug information
     Reader in(relocations);
-    for (std::uint64_t left = in.number(); left > 0; --left) {
+    for (std::uint64_t remaining = in.number(); remaining > 0; --remaining) {
       WasmReference reference;
       reference.type = in.byte();
       const std::uint64_t place = in.number();
       reference.symbol = std::uint32_t(in.number());
-      const auto [size, has_addend] = form_of(reference.type);
+      const auto [size, has_addend] = relocation_format(reference.type);
       if (has_addend) reference.addend = std::int64_t(in.number(true));
       const std::size_t known = reference.type == wasm_type_reference ? object.types.size() : object.symbols.size();
       const auto after = std::upper_bound(into->begins.begin(), into->begins.end(), place);
@@ -269,7 +269,7 @@ class ObjectReader {
 
   Pieces code_, data_;
   std::vector<std::string> imported_;                                    // functions
-  std::vector<std::pair<std::uint32_t, std::string_view>> relocations_;  // by the number of their section
+  std::vector<std::pair<std::uint32_t, std::string_view>> relocations_;  // by section index
   bool is_linkable_ = false;
 };
 

@@ -1,6 +1,6 @@
-// An object file of WebAssembly, before it is linked: its functions and data, and what each refers to by symbols
-// (WebAssembly's tool conventions, Linking.md). A linked module has neither: its functions are numbers, and one
-// optimiser went over them all.
+// Parses an unlinked WebAssembly object file into functions, data and their symbolic references (WebAssembly tool
+// conventions, Linking.md). A linked module is of no use here: its functions are only numbered, and have been optimised
+// together.
 #pragma once
 
 #include <cstdint>
@@ -13,15 +13,15 @@ namespace harness {
 inline constexpr std::string_view wasm_start{"\0asm", 4};
 
 struct WasmReference {
-  std::uint64_t place = 0;   // in the bytes of its piece
-  std::uint8_t type = 0;     // of the relocation
-  std::uint32_t symbol = 0;  // in WasmObject::symbols; of a function type, its number in `types`
+  std::uint64_t place = 0;  // offset within its piece
+  std::uint8_t type = 0;  // relocation type
+  std::uint32_t symbol = 0;  // index into WasmObject::symbols, or into `types` for a function type
   std::int64_t addend = 0;
 };
 
-struct WasmPiece {    // a function, or a segment of data
-  std::string bytes;  // with zeros where the linker writes what the references mean
-  std::string name;   // of a segment
+struct WasmPiece {  // a function or a data segment
+  std::string bytes;  // Relocated fields are zeroed.
+  std::string name;  // Only segments have one.
   bool is_function = false;
   std::vector<WasmReference> references = {};
 };
@@ -30,21 +30,21 @@ struct WasmSymbol {
   std::string name;
   bool is_local = false;
   bool is_exported = false;
-  std::int64_t piece = -1;   // that defines it; -1: another object does, or it is neither function nor data
-  bool is_code = false;      // a function or data, and no global, table or section
-  std::uint64_t offset = 0;  // in the piece
+  std::int64_t piece = -1;  // index of its definition; -1 if that's in another object, or if `is_code` is false
+  bool is_code = false;  // a function or data, as opposed to a global, table or section
+  std::uint64_t offset = 0;  // within the piece
 };
 
 struct WasmObject {
   std::vector<WasmPiece> pieces;
   std::vector<WasmSymbol> symbols;
-  std::vector<std::string> types;           // of functions
-  std::vector<std::uint32_t> constructors;  // symbols
+  std::vector<std::string> types;  // function signatures
+  std::vector<std::uint32_t> constructors;  // symbol indices
 };
 
 inline constexpr std::uint8_t wasm_type_reference = 6;  // R_WASM_TYPE_INDEX_LEB
 
-// Throws std::runtime_error, which says why, where it is damaged or already linked.
+// Throws std::runtime_error with the reason if the file is damaged or already linked.
 WasmObject read_wasm_object(std::string_view bytes);
 
 }  // namespace harness

@@ -14,11 +14,11 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t deepest = 200;  // calls that are followed
+constexpr std::size_t max_stack_depth = 200;  // frames to unwind
 
-// What calls a benchmark: the start of a process, Google Benchmark, and this project's own host. A library without
-// symbols has its file's name in brackets, which is libc-2.31.so and ld-2.31.so before glibc 2.34, and ld-musl-*.so.1
-// for both with musl.
+// Whether a function belongs to the code that calls benchmarks: process start-up, Google Benchmark, or swarmperf's own
+// host. A library without symbols appears as its file name in brackets. Before glibc 2.34, those are libc-2.31.so and
+// ld-2.31.so; musl uses ld-musl-*.so.1 for both.
 bool is_framework(const std::string& function) {
   for (const std::string_view start :
        {"benchmark::", "bench::", "__libc_start", "[libbenchmark.", "[libc.", "[libc-", "[ld-"}) {
@@ -27,8 +27,8 @@ bool is_framework(const std::string& function) {
   return function == "main" || function == "_start";
 }
 
-// Follows copied stacks by the tables that C++ needs for exceptions, so that no program has to keep frame pointers.
-// elfutils' libdw reads them, as it does for Linux perf.
+// Unwinds copied stacks with the tables for C++ exceptions, so programs don't need frame pointers. Like Linux perf, it
+// reads the tables with libdw from elfutils.
 class Unwinder {
  public:
   explicit Unwinder(const std::vector<Mapping>& mappings) : files_(dwfl_begin(&no_debug_files)) {
@@ -36,7 +36,7 @@ class Unwinder {
       if (mapping.file.starts_with('/')) add(mapping);
     }
     dwfl_report_end(files_, nullptr, nullptr);
-    dwfl_attach_state(files_, nullptr, only_thread, &copied, this);
+    dwfl_attach_state(files_, nullptr, only_thread, &thread_callbacks, this);
   }
   Unwinder(const Unwinder&) = delete;
   Unwinder& operator=(const Unwinder&) = delete;
@@ -60,9 +60,9 @@ class Unwinder {
     for (std::size_t i = 0; i < parts && gelf_getphdr(elf, int(i), &part) != nullptr; ++i) {
       if (part.p_type != PT_LOAD || (part.p_flags & PF_X) == 0 || part.p_offset / page != mapping.offset / page)
         continue;
-      // What is mapped begins with a page, and so before the part of the file that it holds.
-      const std::uint64_t moved = mapping.start - (part.p_vaddr - part.p_offset + mapping.offset);
-      dwfl_report_elf(files_, mapping.file.c_str(), mapping.file.c_str(), -1, moved, true);
+      // A mapping starts at a page boundary, which may lie before the start of its segment.
+      const std::uint64_t load_bias = mapping.start - (part.p_vaddr - part.p_offset + mapping.offset);
+      dwfl_report_elf(files_, mapping.file.c_str(), mapping.file.c_str(), -1, load_bias, true);
     }
     elf_end(elf);
     close(file);
@@ -71,12 +71,12 @@ class Unwinder {
   static int add_call(Dwfl_Frame* frame, void* self) {
     auto& calls = static_cast<Unwinder*>(self)->calls_;
     Dwarf_Addr address = 0;
-    bool is_running = false;  // or was when a signal came
+    bool is_running = false;  // true for the innermost frame, and for one that a signal interrupted
     if (!dwfl_frame_pc(frame, &address, &is_running) || address == 0) return DWARF_CB_ABORT;
-    // A call returns behind itself, which may be the next function: what called is one byte before.
+    // A return address follows the call, and may already belong to the next function, so step back one byte.
     calls.push_back(is_running ? address : address - 1);
     const bool is_known = dwfl_addrmodule(static_cast<Unwinder*>(self)->files_, calls.back()) != nullptr;
-    return is_known && calls.size() < deepest ? DWARF_CB_OK : DWARF_CB_ABORT;
+    return is_known && calls.size() < max_stack_depth ? DWARF_CB_OK : DWARF_CB_ABORT;
   }
   static pid_t next_thread(Dwfl*, void* self, void** thread) {
     return std::exchange(*thread, self) == nullptr ? only_thread : 0;
@@ -99,7 +99,7 @@ class Unwinder {
                                                     .find_debuginfo = [](auto...) { return -1; },
                                                     .section_address = nullptr,
                                                     .debuginfo_path = nullptr};
-  static constexpr Dwfl_Thread_Callbacks copied = {.next_thread = next_thread,
+  static constexpr Dwfl_Thread_Callbacks thread_callbacks = {.next_thread = next_thread,
                                                    .get_thread = nullptr,
                                                    .memory_read = read_stack,
                                                    .set_initial_registers = read_registers,
@@ -115,7 +115,7 @@ std::vector<std::uint64_t> calls_of(const StackCopy& copy) {
   return copy.calls.empty() ? std::vector{copy.registers.back()} : copy.calls;
 }
 
-// The innermost function of a Python program among the calls.
+// Returns the innermost Python function on the stack, or nullptr.
 const PerfMap::Function* python_function(const StackCopy& copy, const Watched& watched) {
   const auto map = watched.made.find(watched.hits[copy.hit].process);
   if (map == watched.made.end()) return nullptr;
@@ -126,7 +126,7 @@ const PerfMap::Function* python_function(const StackCopy& copy, const Watched& w
   return nullptr;
 }
 
-// "_json.cpython-312-x86_64-linux-gnu.so": C code that a Python program loads.
+// Matches C extension modules, such as "_json.cpython-312-x86_64-linux-gnu.so".
 bool is_python_module(const Mapping& mapping) { return mapping.file.find(".cpython-") != std::string::npos; }
 
 }  // namespace
@@ -145,15 +145,15 @@ void CallStacks::name_by_calls(Watched& watched) {
     copy.calls = unwinder->calls(copy);
     copies[copy.hit] = &copy;
   }
-  // If the kernel copied no stack, the last one that ended at such a place stands in for it.
+  // A sample without a stack copy is attributed like the last one that had the same leaf function.
   std::map<std::string, std::string> last;
   for (std::size_t i = 0; i < watched.hits.size(); ++i) {
     Hit& hit = watched.hits[i];
     if (hit.in_kernel) continue;
-    const std::string by_address = names_.of(hit, watched);
+    const std::string leaf_name = names_.of(hit, watched);
     const auto copy = copies.find(i);
-    if (copy != copies.end()) last[by_address] = name_by_calls(*copy->second, watched);
-    hit.function = last[by_address];
+    if (copy != copies.end()) last[leaf_name] = name_by_calls(*copy->second, watched);
+    hit.function = last[leaf_name];
   }
 }
 

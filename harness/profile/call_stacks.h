@@ -1,4 +1,4 @@
-// From samples with a copy of the stack to the time of each chain of calls: what a flame graph draws.
+// Turns samples with stack copies into the time of each call chain, which is the input of a flame graph.
 #pragma once
 
 #include <cstdint>
@@ -15,17 +15,16 @@ class CallStacks {
  public:
   explicit CallStacks(FunctionNames& names) : names_(names) {}
 
-  // Names the functions that the address of a sample alone doesn't tell. What a stripped library does in a function of
-  // its own is told as the one that the program called of it, such as malloc; what an interpreter does, as the function
-  // of the program that it runs.
+  // Names the samples whose address alone isn't enough. Time inside a stripped library is attributed to the function
+  // that the program called, such as malloc. Time in an interpreter is attributed to the interpreted function.
   void name_by_calls(Watched& watched);
 
-  // The addresses from the instruction that ran to the outermost call that is known.
+  // Returns the addresses on the stack, from the current instruction to the outermost known call.
   std::vector<std::uint64_t> calls(const StackCopy& copy, const std::vector<Mapping>& mappings);
 
-  // Shares of the hits by chain of calls, outermost first and joined by ';', as flame graphs are commonly fed. Those
-  // that end in one function add up to its own share. A function that calls itself again stands once, and what the
-  // framework does around a benchmark is left out.
+  // Returns the fraction of samples for each call chain, in the folded format of flame graphs: outermost first, joined
+  // by ';'. The chains that end in a function add up to its self time. Recursive calls are collapsed, and the frames of
+  // the benchmark framework are omitted.
   std::map<std::string, double> shares(const Watched& watched, const std::vector<Launch::Batch>& batches,
                                        const SelfTime& own);
 

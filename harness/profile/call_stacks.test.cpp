@@ -11,7 +11,7 @@
 namespace harness {
 namespace {
 
-#ifdef __x86_64__  // copy_of_this() knows no other processor's registers
+#ifdef __x86_64__  // copy_of_this() only supports x86-64 registers.
 
 std::vector<Mapping> mappings_of_this_process() {
   std::vector<Mapping> found;
@@ -27,7 +27,7 @@ std::vector<Mapping> mappings_of_this_process() {
   return found;
 }
 
-// A test that runs alone has little above it.
+// When a test runs alone, there are only a few frames above it, so the copy must stop at the end of the stack.
 std::uint64_t end_of_stack() {
   pthread_attr_t attributes;
   void* begin = nullptr;
@@ -38,8 +38,8 @@ std::uint64_t end_of_stack() {
   return reinterpret_cast<std::uint64_t>(begin) + size;
 }
 
-// What the kernel would copy while this runs: the caller's registers, and the stack above them.
-[[gnu::noinline]] StackCopy copy_of_this(std::vector<void*>& want) {
+// Captures what the kernel would copy for a sample here: the registers, and the stack above them.
+[[gnu::noinline]] StackCopy copy_of_this(std::vector<void*>& expected) {
   StackCopy copy;
   std::uint64_t stack = 0, frame = 0, here = 0;
   asm volatile("mov %%rsp, %0\n\tmov %%rbp, %1\n\tlea 0(%%rip), %2" : "=r"(stack), "=r"(frame), "=r"(here));
@@ -50,32 +50,32 @@ std::uint64_t end_of_stack() {
   copy.address = stack;
   // NOLINTNEXTLINE(performance-no-int-to-ptr): registers hold numbers
   copy.bytes.assign(reinterpret_cast<const char*>(stack), std::min<std::uint64_t>(8 << 10, end_of_stack() - stack));
-  want.resize(100);
-  want.resize(std::size_t(backtrace(want.data(), 100)));
+  expected.resize(100);
+  expected.resize(std::size_t(backtrace(expected.data(), 100)));
   return copy;
 }
 
-[[gnu::noinline]] StackCopy deeper(int levels, std::vector<void*>& want) {
+[[gnu::noinline]] StackCopy deeper(int levels, std::vector<void*>& expected) {
   [[maybe_unused]] volatile char room[100] = {};
-  StackCopy copy = levels == 0 ? copy_of_this(want) : deeper(levels - 1, want);
+  StackCopy copy = levels == 0 ? copy_of_this(expected) : deeper(levels - 1, expected);
   room[0] = char(levels);
   return copy;
 }
 
-TEST(CallStacks, AreThoseThatTheCompilersOwnLibraryFinds) {
-  std::vector<void*> want;
-  const StackCopy copy = deeper(5, want);
+TEST(CallStacks, MatchBacktrace) {
+  std::vector<void*> expected;
+  const StackCopy copy = deeper(5, expected);
   FunctionNames names;
   const std::vector<std::uint64_t> found = CallStacks(names).calls(copy, mappings_of_this_process());
-  // Both begin in copy_of_this(), at two places of it; backtrace() gives the places that calls return to.
+  // Both start in copy_of_this(), at different instructions. backtrace() yields return addresses.
   ASSERT_GE(found.size(), 8u);
-  ASSERT_GE(want.size(), found.size());
-  for (std::size_t i = 1; i < found.size(); ++i) EXPECT_EQ(found[i] + 1, std::uint64_t(want[i])) << i;
+  ASSERT_GE(expected.size(), found.size());
+  for (std::size_t i = 1; i < found.size(); ++i) EXPECT_EQ(found[i] + 1, std::uint64_t(expected[i])) << i;
 }
 
 TEST(CallStacks, EndWhereTheCopyOfTheStackEnds) {
-  std::vector<void*> want;
-  StackCopy copy = deeper(5, want);
+  std::vector<void*> expected;
+  StackCopy copy = deeper(5, expected);
   FunctionNames names;
   const std::vector<Mapping> mappings = mappings_of_this_process();
   const std::size_t all = CallStacks(names).calls(copy, mappings).size();
@@ -91,7 +91,7 @@ TEST(CallStacks, EndWhereTheCopyOfTheStackEnds) {
 
 #endif
 
-TEST(CallStacks, AddUpToTheOwnTimeOfEachFunction) {
+TEST(CallStacks, AddUpToEachFunctionsSelfTime) {
   Watched watched;
   watched.mappings = {{0x5000, 0x6000, 0, "//anon"}, {0x7000, 0x8000, 0, "[vdso]"}};
   watched.hits = {{.address = 0x5000}, {.address = 0x7000}, {.address = 0x7000}, {.in_kernel = true}};
@@ -102,7 +102,7 @@ TEST(CallStacks, AddUpToTheOwnTimeOfEachFunction) {
                        {"[made while running]", 0.25}, {"[made while running];[kernel]", 0.25}, {"[vdso]", 0.5}}));
 }
 
-TEST(CallStacks, BeginBehindTheCLibrary) {
+TEST(CallStacks, OmitTheCLibrarysStartUpFrames) {
   for (const char* library : {"[libc.so.6]", "[libc-2.31.so]", "[ld-2.31.so]", "[ld-musl-x86_64.so.1]"}) {
     Watched watched;
     watched.mappings = {{0x5000, 0x6000, 0, library}};

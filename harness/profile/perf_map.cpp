@@ -14,21 +14,21 @@ namespace {
 
 constexpr std::string_view python_mark = "py::";
 
-// "py::Parser.parse:/project/parse.py"
-std::string python_name(const std::string& written) {
-  const std::size_t begin = python_mark.size(), colon = written.find(":/", begin);
-  const std::size_t end = colon == std::string::npos ? written.find(":<", begin) : colon;
-  const std::string function = written.substr(begin, end - begin);
+// Parses an entry such as "py::Parser.parse:/project/parse.py".
+std::string python_name(const std::string& entry) {
+  const std::size_t begin = python_mark.size(), colon = entry.find(":/", begin);
+  const std::size_t end = colon == std::string::npos ? entry.find(":<", begin) : colon;
+  const std::string function = entry.substr(begin, end - begin);
   if (end == std::string::npos) return function;
-  return fmt::format("{} ({})", function, std::filesystem::path(written.substr(end + 1)).filename().string());
+  return fmt::format("{} ({})", function, std::filesystem::path(entry.substr(end + 1)).filename().string());
 }
 
-// "void com.example.Parser.parse(java.lang.String)"; of the machine itself "Interpreter" or "StubRoutines (1)".
-std::string java_name(const std::string& written) {
-  const std::size_t arguments = written.find('(');
-  const std::size_t blank = written.rfind(' ', arguments);
-  if (arguments == std::string::npos || blank == arguments - 1 || !written.ends_with(')')) return "[" + written + "]";
-  return written.substr(blank + 1, arguments - blank - 1);
+// Parses "void com.example.Parser.parse(java.lang.String)", or JVM entries like "Interpreter" and "StubRoutines (1)".
+std::string java_name(const std::string& entry) {
+  const std::size_t arguments = entry.find('(');
+  const std::size_t blank = entry.rfind(' ', arguments);
+  if (arguments == std::string::npos || blank == arguments - 1 || !entry.ends_with(')')) return "[" + entry + "]";
+  return entry.substr(blank + 1, arguments - blank - 1);
 }
 
 }  // namespace
@@ -66,8 +66,8 @@ void ask_for_perf_map(Command& command) {
 PerfMap take_perf_map(int process) {
   const std::string path = fmt::format("/tmp/perf-{}.map", process);
   PerfMap map(whole_file(path).value_or(""));
-  std::error_code none;
-  std::filesystem::remove(path, none);
+  std::error_code ignored;
+  std::filesystem::remove(path, ignored);
   return map;
 }
 

@@ -1,5 +1,5 @@
-// Names of code that a runtime makes while it runs. Python 3.12 and newer and Java 17 and newer write them to
-// /tmp/perf-PID.map, as the perf tool of Linux wants them, if they are asked to.
+// Reads the names of code that is generated at run time. On request, Python 3.12 and Java 17 or newer write them to
+// /tmp/perf-PID.map, in the format of Linux perf.
 #pragma once
 
 #include <cstdint>
@@ -17,8 +17,8 @@ class PerfMap {
 
   struct Function {
     std::uint64_t start, end;
-    std::string name;        // "parse (parse.py)", "com.example.Parser.parse"; what belongs to the runtime in brackets
-    bool is_python = false;  // the machine code that is there only calls the interpreter
+    std::string name;  // "parse (parse.py)" or "com.example.Parser.parse"; runtime internals are in brackets
+    bool is_python = false;  // If so, the code is only a trampoline into the interpreter.
   };
   const Function* at(std::uint64_t address) const;  // nullptr if none is known
   bool empty() const { return functions_.empty(); }
@@ -27,10 +27,10 @@ class PerfMap {
   std::vector<Function> functions_;  // sorted by start
 };
 
-// Other programs, and older versions, pass over it.
+// Sets the variables that enable the map. Other programs and older runtimes ignore them.
 void ask_for_perf_map(Command& command);
 
-// Reads the map that an ended process wrote, and removes the file.
+// Reads the map of a process that has exited, and removes the file.
 PerfMap take_perf_map(int process);
 
 }  // namespace harness

@@ -5,7 +5,7 @@
 namespace harness {
 namespace {
 
-TEST(PerfMap, NamesFunctionsOfPythonAndJava) {
+TEST(PerfMap, NamesPythonAndJavaFunctions) {
   const PerfMap map(
       "7f10 10 py::Parser.parse:/project/parse.py\n"
       "0x0000000000007f00 0x0000000000000010 void com.example.Parser.parse(java.lang.String, int)\n"
@@ -24,7 +24,7 @@ TEST(PerfMap, NamesFunctionsOfPythonAndJava) {
   EXPECT_TRUE(PerfMap("").empty());
 }
 
-TEST(PerfMap, IsAskedForBesideTheOptionsThatAreThere) {
+TEST(PerfMap, KeepsExistingJavaOptions) {
   Command command;
   command.added["JAVA_TOOL_OPTIONS"] = "-Djmh.ignoreLock=true";
   ask_for_perf_map(command);

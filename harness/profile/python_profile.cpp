@@ -18,11 +18,11 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr const char* program = "py-spy";
-constexpr const char* samples_a_second = "200";  // it stops the program for each
-constexpr double least_share = 0.05;             // of the samples, to be what runs the program
+constexpr const char* samples_per_second = "200";  // py-spy pauses the program for each sample.
+constexpr double min_runtime_fraction = 0.05;  // A runtime with a smaller fraction of the samples is ignored.
 
-// Whether pytest-benchmark, pytest-codspeed, asv or timeit makes this call. They call the measured function.
-bool is_of_a_tool(const std::string& call) {
+// Whether this frame belongs to pytest-benchmark, pytest-codspeed, asv or timeit, which call the measured function.
+bool is_benchmark_tool_frame(const std::string& call) {
   constexpr std::string_view files[] = {"(pytest_benchmark/fixture.py", "(pytest_codspeed/", "(asv_runner/",
                                         "(timeit.py", "(<timeit-src>"};
   return std::ranges::any_of(files, [&](std::string_view file) { return call.find(file) != std::string::npos; });
@@ -41,8 +41,8 @@ Chain chain_of(const std::string& line) {
   chain.count = std::size_t(std::strtoull(line.c_str() + blank, nullptr, 10));
   std::istringstream calls(line.substr(0, blank));
   for (std::string call; std::getline(calls, call, ';');) {
-    if (call.starts_with("process ")) continue;  // 93:"python3 a.py"
-    if (is_of_a_tool(call)) {
+    if (call.starts_with("process ")) continue;  // process 93:"python3 a.py"
+    if (is_benchmark_tool_frame(call)) {
       chain.calls.clear();
       chain.is_measured = true;
     } else {
@@ -56,9 +56,9 @@ Chain chain_of(const std::string& line) {
 
 std::string py_spy_for(const SuiteSpec& suite) {
   for (const std::string& word : suite.command) {
-    const fs::path beside = fs::path(suite.folder) / fs::path(word).parent_path() / program;
-    std::error_code none;
-    if (word.find('/') != std::string::npos && fs::is_regular_file(beside, none)) return fs::absolute(beside);
+    const fs::path sibling = fs::path(suite.folder) / fs::path(word).parent_path() / program;
+    std::error_code ignored;
+    if (word.find('/') != std::string::npos && fs::is_regular_file(sibling, ignored)) return fs::absolute(sibling);
   }
   return found_in_path(program);
 }
@@ -81,7 +81,7 @@ ScriptTime python_time(const std::string& lines, ScriptNames& names) {
 Command PythonProfile::instead_of(const Command& command) {
   Command observed = command;
   observed.arguments = {py_spy_, "record", "--subprocesses", "--function", "--format",
-                        "raw",   "--rate", samples_a_second, "--output",   folder_.path + "/profile",
+                        "raw",   "--rate", samples_per_second, "--output",   folder_.path + "/profile",
                         "--"};
   observed.arguments.insert(observed.arguments.end(), command.arguments.begin(), command.arguments.end());
   return observed;
@@ -104,18 +104,18 @@ std::optional<Runtime> runtime_of(const Watched& watched) {
   for (const Mapping& mapping : watched.mappings) {
     if (const std::string name = name_of(mapping); !name.empty()) runtimes[mapping.process] = name;
   }
-  bool names_code = false;
+  bool has_function_names = false;
   for (const Hit& hit : watched.hits) {
     const auto runtime = runtimes.find(hit.process);
     if (runtime == runtimes.end()) continue;
     hits[runtime->second] += 1;
-    names_code |= watched.made.contains(hit.process);
+    has_function_names |= watched.made.contains(hit.process);
   }
-  const auto most = std::ranges::max_element(hits, {}, [](const auto& each) { return each.second; });
-  if (most == hits.end() || most->second < least_share * double(watched.hits.size())) return std::nullopt;
-  std::string name = most->first;
+  const auto busiest = std::ranges::max_element(hits, {}, [](const auto& each) { return each.second; });
+  if (busiest == hits.end() || busiest->second < min_runtime_fraction * double(watched.hits.size())) return std::nullopt;
+  std::string name = busiest->first;
   while (name.ends_with('.')) name.pop_back();  // "libpython3.11.so.1.0"
-  return Runtime{name, name.starts_with("Python"), names_code};
+  return Runtime{name, name.starts_with("Python"), has_function_names};
 }
 
 }  // namespace harness

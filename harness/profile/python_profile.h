@@ -1,5 +1,5 @@
-// Which functions of a Python program run: py-spy reads them out of the interpreter's memory, in every version. Without
-// it, Python 3.12 and newer name them in a perf map (perf_map.h).
+// Profiles Python programs with py-spy, which reads the stack from the interpreter's memory and supports all versions.
+// Without py-spy, Python 3.12 and newer can name their functions in a perf map (perf_map.h).
 #pragma once
 
 #include <optional>
@@ -12,10 +12,10 @@
 
 namespace harness {
 
-// The py-spy of the environment that the command's Python is in, or the one in PATH; "" if there is none.
+// Returns the py-spy in the environment of the command's Python, or else the one in PATH, or "" if there is none.
 std::string py_spy_for(const SuiteSpec& suite);
 
-// From lines such as "main (a.py:9);parse (a.py:2) 73". What a benchmarking tool does around a function is left out.
+// Parses lines such as "main (a.py:9);parse (a.py:2) 73". The frames of benchmarking tools are omitted.
 ScriptTime python_time(const std::string& lines, ScriptNames& names);
 
 class PythonProfile final : public Tap {
@@ -30,11 +30,11 @@ class PythonProfile final : public Tap {
   const TemporaryFolder folder_;
 };
 
-// A runtime that took the time of what was watched, and whose own functions say little of the program that it runs.
+// A language runtime in which the samples were taken. Its own functions reveal little about the program that it runs.
 struct Runtime {
   std::string name;  // "Python 3.11"
   bool is_python = false;
-  bool names_code = false;  // it has told the functions of the program
+  bool names_code = false;  // It wrote a perf map with the program's functions.
 };
 std::optional<Runtime> runtime_of(const Watched& watched);
 

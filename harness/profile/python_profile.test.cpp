@@ -7,7 +7,7 @@ namespace {
 
 using Shares = std::map<std::string, double>;
 
-TEST(PythonProfile, HasTheOwnTimeOfEachFunction) {
+TEST(PythonProfile, ComputesSelfTime) {
   ScriptNames names;
   const ScriptTime time = python_time(
       "process 9:\"python3 a.py\";<module> (a.py:1);main (a.py:9);parse (a.py:2) 30\n"
@@ -19,7 +19,7 @@ TEST(PythonProfile, HasTheOwnTimeOfEachFunction) {
   EXPECT_TRUE(time.is_of_whole_process);
 }
 
-TEST(PythonProfile, LeavesOutWhatABenchmarkingToolDoes) {
+TEST(PythonProfile, OmitsFramesOfBenchmarkingTools) {
   ScriptNames names;
   const ScriptTime time = python_time(
       "collect (_pytest/main.py:5) 500\n"
@@ -31,7 +31,7 @@ TEST(PythonProfile, LeavesOutWhatABenchmarkingToolDoes) {
   EXPECT_FALSE(time.is_of_whole_process);
 }
 
-TEST(PythonProfile, KnowsTheRuntimeThatTookTheTime) {
+TEST(PythonProfile, DetectsTheRuntime) {
   Watched watched;
   watched.hits = {{.address = 0x1000, .process = 7}};
   EXPECT_FALSE(runtime_of(watched));

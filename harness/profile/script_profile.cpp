@@ -7,9 +7,9 @@
 namespace harness {
 namespace {
 
-// V8 (seen in 11.3) tells its profiler nothing of functions that it compiled in the middle of a loop, unless another
-// thread did that. Their callers would be blamed for them. So here it compiles as it does by default.
-void compile_aside(std::string& options) {
+// V8 (seen in 11.3) doesn't report on-stack replacements to its profiler, unless a background thread compiled them.
+// Their time would be attributed to their callers, so profiling restores V8's default of concurrent compilation.
+void enable_concurrent_compilation(std::string& options) {
   constexpr std::string_view on_this_thread = "--no-concurrent-recompilation",
                              by_default = "--concurrent-recompilation";
   const std::size_t at = options.find(on_this_thread);
@@ -47,11 +47,11 @@ ScriptTime script_time(const std::string& lines, ScriptNames& names) {
 }
 
 Command ScriptProfile::instead_of(const Command& command) {
-  Command observed = command;
-  observed.added["SWARMPERF_PROFILE"] = folder_.path + "/profile";
-  for (std::string& argument : observed.arguments) compile_aside(argument);
-  compile_aside(observed.added["SWARMPERF_NODE_OPTIONS"]);
-  return observed;
+  Command profiled = command;
+  profiled.added["SWARMPERF_PROFILE"] = folder_.path + "/profile";
+  for (std::string& argument : profiled.arguments) enable_concurrent_compilation(argument);
+  enable_concurrent_compilation(profiled.added["SWARMPERF_NODE_OPTIONS"]);
+  return profiled;
 }
 
 ScriptTime ScriptProfile::take(ScriptNames& names) const {

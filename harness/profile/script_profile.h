@@ -1,5 +1,5 @@
-// Of a suite in JavaScript the engine itself says which functions ran: harness/formats/suites/node/profile.mjs writes
-// it where this tap asks for it.
+// Profiles JavaScript suites with the engine's own profiler. formats/suites/node/profile.mjs writes the samples to the
+// file that ScriptProfile names.
 #pragma once
 
 #include <map>
@@ -11,8 +11,8 @@
 
 namespace harness {
 
-// "parse (src/parse.ts:12)": a change above a function moves it to another line, and it stays the same function. Its
-// first line that is met counts.
+// Gives each function one stable name, such as "parse (src/parse.ts:12)". An edit above a function moves it to another
+// line, so the first line number that is seen is used for all versions.
 class ScriptNames {
  public:
   const std::string& of(const std::string& name);
@@ -23,11 +23,11 @@ class ScriptNames {
 
 struct ScriptTime {
   SelfTime own;
-  std::map<std::string, double> chains;  // shares of the hits by chain of calls, as CallStacks has them
-  bool is_of_whole_process = false;      // and not only of what was measured
+  std::map<std::string, double> chains;  // fraction of the samples for each call chain, as in CallStacks
+  bool is_of_whole_process = false;  // The samples include more than the measured code.
 };
 
-// From lines such as "12 first;second (a.js:3)".
+// Parses lines such as "12 first;second (a.js:3)".
 ScriptTime script_time(const std::string& lines, ScriptNames& names);
 
 class ScriptProfile final : public Tap {

@@ -5,7 +5,7 @@
 namespace harness {
 namespace {
 
-TEST(ScriptTime, IsSharedOutAmongFunctionsAndCalls) {
+TEST(ScriptTime, IsAttributedToFunctionsAndCallChains) {
   ScriptNames names;
   const ScriptTime time = script_time("6 a (x.js:1);b (x.js:5)\n3 b (x.js:5)\n1 [garbage collector]\n", names);
   EXPECT_EQ(time.own.hits, 10u);
@@ -15,7 +15,7 @@ TEST(ScriptTime, IsSharedOutAmongFunctionsAndCalls) {
   EXPECT_FALSE(time.own.shares.contains("a (x.js:1)")) << "it took no time itself";
 }
 
-TEST(ScriptTime, KnowsAFunctionThatMovedToAnotherLine) {
+TEST(ScriptTime, RecognisesAFunctionThatMovedToAnotherLine) {
   ScriptNames names;
   script_time("1 b (x.js:5)\n", names);
   const ScriptTime moved = script_time("1 b (x.js:17)\n1 b (y.js:17)\n1 odd (x.js:)\n", names);
@@ -24,7 +24,7 @@ TEST(ScriptTime, KnowsAFunctionThatMovedToAnotherLine) {
   EXPECT_TRUE(moved.own.shares.contains("b (y.js:17)"));
 }
 
-TEST(ScriptTime, HasNoHitsWhereNothingWasWritten) {
+TEST(ScriptTime, HasNoHitsForAnEmptyProfile) {
   ScriptNames names;
   EXPECT_EQ(script_time("", names).own.hits, 0u);
 }

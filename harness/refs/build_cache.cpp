@@ -24,10 +24,10 @@ namespace fs = std::filesystem;
 
 fs::path project_cache(const Repository& repository) { return fs::path(repository.lock_file()).parent_path(); }
 
-// Removes the copy, the folder in which it alone was built, and the notes beside both.
+// Removes the cached copy, its private build folder, and the metadata next to both.
 void remove_build(const Repository& repository, const std::string& key) {
   std::error_code ignored;
-  // An interruption mustn't leave half of a tree under the name of a complete one.
+  // Rename it first, so that an interruption can't leave a partial tree under the name of a complete one.
   fs::rename(repository.build_folder(key), repository.build_folder(key) + ".removed", ignored);
   for (const char* part : {"copies", "source", "indices"}) {
     std::vector<fs::path> paths;

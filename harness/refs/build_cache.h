@@ -9,7 +9,7 @@
 
 namespace harness {
 
-// Whether the build in `folder` is complete. If so, nobody removes it while this process runs.
+// Whether the build in `folder` is complete. If so, it's locked against removal until this process exits.
 bool claim_build(const std::string& folder);
 
 struct CacheLimit {
@@ -17,7 +17,7 @@ struct CacheLimit {
   std::size_t builds = 64;
 };
 
-// Removes the builds that were used longest ago, until the rest fits. Claimed ones stay.
+// Removes the least recently used builds until the rest fits. Claimed builds are kept.
 void prune_builds(const Repository& repository, const CacheLimit& limit = {});
 
 // Whether each version is built in a folder of its own, because benchmarks use absolute paths into the build folder, or

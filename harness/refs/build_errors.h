@@ -1,25 +1,25 @@
-// The error in what a build said: compilers, linkers, CMake and their kin each mark it in their own way, and parallel
-// builds go on after it.
+// Extracts the error from a build's output. Compilers, linkers, CMake and similar tools each mark errors differently,
+// and parallel builds keep printing after one.
 #pragma once
 
 #include <string>
 
 namespace harness {
 
-// The first error with the lines that explain it, each ended by a newline; "" where none is marked.
-std::string first_error(const std::string& said);
+// Returns the first error with its continuation lines, each ending in a newline, or "" if none is recognised.
+std::string first_error(const std::string& output);
 
-// What CMake, Meson and configure scripts warned of, with the lines that explain it, as first_error() has them: at most
-// three. Warnings for the project's own developers are left out.
-std::string configuration_warnings(const std::string& said);
+// Returns up to three warnings from CMake, Meson or configure scripts, with their continuation lines as in
+// first_error(). Warnings for the project's own developers are omitted.
+std::string configuration_warnings(const std::string& output);
 
-// Which program a build asked for in vain, and how to get it; "" where its error is another.
-std::string missing_program(const std::string& said);
+// Returns a message that names the missing program and how to install it, or "" if the build failed for another reason.
+std::string missing_program(const std::string& output);
 
-// The target that a command named but its build system doesn't know; "" if the error is another one.
-std::string unknown_target(const std::string& said);
+// Returns the target that the build system didn't recognise, or "" if the build failed for another reason.
+std::string unknown_target(const std::string& output);
 
-// The last lines that are not empty, at most `count`.
+// Returns the last `count` non-empty lines, or fewer.
 std::string last_lines(const std::string& text, int count);
 
 }  // namespace harness

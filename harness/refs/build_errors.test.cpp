@@ -6,9 +6,9 @@
 namespace harness {
 namespace {
 
-TEST(BuildErrors, TheFirstErrorIsFoundAsEachToolMarksIt) {
+TEST(BuildErrors, FindsTheFirstErrorOfEachTool) {
   struct Case {
-    const char *said, *first;
+    const char *output, *first;
   };
   const Case cases[] = {
       {"[1/2] Building CXX object errors.dir/error.cpp.o\nFAILED: x\na.cpp:3:1: error: no\n    3 | x\n      | ^\n"
@@ -46,25 +46,25 @@ TEST(BuildErrors, TheFirstErrorIsFoundAsEachToolMarksIt) {
       {"all is well with -Werror and 0 errors\n", ""},
       {"", ""},
   };
-  for (const auto& [said, first] : cases) EXPECT_EQ(first_error(said), first) << said;
+  for (const auto& [output, first] : cases) EXPECT_EQ(first_error(output), first) << output;
 }
 
 TEST(BuildErrors, TheLastLinesHaveNoColours) {
   EXPECT_EQ(last_lines("first\n\x1b[1mlast\x1b[m\r\n\x1b[0m\x1b[0m", 1), "last");
 }
 
-TEST(BuildErrors, WhatAConfigurationWarnsOfIsToldWithItsReason) {
-  const std::string said =
+TEST(BuildErrors, ReportsConfigurationWarningsWithTheirReasons) {
+  const std::string output =
       "$ cmake .\n-- ok\nCMake Warning at CMakeLists.txt:4 (message):\n  third_party/lib is missing\n\n\n"
       "CMake Warning (dev) at x.cmake:1:\n  A policy\na.cpp:1:1: warning: unused\nconfigure: WARNING: no x\n";
-  EXPECT_EQ(configuration_warnings(said),
+  EXPECT_EQ(configuration_warnings(output),
             "CMake Warning at CMakeLists.txt:4 (message):\n  third_party/lib is missing\nconfigure: WARNING: no x");
   EXPECT_EQ(configuration_warnings("-- ok\na.cpp:1:1: warning: unused\n"), "");
 }
 
-TEST(BuildErrors, AProgramThatIsNotInstalledIsNamedWithItsPackage) {
+TEST(BuildErrors, NamesAMissingProgramAndItsPackage) {
   struct Case {
-    const char *said, *missing;
+    const char *output, *missing;
   };
   const Case cases[] = {
       {"CMake Error at CMakeLists.txt:2 (project):\n  No CMAKE_CXX_COMPILER could be found.\n\n  Tell CMake where\n",
@@ -80,12 +80,12 @@ TEST(BuildErrors, AProgramThatIsNotInstalledIsNamedWithItsPackage) {
       {"a.cpp:1:1: error: ninja: no such name\n", ""},
       {"", ""},
   };
-  for (const auto& [said, missing] : cases) EXPECT_EQ(missing_program(said), missing) << said;
+  for (const auto& [output, missing] : cases) EXPECT_EQ(missing_program(output), missing) << output;
 }
 
 TEST(BuildErrors, ATargetIsUnknownUnlessAnotherOneNeedsIt) {
   struct Case {
-    const char *said, *target;
+    const char *output, *target;
   };
   const Case cases[] = {
       {"-- Build files have been written to: /b\nninja: error: unknown target 'speed'\n", "speed"},
@@ -95,10 +95,10 @@ TEST(BuildErrors, ATargetIsUnknownUnlessAnotherOneNeedsIt) {
       {"a.cpp:1:1: error: no\n", ""},
       {"", ""},
   };
-  for (const auto& [said, target] : cases) EXPECT_EQ(unknown_target(said), target) << said;
+  for (const auto& [output, target] : cases) EXPECT_EQ(unknown_target(output), target) << output;
 }
 
-TEST(BuildErrors, TheLastLinesAreThoseThatSaySomething) {
+TEST(BuildErrors, TheLastLinesSkipBlankOnes) {
   EXPECT_EQ(last_lines("a\n\nb\n  \nc\n\n", 2), "b\nc");
   EXPECT_EQ(last_lines("a", 8), "a");
   EXPECT_EQ(last_lines("\n", 8), "");

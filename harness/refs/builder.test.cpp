@@ -1,4 +1,4 @@
-// What a commit is built to, whatever was built in the same folder before and whatever was committed with the sources.
+// Tests that a commit's build depends neither on earlier builds in the same folder nor on committed programs.
 #include "harness/refs/builder.h"
 
 #include <gmock/gmock.h>
@@ -18,7 +18,7 @@ using testing::HasSubstr;
 
 class Builds : public testing::Test {
  protected:
-  // Commits these files, and the program that the last build left beside them.
+  // Commits these files, along with any program that the last build left in the tree.
   void commit(const std::map<std::string, std::string>& files) const {
     for (const auto& [name, text] : files) project_.write("tree/" + name, text);
     project_.git("add --all --force");
@@ -56,7 +56,7 @@ class Builds : public testing::Test {
 
 const std::string makefile = "tool: tool.c\n\tcc tool.c -o tool\n";
 
-TEST_F(Builds, MakeAProgramThatWasCommitted) {
+TEST_F(Builds, RebuildACommittedProgram) {
   project_.write("tree/tool.c", main_of("\"old\""));
   ASSERT_EQ(shell("cc tool.c -o tool", project_.root()).exit, 0);
   commit({{"Makefile", makefile}});
@@ -66,7 +66,7 @@ TEST_F(Builds, MakeAProgramThatWasCommitted) {
   EXPECT_THAT(refusal("HEAD", {"true"}), HasSubstr("the build commands made no tool; the one there is committed"));
 }
 
-TEST_F(Builds, MakeAProgramBehindACommittedLink) {
+TEST_F(Builds, RebuildAProgramBehindACommittedSymlink) {
   project_.write("tree/tool.c", main_of("\"old\""));
   ASSERT_EQ(shell("mkdir bin; cc tool.c -o bin/tool-1; ln -s bin/tool-1 tool", project_.root()).exit, 0);
   commit({{"Makefile", "bin/tool-1: tool.c\n\tcc tool.c -o $@\n"}});
@@ -75,7 +75,7 @@ TEST_F(Builds, MakeAProgramBehindACommittedLink) {
   EXPECT_EQ(printed("HEAD", {"make"}), "new");
 }
 
-TEST_F(Builds, MakeAnObjectThatWasCommitted) {
+TEST_F(Builds, RebuildACommittedObjectFile) {
   project_.write("tree/tool.c", main_of("\"old\""));
   ASSERT_EQ(shell("cc -c tool.c", project_.root()).exit, 0);
   commit({{"Makefile", "tool: tool.o\n\tcc tool.o -o tool\n"}});
@@ -91,7 +91,7 @@ TEST_F(Builds, RefuseACopyOfACommittedProgram) {
   EXPECT_EQ(printed("HEAD", {"make"}), "old") << "the compiler made the same again";
 }
 
-TEST_F(Builds, LeaveACommittedLibraryToTheBuildThatNeedsIt) {
+TEST_F(Builds, KeepACommittedLibraryWithoutSource) {
   project_.write("tree/part.c", "const char* text(void) { return \"part\"; }\n");
   ASSERT_EQ(shell("cc -c part.c && rm part.c", project_.root()).exit, 0);
   commit({{"tool.c", "const char* text(void);\n" + main_of("text()")}});
@@ -99,17 +99,17 @@ TEST_F(Builds, LeaveACommittedLibraryToTheBuildThatNeedsIt) {
 }
 
 TEST_F(Builds, KeepTheOutputOfAllCommandsIfOneFails) {
-  const std::string said = refusal("HEAD", {"echo 'CMake Warning at x:1'; echo found >&2", "echo no; false"});
-  EXPECT_THAT(said, HasSubstr("warnings of the configuration:\nCMake Warning at x:1\n"));
+  const std::string message = refusal("HEAD", {"echo 'CMake Warning at x:1'; echo found >&2", "echo no; false"});
+  EXPECT_THAT(message, HasSubstr("warnings of the configuration:\nCMake Warning at x:1\n"));
   const std::string named = "whole output: ";
-  const std::size_t at = said.find(named);
-  ASSERT_NE(at, std::string::npos) << said;
+  const std::size_t at = message.find(named);
+  ASSERT_NE(at, std::string::npos) << message;
   const std::size_t begin = at + named.size();
-  EXPECT_THAT(whole_file(said.substr(begin, said.find('\n', begin) - begin)).value_or(""),
+  EXPECT_THAT(whole_file(message.substr(begin, message.find('\n', begin) - begin)).value_or(""),
               HasSubstr("\nCMake Warning at x:1\nfound\n$ echo no; false\nno\n"));
 }
 
-TEST_F(Builds, CompileAgainWhatAMakefileSaysTooLittleAbout) {
+TEST_F(Builds, RecompileIfAMakefileOmitsDependencies) {
   const std::string rules = "tool: tool.o\n\tcc tool.o -o tool\ntool.o: tool.c\n\tcc $(MORE) -c tool.c\n";
   commit({{"Makefile", rules},
           {".gitignore", "*.o\ntool\n"},
@@ -155,7 +155,7 @@ TEST_F(Builds, ForgetCachedOptionsAndKeepObjectsWithTheSameCommand) {
               testing::AllOf(HasSubstr("tool.c.o"), testing::Not(HasSubstr("same.c.o"))));
 }
 
-TEST_F(Builds, RepeatChecksOfTheConfigurationThatReadAChangedHeader) {
+TEST_F(Builds, RerunConfigureChecksThatReadAChangedHeader) {
   commit({{".gitignore", "build\ntool\n"},
           {"CMakeLists.txt",
            "cmake_minimum_required(VERSION 3.20)\nproject(tool C)\ninclude(CheckIncludeFile)\n"
@@ -169,7 +169,7 @@ TEST_F(Builds, RepeatChecksOfTheConfigurationThatReadAChangedHeader) {
   EXPECT_EQ(printed("HEAD", commands), "has");
 }
 
-TEST_F(Builds, CompileAgainWhatNoListOfHeadersShows) {
+TEST_F(Builds, RecompileIfAHiddenDependencyChanges) {
   commit({{".gitignore", "tool\n*.o\n.ninja*\n"},
           {"build.ninja",
            "rule cc\n  command = cc @flags -MD -MF $out.d -c $in -o $out\n  depfile = $out.d\n  deps = gcc\n"
@@ -186,7 +186,7 @@ TEST_F(Builds, CompileAgainWhatNoListOfHeadersShows) {
   EXPECT_EQ(printed("HEAD", {"ninja"}), "ew");
 }
 
-TEST_F(Builds, HoldTheWholeCheckoutAndNothingOfAnEarlierCommit) {
+TEST_F(Builds, ContainTheWholeCheckoutAndNoStaleFiles) {
   commit({{".gitignore", "out\n"}, {"a.in", "a"}, {"b.in", "b"}});
   project_.git("rm --quiet b.in");
   commit({});
@@ -201,7 +201,7 @@ TEST_F(Builds, HoldTheWholeCheckoutAndNothingOfAnEarlierCommit) {
   EXPECT_EQ(fs::canonical(before + "/out/link"), before + "/a.in");
 }
 
-TEST_F(Builds, ThatNobodyUsesArePrunedOldestFirst) {
+TEST_F(Builds, ArePrunedOldestFirstUnlessClaimed) {
   const auto folder_of = [&](char name) { return repository_.build_folder(std::string(32, name)); };
   for (const char name : {'a', 'b', 'c', 'd'}) {
     fs::create_directories(folder_of(name));
@@ -246,13 +246,13 @@ TEST_F(Builds, TouchNothingWhileAnotherOneRuns) {
       build_ref(repository_, repository_.resolve("HEAD"), config, Layout::shuffled, [&](const std::string&) {
         if (!other) return;
         EXPECT_FALSE(fs::exists(fs::path(repository_.lock_file()).parent_path() / "source"));
-        other.reset();  // this one waits for it
+        other.reset();  // This build is waiting for the lock.
       });
   EXPECT_EQ(shell("./tool", built.folder).output, "text");
 }
 
-TEST_F(Builds, AreMadeAnewByAnotherCompiler) {
-  // Not a package of the system, as people get it from rustup or nvm.
+TEST_F(Builds, AreRepeatedIfTheCompilerChanges) {
+  // The compiler isn't a system package, as with rustup or nvm.
   project_.write("bin/rustc", "#!/bin/sh\necho 1\n");
   project_.write("bin/cargo", "#!/bin/sh\nprintf '#!/bin/sh\\n%s' \"echo $(rustc)\" > tool; chmod +x tool\n");
   ASSERT_EQ(shell("chmod +x ../bin/*", project_.root()).exit, 0);

@@ -67,7 +67,7 @@ void copy_checkout(const fs::path& source, const Manifest& manifest, const fs::p
     if (!has_reflinks) fs::copy_file(from, to, fs::copy_options::overwrite_existing);
     fs::permissions(to, fs::status(from).permissions() | fs::perms::owner_write);
     if (!is_object && !entry.is_tracked && is_machine_code(to)) redirect_libraries(to, source, final);
-    // Python's compiled modules, and tools that a suite starts, compare the times of files.
+    // Python's bytecode cache, and tools that a suite starts, compare modification times.
     fs::last_write_time(to, fs::last_write_time(from));
   }
 }

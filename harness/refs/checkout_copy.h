@@ -1,4 +1,4 @@
-// Gives a version a tree of its own: a copy of the whole checkout, with all that its build made.
+// Gives a version its own tree: a copy of the whole checkout, including all build outputs.
 #pragma once
 
 #include <filesystem>
@@ -14,8 +14,8 @@ struct EarlierCopy {
   Manifest manifest = {};
 };
 
-// Copies all that the manifest lists from `source` to `copy`, except what's already there. Links into the checkout lead
-// into the copy afterwards, and programs look for their libraries in `final`, the later name of `copy`.
+// Copies the files in the manifest from `source` to `copy`, except those that already exist. Symlinks into the checkout
+// are redirected into the copy, and programs look for their libraries in `final`, the eventual path of `copy`.
 void copy_checkout(const std::filesystem::path& source, const Manifest& manifest, const std::filesystem::path& copy,
                    const std::string& final, const EarlierCopy& earlier);
 

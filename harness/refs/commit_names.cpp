@@ -14,20 +14,20 @@ constexpr double limit_s = 60;
 }  // namespace
 
 std::vector<CommitName> commit_names(const std::string& folder, const std::vector<std::string>& ids) {
-  std::string asked;
-  for (const std::string& id : ids) asked += is_hash(id) ? id + "\n" : "";
-  if (asked.empty()) return {};
+  std::string hashes;
+  for (const std::string& id : ids) hashes += is_hash(id) ? id + "\n" : "";
+  if (hashes.empty()) return {};
   const std::string command = "log --no-walk=unsorted --ignore-missing --format=%H%x09%an%x09%s --stdin <<'END'\n";
-  const ShellResult told = git(command + asked + "END", folder, not_fetching, limit_s, Command::Keep::whole);
+  const ShellResult result = git(command + hashes + "END", folder, not_fetching, limit_s, Command::Keep::whole);
   std::vector<CommitName> found;
-  if (told.exit != 0) return found;
-  std::istringstream lines(told.output);
+  if (result.exit != 0) return found;
+  std::istringstream lines(result.output);
   for (std::string line; std::getline(lines, line);) {
     std::istringstream fields(line);
     CommitName name;
     std::getline(fields, name.id, '\t');
     std::getline(fields, name.author, '\t');
-    std::getline(fields, name.subject);  // last, for it may hold a tab
+    std::getline(fields, name.subject);  // This comes last, because it may contain a tab.
     found.push_back(std::move(name));
   }
   return found;
@@ -36,17 +36,17 @@ std::vector<CommitName> commit_names(const std::string& folder, const std::vecto
 std::string with_commit_name(const std::string& details, const std::string& folder, const std::string& id) {
   const std::vector<CommitName> names = commit_names(folder, {id});
   if (names.empty()) return details;
-  nlohmann::json known = nlohmann::json::parse(details, nullptr, false);
-  if (!known.is_object()) known = nlohmann::json::object();
-  known["subject"] = names[0].subject;
-  known["author"] = names[0].author;
-  return known.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  nlohmann::json parsed = nlohmann::json::parse(details, nullptr, false);
+  if (!parsed.is_object()) parsed = nlohmann::json::object();
+  parsed["subject"] = names[0].subject;
+  parsed["author"] = names[0].author;
+  return parsed.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
 }
 
 std::string branch_here(const std::string& folder) {
   const ShellResult branch = git("symbolic-ref --quiet --short HEAD", folder);
   if (branch.exit == 0) return branch.output;
-  // Of GitHub and GitLab: the branch that a pull request wants to have merged.
+  // GitHub and GitLab name the source branch of a pull request in these variables.
   for (const char* variable : {"GITHUB_HEAD_REF", "CI_MERGE_REQUEST_SOURCE_BRANCH_NAME"}) {
     const char* name = std::getenv(variable);
     if (name != nullptr && *name != 0) return name;

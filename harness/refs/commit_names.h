@@ -1,4 +1,4 @@
-// What people call a commit: its subject and its author.
+// Looks up the subject and author of commits, and the name of the current branch.
 #pragma once
 
 #include <string>
@@ -11,15 +11,15 @@ struct CommitName {
   std::string subject, author;
 };
 
-// Asks the repository around `folder` for many full hashes in one call. What it lacks is left out.
+// Looks up many full hashes with one git call in the repository that contains `folder`. Unknown ones are omitted.
 std::vector<CommitName> commit_names(const std::string& folder, const std::vector<std::string>& ids);
 
-// The details of a build, which are JSON, with the name of its commit: the store takes its columns from there. Without
-// a repository, or a commit, they stay as they are.
+// Adds the commit's subject and author to a build's JSON details, from which the store fills its columns. The details
+// are returned unchanged if there is no repository or no such commit.
 std::string with_commit_name(const std::string& details, const std::string& folder, const std::string& id);
 
-// The branch that is checked out around `folder`. A CI checks out a commit of its own, and names the branch in the
-// environment. "" where neither says.
+// Returns the branch that is checked out in `folder`. CI systems check out a detached commit, and name the branch in
+// the environment. Returns "" if neither source has a name.
 std::string branch_here(const std::string& folder);
 
 }  // namespace harness

@@ -7,7 +7,7 @@
 namespace harness {
 namespace {
 
-TEST(GitNames, OfAllAtOnceAndNothingOfWhatIsNotThere) {
+TEST(GitCommitNames, AreLookedUpInOneCallSkippingUnknownHashes) {
   const Project project;
   project.git(
       "-c user.name=Gr\xc3\xbcn -c user.email=t@example.org commit --quiet --allow-empty -m 'gr\xc3\xbcn\tand "
@@ -21,7 +21,7 @@ TEST(GitNames, OfAllAtOnceAndNothingOfWhatIsNotThere) {
   EXPECT_TRUE(commit_names(project.root(), {}).empty());
 }
 
-TEST(GitNames, GoIntoTheDetailsOfABuild) {
+TEST(GitCommitNames, AreAddedToBuildDetails) {
   const Project project;
   const std::string id = project.git("rev-parse HEAD"), subject = project.git("show -s --format=%s HEAD");
   EXPECT_NE(with_commit_name(R"({"tree": "t"})", project.root(), id).find("\"subject\":\"" + subject + "\""),
@@ -29,7 +29,7 @@ TEST(GitNames, GoIntoTheDetailsOfABuild) {
   EXPECT_EQ(with_commit_name("as it was", project.root(), ""), "as it was");
 }
 
-TEST(GitNames, OfTheBranchAreThoseOfTheCheckoutOrOfTheCi) {
+TEST(GitCommitNames, BranchComesFromTheCheckoutOrTheCi) {
   const Project project;
   project.git("checkout --quiet -b feature/x");
   EXPECT_EQ(branch_here(project.root()), "feature/x");

@@ -13,8 +13,8 @@ namespace fs = std::filesystem;
 
 bool is_machine_code(const fs::path& file) {
   using namespace std::string_view_literals;
-  // ELF, WebAssembly, archives of objects, Windows, and macOS for one processor or several.
-  constexpr std::array marks = {
+  // These are the magic numbers of ELF, WebAssembly, static libraries, Windows, and thin and universal Mach-O files.
+  constexpr std::array magic_numbers = {
       "\x7f"
       "ELF"sv,
       "\0asm"sv,
@@ -22,13 +22,13 @@ bool is_machine_code(const fs::path& file) {
       "MZ"sv,
       "\xcf\xfa\xed\xfe"sv,
       "\xca\xfe\xba\xbe"sv};
-  std::error_code none;
-  if (!fs::is_regular_file(fs::symlink_status(file, none))) return false;
+  std::error_code error;
+  if (!fs::is_regular_file(fs::symlink_status(file, error))) return false;
   std::string head(8, '\0');
   std::ifstream stream(file, std::ios::binary);
   stream.read(head.data(), std::streamsize(head.size()));
   head.resize(std::size_t(stream.gcount()));
-  return std::ranges::any_of(marks, [&](std::string_view mark) { return head.starts_with(mark); });
+  return std::ranges::any_of(magic_numbers, [&](std::string_view magic) { return head.starts_with(magic); });
 }
 
 std::vector<fs::path> committed_programs(const std::set<std::string>& tracked, const std::vector<std::string>& patterns,
@@ -36,10 +36,10 @@ std::vector<fs::path> committed_programs(const std::set<std::string>& tracked, c
   std::set<fs::path> named;
   for (const fs::path& path : named_by(patterns, place)) {
     named.insert(path.has_filename() ? path : path.parent_path());
-    std::error_code none;
-    named.insert(fs::weakly_canonical(path, none));
+    std::error_code error;
+    named.insert(fs::weakly_canonical(path, error));
   }
-  // make would link an object that was committed beside its source.
+  // make would link an object file that was committed along with its source.
   std::set<std::string> sources;
   for (const fs::path file : tracked) {
     if (file.extension().string().starts_with(".c") || file.extension() == ".f90") sources.insert(file.stem());
@@ -56,12 +56,12 @@ std::vector<fs::path> committed_programs(const std::set<std::string>& tracked, c
 }
 
 fs::path committed_twin(const std::set<std::string>& tracked, const fs::path& program, const Place& place) {
-  std::error_code none;
-  const std::uintmax_t size = fs::file_size(program, none);
-  if (none || !is_machine_code(program)) return {};
+  std::error_code error;
+  const std::uintmax_t size = fs::file_size(program, error);
+  if (error || !is_machine_code(program)) return {};
   for (const std::string& file : tracked) {
     const fs::path path = place.root / file;
-    if (fs::file_size(path, none) != size || none || fs::equivalent(path, program, none)) continue;
+    if (fs::file_size(path, error) != size || error || fs::equivalent(path, program, error)) continue;
     if (whole_file(path) == whole_file(program)) return path;
   }
   return {};

@@ -1,5 +1,5 @@
-// Programs that were committed with the sources. make finds them up to date, so an old one would be measured for every
-// commit.
+// Finds programs that were committed along with the sources. make considers them up to date, so the same old program
+// would be measured for every commit.
 #pragma once
 
 #include <filesystem>
@@ -11,15 +11,16 @@
 
 namespace harness {
 
-// Whether a file is what a compiler or linker makes: an executable, a library, an object, or a module of WebAssembly.
+// Whether a file is compiler or linker output: an executable, a library, an object file, or a WebAssembly module.
 bool is_machine_code(const std::filesystem::path& file);
 
-// The committed files that are machine code and that the patterns name, with those in named folders and at the ends of
-// links, and the objects of committed sources. `tracked` has the paths of all files of the commit, from the root.
+// Returns the committed machine code that the patterns match, including files in matched folders and targets of
+// symlinks, and the object files of committed sources. `tracked` has the paths of all of the commit's files, relative
+// to the root.
 std::vector<std::filesystem::path> committed_programs(const std::set<std::string>& tracked,
                                                       const std::vector<std::string>& patterns, const Place& place);
 
-// The committed file elsewhere that this program is a copy of; "" for none.
+// Returns another committed file with the same content as this program, or "" if there is none.
 std::filesystem::path committed_twin(const std::set<std::string>& tracked, const std::filesystem::path& program,
                                      const Place& place);
 

@@ -11,10 +11,10 @@
 namespace harness {
 namespace {
 
-constexpr double limit_s = 2;         // of one search: in a huge repository, nobody should wait for a line number
-constexpr std::size_t longest = 300;  // characters of a name
+constexpr double limit_s = 2;  // for one search; a line number isn't worth waiting for in a huge repository
+constexpr std::size_t max_benchmark_name_length = 300;
 
-// For an extended regular expression.
+// Escapes text for an extended regular expression.
 std::string escaped(std::string_view text) {
   std::string out;
   for (const char c : text) {
@@ -35,15 +35,15 @@ std::string_view after_last(std::string_view text, std::string_view mark) {
   return at == text.npos ? text : text.substr(at + mark.size());
 }
 
-// A name as a text that a program gives it: bench("split words", …), BENCHMARK("split words").
-std::string as_text(std::string_view name) {
+// Returns a pattern for a name that is passed as a string, as in bench("split words", …) or BENCHMARK("split words").
+std::string string_literal_pattern(std::string_view name) {
   return R"((bench|BENCHMARK|add|run|test|name)[A-Za-z_!]*[ .:=(]*["'`])" + escaped(name) + R"(["'`])";
 }
 
-// The likeliest first. A name often ends with parameters that its declaration doesn't have.
+// Returns search patterns, the likeliest first. A name often ends with parameters that its declaration doesn't have.
 std::vector<std::string> patterns(std::string_view name) {
   std::vector<std::string> found;
-  // BM_Parse<int>/1024 of Google Benchmark; BENCHMARK_F(Fixture, Method) is called Fixture/Method.
+  // Google Benchmark: BM_Parse<int>/1024, and Fixture/Method for BENCHMARK_F(Fixture, Method).
   const std::string_view first = until(until(name, "/"), "<");
   const std::string_view rest = name.substr(std::min(name.size(), until(name, "/").size() + 1));
   if (is_identifier(first)) {
@@ -55,19 +55,19 @@ std::vector<std::string> patterns(std::string_view name) {
     }
     found.push_back(R"(BENCHMARK[A-Z0-9_]*\( *)" + escaped(first) + R"( *[,)<])");
   }
-  // pkg.BenchmarkParse/small-8 of Go
+  // Go: pkg.BenchmarkParse/small-8
   const std::size_t go = name.find("Benchmark");
   if (go != name.npos) {
     const std::string_view function = until(until(name.substr(go), "/"), "-");
     if (is_identifier(function)) found.push_back(R"(^func )" + escaped(function) + R"(\()");
   }
-  // tests/test_parse.py::TestParse::test_words[3] of pytest
+  // pytest: tests/test_parse.py::TestParse::test_words[3]
   const std::string_view test = until(after_last(name, "::"), "[");
   if (is_identifier(test) && test.starts_with("test")) found.push_back("def " + escaped(test) + R"(\()");
-  // "group > name" of Vitest, group/name/parameter of criterion
+  // Vitest: "group > name". criterion: group/name/parameter
   for (const std::string_view text : {name, after_last(name, " > "), after_last(name, "/"),
                                       until(after_last(until(name, "/"), " > "), "/"), until(rest, "/")}) {
-    if (!text.empty()) found.push_back(as_text(text));
+    if (!text.empty()) found.push_back(string_literal_pattern(text));
   }
   return found;
 }
@@ -75,24 +75,24 @@ std::vector<std::string> patterns(std::string_view name) {
 }  // namespace
 
 std::string declaration_of(const std::string& benchmark, const std::string& folder, const std::string& commit) {
-  if (benchmark.empty() || benchmark.size() > longest || benchmark.find('\n') != benchmark.npos) return "";
-  // Bytes are compared several times as fast as characters.
+  if (benchmark.empty() || benchmark.size() > max_benchmark_name_length || benchmark.find('\n') != benchmark.npos) return "";
+  // With LC_ALL=C, git compares bytes, which is several times faster than comparing characters.
   const auto search = [&](const std::string& wanted) {
     return git("grep --full-name --line-number -I --extended-regexp" + wanted + " " + commit + " -- ':/'", folder,
                {{"LC_ALL", "C"}}, limit_s);
   };
-  std::vector<std::string> each;
-  for (const std::string& pattern : patterns(benchmark)) each.push_back(" -e " + quoted(pattern));
-  ShellResult found = search(fmt::format("{}", fmt::join(each, "")));
-  const auto is_one = [&] { return found.exit == 0 && found.output.find('\n') == found.output.npos; };
-  // Where several lines fit, the likeliest pattern that fits at all decides.
-  for (std::size_t i = 0; i < each.size() && found.exit == 0 && !is_one(); ++i) {
-    const ShellResult these = search(each[i]);
-    if (these.exit == 1) continue;
-    found = these;
+  std::vector<std::string> pattern_options;
+  for (const std::string& pattern : patterns(benchmark)) pattern_options.push_back(" -e " + quoted(pattern));
+  ShellResult found = search(fmt::format("{}", fmt::join(pattern_options, "")));
+  const auto is_unique = [&] { return found.exit == 0 && found.output.find('\n') == found.output.npos; };
+  // If several lines match, the likeliest pattern with any match decides.
+  for (std::size_t i = 0; i < pattern_options.size() && found.exit == 0 && !is_unique(); ++i) {
+    const ShellResult matches = search(pattern_options[i]);
+    if (matches.exit == 1) continue;
+    found = matches;
     break;
   }
-  if (!is_one()) return "";  // there is none, nobody knows which, or it took too long
+  if (!is_unique()) return "";  // no match, an ambiguous one, or a timeout
   const std::string_view line = std::string_view(found.output).substr(commit.empty() ? 0 : commit.size() + 1);
   const std::size_t path = line.find(':'), number = line.find(':', path + 1);
   return number == line.npos ? "" : std::string(line.substr(0, number));

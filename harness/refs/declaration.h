@@ -1,13 +1,13 @@
-// The line that declares a benchmark, found by its name, so that CI can show a slowdown beside the code. Suites with
-// our protocol tell it themselves; those of other tools don't.
+// Finds the line that declares a benchmark, so that CI can annotate the code with a slowdown. Suites that use our
+// protocol report the line themselves, but those of other tools don't.
 #pragma once
 
 #include <string>
 
 namespace harness {
 
-// "bench/parse_bench.cpp:12", relative to the repository around `folder`. "" if no line or more than one fits. `commit`
-// is searched, or the work tree if it's empty.
+// Returns a location such as "bench/parse_bench.cpp:12", relative to the repository that contains `folder`, or ""
+// unless exactly one line matches. It searches `commit`, or the work tree if that's empty.
 std::string declaration_of(const std::string& benchmark, const std::string& folder, const std::string& commit);
 
 }  // namespace harness

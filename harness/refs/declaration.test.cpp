@@ -7,7 +7,7 @@
 namespace harness {
 namespace {
 
-TEST(Declaration, IsFoundByTheNameThatEachToolGives) {
+TEST(Declaration, IsFoundForEachToolsNamingScheme) {
   const Project project;
   project.write("tree/bench/all.cpp",
                 "static void BM_Parse(benchmark::State& state) {}\n"

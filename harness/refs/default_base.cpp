@@ -19,7 +19,7 @@
 namespace harness {
 namespace {
 
-// As people write it.
+// Removes the "refs/heads/" or "refs/remotes/" prefix.
 std::string short_name(std::string ref) {
   for (const char* prefix : {"refs/heads/", "refs/remotes/"}) {
     if (ref.starts_with(prefix)) ref.erase(0, std::string(prefix).size());
@@ -27,8 +27,8 @@ std::string short_name(std::string ref) {
   return ref;
 }
 
-// What the remotes call their default branch, that of origin first.
-std::vector<std::string> defaults_of_remotes(const std::string& root) {
+// Returns the default branch of each remote, starting with origin.
+std::vector<std::string> remote_default_branches(const std::string& root) {
   std::istringstream lines(git("for-each-ref --format='%(refname) %(symref)' refs/remotes", root).output);
   std::vector<std::string> found;
   for (std::string name, line; std::getline(lines, line);) {
@@ -40,26 +40,26 @@ std::vector<std::string> defaults_of_remotes(const std::string& root) {
   return found;
 }
 
-// The branches that this one may have started from: the default branch of each remote, since a fork's copy can be older
-// than the project's, and the local one. Full names; some may not exist.
-std::vector<std::string> targets(const std::string& root) {
-  std::vector<std::string> found = defaults_of_remotes(root);
+// Returns the branches that this one may have started from: the local default branch, and that of each remote, because
+// a fork's copy can be older than the project's. These are full ref names, and some may not exist.
+std::vector<std::string> candidate_branches(const std::string& root) {
+  std::vector<std::string> found = remote_default_branches(root);
   std::set<std::string> names;
   for (const std::string& ref : found) names.insert(ref.substr(ref.find('/', std::string("refs/remotes/").size()) + 1));
-  if (names.empty()) {  // on one of them, the other is what is left of a renamed one
+  if (names.empty()) {  // If HEAD is on main or master, the other one is a leftover from a rename.
     const std::string here = short_name(git("symbolic-ref --quiet HEAD", root).output);
     names = {"main", "master"};
     if (names.contains(here)) names = {here};
   }
   for (const std::string& name : names) {
-    for (const char* place : {"refs/remotes/origin/", "refs/remotes/upstream/", "refs/heads/"})
-      found.push_back(place + name);
+    for (const char* prefix : {"refs/remotes/origin/", "refs/remotes/upstream/", "refs/heads/"})
+      found.push_back(prefix + name);
   }
-  // A clone doesn't notice if master was renamed to main: it keeps the old branch, and takes it for the default.
+  // A clone doesn't notice if master was renamed to main: it keeps the old branch, and treats it as the default.
   if (const std::string old = found[0]; old.ends_with("/master")) {
     const char* const newer = "for-each-ref --format='%(refname)' 'refs/remotes/*/main' refs/heads/main --contains ";
-    std::istringstream names_now(git(newer + quoted(old), root).output);
-    for (std::string ref; std::getline(names_now, ref);) found.push_back(ref);
+    std::istringstream renamed_refs(git(newer + quoted(old), root).output);
+    for (std::string ref; std::getline(renamed_refs, ref);) found.push_back(ref);
   }
   return found;
 }
@@ -67,27 +67,27 @@ std::vector<std::string> targets(const std::string& root) {
 // The branch that this one tracks.
 struct Upstream {
   std::string branch;    // "" if there's none
-  bool is_copy = false;  // of this branch, which was pushed: that says nothing of where it began
+  bool is_copy = false;  // It's only a pushed copy of this branch, and doesn't show where the branch began.
 };
 
 Upstream upstream_of(const std::string& root) {
   const std::string branch = git("symbolic-ref --quiet HEAD", root).output;
   if (branch.empty()) return {};
-  std::istringstream told(
+  std::istringstream fields(
       git("for-each-ref --format='%(upstream) %(upstream:remoteref)' " + quoted(branch), root).output);
-  std::string name, there;
-  told >> name >> there;
+  std::string name, remote_name;
+  fields >> name >> remote_name;
   if (name.empty() || name.starts_with("refs/heads/")) return {name};
   // Some people push a branch under a longer name, such as mei/feature.
-  if (there.ends_with(branch.substr(branch.rfind('/')))) return {name, true};
+  if (remote_name.ends_with(branch.substr(branch.rfind('/')))) return {name, true};
   // Under any other name, it's a copy if the newest commit in common was made on this branch.
   const std::string common = git("merge-base HEAD " + harness::quoted(name), root).output;
   const char* const made_here = "log -g -E --grep-reflog='^(commit|rebase|cherry-pick|revert)' --format=%H ";
   return {name, !common.empty() && git(made_here + quoted(branch), root).output.find(common) != std::string::npos};
 }
 
-// Other names, the likeliest first.
-std::vector<std::string> others(const std::string& root, const Upstream& upstream) {
+// Returns further candidates, the likeliest first.
+std::vector<std::string> fallback_branches(const std::string& root, const Upstream& upstream) {
   std::vector<std::string> found;
   if (!upstream.is_copy) found.push_back(upstream.branch);
   for (const char* name : {"main", "master"}) {
@@ -116,50 +116,50 @@ std::vector<std::string> named_by_ci() {
   return found;
 }
 
-struct Start {
-  std::string branch, commit;  // where HEAD left that branch
-  std::int64_t own = 0;        // commits of HEAD since then; 0 if HEAD is part of it
-  std::int64_t others = 0;     // commits of that branch since then
+struct ForkPoint {
+  std::string branch, commit;  // `commit` is the merge base with HEAD.
+  std::int64_t ahead = 0;  // commits on HEAD since then; 0 if HEAD is part of the branch
+  std::int64_t behind = 0;  // commits on the branch since then
 };
 
 // Finds the commit where HEAD left these branches. If there are several, it takes the one after which HEAD has the
 // fewest commits. If HEAD left several copies there, it takes the newest, since only that one may have what was
 // squashed since then.
-std::optional<Start> newest_start(const std::string& root, const std::vector<std::string>& branches,
+std::optional<ForkPoint> newest_fork_point(const std::string& root, const std::vector<std::string>& branches,
                                   const std::string& head) {
-  std::optional<Start> newest, here;
+  std::optional<ForkPoint> newest, here;
   for (const std::string& branch : branches) {
     if (git("rev-parse --verify --quiet " + quoted(branch), root).exit != 0) continue;
     const ShellResult base = git("merge-base HEAD " + quoted(branch), root);
     if (base.exit != 0) continue;
-    if (base.output == head && branch.starts_with("refs/heads/")) {  // it may not be pushed yet
-      here = Start{branch, head};
+    if (base.output == head && branch.starts_with("refs/heads/")) {  // It may not be pushed yet.
+      here = ForkPoint{branch, head};
       continue;
     }
-    Start start{branch, base.output};
-    std::istringstream(git("rev-list --left-right --count HEAD..." + quoted(branch), root).output) >> start.own >>
-        start.others;
-    if (!newest || start.own < newest->own || (start.own == newest->own && start.others > newest->others))
+    ForkPoint start{branch, base.output};
+    std::istringstream(git("rev-list --left-right --count HEAD..." + quoted(branch), root).output) >> start.ahead >>
+        start.behind;
+    if (!newest || start.ahead < newest->ahead || (start.ahead == newest->ahead && start.behind > newest->behind))
       newest = std::move(start);
   }
   return newest ? newest : here;
 }
 
-// The newest commit of HEAD whose changes that branch has by other commits: they were squashed, rebased or picked. ""
+// Returns the newest commit of HEAD whose changes the branch already has through a squash, rebase or cherry-pick, or ""
 // if there is none. Merging such a commit would change nothing.
-std::string merged_otherwise(const std::string& root, const Start& start) {
-  constexpr int most = 20;  // each takes up to half a second in a large repository
+std::string last_merged_commit(const std::string& root, const ForkPoint& start) {
+  constexpr int max_commits = 20;  // Each takes up to half a second in a large repository.
   if (git("rev-parse " + quoted(start.branch), root).output == start.commit) return "";
   const std::string target = git("rev-parse " + quoted(start.branch + "^{tree}"), root).output;
-  const TemporaryFolder objects;  // the user's clone is only read
-  const std::string own = git("rev-parse --path-format=absolute --git-path objects", root).output;
+  const TemporaryFolder objects;  // The user's clone must not be modified.
+  const std::string object_folder = git("rev-parse --path-format=absolute --git-path objects", root).output;
   std::istringstream commits(
-      git(fmt::format("rev-list --first-parent --max-count={} {}..HEAD", most, start.commit), root).output);
+      git(fmt::format("rev-list --first-parent --max-count={} {}..HEAD", max_commits, start.commit), root).output);
   for (std::string commit; std::getline(commits, commit);) {
     if (git("diff --quiet --no-ext-diff " + start.commit + " " + commit, root).exit == 0)
-      continue;  // it changes nothing at all
+      continue;  // There are no changes up to this commit.
     const ShellResult merged =
-        git("merge-tree --write-tree " + quoted(start.branch) + " " + commit, root, borrowing({"", own}, objects.path));
+        git("merge-tree --write-tree " + quoted(start.branch) + " " + commit, root, borrowing({"", object_folder}, objects.path));
     if (merged.exit == 0 && merged.output == target) return commit;
   }
   return "";
@@ -187,25 +187,25 @@ DefaultBase default_base(const std::string& root, bool is_changed) {
   const std::string head = git("rev-parse HEAD", root).output;
   const bool is_shallow = git("rev-parse --is-shallow-repository", root).output == "true";
   std::string why = why_no_default(root, is_shallow);
-  bool is_on_it = false;
-  std::vector<std::string> branches = targets(root);
+  bool is_merged = false;
+  std::vector<std::string> branches = candidate_branches(root);
   const Upstream upstream = upstream_of(root);
-  std::optional<Start> start = newest_start(root, named_by_ci(), head);
+  std::optional<ForkPoint> start = newest_fork_point(root, named_by_ci(), head);
   if (!start) {
-    start = newest_start(root, branches, head);
-    const auto nearer = upstream.is_copy ? std::nullopt : newest_start(root, {upstream.branch}, head);
-    if (start && nearer && nearer->own > 0 && nearer->own < start->own)
+    start = newest_fork_point(root, branches, head);
+    const auto nearer = upstream.is_copy ? std::nullopt : newest_fork_point(root, {upstream.branch}, head);
+    if (start && nearer && nearer->ahead > 0 && nearer->ahead < start->ahead)
       return only_after(nearer->commit, "this branch tracks " + short_name(nearer->branch));
   }
   if (start) {
-    const std::string name = short_name(start->branch), merged = start->own > 0 ? merged_otherwise(root, *start) : head;
+    const std::string name = short_name(start->branch), merged = start->ahead > 0 ? last_merged_commit(root, *start) : head;
     if (merged.empty()) return {short_commit(start->commit), ""};
     if (merged != head) return only_after(merged, name + " has its changes already");
-    is_on_it = true;
-    why = start->own > 0 ? name + " has the changes of this branch already" : "HEAD is already part of " + name;
+    is_merged = true;
+    why = start->ahead > 0 ? name + " has the changes of this branch already" : "HEAD is already part of " + name;
     branches.clear();
   } else {
-    for (const std::string& other : others(root, upstream)) branches.push_back(other);
+    for (const std::string& other : fallback_branches(root, upstream)) branches.push_back(other);
   }
   for (const std::string& branch : branches) {
     if (git("rev-parse --verify --quiet " + quoted(branch), root).exit != 0) continue;
@@ -213,15 +213,15 @@ DefaultBase default_base(const std::string& root, bool is_changed) {
     const bool is_copy = upstream.is_copy && branch == upstream.branch;
     if (base.exit == 0 && base.output != head)
       return is_copy ? only_after(base.output, why) : DefaultBase{short_commit(base.output), ""};
-    if (is_copy) break;  // pushed as it is
-    is_on_it = base.exit == 0;
-    why = is_on_it     ? fmt::format("HEAD is already part of {}", short_name(branch))
+    if (is_copy) break;  // HEAD has been pushed, and has no further commits.
+    is_merged = base.exit == 0;
+    why = is_merged     ? fmt::format("HEAD is already part of {}", short_name(branch))
           : is_shallow ? clone_is_shallow
                        : fmt::format("HEAD has no commit in common with {}", short_name(branch));
-    if (is_on_it) break;
+    if (is_merged) break;
   }
-  if (is_changed) return {"HEAD", is_on_it ? "" : "only uncommitted changes are judged: " + why};
-  // After a commit that adds bench.toml, the one before it is meant.
+  if (is_changed) return {"HEAD", is_merged ? "" : "only uncommitted changes are judged: " + why};
+  // If the last commit only adds bench.toml, the user wants the commit before it judged.
   if (only_begins_to_measure(root, "HEAD") && git("rev-parse --verify --quiet HEAD~2", root).exit == 0)
     return {"HEAD~2", "only the last commit before bench.toml was added is judged: " + why};
   if (git("rev-parse --verify --quiet HEAD~1", root).exit == 0)

@@ -1,4 +1,4 @@
-// What a branch is compared with when nobody says: where it left the branch that it will go back to.
+// Chooses the base of a comparison if the user names none: the commit where this branch forked from its target.
 #pragma once
 
 #include <string>
@@ -7,7 +7,7 @@ namespace harness {
 
 struct DefaultBase {
   std::string ref;
-  std::string remark;  // "", or why less is judged than a branch
+  std::string remark;  // "", or the reason why less than a whole branch is judged
 };
 
 // Finds the commit where HEAD left the target branch that a CI names, or else the default branch, whatever its name. If

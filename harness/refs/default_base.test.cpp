@@ -24,7 +24,7 @@ const std::string commit = "-c user.name=t -c user.email=t@example.org commit --
 TEST(DefaultBase, IsWhereTheBranchLeftTheDefaultOne) {
   struct Case {
     const char* name;
-    std::vector<std::string> commands;  // of git, after three commits on a branch that left develop
+    std::vector<std::string> commands;  // git commands, run after three commits on a branch of develop
     bool finds_it;
   };
   const Case cases[] = {
@@ -65,26 +65,26 @@ TEST(DefaultBase, IsWhereTheBranchLeftTheDefaultOne) {
     project.git("checkout --quiet -B develop");
     project.git(commit + "second");
     project.git("update-ref refs/remotes/origin/develop HEAD");
-    const std::string left = project.git("rev-parse HEAD");
+    const std::string fork_point = project.git("rev-parse HEAD");
     project.git("checkout --quiet -b feature");
     project.git("for-each-ref --format='delete %(refname)' refs/heads/main refs/heads/master | git update-ref --stdin");
     for (const char* text : {"one", "two", "three"}) project.git(commit + text);
     for (const std::string& command : c.commands) project.git(command);
     const DefaultBase base = default_base(project.root(), false);
-    EXPECT_EQ(base.ref, c.finds_it ? left.substr(0, 10) : "HEAD~1") << c.name;
+    EXPECT_EQ(base.ref, c.finds_it ? fork_point.substr(0, 10) : "HEAD~1") << c.name;
     EXPECT_EQ(base.remark.find("only the last commit is judged: no default branch") == 0, !c.finds_it) << base.remark;
-    EXPECT_EQ(default_base(project.root(), true).ref, c.finds_it ? left.substr(0, 10) : "HEAD") << c.name;
+    EXPECT_EQ(default_base(project.root(), true).ref, c.finds_it ? fork_point.substr(0, 10) : "HEAD") << c.name;
   }
 }
 
-// A file's next state, committed.
+// Commits a new version of one file.
 void write(const Project& project, const std::string& text) {
   project.write("tree/text", text);
   project.git("add text");
   project.git(commit + "text");
 }
 
-TEST(DefaultBase, OfAForkIsTheNewestCopyOfTheDefaultBranch) {
+TEST(DefaultBase, UsesTheNewestCopyOfTheDefaultBranchInAFork) {
   for (const char* const copy : {"refs/remotes/upstream/main", "refs/heads/main"}) {
     const Project project;
     project.git("checkout --quiet -B trunk");
@@ -93,18 +93,18 @@ TEST(DefaultBase, OfAForkIsTheNewestCopyOfTheDefaultBranch) {
     project.git(commit + "merged-by-the-project");
     project.git("for-each-ref --format='delete %(refname)' refs/heads/main refs/heads/master | git update-ref --stdin");
     project.git(std::string("update-ref ") + copy + " HEAD");
-    const std::string left = project.git("rev-parse HEAD");
+    const std::string fork_point = project.git("rev-parse HEAD");
     if (copy == std::string("refs/remotes/upstream/main")) {
       EXPECT_EQ(default_base(project.root(), false).remark,
                 "only the last commit is judged: HEAD is already part of upstream/main");
     }
     project.git("checkout --quiet -b feature");
     project.git(commit + "mine");
-    EXPECT_EQ(default_base(project.root(), false).ref, left.substr(0, 10)) << copy;
+    EXPECT_EQ(default_base(project.root(), false).ref, fork_point.substr(0, 10)) << copy;
   }
 }
 
-TEST(DefaultBase, LeavesOutWhatTheDefaultBranchHasByOtherCommits) {
+TEST(DefaultBase, SkipsCommitsThatWereSquashMerged) {
   const Project project;
   project.git("checkout --quiet -B main");
   write(project, "a\n\n\n\n\n\nb\n");
@@ -116,7 +116,7 @@ TEST(DefaultBase, LeavesOutWhatTheDefaultBranchHasByOtherCommits) {
   write(project, "a 2\n\n\n\n\n\nb 1\n");
   project.git("checkout --quiet main");
   const std::string start = project.git("rev-parse HEAD");
-  project.git("update-ref refs/remotes/origin/main HEAD");  // as in a fork, which has nothing of what follows
+  project.git("update-ref refs/remotes/origin/main HEAD");  // as in a fork that never gets the later commits
   const auto base_of_second = [&] {
     project.git("checkout --quiet second");
     const DefaultBase base = default_base(project.root(), false);
@@ -201,7 +201,7 @@ TEST(DefaultBase, IsWhereTheBranchLeftTheOneThatACiNames) {
     EXPECT_EQ(default_base(project.root(), false).ref, c.base.substr(0, 10)) << c.variable << "=" << c.value;
     unsetenv(c.variable);
   }
-  // Whatever the branch tracks.
+  // The CI's target branch takes precedence over the upstream.
   project.git("branch below HEAD~1");
   project.git("checkout --quiet -b feature --track below");
   project.git(commit + "three");
@@ -211,7 +211,7 @@ TEST(DefaultBase, IsWhereTheBranchLeftTheOneThatACiNames) {
 }
 
 // `git clone --depth` fetches only a single branch.
-TEST(DefaultBase, SaysHowToFetchTheDefaultBranch) {
+TEST(DefaultBase, ExplainsHowToFetchTheDefaultBranch) {
   const Project project;
   project.git("checkout --quiet -B trunk");
   project.git("checkout --quiet -b feature");
@@ -234,7 +234,7 @@ TEST(DefaultBase, SaysHowToFetchTheDefaultBranch) {
   EXPECT_EQ(default_base(clone, false).ref, project.git("rev-parse trunk").substr(0, 10));
 }
 
-TEST(DefaultBase, OnTheDefaultBranchItSaysWhatIsJudged) {
+TEST(DefaultBase, ReportsWhatIsJudgedOnTheDefaultBranch) {
   const Project project;
   project.git("checkout --quiet -B main");
   try {
@@ -243,7 +243,7 @@ TEST(DefaultBase, OnTheDefaultBranchItSaysWhatIsJudged) {
   } catch (const Error& error) {
     EXPECT_EQ(error.setting, Setting::base);
   }
-  project.git("branch --force master");  // what is left of it after main took its place
+  project.git("branch --force master");  // a leftover from the rename to main
   project.git(commit + "second");
   EXPECT_EQ(default_base(project.root(), false).ref, "HEAD~1");
   EXPECT_EQ(default_base(project.root(), false).remark, "only the last commit is judged: HEAD is already part of main");

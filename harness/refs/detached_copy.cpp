@@ -10,26 +10,26 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr const char* packages[] = {"/usr", "/nix/store", "/gnu/store"};
+constexpr const char* system_package_folders[] = {"/usr", "/nix/store", "/gnu/store"};
 
-// Bazel's list of runfiles names them by their places in the checkout, and its libraries believe it before they look
-// into the folder.
-bool is_list_of_runfiles(const fs::path& path) {
+// Bazel's runfiles manifest has paths into the checkout, and its libraries consult the manifest before they look in
+// the folder.
+bool is_runfiles_manifest(const fs::path& path) {
   return path.extension() == ".runfiles_manifest" ||
          (path.filename() == "MANIFEST" && path.parent_path().extension() == ".runfiles");
 }
 
-class Copy {
+class DetachedCopier {
  public:
-  Copy(const fs::path& from, const fs::path& checkout)
+  DetachedCopier(const fs::path& from, const fs::path& checkout)
       : checkout_(checkout), is_made_outside_(!lies_in(checkout, from)) {}
 
   void add(const fs::path& from, const fs::path& to) {
     const fs::file_status status = fs::symlink_status(from);
-    if (is_list_of_runfiles(from)) return;
+    if (is_runfiles_manifest(from)) return;
     if (fs::is_symlink(status)) return add_link(from, to);
     if (fs::is_directory(status)) return add_folder(from, to);
-    if (!fs::is_regular_file(status)) return;  // a socket or pipe of a program that runs no more
+    if (!fs::is_regular_file(status)) return;  // a socket or pipe left by a program that has exited
     fs::copy_file(from, to);
     fs::permissions(to, fs::perms::owner_write, fs::perm_options::add);
   }
@@ -48,37 +48,37 @@ class Copy {
   }
 
   void add_link(const fs::path& from, const fs::path& to) {
-    std::error_code none;
-    const fs::path target = fs::canonical(from, none);
-    if (target.empty()) return;  // it leads nowhere, and would lead to what another ref has there
-    const auto holds = [&](const Folder& folder) { return lies_in(folder.from, target); };
-    const auto inside = std::find_if(open_.begin(), open_.end(), holds);
+    std::error_code ignored;
+    const fs::path target = fs::canonical(from, ignored);
+    if (target.empty()) return;  // A dangling link could later resolve to another commit's file.
+    const auto contains_target = [&](const Folder& folder) { return lies_in(folder.from, target); };
+    const auto inside = std::find_if(open_.begin(), open_.end(), contains_target);
     if (inside != open_.end()) {
       const fs::path copied = inside->to / target.lexically_relative(inside->from);
       fs::create_symlink(copied.lexically_normal().lexically_relative(to.parent_path()), to);
-    } else if (!changes(target)) {
+    } else if (!may_change(target)) {
       fs::create_symlink(target, to);
     } else {
       add(target, to);
     }
   }
 
-  bool changes(const fs::path& target) const {
-    const auto holds = [&](const char* folder) { return lies_in(folder, target); };
+  bool may_change(const fs::path& target) const {
+    const auto contains_target = [&](const char* folder) { return lies_in(folder, target); };
     return lies_in(checkout_, target) ||
-           (is_made_outside_ && std::none_of(std::begin(packages), std::end(packages), holds));
+           (is_made_outside_ && std::none_of(std::begin(system_package_folders), std::end(system_package_folders), contains_target));
   }
 
   const fs::path checkout_;
   const bool is_made_outside_;
-  std::vector<Folder> open_;  // those that are being copied, the outermost first
+  std::vector<Folder> open_;  // the folders being copied, outermost first
 };
 
 }  // namespace
 
 void copy_detached(const fs::path& from, const fs::path& to, const fs::path& checkout) {
   const fs::path real = fs::canonical(from);
-  Copy(real, fs::canonical(checkout)).add(real, to);
+  DetachedCopier(real, fs::canonical(checkout)).add(real, to);
 }
 
 }  // namespace harness

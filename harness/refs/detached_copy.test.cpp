@@ -9,8 +9,8 @@
 namespace harness {
 namespace {
 
-// Laid out as Bazel does: `bazel-bin` leads out of the checkout, and its runfiles lead back into it.
-TEST(DetachedCopy, WhatLinksLeadToIsOfTheBuild) {
+// This is Bazel's layout: `bazel-bin` points out of the checkout, and its runfiles point back into it.
+TEST(DetachedCopy, CopiesTheTargetsOfSymlinks) {
   const Project project;
   const fs::path tree = project.root(), out = project.folder / "out", copy = project.folder / "copy";
   project.write("tree/data/words.txt", "old");
@@ -39,7 +39,7 @@ TEST(DetachedCopy, WhatLinksLeadToIsOfTheBuild) {
   EXPECT_EQ(fs::read_symlink(kept / "program"), fs::canonical("/usr/bin/env"));
 }
 
-TEST(DetachedCopy, DataOutsideOfTheCheckoutStayWhereTheyAre) {
+TEST(DetachedCopy, KeepsSymlinksToDataOutsideTheCheckout) {
   const Project project;
   project.write("corpus/large", "1");
   project.write("tree/build/bench", "1");

@@ -10,20 +10,20 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool looks_after_itself(const fs::path& folder) {
+bool tracks_own_dependencies(const fs::path& folder) {
   static const std::set<std::string> names = {".git", ".libs", "node_modules", "site-packages"};
-  if (names.contains(folder.filename())) return true;  // libtool makes .libs anew with the .lo beside it
-  std::error_code none;
-  // Cargo writes no CACHEDIR.TAG if its folder was there before.
+  if (names.contains(folder.filename())) return true;  // libtool recreates .libs along with the .lo file.
+  std::error_code ignored;
+  // Cargo writes no CACHEDIR.TAG if its folder already existed.
   for (const char* mark : {"CMakeCache.txt", "build.ninja", "CACHEDIR.TAG", ".rustc_info.json", "pyvenv.cfg"}) {
-    if (fs::exists(folder / mark, none)) return true;
+    if (fs::exists(folder / mark, ignored)) return true;
   }
-  // A folder into which pip installed packages.
-  return std::any_of(fs::directory_iterator(folder, none), fs::directory_iterator(),
+  // Check whether pip installed packages into this folder.
+  return std::any_of(fs::directory_iterator(folder, ignored), fs::directory_iterator(),
                      [](const fs::directory_entry& entry) { return entry.path().extension() == ".dist-info"; });
 }
 
-// As `gcc -MD` names it, and automake.
+// Looks for the dependency files of `gcc -MD` and automake.
 bool has_depfile(const fs::path& object) {
   const fs::path folder = object.parent_path();
   const std::string name = object.filename(), stem = object.stem();
@@ -35,19 +35,19 @@ bool has_depfile(const fs::path& object) {
 
 void remove_untraced_objects(const fs::path& root) {
   static const std::set<std::string> objects = {".a", ".gch", ".lo", ".o", ".obj", ".pch", ".so"};
-  std::error_code none;
-  if (looks_after_itself(root)) return;
+  std::error_code ignored;
+  if (tracks_own_dependencies(root)) return;
   std::set<fs::path> found;
-  for (fs::recursive_directory_iterator at(root, fs::directory_options::skip_permission_denied, none), end; at != end;
-       at.increment(none)) {
-    if (at->is_symlink(none)) continue;
-    if (at->is_directory(none)) {
-      if (looks_after_itself(at->path())) at.disable_recursion_pending();
+  for (fs::recursive_directory_iterator at(root, fs::directory_options::skip_permission_denied, ignored), end; at != end;
+       at.increment(ignored)) {
+    if (at->is_symlink(ignored)) continue;
+    if (at->is_directory(ignored)) {
+      if (tracks_own_dependencies(at->path())) at.disable_recursion_pending();
     } else if (objects.contains(at->path().extension()) && !has_depfile(at->path())) {
       found.insert(at->path());
     }
   }
-  for (const fs::path& object : found) fs::remove(object, none);
+  for (const fs::path& object : found) fs::remove(object, ignored);
 }
 
 std::string rules_of_make(const std::set<std::string>& tracked, const std::vector<fs::path>& committed,

@@ -1,6 +1,6 @@
-// make compiles a file again if what its rule names is newer. A Makefile that somebody wrote by hand often names no
-// headers, and none names its own flags. Commits are built in one folder, so the next one would be linked from objects
-// of the last.
+// Removes object files that make would wrongly reuse. make only recompiles a file if a prerequisite is newer, but
+// hand-written Makefiles often list no headers, and none lists its own flags. Commits are built in one folder, so the
+// next commit would be linked with the previous one's objects.
 #pragma once
 
 #include <filesystem>
@@ -10,12 +10,12 @@
 
 namespace harness {
 
-// Removes the objects and libraries below `root` beside which no compiler noted what they were made from. Folders of
-// CMake, Ninja, Meson and cargo stay, which know that themselves, and so do installed packages.
+// Removes the objects and libraries below `root` that have no dependency file. It skips installed packages, and the
+// folders of CMake, Ninja, Meson and cargo, which track dependencies themselves.
 void remove_untraced_objects(const std::filesystem::path& root);
 
-// A hash of the rules of make among the files of a commit, of what configures them, and of the `committed` libraries.
-// `tracked` has the files' paths from the root. If it changes, everything has to be compiled again.
+// Hashes a commit's Makefiles, their configure scripts, and the `committed` libraries. `tracked` has the paths of the
+// commit's files, relative to the root. If the hash changes, everything has to be recompiled.
 std::string rules_of_make(const std::set<std::string>& tracked, const std::vector<std::filesystem::path>& committed,
                           const std::filesystem::path& root);
 

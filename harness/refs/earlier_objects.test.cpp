@@ -5,10 +5,10 @@
 namespace harness {
 namespace {
 
-TEST(EarlierObjects, GoWhereNothingSaysWhatTheyWereMadeFrom) {
+TEST(StaleObjects, AreRemovedUnlessTheirDependenciesAreTracked) {
   const Project project;
   struct Case {
-    const char *object, *beside;  // another file, that may say so
+    const char *object, *beside;  // a neighbouring file, which may track its dependencies
     bool stays;
   };
   const Case cases[] = {

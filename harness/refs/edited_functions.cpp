@@ -8,13 +8,13 @@
 namespace harness {
 namespace {
 
-constexpr int rounds = 3;                // how far callers are followed through functions that were inlined
-constexpr std::size_t most_words = 200;  // asked for at once: more say that a name is too common to tell anything
+constexpr int rounds = 3;  // how many levels of callers are followed, to allow for inlining
+constexpr std::size_t max_search_words = 200;  // With more callers, a name is too common to be useful.
 
-// The new version of each file of a diff, and which of its lines are new, or follow one that was deleted.
+// The new version of a file in a diff. A line counts as edited if it was added, or follows a deleted line.
 struct EditedFile {
   std::string text;
-  std::vector<bool> is_edited = {};  // by line, from 0: in what a compiler reads
+  std::vector<bool> is_edited = {};  // by line, from 0; blank lines and comments don't count
 };
 
 std::vector<EditedFile> files_of(std::string_view diff) {
@@ -42,7 +42,7 @@ std::vector<EditedFile> files_of(std::string_view diff) {
   return files;
 }
 
-bool is_of_a_library(std::string_view function) {
+bool is_standard_library_function(std::string_view function) {
   if (function.starts_with("(anonymous namespace)::")) return false;
   for (const std::string_view begin :
        {"std::", "__gnu_cxx::", "__", "operator new", "operator delete", "benchmark::"}) {
@@ -65,14 +65,14 @@ EditedFunctions::EditedFunctions(std::string_view diff, const SourcesWith& sourc
     }
   }
   std::vector<std::string> wanted = names_;
-  std::set<std::string> asked;
-  for (int round = 0; round < rounds && !wanted.empty() && wanted.size() <= most_words; ++round) {
-    asked.insert(wanted.begin(), wanted.end());
+  std::set<std::string> searched;
+  for (int round = 0; round < rounds && !wanted.empty() && wanted.size() <= max_search_words; ++round) {
+    searched.insert(wanted.begin(), wanted.end());
     std::vector<std::string> callers;
     for (SourceFunction& function : functions_in(sources_with(wanted))) {
       const bool calls = std::any_of(wanted.begin(), wanted.end(),
                                      [&](const std::string& name) { return function.words.contains(name); });
-      if (calls && !asked.contains(function.name)) callers.push_back(function.name);
+      if (calls && !searched.contains(function.name)) callers.push_back(function.name);
       words_[function.name].merge(function.words);
     }
     std::sort(callers.begin(), callers.end());
@@ -100,9 +100,9 @@ std::vector<std::string> EditedFunctions::likeliest_first(const std::vector<std:
   std::vector<std::string> causes, others, library;
   std::set<std::string> own;
   for (const std::string& symbol : changed) {
-    const std::string function = symbol.substr(0, symbol.find("[abi:"));  // a tag of the library, which nobody writes
+    const std::string function = symbol.substr(0, symbol.find("[abi:"));  // The ABI tag isn't in the source.
     const std::string name = last_name(function);
-    if (is_of_a_library(function)) {
+    if (is_standard_library_function(function)) {
       library.push_back(function);
     } else if (std::find(names_.begin(), names_.end(), name) != names_.end()) {
       causes.push_back(function);
@@ -118,7 +118,7 @@ std::vector<std::string> EditedFunctions::likeliest_first(const std::vector<std:
     });
     if (is_inlined) causes.push_back(name);
   }
-  // What it calls says more than that it calls it.
+  // Put callees before their callers, because they're more informative.
   std::vector<std::string> ordered;
   for (const std::string& function : causes) {
     const auto callee_of = [&](const std::string& earlier) {

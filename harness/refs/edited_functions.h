@@ -1,5 +1,5 @@
-// Which functions a change edits, by the text of its diff. Of an executable one knows which functions differ; but one
-// edit changes everything that its function was inlined into, down to destructors of the standard library.
+// Finds the functions that a change edits, from the text of its diff. Comparing executables shows which functions
+// differ, but one edit changes every function that it was inlined into, down to destructors of the standard library.
 #pragma once
 
 #include <functional>
@@ -13,24 +13,24 @@ namespace harness {
 
 class EditedFunctions {
  public:
-  // Text of the new version's source files that name any of these words.
+  // Returns the text of the new version's source files that contain any of these words.
   using SourcesWith = std::function<std::string(const std::vector<std::string>& words)>;
 
   EditedFunctions() = default;
-  // `diff` is git's, with whole files as context.
+  // `diff` is a git diff with whole files as context.
   EditedFunctions(std::string_view diff, const SourcesWith& sources_with);
 
   const std::vector<std::string>& names() const { return names_; }
 
-  // Of the functions that a benchmark reaches and that differ, those whose lines were edited come first, with those
-  // that were inlined and have no code of their own; then others of the project, and the standard library last.
+  // Sorts the changed functions that a benchmark reaches. Edited functions come first, including inlined ones that have
+  // no code of their own, then the project's other functions, and finally those of the standard library.
   std::vector<std::string> likeliest_first(const std::vector<std::string>& changed) const;
 
  private:
   bool leads_to(const std::string& from, const std::string& to) const;
 
   std::vector<std::string> names_;
-  std::map<std::string, std::set<std::string>> words_;  // in the body of each function of the sources
+  std::map<std::string, std::set<std::string>> words_;  // the identifiers in each function's body
 };
 
 }  // namespace harness

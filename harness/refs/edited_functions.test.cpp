@@ -38,7 +38,7 @@ TEST(SourceFunctions, AreFoundByTheirText) {
   for (const auto& c : cases) EXPECT_EQ(names_in(c.source), c.names) << c.source;
 }
 
-TEST(SourceFunctions, KnowTheirLinesAndWords) {
+TEST(SourceFunctions, HaveLineRangesAndIdentifiers) {
   const auto found = functions_in("\n// about f\nstatic int\nf(int x)\n{\n  return g(x) + h;\n}\n");
   ASSERT_EQ(found.size(), 1U);
   EXPECT_EQ(found[0].first, 3U);
@@ -46,7 +46,7 @@ TEST(SourceFunctions, KnowTheirLinesAndWords) {
   EXPECT_TRUE(found[0].words.contains("g") && found[0].words.contains("h") && !found[0].words.contains("f"));
 }
 
-TEST(SourceFunctions, HaveOneNameInTextAndSymbols) {
+TEST(SourceFunctions, HaveTheSameNameInSourcesAndSymbols) {
   EXPECT_EQ(last_name("ns::Foo<std::pair<int, a::b> >::bar"), "bar");
   EXPECT_EQ(last_name("spelling[abi:cxx11]"), "spelling");
   EXPECT_EQ(last_name("(anonymous namespace)::f"), "f");
@@ -56,7 +56,7 @@ TEST(SourceFunctions, HaveOneNameInTextAndSymbols) {
   EXPECT_EQ(last_name("cooperators"), "cooperators");
 }
 
-// As git writes it with whole files as context.
+// A git diff with whole files as context.
 const char* const diff =
     "diff --git a/text.h b/text.h\n--- a/text.h\n+++ b/text.h\n@@ -1,9 +1,10 @@\n"
     " #pragma once\n"

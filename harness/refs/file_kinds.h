@@ -1,4 +1,4 @@
-// Tells from a file's name what it's for.
+// Classifies files by their names.
 #pragma once
 
 #include <filesystem>

@@ -15,16 +15,16 @@ class FirstBuild {
  public:
   virtual ~FirstBuild() = default;
 
-  // Runs build commands, and copies their products to the work tree. Returns whether both worked.
+  // Runs build commands, and copies their outputs to the work tree. Returns whether both steps succeeded.
   virtual bool run(const std::vector<std::string>& commands) = 0;
 
-  // Leaves the folder to the commits that are built by these commands. They have to compile each file as the commands
-  // did that ran, because the objects are kept.
+  // Hands the folder over to commits that are built with these commands. They must compile each file exactly as the
+  // commands of run() did, because the object files are reused.
   virtual void keep_for(const std::vector<std::string>& commands) = 0;
 };
 
-// Returns null if a commit of the project was built already, or if each one needs a folder of its own. Other builds of
-// the project wait while the result lives.
+// Returns null if a commit of the project was already built, or if each commit needs its own folder. Other builds of
+// the project wait until the result is destroyed.
 std::unique_ptr<FirstBuild> begin_first_build(Repository repository,
                                               const std::function<void(const std::string&)>& say);
 

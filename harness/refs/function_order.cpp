@@ -19,7 +19,7 @@ namespace harness {
 namespace {
 
 constexpr std::size_t cache_line_bytes = 64;
-constexpr std::size_t most_paddings_in_file = 60'000;  // because ELF numbers sections with 16 bits
+constexpr std::size_t max_paddings_per_file = 60'000;  // because ELF numbers sections with 16 bits
 constexpr std::uint64_t retained_section = 1U << 21;   // SHF_GNU_RETAIN, which --gc-sections respects
 
 std::string padding_symbol(std::size_t number) { return fmt::format("swarmperf.padding.{}", number); }
@@ -56,21 +56,21 @@ class PaddingObject {
     table.sh_link = Elf64_Word(sections_.size());
     add_section("", SHT_STRTAB, 0, names_, 1);
 
-    Elf64_Ehdr head{};
-    std::memcpy(head.e_ident, ELFMAG, SELFMAG);
-    head.e_ident[EI_CLASS] = ELFCLASS64;
-    head.e_ident[EI_DATA] = std::endian::native == std::endian::little ? ELFDATA2LSB : ELFDATA2MSB;
-    head.e_ident[EI_VERSION] = EV_CURRENT;
-    head.e_type = ET_REL;
-    head.e_machine = program.machine;
-    head.e_version = EV_CURRENT;
-    head.e_flags = program.flags;
-    head.e_ehsize = sizeof head;
-    head.e_shoff = file_.size();
-    head.e_shentsize = sizeof(Elf64_Shdr);
-    head.e_shnum = Elf64_Half(sections_.size());
-    head.e_shstrndx = Elf64_Half(sections_.size() - 1);
-    std::memcpy(file_.data(), &head, sizeof head);
+    Elf64_Ehdr header{};
+    std::memcpy(header.e_ident, ELFMAG, SELFMAG);
+    header.e_ident[EI_CLASS] = ELFCLASS64;
+    header.e_ident[EI_DATA] = std::endian::native == std::endian::little ? ELFDATA2LSB : ELFDATA2MSB;
+    header.e_ident[EI_VERSION] = EV_CURRENT;
+    header.e_type = ET_REL;
+    header.e_machine = program.machine;
+    header.e_version = EV_CURRENT;
+    header.e_flags = program.flags;
+    header.e_ehsize = sizeof header;
+    header.e_shoff = file_.size();
+    header.e_shentsize = sizeof(Elf64_Shdr);
+    header.e_shnum = Elf64_Half(sections_.size());
+    header.e_shstrndx = Elf64_Half(sections_.size() - 1);
+    std::memcpy(file_.data(), &header, sizeof header);
     for (const Elf64_Shdr& section : sections_) append_record(file_, section);
     return std::move(file_);
   }
@@ -79,9 +79,9 @@ class PaddingObject {
   // lld turns a protection such as BTI off for the whole program if one object doesn't declare it.
   void allow_branch_protection(std::uint16_t machine) {
     if (machine != EM_X86_64 && machine != EM_AARCH64) return;
-    constexpr std::uint32_t note_of_properties = 5, x86_features = 0xc0000002, arm_features = 0xc0000000;
+    constexpr std::uint32_t property_note_type = 5, x86_features = 0xc0000002, arm_features = 0xc0000000;
     std::string note;
-    append_record(note, Elf64_Nhdr{4, 16, note_of_properties});
+    append_record(note, Elf64_Nhdr{4, 16, property_note_type});
     note.append("GNU", 4);
     append_record(note, std::array<std::uint32_t, 4>{machine == EM_X86_64 ? x86_features : arm_features, 4, ~0U, 0});
     add_section(".note.gnu.property", SHT_NOTE, SHF_ALLOC, note, 8);
@@ -136,7 +136,7 @@ LinkedFunctions linked_functions(std::string_view program) {
 }
 
 std::size_t padding_bytes(std::size_t layout) {
-  // Any four in a row have each of the places that a function with an alignment of 4 bytes can have, as on arm64.
+  // Any four consecutive entries cover all offsets that a 4-byte-aligned function can have, as on arm64.
   constexpr std::array<std::size_t, 12> earlier_by = {0, 10, 5, 15, 2, 8, 7, 13, 1, 11, 4, 14};
   const std::size_t offset = layout % alignment_count * (cache_line_bytes / alignment_count);
   return (cache_line_bytes + offset - earlier_by[layout / alignment_count % earlier_by.size()]) % cache_line_bytes;
@@ -150,9 +150,9 @@ void write_function_order(const LinkedFunctions& functions, std::size_t layout, 
   std::ranges::sort(shuffled);
   // lld itself shuffles the code that has no name.
   std::string order, lines = fmt::format("--shuffle-sections=.text*={}\n", layout + 1);
-  for (std::size_t first = 0; first < shuffled.size(); first += most_paddings_in_file) {
+  for (std::size_t first = 0; first < shuffled.size(); first += max_paddings_per_file) {
     PaddingObject object;
-    for (std::size_t i = first; i < std::min(first + most_paddings_in_file, shuffled.size()); ++i) {
+    for (std::size_t i = first; i < std::min(first + max_paddings_per_file, shuffled.size()); ++i) {
       object.add_padding(i, padding_bytes(layout));
       order += fmt::format("{}\n{}\n", padding_symbol(i), shuffled[i].second);
     }

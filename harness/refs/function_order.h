@@ -2,7 +2,7 @@
 //
 // lld has no option for the offset. So each function is preceded by a padding section that begins a cache line and is
 // as long as the offset, and --symbol-ordering-file interleaves the two. lld then rounds the address up to the
-// function's own alignment, so a function only gets places that the project's flags allow.
+// function's own alignment, so a function only gets offsets that the project's flags allow.
 #pragma once
 
 #include <cstddef>
@@ -24,7 +24,7 @@ struct LinkedFunctions {
 LinkedFunctions linked_functions(std::string_view program);
 
 // Returns the padding of a layout in bytes; the first layout is 0. Functions that are aligned to 16 bytes begin at
-// 16 * (layout % 4). Those with less alignment, as with -Os, also get the places in between, over twelve such rounds.
+// 16 * (layout % 4). Those with less alignment, as with -Os, also get the offsets in between, over twelve such rounds.
 std::size_t padding_bytes(std::size_t layout);
 
 // Writes the padding and the order of a layout into `folder`, and the file `options`, which tells lld to use them.

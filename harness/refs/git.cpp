@@ -8,37 +8,37 @@
 namespace harness {
 namespace {
 
-// None of them decides which files a commit has.
+// None of these settings affects which files a commit has.
 constexpr const char* settings[] = {
-    // What is printed: by gpg between the lines, of the first commit, of a file that was renamed, in which letters.
+    // These affect the output: gpg's messages, the root commit, renamed files, the encoding and colours.
     "log.showSignature=false", "log.showRoot=true", "log.follow=false", "i18n.logOutputEncoding=UTF-8",
     "color.ui=false",
-    // What is written to the user's clones, and started there.
+    // These keep git from writing to the user's clones, or starting programs there.
     "submodule.recurse=false", "core.splitIndex=false", "core.hooksPath=/dev/null", "core.fsmonitor=false",
     "maintenance.auto=false", "gc.auto=0",
-    // Refuses files that a picture of the work tree may have.
+    // With this check, git would reject files that a snapshot of the work tree may contain.
     "core.safecrlf=false"};
 
-// The repository and work tree that git sees, one a line; "" where there is none.
-std::string seen_from(const std::string& folder, const Environment& added) {
-  const ShellResult seen = shell("git rev-parse --absolute-git-dir --show-toplevel", folder, added, 60);
-  return seen.exit == 0 ? seen.output : "";
+// Returns the git directory and the work tree that git finds, one on each line, or "" if there is none.
+std::string locate_repository(const std::string& folder, const Environment& added) {
+  const ShellResult result = shell("git rev-parse --absolute-git-dir --show-toplevel", folder, added, 60);
+  return result.exit == 0 ? result.output : "";
 }
 
-// The repository that the variables of our own process name, in full. Git sets them for a hook, too, but leaves out the
-// work tree, so that every folder would count as its top: there, git finds the same repository without them.
-Environment named_by_variables(const std::string& folder) {
+// Returns the absolute GIT_DIR and GIT_WORK_TREE that our own environment selects. Git also sets GIT_DIR for hooks, but
+// without the work tree, so every folder would count as the top level. There, git finds the same repository unaided.
+Environment repository_from_environment(const std::string& folder) {
   Environment named;
   for (const char* name : {"GIT_DIR", "GIT_WORK_TREE"}) {
     if (const char* value = std::getenv(name); value && *value) named[name] = value;
   }
   if (named.empty()) return {};
-  const std::string meant = seen_from("", named), found = seen_from(folder, {});
-  const std::size_t line = meant.find('\n');
-  if (line == std::string::npos || meant == found) return {};
-  const bool is_same_repository = found.starts_with(meant.substr(0, line + 1));
+  const std::string selected = locate_repository("", named), found = locate_repository(folder, {});
+  const std::size_t line = selected.find('\n');
+  if (line == std::string::npos || selected == found) return {};
+  const bool is_same_repository = found.starts_with(selected.substr(0, line + 1));
   if (is_same_repository && !named.contains("GIT_WORK_TREE")) return {};
-  return {{"GIT_DIR", meant.substr(0, line)}, {"GIT_WORK_TREE", meant.substr(line + 1)}};
+  return {{"GIT_DIR", selected.substr(0, line)}, {"GIT_WORK_TREE", selected.substr(line + 1)}};
 }
 
 }  // namespace
@@ -52,9 +52,9 @@ ShellResult git(const std::string& arguments, const std::string& folder, const E
   std::string line = "git";
   for (const char* setting : settings) line += fmt::format(" -c {}", setting);
   Environment environment = added;
-  // Its words are looked at, nobody is there to type a password, and what only reads takes no lock.
+  // We parse git's messages, nobody is there to type a password, and read-only commands shouldn't take locks.
   environment.insert({{"LANGUAGE", "C"}, {"GIT_TERMINAL_PROMPT", "0"}, {"GIT_OPTIONAL_LOCKS", "0"}});
-  if (!added.contains("GIT_DIR")) environment.merge(named_by_variables(folder));
+  if (!added.contains("GIT_DIR")) environment.merge(repository_from_environment(folder));
   return shell(line + " " + arguments, folder, environment, limit_s, kept);
 }
 
@@ -66,7 +66,7 @@ std::vector<std::string> split_at_nul(const std::string& output) {
 }
 
 std::string git_reason(const ShellResult& result) {
-  // The first line that is fatal says why; advice follows it, and warnings may come before it.
+  // The first "fatal:" line has the reason. Advice may follow it, and warnings may precede it.
   std::istringstream lines(result.errors);
   std::string reason, last;
   for (std::string line; std::getline(lines, line);) {
@@ -85,7 +85,7 @@ std::string git_reason(const ShellResult& result) {
 }
 
 Environment borrowing(const Clone& clone, const std::string& own_objects) {
-  // Quoted as in C: a colon would begin another folder.
+  // Use C-style quoting, because a colon would otherwise separate two folders.
   std::string folder;
   for (const char c : clone.objects) folder += (c == '"' || c == '\\' ? "\\" : "") + std::string(1, c);
   return {{"GIT_OBJECT_DIRECTORY", own_objects}, {"GIT_ALTERNATE_OBJECT_DIRECTORIES", "\"" + folder + "\""}};

@@ -1,4 +1,4 @@
-// Whatever the user's git is like, refs are found and checked out as the user's clone would.
+// Tests that commits are found and checked out as in the user's clone, however git is configured.
 #include "harness/refs/git.h"
 
 #include <fmt/format.h>
@@ -17,7 +17,7 @@ namespace {
 
 const std::string as_somebody = "-c user.name=t -c user.email=t@example.org ";
 
-// A variable of the environment for the length of a test.
+// Sets an environment variable for the duration of a test.
 struct Variable {
   const char* name;
   Variable(const char* called, const std::string& value) : name(called) { setenv(called, value.c_str(), 1); }
@@ -33,7 +33,7 @@ std::string checked_out(const Project& project, const fs::path& clone, const std
   return whole_file(repository.source_folder("variant") + "/" + file).value_or("absent");
 }
 
-TEST(Git, ConfigurationThatChangesWhatIsPrintedChangesNothing) {
+TEST(Git, IgnoresTheUsersDisplaySettings) {
   const Project project;
   project.write("gpg",
                 "#!/bin/sh\ncase \"$*\" in\n*--verify*) echo 'gpg: Good signature' >&2; echo '[GNUPG:] GOODSIG 1 t';;\n"
@@ -61,7 +61,7 @@ TEST(Git, ConfigurationThatChangesWhatIsPrintedChangesNothing) {
   EXPECT_EQ(project.pictured("elsewhere.db"), ".gitignore dos.txt main.cpp");
 }
 
-TEST(Git, ACheckoutHasTheFilesOfTheUsersOwn) {
+TEST(Git, ACheckoutAppliesTheUsersFilters) {
   const Project project;
   project.write("tree/.gitattributes", "*.txt filter=loud\n");
   project.write("tree/a.txt", "quiet\n");
@@ -78,7 +78,7 @@ TEST(Git, ACheckoutHasTheFilesOfTheUsersOwn) {
   EXPECT_THROW(repository.check_out(repository.resolve("HEAD"), "third", false), Error);
 }
 
-TEST(Git, AFilterOfAllClonesMakesOtherBuilds) {
+TEST(Git, AGlobalFilterInvalidatesCachedBuilds) {
   const Project project;
   const std::string before = Repository(project.root(), project.folder / "cache", "elsewhere.db").conversions();
   project.write("gitconfig", "[filter \"lfs\"]\n\tsmudge = git-lfs smudge -- %f\n");
@@ -102,7 +102,7 @@ TEST(Git, APartialCloneFetchesWhatItLacks) {
   }
 }
 
-TEST(Git, NamesMayBeOfAnotherHash) {
+TEST(Git, SupportsSha256Repositories) {
   const Project project;
   const fs::path other = project.folder / "sha256";
   shell("git init --quiet --object-format=sha256 " + quoted(other));
@@ -132,23 +132,23 @@ TEST(Git, AHookSeesTheRepositoryThatItIsIn) {
   EXPECT_EQ(shell("echo \"$GIT_DIR$GIT_INDEX_FILE\"").output, "") << "a build may clone";
 }
 
-TEST(Git, ARepositoryThatOnlyVariablesNameIsFound) {
+TEST(Git, FindsARepositoryThroughEnvironmentVariables) {
   const Project project;
   fs::rename(project.folder / "tree/.git", project.folder / "kept");
   const Variable folder("GIT_DIR", project.folder / "kept"), tree("GIT_WORK_TREE", project.root());
   EXPECT_EQ(checked_out(project, project.root(), "HEAD", "main.cpp"), "int main() {}\n");
 }
 
-TEST(Git, ARefusalSaysWhyAndWhatToType) {
+TEST(Git, AnErrorIncludesGitsReasonAndAdvice) {
   const Project project;
   const Variable other("GIT_TEST_ASSUME_DIFFERENT_OWNER", "1");
   try {
     Repository(project.root(), project.folder / "cache", "elsewhere.db");
     FAIL() << "it was accepted";
   } catch (const Error& error) {
-    const std::string said = error.what();
-    EXPECT_NE(said.find("dubious ownership"), std::string::npos) << said;
-    EXPECT_NE(said.find("git config --global --add safe.directory"), std::string::npos) << said;
+    const std::string message = error.what();
+    EXPECT_NE(message.find("dubious ownership"), std::string::npos) << message;
+    EXPECT_NE(message.find("git config --global --add safe.directory"), std::string::npos) << message;
   }
 }
 
@@ -185,7 +185,7 @@ TEST(Git, ASubmoduleThatWasNotFetchedHasNoFilesOfAnotherCommit) {
   }
 }
 
-TEST(Git, ASubmoduleIsCheckedOutWithWhatSomebodyChangedInIt) {
+TEST(Git, ASubmoduleIsCheckedOutWithItsLocalChanges) {
   const Project project;
   project.git("clone --quiet . ../library");
   const std::string add =

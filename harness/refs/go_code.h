@@ -1,6 +1,6 @@
-// The functions of a Go program, each with a hash of what it does, for comparisons that measure only what a change can
-// reach. Go links without objects that others could read, but its compiler lists each function with its machine code
-// and with what it refers to.
+// Builds the code graph of a Go program, so that comparisons only measure what a change can reach. Go's linker leaves
+// no object files that other tools could read, but its compiler can list each function with its machine code and its
+// references.
 #pragma once
 
 #include <map>
@@ -12,16 +12,16 @@
 namespace harness {
 
 struct GoListing {
-  std::string text = {};      // of the compiler; "" where it can't be had
-  std::string the_rest = {};  // hash of what it says nothing about: other modules, assembly, C, embedded files
+  std::string text = {};  // the compiler's output; "" if it's unavailable
+  std::string the_rest = {};  // hash of the inputs that it omits: other modules, assembly, C, embedded files
 };
 
-// Of all modules below `root`: the build's own commands run once more in `folder`, and only list. `variables` are those
-// of the build.
+// Lists the code of all modules below `root`, by running the build's commands again in `folder` with -S. `variables` is
+// the build's environment.
 GoListing list_go_code(const std::string& root, const std::string& folder, const std::vector<std::string>& commands,
                        std::map<std::string, std::string> variables);
 
-// Those that are in this executable.
+// Returns the record of the listed functions that are linked into this executable.
 CodeRecord go_code_of(const std::string& executable, const GoListing& listing);
 
 }  // namespace harness

@@ -1,11 +1,11 @@
-// What Go's compiler lists is looked for among the functions of the program.
+// Tests how the listing of Go's compiler is matched with the functions of a program.
 #include "harness/refs/go_code.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-// As Go's linker calls them.
+// These functions have the symbols that Go's linker would give them.
 extern "C" {
 [[gnu::used, gnu::noinline]] void go_parse() asm("\"example.org/x.Parse\"");
 [[gnu::used, gnu::noinline]] void go_parse() { asm volatile("# parse"); }
@@ -34,16 +34,16 @@ TEST(GoCode, GenericFunctionsMayAllBeInlined) {
   EXPECT_EQ(obstacle_of(listed("Parse") + listed("smaller[go.shape.int]")), "") << "it's nowhere in the program";
 }
 
-TEST(GoCode, GenericFunctionsOfOthersMayBeUsedElsewhere) {
+TEST(GoCode, ThirdPartyGenericsMayHaveOtherInstantiations) {
   EXPECT_EQ(obstacle_of(listed("Parse") + "slices.Sort[go.shape.int] STEXT dupok size=1\n\t0x0000 c3 .\n"), "");
 }
 
-TEST(GoCode, IsUnknownWhereTheLinkerUsesOtherNames) {
+TEST(GoCode, IsUnknownIfTheLinkerUsesOtherNames) {
   EXPECT_NE(obstacle_of(listed("Absent")), "");
   EXPECT_NE(obstacle_of(listed("Parse") + listed("Map[int]")), "") << "the program's Map has another name";
 }
 
-TEST(GoCode, HasWhatInitialisesPackagesThatAreNotListed) {
+TEST(GoCode, IncludesInitialisersOfUnlistedPackages) {
   const CodeRecord record = go_code_of("/proc/self/exe", {"# example.org/x\n" + listed("Parse"), ""});
   EXPECT_TRUE(std::ranges::any_of(record.graph.parts(),
                                   [](const CodePart& part) { return part.name == "example.org/other.init"; }));

@@ -10,7 +10,7 @@ namespace harness {
 struct GoSymbol {
   std::string name = {};
   bool is_function = false;
-  std::string own = {};  // its bytes, and where in them it refers to others
+  std::string own = {};  // its bytes and the positions of its relocations
   std::vector<std::string> targets = {};
 };
 

@@ -31,7 +31,7 @@ IgnoreRules ignore_rules_of(const std::string& root, const std::string& commit) 
   return rules;
 }
 
-// Git reads rules only from a work tree, so it gets one that has nothing else.
+// Git only reads ignore rules from a work tree, so create one that contains nothing else.
 std::vector<std::string> ignored_by_rules(const IgnoreRules& rules, const std::vector<std::string>& paths,
                                           const std::string& root, const std::string& git_folder) {
   const TemporaryFolder tree;
@@ -40,18 +40,18 @@ std::vector<std::string> ignored_by_rules(const IgnoreRules& rules, const std::v
     fs::create_directories(copy.parent_path());
     checked_git("cat-file blob " + blob + " > " + quoted(copy.string()), root, finding_ignored);
   }
-  std::vector<std::string> asked;
+  std::vector<std::string> queries;
   std::map<std::string, std::string> original;
   for (const std::string& path : paths) {
-    asked.push_back("./" + path);  // a colon at the start would have a special meaning
+    queries.push_back("./" + path);  // a colon at the start would have a special meaning
     if (path.ends_with('/')) {
-      asked.back().pop_back();
+      queries.back().pop_back();
       std::error_code none;
       fs::create_directories(fs::path(tree.path) / path, none);
     }
-    original[asked.back()] = path;
+    original[queries.back()] = path;
   }
-  const ShellResult found = git_with_paths("check-ignore --no-index -z --stdin", asked, tree.path,
+  const ShellResult found = git_with_paths("check-ignore --no-index -z --stdin", queries, tree.path,
                                            {{"GIT_DIR", git_folder}, {"GIT_WORK_TREE", tree.path}});
   if (found.exit == 1 && found.errors.empty()) return {};  // none is ignored
   std::vector<std::string> ignored;
@@ -60,7 +60,7 @@ std::vector<std::string> ignored_by_rules(const IgnoreRules& rules, const std::v
   return ignored;
 }
 
-// Folders in `listed` end with a slash, and stand for all that they hold.
+// Folders in `listed` end with a slash, and cover all of their contents.
 bool is_listed_or_inside(const std::string& path, const std::set<std::string>& listed) {
   for (std::size_t slash = path.find('/'); slash != std::string::npos; slash = path.find('/', slash + 1)) {
     if (listed.contains(path.substr(0, slash + 1))) return true;
@@ -90,8 +90,8 @@ std::set<std::string> IgnoredFiles::among(const std::vector<std::string>& paths)
   return ignored;
 }
 
-void IgnoredFiles::remember(const std::vector<std::string>& also) const {
-  // With "matching", git names a folder only if a rule does, and not because it happens to hold only ignored files.
+void IgnoredFiles::remember(const std::vector<std::string>& extra_files) const {
+  // With "matching", git only lists a folder if a rule matches it, not because it happens to hold only ignored files.
   const std::string status =
       checked_git("status --porcelain -z --no-renames --ignore-submodules --untracked-files=all --ignored=matching",
                   root_, finding_ignored);
@@ -100,7 +100,7 @@ void IgnoredFiles::remember(const std::vector<std::string>& also) const {
   for (const std::string& entry : split_at_nul(status)) {
     if (entry.starts_with("!! ")) file << entry.substr(3) << '\0';
   }
-  for (const std::string& path : also) file << path << '\0';
+  for (const std::string& path : extra_files) file << path << '\0';
   file.close();
   std::error_code failed;
   if (file) fs::rename(unfinished, list, failed);

@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// Paths are relative to the root of the work tree. That of a nested repository ends with a slash, as git lists it.
+// Paths are relative to the root of the work tree. A nested repository's path ends with a slash, as git lists it.
 class IgnoredFiles {
  public:
   // `git_folder` is the git directory of this work tree. The .gitignore files of each of the `commits` count.
@@ -17,9 +17,9 @@ class IgnoredFiles {
   // Returns those of the paths that one of the commits ignores, or that the last remember() recorded.
   std::set<std::string> among(const std::vector<std::string>& paths) const;
 
-  // Records what git ignores now, and the files in `also`. This covers the rules that no commit has, such as those of
-  // .git/info/exclude.
-  void remember(const std::vector<std::string>& also) const;
+  // Records the files that git ignores now, and `extra_files`. This covers rules that aren't in any commit, such as
+  // those in .git/info/exclude.
+  void remember(const std::vector<std::string>& extra_files) const;
 
  private:
   std::string root_, git_folder_;

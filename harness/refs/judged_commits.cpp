@@ -13,10 +13,10 @@ constexpr double limit_s = 60;
 }  // namespace
 
 JudgedCommits judged_commits(const std::string& folder, const std::string& base, const std::string& head,
-                             bool is_here) {
+                             bool is_checked_out) {
   JudgedCommits found;
-  if (is_here) found.branch = branch_here(folder);
-  // A shallow clone ends somewhere between the two, and would count too few.
+  if (is_checked_out) found.branch = branch_here(folder);
+  // A shallow clone's history may end between the two commits, so the count would be too low.
   if (base.empty() || head.empty() || git("rev-parse --is-shallow-repository", folder).output != "false") return found;
   const ShellResult listed =
       git("rev-list --no-merges " + quoted(base + ".." + head), folder, {}, limit_s, Command::Keep::whole);

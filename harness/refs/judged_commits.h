@@ -1,4 +1,4 @@
-// Which commits a comparison of two refs judges, as people speak of them: one by its subject, several by their number.
+// Describes the commits that a comparison judges: a single one by its subject, and several by their count.
 #pragma once
 
 #include <cstddef>
@@ -10,16 +10,16 @@
 namespace harness {
 
 struct JudgedCommits {
-  std::size_t count = 0;    // that head has and base has not, without merges; 0: none, or the clone doesn't know
-  CommitName only = {};     // where there is one
-  std::string branch = {};  // of head, "" where it has no name
+  std::size_t count = 0;  // non-merge commits in head but not in base; 0 if there are none, or if it's unknown
+  CommitName only = {};  // set if there is exactly one
+  std::string branch = {};  // head's branch, or "" if it has none
 };
 
-// GitHub lets a pull request be judged by a merge commit that it made for it. Nobody knows that one: the commits of the
-// branch are what was changed. `is_here` says that head is what is checked out.
-JudgedCommits judged_commits(const std::string& folder, const std::string& base, const std::string& head, bool is_here);
+// Merges are ignored, because GitHub tests a pull request as a generated merge commit that nobody would recognise; the
+// changes are the commits of the branch. `is_checked_out` means that head is the current checkout.
+JudgedCommits judged_commits(const std::string& folder, const std::string& base, const std::string& head, bool is_checked_out);
 
-// For the details of a session: {"branch": "feature", "commits": 1, "commit": {"id", "subject", "author"}}.
+// Returns the JSON for a session's details: {"branch": "feature", "commits": 1, "commit": {"id", "subject", "author"}}.
 nlohmann::json json_of(const JudgedCommits& commits);
 
 }  // namespace harness

@@ -12,14 +12,14 @@ std::string committed(const Project& project, const std::string& subject) {
   return project.git("rev-parse HEAD");
 }
 
-TEST(JudgedCommits, OfAPullRequestAreThoseOfItsBranch) {
+TEST(JudgedCommits, ExcludeThePullRequestsMergeCommit) {
   const Project project;
   const std::string start = project.git("rev-parse HEAD");
   project.git("checkout --quiet -b feature");
   const std::string first = committed(project, "Count faster");
   project.git("checkout --quiet --detach " + start);
   const std::string main = committed(project, "Meanwhile");
-  // As GitHub makes it: the first parent is the target.
+  // This merges like GitHub: the first parent is the target.
   const auto merged_with = [&](const std::string& tip) {
     project.git("checkout --quiet --detach " + main);
     project.git("-c user.name=GitHub -c user.email=t@example.org merge --quiet --no-ff -m 'Merge " + tip + " into " +

@@ -11,7 +11,7 @@
 namespace harness {
 namespace {
 
-// CMake has long link commands read from a file, which Ninja deletes when it has linked.
+// CMake passes long link commands in a response file, which Ninja deletes after linking.
 TEST(Layouts, ALinkCommandMayReadAResponseFile) {
   if (shell("command -v ninja && command -v ld.lld").exit != 0) GTEST_SKIP() << "ninja or lld is not installed";
   const Project project;
@@ -64,7 +64,7 @@ TEST(Layouts, PutFunctionsAtEachOffsetThatTheirFlagsAllow) {
   EXPECT_EQ(offsets_in_layouts("-falign-functions=64", "places.o"), "0 0,0 0,0 0,0 0,");
 }
 
-TEST(Layouts, GiveEachPlaceAnEqualShare) {
+TEST(Layouts, UseEachOffsetEquallyOften) {
   for (const std::size_t alignment : {4U, 8U, 16U, 32U}) {
     std::multiset<std::size_t> places;
     for (std::size_t layout = 0; layout < 48; ++layout)
@@ -77,7 +77,7 @@ TEST(Layouts, GiveEachPlaceAnEqualShare) {
 constexpr const char* greets_before_main = "#include <cstdio>\nstatic int unused = std::puts(\"registered\");\n";
 
 // lld alone would link such objects as if they were empty, or without their optimisation.
-TEST(Layouts, HaveTheCodeOfLinkTimeOptimisation) {
+TEST(Layouts, SupportLinkTimeOptimisation) {
   if (shell("command -v ninja && command -v ld.lld && command -v g++").exit != 0) GTEST_SKIP() << "tools are missing";
   for (const std::string flags : {"-flto -g", "-flto -ffat-lto-objects"}) {
     const Project project;
@@ -118,7 +118,7 @@ TEST(Layouts, LoadTheLibrariesOfTheirOriginal) {
   EXPECT_EQ(missing_library(program + ".layout-01"), "libearly.so");
 }
 
-TEST(Layouts, OnlyCMakeIsToldToUseNinja) {
+TEST(Layouts, SuggestNinjaOnlyForCMake) {
   const Project project;
   project.write("tree/build/bench", "");
   const auto why = [&] { return keep_link(project.root() + "/build/bench", project.folder / "bench", "/old", "/new"); };
@@ -131,8 +131,8 @@ TEST(Layouts, OnlyCMakeIsToldToUseNinja) {
   EXPECT_NE(why().find("-G Ninja"), std::string::npos) << why();
 }
 
-// As CMake builds an executable with a VERSION.
-TEST(Layouts, ALinkLeadsToWhatWasLinked) {
+// CMake builds an executable with a VERSION like this.
+TEST(Layouts, FollowASymlinkToTheExecutable) {
   if (shell("command -v ninja && command -v ld.lld").exit != 0) GTEST_SKIP() << "ninja or lld is not installed";
   const Project project;
   project.write("tree/build.ninja",

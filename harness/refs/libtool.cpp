@@ -15,7 +15,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view names_program = " - temporary wrapper script for ", names_libraries = "LD_LIBRARY_PATH=\"";
+constexpr std::string_view wrapper_marker = " - temporary wrapper script for ", library_path_marker = "LD_LIBRARY_PATH=\"";
 
 std::vector<fs::path> scripts_in(const std::string& folder) {
   std::vector<fs::path> found;
@@ -25,7 +25,7 @@ std::vector<fs::path> scripts_in(const std::string& folder) {
     std::ifstream file(entry.path(), std::ios::binary);
     file.read(head.data(), std::streamsize(head.size()));
     head.resize(std::size_t(file.gcount()));
-    if (head.starts_with("#!") && head.find(names_program) != std::string::npos) found.push_back(entry.path());
+    if (head.starts_with("#!") && head.find(wrapper_marker) != std::string::npos) found.push_back(entry.path());
   }
   return found;
 }
@@ -40,8 +40,8 @@ std::string after(const std::string& text, std::string_view word, std::string_vi
 bool is_shared_library(const fs::path& path) { return path.filename().string().find(".so") != std::string::npos; }
 
 void copy_files(const fs::path& from, const fs::path& to, const std::function<bool(const fs::path&)>& wanted) {
-  std::error_code none;
-  for (const fs::directory_entry& entry : fs::directory_iterator(from, none)) {
+  std::error_code ignored;
+  for (const fs::directory_entry& entry : fs::directory_iterator(from, ignored)) {
     if (!entry.is_regular_file() || !wanted(entry.path())) continue;
     fs::create_directories(to);
     fs::copy_file(entry.path(), to / entry.path().filename(), fs::copy_options::skip_existing);
@@ -51,21 +51,21 @@ void copy_files(const fs::path& from, const fs::path& to, const std::function<bo
 }  // namespace
 
 void keep_libtool_programs(const std::string& source, const std::string& kept, const std::string& final) {
-  if (source == final) return;  // its scripts name the right folders
+  if (source == final) return;  // The scripts already point to the right folders.
   for (const fs::path& script : scripts_in(kept)) {
     const std::string text = whole_file(script.string()).value_or("");
-    const fs::path inside = script.lexically_relative(kept).parent_path();  // of the script
-    const fs::path program = (inside / after(text, names_program, "\n")).lexically_normal();
+    const fs::path inside = script.lexically_relative(kept).parent_path();  // the script's folder
+    const fs::path program = (inside / after(text, wrapper_marker, "\n")).lexically_normal();
     if (!fs::exists(source / program)) continue;
     copy_files((source / program).parent_path(), (kept / program).parent_path(),
                [&](const fs::path& file) { return file.filename() == program.filename(); });
     std::string libraries;
-    std::istringstream folders(after(text, names_libraries, "\"$"));
+    std::istringstream folders(after(text, library_path_marker, "\"$"));
     for (std::string folder; std::getline(folders, folder, ':');) {
       if (folder.empty() || !lies_in(source, folder)) continue;
-      const fs::path place = fs::path(folder).lexically_relative(source);
-      copy_files(folder, kept / place, is_shared_library);
-      libraries += (libraries.empty() ? "" : ":") + (fs::path(final) / place).string();
+      const fs::path relative_folder = fs::path(folder).lexically_relative(source);
+      copy_files(folder, kept / relative_folder, is_shared_library);
+      libraries += (libraries.empty() ? "" : ":") + (fs::path(final) / relative_folder).string();
     }
     const auto permissions = fs::status(script).permissions();
     std::ofstream(script, std::ios::binary | std::ios::trunc)

@@ -19,13 +19,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The go tool starts each of its tools by this (`go help build`, -toolexec). The linker reads a list of packages, which
-// lie in the cache or in a folder that is about to go. A build id names the program: its first part stays as it is when
-// the go tool writes the final one into the file. The linker's settings come with the variables that it reads them
-// from.
+// The go tool starts each of its tools through this script (`go help build`, -toolexec). The linker reads a list of
+// packages, which are in the cache or in a folder that is about to be deleted. The program is identified by the first
+// part of its build ID, which stays the same when the go tool writes the final ID into the file. The linker's arguments
+// are saved together with the environment variables that it reads.
 //
 // Go's linker can't put functions at an offset in their cache lines. So layouts keep the project's own alignment, and
-// each order gives each function a random one of its places. Only the program as built is aligned to 64 bytes.
+// each order gives each function a random one of its possible offsets. Only the original is aligned to 64 bytes.
 constexpr const char* go_script = R"(#!/bin/sh
 keep() {
   id= packages= left=$#
@@ -69,8 +69,8 @@ esac
 exec "$@"
 )";
 
-// Make calls compilers by their names, and so does Rust's compiler to link: these are the first ones in PATH. Parts of
-// the build are no programs to measure: what a configure script tries, and Rust's build scripts and macros.
+// make calls compilers by name, and so does rustc when it links, so these wrappers come first in PATH. They ignore
+// programs that are only part of the build: the tests of configure scripts, and Rust's build scripts and macros.
 constexpr const char* compiler_script = R"(here=${0%/*} name=${0##*/}
 PATH=:$PATH  # in which Rust's compiler puts folders of its own before this one
 PATH=${PATH%%":$here:"*}:${PATH#*":$here:"}
@@ -119,8 +119,8 @@ std::set<std::string> installed_compilers() {
   std::set<std::string> found;
   std::istringstream folders(std::getenv("PATH"));
   for (std::string folder; std::getline(folders, folder, ':');) {
-    std::error_code none;
-    for (const fs::directory_entry& entry : fs::directory_iterator(folder, none)) {
+    std::error_code ignored;
+    for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
       const std::string name = entry.path().filename();
       if (std::regex_match(name, names)) found.insert(name);
     }
@@ -134,7 +134,7 @@ bool calls_program(const std::string& command, const char* name) {
 
 bool calls_go(const std::string& command) { return calls_program(command, "go"); }
 
-// CMake and Meson would remember where our scripts are. They have Ninja, and add their own flags to CFLAGS.
+// CMake and Meson would cache the paths of our wrappers. They use Ninja, and add their own flags to CFLAGS.
 bool calls_cmake_or_meson(const std::string& command) {
   return calls_program(command, "cmake") || calls_program(command, "meson");
 }
@@ -143,15 +143,15 @@ bool calls_compilers(const std::string& command) {
   return (calls_program(command, "cargo") || calls_program(command, "make")) && !calls_cmake_or_meson(command);
 }
 
-// As the scripts name it.
-std::string name_of(const std::string& program, Linker linker) {
+// Returns the ID under which the scripts stored a program's link inputs.
+std::string link_inputs_id(const std::string& program, Linker linker) {
   const bool is_go = linker == Linker::go;
-  const std::string said = shell((is_go ? "go tool buildid " : "sha256sum < ") + quoted(program)).output;
-  return said.substr(0, said.find(is_go ? '/' : ' '));
+  const std::string output = shell((is_go ? "go tool buildid " : "sha256sum < ") + quoted(program)).output;
+  return output.substr(0, output.find(is_go ? '/' : ' '));
 }
 
-// Whether layouts.h will know how the build links. A preset of CMake usually chooses Ninja.
-bool tells_its_links(const std::vector<std::string>& commands, const std::string& cmake_generator) {
+// Whether layouts.h can find out the build's link commands. A CMake preset usually chooses Ninja.
+bool exposes_link_commands(const std::vector<std::string>& commands, const std::string& cmake_generator) {
   static const std::regex by_ninja(R"(\b([Nn]inja|meson|preset)\b|-GNinja)");
   return std::ranges::any_of(commands, [&](const std::string& command) {
     return calls_compilers(command) || std::regex_search(command, by_ninja) ||
@@ -174,7 +174,7 @@ void align_unless_relinked(std::map<std::string, std::string>& variables, const 
   const auto generator = variables.find("CMAKE_GENERATOR");
   // `init` builds before it knows the suites.
   const bool starts_programs = config.suites.empty() || !std::ranges::all_of(config.suites, starts_interpreter);
-  if (starts_programs && tells_its_links(config.build.commands, generator == variables.end() ? "" : generator->second))
+  if (starts_programs && exposes_link_commands(config.build.commands, generator == variables.end() ? "" : generator->second))
     return;
   for (auto& [name, flags] : variables) {
     if ((name == "CFLAGS" || name == "CXXFLAGS") && flags.ends_with(section_flags))
@@ -188,7 +188,7 @@ bool LinkWatch::serves(const std::vector<std::string>& commands) {
 
 LinkWatch::LinkWatch(const fs::path& source, const std::vector<std::string>& commands)
     : folder_(source.string() + ".links"), begun_(fs::file_time_type::clock::now()) {
-  // Before 1.23, Go's linker knew only one order.
+  // Before 1.23, Go's linker could only use one function order.
   has_go_ = std::ranges::any_of(commands, calls_go) && folder_.string().find(' ') == std::string::npos &&
             shell("go tool link -help 2>&1 | grep -q -e -randlayout").exit == 0;
   has_compilers_ = std::ranges::any_of(commands, calls_compilers);
@@ -211,7 +211,7 @@ void LinkWatch::add_to(std::map<std::string, std::string>& variables, const std:
   variables["PATH"] = (folder_ / "bin").string() + ":" + std::getenv("PATH");
   variables["SWARMPERF_CFLAGS"] =
       variables["CFLAGS"].ends_with(fixed_alignment_flags) ? fixed_alignment_flags : section_flags;
-  if (const char* const theirs = std::getenv("RUSTC_WRAPPER")) variables["SWARMPERF_RUSTC_WRAPPER"] = theirs;
+  if (const char* const user_wrapper = std::getenv("RUSTC_WRAPPER")) variables["SWARMPERF_RUSTC_WRAPPER"] = user_wrapper;
   variables["RUSTC_WRAPPER"] = folder_ / "rustc";
   for (const char* name : {"CFLAGS", "CXXFLAGS"}) variables.erase(name);
 }
@@ -220,7 +220,7 @@ bool LinkWatch::keep(const std::string& program, const std::string& kept) const 
   for (const Linker linker : {Linker::go, Linker::lld}) {
     if (linker == Linker::go ? !has_go_ : !has_compilers_) continue;
     const auto inputs_of = [&](const std::string& file) {
-      const std::string name = name_of(file, linker);
+      const std::string name = link_inputs_id(file, linker);
       const fs::path inputs = folder_ / "programs" / name;
       return !name.empty() && fs::exists(inputs) ? inputs : fs::path();
     };
@@ -235,8 +235,8 @@ bool LinkWatch::keep(const std::string& program, const std::string& kept) const 
     keep_as(inputs, link_inputs_of(kept, linker));
     if (linker == Linker::go) return true;
     for (const fs::path& library : loaded_by(program)) {
-      if (const fs::path its = inputs_of(library); !its.empty())
-        keep_as(its, library_inputs_of(kept) / library.filename());
+      if (const fs::path library_inputs = inputs_of(library); !library_inputs.empty())
+        keep_as(library_inputs, library_inputs_of(kept) / library.filename());
     }
     return true;
   }

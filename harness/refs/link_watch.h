@@ -1,9 +1,9 @@
-// Ninja tells how it linked a program, so that layouts.h can link it again with its functions in another order. Make,
-// cargo and the go tool don't, and some remove what their linker read. While they build, they call it through scripts
-// that keep that.
+// Records the inputs of each link, so that layouts.h can relink a program with its functions in another order. Ninja
+// reports its link commands, but make, cargo and the go tool don't, and some delete the linker's inputs. They're
+// therefore made to call the linker through wrapper scripts that save those inputs.
 //
-// The scripts for compilers also add the flags of layout_flags.h. Many Makefiles and configure scripts have a default
-// such as -O2 that only holds if CFLAGS isn't set.
+// The compiler wrappers also add the flags of layout_flags.h, because many Makefiles and configure scripts have a
+// default such as -O2 that only applies if CFLAGS isn't set.
 #pragma once
 
 #include <filesystem>
@@ -15,28 +15,28 @@ namespace harness {
 
 struct Config;
 
-// Replaces the section_flags in these variables by the fixed_alignment_flags, unless the build's code will get layouts.
-// It won't if an interpreter loads it, or if its build system doesn't tell how it links.
+// Replaces section_flags in these variables with fixed_alignment_flags, unless the build's code will get layouts. It
+// won't if an interpreter loads it, or if its link commands can't be recorded.
 void align_unless_relinked(std::map<std::string, std::string>& variables, const Config& config);
 
 class LinkWatch {
  public:
-  // Whether it has something to do for builds by these commands.
+  // Whether a build with these commands needs the wrappers.
   static bool serves(const std::vector<std::string>& commands);
 
-  // Of builds by these commands, run in the checkout `source`. What they link is kept beside it, for cargo links
-  // nothing again that it finds up to date.
+  // Prepares for a build with these commands in the checkout `source`. The link inputs are stored next to the checkout,
+  // because cargo doesn't relink programs that are up to date.
   LinkWatch(const std::filesystem::path& source, const std::vector<std::string>& commands);
 
-  // Changes the variables of this command so that it calls the scripts, and finds CFLAGS and CXXFLAGS as the user has
-  // them. Commands that start CMake or Meson are left alone.
+  // Changes a command's environment so that it calls the wrappers, and sees the user's own CFLAGS and CXXFLAGS.
+  // Commands that start CMake or Meson are left alone.
   void add_to(std::map<std::string, std::string>& variables, const std::string& command = "") const;
 
-  // Keeps what layouts.h needs to link `program` again, beside `kept`, where the program will be. Returns whether it
-  // has it.
+  // Saves the inputs for relinking `program` next to `kept`, the program's eventual path. Returns false if none were
+  // recorded.
   bool keep(const std::string& program, const std::string& kept) const;
 
-  // Removes what an earlier build left there and this one had no use for.
+  // Removes the inputs from earlier builds that this build didn't use.
   void forget_unused() const;
 
  private:

@@ -14,8 +14,8 @@ namespace {
 bool has_go() { return shell("go tool link -help 2>&1 | grep -q -e -randlayout").exit == 0; }
 bool has_cargo() { return shell("command -v cargo && command -v ld.lld").exit == 0; }
 
-// Builds the program by `command`, and links it in two other orders. Returns what the program says in each.
-std::vector<std::string> said_by(const Project& project, const std::string& command, const std::string& program) {
+// Builds the program with `command`, relinks it in two other orders, and returns the output of each.
+std::vector<std::string> outputs_of_layouts(const Project& project, const std::string& command, const std::string& program) {
   const LinkWatch watch(project.root(), {command});
   std::map<std::string, std::string> variables = {{"GOFLAGS", "-mod=mod"}, {"GOTOOLCHAIN", "local"}};
   watch.add_to(variables);
@@ -25,24 +25,24 @@ std::vector<std::string> said_by(const Project& project, const std::string& comm
   EXPECT_TRUE(watch.keep(project.root() + "/" + program, kept));
   watch.forget_unused();
   link_layouts(kept, 2);
-  std::vector<std::string> said;
+  std::vector<std::string> outputs;
   for (const std::string& name : {layout_names(kept).at(0), layout_names(kept).at(1)})
-    said.push_back(shell(harness::quoted(name)).output);
-  return said;
+    outputs.push_back(shell(harness::quoted(name)).output);
+  return outputs;
 }
 
-TEST(LinkWatch, ProgramsOfGoAreLinkedAgain) {
+TEST(LinkWatch, RelinksGoPrograms) {
   if (!has_go()) GTEST_SKIP() << "a Go that can shuffle functions, as 1.23, is not installed";
   const Project project;
   project.write("tree/go.mod", "module example.org/program\n\ngo 1.21\n");
   project.write("tree/main.go", "package main\n\nimport \"fmt\"\n\nfunc main() { fmt.Println(\"hello\") }\n");
-  EXPECT_EQ(said_by(project, "go build -ldflags '-X main.a=b' -o program main.go", "program"),
+  EXPECT_EQ(outputs_of_layouts(project, "go build -ldflags '-X main.a=b' -o program main.go", "program"),
             (std::vector<std::string>{"hello", "hello"}));
   const std::string kept = project.folder / "kept";
   EXPECT_NE(whole_file(layout_names(kept)[0]), whole_file(layout_names(kept)[1]));
 }
 
-TEST(LinkWatch, FunctionsOfGoKeepTheirOwnAlignmentInLayouts) {
+TEST(LinkWatch, GoFunctionsKeepTheirAlignmentInLayouts) {
   if (shell("go tool link -help 2>&1 | grep -q -e -funcalign").exit != 0) GTEST_SKIP() << "Go 1.25 is not installed";
   const Project project;
   project.write("tree/go.mod", "module example.org/program\n\ngo 1.21\n");
@@ -58,22 +58,22 @@ func main() {
   fmt.Println(places % 64)
 }
 )");
-  EXPECT_NE(said_by(project, "go build -o program main.go", "program"), std::vector<std::string>(2, "0"));
+  EXPECT_NE(outputs_of_layouts(project, "go build -o program main.go", "program"), std::vector<std::string>(2, "0"));
   EXPECT_EQ(shell("./program", project.root()).output, "0") << "a program without layouts is aligned";
 }
 
-TEST(LinkWatch, ProgramsOfCargoAreLinkedAgain) {
+TEST(LinkWatch, RelinksCargoPrograms) {
   if (!has_cargo()) GTEST_SKIP() << "cargo or lld is not installed";
   const Project project;
   project.write("tree/Cargo.toml", "[package]\nname = \"program\"\nversion = \"1.0.0\"\nedition = \"2021\"\n");
   project.write("tree/src/main.rs", "fn main() { println!(\"hello\"); }\n");
   const std::string command = "cargo build --release --offline && cp target/release/program copy";
-  EXPECT_EQ(said_by(project, command, "copy"), (std::vector<std::string>{"hello", "hello"}));
+  EXPECT_EQ(outputs_of_layouts(project, command, "copy"), (std::vector<std::string>{"hello", "hello"}));
   const std::string kept = project.folder / "kept";
   EXPECT_NE(whole_file(layout_names(kept)[0]), whole_file(layout_names(kept)[1]));
 }
 
-TEST(LinkWatch, MovesFunctionsOfRustAndKeepsTheFlagsAndTheWrapperOfTheUser) {
+TEST(LinkWatch, MovesRustFunctionsAndKeepsTheUsersFlagsAndWrapper) {
   if (!has_cargo()) GTEST_SKIP() << "cargo or lld is not installed";
   const Project project;
   project.write("tree/Cargo.toml", "[package]\nname = \"program\"\nversion = \"1.0.0\"\nedition = \"2021\"\n");
@@ -85,20 +85,20 @@ TEST(LinkWatch, MovesFunctionsOfRustAndKeepsTheFlagsAndTheWrapperOfTheUser) {
   project.write("their wrapper", "#!/bin/sh\nWRAPPED=wrapped exec \"$@\"\n");
   fs::permissions(project.folder / "their wrapper", fs::perms::owner_all);
   setenv("RUSTC_WRAPPER", (project.folder / "their wrapper").c_str(), 1);
-  const std::vector<std::string> said = said_by(project, "cargo build --release --offline", "target/release/program");
+  const std::vector<std::string> outputs = outputs_of_layouts(project, "cargo build --release --offline", "target/release/program");
   unsetenv("RUSTC_WRAPPER");
-  EXPECT_EQ(said, (std::vector<std::string>{"0 true wrapped", "16 true wrapped"}));
+  EXPECT_EQ(outputs, (std::vector<std::string>{"0 true wrapped", "16 true wrapped"}));
 }
 
-TEST(LinkWatch, ProgramsOfMakeAreLinkedAgain) {
+TEST(LinkWatch, RelinksMakePrograms) {
   if (shell("command -v make && command -v ld.lld").exit != 0) GTEST_SKIP() << "make or lld is not installed";
   const Project project;
   project.write("tree/main.cpp", "#include <cstdio>\nint main() { std::puts(NAME); }\n");
   project.write("tree/Makefile", "program: main.cpp\n\t$(CXX) '-DNAME=\"hello\"' -ffunction-sections -o $@ $<\n");
-  EXPECT_EQ(said_by(project, "make", "program"), (std::vector<std::string>{"hello", "hello"}));
+  EXPECT_EQ(outputs_of_layouts(project, "make", "program"), (std::vector<std::string>{"hello", "hello"}));
 }
 
-TEST(LinkWatch, LibrariesOfMakeGetLayoutsToo) {
+TEST(LinkWatch, RelinksSharedLibrariesBuiltByMake) {
   if (shell("command -v make && command -v ld.lld").exit != 0) GTEST_SKIP() << "make or lld is not installed";
   const Project project;
   project.write("tree/place.c", "static int one(void) { return 1; }\nlong place(void) { return (long)one % 64; }\n");
@@ -106,7 +106,7 @@ TEST(LinkWatch, LibrariesOfMakeGetLayoutsToo) {
   project.write("tree/Makefile",
                 "program:\n\tcc -O2 -fPIC -c place.c main.c\n\tcc -shared -o libplace.so place.o\n"
                 "\tcc -o $@ main.o -L. -lplace -Wl,-rpath,$(CURDIR) && cp $@ ../kept\n");
-  EXPECT_EQ(said_by(project, "make", "program"), (std::vector<std::string>{"0", "16"}));
+  EXPECT_EQ(outputs_of_layouts(project, "make", "program"), (std::vector<std::string>{"0", "16"}));
 }
 
 TEST(LinkWatch, AlignsCodeThatGetsNoLayouts) {
@@ -126,21 +126,21 @@ TEST(LinkWatch, AlignsCodeThatGetsNoLayouts) {
   EXPECT_TRUE(is_aligned("make extension", ".venv/bin/pytest", SuiteKind::pytest));
 }
 
-// cargo does not link again what is up to date.
-TEST(LinkWatch, KnowsWhatAnEarlierBuildLinked) {
+// cargo doesn't relink a program that is up to date.
+TEST(LinkWatch, ReusesTheLinkInputsOfAnEarlierBuild) {
   if (!has_cargo()) GTEST_SKIP() << "cargo or lld is not installed";
   const Project project;
   project.write("tree/Cargo.toml", "[package]\nname = \"program\"\nversion = \"1.0.0\"\nedition = \"2021\"\n");
   project.write("tree/src/main.rs", "fn main() { println!(\"hello\"); }\n");
   for (int build = 0; build < 3; ++build) {
-    EXPECT_EQ(said_by(project, "cargo build --release --offline", "target/release/program").at(1), "hello");
+    EXPECT_EQ(outputs_of_layouts(project, "cargo build --release --offline", "target/release/program").at(1), "hello");
     fs::remove_all(link_inputs_of(project.folder / "kept", Linker::lld));
     for (const std::string& name : layout_names(project.folder / "kept")) fs::remove(name);
   }
 }
 
 // A configure script takes the first one that it finds.
-TEST(LinkWatch, HasNoScriptForACompilerThatIsNotThere) {
+TEST(LinkWatch, WritesNoWrapperForAMissingCompiler) {
   const Project project;
   project.write("programs/g++-12", "");
   const std::string path = std::getenv("PATH");

@@ -25,8 +25,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// What the executable has under a name that a library knows too: the library then takes it from there, as it does with
-// an operator new of the project.
+// Returns the dynamic symbols that the executable has in common with its libraries. A library then uses the
+// executable's definition, as with a project's own operator new.
 std::set<std::string> called_back(const std::string& executable, const std::vector<fs::path>& libraries) {
   const std::set<std::string> exported = dynamic_names(whole_file(executable).value_or(""));
   std::set<std::string> found;
@@ -49,10 +49,10 @@ std::string static_library(const std::string& word, const std::vector<std::strin
   });
   for (const std::string& other : words) {
     if (!other.starts_with("-L")) continue;
-    const fs::path place = fs::weakly_canonical(fs::path(folder) / other.substr(2));
-    if (!lies_in(root, place)) continue;
-    if (may_be_shared && fs::exists((place / name).replace_extension(".so"))) return "";
-    if (fs::exists(place / name)) return (place / name).lexically_relative(folder).string();
+    const fs::path library_folder = fs::weakly_canonical(fs::path(folder) / other.substr(2));
+    if (!lies_in(root, library_folder)) continue;
+    if (may_be_shared && fs::exists((library_folder / name).replace_extension(".so"))) return "";
+    if (fs::exists(library_folder / name)) return (library_folder / name).lexically_relative(folder).string();
   }
   return "";
 }
@@ -63,7 +63,7 @@ bool names_library(const std::string& word) {
   return word.starts_with("-Wl,") && std::regex_search(word, library);
 }
 
-// Joins the code when all of it was added, and notes the project's own shared libraries.
+// Resolves the graph's symbols once all objects are added, and records the project's own shared libraries.
 void finish_record(CodeRecord& record, const std::string& executable, const std::string& root) {
   const std::vector<fs::path> libraries = loaded_by(executable);
   record.graph.join(called_back(executable, libraries));
@@ -73,13 +73,13 @@ void finish_record(CodeRecord& record, const std::string& executable, const std:
   }
 }
 
-// lld lists one option in each line. Names of the output and of files that the compiler removes differ each time.
-std::string lasting_options(const std::string& response) {
+// lld lists one option on each line. The names of the output and of temporary files differ each time, and are dropped.
+std::string stable_link_options(const std::string& response) {
   std::string options;
   std::istringstream lines(response);
   for (std::string line; std::getline(lines, line);) {
-    const bool is_lasting = !line.starts_with("-o ") && !line.starts_with("-L ") && !line.starts_with("-plugin");
-    if (line.starts_with("-") && is_lasting) options += line + ' ';
+    const bool is_stable = !line.starts_with("-o ") && !line.starts_with("-L ") && !line.starts_with("-plugin");
+    if (line.starts_with("-") && is_stable) options += line + ' ';
   }
   return options;
 }
@@ -100,19 +100,19 @@ std::vector<fs::path> loaded_by(const std::string& executable) {
 CodeRecord code_of(const std::string& named_executable, const std::string& root) {
   const std::string executable = linked_file(named_executable);
   CodeRecord record;
-  const auto without = [&](const std::string& why) {
-    record.obstacle = why;
+  const auto fail = [&](const std::string& problem) {
+    record.obstacle = problem;
     record.graph = {};
     return record;
   };
   const std::string folder = ninja_folder(executable);
-  if (folder.empty()) return without("it was not built by Ninja; for make and cargo, install lld");
+  if (folder.empty()) return fail("it was not built by Ninja; for make and cargo, install lld");
   record.graph = CodeGraph(folder);
   const std::string target = fs::path(executable).lexically_relative(folder).string();
   const ShellResult commands =
       shell(fmt::format("ninja -C {} -t commands {} | tail -n 1", quoted(folder), quoted(target)));
   if (commands.exit != 0 || (commands.output + ' ').find(" -o " + target + " ") == std::string::npos)
-    return without("its link command is not known to Ninja");
+    return fail("its link command is not known to Ninja");
   const fs::file_time_type linked = fs::last_write_time(executable);
   const std::vector<std::string> words = split_arguments(commands.output);
   for (const std::string& given : words) {
@@ -120,23 +120,23 @@ CodeRecord code_of(const std::string& named_executable, const std::string& root)
     const std::string& word = library.empty() ? given : library;
     const std::string ending = fs::path(word).extension().string();
     const bool is_input = !word.starts_with("-") && (ending == ".o" || ending == ".obj" || ending == ".a");
-    if (word.starts_with("@")) return without("its link command uses a response file");
+    if (word.starts_with("@")) return fail("its link command uses a response file");
     if (word == "-L" || word == "-l" || names_library(word))
-      return without("its link command names a library in another way than by its path or -LFOLDER -lNAME");
+      return fail("its link command names a library in another way than by its path or -LFOLDER -lNAME");
     if (!is_input) {
       if (word != target) record.link_flags += (record.link_flags.empty() ? "" : " ") + word;
-      // A script of the linker, or what works on the executable after it.
-      std::error_code none;
-      const fs::path named = fs::weakly_canonical(fs::path(folder) / word, none);
-      if (named != executable && lies_in(root, named) && fs::is_regular_file(named, none))
+      // This may be a linker script, or a tool that post-processes the executable.
+      std::error_code ignored;
+      const fs::path named = fs::weakly_canonical(fs::path(folder) / word, ignored);
+      if (named != executable && lies_in(root, named) && fs::is_regular_file(named, ignored))
         record.link_flags += " " + hash_text(whole_file(named.string()).value_or(""));
       continue;
     }
     const fs::path input = fs::path(folder) / word;
     const auto bytes = whole_file(input.string());
-    if (!bytes) return without(word + " no longer exists");
-    if (fs::last_write_time(input) > linked) return without(word + " is newer than it");
-    if (const std::string why = record.graph.add(word, *bytes); !why.empty()) return without(why);
+    if (!bytes) return fail(word + " no longer exists");
+    if (fs::last_write_time(input) > linked) return fail(word + " is newer than it");
+    if (const std::string problem = record.graph.add(word, *bytes); !problem.empty()) return fail(problem);
   }
   finish_record(record, executable, root);
   return record;
@@ -151,11 +151,11 @@ CodeRecord code_in(const std::string& inputs, const std::string& executable, con
     if (head && head->e_type == ET_DYN) continue;  // a shared library
     const std::string name = fs::path(input.path).filename();
     if (name == "response.txt") {
-      record.link_flags += lasting_options(std::string(input.bytes));
-    } else if (input.bytes.find('\0') == std::string_view::npos) {  // a script of the linker
+      record.link_flags += stable_link_options(std::string(input.bytes));
+    } else if (input.bytes.find('\0') == std::string_view::npos) {  // a linker script
       record.link_flags += hash_text(input.bytes) + ' ';
-    } else if (const std::string why = record.graph.add(name, input.bytes); !why.empty()) {
-      return {.obstacle = why};
+    } else if (const std::string problem = record.graph.add(name, input.bytes); !problem.empty()) {
+      return {.obstacle = problem};
     }
   }
   finish_record(record, executable, root);

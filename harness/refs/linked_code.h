@@ -1,4 +1,4 @@
-// Reads the code of an executable from the objects that it was linked of, while they are there.
+// Builds an executable's code record from the object files that it was linked from, while they still exist.
 #pragma once
 
 #include <filesystem>
@@ -9,14 +9,14 @@
 
 namespace harness {
 
-// `executable` is absolute, and was built in the checkout `root` by Ninja, which tells the link command. What stands in
-// the way is in the record.
+// `executable` is an absolute path, built in the checkout `root` by Ninja, which provides the link command. If the code
+// can't be analysed, the record has the reason.
 CodeRecord code_of(const std::string& executable, const std::string& root);
 
-// The same for a program that make or cargo linked. lld packed all that it read into the tar file `inputs` (layouts.h).
+// The same for a program that make or cargo linked. lld packed all link inputs into the tar file `inputs` (layouts.h).
 CodeRecord code_in(const std::string& inputs, const std::string& executable, const std::string& root);
 
-// The shared libraries that it loads, as ldd finds them.
+// Returns the shared libraries that an executable loads, according to ldd.
 std::vector<std::filesystem::path> loaded_by(const std::string& executable);
 
 }  // namespace harness

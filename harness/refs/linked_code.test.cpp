@@ -11,10 +11,10 @@
 namespace harness {
 namespace {
 
-#ifdef __x86_64__  // CodeGraph reads no other processor's objects
+#ifdef __x86_64__  // CodeGraph only reads x86-64 objects.
 
-// Neither make nor cargo keeps what it linked: the compiler removes the object.
-TEST(LinkedCode, OfMakeIsWhatItsLinkerRead) {
+// Neither make nor cargo keeps the link inputs: here, the compiler removes the object file.
+TEST(LinkedCode, ComesFromTheLinkInputsOfAMakeBuild) {
   if (shell("command -v make && command -v ld.lld").exit != 0) GTEST_SKIP() << "make or lld is not installed";
   const Project project;
   project.write("tree/main.cpp",
@@ -51,7 +51,7 @@ class LinkedByNinja : public testing::Test {
   const Project project_;
 };
 
-TEST_F(LinkedByNinja, HasTheStaticLibraryThatTheLinkerTakes) {
+TEST_F(LinkedByNinja, IncludesTheStaticLibraryThatTheLinkerChooses) {
   project_.write("tree/lib/libparse.a", "!<arch>\n");
   const auto is_static = [&](const std::string& words) {
     const CodeRecord record = code(words);

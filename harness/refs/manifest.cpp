@@ -45,7 +45,7 @@ Manifest scan_checkout(const fs::path& root, const std::set<std::string>& tracke
     } else if (S_ISREG(info.st_mode)) {
       entry.bytes = std::uint64_t(info.st_size);
       entry.modified_ns = nanoseconds_of(info.st_mtim);
-      // Archivers set the time of modification as they like, but nobody can set this one.
+      // Archivers set the modification time as they like, but the status change time can't be set.
       entry.changed_ns = nanoseconds_of(info.st_ctim);
       const auto known = earlier.find(path);
       const bool is_untouched = known != earlier.end() && known->second.changed_ns == entry.changed_ns &&
@@ -53,7 +53,7 @@ Manifest scan_checkout(const fs::path& root, const std::set<std::string>& tracke
       entry.hash = is_untouched ? known->second.hash
                                 : ((info.st_mode & S_IXUSR) != 0 ? "x" : "f") + hash_of_content(found.path());
     } else {
-      continue;  // A program that has ended left a socket or a pipe.
+      continue;  // a socket or pipe left by a program that has exited
     }
     manifest.emplace(path, std::move(entry));
   }

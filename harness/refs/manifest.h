@@ -15,7 +15,7 @@ struct ManifestEntry {
   enum class Type : char { file = 'f', folder = 'd', link = 'l' };
   Type type = Type::file;
   bool is_tracked = false;  // Otherwise, the build made it.
-  std::string hash = {};    // It covers the content and the right to execute, or the target of a link.
+  std::string hash = {};  // It covers the content and the executable bit, or a symlink's target.
   std::uint64_t bytes = 0;
   std::int64_t modified_ns = 0, changed_ns = 0;
 };
@@ -23,12 +23,12 @@ struct ManifestEntry {
 // The keys are paths from the root of the checkout.
 using Manifest = std::map<std::string, ManifestEntry>;
 
-// Lists all that's below `root`. `tracked` has the paths of the commit, including its submodules. A file that nobody
-// has written since the `earlier` list was made isn't read again.
+// Lists everything below `root`. `tracked` has the paths of the commit, including its submodules. Files that haven't
+// been written since the `earlier` manifest aren't read again.
 Manifest scan_checkout(const std::filesystem::path& root, const std::set<std::string>& tracked,
                        const Manifest& earlier);
 
-// The manifest of a folder is stored beside it, where no benchmark comes across it.
+// A folder's manifest is stored next to it, where no benchmark will come across it.
 std::string manifest_file(const std::filesystem::path& folder);
 void write_manifest(const Manifest& manifest, const std::filesystem::path& folder);
 std::optional<Manifest> read_manifest(const std::filesystem::path& folder);

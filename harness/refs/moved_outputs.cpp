@@ -48,13 +48,13 @@ bool is_only_for_build_tools(const fs::path& file, const Manifest& manifest) {
   return std::distance(inside.begin(), inside.end()) > 2 && !has_part(inside, "out");
 }
 
-// Removes its files again, unless the copy is completed.
-class MovedCopy {
+// The destructor removes the copied files, unless complete() was called.
+class RelocatedCopy {
  public:
-  MovedCopy(fs::path from, fs::path to) : from_(std::move(from)), to_(std::move(to)) {}
-  MovedCopy(const MovedCopy&) = delete;
-  MovedCopy& operator=(const MovedCopy&) = delete;
-  ~MovedCopy() {
+  RelocatedCopy(fs::path from, fs::path to) : from_(std::move(from)), to_(std::move(to)) {}
+  RelocatedCopy(const RelocatedCopy&) = delete;
+  RelocatedCopy& operator=(const RelocatedCopy&) = delete;
+  ~RelocatedCopy() {
     std::error_code ignored;
     for (const fs::path& path : added_) fs::remove(path, ignored);
   }
@@ -99,12 +99,12 @@ std::optional<std::string> with_moved_root(std::string bytes, const fs::path& fr
   const bool fits = is_text || new_root.size() <= old_root.size();
   if (!is_text) new_root.resize(old_root.size(), '/');
   for (std::size_t at = 0; (at = find_bytes(bytes, old_root, at)) != std::string::npos; at += new_root.size()) {
-    // A linker may store a short string, such as "0", as the end of a longer one.
+    // A linker may store a short string, such as "0", as the tail of a longer one.
     const bool may_share_its_end = is_linked && bytes[at + old_root.size()] == '\0';
     if (!fits || may_share_its_end) return std::nullopt;
     bytes.replace(at, old_root.size(), new_root);
   }
-  // Compilers split some strings into pieces of 8 bytes or more. One of these parts of the hash is whole then.
+  // Compilers split some strings into pieces of 8 bytes or more. One of these parts of the hash then stays intact.
   constexpr std::size_t piece = 8;
   for (std::size_t begin = 0; begin < piece && begin + piece <= hash.size(); ++begin) {
     if (find_bytes(bytes, hash.substr(begin, piece)) != std::string::npos) return std::nullopt;
@@ -113,11 +113,11 @@ std::optional<std::string> with_moved_root(std::string bytes, const fs::path& fr
 }
 
 bool copy_products(const fs::path& from, const Manifest& manifest, const fs::path& to) {
-  MovedCopy copy(from, to);
+  RelocatedCopy copy(from, to);
   for (const auto& [path, entry] : manifest) {
     if (!is_built_file(entry) || is_only_for_build_tools(path, manifest)) continue;
-    const fs::file_status there = fs::symlink_status(to / path);
-    if (fs::exists(there) && !is_machine_code(to / path) && !path.ends_with(".ninja_deps")) continue;
+    const fs::file_status existing = fs::symlink_status(to / path);
+    if (fs::exists(existing) && !is_machine_code(to / path) && !path.ends_with(".ninja_deps")) continue;
     if (!copy.add(path, entry)) return false;
   }
   copy.complete();
@@ -125,11 +125,11 @@ bool copy_products(const fs::path& from, const Manifest& manifest, const fs::pat
 }
 
 bool copy_cargo_folders(const fs::path& from, const Manifest& manifest, const fs::path& to) {
-  MovedCopy copy(from, to);
+  RelocatedCopy copy(from, to);
   for (const auto& [path, entry] : manifest) {
     const fs::path inside = is_built_file(entry) ? path_in_cargo_folder(path, manifest) : fs::path();
     if (inside.empty() || copy.add(path, entry)) continue;
-    // Cargo makes a missing program again, but doesn't notice that a build script's output is missing.
+    // Cargo rebuilds a missing program, but doesn't notice that a build script's output is missing.
     if (has_part(inside, "out") || !is_machine_code(from / path)) return false;
   }
   return copy.complete() > 0;

@@ -1,4 +1,4 @@
-// Copies what a build made to another checkout, and makes the absolute paths in it lead there.
+// Copies build outputs to another checkout, and rewrites the absolute paths in them to point there.
 #pragma once
 
 #include <filesystem>
@@ -9,8 +9,8 @@
 
 namespace harness {
 
-// Replaces the path `from`, a build folder in the cache, by `to` in the bytes of a file. In a binary file, slashes are
-// appended to `to`, so that nothing moves. Returns nothing if the result might still lead to `from`, or be damaged.
+// Replaces the path `from`, a build folder in the cache, with `to` in a file's bytes. In a binary file, `to` is padded
+// with slashes, so that no offsets change. Returns nothing if the result might still refer to `from`, or be damaged.
 std::optional<std::string> with_moved_root(std::string bytes, const std::filesystem::path& from,
                                            const std::filesystem::path& to);
 

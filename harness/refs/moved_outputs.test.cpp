@@ -5,7 +5,7 @@
 namespace harness {
 namespace {
 
-TEST(MovedOutputs, LeadToTheNewFolderOrAreRefused) {
+TEST(RelocatedOutputs, PointToTheNewFolderOrAreRejected) {
   const std::string from = "/cache/0123456789abcdef", program = std::string("\177ELF") + '\0';
   EXPECT_EQ(with_moved_root("cd " + from + "/x", from, "/mine"), "cd /mine/x");
   EXPECT_EQ(with_moved_root(program + from + "/x", from, "/mine"), program + "/mine" + std::string(18, '/') + "/x");

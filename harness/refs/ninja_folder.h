@@ -1,4 +1,4 @@
-// Ninja runs in a folder above what it builds, and knows there how that is linked.
+// Finds the Ninja build folder of a program, where its link command is known.
 #pragma once
 
 #include <filesystem>
@@ -6,7 +6,7 @@
 
 namespace harness {
 
-// The folder above `file` that Ninja builds in; "" where there is none.
+// Returns the nearest parent folder of `file` that has a build.ninja, or "" if there is none.
 inline std::string ninja_folder(const std::filesystem::path& file) {
   for (auto folder = file.parent_path(); folder != folder.root_path(); folder = folder.parent_path()) {
     if (std::filesystem::exists(folder / "build.ninja")) return folder.string();
@@ -14,12 +14,12 @@ inline std::string ninja_folder(const std::filesystem::path& file) {
   return "";
 }
 
-// The file that the linker writes. CMake adds the VERSION of an executable to its name, and makes a link with the plain
-// one.
+// Returns the file that the linker writes. CMake appends an executable's VERSION to its name, and creates a symlink
+// with the plain name.
 inline std::string linked_file(const std::string& executable) {
-  std::error_code none;
-  const std::filesystem::path file = executable, target = std::filesystem::read_symlink(file, none);
-  return none || target.empty() ? executable : (file.parent_path() / target).lexically_normal().string();
+  std::error_code error;
+  const std::filesystem::path file = executable, target = std::filesystem::read_symlink(file, error);
+  return error || target.empty() ? executable : (file.parent_path() / target).lexically_normal().string();
 }
 
 }  // namespace harness

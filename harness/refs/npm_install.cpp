@@ -15,28 +15,28 @@ namespace {
 namespace fs = std::filesystem;
 using nlohmann::json;
 
-// With options, but beside no other command.
+// Matches `npm ci`, with any options, unless it's combined with another command.
 bool is_install(const std::string& command) {
   return (command == "npm ci" || command.starts_with("npm ci ")) &&
          command.find_first_of("&|;<>`$\n") == std::string::npos;
 }
 
-// Of package.json: what npm compares with the lock file.
-constexpr const char* deciding[] = {"dependencies",     "devDependencies", "optionalDependencies",
+// npm compares these fields of package.json with the lock file.
+constexpr const char* locked_fields[] = {"dependencies",     "devDependencies", "optionalDependencies",
                                     "peerDependencies", "overrides",       "engines"};
-constexpr const char* installed[] = {"dependencies", "devDependencies", "optionalDependencies"};
-// Scripts that run between the packages and may change them.
-constexpr const char* installing[] = {"preinstall", "install", "postinstall", "prepublish"};
-constexpr const char* preparing[] = {"preprepare", "prepare", "postprepare"};
+constexpr const char* dependency_fields[] = {"dependencies", "devDependencies", "optionalDependencies"};
+// These scripts run during the installation, and may modify the packages.
+constexpr const char* install_scripts[] = {"preinstall", "install", "postinstall", "prepublish"};
+constexpr const char* prepare_scripts[] = {"preprepare", "prepare", "postprepare"};
 
-// What a package depends on, if it's an archive of this machine.
+// Whether a dependency is a local archive.
 bool is_packed(const json& source) {
   const std::string from = source.is_string() ? source.get<std::string>() : "";
   return from.starts_with("file:") && (from.ends_with(".tgz") || from.ends_with(".tar.gz"));
 }
 
 template <std::size_t size>
-bool has_one(const json& object, const char* const (&names)[size]) {
+bool has_any_key(const json& object, const char* const (&names)[size]) {
   return std::any_of(std::begin(names), std::end(names), [&](const char* name) { return object.contains(name); });
 }
 
@@ -48,18 +48,18 @@ NpmInstall::NpmInstall(const std::string& command, const std::string& folder, co
   const auto text_of = [&](const char* name) { return whole_file((fs::path(folder) / name).string()).value_or(""); };
   const std::string lock = text_of("npm-shrinkwrap.json") + text_of("package-lock.json");
   const json package = json::parse(text_of("package.json"), nullptr, false);
-  // Links lead to packages of the project itself, which npm prepares as well, and an archive may be the build's.
-  const bool has_own = lock.find("\"link\": true") != std::string::npos || lock.find("\"file:") != std::string::npos;
-  if (lock.empty() || !package.is_object() || has_own) return;
+  // Links lead to the project's own packages, which npm also prepares, and a local archive may be a build output.
+  const bool has_local_packages = lock.find("\"link\": true") != std::string::npos || lock.find("\"file:") != std::string::npos;
+  if (lock.empty() || !package.is_object() || has_local_packages) return;
   const json scripts = package.value("scripts", json::object());
-  if (!scripts.is_object() || has_one(scripts, installing) || fs::exists(fs::path(folder) / "binding.gyp")) return;
+  if (!scripts.is_object() || has_any_key(scripts, install_scripts) || fs::exists(fs::path(folder) / "binding.gyp")) return;
   std::string all = lock + text_of(".npmrc") + shell("node --version", folder).output;
-  for (const char* part : deciding) all += package.value(part, json()).dump() + '\n';
-  for (const std::string& one : commands) all += one + '\n';
+  for (const char* part : locked_fields) all += package.value(part, json()).dump() + '\n';
+  for (const std::string& build_command : commands) all += build_command + '\n';
   identity_ = hash_text(all);
   note_ = (fs::path(folder) / "node_modules/.installed-by-swarmperf").string();
   if (whole_file(note_) != identity_) return;
-  const bool prepares = has_one(scripts, preparing) && command.find("--ignore-scripts") == std::string::npos;
+  const bool prepares = has_any_key(scripts, prepare_scripts) && command.find("--ignore-scripts") == std::string::npos;
   left_ = prepares ? "npm run prepare --if-present" : "";
 }
 
@@ -68,18 +68,18 @@ void NpmInstall::note() const {
 }
 
 void remove_packed(const std::string& folder) {
-  std::error_code none;
-  for (fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, none), end; at != end;
-       at.increment(none)) {
+  std::error_code ignored;
+  for (fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, ignored), end; at != end;
+       at.increment(ignored)) {
     const fs::path& path = at->path();
     if (path.filename() == "node_modules" || path.filename() == ".git") at.disable_recursion_pending();
     if (path.filename() != "package.json") continue;
     const json package = json::parse(whole_file(path.string()).value_or(""), nullptr, false);
     if (!package.is_object()) continue;
-    for (const char* part : installed) {
+    for (const char* part : dependency_fields) {
       const json packages = package.value(part, json::object());
       if (std::any_of(packages.begin(), packages.end(), is_packed)) {
-        fs::remove_all(path.parent_path() / "node_modules", none);
+        fs::remove_all(path.parent_path() / "node_modules", ignored);
       }
     }
   }

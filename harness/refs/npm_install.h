@@ -1,5 +1,5 @@
-// `npm ci` removes node_modules and installs all of it again. Commits are built in one folder, so where the next one
-// has the same lock file, what is installed there serves it too.
+// Skips redundant runs of `npm ci`, which removes and reinstalls all of node_modules. Commits are built in one folder,
+// so a commit with the same lock file can reuse the previous installation.
 #pragma once
 
 #include <string>
@@ -9,17 +9,16 @@ namespace harness {
 
 class NpmInstall {
  public:
-  // One of these build commands, which runs in `folder`.
+  // `command` is one of the build's `commands`, and runs in `folder`.
   NpmInstall(const std::string& command, const std::string& folder, const std::vector<std::string>& commands);
 
-  // What has to run: the command itself, only the script by which the project prepares itself after an installation, or
-  // nothing ("").
+  // Returns the command that still has to run: the original one, only the project's "prepare" script, or "" for none.
   const std::string& left() const { return left_; }
-  // Call it when the command has succeeded.
+  // Records the installation. Call it after the command has succeeded.
   void note() const;
 
  private:
-  std::string left_, note_, identity_;  // "" of a command that installs nothing
+  std::string left_, note_, identity_;  // The last two are empty if the command installs nothing.
 };
 
 // Removes each node_modules with a package that an earlier commit's build packed itself ("file:../uuid.tgz"). npm, pnpm

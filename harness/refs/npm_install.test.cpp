@@ -12,7 +12,7 @@ struct Package : Project {
     write("tree/package.json", R"({"version": "1.0.0", "dependencies": {"a": "1"}})");
     write("tree/package-lock.json", "{}");
   }
-  // What is left of a command; it counts as run.
+  // Simulates a command, and returns the part of it that had to run.
   std::string run(const std::string& command = "npm ci") const {
     const NpmInstall install(command, root(), {command, "npm run build"});
     if (install.left() == command) fs::remove_all(folder / "tree/node_modules");
@@ -22,7 +22,7 @@ struct Package : Project {
   }
 };
 
-TEST(NpmInstall, HappensOnceForALockFile) {
+TEST(NpmInstall, RunsOnceForEachLockFile) {
   const Package package;
   EXPECT_EQ(package.run(), "npm ci");
   EXPECT_EQ(package.run(), "");
@@ -54,7 +54,7 @@ TEST(NpmInstall, LeavesOtherCommandsAlone) {
   for (int i = 0; i < 2; ++i) EXPECT_EQ(package.run(), "npm ci") << "npm prepares packages of the project";
 }
 
-TEST(NpmInstall, ForgetsWhatTheBuildPacked) {
+TEST(NpmInstall, ReinstallsArchivesThatTheBuildPacked) {
   const Package package;
   package.write("tree/package-lock.json", R"({"packages": {"node_modules/own": {"resolved": "file:own.tgz"}}})");
   for (int i = 0; i < 2; ++i) EXPECT_EQ(package.run(), "npm ci") << "the archive may have changed";

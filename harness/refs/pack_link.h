@@ -1,12 +1,12 @@
-// Has lld pack all that a link reads into one tar file, from which the program can be linked again (layouts.h).
+// Makes lld pack all inputs of a link into one tar file, from which the program can be relinked (layouts.h).
 #pragma once
 
 namespace harness {
 
 // Defines the shell function `pack_link TAR COMPILER ARGUMENTS...`, which takes a link command as the build ran it.
 //
-// lld can't run GCC's link-time optimisation, and doesn't say so: it links the objects as if they were empty, or takes
-// the unoptimised code of "fat" ones. So the project's own linker links once more and keeps the optimised objects.
+// lld can't run GCC's link-time optimisation, and fails silently: it links the objects as if they were empty, or takes
+// the unoptimised code of "fat" ones. So the project's own linker links once more, and keeps the optimised objects.
 inline constexpr const char* pack_link_function = R"sh(
 holds() { LC_ALL=C grep -q -s -e "$1" "$2"; }
 pack_link() (

@@ -26,7 +26,7 @@ TEST(Shell, ShowsTheLastLineOfABuildThatWaits) {
   EXPECT_EQ(shown, "  Proceed?");
 }
 
-TEST(Shell, TellsOnlyBuildsWithPnpmNotToAskBeforeItInstallsAgain) {
+TEST(Shell, DisablesPromptsOfPnpmOnlyInPnpmBuilds) {
   if (std::getenv("CI") != nullptr) GTEST_SKIP() << "pnpm asks nothing in CI";
   const std::string line = "echo $GIT_TERMINAL_PROMPT $CI $CONTINUOUS_INTEGRATION $npm_config_frozen_lockfile";
   EXPECT_EQ(shell_for_build(line, "/", {}, 20).output, "0");

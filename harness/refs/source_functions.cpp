@@ -8,8 +8,8 @@ namespace {
 
 bool is_name(char c) { return (c >= '0' && c <= '9') || ((c | 32) >= 'a' && (c | 32) <= 'z') || c == '_'; }
 
-// The text without comments, texts and lines of the preprocessor; the ends of lines stay where they are. Of the
-// branches of an #if the first one stays, so that braces are balanced.
+// Removes comments, string literals and preprocessor lines, but preserves line breaks. Only the first branch of an #if
+// is kept, so that braces stay balanced.
 std::string code_of(std::string_view text) {
   std::string code;
   bool begins_line = true;
@@ -19,7 +19,7 @@ std::string code_of(std::string_view text) {
       return at == std::string_view::npos ? text.size() : at + mark.size();
     };
     const char c = text[0];
-    const bool is_behind_name = !code.empty() && is_name(code.back());
+    const bool follows_name = !code.empty() && is_name(code.back());
     std::size_t skipped = 0;
     if (text.starts_with("//") || (c == '#' && begins_line)) {
       const std::string_view word = text.substr(std::min(text.find_first_not_of("# \t"), text.size()));
@@ -28,11 +28,11 @@ std::string code_of(std::string_view text) {
       if (c == '#' && word.starts_with("el")) skipped = end_of("endif", skipped);
     } else if (text.starts_with("/*")) {
       skipped = end_of("*/", 2);
-    } else if (text.starts_with("R\"") && !is_behind_name) {
+    } else if (text.starts_with("R\"") && !follows_name) {
       const std::size_t open = std::min(text.find('('), text.size());
       skipped = end_of(")" + std::string(text.substr(2, std::max<std::size_t>(open, 2) - 2)) + "\"", open);
-    } else if (c == '"' || (c == '\'' && !is_behind_name && text.size() > 2 && (text[1] == '\\' || text[2] == '\''))) {
-      // Not the ' of 1'000, nor a lifetime of Rust.
+    } else if (c == '"' || (c == '\'' && !follows_name && text.size() > 2 && (text[1] == '\\' || text[2] == '\''))) {
+      // The condition excludes digit separators, as in 1'000, and Rust's lifetimes.
       for (skipped = 1; skipped < text.size() && text[skipped] != c && text[skipped] != '\n'; ++skipped)
         skipped += text[skipped] == '\\' ? 1 : 0;
       skipped = std::min(skipped + 1, text.size());
@@ -50,7 +50,7 @@ std::string code_of(std::string_view text) {
   return code;
 }
 
-// The text without what is in brackets of this kind.
+// Removes everything between brackets of this kind.
 std::string without(std::string_view text, char open, char close) {
   std::string out;
   int depth = 0;
@@ -73,11 +73,11 @@ std::set<std::string> identifiers(std::string_view text) {
   return words;
 }
 
-// What is declared, by the text before a brace; "" for something else than a function.
-std::string declared(std::string_view before) {
+// Returns the name of the function that the text before a brace declares, or "" if it isn't a function.
+std::string declared_function(std::string_view before) {
   if (identifiers(before).contains("operator")) return "operator";
-  // What's in parentheses behind these is no list of parameters.
-  static constexpr std::array not_named = {"__attribute__", "__declspec", "alignas",
+  // The parentheses after these words aren't a parameter list.
+  static constexpr std::array non_functions = {"__attribute__", "__declspec", "alignas",
                                            "decltype",      "explicit",   "requires"};
   const std::string head = without(before, '<', '>');
   int depth = 0;
@@ -89,7 +89,7 @@ std::string declared(std::string_view before) {
     std::size_t begin = end;
     while (begin > 0 && (is_name(head[begin - 1]) || head[begin - 1] == '~')) --begin;
     const std::string name = head.substr(begin, end - begin);
-    if (!name.empty() && std::ranges::count(not_named, name) == 0) return name;
+    if (!name.empty() && std::ranges::count(non_functions, name) == 0) return name;
   }
   return "";
 }
@@ -119,18 +119,18 @@ std::vector<SourceFunction> functions_in(std::string_view source) {
     return line;
   };
   std::vector<SourceFunction> found;
-  std::size_t head = 0;  // where the declaration that is being read begins
+  std::size_t head = 0;  // start of the current declaration
   for (std::size_t i = 0; i < code.size(); ++i) {
     if (code[i] == ';' || code[i] == '}') head = i + 1;
     if (code[i] != '{') continue;
     const std::string_view before = std::string_view(code).substr(head, i - head);
-    const std::string name = declared(before);
+    const std::string name = declared_function(before);
     if (name.empty() && is_scope(before)) {
       head = i + 1;
       continue;
     }
     std::size_t end = closing_brace(code, i);
-    while (!name.empty()) {  // of a constructor, a{1}, b{2} {: the body comes behind its members
+    while (!name.empty()) {  // Skip a constructor's member initialisers, as in a{1}, b{2} {
       const std::size_t next = code.find_first_not_of(" \t\r\n", end + 1);
       if (next == std::string::npos || (code[next] != ',' && code[next] != '{')) break;
       end = closing_brace(code, std::min(code.find('{', next), code.size()));

@@ -1,5 +1,5 @@
-// The functions of a source file, found by its text: C, C++ and Rust, where a body stands in braces behind a name and
-// its parameters. It needs no compiler and none of its options, and finds what a compiler inlined away.
+// Finds the functions in C, C++ and Rust source text, by looking for a name, its parameters and a body in braces. It
+// needs neither a compiler nor its options, and also finds functions that a compiler would inline away.
 #pragma once
 
 #include <cstddef>
@@ -11,14 +11,14 @@
 namespace harness {
 
 struct SourceFunction {
-  std::string name;                 // the last part of it: "bar" of "Foo<T>::bar"
-  std::size_t first = 0, last = 0;  // lines, from 1: where its declaration begins, and its body ends
-  std::set<std::string> words;      // every name in its body, among them those of what it calls
+  std::string name;  // the last component: "bar" for "Foo<T>::bar"
+  std::size_t first = 0, last = 0;  // lines, from 1, of the declaration's start and the body's end
+  std::set<std::string> words;  // all identifiers in its body, including its callees
 };
 
 std::vector<SourceFunction> functions_in(std::string_view source);
 
-// "ns::Foo<int>::bar[abi:cxx11]" -> "bar"; a lambda is part of the function around it.
+// Returns the last component: "ns::Foo<int>::bar[abi:cxx11]" -> "bar". A lambda belongs to its enclosing function.
 std::string last_name(std::string_view function);
 
 }  // namespace harness

@@ -8,7 +8,7 @@ namespace harness {
 namespace {
 
 constexpr double limit_s = 60;
-constexpr std::size_t most_sources = 300;  // files that are read for the functions in them
+constexpr std::size_t max_sources = 300;  // files to scan for functions
 constexpr const char* native_sources =
     " -- ':/*.c' ':/*.cc' ':/*.cpp' ':/*.cxx' ':/*.h' ':/*.hh' ':/*.hpp' ':/*.hxx' ':/*.inc' ':/*.inl' ':/*.ipp' "
     "':/*.rs' ':/*.tcc'";
@@ -21,7 +21,7 @@ std::string source_changes(const std::string& folder, const std::string& before,
                     trees = before + " " + after + native_sources;
   const std::string names =
       git(diff + "--name-only " + trees, folder, environment, limit_s, Command::Keep::whole).output;
-  if (names.empty() || std::size_t(std::count(names.begin(), names.end(), '\n')) >= most_sources) return "";
+  if (names.empty() || std::size_t(std::count(names.begin(), names.end(), '\n')) >= max_sources) return "";
   const ShellResult changes = git(diff + "-M -U10000000 " + trees, folder, environment, limit_s, Command::Keep::whole);
   return changes.exit == 0 ? changes.output : "";
 }
@@ -33,7 +33,7 @@ std::string sources_with(const std::string& folder, const std::string& tree, con
   const ShellResult listed =
       git(command + " " + tree + native_sources, folder, environment, limit_s, Command::Keep::whole);
   const std::vector<std::string> found = split_at_nul(listed.output);  // TREE:PATH
-  if (found.empty() || found.size() > most_sources) return "";         // too common a name
+  if (found.empty() || found.size() > max_sources) return "";  // The name is too common.
   std::string blobs;
   for (const std::string& blob : found) blobs += " " + quoted(blob);
   return git("show --no-textconv" + blobs, folder, environment, limit_s, Command::Keep::whole).output;

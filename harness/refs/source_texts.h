@@ -1,4 +1,4 @@
-// The sources of native code in the commits or trees of a repository, as text for EditedFunctions. git only reads.
+// Reads C, C++ and Rust sources from the commits or trees of a repository, for EditedFunctions. Nothing is written.
 #pragma once
 
 #include <string>
@@ -8,11 +8,11 @@
 
 namespace harness {
 
-// What a change does to them, as git's diff with whole files as context; "" where it changes so many that no function
-// of them says anything.
+// Returns the git diff of these sources with whole files as context, or "" if so many files changed that naming
+// functions would be meaningless.
 std::string source_changes(const std::string& folder, const std::string& before, const std::string& after,
                            const Environment& environment);
-// Those of a tree that name one of these words, one after the other.
+// Returns the concatenated sources of a tree that contain one of these words.
 std::string sources_with(const std::string& folder, const std::string& tree, const std::vector<std::string>& words,
                          const Environment& environment);
 

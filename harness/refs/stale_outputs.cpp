@@ -35,7 +35,7 @@ std::string configure_checks(const fs::path& root, const Manifest& now) {
   return calls;
 }
 
-// Projects also keep their test programs in such a folder, and name them by a variable.
+// Projects also keep their configure tests in a "cmake" folder, and refer to them through a variable.
 bool may_configure(const fs::path& file, const std::string& checks) {
   return checks.find(lower_case(file.filename())) != std::string::npos ||
          std::any_of(file.begin(), file.end(), [](const fs::path& part) { return lower_case(part) == "cmake"; });

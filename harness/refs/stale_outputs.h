@@ -8,19 +8,19 @@
 
 namespace harness {
 
-// Whether the commit that's checked out `now` differs from the one that was built `before` only in the text of sources,
-// and in documents. Any other file may configure the build, and so may one that a check of the configuration names.
+// Whether the commit that's checked out `now` differs from the one built `before` only in documents and in the text of
+// sources. Any other file may affect the build's configuration, and so may a source that a configure check names.
 bool only_sources_differ(const std::filesystem::path& root, const Manifest& before, const Manifest& now);
 
-// Removes all that builds made below `root`, except what the tool that made it checks against its command and inputs:
-// objects of Ninja, cargo's folder, and installed or downloaded packages.
+// Removes all build outputs below `root`, except those that their tool checks against its command and inputs: Ninja's
+// objects, cargo's folder, and installed or downloaded packages.
 void remove_configured_outputs(const std::filesystem::path& root, const Manifest& now);
 
-// Has sources compiled again that name a changed file, because no list of headers shows `.incbin "table.bin"`, a file
-// that a build script reads, or a new header that hides another. Ninja compiles everything if a command names one.
+// Forces sources that name a changed file to be recompiled, because dependency files don't show `.incbin "table.bin"`,
+// a build script's input, or a new header that shadows another. If a Ninja command names one, everything is recompiled.
 void outdate_hidden_dependents(const std::filesystem::path& root, const Manifest& before, const Manifest& now);
 
-// Gives sources that were generated again with the same text their old times, so that they aren't compiled again.
+// Restores the modification times of generated sources whose text didn't change, so that they aren't recompiled.
 void restore_times_of_generated(const std::filesystem::path& root, const Manifest& before);
 
 }  // namespace harness

@@ -21,10 +21,10 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool holds(const std::string& text, const std::string& part) { return text.find(part) != std::string::npos; }
+bool contains_text(const std::string& text, const std::string& part) { return text.find(part) != std::string::npos; }
 
-// The files of one compilation, as text in which each path ends with a blank, and when that was.
-struct Unit {
+// The input files of one compilation, as text in which each path ends with a space, and the time of that compilation.
+struct CompilationUnit {
   std::string files;
   std::int64_t compiled_ns;
 };
@@ -32,18 +32,18 @@ struct Unit {
 std::string with_blanks(std::string text) {
   std::replace_if(
       text.begin(), text.end(), [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-  // A build that init has moved here has paths with many slashes in a row.
+  // A build that `init` has relocated has paths that are padded with slashes.
   text.erase(std::unique(text.begin(), text.end(), [](char a, char b) { return a == '/' && b == '/'; }), text.end());
   return text + ' ';
 }
 
-// Of the objects that Ninja links the program of.
-std::vector<Unit> units_of_ninja(const std::string& folder, const fs::path& program) {
+// Returns the units of the objects that Ninja links into the program.
+std::vector<CompilationUnit> units_of_ninja(const std::string& folder, const fs::path& program) {
   const std::string target = quoted(program.lexically_relative(folder).string()), in = "ninja -C " + quoted(folder);
-  const ShellResult commands = shell(in + " -t commands " + target, "", {}, 60, Command::Keep::whole);
-  const ShellResult known = shell(in + " -t deps", "", {}, 60, Command::Keep::whole);
+  const ShellResult commands = shell(in + " -t commands " + target, "", {}, 60, Command::Keep::full_path);
+  const ShellResult known = shell(in + " -t deps", "", {}, 60, Command::Keep::full_path);
   if (commands.exit != 0 || known.exit != 0) return {};
-  std::vector<Unit> units;
+  std::vector<CompilationUnit> units;
   bool is_linked = false;
   std::istringstream lines(known.output);  // "main.o: #deps 3, deps mtime 1797960037928204516 (VALID)", then the files
   constexpr std::string_view mark = ": #deps ", time_mark = "deps mtime ";
@@ -51,82 +51,82 @@ std::vector<Unit> units_of_ninja(const std::string& folder, const fs::path& prog
     if (line.starts_with(' ')) {
       if (is_linked) units.back().files += with_blanks(line);
     } else if (const std::size_t at = line.find(mark); at != std::string::npos) {
-      is_linked = holds(commands.output, " -o " + line.substr(0, at) + " ");
+      is_linked = contains_text(commands.output, " -o " + line.substr(0, at) + " ");
       const std::size_t time = line.find(time_mark);
-      const std::int64_t then = time == std::string::npos ? 0 : std::atoll(line.c_str() + time + time_mark.size());
-      if (is_linked) units.push_back({" ", then});
+      const std::int64_t compiled_ns = time == std::string::npos ? 0 : std::atoll(line.c_str() + time + time_mark.size());
+      if (is_linked) units.push_back({" ", compiled_ns});
     }
   }
   return units;
 }
 
-// CMake and Meson write the rules of Ninja from these, and name them there.
+// CMake and Meson generate build.ninja from these files, and list them there.
 bool describes_build(const fs::path& file) {
   const std::string name = file.filename();
   return name == "CMakeLists.txt" || name == "meson.build" || name == "meson_options.txt" ||
          file.extension() == ".cmake";
 }
 
-Unit rules_of_ninja(const std::string& folder) {
+CompilationUnit rules_of_ninja(const std::string& folder) {
   const fs::path rules = fs::path(folder) / "build.ninja";
   return {with_blanks(whole_file(rules.string()).value_or("")), changed_ns(rules)};
 }
 
-// Where the build began: above the program, or beside it.
+// Returns the top folder of the build, or else the program's own folder.
 fs::path build_root(const fs::path& program) {
   for (fs::path folder = program.parent_path(); folder != folder.root_path(); folder = folder.parent_path()) {
-    for (const char* mark : {"CMakeCache.txt", "config.status", "CACHEDIR.TAG"}) {  // the last is cargo's
+    for (const char* mark : {"CMakeCache.txt", "config.status", "CACHEDIR.TAG"}) {  // The last is cargo's.
       if (fs::exists(folder / mark)) return folder;
     }
   }
   return program.parent_path();
 }
 
-// What compilers noted for make and for cargo: "main.o: main.cpp parse.h". Those of other programs lie beside them, so
-// that a unit of C or C++ counts only where `program` names its source.
-std::vector<Unit> units_of_depfiles(const fs::path& program, const std::string& bytes) {
-  std::vector<Unit> units;
-  std::error_code none;
+// Reads the dependency files that compilers write for make and cargo: "main.o: main.cpp parse.h". Those of other
+// programs are in the same folders, so a C or C++ unit only counts if `program` contains the name of its source.
+std::vector<CompilationUnit> units_of_depfiles(const fs::path& program, const std::string& bytes) {
+  std::vector<CompilationUnit> units;
+  std::error_code error;
   for (const fs::directory_entry& entry :
-       fs::recursive_directory_iterator(build_root(program), fs::directory_options::skip_permission_denied, none)) {
+       fs::recursive_directory_iterator(build_root(program), fs::directory_options::skip_permission_denied, error)) {
     const fs::path& path = entry.path();
     const bool is_depfile = path.extension() == ".d" || path.extension() == ".Po" || path.extension() == ".Plo";
-    if (!is_depfile || !entry.is_regular_file(none)) continue;
+    if (!is_depfile || !entry.is_regular_file(error)) continue;
     std::string text = with_blanks(whole_file(path.string()).value_or(""));
     std::istringstream words(text.substr(std::min(text.find(": "), text.size() - 1) + 1));
     std::string source;
     while (words >> source && source == "\\") continue;
     using namespace std::string_literals;
-    const bool is_part = source.ends_with(".rs") || holds(bytes, "\0"s + fs::path(source).filename().string() + "\0"s);
+    const bool is_part = source.ends_with(".rs") || contains_text(bytes, "\0"s + fs::path(source).filename().string() + "\0"s);
     if (is_part) units.push_back({std::move(text), changed_ns(path)});
   }
   return units;
 }
 
-class Sources {
+class StalenessCheck {
  public:
-  Sources(fs::path program, std::string root) : program_(std::move(program)), root_(std::move(root)) {}
+  StalenessCheck(fs::path program, std::string root) : program_(std::move(program)), root_(std::move(root)) {}
 
   std::string changed() {
     const std::int64_t built_ns = changed_ns(program_);
     const ShellResult listed =
-        git("ls-files -z --cached --others --exclude-standard", root_, {}, 60, Command::Keep::whole);
+        git("ls-files -z --cached --others --exclude-standard", root_, {}, 60, Command::Keep::full_path);
     for (const std::string& path : split_at_nul(listed.output)) {
       const std::int64_t changed = changed_ns(fs::path(root_) / path);
-      if (changed > built_ns && is_built_from(path, changed) && !is_only_written_again(path, built_ns)) return path;
+      if (changed > built_ns && is_built_from(path, changed) && !was_only_rewritten(path, built_ns)) return path;
     }
     return "";
   }
 
  private:
-  // A program of Go names its files, and an archive of Java its classes. What their build makes is always new.
+  // A Go program contains the names of its files, and a jar those of its classes. Every build rewrites them.
   bool is_built_from(const std::string& path, std::int64_t changed) {
-    const std::string whole = root_ + "/" + path, extension = fs::path(path).extension();
+    const std::string full_path = root_ + "/" + path, extension = fs::path(path).extension();
     if (extension == ".go") {
-      const bool may_be_new = !path.ends_with("_test.go");  // or have no function, and so no name there
-      return holds(bytes(), whole) || (may_be_new && names_file_in(fs::path(whole).parent_path().string() + "/"));
+      const bool may_be_new = !path.ends_with("_test.go");  // or has no function, so its name is absent
+      return contains_text(bytes(), full_path) || (may_be_new && names_file_in(fs::path(full_path).parent_path().string() + "/"));
     }
-    if (extension == ".java") return holds(bytes(), "/" + fs::path(path).stem().string() + ".class");
+    if (extension == ".java") return contains_text(bytes(), "/" + fs::path(path).stem().string() + ".class");
     return was_compiled_before(path, changed);
   }
 
@@ -143,43 +143,43 @@ class Sources {
     const std::string folder = ninja_folder(program_);
     if (describes_build(path)) {
       if (folder.empty()) return false;
-      const Unit rules = rules_of_ninja(folder);
+      const CompilationUnit rules = rules_of_ninja(folder);
       return rules.compiled_ns < changed && names(rules, fs::path(root_) / path);
     }
     if (!units_) {
       units_ = folder.empty() ? units_of_depfiles(program_, bytes()) : units_of_ninja(folder, program_);
     }
-    const fs::path whole = fs::path(root_) / path;
+    const fs::path full_path = fs::path(root_) / path;
     std::int64_t newest = 0;
-    bool is_behind = false;
-    for (const Unit& unit : *units_) {
-      if (!names(unit, whole)) continue;
+    bool is_outdated = false;
+    for (const CompilationUnit& unit : *units_) {
+      if (!names(unit, full_path)) continue;
       newest = std::max(newest, unit.compiled_ns);
-      is_behind = is_behind || unit.compiled_ns < changed;
+      is_outdated = is_outdated || unit.compiled_ns < changed;
     }
-    // cargo keeps what it noted for other profiles.
-    return path.ends_with(".rs") ? newest > 0 && newest < changed : is_behind;
+    // cargo also keeps the dependency files of other profiles, so only the newest one counts.
+    return path.ends_with(".rs") ? newest > 0 && newest < changed : is_outdated;
   }
 
-  // By its whole path, or from a folder above it, where the compiler was started.
-  bool names(const Unit& unit, const fs::path& file) const {
-    if (holds(unit.files, " " + file.string() + " ")) return true;
+  // Whether the unit lists the file, by its absolute path or relative to a folder where the compiler may have run.
+  bool names(const CompilationUnit& unit, const fs::path& file) const {
+    if (contains_text(unit.files, " " + file.string() + " ")) return true;
     for (fs::path folder = program_.parent_path(); folder != folder.root_path(); folder = folder.parent_path()) {
-      if (holds(unit.files, " " + file.lexically_relative(folder).string() + " ")) return true;
+      if (contains_text(unit.files, " " + file.lexically_relative(folder).string() + " ")) return true;
       if (folder == root_) break;
     }
     return false;
   }
 
-  // Whether the file is as it was in the commit that was checked out when the program was built, and a checkout since
-  // then had to write it.
-  bool is_only_written_again(const std::string& path, std::int64_t built_ns) {
+  // Whether the file has the same content as in the commit that was checked out when the program was built, and was
+  // only rewritten by a later checkout.
+  bool was_only_rewritten(const std::string& path, std::int64_t built_ns) {
     if (!visited_) read_visited(built_ns);
     if (before_.empty() || differs(before_, path)) return false;
     return std::any_of(visited_->begin(), visited_->end(), [&](const std::string& one) { return differs(one, path); });
   }
 
-  // The commits that HEAD stood at since then, and the one before.
+  // Reads from the reflog the commits that were checked out since the build, and the one at the time of the build.
   void read_visited(std::int64_t built_ns) {
     visited_.emplace();
     std::istringstream lines(
@@ -199,7 +199,7 @@ class Sources {
     return git(fmt::format("diff --quiet {} -- {}", commit, quoted(":(top,literal)" + path)), root_).exit != 0;
   }
 
-  // Of the program, and of the libraries of the project that it loads.
+  // Returns the contents of the program, and of the project's libraries that it loads.
   const std::string& bytes() {
     if (!bytes_) {
       bytes_ = whole_file(program_.string()).value_or("");
@@ -213,7 +213,7 @@ class Sources {
   const fs::path program_;
   const std::string root_;
   std::optional<std::string> bytes_;
-  std::optional<std::vector<Unit>> units_;
+  std::optional<std::vector<CompilationUnit>> units_;
   std::optional<std::vector<std::string>> visited_;
   std::string before_;
 };
@@ -227,11 +227,11 @@ std::int64_t changed_ns(const std::string& path) {
 }
 
 std::string changed_since_built(const std::string& program) {
-  std::error_code none;
-  const fs::path whole = fs::canonical(program, none);
-  if (none || !fs::is_regular_file(whole)) return "";
-  const std::string root = git("rev-parse --show-toplevel", whole.parent_path().string()).output;
-  return root.empty() ? "" : Sources(whole, root).changed();
+  std::error_code error;
+  const fs::path full_path = fs::canonical(program, error);
+  if (error || !fs::is_regular_file(full_path)) return "";
+  const std::string root = git("rev-parse --show-toplevel", full_path.parent_path().string()).output;
+  return root.empty() ? "" : StalenessCheck(full_path, root).changed();
 }
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// A program that was built before one of its sources changed: what it measures is not what is there now.
+// Detects a program that is older than one of its sources. Measuring it wouldn't reflect the current code.
 #pragma once
 
 #include <cstdint>
@@ -6,12 +6,12 @@
 
 namespace harness {
 
-// The source that changed since, by its path from the root of the repository; "" where none is known to have. Only
-// files that the program was built from count, by what its build system or the program itself says of them, and none
-// that git only wrote again, on the way to another commit and back.
+// Returns a source that changed after the build, relative to the repository's root, or "" if none is known. Only files
+// that the program was built from count, according to its build system or the program itself. Files that git merely
+// rewrote while switching to another commit and back are ignored.
 std::string changed_since_built(const std::string& program);
 
-// When a file was last written, in nanoseconds since 1970; 0 if it isn't there.
+// Returns a file's modification time in nanoseconds since 1970, or 0 if it doesn't exist.
 std::int64_t changed_ns(const std::string& path);
 
 }  // namespace harness

@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-// A program of which main.cpp and parse.h are the sources, and other.cpp is none.
+// The program is built from main.cpp and parse.h, but not from other.cpp.
 class StaleProgram : public testing::Test {
  protected:
   StaleProgram() {
@@ -27,12 +27,12 @@ class StaleProgram : public testing::Test {
     const ShellResult result = shell(line, project.root());
     ASSERT_EQ(result.exit, 0) << result.output << result.errors;
   }
-  // No test waits for the clock to go on.
+  // Sets the time in the future, so that no test has to wait for the clock.
   void change_in_an_hour(const std::string& path) const {
     fs::last_write_time(fs::path(project.root()) / path, fs::file_time_type::clock::now() + std::chrono::hours(1));
   }
   std::string changed() const { return changed_since_built(project.root() + "/bench"); }
-  // Whatever the build system, and whatever it notes.
+  // This must hold for every build system.
   void expect_only_its_sources_to_count() const {
     EXPECT_EQ(changed(), "");
     change_in_an_hour("other.cpp");
@@ -44,7 +44,7 @@ class StaleProgram : public testing::Test {
   const Project project{"bench\n*.o\n*.d\nother\n.ninja_*\nbuild.ninja\n"};
 };
 
-TEST_F(StaleProgram, IsToldByNinja) {
+TEST_F(StaleProgram, IsDetectedWithNinja) {
   if (shell("command -v ninja").exit != 0) GTEST_SKIP() << "ninja is not installed";
   project.write("tree/build.ninja",
                 "rule compile\n  command = c++ -MD -MF $out.d -o $out -c $in\n  depfile = $out.d\n  deps = gcc\n"
@@ -55,12 +55,12 @@ TEST_F(StaleProgram, IsToldByNinja) {
   expect_only_its_sources_to_count();
 }
 
-TEST_F(StaleProgram, IsToldByWhatTheCompilerNotedForMake) {
+TEST_F(StaleProgram, IsDetectedWithDependencyFiles) {
   build("for each in main other; do c++ -MMD -o $each.o -c $each.cpp && c++ $each.o -o $each; done; mv main bench");
   expect_only_its_sources_to_count();
 }
 
-TEST_F(StaleProgram, IsToldByAProgramOfGo) {
+TEST_F(StaleProgram, IsDetectedForGo) {
   if (shell("command -v go").exit != 0) GTEST_SKIP() << "go is not installed";
   project.write("tree/main.go", "package main\n\nfunc main() { println(1) }\n");
   project.write("tree/other/other.go", "package other\n\nfunc Other() { println(2) }\n");
@@ -72,8 +72,8 @@ TEST_F(StaleProgram, IsToldByAProgramOfGo) {
   EXPECT_EQ(changed(), "main.go");
 }
 
-// Git writes a file again where two commits differ in it.
-TEST_F(StaleProgram, IsNotWhatWasBuiltBeforeAVisitToAnotherCommit) {
+// Git rewrites a file if it differs between two commits.
+TEST_F(StaleProgram, IgnoresSwitchingToAnotherCommitAndBack) {
   project.write("tree/parse.h", "static int x = 1;\n");
   commit("second");
   build("c++ -MMD -o main.o -c main.cpp && c++ main.o -o bench");
@@ -89,7 +89,7 @@ TEST_F(StaleProgram, IsNotWhatWasBuiltBeforeAVisitToAnotherCommit) {
   EXPECT_EQ(changed(), "parse.h") << "it was edited since";
 }
 
-TEST_F(StaleProgram, IsNoFileOfAnotherPlace) {
+TEST_F(StaleProgram, IgnoresPathsThatAreNotProgramsOfARepository) {
   EXPECT_EQ(changed_since_built("/no/such/file"), "");
   EXPECT_EQ(changed_since_built("/bin/sh"), "");
   EXPECT_EQ(changed_since_built(project.root()), "");

@@ -7,12 +7,12 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t tar_block = 512;  // bytes; a head fills one block, and the file after it begins a new one
+constexpr std::size_t tar_block = 512;  // bytes; a header fills one block, and its file starts at the next
 
-// A text that is shorter than its place ends with a zero.
-std::string_view text_in_head(std::string_view head, std::size_t at, std::size_t size) {
-  const std::string_view place = head.substr(at, size);
-  return place.substr(0, place.find('\0'));
+// A string that is shorter than its field is NUL-terminated.
+std::string_view header_field(std::string_view header, std::size_t at, std::size_t size) {
+  const std::string_view field = header.substr(at, size);
+  return field.substr(0, field.find('\0'));
 }
 
 // Finds the path in records such as "30 path=/the/path\n".
@@ -28,21 +28,21 @@ std::string path_in_records(std::string_view records) {
 
 std::vector<PackedFile> files_in_tar(std::string_view tar) {
   std::vector<PackedFile> found;
-  std::string long_path;  // a path that's too long for a head stands before it, as if it were a file
+  std::string long_path;  // A path that's too long for the header is stored in a pax record before it.
   while (tar.size() >= tar_block) {
-    const std::string_view head = tar.substr(0, tar_block), digits = text_in_head(head, 124, 12);
+    const std::string_view header = tar.substr(0, tar_block), digits = header_field(header, 124, 12);
     std::size_t size = 0;
     const bool has_size = std::from_chars(digits.data(), digits.data() + digits.size(), size, 8).ec == std::errc();
     tar.remove_prefix(tar_block);
-    if (text_in_head(head, 257, 6) != "ustar" || !has_size || size > tar.size()) break;
+    if (header_field(header, 257, 6) != "ustar" || !has_size || size > tar.size()) break;
     const std::string_view bytes = tar.substr(0, size);
     tar.remove_prefix(std::min(tar.size(), (size + tar_block - 1) / tar_block * tar_block));
-    if (head[156] == 'x') {
+    if (header[156] == 'x') {
       long_path = path_in_records(bytes);
       continue;
     }
-    std::string path(text_in_head(head, 345, 155));
-    path += (path.empty() ? "" : "/") + std::string(text_in_head(head, 0, 100));
+    std::string path(header_field(header, 345, 155));
+    path += (path.empty() ? "" : "/") + std::string(header_field(header, 0, 100));
     found.push_back({long_path.empty() ? path : long_path, bytes});
     long_path.clear();
   }

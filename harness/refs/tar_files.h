@@ -1,4 +1,4 @@
-// The files in a tar file (POSIX.1, pax, "ustar Interchange Format") that lld wrote: it has neither links nor folders.
+// Reads the tar files that lld writes (POSIX.1, pax, "ustar Interchange Format"), which have neither links nor folders.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@ namespace harness {
 
 struct PackedFile {
   std::string path;
-  std::string_view bytes;  // a part of the tar file
+  std::string_view bytes;  // a view into the tar file
 };
 
 // Returns the files that are complete.

@@ -8,9 +8,9 @@
 namespace harness {
 namespace {
 
-TEST(TarFiles, HaveTheirPathsAndBytes) {
+TEST(TarFiles, ReadsPathsAndContents) {
   const Project project;
-  const std::string long_name(120, 'n');  // no head has room for it
+  const std::string long_name(120, 'n');  // too long for a header
   const std::string text(1000, 'x');      // more than a block
   project.write("tree/in/short", "a\n");
   project.write("tree/in/" + long_name, text);

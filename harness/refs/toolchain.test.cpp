@@ -7,8 +7,8 @@
 namespace harness {
 namespace {
 
-// The cache had a base that was built without such a setting, and head was built with it.
-TEST(Toolchain, AVariableThatDecidesABuildIsKnown) {
+// Otherwise, a cached base built without such a setting could be compared with a head built with it.
+TEST(Toolchain, IncludesVariablesThatAffectTheBuild) {
   for (const char* name : {"CPLUS_INCLUDE_PATH", "GOAMD64", "CARGO_PROFILE_BENCH_LTO"}) {
     setenv(name, "a=b", 1);
     EXPECT_EQ(build_variables(Layout::as_built)[name], "a=b") << name;

@@ -22,22 +22,22 @@ std::vector<std::string> names_of(const std::vector<std::unique_ptr<Arm>>& arms)
   return names;
 }
 
-// The benchmark that a filter of one name means, if it looks like a slip of the keyboard.
-std::string meant_by(const Filter& filter, const std::vector<std::string>& names) {
+// Returns the benchmark that a single-pattern filter probably meant, if the filter looks like a typo.
+std::string suggested_benchmark(const Filter& filter, const std::vector<std::string>& names) {
   if (filter.patterns().size() != 1) return "";
   std::string word = filter.patterns()[0];
   if (word.starts_with("is:")) word = word.substr(3);
   return did_you_mean(word, names);
 }
 
-[[noreturn]] void nothing_matches(const Selection& selection, const std::vector<std::string>& names) {
+[[noreturn]] void throw_no_match(const Selection& selection, const std::vector<std::string>& names) {
   const bool is_filtered =
       std::none_of(names.begin(), names.end(), [&](const std::string& name) { return selection.filter.matches(name); });
   if (is_filtered || selection.tags.empty()) {
-    const std::string near = meant_by(selection.filter, names);
+    const std::string suggestion = suggested_benchmark(selection.filter, names);
     const std::string advice =
-        near.empty() ? fmt::format("list them: swarmperf list (the first is {})", names.empty() ? "none" : names[0])
-                     : "did you mean '" + near + "'?";
+        suggestion.empty() ? fmt::format("list them: swarmperf list (the first is {})", names.empty() ? "none" : names[0])
+                     : "did you mean '" + suggestion + "'?";
     throw Error(Exit::usage, fmt::format("none of {} benchmarks matches; {}", names.size(), advice),
                 selection.filter.comma() ? Setting::several_filters : Setting::filter);
   }
@@ -50,7 +50,7 @@ std::string meant_by(const Filter& filter, const std::vector<std::string>& names
 using ArmKey = std::tuple<std::string, std::string, std::string>;  // lane, name, impl
 using ByKey = std::map<ArmKey, std::pair<const Arm*, Benchmark>>;
 
-// Selected by the name it has, or by the one it has on the other side.
+// Whether the benchmark is selected by its own name, or by its name on the other side.
 bool selected_by_any_name(const Arm& arm, const Benchmark& b, const Selection& selection) {
   if (selected(arm, b, selection)) return true;
   for (const auto& other : {new_name(selection.renames, b.name), old_name(selection.renames, b.name)}) {
@@ -61,8 +61,8 @@ bool selected_by_any_name(const Arm& arm, const Benchmark& b, const Selection& s
   return false;
 }
 
-// Whether a filter matches nothing but what is on demand, and so asks for it.
-bool asks_for_the_rest(const std::vector<std::unique_ptr<Arm>>& arms, const Selection& selection) {
+// A filter that matches only on-demand benchmarks implicitly asks for them.
+bool matches_only_on_demand(const std::vector<std::unique_ptr<Arm>>& arms, const Selection& selection) {
   if (!selection.filter.includes() || selection.on_demand) return false;
   return std::none_of(arms.begin(), arms.end(), [&](const auto& arm) {
     const auto& all = arm->listing.benchmarks;
@@ -72,7 +72,7 @@ bool asks_for_the_rest(const std::vector<std::unique_ptr<Arm>>& arms, const Sele
 }
 
 ByKey by_key(const std::vector<std::unique_ptr<Arm>>& arms, Selection selection) {
-  selection.on_demand = selection.on_demand || asks_for_the_rest(arms, selection);
+  selection.on_demand = selection.on_demand || matches_only_on_demand(arms, selection);
   ByKey found;
   for (const auto& arm : arms) {
     for (const Benchmark& b : arm->listing.benchmarks) {
@@ -89,7 +89,7 @@ ByKey by_key(const std::vector<std::unique_ptr<Arm>>& arms, Selection selection)
   return found;
 }
 
-// Adds what only the other side selects, as by a tag that a change gives or takes: that makes nothing new or missing.
+// Adds benchmarks that only the other side selects. Adding or removing a tag mustn't make them new or missing.
 void add_counterparts(const std::vector<std::unique_ptr<Arm>>& arms, const ByKey& other,
                       const std::vector<Rename>& renames, ByKey& found) {
   for (const auto& arm : arms) {
@@ -103,8 +103,8 @@ void add_counterparts(const std::vector<std::unique_ptr<Arm>>& arms, const ByKey
   }
 }
 
-// Gives what head renamed the name that base knows it by, so that base's policy holds for it. A rename only joins what
-// is alone on either side: it cannot put another benchmark in the place of one that is still there.
+// Restores base's name for benchmarks that head renamed, so that base's policy applies. A rename only joins benchmarks
+// that are unmatched on both sides, so it can't substitute another benchmark for one that still exists.
 void undo_renames(const ByKey& base, ByKey& head, const std::vector<Rename>& renames, std::vector<Finding>& findings) {
   for (const auto& [key, found] : base) {
     const auto& [lane, name, impl] = key;
@@ -119,31 +119,31 @@ void undo_renames(const ByKey& base, ByKey& head, const std::vector<Rename>& ren
   }
 }
 
-// Leaves what has this name, or is of the family that has it, under the name that both sides share.
-ByKey only_of(const ByKey& all, const std::string& name, const std::string& shared) {
+// Keeps only the benchmark or family with this name, and renames it to the name that both sides share.
+ByKey select_family(const ByKey& all, const std::string& name, const std::string& shared) {
   ByKey found;
   for (const auto& [key, one] : all) {
     auto [arm, benchmark] = one;
-    const std::string called = benchmark.impl == own_impl ? benchmark.name : benchmark.name + "/impl=" + benchmark.impl;
-    if (called != name && !called.starts_with(name + "/") && !called.starts_with(name + "<")) continue;
-    benchmark.name = shared + called.substr(name.size());
+    const std::string full_name = benchmark.impl == own_impl ? benchmark.name : benchmark.name + "/impl=" + benchmark.impl;
+    if (full_name != name && !full_name.starts_with(name + "/") && !full_name.starts_with(name + "<")) continue;
+    benchmark.name = shared + full_name.substr(name.size());
     benchmark.impl = own_impl;
-    benchmark.version = 1;  // two benchmarks differ in any case
+    benchmark.version = 1;  // The two benchmarks differ anyway.
     found.emplace(ArmKey{std::get<0>(key), benchmark.name, benchmark.impl}, std::pair{arm, benchmark});
   }
   return found;
 }
 
-// Two benchmarks of one build take the places of two builds.
-void set_against(ByKey& base, ByKey& head, const std::string& names) {
-  // A name may hold commas itself: the one that parts two benchmarks counts.
+// Makes two benchmarks of one build play the roles of base and head.
+void pair_two_benchmarks(ByKey& base, ByKey& head, const std::string& names) {
+  // Names may contain commas, so look for the comma that has a benchmark on both sides.
   for (std::size_t comma = names.find(','); comma != std::string::npos; comma = names.find(',', comma + 1)) {
-    const std::string old = names.substr(0, comma), fresh = names.substr(comma + 1);
-    const std::string shared = old + " -> " + fresh;
-    ByKey of_base = only_of(base, old, shared), of_head = only_of(head, fresh, shared);
-    if (of_base.empty() || of_head.empty()) continue;
-    base = std::move(of_base);
-    head = std::move(of_head);
+    const std::string first_name = names.substr(0, comma), second_name = names.substr(comma + 1);
+    const std::string shared = first_name + " -> " + second_name;
+    ByKey base_benchmarks = select_family(base, first_name, shared), head_benchmarks = select_family(head, second_name, shared);
+    if (base_benchmarks.empty() || head_benchmarks.empty()) continue;
+    base = std::move(base_benchmarks);
+    head = std::move(head_benchmarks);
     return;
   }
   throw Error(Exit::usage, fmt::format("'{}' doesn't name two benchmarks; write them as old,new; to list them: "
@@ -151,26 +151,26 @@ void set_against(ByKey& base, ByKey& head, const std::string& names) {
                                        names, base.empty() ? "none" : std::get<1>(base.begin()->first)));
 }
 
-// What is judged of it; nullptr if that's its time.
-const MetricInfo* primary_of(const Benchmark& b) {
+// Returns the metric that is judged, or nullptr if that's the time.
+const MetricInfo* primary_metric_of(const Benchmark& b) {
   const auto found = std::ranges::find_if(b.metrics, &MetricInfo::primary);
   return found == b.metrics.end() ? nullptr : &*found;
 }
 
 std::string measure_of(const Benchmark& b) {
-  const MetricInfo* const metric = primary_of(b);
+  const MetricInfo* const metric = primary_metric_of(b);
   return metric == nullptr ? b.clock + " time" : fmt::format("{} in {}", metric->name, metric->unit);
 }
 
-// Why the two sides of a benchmark measure different things, or "".
-std::string difference(const Benchmark& base, const Benchmark& head) {
+// Returns why the two sides of a benchmark measure different things, or "".
+std::string why_incomparable(const Benchmark& base, const Benchmark& head) {
   if (base.version != head.version)
     return fmt::format("version {} in the old build, {} in the new one", base.version, head.version);
   const std::string before = measure_of(base), now = measure_of(head);
   if (before != now) return fmt::format("{} in the old build, {} in the new one", before, now);
-  const MetricInfo *const old = primary_of(base), *const fresh = primary_of(head);
-  const bool is_turned = old != nullptr && old->judged && fresh->judged && old->better != fresh->better;
-  return is_turned ? fmt::format("{} is better in the old build, {} in the new one", old->better, fresh->better) : "";
+  const MetricInfo *const old_metric = primary_metric_of(base), *const new_metric = primary_metric_of(head);
+  const bool is_reversed = old_metric != nullptr && old_metric->judged && new_metric->judged && old_metric->better != new_metric->better;
+  return is_reversed ? fmt::format("{} is better in the old build, {} in the new one", old_metric->better, new_metric->better) : "";
 }
 
 }  // namespace
@@ -178,7 +178,7 @@ std::string difference(const Benchmark& base, const Benchmark& head) {
 std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<SuiteSpec>& suites,
                                           const std::vector<std::string>& lanes, std::vector<Unlisted>* unlisted) {
   std::vector<std::unique_ptr<Arm>> arms;
-  std::set<std::string> available, found;  // lanes there are, and patterns that fitted one
+  std::set<std::string> available, found;  // existing lanes, and the patterns that matched one
   const auto add = [&](const SuiteSpec& suite) {
     Listing listing = launcher.list(suite, {});
     if (listing.lanes.empty()) listing.lanes.emplace_back(listing.lane, std::vector<std::string>{});
@@ -191,7 +191,7 @@ std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<
         found.insert(pattern);
       }
       if (!wanted) continue;
-      // The default lane is started without arguments, so that nothing is asked of a suite that it did not offer.
+      // The default lane is started without arguments, so a suite never gets options that it didn't advertise.
       const bool plain = lane == listing.lane;
       arms.push_back(std::make_unique<Arm>(Arm{suite, plain ? listing : launcher.list(suite, arguments),
                                                plain ? std::vector<std::string>{} : arguments}));
@@ -202,7 +202,7 @@ std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<
       add(suite);
     } catch (const Error& error) {
       if (unlisted == nullptr || error.exit != Exit::benchmark) throw;
-      std::erase_if(arms, [&](const auto& arm) { return arm->suite.name == suite.name; });  // of its other lanes
+      std::erase_if(arms, [&](const auto& arm) { return arm->suite.name == suite.name; });  // its other lanes
       unlisted->push_back({suite.name, error});
     }
   }
@@ -217,11 +217,11 @@ std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<
 }
 
 std::vector<Finding> competitors(const std::vector<std::unique_ptr<Arm>>& arms) {
-  std::set<std::string> said;
-  for (const auto& arm : arms) said.insert(arm->listing.about);
-  said.erase("");
+  std::set<std::string> descriptions;
+  for (const auto& arm : arms) descriptions.insert(arm->listing.about);
+  descriptions.erase("");
   std::vector<Finding> findings;
-  for (const std::string& about : said) findings.push_back(notices::competitor("", about));
+  for (const std::string& about : descriptions) findings.push_back(notices::competitor("", about));
   return findings;
 }
 
@@ -244,7 +244,7 @@ bool any_matches(const std::vector<std::unique_ptr<Arm>>& arms, const Filter& fi
 void refuse_unmatched(const std::vector<std::unique_ptr<Arm>>& arms, const Filter& filter) {
   Selection selection;
   selection.filter = filter;
-  nothing_matches(selection, names_of(arms));
+  throw_no_match(selection, names_of(arms));
 }
 
 bool selected(const Arm& arm, const Benchmark& b, const Selection& selection) {
@@ -267,7 +267,7 @@ std::vector<Task> tasks_of(const std::vector<std::unique_ptr<Arm>>& arms, const 
     tasks.push_back(std::move(task));
   }
   if (!tasks.empty()) return tasks;
-  nothing_matches(selection, names_of(arms));
+  throw_no_match(selection, names_of(arms));
 }
 
 gate::Evidence unmeasured(const Benchmark& benchmark, const std::string& lane, VerdictKind kind,
@@ -280,7 +280,7 @@ gate::Evidence unmeasured(const Task& task, const gate::Obstacle& obstacle) {
 }
 
 void refuse_undirected(const Benchmark& benchmark) {
-  const MetricInfo* const metric = primary_of(benchmark);
+  const MetricInfo* const metric = primary_metric_of(benchmark);
   if (metric == nullptr || metric->judged) return;
   throw Error(
       Exit::usage,
@@ -292,20 +292,20 @@ void refuse_undirected(const Benchmark& benchmark) {
 
 Matched match(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<std::unique_ptr<Arm>>& head,
               const Selection& selection) {
-  ByKey of_base = by_key(base, selection), of_head = by_key(head, selection);
+  ByKey base_benchmarks = by_key(base, selection), head_benchmarks = by_key(head, selection);
   Matched matched;
   if (selection.pair.empty()) {
-    add_counterparts(base, of_head, selection.renames, of_base);
-    add_counterparts(head, of_base, selection.renames, of_head);
-    undo_renames(of_base, of_head, selection.renames, matched.findings);
+    add_counterparts(base, head_benchmarks, selection.renames, base_benchmarks);
+    add_counterparts(head, base_benchmarks, selection.renames, head_benchmarks);
+    undo_renames(base_benchmarks, head_benchmarks, selection.renames, matched.findings);
   } else {
-    set_against(of_base, of_head, selection.pair);
+    pair_two_benchmarks(base_benchmarks, head_benchmarks, selection.pair);
   }
-  for (const auto& [key, found] : of_base) {
-    const auto other = of_head.find(key);
-    if (other == of_head.end()) {
+  for (const auto& [key, found] : base_benchmarks) {
+    const auto other = head_benchmarks.find(key);
+    if (other == head_benchmarks.end()) {
       matched.unmatched.push_back(unmeasured(found.second, std::get<0>(key), VerdictKind::missing, "only in base"));
-    } else if (const std::string why = difference(found.second, other->second.second); !why.empty()) {
+    } else if (const std::string why = why_incomparable(found.second, other->second.second); !why.empty()) {
       matched.unmatched.push_back(unmeasured(other->second.second, std::get<0>(key), VerdictKind::incomparable, why));
     } else {
       Task task;
@@ -317,12 +317,12 @@ Matched match(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<s
       matched.tasks.push_back(std::move(task));
     }
   }
-  for (const auto& [key, found] : of_head) {
-    if (!of_base.contains(key))
+  for (const auto& [key, found] : head_benchmarks) {
+    if (!base_benchmarks.contains(key))
       matched.unmatched.push_back(unmeasured(found.second, std::get<0>(key), VerdictKind::added, "only in head"));
   }
   if (!matched.tasks.empty() || !matched.unmatched.empty()) return matched;
-  nothing_matches(selection, names_of(head));
+  throw_no_match(selection, names_of(head));
 }
 
 std::string source_of(const Verdict& verdict, const std::vector<std::unique_ptr<Arm>>& head,

@@ -1,4 +1,4 @@
-// From suites to what can be launched: which benchmarks, in which lanes, and what of it exists on both sides.
+// Lists the benchmarks of suites, selects them by filter, tag and lane, and matches them between two versions.
 #pragma once
 
 #include <memory>
@@ -16,48 +16,48 @@ namespace harness {
 
 struct Selection {
   Filter filter;
-  // What the filter lets through and has one of these tags; without tags, all of that. A benchmark of a suite that
-  // declares none always counts.
+  // A benchmark that matches the filter must also have one of these tags, unless the list is empty.
+  // Benchmarks of a suite that declares no tags are always selected.
   std::vector<std::string> tags;
-  bool on_demand = false;  // also what runs only when asked for: tagged "on-demand", not named by filter or tags
+  bool on_demand = false;  // also select benchmarks tagged "on-demand" that no filter or tag asks for
   bool own_only = false;   // leave competitors out
   std::vector<Rename> renames;
-  std::string pair = {};  // "old,new": what match() sets against each other, whatever else is selected
+  std::string pair = {};  // "old,new": two benchmarks that match() compares, ignoring the other settings
 };
 
-// A suite that did not say what it has.
+// A suite that failed to list its benchmarks.
 struct Unlisted {
   std::string suite;
   Error error;
 };
 
-// Lists the suites in the lanes wanted, by globs. Throws Error(usage) for one that fits no suite's lane. Where a suite
-// cannot be listed its error is thrown; or kept in `unlisted`, where that is given and another suite can be.
+// Lists the suites in the lanes that match these globs. Throws Error(usage) if a glob matches no lane. If a suite can't
+// be listed, its error is thrown, unless `unlisted` is given and another suite succeeds; then it's stored there.
 std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<SuiteSpec>& suites,
                                           const std::vector<std::string>& lanes,
                                           std::vector<Unlisted>* unlisted = nullptr);
 
-// What competitors among them say of themselves, each once.
+// Returns the self-descriptions of the competitors among the arms, without duplicates.
 std::vector<Finding> competitors(const std::vector<std::unique_ptr<Arm>>& arms);
-// Those of which a suite has several under one name (W122).
+// Returns W122 for each benchmark whose name occurs more than once in its suite.
 std::vector<Finding> doubled(const std::vector<Task>& tasks);
 
-// Whether any of them has a name that the filter lets through.
+// Whether any benchmark of the arms matches the filter.
 bool any_matches(const std::vector<std::unique_ptr<Arm>>& arms, const Filter& filter);
 // Throws the Error(usage) of a filter that matches nothing.
 [[noreturn]] void refuse_unmatched(const std::vector<std::unique_ptr<Arm>>& arms, const Filter& filter);
 
 bool selected(const Arm& arm, const Benchmark& benchmark, const Selection& selection);
 
-// One task per benchmark of the arms that is selected; head stays empty. Throws Error(usage) when nothing matches.
+// Returns one task, without a head side, for each selected benchmark. Throws Error(usage) if nothing matches.
 std::vector<Task> tasks_of(const std::vector<std::unique_ptr<Arm>>& arms, const Selection& selection);
 
-// What is known of a benchmark that has no pairs to be judged by.
+// Returns the evidence for a benchmark that has no pairs to be judged by.
 gate::Evidence unmeasured(const Benchmark& benchmark, const std::string& lane, VerdictKind kind,
                           const std::string& why);
 gate::Evidence unmeasured(const Task& task, const gate::Obstacle& obstacle);
 
-// The contrasts of two sides, of all that either selects, and the evidence of each benchmark that is new, missing or
+// The tasks for all benchmarks that either side selects, and the evidence for each benchmark that is new, missing or
 // incomparable.
 struct Matched {
   std::vector<Task> tasks;
@@ -66,13 +66,13 @@ struct Matched {
 };
 Matched match(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<std::unique_ptr<Arm>>& head,
               const Selection& selection);
-// A change of a number says nothing as long as nobody knows which way is better: throws Error(usage) then.
+// Throws Error(usage) if it's unknown whether lower or higher values are better, because a change can't be judged then.
 void refuse_undirected(const Benchmark& benchmark);
 
-// file:line where head declares the benchmark of a verdict; "" where its suite does not say.
+// Returns the "file:line" where head declares a verdict's benchmark, or "" if its suite doesn't report that.
 std::string source_of(const Verdict& verdict, const std::vector<std::unique_ptr<Arm>>& head,
                       const std::vector<Rename>& renames);
-// Notes it in all evidence.
+// Fills in that location for all evidence.
 void locate(std::vector<gate::Evidence>& evidence, const std::vector<std::unique_ptr<Arm>>& head,
             const std::vector<Rename>& renames);
 

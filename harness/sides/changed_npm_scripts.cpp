@@ -52,7 +52,7 @@ NpmRun npm_run_of(const fs::path& folder, const std::string& name) {
 }
 
 // Returns the name of the script that starts the same file as the command, or that runs `vitest bench`, too.
-std::string script_behind(const std::vector<std::string>& command, const fs::path& folder) {
+std::string matching_npm_script(const std::vector<std::string>& command, const fs::path& folder) {
   static const std::regex file(R"(.*\.[cm]?[jt]s)");
   const auto started = std::find_if(command.rbegin(), command.rend(),
                                     [](const std::string& word) { return std::regex_match(word, file); });
@@ -69,7 +69,7 @@ std::string script_behind(const std::vector<std::string>& command, const fs::pat
   return name;
 }
 
-void start_as(SuiteSpec& suite, const NpmRun& run, const std::string& name) {
+void use_npm_script(SuiteSpec& suite, const NpmRun& run, const std::string& name) {
   const StartedCommand before = behind_env(suite.command);
   if (run.script.find_first_of("&|;<>$`*(") != std::string::npos) {
     throw Error(Exit::no_verdict,
@@ -95,12 +95,12 @@ void follow_changed_npm_scripts(Version& base, Version& head) {
     if (before == base.suites.end() || before->command != now.command) continue;
     const StartedCommand started = behind_env(now.command);
     const fs::path old_folder = before->folder / started.entered, new_folder = now.folder / started.entered;
-    const std::string name = script_behind(started.arguments, old_folder);
+    const std::string name = matching_npm_script(started.arguments, old_folder);
     if (name.empty()) continue;
     const NpmRun old_run = npm_run_of(old_folder, name), new_run = npm_run_of(new_folder, name);
     if (old_run == new_run || new_run.script.empty()) continue;
-    start_as(*before, old_run, name);
-    start_as(now, new_run, name);
+    use_npm_script(*before, old_run, name);
+    use_npm_script(now, new_run, name);
   }
 }
 

@@ -1,5 +1,5 @@
-// Refs take minutes to build, and only then is it known what they have. The build that is here can often tell a slip of
-// the keyboard at once; but refs may differ from it, so that it only raises a doubt.
+// Checks a request against the local build before any commit is built. Commits take minutes to build, and only then can
+// their benchmarks be listed. The local build often reveals a typo at once, but commits may differ, so this only warns.
 #pragma once
 
 #include <string>
@@ -9,11 +9,11 @@
 
 namespace harness {
 
-// Whether something is built here that can be asked.
+// Whether the current project has a build whose benchmarks can be listed.
 bool knows_build_here(Tools& tools);
 
-// Says what the build here has not of what filter and lanes ask for, or that it has no such `benchmark` where one is
-// named. Silent where nothing is built here.
+// Prints a note if nothing in the local build matches the filter and lanes, or if it lacks the given `benchmark`. It
+// prints nothing if there is no local build.
 void doubt_by_build_here(const Measuring& measuring, const std::string& benchmark, Tools& tools);
 
 }  // namespace harness

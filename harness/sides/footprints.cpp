@@ -34,7 +34,7 @@ namespace fs = std::filesystem;
 constexpr double brief_trial_s = 0.01;
 constexpr double whole_program_limit_s = 10;  // Tracing a longer run would cost more than it can save.
 
-// Returns the adapter of a tool that runs each benchmark of a file, or of the whole suite, once if it's given no time.
+// Returns the suite's adapter if, with a time of zero, its tool runs each benchmark of a file or of the suite once.
 const Adapter* adapter_with_parts(const SuiteSpec& suite) {
   if (suite.kind == SuiteKind::benchmark || is_whole_program(suite.kind)) return nullptr;
   const Adapter& adapter = adapter_of(suite.kind);
@@ -59,7 +59,7 @@ bool has_run_all(const PreparedLaunch& prepared, const WatchedRun& run) {
                              [](const Launch& launch) { return launch.failure.empty() || launch.skipped; });
 }
 
-// Trials claim no core, so they keep out of the way of those who have.
+// Trials don't claim a core, so they avoid the cores that other sessions have claimed.
 void avoid_measurements(Command& command) {
   const auto users = machine_users();
   command.gives_way = !users.empty();
@@ -78,7 +78,7 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
     command.arguments = arm.suite.command;
     command.folder = arm.suite.folder;
     use_own_folders(command, arm.suite);
-    run_prepare(arm.suite, command);  // If it fails, the measurement will say so.
+    run_prepare(arm.suite, command);  // If it fails, the measurement will report that.
     adapter->ask({.benchmarks = benchmarks,
                   .seconds = is_long ? arm.suite.long_run_s : 0,
                   .repetitions = 1,
@@ -99,7 +99,7 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
   if (is_long) {
     command.added["SWARMPERF_FULL_TRIAL"] = "1";
     limit_s += 3 * arm.suite.long_run_s * double(benchmarks.size());
-    // By the usual clock, it would do fewer operations on a busy machine. Even Google Benchmark limits the real time.
+    // With the wall clock, it would do fewer operations on a busy machine. Even Google Benchmark limits the real time.
     if (arm.listing.loads_libraries || (benchmarks[0].twin && benchmarks[0].clock == wall_clock))
       load_shared_core_clock(command, temporary.path);
   } else {
@@ -153,15 +153,16 @@ void spread_over_cores(std::vector<Footprints::Wanted>& runs, std::size_t cores)
   }
 }
 
-// Any variable may decide what a benchmark reads. These only describe the shell or the job, and differ each time.
-std::string lasting_variables() {
-  constexpr std::string_view passing[] = {"_=",        "ACTIONS_", "CI_",       "COLUMNS=", "GITHUB_",
+// Any environment variable may affect what a benchmark reads. The excluded ones only describe the shell or the CI job,
+// and differ each time.
+std::string stable_environment() {
+  constexpr std::string_view volatile_prefixes[] = {"_=",        "ACTIONS_", "CI_",       "COLUMNS=", "GITHUB_",
                                           "HOSTNAME=", "LINES=",   "OLDPWD=",   "PWD=",     "RUNNER_",
                                           "SHLVL=",    "SSH_",     "SWARMPERF_"};
   std::set<std::string_view> variables;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view variable = *entry;
-    if (std::ranges::none_of(passing, [&](std::string_view start) { return variable.starts_with(start); }))
+    if (std::ranges::none_of(volatile_prefixes, [&](std::string_view start) { return variable.starts_with(start); }))
       variables.insert(variable);
   }
   return fmt::format("{}", fmt::join(variables, "\n"));
@@ -176,13 +177,13 @@ std::string state_of_installed_packages(const Footprint& footprint) {
   }
   std::string state;
   for (const std::string& folder : folders) {
-    std::error_code none;
-    state += fmt::format("{} {}\n", folder, fs::last_write_time(folder, none).time_since_epoch().count());
+    std::error_code ignored;
+    state += fmt::format("{} {}\n", folder, fs::last_write_time(folder, ignored).time_since_epoch().count());
   }
   return hash_text(state);
 }
 
-// CBOR, unlike JSON's text, takes paths that aren't UTF-8.
+// This uses CBOR, because JSON text can't hold paths that aren't UTF-8.
 void store_footprint(const Footprint& footprint, const fs::path& file) {
   const nlohmann::json stored = {{"benchmarks", footprint.benchmarks},
                                  {"read", footprint.read},
@@ -193,8 +194,8 @@ void store_footprint(const Footprint& footprint, const fs::path& file) {
                                  {"is_full", footprint.is_full},
                                  {"keeps_files", footprint.keeps_files},
                                  {"packages", state_of_installed_packages(footprint)}};
-  std::error_code none;
-  fs::create_directories(file.parent_path(), none);
+  std::error_code ignored;
+  fs::create_directories(file.parent_path(), ignored);
   std::ofstream stream(file, std::ios::binary);
   nlohmann::json::to_cbor(stored, stream);
 }
@@ -227,29 +228,29 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
     return footprint;
   }
   const WatchedRun run = traced_run(arm, benchmarks, folders, footprint);
-  const auto sort_in = [&](const std::string& path, std::set<std::string>& inside) {
+  const auto classify = [&](const std::string& path, std::set<std::string>& inside) {
     for (const std::string& own : {folders.root, folders.own_build}) {
       if (own.empty() || !lies_in(own, path)) continue;
       inside.insert(path.substr(std::min(own.size() + 1, path.size())));
       return;
     }
     if (!folders.cache.empty() && path.starts_with(folders.cache + "/source/")) {
-      // Tools also look for their settings in the folders above their own, where they find nothing.
+      // Tools also look for their settings in parent folders, where they find nothing.
       if (fs::path(path).parent_path() != folders.cache + "/source" || fs::is_directory(path))
         footprint.reaches_build_folder = true;
     } else if (&inside == &footprint.read) {
       footprint.outside.insert(path);
     }
   };
-  for (const std::string& file : run.files) sort_in(source_of(file), footprint.read);
-  for (const std::string& folder : run.folders) sort_in(folder, footprint.listed);
-  for (const std::string& path : run.probed) sort_in(source_of(path), footprint.probed);
+  for (const std::string& file : run.files) classify(source_of(file), footprint.read);
+  for (const std::string& folder : run.folders) classify(folder, footprint.listed);
+  for (const std::string& path : run.probed) classify(source_of(path), footprint.probed);
   if (arm.suite.kind == SuiteKind::criterion || arm.suite.kind == SuiteKind::divan) {
-    // We read these in cargo's place, for their table [env] (config/cargo_variables.h).
+    // swarmperf reads these on cargo's behalf, for their [env] table (cargo_variables.h).
     fs::path folder = (arm.suite.folder / behind_env(arm.suite.command).entered).lexically_normal();
     for (; lies_in(folders.root, folder / ".cargo"); folder = folder.parent_path()) {
       for (const char* name : {".cargo/config.toml", ".cargo/config"})
-        sort_in(folder / name, fs::exists(folder / name) ? footprint.read : footprint.probed);
+        classify(folder / name, fs::exists(folder / name) ? footprint.read : footprint.probed);
     }
   }
   footprint.has_timed_out = run.has_timed_out;
@@ -269,7 +270,7 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
 }
 
 std::string Footprints::key_of(const Arm& arm) const {
-  static const std::string variables = lasting_variables();
+  static const std::string variables = stable_environment();
   return hash_text(fmt::format("{}\n{}\n{}\n{}\n{}\n{}\n{}\n{}", SWARMPERF_VERSION, int(SuiteKind(arm.suite.kind)),
                                arm.suite.folder, arm.suite.command, arm.suite.prepare, arm.lane_arguments,
                                arm.suite.long_run_s, variables));
@@ -278,8 +279,8 @@ std::string Footprints::key_of(const Arm& arm) const {
 Footprints::Known& Footprints::known_for(const Arm& arm) {
   const auto [found, is_new] = known_.try_emplace(key_of(arm));
   if (!is_new) return found->second;
-  std::error_code none;
-  for (const fs::directory_entry& file : fs::directory_iterator(folders_.root + ".traces/" + found->first, none)) {
+  std::error_code ignored;
+  for (const fs::directory_entry& file : fs::directory_iterator(folders_.root + ".traces/" + found->first, ignored)) {
     std::optional<Footprint> loaded = load_footprint(file.path());
     if (loaded) remember(found->second, std::make_shared<const Footprint>(std::move(*loaded)));
   }
@@ -314,16 +315,16 @@ std::vector<const Footprint*> Footprints::all_of(const Arm& arm) {
   return {all.begin(), all.end()};
 }
 
-void Footprints::adopt(const Arm& arm, Footprints& other, const Arm& others_arm) {
-  const SuiteSpec &ours = arm.suite, &theirs = others_arm.suite;
-  const bool starts_alike =
+void Footprints::adopt(const Arm& arm, Footprints& other, const Arm& other_arm) {
+  const SuiteSpec &ours = arm.suite, &theirs = other_arm.suite;
+  const bool has_same_command =
       ours.kind == theirs.kind && ours.command == theirs.command && ours.prepare == theirs.prepare &&
-      ours.long_run_s <= theirs.long_run_s && arm.lane_arguments == others_arm.lane_arguments &&
+      ours.long_run_s <= theirs.long_run_s && arm.lane_arguments == other_arm.lane_arguments &&
       ours.folder.substr(folders_.root.size()) == theirs.folder.substr(other.folders_.root.size());
-  if (!starts_alike) return;
+  if (!has_same_command) return;
   const std::set<std::string> differing = differing_paths(other.manifest_, manifest_);
   std::set<const Footprint*> seen;
-  for (const auto& entry : other.known_for(others_arm)) {
+  for (const auto& entry : other.known_for(other_arm)) {
     const Footprint& footprint = *entry.second;
     const auto is_touched = [&](const std::string& path) {
       const bool is_in_one = manifest_.contains(path) != other.manifest_.contains(path);
@@ -335,56 +336,56 @@ void Footprints::adopt(const Arm& arm, Footprints& other, const Arm& others_arm)
   }
 }
 
-Footprints::Traced Footprints::trace_all(std::span<const Wanted> wanted, TrialLength length, std::size_t cores,
+Footprints::Traced Footprints::trace_all(std::span<const Wanted> requests, TrialLength length, std::size_t cores,
                                          Listener& listener,
-                                         const std::function<void(const std::set<std::string>&)>& say,
+                                         const std::function<void(const std::set<std::string>&)>& announce,
                                          const std::function<bool()>& may_begin) {
   std::vector<Wanted> runs;
   std::set<std::string> names;
   Traced traced;
-  for (Wanted one : wanted) {
-    const Known& known = one.footprints->known_for(*one.arm);
-    std::erase_if(one.benchmarks, [&](const Benchmark& benchmark) {
+  for (Wanted request : requests) {
+    const Known& known = request.footprints->known_for(*request.arm);
+    std::erase_if(request.benchmarks, [&](const Benchmark& benchmark) {
       const auto found = known.find(benchmark.suite_name);
-      return one.trapped == nullptr && found != known.end() && (found->second->is_full || length == TrialLength::brief);
+      return request.trapped == nullptr && found != known.end() && (found->second->is_full || length == TrialLength::brief);
     });
-    for (const Benchmark& benchmark : one.benchmarks) names.insert(benchmark.name);
-    traced.untried += one.benchmarks.size();
-    for (std::vector<Benchmark>& group : traced_together(*one.arm, one.benchmarks, length))
-      runs.push_back({one.footprints, one.arm, std::move(group), one.trapped});
+    for (const Benchmark& benchmark : request.benchmarks) names.insert(benchmark.name);
+    traced.untried += request.benchmarks.size();
+    for (std::vector<Benchmark>& group : traced_together(*request.arm, request.benchmarks, length))
+      runs.push_back({request.footprints, request.arm, std::move(group), request.trapped});
   }
   if (runs.empty() || !can_trace_files()) return {};
-  say(names);
+  announce(names);
   if (length == TrialLength::full) spread_over_cores(runs, cores);
   const auto trace = [&](std::size_t run, std::size_t /*core*/) {
-    const Wanted& one = runs[run];
-    return trace_benchmarks(one.trapped != nullptr ? *one.trapped : *one.arm, one.benchmarks, one.footprints->folders_,
+    const Wanted& request = runs[run];
+    return trace_benchmarks(request.trapped != nullptr ? *request.trapped : *request.arm, request.benchmarks, request.footprints->folders_,
                             length);
   };
-  const auto keep = [&](const Wanted& one, Footprint footprint) {
+  const auto keep = [&](const Wanted& request, Footprint footprint) {
     if (!footprint.has_failed && !footprint.has_timed_out) {
-      for (const std::string& name : footprint.benchmarks) traced.succeeded.emplace(one.arm, name);
+      for (const std::string& name : footprint.benchmarks) traced.succeeded.emplace(request.arm, name);
     }
-    if (one.trapped != nullptr) {  // The copy stood for this file.
+    if (request.trapped != nullptr) {  // The trapped copy ran instead of this file.
       const fs::path program =
-          (fs::path(one.arm->suite.folder) / program_path(one.arm->suite.command)).lexically_normal();
+          (fs::path(request.arm->suite.folder) / program_path(request.arm->suite.command)).lexically_normal();
       for (const fs::path& path : {program, fs::weakly_canonical(program)})
-        footprint.read.insert(path.lexically_relative(one.footprints->folders_.root));
+        footprint.read.insert(path.lexically_relative(request.footprints->folders_.root));
     }
-    one.footprints->add(*one.arm, std::move(footprint));
+    request.footprints->add(*request.arm, std::move(footprint));
   };
   cores = std::clamp<std::size_t>(cores, 1, runs.size());
   std::vector<std::size_t> failed;
-  std::size_t done = 0;
+  std::size_t finished = 0;
   side_by_side<Footprint>(runs.size(), cores, may_begin, trace, [&](std::size_t run, Footprint footprint) {
-    listener.show(double(++done) / double(runs.size()), std::numeric_limits<double>::infinity(),
+    listener.show(double(++finished) / double(runs.size()), std::numeric_limits<double>::infinity(),
                   "trying " + runs[run].benchmarks[0].name);
     traced.untried -= runs[run].benchmarks.size();
     if (footprint.has_failed && runs[run].trapped != nullptr) return;  // It entered changed code.
     if (footprint.has_failed && cores > 1) return failed.push_back(run);
     keep(runs[run], std::move(footprint));
   });
-  // Two processes may have wanted the same port or file.
+  // Retry failures one at a time, because parallel processes may have competed for a port or a file.
   for (const std::size_t run : failed) keep(runs[run], trace(run, 0));
   return traced;
 }

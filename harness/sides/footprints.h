@@ -17,13 +17,13 @@
 
 namespace harness {
 
-// A brief trial shows whether a benchmark stays within its version, and whether it surely has to be measured. Only a
-// full one, which lasts as long as the long pair, can excuse it from that.
+// A brief trial shows whether a benchmark stays within its version, and whether it definitely has to be measured. Only
+// a full trial, which lasts as long as the long pair, can show that it may be skipped.
 enum class TrialLength { brief, full };
 
 // Describes one process of a suite, with all its children. Relative paths begin at the root of the version's tree.
 struct Footprint {
-  std::set<std::string> benchmarks = {};  // These ran, by the names that the suite gives them.
+  std::set<std::string> benchmarks = {};  // The benchmarks that ran, by their names in the suite.
   std::set<std::string> read = {}, listed = {}, probed = {};
   std::set<std::string> outside =
       {};                             // These were read in the user's checkout, in the cache, or in installed packages.
@@ -31,14 +31,14 @@ struct Footprint {
   bool is_full = false;
   bool keeps_files = false;  // It left something in its TMPDIR or XDG_CACHE_HOME.
   bool has_failed = false, has_timed_out = false;
-  std::string blind_spot = {};  // If there is one, it says why the benchmarks may depend on any other file, too.
-  std::string functions = {};   // A suite in JavaScript or Python reports these (unchanged/ran_functions.h).
+  std::string blind_spot = {};  // If set, this is why the benchmarks may depend on any other file, too.
+  std::string functions = {};  // JavaScript and Python suites report these (executed_functions.h).
 };
 
-// Says where a version lies. Only `root` is needed.
+// The folders of a version. Only `root` is required.
 struct VersionFolders {
   std::string root = {};
-  std::string own_build = {};  // This version, and no other one, was built there.
+  std::string own_build = {};  // The folder in which only this version was built, if there is one.
   std::string cache = {}, checkout = {};
 };
 
@@ -54,7 +54,7 @@ class Footprints {
   const VersionFolders& folders() const { return folders_; }
   const Manifest& manifest() const { return manifest_; }
 
-  // If it's set, this has later commands build each version in a folder of its own.
+  // If set, calling this makes later commands build each version in a folder of its own.
   std::function<void()> separate_folders = {};
 
   // Returns the longest known trial of the benchmark, and traces it briefly if there's none. The result lives as long
@@ -63,26 +63,26 @@ class Footprints {
   // Returns all known trials of the suite.
   std::vector<const Footprint*> all_of(const Arm& arm);
 
-  // Takes over the known trials of another version that touched nothing that differs here. This version would do the
-  // same: two runs can only part where they touch something that differs.
-  void adopt(const Arm& arm, Footprints& other, const Arm& others_arm);
+  // Reuses the trials of another version that touched no differing file. This version would behave the same, because
+  // two runs can only diverge where they touch something that differs.
+  void adopt(const Arm& arm, Footprints& other, const Arm& other_arm);
 
   struct Wanted {
     Footprints* footprints;
     const Arm* arm;
     std::vector<Benchmark> benchmarks;
-    // If there is one, it runs instead of `arm`, even if a trial is known. Only runs that succeed are kept.
+    // If set, this runs instead of `arm`, even if a trial is cached. Only successful runs are kept.
     const Arm* trapped = nullptr;
   };
   struct Traced {
-    std::set<std::pair<const Arm*, std::string>> succeeded = {};  // These benchmarks ran to their end just now.
-    std::size_t untried = 0;                                      // No time was left for so many.
+    std::set<std::pair<const Arm*, std::string>> succeeded = {};  // These benchmarks ran to completion in this call.
+    std::size_t untried = 0;  // Time ran out for this many benchmarks.
   };
-  // Traces many benchmarks on several cores at once, so that of() only has to look them up. `say` gets the names of
+  // Traces many benchmarks in parallel, so that of() only has to look them up. `announce` is called with the names of
   // those that have to run, if there are any.
   static Traced trace_all(
-      std::span<const Wanted> wanted, TrialLength length, std::size_t cores, Listener& listener,
-      const std::function<void(const std::set<std::string>&)>& say,
+      std::span<const Wanted> requests, TrialLength length, std::size_t cores, Listener& listener,
+      const std::function<void(const std::set<std::string>&)>& announce,
       const std::function<bool()>& may_begin = [] { return true; });
 
  private:

@@ -1,5 +1,5 @@
-// Suites with the tag "targets" are there for targets alone, such as a browser that is compared with Node: `run` starts
-// them for what a target needs, and whoever names them. No comparison does.
+// Suites with the tag "targets" exist only for targets, such as a browser that is compared with Node. They're started
+// by `run` if a target needs them, or when the user names them, but never by a comparison.
 #pragma once
 
 #include <vector>
@@ -9,9 +9,9 @@
 namespace harness {
 
 bool is_for_targets(const SuiteSpec& suite);
-// The other ones, in order.
+// Returns the remaining suites in their original order.
 std::vector<SuiteSpec> without_those_for_targets(std::vector<SuiteSpec> suites);
-// Those of bench.toml here that are for targets alone.
+// Returns the target-only suites of the current bench.toml.
 std::vector<SuiteSpec> suites_for_targets();
 
 }  // namespace harness

@@ -23,29 +23,29 @@ namespace fs = std::filesystem;
 
 namespace {
 
-constexpr std::string_view in_place_key = "in-place-";  // before the hash of the bytes, after which the commit follows
+constexpr std::string_view in_place_key = "in-place-";  // A key is this prefix, a content hash, and the commit.
 constexpr std::size_t hash_size = 32;
 
-// The part of a build's key that tells what runs, without the commit.
-std::string bytes_in(const std::string& key) { return key.substr(0, in_place_key.size() + hash_size); }
+// Returns the part of a build's key that identifies its content, without the commit.
+std::string content_key(const std::string& key) { return key.substr(0, in_place_key.size() + hash_size); }
 
 std::string executable_of(const SuiteSpec& suite) {
   return (fs::path(suite.folder) / program_path(suite.command)).string();
 }
 
-// What people read, and what only servers run.
-bool is_beside_the_code(const fs::path& path) {
+// Whether the file is documentation or repository configuration, which can't affect a build.
+bool is_irrelevant_to_build(const fs::path& path) {
   static const std::set<std::string> endings = {".adoc", ".md", ".rst"}, folders = {".github", ".gitlab"};
   return endings.contains(path.extension().string()) || folders.contains(path.begin()->string()) ||
          path.stem() == "LICENSE" || path.filename() == ".gitignore";
 }
 
-// Whether a build of one commit is one of the other, too.
-bool build_the_same(const std::string& a, const std::string& b, const std::string& folder) {
+// Whether two commits produce the same build.
+bool have_same_build_inputs(const std::string& a, const std::string& b, const std::string& folder) {
   const ShellResult names = git("diff --name-only " + a + " " + b, folder, {}, 60, Command::Keep::whole);
   std::istringstream lines(names.output);
   for (std::string line; std::getline(lines, line);) {
-    if (!is_beside_the_code(line)) return false;
+    if (!is_irrelevant_to_build(line)) return false;
   }
   return names.exit == 0;
 }
@@ -58,9 +58,9 @@ std::optional<Finding> measured_for_another_commit(const std::vector<SuiteSpec>&
     built_ns = std::max(built_ns, changed_ns(executable_of(suite)));
   }
   for (const Session& session : store.sessions()) {
-    if (!session.head || !session.head->key.starts_with(bytes_in(build.key)) || session.started_ns < built_ns) continue;
+    if (!session.head || !session.head->key.starts_with(content_key(build.key)) || session.started_ns < built_ns) continue;
     const std::string before = session.head->commit;
-    if (before.empty() || before == build.commit || build_the_same(before, build.commit, suites[0].folder)) continue;
+    if (before.empty() || before == build.commit || have_same_build_inputs(before, build.commit, suites[0].folder)) continue;
     return notices::doubtful_commit(program_path(suites[0].command), session.id, short_commit(before),
                                     short_commit(build.commit));
   }
@@ -82,7 +82,7 @@ Build build_in_place(const std::string& label, const std::string& folder,
   XXH3_state_t* state = XXH3_createState();
   XXH3_128bits_reset(state);
   nlohmann::json files = nlohmann::json::array();
-  std::string runs;  // what runs, wherever it lies: the bytes of each executable and its arguments
+  std::string runs;  // independent of location: the hash of each executable, and its arguments
   bool are_files = !commands.empty();
   for (const auto& command : commands) {
     const std::size_t program = program_word(command);
@@ -92,8 +92,8 @@ Build build_in_place(const std::string& label, const std::string& folder,
       const std::string file = is_executable ? program_path(command) : part;
       const fs::path path = folder.empty() ? fs::path(file) : fs::path(folder) / file;
       if (!is_executable) runs += part + '\0';
-      std::error_code none;
-      if (!fs::is_regular_file(path, none)) {
+      std::error_code ignored;
+      if (!fs::is_regular_file(path, ignored)) {
         are_files = are_files && !is_executable;
         continue;
       }
@@ -111,12 +111,12 @@ Build build_in_place(const std::string& label, const std::string& folder,
   build.details = nlohmann::json{{"files", files}, {"runs", are_files ? hash_text(runs) : ""}}.dump();
   const Named commit = named_commit(folder, "HEAD");
   const std::string root = git("rev-parse --show-toplevel", folder).output;
-  // A bare command is of the commit here only where it starts something of this work tree.
-  const bool is_of_here = !folder.empty() || std::any_of(files.begin(), files.end(), [&](const nlohmann::json& file) {
-    std::error_code none;
-    return lies_in(root, fs::weakly_canonical(file.get<std::string>(), none));
+  // A bare command only belongs to the current commit if it starts a file in this work tree.
+  const bool belongs_to_work_tree = !folder.empty() || std::any_of(files.begin(), files.end(), [&](const nlohmann::json& file) {
+    std::error_code ignored;
+    return lies_in(root, fs::weakly_canonical(file.get<std::string>(), ignored));
   });
-  if (is_of_here && !commit.id.empty()) {
+  if (belongs_to_work_tree && !commit.id.empty()) {
     build.commit = commit.id;
     build.commit_time_s = commit.time_s;
     build.details = with_commit_name(build.details, folder, commit.id);
@@ -135,18 +135,18 @@ bool run_the_same(const Build& a, const Build& b) {
 
 std::optional<Finding> leave_out_doubtful_commit(const std::vector<SuiteSpec>& suites, Store& store, Build& build) {
   if (build.commit.empty()) return std::nullopt;
-  std::optional<Finding> doubt = older_than_its_sources(suites);  // which says more
-  if (!doubt) doubt = measured_for_another_commit(suites, store, build);
-  if (!doubt) return std::nullopt;
+  std::optional<Finding> warning = older_than_its_sources(suites);  // This warning is the more specific one.
+  if (!warning) warning = measured_for_another_commit(suites, store, build);
+  if (!warning) return std::nullopt;
   build.label = program_path(suites[0].command);
-  build.key = bytes_in(build.key);
+  build.key = content_key(build.key);
   build.commit.clear();
   build.commit_time_s.reset();
   nlohmann::json details = nlohmann::json::parse(build.details);
   details.erase("subject"), details.erase("author");
   build.details = details.dump();
   build.dirty = false;
-  return doubt;
+  return warning;
 }
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// A build that was not compiled by us: what its executables are, and of which commit.
+// Identifies a build that swarmperf didn't compile, by its executables and its commit.
 #pragma once
 
 #include <optional>
@@ -11,19 +11,19 @@
 
 namespace harness {
 
-// The build that is measured where nothing was compiled by us: commit and dirtiness of the folder's repository, hash of
-// the executables that `commands` start. Without a folder the commands are bare ones, and have no commit where nothing
-// of them lies in the work tree here. `store` is the database in use.
+// Describes an existing build by the commit and dirty state of the folder's repository, and by a hash of the
+// executables that `commands` start. Without a folder, they're bare commands, which only get a commit if they use a
+// file in the current work tree. `store` is the path of the database in use.
 Build build_in_place(const std::string& label, const std::string& folder,
                      const std::vector<std::vector<std::string>>& commands, const std::string& store);
 
-// Whether two builds in place start the same bytes with the same arguments, wherever they lie; false where an
-// interpreter does.
+// Whether two in-place builds start identical executables with the same arguments, regardless of their location. It's
+// false if they start an interpreter.
 bool run_the_same(const Build& a, const Build& b);
 
-// Takes the commit from a build in place that may not be of it, and says so: if a source changed after the executable
-// was built, or if the store knows these bytes under another commit and they weren't built again since. What an
-// interpreter starts is not told by bytes, and keeps it.
+// Removes the commit from an in-place build that may not belong to it, and returns a warning. That happens if a source
+// changed after the executable was built, or if the store has the same executable under another commit and it wasn't
+// rebuilt since. Interpreted programs can't be identified that way, and keep their commit.
 std::optional<Finding> leave_out_doubtful_commit(const std::vector<SuiteSpec>& suites, Store& store, Build& build);
 
 }  // namespace harness

@@ -7,11 +7,12 @@
 namespace harness {
 namespace {
 
-// Names are taken for one another if they share this much of their pairs of letters: "BM_fold_chained" and
-// "BM_fold_codeword" share 0.55, names that only begin alike, as BM_fold_chained and BM_hash, 0.3.
-constexpr double alike_enough = 0.45;
+// Two names are considered the same if they share this fraction of their bigrams. "BM_fold_chained" and
+// "BM_fold_codeword" share 0.55, whereas names with only a common prefix, such as BM_fold_chained and BM_hash, share
+// 0.3.
+constexpr double min_name_similarity = 0.45;
 
-// What the arguments are, by what they are given to: BM_Parse/8/real_time belongs to BM_Parse.
+// Maps each family to its arguments: BM_Parse/8/real_time belongs to the family BM_Parse.
 using Families = std::map<std::string, std::set<std::string>>;
 
 Families families_of(std::span<const std::string> names) {
@@ -23,8 +24,8 @@ Families families_of(std::span<const std::string> names) {
   return families;
 }
 
-// Dice's coefficient of the pairs of neighbouring letters.
-double alikeness(const std::string& a, const std::string& b) {
+// Returns Dice's coefficient of the bigrams of two names.
+double similarity(const std::string& a, const std::string& b) {
   if (a.size() < 2 || b.size() < 2) return a == b ? 1 : 0;
   std::multiset<std::string> pairs;
   for (std::size_t i = 0; i + 1 < a.size(); ++i) pairs.insert(a.substr(i, 2));
@@ -44,24 +45,24 @@ std::string pattern_of(const std::string& family, const std::set<std::string>& a
 
 }  // namespace
 
-std::vector<Rename> likely_renames(std::span<const std::string> gone, std::span<const std::string> added) {
-  struct Candidate {
-    double alikeness;
+std::vector<Rename> likely_renames(std::span<const std::string> removed, std::span<const std::string> added) {
+  struct RenameCandidate {
+    double similarity;
     std::string from, to;
   };
-  Families before = families_of(gone), after = families_of(added);
-  std::vector<Candidate> candidates;
+  Families before = families_of(removed), after = families_of(added);
+  std::vector<RenameCandidate> candidates;
   for (const auto& [from, arguments] : before) {
-    if (arguments.size() > 1 && arguments.contains("")) continue;  // no pattern has it with and without arguments
+    if (arguments.size() > 1 && arguments.contains("")) continue;  // No pattern matches both with and without them.
     for (const auto& [to, others] : after) {
-      if (arguments == others && from != to) candidates.push_back({alikeness(from, to), from, to});
+      if (arguments == others && from != to) candidates.push_back({similarity(from, to), from, to});
     }
   }
   std::stable_sort(candidates.begin(), candidates.end(),
-                   [](const Candidate& a, const Candidate& b) { return a.alikeness > b.alikeness; });
+                   [](const RenameCandidate& a, const RenameCandidate& b) { return a.similarity > b.similarity; });
   std::vector<Rename> found;
-  for (const Candidate& c : candidates) {
-    if (c.alikeness < alike_enough || !before.contains(c.from) || !after.contains(c.to)) continue;
+  for (const RenameCandidate& c : candidates) {
+    if (c.similarity < min_name_similarity || !before.contains(c.from) || !after.contains(c.to)) continue;
     found.push_back({pattern_of(c.from, before[c.from]), pattern_of(c.to, after[c.to])});
     before.erase(c.from);
     after.erase(c.to);

@@ -1,5 +1,5 @@
-// Benchmarks that are probably the same under a new name: some are gone from a version, and others with nearly the same
-// name, and the same arguments, are new in it.
+// Guesses which benchmarks were renamed: one disappears from a version, and another appears with a similar name and the
+// same arguments.
 #pragma once
 
 #include <span>
@@ -10,8 +10,8 @@
 
 namespace harness {
 
-// Ready for [[rename]] of bench.toml: one for each family of arguments, such as BM_Parse/* for BM_Parse/8 and
-// BM_Parse/64. No benchmark is in two of them.
-std::vector<Rename> likely_renames(std::span<const std::string> gone, std::span<const std::string> added);
+// Returns entries for [[rename]] in bench.toml, one for each family, such as BM_Parse/* for BM_Parse/8 and
+// BM_Parse/64. No benchmark occurs in two entries.
+std::vector<Rename> likely_renames(std::span<const std::string> removed, std::span<const std::string> added);
 
 }  // namespace harness

@@ -15,25 +15,25 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool has_some(const Listing& listing, const Measuring& measuring) {
+bool has_requested_benchmark(const Listing& listing, const Measuring& measuring) {
   const bool has_benchmark =
       std::ranges::any_of(listing.benchmarks, [&](const Benchmark& b) { return measuring.filter.matches(b.name); });
-  const auto fits = [&](const std::string& lane) {
+  const auto matches_lane = [&](const std::string& lane) {
     return std::ranges::any_of(measuring.lanes, [&](const std::string& glob) { return glob_matches(glob, lane); });
   };
-  const bool has_lane = measuring.lanes.empty() || fits(listing.lane) ||
-                        std::ranges::any_of(listing.lanes, [&](const auto& lane) { return fits(lane.first); });
+  const bool has_lane = measuring.lanes.empty() || matches_lane(listing.lane) ||
+                        std::ranges::any_of(listing.lanes, [&](const auto& lane) { return matches_lane(lane.first); });
   return has_benchmark && has_lane;
 }
 
-void erase_each(std::vector<std::string>& from, const std::vector<std::string>& what) {
-  for (const std::string& one : what) {
-    const auto found = std::ranges::find(from, one);
+void erase_each(std::vector<std::string>& from, const std::vector<std::string>& items) {
+  for (const std::string& item : items) {
+    const auto found = std::ranges::find(from, item);
     if (found != from.end()) from.erase(found);
   }
 }
 
-// The suite that alone needs this command of the build; "" if others need it, too.
+// Returns the only suite that needs this build command, or "" if others need it, too.
 std::string only_suite_of(const Config& config, const std::string& command) {
   if (std::ranges::count(config.build.commands, command) != 1) return "";
   for (const auto& [suite, own] : config.of_suite) {
@@ -49,13 +49,13 @@ std::string without_target(const std::string& command, const std::string& target
   return std::regex_search(rest, std::regex(" (--target|-t)( -|$)")) ? "" : rest;
 }
 
-// The file that a target makes, such as build/speed of "speed"; "" if none is called so, or several are.
-std::string made_by(const std::string& target, const std::vector<std::string>& artefacts) {
-  const auto is_called_so = [&](const std::string& file) {
+// Returns the artefact that a target builds, such as build/speed for "speed", or "" unless exactly one matches.
+std::string artefact_of_target(const std::string& target, const std::vector<std::string>& artefacts) {
+  const auto has_target_name = [&](const std::string& file) {
     return fs::path(file).filename() == fs::path(target).filename();
   };
-  const auto found = std::ranges::find_if(artefacts, is_called_so);
-  return std::ranges::count_if(artefacts, is_called_so) == 1 ? *found : "";
+  const auto found = std::ranges::find_if(artefacts, has_target_name);
+  return std::ranges::count_if(artefacts, has_target_name) == 1 ? *found : "";
 }
 
 // Whether a suite starts this file, or is the only one that needs it.
@@ -69,17 +69,17 @@ bool needs(const Config& config, const SuiteSpec& suite, const std::string& file
 
 }  // namespace
 
-std::set<std::string> needless_suites(const Config& here, const Measuring& measuring, Tools& tools) {
+std::set<std::string> needless_suites(const Config& config, const Measuring& measuring, Tools& tools) {
   std::set<std::string> needless;
   bool is_any_needed = false;
-  for (const SuiteSpec& suite : here.suites) {
+  for (const SuiteSpec& suite : config.suites) {
     if (is_for_targets(suite)) {
       needless.insert(suite.name);
       continue;
     }
     if (!measuring.filter.includes() && measuring.lanes.empty()) continue;
     try {
-      const bool is_needed = has_some(tools.launcher.list(suite, {}), measuring);
+      const bool is_needed = has_requested_benchmark(tools.launcher.list(suite, {}), measuring);
       is_any_needed = is_any_needed || is_needed;
       if (!is_needed) needless.insert(suite.name);
     } catch (const Error& error) {
@@ -88,7 +88,7 @@ std::set<std::string> needless_suites(const Config& here, const Measuring& measu
   }
   if (!is_any_needed)
     std::erase_if(needless, [&](const std::string& name) {
-      return std::ranges::none_of(here.suites, [&](const SuiteSpec& s) { return s.name == name && is_for_targets(s); });
+      return std::ranges::none_of(config.suites, [&](const SuiteSpec& s) { return s.name == name && is_for_targets(s); });
     });
   return needless;
 }
@@ -118,13 +118,13 @@ std::optional<Config> without_unbuilt(Config config, const Unbuilt& unbuilt) {
     *command = without_target(unbuilt.command, unbuilt.target);
     if (*command == unbuilt.command) return std::nullopt;
     if (command->empty()) config.build.commands.erase(command);
-    file = made_by(unbuilt.target, config.build.artefacts);
+    file = artefact_of_target(unbuilt.target, config.build.artefacts);
     if (config.build.artefacts.empty()) {
       std::vector<std::string> programs;
       for (const SuiteSpec& suite : config.suites) programs.push_back(program_path(suite.command));
-      file = made_by(unbuilt.target, programs);
+      file = artefact_of_target(unbuilt.target, programs);
     }
-    if (file.empty()) return config;  // what the next build lacks will say whose target it was
+    if (file.empty()) return config;  // The next build's missing artefact will identify the suite.
   }
   for (const auto* const list : {&config.suites, &config.only_built}) {
     for (const SuiteSpec& suite : *list) {

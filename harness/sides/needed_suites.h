@@ -1,5 +1,5 @@
-// Which suites a comparison of commits needs: a filter or a platform may leave out all that a suite has, and then
-// nobody has to build it. The build of this work tree says what each suite has.
+// Determines which suites a comparison of commits needs. If a filter or a platform excludes all benchmarks of a suite,
+// that suite needn't be built. The local build provides the list of each suite's benchmarks.
 #pragma once
 
 #include <optional>
@@ -13,15 +13,15 @@
 
 namespace harness {
 
-// The names of suites of bench.toml here that have nothing of what is asked for. None if no suite has it: then it may
-// be new. A suite that isn't built, or can't be listed, may have anything.
-std::set<std::string> needless_suites(const Config& here, const Measuring& measuring, Tools& tools);
+// Returns the names of the suites that have no requested benchmark. If no suite has one, all are kept, because the
+// benchmark may be new. A suite that isn't built, or can't be listed, is assumed to be needed.
+std::set<std::string> needless_suites(const Config& config, const Measuring& measuring, Tools& tools);
 
-// The same without these suites, and without the commands and files that only they need.
+// Removes these suites from the configuration, along with the commands and files that only they need.
 Config without(Config config, const std::set<std::string>& suites);
 
-// Leaves out what an older version can't build, and the suites that need it. Returns nothing if no suite would be left,
-// or if nobody can tell which suites need it.
+// Removes what an older version can't build, and the suites that need it. Returns nothing if no suite would be left, or
+// if it's unclear which suites need it.
 std::optional<Config> without_unbuilt(Config config, const Unbuilt& unbuilt);
 
 }  // namespace harness

@@ -38,8 +38,8 @@ command = "browse"
 tags = ["targets"]
 )";
 
-// "sort" is native, "sum" is there on both platforms.
-class Lists final : public Launcher {
+// "sort" is only native, whereas "sum" exists on both platforms.
+class ListingLauncher final : public Launcher {
  public:
   bool is_built = true;
   Listing list(const SuiteSpec& suite, const std::vector<std::string>&) override {
@@ -59,17 +59,17 @@ class Lists final : public Launcher {
 class NeededSuites : public testing::Test {
  protected:
   std::vector<std::string> commands(const Measuring& measuring) {
-    Tools tools{*store_, lists_, listener_};
+    Tools tools{*store_, launcher_, listener_};
     const Config config = parse_config(config_text, "bench.toml", "");
     return without(config, needless_suites(config, measuring, tools)).build.commands;
   }
   const TemporaryFolder folder_;
   const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/results.db", Access::write);
-  Lists lists_;
+  ListingLauncher launcher_;
   Listener listener_;
 };
 
-TEST_F(NeededSuites, AreAllWhereNothingIsLeftOut) {
+TEST_F(NeededSuites, IncludeAllIfNoneIsFilteredOut) {
   EXPECT_THAT(commands({}), ElementsAre("./configure", "make bench", "make web"));
   EXPECT_THAT(commands({.filter = Filter({"sum"})}), ElementsAre("./configure", "make bench", "make web"));
 }
@@ -80,31 +80,31 @@ TEST_F(NeededSuites, AreThoseThatHaveTheBenchmarkOnThePlatform) {
   EXPECT_THAT(commands({.lanes = {"native/scalar"}}), ElementsAre("./configure", "make bench"));
 }
 
-TEST_F(NeededSuites, LeaveOthersThatAreBuiltWithThem) {
+TEST_F(NeededSuites, StillBuildSuitesThatShareTheirCommands) {
   const Config config = without(parse_config(config_text, "bench.toml", ""), {"web", "startup", "browser"});
   ASSERT_EQ(config.suites.size(), 1U);
   ASSERT_EQ(config.only_built.size(), 1U);
   EXPECT_EQ(config.only_built[0].name, "startup");
 }
 
-TEST_F(NeededSuites, AreAllWhereTheBenchmarkIsNewOrNothingIsBuilt) {
+TEST_F(NeededSuites, IncludeAllIfTheBenchmarkIsNewOrNothingIsBuilt) {
   EXPECT_THAT(commands({.filter = Filter({"new"})}), ElementsAre("./configure", "make bench", "make web"));
-  lists_.is_built = false;
+  launcher_.is_built = false;
   EXPECT_THAT(commands({.filter = Filter({"sort"})}), ElementsAre("./configure", "make bench", "make web"));
 }
 
-TEST(WithoutUnbuilt, ACommandOfOneSuiteGoesWithIt) {
+TEST(WithoutUnbuilt, RemovesASuiteWithItsOwnCommand) {
   const Config config = parse_config(config_text, "bench.toml", "");
-  const std::optional<Config> left = without_unbuilt(config, {.command = "make web"});
-  ASSERT_TRUE(left);
-  EXPECT_THAT(left->build.commands, ElementsAre("./configure", "make bench"));
-  EXPECT_THAT(left->build.artefacts, ElementsAre("data", "bench"));
+  const std::optional<Config> remaining = without_unbuilt(config, {.command = "make web"});
+  ASSERT_TRUE(remaining);
+  EXPECT_THAT(remaining->build.commands, ElementsAre("./configure", "make bench"));
+  EXPECT_THAT(remaining->build.artefacts, ElementsAre("data", "bench"));
   EXPECT_FALSE(without_unbuilt(config, {.command = "./configure"})) << "the others need it, too";
   EXPECT_FALSE(without_unbuilt(without(config, {"native", "startup", "browser"}), {.command = "make web"}))
       << "there's no other suite";
 }
 
-// As init writes it for CMake: one command builds the programs of all suites.
+// This is what `init` writes for CMake: one command builds the programs of all suites.
 class WithoutTargets : public testing::Test {
  protected:
   static Config config_for(const std::string& command) {
@@ -119,35 +119,35 @@ class WithoutTargets : public testing::Test {
   }
 };
 
-TEST_F(WithoutTargets, ASuiteGoesWithItsTarget) {
+TEST_F(WithoutTargets, RemovesASuiteWithItsTarget) {
   for (const char* targets : {"quick later", "later quick"}) {
     const std::string command = std::string("cmake --build build --target ") + targets;
-    const std::optional<Config> left = without_unbuilt(config_for(command), {.command = command, .target = "later"});
-    ASSERT_TRUE(left);
-    EXPECT_THAT(left->build.commands, ElementsAre("cmake -B build", "cmake --build build --target quick"));
-    EXPECT_THAT(left->build.artefacts, ElementsAre("build/quick", "words"));
-    ASSERT_EQ(left->suites.size(), 1U);
-    EXPECT_EQ(left->suites[0].name, "quick");
+    const std::optional<Config> remaining = without_unbuilt(config_for(command), {.command = command, .target = "later"});
+    ASSERT_TRUE(remaining);
+    EXPECT_THAT(remaining->build.commands, ElementsAre("cmake -B build", "cmake --build build --target quick"));
+    EXPECT_THAT(remaining->build.artefacts, ElementsAre("build/quick", "words"));
+    ASSERT_EQ(remaining->suites.size(), 1U);
+    EXPECT_EQ(remaining->suites[0].name, "quick");
   }
 }
 
-TEST_F(WithoutTargets, ACommandGoesWithItsOnlyTarget) {
+TEST_F(WithoutTargets, RemovesACommandWithItsOnlyTarget) {
   for (const char* options : {"--target later", "-t later", "--target later --parallel", "-t later -- -k 0"}) {
     const std::string command = std::string("cmake --build later ") + options;
-    const std::optional<Config> left = without_unbuilt(config_for(command), {.command = command, .target = "later"});
-    ASSERT_TRUE(left) << options;
-    EXPECT_THAT(left->build.commands, ElementsAre("cmake -B build")) << options;
+    const std::optional<Config> remaining = without_unbuilt(config_for(command), {.command = command, .target = "later"});
+    ASSERT_TRUE(remaining) << options;
+    EXPECT_THAT(remaining->build.commands, ElementsAre("cmake -B build")) << options;
   }
 }
 
-TEST_F(WithoutTargets, ASuiteGoesWithTheProgramThatNobodyMade) {
+TEST_F(WithoutTargets, RemovesASuiteWhoseProgramWasNotBuilt) {
   const Config config = config_for("cmake --build build");
-  const std::optional<Config> left = without_unbuilt(config, {.artefact = "build/later"});
-  ASSERT_TRUE(left);
-  EXPECT_THAT(left->build.artefacts, ElementsAre("build/quick", "words"));
-  EXPECT_EQ(left->suites.size(), 1U);
+  const std::optional<Config> remaining = without_unbuilt(config, {.artefact = "build/later"});
+  ASSERT_TRUE(remaining);
+  EXPECT_THAT(remaining->build.artefacts, ElementsAre("build/quick", "words"));
+  EXPECT_EQ(remaining->suites.size(), 1U);
   EXPECT_FALSE(without_unbuilt(config, {.artefact = "words"})) << "any suite may read it";
-  EXPECT_FALSE(without_unbuilt(*left, {.artefact = "build/quick"})) << "no suite would be left";
+  EXPECT_FALSE(without_unbuilt(*remaining, {.artefact = "build/quick"})) << "no suite would be left";
 }
 
 }  // namespace

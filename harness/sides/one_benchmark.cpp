@@ -30,7 +30,7 @@ std::vector<std::string> names_in(const std::vector<std::unique_ptr<Arm>>& arms,
 
 std::string whole_name(const std::string& part, const std::vector<std::unique_ptr<Arm>>& arms,
                        const std::vector<std::unique_ptr<Arm>>& others) {
-  constexpr std::size_t most_shown = 5;
+  constexpr std::size_t max_shown = 5;
   const std::vector<std::string> names = names_in(arms, others);
   if (std::ranges::find(names, part) != names.end()) return part;
   const Filter filter({part});
@@ -40,22 +40,22 @@ std::string whole_name(const std::string& part, const std::vector<std::unique_pt
   }
   if (found.empty()) refuse_unknown(part, arms, others);
   if (found.size() == 1) return found[0];
-  const std::size_t all = found.size();
-  found.resize(std::min(all, most_shown));
-  throw Error(Exit::usage, fmt::format("'{}' matches {} benchmarks: {}{}; give more of the name", part, all,
-                                       fmt::join(found, ", "), all > most_shown ? ", ..." : ""));
+  const std::size_t match_count = found.size();
+  found.resize(std::min(match_count, max_shown));
+  throw Error(Exit::usage, fmt::format("'{}' matches {} benchmarks: {}{}; give more of the name", part, match_count,
+                                       fmt::join(found, ", "), match_count > max_shown ? ", ..." : ""));
 }
 
 void refuse_unknown(const std::string& benchmark, const std::vector<std::unique_ptr<Arm>>& arms,
                     const std::vector<std::unique_ptr<Arm>>& others) {
   const std::vector<std::string> names = names_in(arms, others);
   if (std::find(names.begin(), names.end(), benchmark) != names.end()) return;
-  // Google Benchmark adds arguments to the name that the source has.
+  // Google Benchmark appends arguments to the name from the source.
   const auto longer = std::find_if(names.begin(), names.end(),
                                    [&](const std::string& name) { return name.starts_with(benchmark + "/"); });
-  const std::string near = longer != names.end() ? *longer : did_you_mean(benchmark, names);
+  const std::string suggestion = longer != names.end() ? *longer : did_you_mean(benchmark, names);
   throw Error(Exit::usage, fmt::format("there is no benchmark '{}'; {}", benchmark,
-                                       near.empty() ? "list them: swarmperf list" : "did you mean '" + near + "'?"));
+                                       suggestion.empty() ? "list them: swarmperf list" : "did you mean '" + suggestion + "'?"));
 }
 
 void refuse_several(const std::string& benchmark, const std::vector<std::string>& lanes) {

@@ -1,4 +1,4 @@
-// For verbs that measure one benchmark.
+// Looks up a benchmark by name, for commands that measure a single one.
 #pragma once
 
 #include <memory>
@@ -9,19 +9,19 @@
 
 namespace harness {
 
-// A filter that matches this name and no other.
+// Returns a filter that matches exactly this name.
 std::string filter_for(const std::string& benchmark);
 
-// The benchmark that a text means: the one of that name, or else the only one that it matches as a filter. Throws
-// Error(usage) where there is none, or several.
+// Returns the benchmark with this exact name, or else the only one that it matches as a filter. Throws Error(usage) if
+// there is no match, or more than one.
 std::string whole_name(const std::string& part, const std::vector<std::unique_ptr<Arm>>& arms,
                        const std::vector<std::unique_ptr<Arm>>& others = {});
 
-// Throws Error(usage), with a name that is near, where none of the arms has it.
+// Throws Error(usage), suggesting a similar name, if none of the arms has the benchmark.
 void refuse_unknown(const std::string& benchmark, const std::vector<std::unique_ptr<Arm>>& arms,
                     const std::vector<std::unique_ptr<Arm>>& others = {});
 
-// Throws Error(usage) where it was found in several lanes.
+// Throws Error(usage) if the benchmark was found in several lanes.
 void refuse_several(const std::string& benchmark, const std::vector<std::string>& lanes);
 
 }  // namespace harness

@@ -27,14 +27,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Whose file it is, and where the project has it.
-struct Found {
-  std::string file;   // as it was opened; of a compiled module of Python its source
-  std::string place;  // from the root of the repository
-  std::string whose;  // in words
+// A project file that a benchmark read from outside its own version.
+struct ForeignFile {
+  std::string file;  // as opened; for compiled Python modules, the source
+  std::string project_path;  // relative to the repository's root
+  std::string origin;  // for messages, such as "your checkout"
 };
 
-bool ends_with_one(const std::string& path, std::initializer_list<std::string_view> endings) {
+bool ends_with_any(const std::string& path, std::initializer_list<std::string_view> endings) {
   return std::any_of(endings.begin(), endings.end(), [&](std::string_view ending) { return path.ends_with(ending); });
 }
 
@@ -42,7 +42,7 @@ bool is_python(const std::string& path) { return path.ends_with(".py"); }
 
 bool is_code(const std::string& path) {
   return is_python(path) || path.find(".so") != std::string::npos ||
-         ends_with_one(path, {".pyc", ".jar", ".class", ".js", ".mjs", ".cjs", ".wasm", ".rb", ".sh"}) ||
+         ends_with_any(path, {".pyc", ".jar", ".class", ".js", ".mjs", ".cjs", ".wasm", ".rb", ".sh"}) ||
          whole_file(path).value_or("").starts_with(
              "\x7f"
              "ELF");
@@ -51,7 +51,7 @@ bool is_code(const std::string& path) {
 std::string below(const std::string& folder, const std::string& path) {
   return path.starts_with(folder + "/") ? path.substr(folder.size() + 1) : "";
 }
-std::string without_first(const std::string& path) {
+std::string without_first_component(const std::string& path) {
   return path.substr(std::min(path.find('/'), path.size() - 1) + 1);
 }
 
@@ -78,9 +78,9 @@ void prepend_python_path(SuiteSpec& suite, const std::set<std::string>& folders)
       {"env", name + path + (inherited != nullptr && *inherited != 0 ? std::string(":") + inherited : "")});
 }
 
-class OwnFiles {
+class IsolationCheck {
  public:
-  OwnFiles(const BuiltCommit& commit, Repository& repository)
+  IsolationCheck(const BuiltCommit& commit, Repository& repository)
       : version_(*commit.version),
         repository_(repository),
         checkout_(*commit.checkout),
@@ -91,43 +91,43 @@ class OwnFiles {
       version_.footprints->separate_folders = [repository] { remember_separate_folders(repository); };
   }
 
-  // Which installed files a suite of npm read instead of the version's own; "" for none.
+  // A file that a suite read from an npm-installed copy of the project instead of from this version, or "".
   std::string installed_self;
 
-  // Lists the suites as they're started now, and adds the selected benchmarks to `wanted`.
+  // Lists the suites with their current commands, and adds the selected benchmarks to `requests`.
   void list(const Selection& selection, const std::vector<std::string>& lanes, Launcher& launcher,
-            std::vector<Footprints::Wanted>& wanted) {
+            std::vector<Footprints::Wanted>& requests) {
     arms_.clear();
     try {
       std::vector<Unlisted> reported_later;
       arms_ = arms_of(launcher, version_.suites, lanes, &reported_later);
     } catch (const Error& error) {
-      if (error.is_interrupt()) throw;  // The comparison reports other errors, when it asks for the list.
+      if (error.is_interrupt()) throw;  // The comparison reports other errors when it lists the suites.
     }
     for (const std::unique_ptr<Arm>& arm : arms_) {
       std::vector<Benchmark> benchmarks = arm->listing.benchmarks;
       std::erase_if(benchmarks, [&](const Benchmark& benchmark) { return !selected(*arm, benchmark, selection); });
-      wanted.push_back({version_.footprints.get(), arm.get(), std::move(benchmarks)});
+      requests.push_back({version_.footprints.get(), arm.get(), std::move(benchmarks)});
     }
   }
 
-  // Returns whether it has changed the command of a suite, which then has to be traced again.
+  // Returns whether it changed the command of a suite, which then has to be traced again.
   bool check(std::span<const Footprints::Wanted> traced, bool may_redirect) {
     std::map<std::string, std::set<std::string>> python_folders;  // by suite
-    for (const Footprints::Wanted& one : traced) {
-      if (one.footprints != version_.footprints.get()) continue;
+    for (const Footprints::Wanted& request : traced) {
+      if (request.footprints != version_.footprints.get()) continue;
       std::set<const Footprint*> seen;
-      for (const Benchmark& benchmark : one.benchmarks) {
-        const Footprint& footprint = one.footprints->of(*one.arm, benchmark);
+      for (const Benchmark& benchmark : request.benchmarks) {
+        const Footprint& footprint = request.footprints->of(*request.arm, benchmark);
         if (!seen.insert(&footprint).second) continue;
         check_build_folder(benchmark, footprint);
-        const std::vector<Found> foreign = foreign_files(footprint);
+        const std::vector<ForeignFile> foreign = foreign_files(footprint);
         std::set<std::string> folders;
-        for (const Found& found : foreign) {
-          if (may_redirect && is_python_module(found.place)) folders.insert(entry_of(found.place));
+        for (const ForeignFile& found : foreign) {
+          if (may_redirect && is_python_module(found.project_path)) folders.insert(import_root_of(found.project_path));
         }
-        if (!foreign.empty() && folders.empty()) refuse(one.arm->suite, foreign[0]);
-        if (!folders.empty()) python_folders[one.arm->suite.name].merge(folders);
+        if (!foreign.empty() && folders.empty()) refuse(request.arm->suite, foreign[0]);
+        if (!folders.empty()) python_folders[request.arm->suite.name].merge(folders);
       }
     }
     for (SuiteSpec& suite : version_.suites) {
@@ -137,8 +137,8 @@ class OwnFiles {
   }
 
  private:
-  bool is_python_module(const std::string& place) const {
-    return manifest_.contains(place) && ends_with_one(place, {".py", ".so"});
+  bool is_python_module(const std::string& project_path) const {
+    return manifest_.contains(project_path) && ends_with_any(project_path, {".py", ".so"});
   }
 
   // Bazel, for example, builds outside of the checkout, in a folder that depends on the checkout's path.
@@ -147,9 +147,9 @@ class OwnFiles {
       const auto found = manifest_.find(path);
       if (found == manifest_.end() || found->second.is_tracked || found->second.type != ManifestEntry::Type::link)
         return false;
-      std::error_code none;
-      const fs::path target = fs::canonical(own_ + "/" + path, none);
-      return fs::is_directory(target, none) && !lies_in(own_, target);
+      std::error_code ignored;
+      const fs::path target = fs::canonical(own_ + "/" + path, ignored);
+      return fs::is_directory(target, ignored) && !lies_in(own_, target);
     });
   }
 
@@ -172,12 +172,12 @@ class OwnFiles {
                     reaches ? "uses" : "runs too long to see whether it uses"));
   }
 
-  std::vector<Found> foreign_files(const Footprint& footprint) {
-    std::vector<Found> foreign;
+  std::vector<ForeignFile> foreign_files(const Footprint& footprint) {
+    std::vector<ForeignFile> foreign;
     for (const std::string& file : footprint.outside) {
       const auto [known, is_new] = foreign_.try_emplace(file);
       if (is_new) known->second = find(file);
-      if (is_new && known->second && is_of_this_version(*known->second)) known->second.reset();
+      if (is_new && known->second && matches_this_version(*known->second)) known->second.reset();
       if (known->second) foreign.push_back(*known->second);
     }
     for (const std::string& file : footprint.read) {
@@ -186,24 +186,24 @@ class OwnFiles {
     return foreign;
   }
 
-  // Nothing for what is of this version, or of no version.
-  std::optional<Found> find(const std::string& file) {
+  // Returns nothing if the file belongs to this version, or to no version at all.
+  std::optional<ForeignFile> find(const std::string& file) {
     if (const std::string package = path_in_packages(file); !package.empty()) {
-      const std::string place = project_place_of(package);
-      if (place.empty()) return std::nullopt;
-      return Found{file, place, "an installed copy (" + file + ")"};
+      const std::string project_path = project_path_of(package);
+      if (project_path.empty()) return std::nullopt;
+      return ForeignFile{file, project_path, "an installed copy (" + file + ")"};
     }
-    if (const std::string place = below(copies_, file); !place.empty())
-      return Found{file, without_first(place), "the build of another version"};
+    if (const std::string project_path = below(copies_, file); !project_path.empty())
+      return ForeignFile{file, without_first_component(project_path), "the build of another version"};
     const std::string cache = fs::path(copies_).parent_path();
     if (!below(cache, file).empty()) return std::nullopt;
-    const std::string place = below(repository_.root(), file);
-    // Tools look for their settings in the folders above the one where they are started.
-    if (place.empty() || (!below(repository_.root(), cache).empty() && !is_code(file))) return std::nullopt;
-    return Found{file, place, "your checkout"};
+    const std::string project_path = below(repository_.root(), file);
+    // Tools look for their settings in the parents of their working directory.
+    if (project_path.empty() || (!below(repository_.root(), cache).empty() && !is_code(file))) return std::nullopt;
+    return ForeignFile{file, project_path, "your checkout"};
   }
 
-  // Whether it's this very package, as npm installed another version of it. A benchmark may do that to compare both.
+  // Whether the file belongs to another version of this package that npm installed. A benchmark may compare with that.
   bool is_installed_self(const std::string& file) {
     if (!npm_name_) {
       const auto package =
@@ -220,7 +220,7 @@ class OwnFiles {
 
   // Finds the project's own copy of an installed file: in one of the usual layouts, in a member of a workspace, or in a
   // folder that its build installed it into.
-  std::string project_place_of(const std::string& package) {
+  std::string project_path_of(const std::string& package) {
     if (by_name_.empty()) {
       for (const auto& [path, entry] : manifest_) {
         if (entry.type == ManifestEntry::Type::file && path_in_packages("/" + path).empty())
@@ -230,8 +230,8 @@ class OwnFiles {
     const std::string inside = repository_.inside().empty() ? "" : repository_.inside() + "/";
     for (const std::string& start : {inside, std::string()}) {
       for (const char* folder : {"", "src/", "lib/", "python/"}) {
-        std::string place = start + folder + package;
-        if (manifest_.contains(place)) return place;
+        std::string project_path = start + folder + package;
+        if (manifest_.contains(project_path)) return project_path;
       }
     }
     const auto [first, end] = by_name_.equal_range(fs::path(package).filename());
@@ -244,49 +244,49 @@ class OwnFiles {
     return "";
   }
 
-  bool is_of_this_version(const Found& found) {
-    const std::string own = own_ + "/" + found.place;
+  bool matches_this_version(const ForeignFile& found) {
+    const std::string own = own_ + "/" + found.project_path;
     if (fs::is_regular_file(own)) return whole_file(own) == whole_file(found.file);
-    return repository_.has_content(checkout_, found.place, found.file).value_or(!is_code(found.file));
+    return repository_.has_content(checkout_, found.project_path, found.file).value_or(!is_code(found.file));
   }
 
-  // The folder from which Python imports the file.
-  std::string entry_of(const std::string& place) const {
-    fs::path folder = (fs::path(own_) / place).parent_path();
+  // Returns the sys.path entry from which Python imports the file.
+  std::string import_root_of(const std::string& project_path) const {
+    fs::path folder = (fs::path(own_) / project_path).parent_path();
     while (fs::exists(folder / "__init__.py")) folder = folder.parent_path();
     return folder;
   }
 
-  [[noreturn]] void refuse(const SuiteSpec& suite, const Found& found) const {
+  [[noreturn]] void refuse(const SuiteSpec& suite, const ForeignFile& found) const {
     std::string advice = "open it by a path relative to bench.toml, so that each version reads its own";
-    if (is_python_module(found.place)) {
+    if (is_python_module(found.project_path)) {
       advice = "Python prefers that copy even to PYTHONPATH, so uninstall the package from this environment";
-    } else if (!manifest_.contains(found.place) && is_code(found.file)) {
+    } else if (!manifest_.contains(found.project_path) && is_code(found.file)) {
       advice = "let [build] commands in bench.toml make it, and use it by a path relative to bench.toml";
     }
     throw Error(Exit::usage, fmt::format("suite {}: version {} would run with code or data of another version: it read "
                                          "{} from {}; {}",
-                                         suite.name, checkout_.label, found.place, found.whose, advice));
+                                         suite.name, checkout_.label, found.project_path, found.origin, advice));
   }
 
   Version& version_;
   Repository& repository_;
   const Checkout& checkout_;
   const Manifest& manifest_;
-  const std::string copies_, own_;  // folders: of all builds that are kept, and of this one
+  const std::string copies_, own_;  // the folder of all cached builds, and that of this one
   std::vector<std::unique_ptr<Arm>> arms_;
-  std::multimap<std::string, std::string> by_name_;      // paths of the version, by the name of the file
-  std::map<std::string, std::optional<Found>> foreign_;  // by path; nothing if the file is harmless
-  std::optional<std::string> npm_name_;                  // that its package.json gives it, or ""
+  std::multimap<std::string, std::string> by_name_;  // the version's paths, by file name
+  std::map<std::string, std::optional<ForeignFile>> foreign_;  // by path; nothing if the file is harmless
+  std::optional<std::string> npm_name_;  // the name in its package.json, or ""
 };
 
-// Each version has a build folder of its own here, but Python finds packages by other means, too.
+// Without ptrace, each version has its own build folder, but Python can also find packages elsewhere.
 void refuse_untraced_python(std::span<const BuiltCommit> commits) {
   const Version &first = *commits.front().version, &last = *commits.back().version;
   const auto suite = std::ranges::find_if(last.suites, runs_python);
   if (suite == last.suites.end()) return;
   for (const std::string& path : differing_paths(first.footprints->manifest(), last.footprints->manifest())) {
-    if (!ends_with_one(path, {".py", ".so"})) continue;
+    if (!ends_with_any(path, {".py", ".so"})) continue;
     throw Error(Exit::no_verdict,
                 fmt::format("suite {}: this system doesn't allow ptrace, so swarmperf can't check that each version "
                             "imports its own {}; allow it (docker run --cap-add SYS_PTRACE), or run without emulation",
@@ -294,37 +294,37 @@ void refuse_untraced_python(std::span<const BuiltCommit> commits) {
   }
 }
 
-// Then hardly any benchmark will be measured, and a brief trial before the full one would be wasted.
+// If so, hardly any benchmark will be measured, and a brief trial before the full one would be wasted.
 bool differ_only_in_documents(std::span<const BuiltCommit> commits) {
   const Footprints &first = *commits.front().version->footprints, &last = *commits.back().version->footprints;
   return commits.size() > 1 &&
          std::ranges::all_of(differing_paths(first.manifest(), last.manifest()), [&](const std::string& path) {
            const Manifest& manifest = (last.manifest().contains(path) ? last : first).manifest();
-           if (!manifest.at(path).is_tracked) return true;  // Each build writes other logs.
+           if (!manifest.at(path).is_tracked) return true;  // Logs differ with every build.
            return is_document(path) || path.starts_with(".github") || path == "docs" || path.starts_with("docs/");
          });
 }
 
-// The other versions take over the trials of the first one where they can, and only need their own for the rest.
-void trace_versions(std::span<const Footprints::Wanted> wanted, const Footprints* first, bool is_first_full,
+// The other versions reuse the first one's trials where they can, and only run their own for the rest.
+void trace_versions(std::span<const Footprints::Wanted> requests, const Footprints* first, bool is_first_full,
                     std::size_t cores, Listener& listener) {
-  bool has_said = false;
-  const auto say = [&](const std::set<std::string>& names) {
-    if (std::exchange(has_said, true)) return;
+  bool has_announced = false;
+  const auto announce = [&](const std::set<std::string>& names) {
+    if (std::exchange(has_announced, true)) return;
     listener.say(names.size() == 1
                      ? fmt::format("trial  running {} once, to see which files it uses", *names.begin())
                      : fmt::format("trial  running {} benchmarks once, to see which files they use", names.size()));
   };
-  std::vector<Footprints::Wanted> of_first;
-  std::ranges::copy_if(wanted, std::back_inserter(of_first),
-                       [&](const Footprints::Wanted& one) { return one.footprints == first; });
-  if (is_first_full) Footprints::trace_all(of_first, TrialLength::full, cores, listener, say);
-  for (const Footprints::Wanted& one : wanted) {
-    for (const Footprints::Wanted& other : of_first) {
-      if (one.footprints != first) one.footprints->adopt(*one.arm, *other.footprints, *other.arm);
+  std::vector<Footprints::Wanted> first_requests;
+  std::ranges::copy_if(requests, std::back_inserter(first_requests),
+                       [&](const Footprints::Wanted& request) { return request.footprints == first; });
+  if (is_first_full) Footprints::trace_all(first_requests, TrialLength::full, cores, listener, announce);
+  for (const Footprints::Wanted& request : requests) {
+    for (const Footprints::Wanted& other : first_requests) {
+      if (request.footprints != first) request.footprints->adopt(*request.arm, *other.footprints, *other.arm);
     }
   }
-  Footprints::trace_all(wanted, TrialLength::brief, cores, listener, say);
+  Footprints::trace_all(requests, TrialLength::brief, cores, listener, announce);
 }
 
 }  // namespace
@@ -336,18 +336,18 @@ std::string keep_to_own_files(std::span<const BuiltCommit> commits, Repository& 
     refuse_untraced_python(commits);
     return "";
   }
-  std::deque<OwnFiles> versions;
+  std::deque<IsolationCheck> versions;
   for (const BuiltCommit& commit : commits) versions.emplace_back(commit, repository);
   const std::size_t cores = std::min(launcher.untimed_places().size(), measuring.cores.value_or(SIZE_MAX));
   // A package that's redirected may import another one that has to be redirected, too.
-  constexpr int most_rounds = 3;
+  constexpr int max_rounds = 3;
   for (int round = 1, redirected = 1; redirected > 0; ++round) {
-    std::vector<Footprints::Wanted> wanted;
-    for (OwnFiles& version : versions) version.list(selection, measuring.lanes, launcher, wanted);
-    trace_versions(wanted, commits.front().version->footprints.get(),
+    std::vector<Footprints::Wanted> requests;
+    for (IsolationCheck& version : versions) version.list(selection, measuring.lanes, launcher, requests);
+    trace_versions(requests, commits.front().version->footprints.get(),
                    skips_unchanged && differ_only_in_documents(commits), cores, listener);
     redirected = 0;
-    for (OwnFiles& version : versions) redirected += version.check(wanted, round < most_rounds) ? 1 : 0;
+    for (IsolationCheck& version : versions) redirected += version.check(requests, round < max_rounds) ? 1 : 0;
   }
   return versions.back().installed_self;
 }

@@ -1,5 +1,6 @@
-// Does a version run its own files? All versions are built in one folder, and a package may be installed from the
-// user's checkout: then a process of the old version can load code of the new one, and both take equally long.
+// Checks that each version runs only its own files. All versions are built in one folder, and a package may be
+// installed from the user's checkout. The old version could then load the new one's code, and both would seem equally
+// fast.
 #pragma once
 
 #include <span>
@@ -22,15 +23,15 @@ struct BuiltCommit {
   const Checkout* checkout;
 };
 
-// Traces each selected benchmark of these versions. Python is told to look for packages in the version first, if it
-// found those of another one. Throws NeedsSeparateFolders, or Error(usage) for any other file whose content isn't that
-// of the version. Returns a file of this very project that npm installed from elsewhere and the last version read, or
-// "": it may be there to be compared with. If `skips_unchanged`, the trials may also serve to leave benchmarks out.
+// Traces each selected benchmark of these versions. If Python imported another version's packages, PYTHONPATH is set to
+// prefer the version's own. Throws NeedsSeparateFolders, or Error(usage) for any other file whose content isn't the
+// version's. Returns a file that the last version read from an npm-installed copy of the project, or ""; that may be an
+// intended comparison. If `skips_unchanged` is set, the trials may also be used to skip benchmarks.
 std::string keep_to_own_files(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
                               const Measuring& measuring, Launcher& launcher, Listener& listener,
                               bool skips_unchanged = false);
 
-// The same for all benchmarks of one version.
+// Checks all benchmarks of a single version.
 std::string keep_to_own_files(Version& version, Repository& repository, const Checkout& checkout, Launcher& launcher);
 
 }  // namespace harness

@@ -31,12 +31,12 @@ using nlohmann::json;
 
 constexpr double install_limit_s = 3600;
 
-// How a suite's command reaches Python.
+// Describes how a suite's command starts Python.
 struct PythonStart {
   std::vector<std::string> python = {"python3"};  // starts the interpreter that the suite would use
   std::size_t runner_words = 0;                   // 2 for `poetry run`
-  bool has_own_environment = false;               // it's in the version's tree, made by its build or by `uv run`
-  bool names_interpreter = false;                 // the program is a script whose first line has Python's path
+  bool has_own_environment = false;  // It's in the version's tree, created by the build or by `uv run`.
+  bool names_interpreter = false;  // The program is a script whose shebang line has Python's path.
 };
 
 bool is_python_name(const fs::path& program) {
@@ -99,12 +99,12 @@ void start_in_environment(SuiteSpec& suite, const PythonStart& start, const fs::
   auto program = command.begin() + std::ptrdiff_t(program_word(command));
   program = command.erase(program, program + std::ptrdiff_t(start.runner_words));
   const fs::path named = *program, python = environment / "bin/python";
-  const fs::path own = environment / "bin" / named.filename(), lent = borrowed / "bin" / named.filename();
+  const fs::path own = environment / "bin" / named.filename(), borrowed_program = borrowed / "bin" / named.filename();
   const bool is_installed = named.is_absolute() || !named.has_parent_path();
   if (is_python_name(named)) {
     *program = python;
-  } else if (is_installed && (fs::exists(own) || fs::exists(lent))) {
-    *program = fs::exists(own) ? own : lent;
+  } else if (is_installed && (fs::exists(own) || fs::exists(borrowed_program))) {
+    *program = fs::exists(own) ? own : borrowed_program;
   } else if (start.names_interpreter) {
     *program = found_in_path(*program);
     command.insert(program, python);
@@ -116,7 +116,7 @@ void start_in_environment(SuiteSpec& suite, const PythonStart& start, const fs::
                               path == nullptr ? "/usr/bin:/bin" : path)});
 }
 
-// A requirements file can include one of any name.
+// A requirements file can include another file with any name.
 bool may_declare_packages(const fs::path& file) {
   static const std::set<std::string> names = {"pyproject.toml", "setup.cfg", "setup.py",    "uv.lock",
                                               "poetry.lock",    "pdm.lock",  "Pipfile.lock"};
@@ -131,7 +131,7 @@ json pyproject_as_json(const fs::path& file) {
     const json content = json::parse(text.str(), nullptr, false);
     return content.is_object() ? content : json::object();
   } catch (const Error&) {
-    return json::object();  // pytest will say what's wrong with it
+    return json::object();  // pytest will report the syntax error.
   }
 }
 
@@ -144,7 +144,7 @@ class PythonEnvironments {
     const auto has_python = [](const Version* version) {
       return std::ranges::any_of(version->suites, [](const SuiteSpec& s) { return python_start_of(s).has_value(); });
     };
-    if (!std::ranges::all_of(versions_, has_python) || !describe(checkouts)) return;
+    if (!std::ranges::all_of(versions_, has_python) || !prepare_script_input(checkouts)) return;
     for (const std::size_t side : {0U, 1U}) {
       for (SuiteSpec& suite : versions_[side]->suites) {
         if (const std::optional<PythonStart> start = python_start_of(suite)) change_command(suite, *start, side);
@@ -155,8 +155,8 @@ class PythonEnvironments {
  private:
   fs::path root_of(std::size_t side) const { return repository_.build_folder(versions_[side]->build.key); }
 
-  // Writes the script's question. Returns false if no file differs that could matter.
-  bool describe(const std::array<const Checkout*, 2>& checkouts) {
+  // Prepares the input for the Python script. Returns false if no relevant file differs.
+  bool prepare_script_input(const std::array<const Checkout*, 2>& checkouts) {
     std::array<std::set<std::string>, 2> files;
     for (const std::size_t side : {0U, 1U}) {
       files[side] = repository_.files_of(*checkouts[side]);
@@ -175,7 +175,7 @@ class PythonEnvironments {
       for (const std::string& file : files[side]) {
         if (fs::path(file).filename() == "pyproject.toml") pyprojects[file] = pyproject_as_json(root_of(side) / file);
       }
-      question_["versions"].push_back({{"root", root_of(side)}, {"files", files[side]}, {"pyprojects", pyprojects}});
+      script_input_["versions"].push_back({{"root", root_of(side)}, {"files", files[side]}, {"pyprojects", pyprojects}});
       for (const SuiteSpec& suite : versions_[side]->suites) {
         if (!python_start_of(suite)) continue;
         const fs::path start = (repository_.inside() / behind_env(suite.command).entered).lexically_normal();
@@ -183,9 +183,9 @@ class PythonEnvironments {
         for (const std::string& word : suite.command) named.insert((start / word).lexically_normal());
       }
     }
-    question_["starts"] = starts;
-    question_["named"] = named;
-    question_["cache"] = fs::path(repository_.lock_file()).parent_path() / "python";
+    script_input_["starts"] = starts;
+    script_input_["named"] = named;
+    script_input_["cache"] = fs::path(repository_.lock_file()).parent_path() / "python";
     return true;
   }
 
@@ -196,17 +196,17 @@ class PythonEnvironments {
                     why));
   }
 
-  json ask(const PythonStart& start) {
+  json run_environment_script(const PythonStart& start) {
     const TemporaryFolder folder;
     write_python_hooks(folder.path);
-    question_["has_own_environment"] = start.has_own_environment;
-    std::ofstream(folder.path + "/question") << question_.dump(-1, ' ', false, json::error_handler_t::replace);
+    script_input_["has_own_environment"] = start.has_own_environment;
+    std::ofstream(folder.path + "/question") << script_input_.dump(-1, ' ', false, json::error_handler_t::replace);
     std::string line;
     for (const std::string& word : start.python) line += quoted(word) + " ";
     const std::string log = folder.path + "/log";
     line += fmt::format("-B {0}/swarmperf_environment.py {0}/question {0}/answer > {1} 2>&1", quoted(folder.path),
                         quoted(log));
-    // Poetry and pyenv choose the interpreter by the folder.
+    // Poetry and pyenv choose the interpreter by the working directory.
     const std::string project = fs::path(repository_.root()) / repository_.inside();
     const ShellResult result =
         shell_for_build(line, project, {}, install_limit_s, log, [&](const std::string& text) { listener_.say(text); });
@@ -225,11 +225,11 @@ class PythonEnvironments {
 
   void change_command(SuiteSpec& suite, const PythonStart& start, std::size_t side) {
     const auto [known, is_new] = answers_.try_emplace({start.python, start.has_own_environment});
-    if (is_new) known->second = ask(start);
+    if (is_new) known->second = run_environment_script(start);
     const json& answer = known->second;
     if (answer["files"].empty()) return;
     if (start.has_own_environment) {
-      // The user's own value of this variable would send both versions of `uv run` to one environment.
+      // If the user has set this variable, `uv run` would use the same environment for both versions.
       const fs::path environment = suite.folder / behind_env(suite.command).entered / ".venv";
       suite.command.insert(suite.command.begin(), {"env", "UV_PROJECT_ENVIRONMENT=" + environment.string()});
       return;
@@ -243,7 +243,7 @@ class PythonEnvironments {
   const std::array<Version*, 2> versions_;
   Repository& repository_;
   Listener& listener_;
-  json question_;
+  json script_input_;
   std::string first_changed_;
   std::map<std::pair<std::vector<std::string>, bool>, json> answers_;  // by interpreter
 };

@@ -8,19 +8,19 @@
 
 namespace harness {
 
-Config config_of(Repository& repository, const Checkout& checkout, const std::optional<Config>& otherwise,
+Config config_of(Repository& repository, const Checkout& checkout, const std::optional<Config>& fallback,
                  bool& was_absent) {
   was_absent = false;
   if (const auto text = repository.file_of(checkout, "bench.toml")) {
-    // init writes one without a suite for a project that has no benchmarks yet.
-    const auto without = otherwise ? WithoutSuites::accepted : WithoutSuites::refused;
-    Config config = parse_config(*text, checkout.label + ":bench.toml", "", without);
+    // `init` writes a file without suites for a project that has no benchmarks yet.
+    const auto empty_suites = fallback ? WithoutSuites::accepted : WithoutSuites::refused;
+    Config config = parse_config(*text, checkout.label + ":bench.toml", "", empty_suites);
     if (!config.suites.empty()) return config;
   }
   was_absent = true;
-  if (otherwise && !otherwise->suites.empty()) return *otherwise;
+  if (fallback && !fallback->suites.empty()) return *fallback;
   const std::string version = checkout.label == "work tree" ? "the work tree" : "commit '" + checkout.label + "'";
-  if (otherwise) {
+  if (fallback) {
     throw Error(Exit::usage,
                 "neither the bench.toml here nor that of " + version +
                     " has a [[suite]], so there is nothing to measure; add one with the name and the command of your "

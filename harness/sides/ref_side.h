@@ -1,4 +1,4 @@
-// A ref as something to measure: its own bench.toml says how it is built, and which suites that gives.
+// Turns a commit into a version that can be measured. Its own bench.toml defines the build and the suites.
 #pragma once
 
 #include <functional>
@@ -15,20 +15,20 @@
 
 namespace harness {
 
-// The bench.toml of that tree. If there is none, or it has no suite, it `was_absent`, and `otherwise` is taken. Throws
-// Error(usage) where neither has one.
-Config config_of(Repository& repository, const Checkout& checkout, const std::optional<Config>& otherwise,
+// Reads the bench.toml of a checkout. If it's missing or has no suite, this sets `was_absent` and returns `fallback`.
+// Throws Error(usage) if that has no suite either.
+Config config_of(Repository& repository, const Checkout& checkout, const std::optional<Config>& fallback,
                  bool& was_absent);
 
-// The suites as they are started in a folder that holds a build, with the layouts that each can have.
+// Returns the suites with `folder`, which holds a build, as their working directory, and with their available layouts.
 std::vector<SuiteSpec> started_in(std::vector<SuiteSpec> suites, const std::string& folder);
 
-// Builds it, or takes it from the cache. Throws Error(build) where it does not build.
+// Builds the commit, or takes it from the cache. Throws Error(build) if the build fails.
 Version built_version(Repository& repository, const Checkout& checkout, const Config& config, Layout layout,
                       const std::function<void(const std::string&)>& say);
 
-// Of commands that go over many commits: whether the error says something of one of them, so that others can still be
-// measured, and what.
+// For commands that process many commits: whether an error only concerns one commit, so that the others can still be
+// measured, and the reason to show for it.
 bool is_of_the_commit(const Error& error);
 std::string why_not(const Error& error);
 

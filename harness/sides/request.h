@@ -1,4 +1,4 @@
-// What to measure, as plain values. The command line fills them in, as any program can.
+// The settings of a comparison, as plain values. The command line fills them in, and so can any other program.
 #pragma once
 
 #include <cstdint>
@@ -18,10 +18,10 @@ namespace harness {
 struct Measuring {
   Filter filter = {};
   std::vector<std::string> lanes = {};        // globs; none: the best lane of each suite
-  std::optional<double> time_limit_s = {};    // of the whole measurement
+  std::optional<double> time_limit_s = {};  // for the whole measurement
   std::optional<double> launch_limit_s = {};  // for one process, instead of that of bench.toml
   std::optional<std::uint64_t> seed = {};     // for all random choices; default: a random one
-  std::optional<std::size_t> cores = {};      // that a comparison may use at the same time; default: all that suit
+  std::optional<std::size_t> cores = {};  // the most that a comparison may use; default: all suitable ones
   Word<SuiteKind> suite_kind = {};            // for a suite that's given as a command, not in bench.toml
   PrintedNumbers numbers = {};                // printed by such a suite of the kind `metric`
   std::string prepare = {};                   // a shell command that runs before each process of such a suite
@@ -40,11 +40,11 @@ struct Request {
   Source base = {}, head = {};  // both of one kind
   SessionKind kind = SessionKind::ab;
   Measuring measuring = {};
-  std::optional<double> tolerance = {};  // a share, instead of the policy's
-  std::optional<double> precision = {};  // measure decided benchmarks until their interval is this narrow, a share
+  std::optional<double> tolerance = {};  // a fraction; overrides the policy's
+  std::optional<double> precision = {};  // keep measuring decided benchmarks until the interval is this narrow
   std::optional<Layout> layout = {};     // how to build refs; default: shuffled if times are measured
   std::optional<Pairing> pairing = {};   // default: the best one for each benchmark
-  std::vector<std::string> tags = {};    // instead of the policy's
+  std::vector<std::string> tags = {};  // override the policy's
   std::vector<Word<Metric>> metrics = {};
   std::string release = {};                  // a ref or pattern of tags; head is also compared with this release
   bool all = false;                          // also measure benchmarks that run unchanged code
@@ -52,7 +52,7 @@ struct Request {
   bool resume = false;                       // continue the newest such comparison that was interrupted
   bool own_only = false;                     // leave competitors out
   std::vector<std::string> head_files = {};  // paths that base takes from head, such as new benchmarks; for refs
-  std::size_t versions = 1;  // how many are compared with base, each in its own request; they share the error
+  std::size_t versions = 1;  // number of requests that compare with this base; they share the error rate
   std::string pair = {};     // "old,new": two benchmarks of base that are compared with each other; head is base
 };
 

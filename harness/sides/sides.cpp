@@ -45,19 +45,19 @@ bool any_shuffled(const Version& side) {
                      [](const SuiteSpec& suite) { return !suite.layouts.empty(); });
 }
 
-// Whether the code that is measured was linked, and not made while it runs.
+// Whether the measured code comes from a linker, rather than being interpreted or compiled at run time.
 bool is_linked(const SuiteSpec& suite) {
   constexpr SuiteKind others[] = {SuiteKind::asv,    SuiteKind::benchmarkjs, SuiteKind::jmh,   SuiteKind::mitata,
                                   SuiteKind::pytest, SuiteKind::tinybench,   SuiteKind::vitest};
   return std::find(std::begin(others), std::end(others), suite.kind) == std::end(others);
 }
 
-// Executables that were to be linked in many orders, and were not.
-void tell_unshuffled(const Version& side, std::vector<Finding>& findings) {
+// Warns about executables that should have been linked in several orders, but weren't.
+void warn_if_unshuffled(const Version& side, std::vector<Finding>& findings) {
   for (const SuiteSpec& suite : side.suites) {
     const std::string executable = program_path(suite.command);
     if (!is_linked(suite) || !suite.layouts.empty()) continue;
-    if (fs::path(executable).is_absolute()) continue;  // not ours to link
+    if (fs::path(executable).is_absolute()) continue;  // The project doesn't build it.
     if (!fs::is_regular_file(fs::path(suite.folder) / executable)) continue;
     const std::string why = layouts_obstacle(suite.folder, executable);
     const Finding finding =
@@ -66,7 +66,7 @@ void tell_unshuffled(const Version& side, std::vector<Finding>& findings) {
   }
 }
 
-// Folders and commands are taken as they are; `side` names them in messages.
+// Commands and folders are measured as they are. `side` names them in messages.
 Version from_command(const std::string& line, const char* side, const Measuring& measuring, const std::string& store) {
   const SuiteSpec suite = suite_of(line, side, measuring);
   Version version;
@@ -75,8 +75,8 @@ Version from_command(const std::string& line, const char* side, const Measuring&
   return version;
 }
 
-// A command is one benchmark, which is called as it is: two that are compared need one name.
-void call_both_alike(SuiteSpec& base, SuiteSpec& head) {
+// A command is a single benchmark that is named after it, but two commands need a common name to be compared.
+void give_common_name(SuiteSpec& base, SuiteSpec& head) {
   if (base.name != head.name) base.name = head.name = base.name + " -> " + head.name;
 }
 
@@ -97,7 +97,7 @@ std::vector<Acknowledgement> acknowledgements_of(Repository& repository, const C
   return parse_acknowledgements(*text, checkout.label + ":" + acknowledgements_path);
 }
 
-// Where nothing is a ref, the project's files as they are speak for both sides.
+// If neither side is a commit, the project's current files provide the policy for both.
 void read_policy_here(const std::string& project, Sides& sides) {
   const Config config = *read_config(project, WithoutSuites::accepted);
   sides.policy = config.policy;
@@ -106,7 +106,7 @@ void read_policy_here(const std::string& project, Sides& sides) {
   if (const auto text = whole_file(path)) sides.policy.acknowledgements = parse_acknowledgements(*text, path);
 }
 
-// The words by which a text would speak of what a filter asks for.
+// Returns the words to search for in the sources, to see whether a filter can match anything.
 std::vector<std::string> words_of(const Filter& filter) {
   constexpr std::size_t shortest = 3;
   std::vector<std::string> words;
@@ -125,25 +125,25 @@ std::vector<std::string> words_of(const Filter& filter) {
   return words;
 }
 
-// A slip in a filter is cheaper to notice before anything is built. Names may be put together by macros, so nothing is
-// refused for it.
-void doubt_filter(const Filter& filter, Repository& repository, const Checkout& head, Tools& tools) {
+// It's cheaper to notice a typo in a filter before anything is built. Macros may assemble benchmark names, so this only
+// prints a note.
+void warn_about_filter_typo(const Filter& filter, Repository& repository, const Checkout& head, Tools& tools) {
   const std::vector<std::string> words = words_of(filter);
-  if (!filter.includes() || words.empty() || knows_build_here(tools)) return;  // that one said what it has not
+  if (!filter.includes() || words.empty() || knows_build_here(tools)) return;  // preflight.h has checked it.
   std::vector<std::string> known;
   for (const StoredSeries& s : tools.store.history().series()) {
     if (filter.matches(s.series.benchmark)) return;
     known.push_back(s.series.benchmark);
   }
   if (repository.mentions(head, words)) return;
-  const std::string near = did_you_mean(filter.patterns().front(), known);
+  const std::string suggestion = did_you_mean(filter.patterns().front(), known);
   tools.listener.say(
       fmt::format("note: nothing in this project is called '{}'{}; it's built all the same, to make sure",
-                  fmt::join(words, "', '"), near.empty() ? "" : "; did you mean '" + near + "'?"));
+                  fmt::join(words, "', '"), suggestion.empty() ? "" : "; did you mean '" + suggestion + "'?"));
 }
 
-// Whether two versions name the same programs, so that one has a benchmark of the other unless its sources changed.
-bool are_alike(const std::vector<SuiteSpec>& a, const std::vector<SuiteSpec>& b) {
+// Whether two versions run the same commands, so that they have the same benchmarks unless their sources changed.
+bool have_same_commands(const std::vector<SuiteSpec>& a, const std::vector<SuiteSpec>& b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(),
                     [](const SuiteSpec& one, const SuiteSpec& other) { return one.command == other.command; });
 }
@@ -151,10 +151,10 @@ bool are_alike(const std::vector<SuiteSpec>& a, const std::vector<SuiteSpec>& b)
 // Leaves out files that only the new version's tree has, such as data of a new benchmark: no build can make them.
 void leave_out_new_files(BuildRecipe& build, Repository& repository, const Checkout& base, const Checkout& head) {
   const std::set<std::string> before = repository.files_of(base), now = repository.files_of(head);
-  std::vector<std::string> left = build.artefacts;
-  std::erase_if(left, [&](const std::string& artefact) {
+  std::vector<std::string> remaining = build.artefacts;
+  std::erase_if(remaining, [&](const std::string& artefact) {
     std::string path = (fs::path(repository.inside()) / artefact).lexically_normal();
-    if (path.ends_with('/')) path.pop_back();  // of a folder, as init writes it
+    if (path.ends_with('/')) path.pop_back();  // `init` ends folders with a slash.
     const std::string folder = path + "/";
     const auto has = [&](const std::set<std::string>& files) {
       const auto next = files.lower_bound(folder);
@@ -162,25 +162,25 @@ void leave_out_new_files(BuildRecipe& build, Repository& repository, const Check
     };
     return has(now) && !has(before);
   });
-  build.artefacts = std::move(left);
+  build.artefacts = std::move(remaining);
 }
 
-// Builds an old version by the bench.toml of the new one, which may name suites that came with the change.
+// Builds an old version with the new version's bench.toml, which may list suites that the change added.
 Version built_without_new_suites(Repository& repository, const Checkout& base, Config config, Layout layout,
                                  const std::function<void(const std::string&)>& say, std::vector<Finding>& findings) {
   for (;;) {
     try {
       return built_version(repository, base, config, layout, say);
     } catch (const FailedBuild& error) {
-      std::optional<Config> left = without_unbuilt(config, error.unbuilt);
-      if (!left) throw;
+      std::optional<Config> remaining = without_unbuilt(config, error.unbuilt);
+      if (!remaining) throw;
       for (const SuiteSpec& suite : config.suites) {
-        if (std::ranges::find(left->suites, suite.name, &SuiteSpec::name) != left->suites.end()) continue;
+        if (std::ranges::find(remaining->suites, suite.name, &SuiteSpec::name) != remaining->suites.end()) continue;
         const std::string why = "suite " + suite.name + " doesn't build there, so its benchmarks count as new";
         say("note: base: " + why);
         findings.push_back(notices::unlisted_side(suite.name, "base", why));
       }
-      config = std::move(*left);
+      config = std::move(*remaining);
     }
   }
 }
@@ -224,33 +224,33 @@ Sides from_refs(const Request& request, Tools& tools) {
   const auto without_suites = request.head.text.empty() ? WithoutSuites::refused : WithoutSuites::accepted;
   if (!project.empty()) here = read_config(project, without_suites);
   bool head_absent = false, base_absent = false;
-  const std::set<std::string> needless =
+  const std::set<std::string> unneeded =
       here ? needless_suites(*here, request.measuring, tools) : std::set<std::string>();
-  const Config head_config = without(config_of(repository, head, here, head_absent), needless);
-  const Config base_config = without(config_of(repository, base, head_config, base_absent), needless);
-  Policy heads = head_config.policy;
-  heads.acknowledgements = acknowledgements_of(repository, head);
+  const Config head_config = without(config_of(repository, head, here, head_absent), unneeded);
+  const Config base_config = without(config_of(repository, base, head_config, base_absent), unneeded);
+  Policy head_policy = head_config.policy;
+  head_policy.acknowledgements = acknowledgements_of(repository, head);
   sides.policy = base_config.policy;
   sides.policy.acknowledgements = acknowledgements_of(repository, base);
-  sides.findings = gate::policy_edits(sides.policy, heads);
+  sides.findings = gate::policy_edits(sides.policy, head_policy);
   if (!chosen.remark.empty()) sides.findings.push_back(notices::part_of_branch("", chosen.remark));
   sides.renames = head_config.renames;
   if (base_absent) {
     sides.findings.push_back((head_absent ? notices::policy_of_work_tree : notices::policy_of_change)("bench.toml"));
   }
   const Layout layout = layout_of(request, in_force(sides.policy, request));
-  doubt_filter(request.measuring.filter, repository, head, tools);
-  // Head first: a filter that was mistyped is seen before base is built.
+  warn_about_filter_typo(request.measuring.filter, repository, head, tools);
+  // Build head first, so that a mistyped filter is noticed before base is built.
   sides.head = built_version(repository, head, head_config, layout, say);
   if (request.measuring.filter.includes()) {
-    std::vector<Unlisted> told_later;
-    const auto arms = arms_of(tools.launcher, sides.head.suites, request.measuring.lanes, &told_later);
+    std::vector<Unlisted> reported_later;
+    const auto arms = arms_of(tools.launcher, sides.head.suites, request.measuring.lanes, &reported_later);
     if (!any_matches(arms, request.measuring.filter)) {
       const std::vector<std::string> words = words_of(request.measuring.filter);
-      const bool may_be_lost = !told_later.empty() || words.empty() ||
-                               !are_alike(base_config.suites, head_config.suites) ||
+      const bool may_be_in_base = !reported_later.empty() || words.empty() ||
+                               !have_same_commands(base_config.suites, head_config.suites) ||
                                repository.differ_in(base, head, words);
-      if (!may_be_lost) refuse_unmatched(arms, request.measuring.filter);
+      if (!may_be_in_base) refuse_unmatched(arms, request.measuring.filter);
       say("no benchmark of the new version matches the filter; building the old one to see if it does");
     }
   }
@@ -261,9 +261,9 @@ Sides from_refs(const Request& request, Tools& tools) {
   }
   try {
     if (base_absent) {
-      Config lent = base_config;
-      leave_out_new_files(lent.build, repository, built, head);
-      sides.base = built_without_new_suites(repository, built, std::move(lent), layout, say, sides.findings);
+      Config borrowed_config = base_config;
+      leave_out_new_files(borrowed_config.build, repository, built, head);
+      sides.base = built_without_new_suites(repository, built, std::move(borrowed_config), layout, say, sides.findings);
     } else {
       sides.base = built_version(repository, built, base_config, layout, say);
     }
@@ -307,7 +307,7 @@ Sides from_refs(const Request& request, Tools& tools) {
   }
   sides.layout = "as-built";
   if (layout == Layout::as_built) return sides;
-  for (const Version* side : {&sides.base, &sides.head}) tell_unshuffled(*side, sides.findings);
+  for (const Version* side : {&sides.base, &sides.head}) warn_if_unshuffled(*side, sides.findings);
   sides.layout = any_shuffled(sides.base) && any_shuffled(sides.head) ? "shuffled" : "aligned";
   return sides;
 }
@@ -321,8 +321,8 @@ Sides from_isolated_refs(const Request& request, Tools& tools) {
   }
 }
 
-// Of finished executables or builds: nothing is compiled, and their layout is what it is.
-Sides as_they_are(const Request& request, Tools& tools) {
+// Uses existing executables or builds. Nothing is compiled, so their layout is fixed.
+Sides from_existing_builds(const Request& request, Tools& tools) {
   Sides sides;
   const std::string project = find_project("."), store = tools.store.path();
   const bool are_commands = request.base.kind == Source::Kind::command;
@@ -330,7 +330,7 @@ Sides as_they_are(const Request& request, Tools& tools) {
   if (are_commands) {
     sides.base = from_command(request.base.text, "base", request.measuring, store);
     sides.head = from_command(request.head.text, "head", request.measuring, store);
-    if (is_whole_program(request.measuring.suite_kind)) call_both_alike(sides.base.suites[0], sides.head.suites[0]);
+    if (is_whole_program(request.measuring.suite_kind)) give_common_name(sides.base.suites[0], sides.head.suites[0]);
     sides.policy.tags.clear();
     sides.unlike_layouts = "executable";
   } else {
@@ -346,11 +346,11 @@ Sides as_they_are(const Request& request, Tools& tools) {
   }
   const Build &base = sides.base.build, &head = sides.head.build;
   sides.is_one_build = (are_commands && base.key == head.key) || run_the_same(base, head);
-  // One build has one layout. Two benchmarks of it that are compared with each other still have two places in it.
+  // A single build has a single layout, but two of its benchmarks are still at different addresses.
   const bool is_any_linked = std::any_of(sides.head.suites.begin(), sides.head.suites.end(), is_linked);
   if ((sides.is_one_build && request.pair.empty()) || !is_any_linked) sides.unlike_layouts.clear();
   sides.layout = any_shuffled(sides.base) && any_shuffled(sides.head) ? "shuffled" : "as-built";
-  // Equal executables have equal keys; the sides must still be two builds.
+  // Identical executables have the same key, but the sides must remain two distinct builds.
   sides.base.build.key += "-base";
   sides.head.build.key += "-head";
   return sides;
@@ -362,8 +362,8 @@ Sides sides_of(const Request& request, Tools& tools) {
   if (request.base.kind != request.head.kind)
     throw Error(Exit::usage, "both versions have to be of one kind: two commits, two build folders or two executables");
   Sides sides =
-      request.base.kind == Source::Kind::ref ? from_isolated_refs(request, tools) : as_they_are(request, tools);
-  if (!request.pair.empty()) sides.is_one_build = false;  // its benchmarks may well differ
+      request.base.kind == Source::Kind::ref ? from_isolated_refs(request, tools) : from_existing_builds(request, tools);
+  if (!request.pair.empty()) sides.is_one_build = false;  // Its two benchmarks may well differ.
   if (sides.is_one_build) sides.findings.push_back(notices::one_build(""));
   for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
   return sides;
@@ -378,7 +378,7 @@ Selection selection_of(const Request& request, const Sides& sides) {
   // An explicit filter overrides the default tags.
   if (!selection.filter.includes()) selection.tags = sides.policy.tags;
   if (!request.tags.empty()) selection.tags = request.tags;
-  std::erase(selection.tags, "");  // an empty one asks for all
+  std::erase(selection.tags, "");  // An empty tag selects all benchmarks.
   selection.own_only = request.own_only;
   selection.renames = sides.renames;
   return selection;

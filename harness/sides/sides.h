@@ -1,4 +1,4 @@
-// Prepares the two sides of a comparison: builds refs, or takes folders with builds or commands as they are.
+// Prepares the two versions of a comparison: it builds commits, or uses existing build folders or commands.
 #pragma once
 
 #include <map>
@@ -25,17 +25,17 @@ struct Version {
 
 struct Sides {
   Version base, head;
-  Policy policy;                  // that of base, if it has one
+  Policy policy;  // base's policy, if it has one
   std::vector<Rename> renames;    // declared by head
   std::vector<Finding> findings;  // about the sides themselves
-  std::string layout;             // that of the code: shuffled, aligned (one order) or as-built
+  std::string layout;  // code layout: "shuffled", "aligned" (a single order) or "as-built"
   // "executable" or "build" if the layouts of the two can differ, which may change times by a few per cent; else "".
   std::string unlike_layouts = {};
   bool is_one_build = false;  // any difference between the sides is noise
-  // For refs: which commits are judged, and which functions they edit.
+  // These are only set for commits: which ones are judged, and which functions they edit.
   JudgedCommits commits = {};
   EditedFunctions edited = {};
-  std::map<std::string, std::vector<std::string>> added_benchmarks = {};  // by file (unrun.h)
+  std::map<std::string, std::vector<std::string>> added_benchmarks = {};  // by file (unregistered_benchmarks.h)
 };
 
 // Throws Error(usage) if a side doesn't exist, and Error(build) if it doesn't build.

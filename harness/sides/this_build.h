@@ -1,4 +1,4 @@
-// What is measured where no ref is named: the suites of bench.toml here, or a bare command.
+// The build that is measured if no commit is named: the suites of the current bench.toml, or a bare command.
 #pragma once
 
 #include <string>
@@ -10,12 +10,12 @@
 
 namespace harness {
 
-// The suite that a bare command is. Throws Error(usage), which says `whose` it is, where the command is empty.
-SuiteSpec suite_of(const std::string& command, const char* whose, const Measuring& measuring = {});
-// Those of bench.toml; or of them the one that `command` names or starts, with its limit; or else `command` as it is,
-// that is of the given kind. Throws Error(usage) where there is none, or where one is not built yet.
+// Wraps a bare command in a suite. If the command is empty, it throws Error(usage), which names its `owner`.
+SuiteSpec suite_of(const std::string& command, const char* owner, const Measuring& measuring = {});
+// Returns the suites of bench.toml, or the one among them that `command` names or starts, with its limit, or else
+// `command` itself as a suite of the given kind. Throws Error(usage) if there is no suite, or if one isn't built yet.
 std::vector<SuiteSpec> suites_here(const std::string& command, const Measuring& measuring = {});
-// Their build, named by the commit of their folder. `store` is the database in use.
+// Describes the build of these suites, labelled with the commit of their folder. `store` is the database in use.
 Build build_here(const std::vector<SuiteSpec>& suites, const std::string& store);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// What each measurement needs: a store for its results, a launcher, and a listener for its progress.
+// The services that every measurement needs: a store for its results, a launcher, and a listener for its progress.
 #pragma once
 
 #include "harness/launches/launcher.h"

@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-bool may_hold_what_was_asked(const std::string& suite, const std::vector<std::unique_ptr<Arm>>& base,
+bool may_have_selected_benchmark(const std::string& suite, const std::vector<std::unique_ptr<Arm>>& base,
                              const Selection& selection) {
   bool is_known = false;
   for (const auto& arm : base) {
@@ -26,34 +26,34 @@ std::set<std::string> suites_with(const std::string& benchmark, const std::vecto
   const Filter part({benchmark}), whole({filter_for(benchmark)});
   std::set<std::string> suites;
   for (const auto& arm : arms) {
-    const bool has_it = std::ranges::any_of(
+    const bool has_benchmark = std::ranges::any_of(
         arm->listing.benchmarks, [&](const Benchmark& b) { return part.matches(b.name) || whole.matches(b.name); });
-    if (has_it) suites.insert(arm->suite.name);
+    if (has_benchmark) suites.insert(arm->suite.name);
   }
   return suites;
 }
 
 // Reports the suites that can't be listed. If one of them may have the benchmark, and no other suite has it, throws
 // that suite's error. `elsewhere` are the suites that have the benchmark in another version.
-void tell_or_refuse(const std::string& benchmark, const std::vector<std::unique_ptr<Arm>>& arms,
+void report_or_throw(const std::string& benchmark, const std::vector<std::unique_ptr<Arm>>& arms,
                     const std::vector<Unlisted>& unlisted, const std::set<std::string>& elsewhere, Tools& tools) {
   const bool is_there = !suites_with(benchmark, arms).empty();
-  for (const Unlisted& each : unlisted) {
-    if (is_there || (!elsewhere.empty() && !elsewhere.contains(each.suite))) continue;
-    throw Error(each.error.exit, "no suite that can be listed has " + benchmark + "; " + each.error.what(),
-                each.error.setting);
+  for (const Unlisted& failure : unlisted) {
+    if (is_there || (!elsewhere.empty() && !elsewhere.contains(failure.suite))) continue;
+    throw Error(failure.error.exit, "no suite that can be listed has " + benchmark + "; " + failure.error.what(),
+                failure.error.setting);
   }
-  for (const Unlisted& each : unlisted) tools.listener.remark("left out  " + std::string(each.error.what()));
+  for (const Unlisted& failure : unlisted) tools.listener.remark("left out  " + std::string(failure.error.what()));
 }
 
 }  // namespace
 
 std::vector<Finding> findings_of(const std::vector<Unlisted>& unlisted, const std::string& side) {
   std::vector<Finding> findings;
-  for (const Unlisted& each : unlisted) {
-    const std::string why = each.error.what();
-    findings.push_back(side.empty() ? notices::unlisted(each.suite, why)
-                                    : notices::unlisted_side(each.suite, side, why));
+  for (const Unlisted& failure : unlisted) {
+    const std::string why = failure.error.what();
+    findings.push_back(side.empty() ? notices::unlisted(failure.suite, why)
+                                    : notices::unlisted_side(failure.suite, side, why));
   }
   return findings;
 }
@@ -63,7 +63,7 @@ std::vector<std::unique_ptr<Arm>> arms_for(const std::string& benchmark, Tools& 
                                            const std::vector<std::string>& lanes) {
   std::vector<Unlisted> unlisted;
   auto arms = arms_of(tools.launcher, suites, lanes, &unlisted);
-  tell_or_refuse(benchmark, arms, unlisted, {}, tools);
+  report_or_throw(benchmark, arms, unlisted, {}, tools);
   return arms;
 }
 
@@ -71,42 +71,42 @@ std::array<std::vector<std::unique_ptr<Arm>>, 2> arms_for(const std::string& ben
                                                           const std::vector<SuiteSpec>& base,
                                                           const std::vector<SuiteSpec>& head,
                                                           const std::vector<std::string>& lanes) {
-  std::vector<Unlisted> not_in_base, not_in_head;
-  auto of_base = arms_of(tools.launcher, base, lanes, &not_in_base);
-  auto of_head = arms_of(tools.launcher, head, lanes, &not_in_head);
-  tell_or_refuse(benchmark, of_base, not_in_base, suites_with(benchmark, of_head), tools);
-  tell_or_refuse(benchmark, of_head, not_in_head, suites_with(benchmark, of_base), tools);
-  return std::array{std::move(of_base), std::move(of_head)};
+  std::vector<Unlisted> unlisted_in_base, unlisted_in_head;
+  auto base_arms = arms_of(tools.launcher, base, lanes, &unlisted_in_base);
+  auto head_arms = arms_of(tools.launcher, head, lanes, &unlisted_in_head);
+  report_or_throw(benchmark, base_arms, unlisted_in_base, suites_with(benchmark, head_arms), tools);
+  report_or_throw(benchmark, head_arms, unlisted_in_head, suites_with(benchmark, base_arms), tools);
+  return std::array{std::move(base_arms), std::move(head_arms)};
 }
 
-Matched match_listed(std::vector<std::unique_ptr<Arm>>& base, const std::vector<Unlisted>& not_in_base,
-                     const std::vector<std::unique_ptr<Arm>>& head, const std::vector<Unlisted>& not_in_head,
+Matched match_listed(std::vector<std::unique_ptr<Arm>>& base, const std::vector<Unlisted>& unlisted_in_base,
+                     const std::vector<std::unique_ptr<Arm>>& head, const std::vector<Unlisted>& unlisted_in_head,
                      const Selection& selection) {
   std::vector<gate::Evidence> failed;
   std::vector<Unlisted> others;
-  for (const Unlisted& each : not_in_head) {
-    if (!may_hold_what_was_asked(each.suite, base, selection)) {
-      others.push_back(each);
+  for (const Unlisted& failure : unlisted_in_head) {
+    if (!may_have_selected_benchmark(failure.suite, base, selection)) {
+      others.push_back(failure);
       continue;
     }
     Benchmark whole;
-    whole.name = "suite " + each.suite;
-    failed.push_back(unmeasured(whole, Listing().lane, VerdictKind::failed, std::string("head: ") + each.error.what()));
+    whole.name = "suite " + failure.suite;
+    failed.push_back(unmeasured(whole, Listing().lane, VerdictKind::failed, std::string("head: ") + failure.error.what()));
   }
-  for (const Unlisted& each : not_in_head) {
-    std::erase_if(base, [&](const auto& arm) { return arm->suite.name == each.suite; });
+  for (const Unlisted& failure : unlisted_in_head) {
+    std::erase_if(base, [&](const auto& arm) { return arm->suite.name == failure.suite; });
   }
   Matched matched;
   try {
     matched = match(base, head, selection);
   } catch (const Error&) {
-    if (!not_in_head.empty()) throw Error(not_in_head[0].error);
-    if (!not_in_base.empty()) throw Error(not_in_base[0].error);
+    if (!unlisted_in_head.empty()) throw Error(unlisted_in_head[0].error);
+    if (!unlisted_in_base.empty()) throw Error(unlisted_in_base[0].error);
     throw;
   }
   for (const Task& task : matched.tasks) refuse_undirected(task.head);
   matched.unmatched.insert(matched.unmatched.end(), failed.begin(), failed.end());
-  for (const auto& findings : {findings_of(not_in_base, "base"), findings_of(others, "head")})
+  for (const auto& findings : {findings_of(unlisted_in_base, "base"), findings_of(others, "head")})
     matched.findings.insert(matched.findings.end(), findings.begin(), findings.end());
   return matched;
 }

@@ -12,15 +12,15 @@
 namespace harness {
 namespace {
 
-// How a benchmark is declared, in files with such an ending.
-struct Declaration {
+// The syntax of a benchmark declaration in files with these extensions.
+struct BenchmarkSyntax {
   std::vector<std::string> endings;
-  std::vector<std::string> words;  // that its first line has
+  std::vector<std::string> words;  // The first line contains one of these.
   std::regex name;
 };
 
-const std::vector<Declaration>& declarations() {
-  static const std::vector<Declaration> all = {
+const std::vector<BenchmarkSyntax>& benchmark_syntaxes() {
+  static const std::vector<BenchmarkSyntax> all = {
       {{"_test.go"}, {"func Benchmark"}, std::regex(R"(\bfunc (Benchmark(?:[^a-z(]\w*)?)\()")},
       {{".py"}, {"def test"}, std::regex(R"(\bdef (test\w*)\s*\([^)]*\bbenchmark\b)")},
       {{".rs"}, {"bench_"}, std::regex(R"re(\bbench_(?:function|with_input)\(\s*"([^"]+)")re")},
@@ -32,27 +32,27 @@ const std::vector<Declaration>& declarations() {
   return all;
 }
 
-const Declaration* declaration_in(const std::string& file) {
-  for (const Declaration& declaration : declarations()) {
-    if (std::ranges::none_of(declaration.endings, [&](const std::string& ending) { return file.ends_with(ending); }))
+const BenchmarkSyntax* benchmark_syntax_for(const std::string& file) {
+  for (const BenchmarkSyntax& syntax : benchmark_syntaxes()) {
+    if (std::ranges::none_of(syntax.endings, [&](const std::string& ending) { return file.ends_with(ending); }))
       continue;
-    // Other functions of scripts are called so, too.
-    const bool is_script = declaration.endings[0] == ".js";
-    return is_script && file.find("bench") == std::string::npos ? nullptr : &declaration;
+    // Ordinary scripts also call functions named bench() or add(), so the path must contain "bench".
+    const bool is_script = syntax.endings[0] == ".js";
+    return is_script && file.find("bench") == std::string::npos ? nullptr : &syntax;
   }
   return nullptr;
 }
 
-// Returns the benchmark that a line declares, or "". The declaration may go on in the lines below it. std::regex
-// recurses over every character, so it gets few.
-std::string declared_at(const std::string& text, std::size_t begin, const Declaration& how) {
-  constexpr std::size_t most = 600;
-  const std::string line = text.substr(begin, std::min(text.find('\n', begin) - begin, most));
-  if (std::ranges::none_of(how.words, [&](const std::string& word) { return line.find(word) != std::string::npos; }))
+// Returns the benchmark that a line declares, or "". The declaration may continue on the following lines. std::regex
+// recurses for every character, so its input is kept short.
+std::string declared_at(const std::string& text, std::size_t begin, const BenchmarkSyntax& syntax) {
+  constexpr std::size_t max_length = 600;
+  const std::string line = text.substr(begin, std::min(text.find('\n', begin) - begin, max_length));
+  if (std::ranges::none_of(syntax.words, [&](const std::string& word) { return line.find(word) != std::string::npos; }))
     return "";
-  const std::string rest = text.substr(begin, most);
+  const std::string rest = text.substr(begin, max_length);
   std::smatch match;
-  return std::regex_search(rest, match, how.name) && std::size_t(match.position()) < line.size() ? match[1].str() : "";
+  return std::regex_search(rest, match, syntax.name) && std::size_t(match.position()) < line.size() ? match[1].str() : "";
 }
 
 bool has_name(const Benchmark& benchmark, const std::string& name) {
@@ -62,7 +62,7 @@ bool has_name(const Benchmark& benchmark, const std::string& name) {
          !(std::isalnum(static_cast<unsigned char>(benchmark.name[end])) || benchmark.name[end] == '_');
 }
 
-// Another package of Go may well have a benchmark of that name.
+// Another Go package may well have a benchmark with the same name.
 bool may_run(const SuiteSpec& suite, const std::string& file) {
   const std::string package = std::filesystem::path(file).parent_path();
   return !file.ends_with("_test.go") || std::ranges::any_of(suite.command, [&](const std::string& part) {
@@ -74,8 +74,8 @@ bool may_run(const SuiteSpec& suite, const std::string& file) {
 
 std::string files_that_declare() {
   std::string patterns;
-  for (const Declaration& declaration : declarations()) {
-    for (const std::string& ending : declaration.endings) patterns += " '*" + ending + "'";
+  for (const BenchmarkSyntax& syntax : benchmark_syntaxes()) {
+    for (const std::string& ending : syntax.endings) patterns += " '*" + ending + "'";
   }
   return patterns;
 }
@@ -95,9 +95,9 @@ std::map<std::string, std::vector<std::string>> added_benchmarks(std::string_vie
   }
   std::map<std::string, std::vector<std::string>> added;
   for (const auto& [path, text] : texts) {
-    const Declaration* const how = declaration_in(path);
-    for (std::size_t at = 0; how != nullptr && at < text.size(); at = text.find('\n', at) + 1) {
-      if (std::string name = declared_at(text, at, *how); !name.empty()) added[path].push_back(std::move(name));
+    const BenchmarkSyntax* const syntax = benchmark_syntax_for(path);
+    for (std::size_t at = 0; syntax != nullptr && at < text.size(); at = text.find('\n', at) + 1) {
+      if (std::string name = declared_at(text, at, *syntax); !name.empty()) added[path].push_back(std::move(name));
     }
   }
   return added;

@@ -1,5 +1,5 @@
-// Benchmarks that a change adds and that nothing runs: bench.toml names the packages, programs or files that there were
-// when it was written.
+// Finds benchmarks that a change adds but no suite runs. That happens because bench.toml only lists the packages,
+// programs or files that existed when it was written.
 #pragma once
 
 #include <map>
@@ -13,14 +13,14 @@
 
 namespace harness {
 
-// Patterns of git for the files that can declare a benchmark, quoted for the shell.
+// Returns shell-quoted git pathspecs for the files that can declare a benchmark.
 std::string files_that_declare();
 
-// The names of benchmarks in the lines that git's diff adds, by the file that has them. Those that a program puts
-// together are not found.
+// Returns the names of the benchmarks on the added lines of a git diff, by file. Names that a program assembles at run
+// time aren't found.
 std::map<std::string, std::vector<std::string>> added_benchmarks(std::string_view diff);
 
-// W123 for each file of which no suite of the new version lists any benchmark.
+// Returns W123 for each file none of whose new benchmarks is listed by a suite of the new version.
 std::vector<Finding> unrun(const std::map<std::string, std::vector<std::string>>& added,
                            const std::vector<std::unique_ptr<Arm>>& head);
 

@@ -36,7 +36,7 @@ TEST(AddedBenchmarks, AreFoundInEachLanguage) {
               IsEmpty());
 }
 
-TEST(UnrunBenchmarks, AreToldByTheirFile) {
+TEST(UnregisteredBenchmarks, AreReportedByFile) {
   std::vector<std::unique_ptr<Arm>> head;
   head.push_back(std::make_unique<Arm>());
   head[0]->suite.command = {"./bench.test"};

@@ -1,5 +1,5 @@
-// Which functions do something else than before, each by itself: by its own code, the data that it refers to, and the
-// names of what it calls. A process that enters none of them runs as the old version did.
+// Finds the functions that changed between two builds, judging each by its own code, the data that it refers to, and
+// the names of its callees. A process that enters none of them behaves like the old version.
 #pragma once
 
 #include <cstdint>
@@ -14,15 +14,15 @@ namespace harness {
 
 class Altered {
  public:
-  // Of one program on both sides.
+  // Takes the old and the new version of one program.
   Altered(const Reach& before, const Reach& after);
-  // Returns the mangled names of those that a benchmark can reach, and of functions that start other processes, which
-  // may enter them. Returns nothing if one has no name, or if the benchmark begins with one, which it surely enters.
-  std::optional<std::set<std::string>> reached_from(const std::vector<std::uint32_t>& beginnings) const;
+  // Returns the mangled names of the reachable changed functions, and of those that start processes, which may enter
+  // changed code. Returns nothing if one has no name, or is an entry point, which the benchmark is certain to enter.
+  std::optional<std::set<std::string>> reached_from(const std::vector<std::uint32_t>& entry_points) const;
 
  private:
   const Reach& after_;
-  std::vector<bool> is_looked_for_;  // of each part
+  std::vector<bool> is_looked_for_;  // by part
 };
 
 }  // namespace harness

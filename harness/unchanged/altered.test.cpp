@@ -1,4 +1,4 @@
-// A trial looks for the functions that Altered names.
+// Tests which functions ChangedFunctions selects for a trial to trap.
 #include "harness/unchanged/altered.h"
 
 #include <fmt/format.h>
@@ -8,7 +8,7 @@
 
 #include "harness/refs/go_code.h"
 
-// As Go's linker calls them.
+// These functions have the symbols that Go's linker would give them.
 extern "C" {
 [[gnu::used, gnu::noinline]] void go_make() asm("\"example.org/text.Make\"");
 [[gnu::used, gnu::noinline]] void go_make() { asm volatile("# make"); }
@@ -56,7 +56,7 @@ Reach program_listed(const std::string& listing) {
   return Reach(std::move(record.graph));
 }
 
-// Leaves out the function that starts processes, as every trial looks for that.
+// Omits the function that starts processes, because every trial traps that one.
 std::set<std::string> altered_between(const Reach& before, const Reach& after) {
   std::set<std::string> names = Altered(before, after).reached_from(after.everything()).value();
   names.erase("syscall.forkExec");
@@ -75,7 +75,7 @@ Reach program_of_texts(char size, const std::vector<std::string>& methods) {
   return program_listed(functions + types);
 }
 
-TEST(Altered, AMethodOfGoMattersWhereAnInterfaceMayHaveIt) {
+TEST(Altered, AGoMethodMattersIfAnInterfaceMayUseIt) {
   const std::string make = "example.org/text.Make", print = "example.org/text.Print";
   const Reach before = program_of_texts(16, {"Length"});
   const auto altered_by = [&](char size, const std::vector<std::string>& methods) {
@@ -89,8 +89,8 @@ TEST(Altered, AMethodOfGoMattersWhereAnInterfaceMayHaveIt) {
   EXPECT_EQ(altered_by(24, {"Length"}), Names({make, print}));
 }
 
-// Go compiles it for programs that import it, and again for its tests. Each time, it numbers the data without a name.
-TEST(Altered, GoDataAreFoundWhereAPackageIsCompiledTwice) {
+// Go compiles a package once for its importers and again for its tests, and numbers its unnamed data each time.
+TEST(Altered, FindsGoDataIfAPackageIsCompiledTwice) {
   const auto program = [](const std::string& byte) {
     return program_listed(
         "# example.org/text\nexample.org/text..stmp_0 SRODATA size=2\n\t0x0000 01 02  ..\n"
@@ -103,13 +103,13 @@ TEST(Altered, GoDataAreFoundWhereAPackageIsCompiledTwice) {
 }
 
 // Such a process may enter changed code and end there, while the benchmark goes on.
-TEST(Altered, ATrialLooksForProcessesThatGoStarts) {
+TEST(Altered, IncludesGosProcessSpawner) {
   const Reach program = program_of_texts(16, {});
   EXPECT_EQ(Altered(program, program).reached_from(program.everything()), std::set<std::string>{"syscall.forkExec"});
 }
 
-// `run` is shared by parts of its crate, and its name ends with a number that any edit there changes.
-TEST(Altered, AFunctionOfRustIsTheSameWithAnotherNumber) {
+// `run` is shared by codegen units of its crate, so its name ends with a number that any edit there changes.
+TEST(Altered, IgnoresTheLlvmSuffixOfRustFunctions) {
   const auto program = [](const std::string& run, const std::string& number) {
     return Reach(CodeGraph::read("1 0 10000 main 1\n" + run + " 0 10000 _ZN5bench3run17h0123456789abcdefE.llvm." +
                                  number + "\n"));
@@ -121,7 +121,7 @@ TEST(Altered, AFunctionOfRustIsTheSameWithAnotherNumber) {
             std::set<std::string>{"_ZN5bench3run17h0123456789abcdefE.llvm.22"});
 }
 
-TEST(Altered, AFunctionIsTheSameIfWhatItCallsBecomesGlobal) {
+TEST(Altered, IgnoresACalleeBecomingGlobal) {
   const Reach local(CodeGraph::read("1 0 10000 main 1\n2 0 10000 start 2\n3 0 10000 run\n"));
   const auto global = [](const std::string& name) {
     return Reach(CodeGraph::read("1 0 10000 main 1\n2 0 10000 start 3\n3 0 10000 " + name + "\n4 0 00001 - 2\n"));
@@ -130,8 +130,8 @@ TEST(Altered, AFunctionIsTheSameIfWhatItCallsBecomesGlobal) {
   EXPECT_EQ(altered_between(local, global("other")), (std::set<std::string>{"other", "start"}));
 }
 
-// A benchmark that could start a process, but perhaps only when it handles an error, is tried, too.
-TEST(Altered, ATrialLooksForWhatStartsProcesses) {
+// A benchmark that could start a process, perhaps only to handle an error, also needs a trial.
+TEST(Altered, IncludesFunctionsThatStartProcesses) {
   const Reach program(CodeGraph::read("1 0 10000 main 1\n2 0 10000 report 2\n3 0 00001 system\n"));
   EXPECT_EQ(Altered(program, program).reached_from(program.everything()), std::set<std::string>{"report"});
 }

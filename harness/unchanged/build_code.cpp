@@ -17,7 +17,7 @@
 namespace harness {
 namespace {
 
-// Leaves out the path of the version's tree, which differs for each version.
+// Joins the words, and removes the path of the version's tree, which differs between versions.
 std::string joined(const std::vector<std::string>& words, const std::string& root) {
   std::string out;
   for (const std::string& word : words) out += word + '\n';
@@ -33,8 +33,8 @@ std::string text_of(const CodeHash& hash) { return fmt::format("{:016x}{:016x}",
 
 }  // namespace
 
-BuildCode::BuildCode(const Version& version, const InPlace& place)
-    : files_(version, place), footprints_(version.footprints), root_(place.root) {}
+BuildCode::BuildCode(const Version& version, const InPlace& in_place)
+    : files_(version, in_place), footprints_(version.footprints), root_(in_place.root) {}
 
 BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark, const Footprint* other) {
   BenchmarkCode code;
@@ -84,19 +84,19 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
     touched.merge(touched_files(other, manifest, start));
   }
   for (const std::string& folder : listed) {
-    if (!folder.empty() && !manifest.contains(folder)) continue;  // The benchmark made it.
+    if (!folder.empty() && !manifest.contains(folder)) continue;  // The benchmark created it.
     code.inputs.push_back(
         {fmt::format("{}/ has other files, and the benchmark lists it", folder.empty() ? "." : folder),
          hash_of_names(manifest, folder)});
   }
-  // The program is compared by its code, and its libraries as they were built. The start may lead through a link.
+  // The program is compared by its code, and its libraries as they were built. The command may start it via a symlink.
   const std::string linked = is_native ? target_in(files_.folder(), started) : "";
   std::vector<std::string> scripts;
   for (const std::string& file : touched) {
     if (is_native && (file == linked || program(started).libraries.contains(file))) continue;
     const ManifestEntry& entry = manifest.at(file);
     const bool is_file = entry.type == ManifestEntry::Type::file;
-    // Scripts are compared by their text or their functions below, which leave out the right to execute.
+    // Scripts are compared below by their text or their functions, which ignores the executable bit.
     const bool is_interpreted = is_file && (runs_javascript(suite) || file.ends_with(".py"));
     if (is_interpreted && access((files_.folder() + "/" + file).c_str(), X_OK) == 0)
       code.inputs.push_back({file + " is only executable in one version, and the benchmark uses it", file});
@@ -123,7 +123,7 @@ void BuildCode::add_scripts(const SuiteSpec& suite, const std::vector<std::strin
   const bool needs_package = SuiteFiles::may_run_package_scripts(suite) || has_script(&SuiteFiles::names_package);
   for (const std::string& file : files) {
     const bool is_package = file.ends_with("package.json");
-    // A file that was opened, but never ran, is data, and so are its comments.
+    // A file that was opened but never executed is data, so its comments count.
     const bool is_code = !reads_text && code.functions != nullptr && code.functions->has_file(file);
     const std::string& whole = files_.hash_of(file);
     const std::string& hash =
@@ -141,11 +141,11 @@ void BuildCode::add_listed(const Arm& arm, const Benchmark& benchmark, Benchmark
   const std::string started = files_.program_of(suite);
   const bool is_native = !started.empty() && files_.is_machine_code(started);
   const Program* known = is_native ? &program(started) : nullptr;
-  const std::vector<std::string> told = is_native ? std::vector<std::string>() : add_modules(suite, benchmark, code);
+  const std::vector<std::string> handled_modules = is_native ? std::vector<std::string>() : add_modules(suite, benchmark, code);
   for (const std::string& file : files_.read_by(suite)) {
-    // Those that it is linked with are known as they were built; where they are kept, their paths differ.
+    // Linked libraries are compared as they were built, because the cached copies contain different paths.
     if (known != nullptr && known->libraries.contains(file)) continue;
-    if (std::find(told.begin(), told.end(), file) != told.end()) continue;
+    if (std::find(handled_modules.begin(), handled_modules.end(), file) != handled_modules.end()) continue;
     code.inputs.push_back({fmt::format("{} differs, which suites may {}", file, is_library(file) ? "load" : "read"),
                            suite.kind == SuiteKind::jmh ? files_.hash_for_java(file) : files_.hash_of(file), false,
                            file});
@@ -172,7 +172,7 @@ void BuildCode::add_program(const Arm& arm, const Benchmark& benchmark, Benchmar
   code.inputs.push_back({"a shared library of the project changed", hash_text(libraries)});
   code.inputs.push_back(
       {"the link command changed, or what is linked with its own code", hash_text(known.link_flags), true});
-  // A program is measured as a whole.
+  // A whole-program benchmark may reach all of the code.
   add_reached(file,
               is_whole_program(arm.suite.kind) ? known.reach->everything()
                                                : known.reach->beginnings_of(benchmark.suite_name, benchmark.source),
@@ -184,37 +184,37 @@ bool BuildCode::add_module(const std::string& file, const Benchmark& benchmark, 
   if (benchmark.source.empty() || is_script(benchmark.source.substr(0, benchmark.source.rfind(':')))) return false;
   const Program& module = program(file);
   if (!module.obstacle.empty()) return false;
-  std::vector<std::uint32_t> beginnings = module.reach->declared_in(benchmark.source);
-  if (beginnings.empty()) return false;
+  std::vector<std::uint32_t> entry_points = module.reach->declared_in(benchmark.source);
+  if (entry_points.empty()) return false;
   code.inputs.push_back({"the link command of " + file + " changed", hash_text(module.link_flags)});
-  add_reached(file, std::move(beginnings), code);
+  add_reached(file, std::move(entry_points), code);
   return true;
 }
 
-// A benchmark that is declared in a source of a module runs that module's code. Modules that do not have that source
-// are of other benchmarks, unless the host may load them for all. Returns the modules that need no other look.
+// A benchmark that is declared in a module's source runs that module's code. The remaining modules belong to other
+// benchmarks, unless the host may load them for all. Returns the modules that the caller needn't check again.
 std::vector<std::string> BuildCode::add_modules(const SuiteSpec& suite, const Benchmark& benchmark,
                                                 BenchmarkCode& code) {
-  std::vector<std::string> holding, others;
+  std::vector<std::string> declaring, others;
   for (const std::string& file : files_.read_by(suite)) {
     if (!is_module(file)) continue;
     if (add_module(file, benchmark, code)) {
-      holding.push_back(file);
+      declaring.push_back(file);
     } else if (!files_.may_host_load(suite, file)) {
       others.push_back(file);
     }
   }
-  if (holding.empty()) return {};
-  holding.insert(holding.end(), others.begin(), others.end());
-  return holding;
+  if (declaring.empty()) return {};
+  declaring.insert(declaring.end(), others.begin(), others.end());
+  return declaring;
 }
 
-void BuildCode::add_reached(const std::string& file, std::vector<std::uint32_t> beginnings, BenchmarkCode& code) {
+void BuildCode::add_reached(const std::string& file, std::vector<std::uint32_t> entry_points, BenchmarkCode& code) {
   Program& known = program(file);
-  std::string& identity = known.identities[beginnings];
-  if (identity.empty()) identity = text_of(known.reach->identity(beginnings));
+  std::string& identity = known.identities[entry_points];
+  if (identity.empty()) identity = text_of(known.reach->identity(entry_points));
   code.inputs.push_back({"", is_module(file) ? file + ' ' + identity : identity, true});
-  code.reached.push_back({file, known.reach.get(), std::move(beginnings)});
+  code.reached.push_back({file, known.reach.get(), std::move(entry_points)});
 }
 
 std::string BuildCode::identity(const Arm& arm, const Benchmark& benchmark) {
@@ -226,25 +226,25 @@ std::string BuildCode::identity(const Arm& arm, const Benchmark& benchmark) {
 
 BuildCode::Program& BuildCode::program(const std::string& file) {
   const auto [found, is_new] = programs_.try_emplace(file);
-  Program& made = found->second;
-  if (!is_new) return made;
+  Program& entry = found->second;
+  if (!is_new) return entry;
   try {
     const std::string path = files_.folder() + "/" + file;
     std::optional<CodeRecord> record = root_.empty() ? read_code(path) : code_of(path, root_);
     if (!record) {
-      made.obstacle = "an earlier version built it";
-      return made;
+      entry.obstacle = "an earlier version built it";
+      return entry;
     }
-    made.obstacle = std::move(record->obstacle);
-    made.link_flags = std::move(record->link_flags);
-    made.libraries = std::move(record->libraries);
-    if (!made.obstacle.empty()) return made;
-    made.reach = std::make_unique<Reach>(std::move(record->graph));
-    if (made.reach->everything().empty()) made.obstacle = "it has neither a constructor nor main";
+    entry.obstacle = std::move(record->obstacle);
+    entry.link_flags = std::move(record->link_flags);
+    entry.libraries = std::move(record->libraries);
+    if (!entry.obstacle.empty()) return entry;
+    entry.reach = std::make_unique<Reach>(std::move(record->graph));
+    if (entry.reach->everything().empty()) entry.obstacle = "it has neither a constructor nor main";
   } catch (const std::exception& error) {
-    made.obstacle = error.what();
+    entry.obstacle = error.what();
   }
-  return made;
+  return entry;
 }
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// All that the result of a benchmark can depend on in a build, as hashes: what it runs, and what its suite
-// reads. Two builds that agree in all of it run the same machine code on the same data.
+// Hashes everything in a build that a benchmark's result can depend on: the code that it runs, and the files that its
+// suite reads. If all hashes of two builds agree, they run the same machine code on the same data.
 //
 // Under Node and Chromium, a benchmark of harness/bench that is declared in C++ depends on the suite's scripts and on
 // the WebAssembly module that has its source; one declared in JavaScript depends on all scripts and modules.
@@ -22,42 +22,42 @@ namespace harness {
 struct Footprint;
 
 struct CodeInput {
-  std::string doubt;  // what is to be said where it differs; "" of the code itself, whose functions say it
+  std::string doubt;  // the message to show if it differs; "" for code, whose changed functions are shown instead
   std::string hash;
-  bool is_in_program = false;  // so that it does not matter where the whole program is the same
-  std::string file = {};       // that the benchmark touches, where that is known
+  bool is_in_program = false;  // It's irrelevant if the whole executable is identical.
+  std::string file = {};  // the file that the benchmark touches, if it's known
   std::string text = {};       // hash of the whole file, if `hash` leaves its comments out
 };
 
 struct ReachedCode {
-  std::string program;  // its path in the build, or that of a module
+  std::string program;  // path of the executable or module within the build
   const Reach* reach;
   std::vector<std::uint32_t> beginnings;
 };
 
 struct BenchmarkCode {
-  std::vector<CodeInput> inputs = {};       // the most telling first
-  std::string program = {};                 // hash of the whole executable; "" where an interpreter is started
-  std::vector<ReachedCode> reached = {};    // where its code is known
-  const RanFunctions* functions = nullptr;  // in JavaScript and Python: those that its part of the suite runs
+  std::vector<CodeInput> inputs = {};  // the most informative first
+  std::string program = {};  // hash of the whole executable; "" if the suite starts an interpreter
+  std::vector<ReachedCode> reached = {};  // empty if the code couldn't be analysed
+  const RanFunctions* functions = nullptr;  // JavaScript and Python: those that its part of the suite runs
 };
 
 class BuildCode {
  public:
-  explicit BuildCode(const Version& version, const InPlace& place = {});
+  explicit BuildCode(const Version& version, const InPlace& in_place = {});
 
-  // Whether the folder of the build is there, without which nothing is known.
+  // Whether the build folder exists. Without it, nothing can be analysed.
   bool is_known() const { return files_.are_known(); }
   const std::string& folder() const { return files_.folder(); }
   BenchmarkCode of(const Arm& arm, const Benchmark& benchmark) { return of(arm, benchmark, nullptr); }
-  // The same, as if the benchmark had also touched what it did in a trial of another version.
+  // Also includes the files that the benchmark touched in `other`, a trial of another version.
   BenchmarkCode of(const Arm& arm, const Benchmark& benchmark, const Footprint* other);
-  // Only a commit that swarmperf built has them.
+  // Returns nullptr unless this is a commit that swarmperf built.
   Footprints* footprints() const { return footprints_.get(); }
   const RanFunctions& functions_of(const Footprint& footprint);
   // Returns the code of all functions that any trial of the suite has reported. It needs footprints().
   RanFunctions known_functions(const Arm& arm);
-  // One hash of all, also over what is installed here; "" where nothing is known.
+  // Returns a single hash of all inputs and the installed toolchain, or "" if the build can't be analysed.
   std::string identity(const Arm& arm, const Benchmark& benchmark);
   // Whether both are builds of commits, and have the same content at this path.
   bool has_same_file(const BuildCode& other, const std::string& path) const;
@@ -66,9 +66,9 @@ class BuildCode {
   struct Program {
     std::string obstacle;
     std::string link_flags;
-    std::map<std::string, std::string> libraries;  // of the project, by path: hashes of what was built
+    std::map<std::string, std::string> libraries;  // hashes of the project's libraries as built, by path
     std::unique_ptr<Reach> reach;
-    std::map<std::vector<std::uint32_t>, std::string> identities;  // by what a benchmark begins with
+    std::map<std::vector<std::uint32_t>, std::string> identities;  // by a benchmark's entry points
   };
   Program& program(const std::string& file);
   void add_touched(const Arm& arm, const Footprint& footprint, const Footprint& other, const Benchmark& benchmark,
@@ -81,10 +81,10 @@ class BuildCode {
   void add_reached(const std::string& file, std::vector<std::uint32_t> beginnings, BenchmarkCode& code);
 
   SuiteFiles files_;
-  std::shared_ptr<Footprints> footprints_;         // A build in place has none, and goes by the files that it lists.
+  std::shared_ptr<Footprints> footprints_;  // An in-place build has none, and relies on its list of files.
   std::map<const void*, RanFunctions> functions_;  // by footprint
   ReadFiles read_;
-  std::string root_;  // of a build in place, whose objects are still there
+  std::string root_;  // only set for an in-place build, whose object files still exist
   std::map<std::string, Program> programs_;
 };
 

@@ -14,7 +14,7 @@ namespace {
 
 using BenchmarkNames = std::set<std::string>;
 
-// Says which benchmarks depend on which differing paths.
+// Maps each changed path to the benchmarks that depend on it.
 class FileUsers {
  public:
   FileUsers(const Version& base, const Version& head)

@@ -11,7 +11,7 @@
 
 namespace harness {
 
-// `measured` are those of `all` tasks that weren't left out as unchanged. Returns nothing unless both are commits.
+// `measured` is the subset of `all` that wasn't skipped as unchanged. Returns nothing unless both versions are commits.
 std::vector<ChangedFile> account_for_changes(const Version& base, const Version& head, std::span<const Task> all,
                                              std::span<const Task> measured);
 

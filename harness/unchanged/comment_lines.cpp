@@ -6,8 +6,8 @@
 namespace harness {
 namespace {
 
-// Such comments choose the environment of a test or how JSX is compiled, or let bundlers leave out a call ("__PURE__").
-bool is_for_tools(std::string_view comment) {
+// Such comments select a test environment or a JSX compiler, or let bundlers drop a call ("__PURE__").
+bool is_tool_directive(std::string_view comment) {
   const auto has = [&](std::string_view word) { return comment.find(word) != std::string_view::npos; };
   return has("-environment") || has("@jsx") || has("__");
 }
@@ -22,15 +22,15 @@ std::string without_comment_lines(const std::string& text) {
     const bool is_block = all.substr(at).starts_with("/*");
     const std::size_t closing = is_block ? all.find("*/", at + 2) : at;
     const std::size_t end = std::min(all.find('\n', closing), all.size());
-    std::string_view line = all.substr(at, end - at);  // or all lines of a block comment, and the code after it
+    std::string_view line = all.substr(at, end - at);  // For a block comment, this spans all of its lines.
     line = line.substr(0, line.find_last_not_of(blanks) + 1);
-    // A block that began in the middle of a line may end in one that looks like a comment of its own.
+    // A block comment that began in the middle of a line may end on a line that looks like a whole comment.
     const bool is_comment = is_block ? closing + 2 == at + line.size()
                                      : line.starts_with("//") && line.find("*/") == std::string_view::npos;
-    if (!is_comment || is_for_tools(line)) {
+    if (!is_comment || is_tool_directive(line)) {
       const std::size_t block = line.rfind("/*");
-      const bool goes_on = block != std::string_view::npos && line.find("*/", block + 2) == std::string_view::npos;
-      if (goes_on || line.find('`') != std::string_view::npos || line.ends_with('\\'))
+      const bool is_unclosed = block != std::string_view::npos && line.find("*/", block + 2) == std::string_view::npos;
+      if (is_unclosed || line.find('`') != std::string_view::npos || line.ends_with('\\'))
         return code.append(all.substr(at));
       code.append(line).append("\n");
     }

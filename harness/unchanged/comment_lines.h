@@ -1,13 +1,13 @@
-// JavaScript and TypeScript without the comments that have their lines to themselves, as they never run.
+// Strips whole-line comments from JavaScript and TypeScript, so that editing them doesn't count as a change.
 #pragma once
 
 #include <string>
 
 namespace harness {
 
-// The text without these comments, blank lines and indentation, up to the first line after which a template literal or
-// a string may go on. From there on, the text is as it was: what looks like a comment may be data. Comments that tools
-// obey stay, such as "@vitest-environment".
+// Removes these comments, blank lines and indentation. It stops at the first line that may open a template literal or
+// a multi-line string, and keeps the rest verbatim, because apparent comments there may be data. Directives for tools,
+// such as "@vitest-environment", are kept.
 std::string without_comment_lines(const std::string& text);
 
 }  // namespace harness

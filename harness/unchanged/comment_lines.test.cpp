@@ -1,4 +1,4 @@
-// A comment is left out only where it can be nothing else.
+// Tests that text is only removed if it's certain to be a comment.
 #include "harness/unchanged/comment_lines.h"
 
 #include <gtest/gtest.h>
@@ -6,26 +6,26 @@
 namespace harness {
 namespace {
 
-TEST(CommentLines, AreLeftOut) {
+TEST(CommentLines, AreRemoved) {
   EXPECT_EQ(without_comment_lines("// Adds `a`.\n\n/**\n * And b.\n */\r\nlet c = a\n  // as a number\n  + b;"),
             "let c = a\n+ b;\n");
   EXPECT_EQ(without_comment_lines("/* a */ run();\nstop(); // b\n"), "/* a */ run();\nstop(); // b\n");
   EXPECT_EQ(without_comment_lines("// a\n"), "");
 }
 
-TEST(CommentLines, StayWhereTheyMayBeData) {
+TEST(CommentLines, AreKeptIfTheyMayBeData) {
   const std::string later = "\n  // a\n\n/* b */\n";
   for (const char* line : {"print(`", "print('`' + `", "print('\\"})
     EXPECT_EQ(without_comment_lines("// c\n" + (line + later)), line + later);
 }
 
-TEST(CommentLines, StayBesideCodeThatRuns) {
+TEST(CommentLines, AreKeptIfTheyShareALineWithCode) {
   for (const char* text : {"a(); /* b\n// c */ d();\n", "/* a\n*/ b();\n", "/* a */ /* b\n*/ c();\n",
                            "a(); /* was:\n/* b(); */\nc();\n/* end */\n", "a(); /*/\n/* b */\nc();\n"})
     EXPECT_EQ(without_comment_lines(text), text);
 }
 
-TEST(CommentLines, StayIfToolsObeyThem) {
+TEST(CommentLines, AreKeptIfTheyAreToolDirectives) {
   for (const char* text : {"// @vitest-environment jsdom\n", "/**\n * @jsx h\n */\n", "/* @__PURE__ */\n"})
     EXPECT_EQ(without_comment_lines(text), text);
 }

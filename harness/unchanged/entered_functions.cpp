@@ -29,7 +29,7 @@ namespace fs = std::filesystem;
 
 using FunctionNameSet = std::set<std::string>;
 
-// Tells the project's own functions by its sources.
+// Recognises the project's own functions by scanning its sources.
 class ProjectFunctions {
  public:
   explicit ProjectFunctions(const Footprints& version) {
@@ -47,7 +47,7 @@ class ProjectFunctions {
   }
 
   bool has(const std::string& function) const {
-    const auto is_in = [&](std::string_view place) { return function.starts_with(place); };
+    const auto is_in = [&](std::string_view prefix) { return function.starts_with(prefix); };
     constexpr std::string_view libraries[] = {"__",      "alloc::",     "<alloc::", "benchmark::", "Catch::", "core::",
                                               "<core::", "criterion::", "divan::",  "std::",       "<std::"};
     if (std::ranges::any_of(go_modules_, is_in)) return true;
@@ -63,17 +63,17 @@ class ProjectFunctions {
 // Runs a copy of the executable that has a breakpoint in each of the project's functions.
 std::optional<FunctionNameSet> entered_machine_code(const Arm& original, const Benchmark& benchmark, double seconds,
                                                     const ProjectFunctions& project) {
-  std::error_code failed;
+  std::error_code ignored;
   const std::string executable = fs::path(original.suite.folder) / program_path(original.suite.command);
   const std::string ending = fmt::format("{}{}-entered", trapped_ending, getpid());
   const Symbols symbols(executable);
   std::string bytes = whole_file(executable).value_or("");
-  Breakpoints breakpoints{.file = fs::weakly_canonical(executable + ending, failed)};
+  Breakpoints breakpoints{.file = fs::weakly_canonical(executable + ending, ignored)};
   for (const std::string& name : symbols.names()) {
     if (!project.has(function_name(name))) continue;
-    for (const FilePart& place : symbols.places_of({name}).value_or(std::vector<FilePart>())) {
-      if (place.offset < bytes.size())
-        breakpoints.originals.try_emplace(place.offset, std::exchange(bytes[place.offset], '\xcc'));
+    for (const FilePart& range : symbols.places_of({name}).value_or(std::vector<FilePart>())) {
+      if (range.offset < bytes.size())
+        breakpoints.originals.try_emplace(range.offset, std::exchange(bytes[range.offset], '\xcc'));
     }
   }
   if (breakpoints.originals.empty()) return std::nullopt;
@@ -82,7 +82,7 @@ std::optional<FunctionNameSet> entered_machine_code(const Arm& original, const B
     ~RemovedCopy() { unlink(file.c_str()); }
   } copy{breakpoints.file};
   std::ofstream(copy.file, std::ios::binary) << bytes;
-  fs::permissions(copy.file, fs::perms::owner_all, failed);
+  fs::permissions(copy.file, fs::perms::owner_all, ignored);
   Arm arm = original;
   arm.suite.command[program_word(arm.suite.command)] += ending;
   LaunchRequest request;
@@ -97,19 +97,19 @@ std::optional<FunctionNameSet> entered_machine_code(const Arm& original, const B
   return entered;
 }
 
-// In the old version, only what runs while it's measured counts. In the new one, a first call is enough.
+// In the old version, only calls during the measurement count. In the new one, any call does.
 std::optional<FunctionNameSet> entered_script_code(const Arm& arm, const Benchmark& benchmark, const Version& version,
                                                    TrialLength length) {
-  const RanFunctions ran =
+  const RanFunctions executed =
       parse_ran_functions(trace_benchmarks(arm, {benchmark}, version.footprints->folders(), length).functions);
-  if (ran.benchmarks.empty()) return std::nullopt;
-  FunctionNameSet places;
-  for (const RanFunctions::Ran& one : ran.benchmarks) {
-    if (one.benchmark == benchmark.suite_name || length == TrialLength::full)
-      places.insert(one.measured.begin(), one.measured.end());
-    if (length == TrialLength::full) places.insert(one.before.begin(), one.before.end());
+  if (executed.benchmarks.empty()) return std::nullopt;
+  FunctionNameSet function_ids;
+  for (const RanFunctions::BenchmarkRun& benchmark_run : executed.benchmarks) {
+    if (benchmark_run.benchmark == benchmark.suite_name || length == TrialLength::full)
+      function_ids.insert(benchmark_run.measured.begin(), benchmark_run.measured.end());
+    if (length == TrialLength::full) function_ids.insert(benchmark_run.before.begin(), benchmark_run.before.end());
   }
-  const std::vector<std::string> names = ran.names_of(places);
+  const std::vector<std::string> names = executed.names_of(function_ids);
   return FunctionNameSet(names.begin(), names.end());
 }
 

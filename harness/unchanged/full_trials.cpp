@@ -17,7 +17,7 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t most_trapped_copies = 8;  // They exist at the same time, and may be large.
+constexpr std::size_t max_trapped_copies = 8;  // They all exist at once, and may be large.
 
 struct TrialSide {
   Footprints& footprints;
@@ -25,17 +25,18 @@ struct TrialSide {
   const Benchmark& benchmark;
 };
 
-// Both versions would get the same file there, so measuring them wouldn't show the change either.
-void refuse_late_detour(const TrialSide& side, const Footprint& brief, const std::set<std::string>& differing) {
+// Throws if the full trial read a changed file from the user's checkout, or used another version's build folder. Both
+// versions would get the same file there, so measuring them wouldn't show the change either.
+void check_trial_isolation(const TrialSide& side, const Footprint& brief, const std::set<std::string>& differing) {
   const Footprint& full = side.footprints.of(side.arm, side.benchmark);
   const std::string& checkout = side.footprints.folders().checkout;
   for (const std::string& file : full.outside) {
     if (brief.outside.contains(file) || !lies_in(checkout, file)) continue;
-    const std::string place = file.substr(checkout.size() + 1);
-    if (!differing.contains(place)) continue;
+    const std::string relative_path = file.substr(checkout.size() + 1);
+    if (!differing.contains(relative_path)) continue;
     throw Error(Exit::usage, fmt::format("suite {}: both versions would read {} from your checkout; open it by a path "
                                          "relative to bench.toml, so that each version reads its own",
-                                         side.arm.suite.name, place));
+                                         side.arm.suite.name, relative_path));
   }
   if (!full.reaches_build_folder) return;
   const char* advice = "remove what your build keeps outside of the checkout, such as a cache with absolute paths";
@@ -50,15 +51,15 @@ void refuse_late_detour(const TrialSide& side, const Footprint& brief, const std
 }  // namespace
 
 Footprints::Traced run_full_trials(std::span<const TrialCandidate> candidates, Footprints& base, Footprints& head,
-                                   Tools& tools, double limit_s, std::size_t most_cores) {
+                                   Tools& tools, double limit_s, std::size_t max_cores) {
   std::map<std::pair<Footprints*, const Arm*>, std::vector<Benchmark>> untrapped;
   std::map<std::pair<const Arm*, std::set<std::string>>, std::vector<Benchmark>> by_traps;
   std::vector<std::pair<TrialSide, const Footprint*>> brief_trials;
   for (const auto& [task, code] : candidates) {
-    // The trials of base are kept for other changes to it.
-    const bool is_of_base = code->is_unchanged && code->missing_trial == MissingTrial::of_either_version;
+    // Prefer base, because its trials are cached and can be reused for other changes to it.
+    const bool uses_base = code->is_unchanged && code->missing_trial == MissingTrial::of_either_version;
     const TrialSide side =
-        is_of_base ? TrialSide{base, *task->base_arm, task->base} : TrialSide{head, *task->head_arm, task->head};
+        uses_base ? TrialSide{base, *task->base_arm, task->base} : TrialSide{head, *task->head_arm, task->head};
     brief_trials.emplace_back(side, &side.footprints.of(side.arm, side.benchmark));
     (code->is_unchanged ? untrapped[{&side.footprints, &side.arm}] : by_traps[{&side.arm, *code->altered}])
         .push_back(side.benchmark);
@@ -69,23 +70,23 @@ Footprints::Traced run_full_trials(std::span<const TrialCandidate> candidates, F
           : fmt::format("trial  running {} benchmarks once, to see which of them use changed code", candidates.size()));
   const Deadline end = after(tools.launcher, limit_s);
   Footprints::Traced all;
-  std::vector<Footprints::Wanted> wanted;
-  for (const auto& [side, benchmarks] : untrapped) wanted.push_back({side.first, side.second, benchmarks});
-  for (auto next = by_traps.begin(); !wanted.empty() || next != by_traps.end(); wanted.clear()) {
+  std::vector<Footprints::Wanted> requests;
+  for (const auto& [side, benchmarks] : untrapped) requests.push_back({side.first, side.second, benchmarks});
+  for (auto next = by_traps.begin(); !requests.empty() || next != by_traps.end(); requests.clear()) {
     std::deque<TrappedArm> copies;
-    for (; next != by_traps.end() && copies.size() < most_trapped_copies; ++next) {
+    for (; next != by_traps.end() && copies.size() < max_trapped_copies; ++next) {
       const auto& [arm, altered] = next->first;
       const Arm* const trapped = copies.emplace_back(*arm, altered, copies.size()).get();
-      if (trapped != nullptr) wanted.push_back({&head, arm, next->second, trapped});
+      if (trapped != nullptr) requests.push_back({&head, arm, next->second, trapped});
     }
     Footprints::Traced traced = Footprints::trace_all(
-        wanted, TrialLength::full, std::min(tools.launcher.untimed_places().size(), most_cores), tools.listener,
+        requests, TrialLength::full, std::min(tools.launcher.untimed_places().size(), max_cores), tools.listener,
         [](const std::set<std::string>&) {}, [&] { return seconds_until(tools.launcher, end) > 0; });
     all.succeeded.merge(traced.succeeded);
     all.untried += traced.untried;
   }
   const std::set<std::string> differing = differing_paths(base.manifest(), head.manifest());
-  for (const auto& [side, brief] : brief_trials) refuse_late_detour(side, *brief, differing);
+  for (const auto& [side, brief] : brief_trials) check_trial_isolation(side, *brief, differing);
   return all;
 }
 

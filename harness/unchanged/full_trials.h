@@ -1,5 +1,5 @@
-// Before a benchmark is left out, it runs once for as long as its long pair would, because it may only get to a changed
-// file or function when a buffer is full. One version is enough: two runs can only part where they meet a difference.
+// Before a benchmark is skipped, it runs once for as long as its long pair would, because it may only reach a changed
+// file or function late, say when a buffer is full. One version is enough: two runs only diverge at a difference.
 #pragma once
 
 #include <cstddef>
@@ -13,13 +13,13 @@ namespace harness {
 
 struct TrialCandidate {
   const Task* task;
-  const CodeOf* code;  // By brief trials, it's unchanged, or it can reach altered functions.
+  const CodeOf* code;  // According to the brief trials, it's unchanged, or it can reach changed functions.
 };
 
-// Adds the trials to the footprints of the two commits. Altered functions end the process, so a benchmark that can
-// reach some only succeeds if it enters none. No run begins after `limit_s`. Throws Error if a benchmark leaves its
-// version later than the brief trial could see.
+// Adds the trials to the footprints of the two commits. Changed functions end the process, so a benchmark only succeeds
+// if it enters none of them. No run begins after `limit_s`. Throws Error if a benchmark uses files outside its own
+// version that the brief trial didn't reveal.
 Footprints::Traced run_full_trials(std::span<const TrialCandidate> candidates, Footprints& base, Footprints& head,
-                                   Tools& tools, double limit_s, std::size_t most_cores);
+                                   Tools& tools, double limit_s, std::size_t max_cores);
 
 }  // namespace harness

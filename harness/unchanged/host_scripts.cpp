@@ -10,7 +10,7 @@ namespace {
 namespace fs = std::filesystem;
 constexpr std::string_view module_ending = ".wasm";
 
-// The relative paths that stand in quotes, from the folder of the script.
+// Returns the quoted paths that are relative to the script's folder.
 std::vector<std::string> quoted_paths(const std::string& text) {
   std::vector<std::string> found;
   for (std::size_t at = text.find_first_of("\"'`"); at != std::string::npos; at = text.find_first_of("\"'`", at + 1)) {
@@ -21,7 +21,7 @@ std::vector<std::string> quoted_paths(const std::string& text) {
   return found;
 }
 
-bool is_of_name(char c) {
+bool is_file_name_character(char c) {
   return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("_-.").find(c) != std::string_view::npos;
 }
 
@@ -40,7 +40,7 @@ std::optional<std::set<std::string>> modules_of_host(
     }
     for (std::size_t at = text.find(module_ending); at != std::string::npos; at = text.find(module_ending, at + 1)) {
       std::size_t begin = at;
-      while (begin > 0 && is_of_name(text[begin - 1])) --begin;
+      while (begin > 0 && is_file_name_character(text[begin - 1])) --begin;
       const std::string name = text.substr(begin, at + module_ending.size() - begin);
       bool is_known = false;
       for (const std::string& file : files) {

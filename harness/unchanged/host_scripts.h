@@ -1,5 +1,5 @@
-// Which modules of WebAssembly does the host of a script suite load, whatever benchmark it runs? Others are loaded by
-// the benchmarks that need them.
+// Finds the WebAssembly modules that the host script of a suite loads for every benchmark. Other modules are only
+// loaded by the benchmarks that need them.
 #pragma once
 
 #include <functional>
@@ -9,8 +9,8 @@
 
 namespace harness {
 
-// The modules among `files`, all by path, that are named by `script` or by the scripts that it imports by their names.
-// Nothing where one of them makes up the name of a module, which may then be any.
+// Returns the paths of the modules among `files` that `script` names, directly or in scripts that it imports by name.
+// Returns nothing if a script computes a module's name, because it may then load any module.
 std::optional<std::set<std::string>> modules_of_host(
     const std::string& script, const std::set<std::string>& files,
     const std::function<const std::string&(const std::string&)>& text_of);

@@ -1,4 +1,4 @@
-// The modules that a host names, itself or by what it imports, are loaded for every benchmark.
+// Tests that the modules named by a host script or its imports count as loaded for every benchmark.
 #include "harness/unchanged/host_scripts.h"
 
 #include <gmock/gmock.h>
@@ -20,7 +20,7 @@ std::optional<std::set<std::string>> loaded(std::map<std::string, std::string> t
                          [&](const std::string& file) -> const std::string& { return texts[file]; });
 }
 
-TEST(HostScripts, AreFollowedByTheirNames) {
+TEST(HostScripts, FollowImportsByName) {
   const std::string load = "readFileSync(new URL('suite.wasm', folder))";
   EXPECT_THAT(loaded({{"web/suite.mjs", load}}), Optional(ElementsAre("web/suite.wasm")));
   EXPECT_THAT(loaded({{"web/suite.mjs", "import('./node/main.mjs')"}, {"web/node/main.mjs", load}}),
@@ -31,7 +31,7 @@ TEST(HostScripts, AreFollowedByTheirNames) {
   EXPECT_THAT(loaded({{"web/suite.mjs", "import \"./suite.mjs\"; import './gone.mjs'"}}), Optional(ElementsAre()));
 }
 
-TEST(HostScripts, MayLoadAnyModuleWhoseNameTheyMakeUp) {
+TEST(HostScripts, MayLoadAnyModuleIfTheyComputeItsName) {
   EXPECT_THAT(loaded({{"web/suite.mjs", "load(`${name}.wasm`)"}}), Eq(std::nullopt));
   EXPECT_THAT(loaded({{"web/suite.mjs", "load('of another project.wasm')"}}), Eq(std::nullopt));
 }

@@ -7,7 +7,7 @@
 namespace harness {
 namespace {
 
-// Throws std::out_of_range beyond the end.
+// Throws std::out_of_range if the number extends past the end.
 std::size_t little_endian(std::string_view bytes, std::size_t at, std::size_t size) {
   std::size_t number = 0;
   while (size > 0) number = number << 8 | static_cast<unsigned char>(bytes.at(at + --size));
@@ -17,23 +17,23 @@ std::size_t little_endian(std::string_view bytes, std::size_t at, std::size_t si
 }  // namespace
 
 bool read_jar(std::string_view jar,
-              const std::function<void(std::string_view name, const std::string& content)>& take) try {
-  constexpr std::size_t stored = 0, deflated = 8, in_zip64 = 0xffff, most_bytes = 256 << 20;
+              const std::function<void(std::string_view name, const std::string& content)>& on_file) try {
+  constexpr std::size_t stored = 0, deflated = 8, in_zip64 = 0xffff, max_bytes = 256 << 20;
   const auto number = [&](std::size_t at, std::size_t size) { return little_endian(jar, at, size); };
   const std::size_t end = jar.rfind("PK\5\6");
   if (end == std::string_view::npos || number(end + 10, 2) == in_zip64) return false;
   std::size_t entry = number(end + 16, 4);  // in the central directory
-  for (std::size_t left = number(end + 10, 2); left > 0; --left) {
+  for (std::size_t remaining = number(end + 10, 2); remaining > 0; --remaining) {
     const std::size_t header = number(entry + 42, 4), method = number(entry + 10, 2);
     if (jar.substr(entry, 4) != "PK\1\2" || jar.substr(header, 4) != "PK\3\4") return false;
     std::string_view packed =
         jar.substr(header + 30 + number(header + 26, 2) + number(header + 28, 2), number(entry + 20, 4));
     std::string content(method == stored ? packed : "");
-    if (method == deflated && inflate_onto(content, packed, Deflated::bare, most_bytes) != Inflated::whole)
+    if (method == deflated && inflate_onto(content, packed, Deflated::bare, max_bytes) != Inflated::whole)
       return false;
     if (content.size() != number(entry + 24, 4)) return false;
     const std::string_view name = jar.substr(entry + 46, number(entry + 28, 2));
-    if (!name.ends_with('/')) take(name, content);
+    if (!name.ends_with('/')) on_file(name, content);
     entry += 46 + name.size() + number(entry + 30, 2) + number(entry + 32, 2);
   }
   return entry == end;

@@ -7,8 +7,8 @@
 
 namespace harness {
 
-// Calls `take` with the name and the content of each file. Returns false if the jar is damaged, or has more than 65,534
-// files or one of more than 256 MiB.
-bool read_jar(std::string_view jar, const std::function<void(std::string_view name, const std::string& content)>& take);
+// Calls `on_file` with the name and content of each file. Returns false if the jar is damaged, has more than 65,534
+// files, or has a file larger than 256 MiB.
+bool read_jar(std::string_view jar, const std::function<void(std::string_view name, const std::string& content)>& on_file);
 
 }  // namespace harness

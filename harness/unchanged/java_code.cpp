@@ -13,16 +13,16 @@ namespace harness {
 namespace {
 
 // Copies a class file without its line numbers (The Java Virtual Machine Specification, chapter 4). Throws
-// std::out_of_range if it's cut short, or has a constant of a later version.
-class WithoutLines {
+// std::out_of_range if it's truncated, or has a kind of constant from a later version of Java.
+class LineNumberStripper {
  public:
-  explicit WithoutLines(std::string_view bytes) : rest_(bytes) {
+  explicit LineNumberStripper(std::string_view bytes) : rest_(bytes) {
     copy(8);  // magic number and version
     copy_constants();
     copy(6);                                // flags, this class and its superclass
     copy(2 * number(2));                    // interfaces
     for (int list = 0; list < 2; ++list) {  // fields, then methods
-      for (std::size_t left = number(2); left > 0; --left) {
+      for (std::size_t remaining = number(2); remaining > 0; --remaining) {
         copy(6);
         copy_attributes(false);
       }
@@ -51,7 +51,7 @@ class WithoutLines {
   std::size_t number(std::size_t size) { return big_endian(copy(size)); }
 
   void copy_constants() {
-    constexpr std::size_t utf8 = 1, of_long = 5, of_double = 6;
+    constexpr std::size_t utf8 = 1, long_tag = 5, double_tag = 6;
     static const std::map<std::size_t, std::size_t> sizes = {{3, 4},  {4, 4},  {5, 8},  {6, 8},  {7, 2},  {8, 2},
                                                              {9, 4},  {10, 4}, {11, 4}, {12, 4}, {15, 3}, {16, 2},
                                                              {17, 4}, {18, 4}, {19, 2}, {20, 2}};  // by tag
@@ -59,20 +59,20 @@ class WithoutLines {
       const std::size_t tag = number(1);
       const std::string_view value = copy(tag == utf8 ? number(2) : sizes.at(tag));
       if (tag == utf8) names_[index] = value;
-      if (tag == of_long || tag == of_double) ++index;  // these take two places
+      if (tag == long_tag || tag == double_tag) ++index;  // These occupy two slots in the constant pool.
     }
   }
 
-  void copy_attributes(bool are_of_code) {
-    for (std::size_t left = number(2); left > 0; --left) {
+  void copy_attributes(bool is_inside_code) {
+    for (std::size_t remaining = number(2); remaining > 0; --remaining) {
       const std::string_view name = names_.at(number(2));
       const std::size_t size = big_endian(next(4));
       if (name == "LineNumberTable") {
         next(size);
-      } else if (name == "Code" && !are_of_code) {
+      } else if (name == "Code" && !is_inside_code) {
         copy(4);  // the sizes of the stack and of the local variables
         copy(number(4));
-        copy(8 * number(2));  // handlers of exceptions
+        copy(8 * number(2));  // exception handlers
         copy_attributes(true);
       } else {
         copy(size);
@@ -99,13 +99,13 @@ std::string attributes_in_effect(const std::string& manifest) {
   return kept;
 }
 
-// Jars within jars count as they are.
+// Nested jars are hashed verbatim.
 std::string hash_of_part(std::string_view path, const std::string& content) {
   if (path.ends_with("META-INF/MANIFEST.MF")) return hash_text(attributes_in_effect(content));
   try {
-    if (path.ends_with(".class")) return hash_text(WithoutLines(content).text);
+    if (path.ends_with(".class")) return hash_text(LineNumberStripper(content).text);
   } catch (const std::out_of_range&) {
-    // It counts as it is.
+    // A class that can't be parsed is hashed verbatim.
   }
   return hash_text(content);
 }
@@ -115,8 +115,8 @@ std::string hash_of_part(std::string_view path, const std::string& content) {
 std::string java_hash(std::string_view path, const std::string& content) {
   if (!path.ends_with(".jar")) return hash_of_part(path, content);
   std::map<std::string_view, std::string> hashes;
-  const bool is_read = read_jar(content, [&](std::string_view name, const std::string& its_content) {
-    if (!name.starts_with("META-INF/maven/")) hashes[name] += hash_of_part(name, its_content);
+  const bool is_read = read_jar(content, [&](std::string_view name, const std::string& entry_content) {
+    if (!name.starts_with("META-INF/maven/")) hashes[name] += hash_of_part(name, entry_content);
   });
   std::string all;
   for (const auto& [name, hash] : hashes) all.append(name).append("\n").append(hash).append("\n");

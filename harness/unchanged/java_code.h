@@ -1,5 +1,5 @@
-// Hashes what a Java virtual machine runs. No two builds of a jar are the same byte for byte, because it holds the time
-// of the build, and a new comment changes the line numbers in a class.
+// Hashes the code that a Java virtual machine runs. No two builds of a jar are identical byte for byte, because a jar
+// records its build time, and a new comment shifts the line numbers in a class.
 #pragma once
 
 #include <string>
@@ -9,7 +9,7 @@ namespace harness {
 
 // Returns the hash of a file on a class path. It leaves out the line numbers of classes, the times and the order of the
 // files in a jar, the copy of pom.xml there, and the attributes of a manifest that the virtual machine doesn't act on.
-// Other files, and those that can't be parsed, count as they are.
+// Other files, and those that can't be parsed, are hashed verbatim.
 std::string java_hash(std::string_view path, const std::string& content);
 
 }  // namespace harness

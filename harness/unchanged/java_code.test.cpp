@@ -53,7 +53,7 @@ TEST(JavaCode, OnlyAttributesThatTheVirtualMachineActsOnCount) {
   EXPECT_NE(hash("MULTI-RELEASE: true\r\n"), hash(""));
 }
 
-TEST(JavaCode, AJarCountsByWhatIsInIt) {
+TEST(JavaCode, AJarIsHashedByItsContents) {
   const std::string one = java_hash("x.jar", jar_of({{"A.class", class_with(1, 10)}, {"empty", ""}}, 2020));
   EXPECT_EQ(
       one,
@@ -65,11 +65,11 @@ TEST(JavaCode, AJarCountsByWhatIsInIt) {
   EXPECT_NE(one, java_hash("x.jar", jar_of({{"A.class", class_with(1, 10)}, {"empty", "x"}}, 2020)));
 }
 
-TEST(JavaCode, FilesThatAreCutShortAreDifferentFromEachOther) {
+TEST(JavaCode, TruncatedFilesHaveDistinctHashes) {
   for (const auto& [name, whole] :
        {std::pair("A.class", class_with(1, 10)), {"x.jar", jar_of({{"A.class", class_with(1, 10)}}, 2020)}}) {
     std::set<std::string> hashes;
-    const std::size_t sizes = whole.size() - 6;  // the end of a jar has only the size of its comment
+    const std::size_t sizes = whole.size() - 6;  // A jar ends with fields that aren't read.
     for (std::size_t size = 0; size < sizes; ++size) hashes.insert(java_hash(name, whole.substr(0, size)));
     EXPECT_EQ(hashes.size(), sizes) << name;
   }

@@ -12,21 +12,21 @@ BuildCode code_in_place(const Version& version) {
   const std::string& folder = version.suites[0].folder;
   const std::string project = find_project(".");
   if (folder.empty() || project.empty()) return BuildCode({});
-  // Libraries of the project may lie above its bench.toml.
-  const std::string above = folder == project ? git("rev-parse --show-toplevel", folder).output : "";
-  return BuildCode(version, {above.empty() ? folder : above, read_config(project)->build.artefacts});
+  // The project's libraries may be in a folder above its bench.toml.
+  const std::string repository_root = folder == project ? git("rev-parse --show-toplevel", folder).output : "";
+  return BuildCode(version, {repository_root.empty() ? folder : repository_root, read_config(project)->build.artefacts});
 }
 
 void keep_code(Store& store, const Build& build, BuildCode& code, std::span<const Task> tasks, Side side) {
-  std::vector<CodeIdentity> all;
+  std::vector<CodeIdentity> identities;
   for (const Task& task : tasks) {
     const Arm& arm = side == Side::head ? *task.head_arm : *task.base_arm;
     const Benchmark& benchmark = side == Side::head ? task.head : task.base;
     if (benchmark.impl != own_impl) continue;
     const std::string hash = code.identity(arm, benchmark);
-    if (!hash.empty()) all.push_back({arm.listing.lane, benchmark.name, hash});
+    if (!hash.empty()) identities.push_back({arm.listing.lane, benchmark.name, hash});
   }
-  if (!all.empty()) code_history(store.history()).keep_code(build, all);
+  if (!identities.empty()) code_history(store.history()).keep_code(build, identities);
 }
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// Keeps with a build which code its benchmarks run, so that trend, bisect and backfill know later what a commit can
-// have changed.
+// Stores a hash of each benchmark's code with its build, so that trend, bisect and backfill can later determine which
+// benchmarks a commit may have affected.
 #pragma once
 
 #include <span>
@@ -10,12 +10,12 @@
 
 namespace harness {
 
-// Of a build in place, as far as bench.toml here says which files it is of. Nothing is known of a bare command, which
-// may read any file.
+// Analyses an in-place build, using the artefacts listed in the current bench.toml. Nothing is known about a bare
+// command, which may read any file.
 BuildCode code_in_place(const Version& version);
 
-// Of the benchmarks that the tasks have on one side; `head` is none of what is measured alone. Competitors are left
-// out, and so is what nothing is known of.
+// Stores the hashes for one side of the tasks. Tasks that measure a single version only have a base side. Competitors
+// are skipped, and so are benchmarks whose code is unknown.
 void keep_code(Store& store, const Build& build, BuildCode& code, std::span<const Task> tasks, Side side);
 
 }  // namespace harness

@@ -1,6 +1,6 @@
-// Says which benchmarks run other code than before, and which functions changed that they reach, after a tab each:
-// same_code BEFORE AFTER BENCHMARK..., where BEFORE and AFTER are the object files of an executable, separated by
-// commas. For studies; `swarmperf gate` does it for refs.
+// Prints each benchmark whose code differs, followed by the changed functions that it reaches, separated by tabs.
+// Usage: same_code BEFORE AFTER BENCHMARK..., where BEFORE and AFTER are comma-separated object files of an executable.
+// This tool is for studies; `swarmperf gate` does the same for commits.
 #include <cstdio>
 #include <exception>
 #include <sstream>
@@ -17,8 +17,8 @@ Reach reach_of(const std::string& objects) {
   CodeGraph graph;
   std::istringstream names(objects);
   for (std::string name; std::getline(names, name, ',');) {
-    const std::string why = graph.add(name, whole_file(name).value_or(""));
-    if (!why.empty()) throw std::runtime_error(why);
+    const std::string problem = graph.add(name, whole_file(name).value_or(""));
+    if (!problem.empty()) throw std::runtime_error(problem);
   }
   graph.join();
   return Reach(std::move(graph));
@@ -34,10 +34,10 @@ int main(int count, char** arguments) {
   try {
     const Reach before = reach_of(arguments[1]), after = reach_of(arguments[2]);
     for (int i = 3; i < count; ++i) {
-      const std::vector<std::uint32_t> beginnings = after.beginnings_of(arguments[i]);
-      if (before.identity(before.beginnings_of(arguments[i])) == after.identity(beginnings)) continue;
+      const std::vector<std::uint32_t> entry_points = after.beginnings_of(arguments[i]);
+      if (before.identity(before.beginnings_of(arguments[i])) == after.identity(entry_points)) continue;
       std::string line = arguments[i];
-      for (const std::string& function : after.changed_since(before, beginnings)) line += '\t' + function;
+      for (const std::string& function : after.changed_since(before, entry_points)) line += '\t' + function;
       std::puts(line.c_str());
     }
   } catch (const std::exception& error) {

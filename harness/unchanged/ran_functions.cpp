@@ -14,7 +14,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr int most_runs = 8;  // of a suite, to see which of its benchmarks enter changed code
+constexpr int max_trial_runs = 8;  // how often a suite is run to see which benchmarks enter changed code
 
 }  // namespace
 
@@ -37,98 +37,98 @@ bool RanFunctions::has_file(const std::string& file) const {
 }
 
 std::vector<std::string> RanFunctions::names_of(const std::set<std::string>& functions) const {
-  std::vector<std::string> found;
+  std::vector<std::string> result;
   for (const std::string& function : functions) {
     const std::string file = function.substr(0, function.rfind(' '));
     const auto name = names.find(function);
-    if (name == names.end() || file.find('.') == std::string::npos) continue;  // made from a string
-    found.push_back(name->second.empty() ? file : name->second + " (" + file + ")");
+    if (name == names.end() || file.find('.') == std::string::npos) continue;  // evaluated code
+    result.push_back(name->second.empty() ? file : name->second + " (" + file + ")");
   }
-  found.erase(std::unique(found.begin(), found.end()), found.end());
-  return found;
+  result.erase(std::unique(result.begin(), result.end()), result.end());
+  return result;
 }
 
 RanFunctions ran_functions(const std::string& file) { return parse_ran_functions(whole_file(file).value_or("")); }
 
-// A function is written as "lib/parse.js .2.1" or "lib/parse.py Parser.parse#0", and code that was made from a string
-// as "1f0c... ".
+// A function's ID looks like "lib/parse.js .2.1" or "lib/parse.py Parser.parse#0". Code that was evaluated from a
+// string has an ID like "1f0c... ".
 RanFunctions parse_ran_functions(const std::string& text) {
-  RanFunctions ran;
-  std::set<std::string> silent, seen, read_as_text;  // threads, benchmarks, files
+  RanFunctions executed;
+  std::set<std::string> unreported_threads, benchmark_names, read_as_text;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
-    const json told = json::parse(line, nullptr, false);
-    if (!told.is_object()) return {};  // a process was ended while it wrote
-    const std::string thread = told.at("thread");
-    if (!told.contains("texts")) {
-      silent.insert(thread);
+    const json record = json::parse(line, nullptr, false);
+    if (!record.is_object()) return {};  // A process was killed while writing.
+    const std::string thread = record.at("thread");
+    if (!record.contains("texts")) {
+      unreported_threads.insert(thread);
       continue;
     }
-    silent.erase(thread);
-    const auto functions = [&](const char* which) { return told.at(which).get<std::vector<std::string>>(); };
-    if (told.contains("benchmark")) {
-      if (!seen.insert(told["benchmark"].get<std::string>()).second) return {};
-      ran.benchmarks.push_back({told.at("benchmark"), thread, functions("before"), functions("measured")});
+    unreported_threads.erase(thread);
+    const auto functions = [&](const char* which) { return record.at(which).get<std::vector<std::string>>(); };
+    if (record.contains("benchmark")) {
+      if (!benchmark_names.insert(record["benchmark"].get<std::string>()).second) return {};
+      executed.benchmarks.push_back({record.at("benchmark"), thread, functions("before"), functions("measured")});
     } else {
-      for (std::string& function : functions("beside")) ran.beside.push_back(std::move(function));
+      for (std::string& function : functions("beside")) executed.beside.push_back(std::move(function));
     }
-    for (const auto& [key, code] : {std::pair("texts", &ran.code), std::pair("idle", &ran.idle)}) {
-      if (!told.contains(key)) continue;
-      for (const auto& [function, texts] : told.at(key).items()) {
+    for (const auto& [key, code] : {std::pair("texts", &executed.code), std::pair("idle", &executed.idle)}) {
+      if (!record.contains(key)) continue;
+      for (const auto& [function, texts] : record.at(key).items()) {
         for (std::size_t i = 0; i + 1 < texts.size(); i += 2) {
-          ran.names[function] = texts[i];
+          executed.names[function] = texts[i];
           (*code)[function].insert(hash_text(without_comment_lines(texts[i + 1])));
         }
       }
     }
-    if (told.contains("read")) read_as_text.merge(told.at("read").get<std::set<std::string>>());
+    if (record.contains("read")) read_as_text.merge(record.at("read").get<std::set<std::string>>());
   }
-  // A file whose functions are unknown counts as a whole.
-  std::erase_if(ran.code, [&](const auto& function) {
+  // If a file was also read as text, forget its functions, so that the whole file is compared.
+  std::erase_if(executed.code, [&](const auto& function) {
     return read_as_text.contains(function.first.substr(0, function.first.rfind(' ')));
   });
-  return silent.empty() ? ran : RanFunctions();
+  return unreported_threads.empty() ? executed : RanFunctions();
 }
 
 std::set<std::string> altered_functions_of(const std::string& benchmark, const RanFunctions& before,
                                            const RanFunctions& now) {
-  std::set<std::string> found;
-  for (const RanFunctions::Ran& one : now.benchmarks) {
-    if (one.benchmark != benchmark) continue;
-    for (const std::string& function : one.measured) {
-      if (now.is_altered(function, before)) found.insert(function);
+  std::set<std::string> result;
+  for (const RanFunctions::BenchmarkRun& entry : now.benchmarks) {
+    if (entry.benchmark != benchmark) continue;
+    for (const std::string& function : entry.measured) {
+      if (now.is_altered(function, before)) result.insert(function);
     }
   }
-  return found;
+  return result;
 }
 
 std::set<std::string> entering_nothing_altered(
     const RanFunctions& before, RanFunctions now,
     const std::function<RanFunctions(const std::set<std::string>& benchmarks)>& run) {
-  std::set<std::string> found, left;
-  for (const RanFunctions::Ran& one : now.benchmarks) left.insert(one.benchmark);
-  for (int runs = 1, vain = 0; !now.benchmarks.empty(); ++runs) {
+  std::set<std::string> result, undecided;
+  for (const RanFunctions::BenchmarkRun& entry : now.benchmarks) undecided.insert(entry.benchmark);
+  for (int runs = 1, futile_runs = 0; !now.benchmarks.empty(); ++runs) {
     const auto enters = [&](const std::vector<std::string>& functions) {
       return std::any_of(functions.begin(), functions.end(),
-                         [&](const std::string& one) { return now.is_altered(one, before); });
+                         [&](const std::string& entry) { return now.is_altered(entry, before); });
     };
     if (enters(now.beside)) return {};
-    std::map<std::string, bool> are_clean;  // threads, so far
-    const std::size_t known = found.size();
-    for (const RanFunctions::Ran& one : now.benchmarks) {
-      const bool is_reached = enters(one.measured);
-      const auto [thread, is_first] = are_clean.try_emplace(one.thread, true);
+    std::map<std::string, bool> are_clean;  // whether each thread has run only unchanged code so far
+    const std::size_t known = result.size();
+    for (const RanFunctions::BenchmarkRun& entry : now.benchmarks) {
+      const bool is_reached = enters(entry.measured);
+      const auto [thread, is_first] = are_clean.try_emplace(entry.thread, true);
       bool& is_clean = thread->second;
-      is_clean = is_clean && !enters(one.before) && !is_reached;
-      if (is_clean) found.insert(one.benchmark);
-      if (is_clean || is_reached || is_first) left.erase(one.benchmark);
+      is_clean = is_clean && !enters(entry.before) && !is_reached;
+      if (is_clean) result.insert(entry.benchmark);
+      if (is_clean || is_reached || is_first) undecided.erase(entry.benchmark);
     }
     // If code that runs before the first benchmark has changed, all benchmarks may depend on it.
-    vain = found.size() == known && enters(now.benchmarks[0].before) ? vain + 1 : 0;
-    if (left.empty() || vain == 2 || runs == most_runs) break;
-    now = run(left);
+    futile_runs = result.size() == known && enters(now.benchmarks[0].before) ? futile_runs + 1 : 0;
+    if (undecided.empty() || futile_runs == 2 || runs == max_trial_runs) break;
+    now = run(undecided);
   }
-  return found;
+  return result;
 }
 
 }  // namespace harness

@@ -1,5 +1,5 @@
-// Finds out which functions of a project in JavaScript or Python each benchmark runs, and which benchmarks run none
-// that a change altered. formats/suites/node/functions.mjs and python/swarmperf_functions.py record them.
+// Determines which functions of a JavaScript or Python project each benchmark executes, and which benchmarks execute no
+// changed function. formats/suites/node/functions.mjs and python/swarmperf_functions.py record the data.
 #pragma once
 
 #include <functional>
@@ -13,24 +13,26 @@
 namespace harness {
 
 struct RanFunctions {
-  struct Ran {
+  struct BenchmarkRun {
     std::string benchmark;
     std::string thread;
-    std::vector<std::string> before;  // since the one before it was measured, or since the thread began
+    std::vector<std::string> before;  // executed since the previous measurement, or since the thread began
     std::vector<std::string> measured;
   };
-  std::vector<Ran> benchmarks;                        // in the order of their runs
-  std::vector<std::string> beside;                    // in threads that measure nothing, such as one that starts others
-  std::map<std::string, std::set<std::string>> code;  // hashes of a function's text, by its file and place there
-  std::map<std::string, std::string> names;
-  std::map<std::string, std::set<std::string>> idle = {};  // These functions of loaded modules hadn't run.
+  using Ran = BenchmarkRun;  // The earlier name.
 
-  // Adds the code and the names of all functions that another trial of the same version knows, also idle ones.
+  std::vector<BenchmarkRun> benchmarks;               // in the order in which they ran
+  std::vector<std::string> beside;  // executed by threads that measure nothing, such as a supervisor
+  std::map<std::string, std::set<std::string>> code;  // hashes of a function's text, by ID (file and position)
+  std::map<std::string, std::string> names;
+  std::map<std::string, std::set<std::string>> idle = {};  // like `code`, for loaded functions that never ran
+
+  // Merges in the code and names of all functions, including idle ones, from another trial of the same version.
   void learn_from(const RanFunctions& other);
-  // Returns whether this function, by its place, is new or changed since `before`.
+  // Returns whether the function with this ID is new or changed since `before`.
   bool is_altered(const std::string& function, const RanFunctions& before) const;
   bool has_file(const std::string& file) const;
-  // Returns readable names for functions that are given by their places, such as "parse (lib/index.js)".
+  // Turns function IDs into readable names, such as "parse (lib/index.js)".
   std::vector<std::string> names_of(const std::set<std::string>& functions) const;
 };
 
@@ -43,8 +45,8 @@ RanFunctions parse_ran_functions(const std::string& text);
 std::set<std::string> altered_functions_of(const std::string& benchmark, const RanFunctions& before,
                                            const RanFunctions& now);
 
-// Returns the benchmarks of `now` that run no function that's new or changed since `before`. A benchmark may leave
-// something behind that later ones use, such as a table that's made once, so `run` runs some again without the others.
+// Returns the benchmarks of `now` that execute no function that's new or changed since `before`. A benchmark may leave
+// state that later ones use, such as a lazily built table, so `run` is called to repeat some without the others.
 std::set<std::string> entering_nothing_altered(
     const RanFunctions& before, RanFunctions now,
     const std::function<RanFunctions(const std::set<std::string>& benchmarks)>& run);

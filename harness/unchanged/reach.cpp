@@ -10,8 +10,8 @@
 namespace harness {
 namespace {
 
-// How far the surroundings of a part are told apart: a call takes two rounds, one of them for its name. A change in any
-// part that is reached counts, however far it is; this is for a call that now goes to a look-alike.
+// The depth to which a part's label covers its neighbours. A call takes two rounds, one of them for the global symbol.
+// A change in any reachable part counts at any depth; labels only detect a call that now goes to a similar function.
 constexpr int label_rounds = 16;
 
 CodeHash hash_of(const std::vector<CodeHash>& all) {
@@ -24,8 +24,8 @@ CodeHash hash_of(const std::string& text) {
   return {h.high64, h.low64};
 }
 
-// "int foo::twice<int>" -> "foo::twice<int>": templates have their result in their name.
-std::string without_result(const std::string& name) {
+// Demangled templates include their return type, which this removes: "int foo::twice<int>" -> "foo::twice<int>".
+std::string without_return_type(const std::string& name) {
   std::size_t begin = 0;
   int depth = 0;
   for (std::size_t i = 0; i < name.size(); ++i) {
@@ -36,8 +36,8 @@ std::string without_result(const std::string& name) {
   return name.substr(begin);
 }
 
-// Whether a shared library runs other code if the executable doesn't have this function. In C++ it has a copy of the
-// same code, except of operator new and delete.
+// Whether a shared library would run different code if the executable didn't define this function. For C++ symbols,
+// the library has a copy of the same code, except for operator new and delete.
 bool may_be_replaced(const std::string& name) {
   return !name.starts_with("_Z") || name.starts_with("_Zn") || name.starts_with("_Zd");
 }
@@ -53,9 +53,9 @@ Reach::Reach(CodeGraph graph) : graph_(std::move(graph)) {
 std::vector<std::uint32_t> Reach::referred_by(std::uint32_t part) const {
   std::vector<std::uint32_t> found;
   for (const std::uint32_t target : graph_.parts()[part].targets) {
-    const CodePart& one = graph_.parts()[target];
-    if (one.is_joint) {
-      found.insert(found.end(), one.targets.begin(), one.targets.end());
+    const CodePart& node = graph_.parts()[target];
+    if (node.is_joint) {
+      found.insert(found.end(), node.targets.begin(), node.targets.end());
     } else {
       found.push_back(target);
     }
@@ -77,24 +77,24 @@ void Reach::find_benchmarks() {
     if (part.is_called_back) always_run_.push_back(i);
     if (!part.is_function) continue;
     if (part.name == "main") starts_.push_back(i);
-    const Takes taken = taken_by(part.name);
-    takes_state_[i] = taken != Takes::nothing;
-    is_hook[i] = taken == Takes::const_state;
-    if (taken == Takes::state || taken == Takes::state_and_more)
+    const Takes signature = taken_by(part.name);
+    takes_state_[i] = signature != Takes::nothing;
+    is_hook[i] = signature == Takes::const_state;
+    if (signature == Takes::state || signature == Takes::state_and_more)
       functions_.emplace(plain_name(function_name(part.name)), i);
   }
   for (std::uint32_t i = 0; i < parts.size(); ++i) {
     if (parts[i].is_joint) continue;
-    const bool is_table = parts[i].name.starts_with("_ZTV");
-    bool is_of_benchmark = false;
+    const bool is_vtable = parts[i].name.starts_with("_ZTV");
+    bool is_benchmark_class = false;
     for (const std::uint32_t target : referred_by(i)) {
-      is_of_benchmark |= is_table && takes_state_[target];
-      // Setup(f) and Teardown(f) take a function; those of fixtures stand in their tables alone.
+      is_benchmark_class |= is_vtable && takes_state_[target];
+      // Setup(f) and Teardown(f) are passed a function, whereas a fixture's hooks only appear in its vtable.
       if (!is_hook[target] || !parts[i].is_function) continue;
       is_hook[target] = false;
       always_run_.push_back(target);
     }
-    if (is_of_benchmark) classes_.emplace(plain_name(function_name(parts[i].name)), i);
+    if (is_benchmark_class) classes_.emplace(plain_name(function_name(parts[i].name)), i);
   }
 }
 
@@ -107,10 +107,10 @@ void Reach::label_all() {
     std::vector<CodeHash> targets;
     for (const CodePart& part : parts) {
       targets.assign(1, part.own);
-      // Whoever registers a benchmark knows its name, and is not changed by its code.
+      // Code that registers a benchmark depends on its name, but not on its body.
       for (const std::uint32_t target : part.targets)
         targets.push_back(takes_state_[target] ? hash_of(parts[target].name) : labels_[target]);
-      if (part.is_joint) {  // one more copy of an inline function, or another order of objects, changes nothing
+      if (part.is_joint) {  // The order of objects and the number of copies of an inline function don't matter.
         std::sort(targets.begin() + 1, targets.end());
         targets.erase(std::unique(targets.begin() + 1, targets.end()), targets.end());
       }
@@ -132,19 +132,19 @@ void Reach::find_setups() {
         if (takes_state_[target]) is_registered_[target] = true;
       }
     }
-    bool has_effect = parts[start].name == "main";  // before it runs benchmarks: limits, threads, locales
+    bool has_effect = parts[start].name == "main";  // main may set limits, threads or locales first.
     for (const std::uint32_t part : touched_by(start)) {
-      const CodePart& one = parts[part];
-      has_effect |= one.is_joint && one.targets.empty() && has_hidden_effect(one.name);
-      // A fixture, or a lambda with what it holds, is made by the constructor that knows its table.
-      if ((one.is_writable && !is_registry(one.name)) || tables.contains(part)) setups_of_.emplace(part, at);
+      const CodePart& node = parts[part];
+      has_effect |= node.is_joint && node.targets.empty() && has_hidden_effect(node.name);
+      // A fixture, or a lambda with its captures, is created by the static constructor that refers to its vtable.
+      if ((node.is_writable && !is_registry(node.name)) || tables.contains(part)) setups_of_.emplace(part, at);
     }
     if (has_effect) always_set_up_.push_back(at);
   }
 }
 
-// All that a constructor reaches by the project's own code, before a benchmark runs: what Google Benchmark notes when
-// one is registered changes nothing for the others.
+// Returns everything that a static constructor reaches through the project's own code before a benchmark runs. Google
+// Benchmark's bookkeeping for one registration doesn't affect the other benchmarks.
 std::vector<std::uint32_t> Reach::touched_by(std::uint32_t start) const {
   const std::vector<CodePart>& parts = graph_.parts();
   std::vector<bool> seen(parts.size());
@@ -166,7 +166,7 @@ std::vector<std::uint32_t> Reach::registered_as(const std::string& benchmark) co
   if (name.others.empty()) {
     const auto [begin, end] = functions_.equal_range(name.function);
     for (auto at = begin; at != end; ++at) {
-      // What has more arguments is called by a lambda, which may be any.
+      // A function with extra arguments is called through a lambda, and we can't tell which one.
       if (taken_by(graph_.parts()[at->second].name) != Takes::state) return {};
       if (is_registered_[at->second]) found.push_back(at->second);
     }
@@ -182,13 +182,13 @@ std::vector<std::uint32_t> Reach::declared_in(const std::string& source) const {
   std::vector<std::uint32_t> found;
   for (std::size_t i = 0; i < starts_.size(); ++i) {
     const bool is_main = graph_.parts()[starts_[i]].name == "main";
-    const bool knows = std::any_of(setups_[i].begin(), setups_[i].end(),
+    const bool has_source = std::any_of(setups_[i].begin(), setups_[i].end(),
                                    [&](std::uint32_t part) { return graph_.parts()[part].name == wanted; });
-    if (knows && is_main) return {};  // it may register it itself
-    if (knows) found.push_back(starts_[i]);
+    if (has_source && is_main) return {};  // main may register the benchmark itself.
+    if (has_source) found.push_back(starts_[i]);
   }
   if (found.empty()) return {};
-  // The host that runs it.
+  // Add the host that runs the benchmark.
   std::copy_if(starts_.begin(), starts_.end(), std::back_inserter(found),
                [&](std::uint32_t start) { return graph_.parts()[start].name == "main"; });
   return found;
@@ -202,21 +202,21 @@ std::vector<std::uint32_t> Reach::beginnings_of(const std::string& benchmark, co
 std::vector<std::uint32_t> Reach::reached(const std::vector<std::uint32_t>& from, bool runs_benchmarks) const {
   std::vector<bool> seen(graph_.parts().size());
   std::vector<std::uint32_t> found;
-  const auto meet = [&](std::uint32_t part) {
-    // To register a benchmark is to know its address, not to run it.
+  const auto visit = [&](std::uint32_t part) {
+    // Registering a benchmark takes its address, but doesn't run it.
     if (seen[part] || (!runs_benchmarks && takes_state_[part])) return;
     seen[part] = true;
     found.push_back(part);
   };
-  for (const std::uint32_t part : from) meet(part);
+  for (const std::uint32_t part : from) visit(part);
   for (std::size_t i = 0; i < found.size(); ++i) {
-    for (const std::uint32_t target : graph_.parts()[found[i]].targets) meet(target);
+    for (const std::uint32_t target : graph_.parts()[found[i]].targets) visit(target);
   }
   return found;
 }
 
-std::vector<std::uint32_t> Reach::all_reached(const std::vector<std::uint32_t>& beginnings) const {
-  std::vector<std::uint32_t> start = beginnings;
+std::vector<std::uint32_t> Reach::all_reached(const std::vector<std::uint32_t>& entry_points) const {
+  std::vector<std::uint32_t> start = entry_points;
   start.insert(start.end(), always_run_.begin(), always_run_.end());
   std::vector<std::uint32_t> found = reached(start, true);
   std::vector<bool> seen(graph_.parts().size()), is_set_up(setups_.size());
@@ -237,51 +237,51 @@ std::vector<std::uint32_t> Reach::all_reached(const std::vector<std::uint32_t>& 
   return found;
 }
 
-std::multiset<std::string> Reach::run_beside(const std::vector<std::uint32_t>& beginnings) const {
+std::multiset<std::string> Reach::run_beside(const std::vector<std::uint32_t>& entry_points) const {
   std::set<std::size_t> setups(always_set_up_.begin(), always_set_up_.end());
-  for (const std::uint32_t part : all_reached(beginnings)) {
+  for (const std::uint32_t part : all_reached(entry_points)) {
     const auto [begin, end] = setups_of_.equal_range(part);
     for (auto at = begin; at != end; ++at) setups.insert(at->second);
   }
   std::multiset<std::string> names;
   for (const std::size_t setup : setups) names.insert(graph_.parts()[starts_[setup]].name);
   for (const std::uint32_t part : always_run_) {
-    const CodePart& one = graph_.parts()[part];
-    const std::string& name = one.is_joint ? graph_.parts()[one.targets.at(0)].name : one.name;
-    // Any function of Go may be called back. If one is gone, its callers have changed or are gone, too.
-    const bool is_of_go = !one.is_joint && one.is_called_back;
-    if (is_of_go ? runs_first_in_go(name) : !one.is_joint || may_be_replaced(name)) names.insert(name);
+    const CodePart& node = graph_.parts()[part];
+    const std::string& name = node.is_joint ? graph_.parts()[node.targets.at(0)].name : node.name;
+    // Every Go function counts as a callback. If one was removed, its callers have changed or were removed, too.
+    const bool is_go_function = !node.is_joint && node.is_called_back;
+    if (is_go_function ? runs_first_in_go(name) : !node.is_joint || may_be_replaced(name)) names.insert(name);
   }
   return names;
 }
 
-CodeHash Reach::identity(const std::vector<std::uint32_t>& beginnings) const {
+CodeHash Reach::identity(const std::vector<std::uint32_t>& entry_points) const {
   std::vector<CodeHash> all;
-  for (const std::uint32_t part : all_reached(beginnings)) all.push_back(labels_[part]);
-  // Neither the order in which objects were linked nor how many have a copy of an inline function changes it.
+  for (const std::uint32_t part : all_reached(entry_points)) all.push_back(labels_[part]);
+  // The hash mustn't depend on the link order, or on how many objects have a copy of an inline function.
   std::sort(all.begin(), all.end());
   all.erase(std::unique(all.begin(), all.end()), all.end());
   return hash_of(all);
 }
 
-std::vector<std::string> Reach::changed_since(const Reach& before, const std::vector<std::uint32_t>& beginnings) const {
+std::vector<std::string> Reach::changed_since(const Reach& before, const std::vector<std::uint32_t>& entry_points) const {
   std::set<std::pair<std::string, CodeHash>> known;
   for (const CodePart& part : before.graph_.parts()) {
     if (part.is_function) known.emplace(without_part_number(part.name), part.own);
   }
-  std::vector<std::string> changed, itself;
-  for (const std::uint32_t at : all_reached(beginnings)) {
+  std::vector<std::string> changed, benchmark_functions;
+  for (const std::uint32_t at : all_reached(entry_points)) {
     const CodePart& part = graph_.parts()[at];
     if (!part.is_function || part.name.empty()) continue;
     if (known.contains({std::string(without_part_number(part.name)), part.own})) continue;
-    const bool is_benchmark = std::find(beginnings.begin(), beginnings.end(), at) != beginnings.end();
-    std::vector<std::string>& list = is_benchmark || is_test_in_go(part.name) ? itself : changed;
+    const bool is_benchmark = std::find(entry_points.begin(), entry_points.end(), at) != entry_points.end();
+    std::vector<std::string>& list = is_benchmark || is_test_in_go(part.name) ? benchmark_functions : changed;
     const std::string name =
-        is_initialiser(part.name) ? "static initialisation" : without_result(function_name(part.name));
+        is_initialiser(part.name) ? "static initialisation" : without_return_type(function_name(part.name));
     if (std::find(list.begin(), list.end(), name) == list.end()) list.push_back(name);
   }
-  // What it calls says more than that it calls it. In Go, it seems to reach the tests, too.
-  changed.insert(changed.end(), itself.begin(), itself.end());
+  // A changed callee is more informative than the benchmark that calls it. In Go, tests also appear to be reachable.
+  changed.insert(changed.end(), benchmark_functions.begin(), benchmark_functions.end());
   return changed;
 }
 

@@ -1,4 +1,4 @@
-// Every edit reaches the benchmarks that can run what it changed, and no others.
+// Tests that an edit affects exactly the benchmarks that can run the changed code.
 #include "harness/unchanged/reach.h"
 
 #include <gmock/gmock.h>
@@ -18,7 +18,7 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-#ifdef __x86_64__  // CodeGraph reads no other processor's objects
+#ifdef __x86_64__  // CodeGraph only reads x86-64 objects.
 
 Reach edited(int edit, const std::string& source = "edited") {
   const std::string file = std::string(SWARMPERF_BINARIES) + "/harness/" + source + "-" + std::to_string(edit) + ".o";
@@ -41,7 +41,7 @@ std::set<std::string> reached_by(const Reach& before, const Reach& after) {
   return found;
 }
 
-TEST(Reach, AnEditReachesWhatCanRunIt) {
+TEST(Reach, AnEditAffectsTheBenchmarksThatCanRunIt) {
   const Reach before = edited(0);
   EXPECT_THAT(reached_by(before, edited(0)), IsEmpty());
   const std::set<std::string> expected[] = {{},           {"BM_called"}, {"BM_table"},   {"BM_made"}, {"BM_virtual"},
@@ -49,14 +49,14 @@ TEST(Reach, AnEditReachesWhatCanRunIt) {
   for (int edit = 1; edit < int(std::size(expected)); ++edit) {
     const std::set<std::string> found = reached_by(before, edited(edit));
     for (const std::string& name : expected[edit]) EXPECT_TRUE(found.contains(name)) << "missed by edit " << edit;
-    // Data that a constructor writes share it with all that this constructor writes: more may be measured, never less.
+    // All data that one constructor writes is treated as a unit, so more benchmarks may be measured, but never fewer.
     for (const std::string& name : found)
       EXPECT_TRUE(expected[edit].contains(name) || name == "BM_made" || name == "BM_virtual")
           << name << ", edit " << edit;
   }
 }
 
-TEST(Reach, ANewBenchmarkReachesNoOtherCode) {
+TEST(Reach, ANewBenchmarkDoesNotAffectOthers) {
   const std::set<std::string> found = reached_by(edited(0), edited(10));
   for (const char* name : {"BM_called", "BM_table", "BM_twice", "BM_caught", "BM_inlined", "BM_text"})
     EXPECT_FALSE(found.contains(name)) << name;
@@ -72,7 +72,7 @@ TEST(Reach, NamesTheChangedFunctionBeforeItsCaller) {
 TEST(Reach, FindsTheCodeHoweverABenchmarkIsRegistered) {
   const char* const names[] = {"BM_function/n:1",     "BM_template<long>/8", "Fixture/find", "Fixture/read/8/threads:2",
                                "a name of its own/1", "BM_capture/five",     "lambda"};
-  // Where a name does not say its function, all that the executable runs counts.
+  // If a benchmark's name doesn't identify its function, all of the executable's code counts.
   const std::set<std::string> by_any = {"a name of its own/1", "BM_capture/five", "lambda"};
   const std::set<std::string> reached[] = {{},
                                            {"BM_function/n:1"},
@@ -93,7 +93,7 @@ TEST(Reach, FindsTheCodeHoweverABenchmarkIsRegistered) {
   }
 }
 
-// The identity of all code that main reaches.
+// Returns the identity of all code that main reaches.
 CodeHash identity_of(const std::string& assembly, const std::string& folder) {
   std::ofstream(folder + "/a.s") << assembly;
   EXPECT_EQ(std::system(("c++ -c -o " + folder + "/a.o " + folder + "/a.s").c_str()), 0);
@@ -104,8 +104,8 @@ CodeHash identity_of(const std::string& assembly, const std::string& folder) {
   return reach.identity(reach.everything());
 }
 
-// Written by hand, or by clang for a switch that gives texts.
-TEST(CodeGraph, KnowsWhatTablesAndNamedNumbersMean) {
+// Such tables occur in hand-written assembly, and in clang's code for a switch that returns strings.
+TEST(CodeGraph, DetectsChangesInStringTablesAndAbsoluteSymbols) {
   const std::string source =
       ".section .rodata.str1.1,\"aMS\",@progbits,1\n.Lone: .string \"one\"\n.Ltwo: .string \"two\"\n"
       ".section .rodata.table,\"a\"\n.Lbegin: .long .Lone - .Lbegin\n.long .Ltwo - .Lbegin\n"
@@ -124,7 +124,7 @@ TEST(CodeGraph, KnowsWhatTablesAndNamedNumbersMean) {
 
 // Rust stores a path, a line and a column for each index that may be out of bounds. Older compilers store the path as
 // the second case does.
-TEST(CodeGraph, TakesAPlaceInRustForTheSameOnAnotherLine) {
+TEST(CodeGraph, IgnoresMovedRustPanicLocations) {
   const TemporaryFolder folder;
   for (const std::string path : {".section .rodata.str1.1,\"aMS\",@progbits,1\n.Lpath: .string \"a.rs\"\n",
                                  ".section .rodata..Lpath,\"a\"\n.Lpath: .ascii \"a.rs\"\n"}) {
@@ -144,7 +144,7 @@ TEST(CodeGraph, TakesAPlaceInRustForTheSameOnAnotherLine) {
 #endif
 
 // `tune` runs before main and writes what `parse` reads; the C library calls `malloc`, and another one a template.
-TEST(Reach, KnowsWhatRunsWithoutBeingCalled) {
+TEST(Reach, FindsConstructorsAndCallbacks) {
   const Reach reach(
       CodeGraph::read("1 0 00100 - 1\n2 0 10000 tune 2\n3 0 01000 step\n4 0 10000 parse 2\n5 0 10000 print\n"
                       "6 0 00011 - 6\n7 0 10000 malloc\n8 0 00011 - 8\n9 0 10000 _ZNSt6vectorIiSaIiEED1Ev\n"));
@@ -152,8 +152,8 @@ TEST(Reach, KnowsWhatRunsWithoutBeingCalled) {
   EXPECT_THAT(reach.run_beside({4}), ElementsAre("malloc"));
 }
 
-// A process can't enter an initialiser that is gone. Nobody misses a test or a method that is gone.
-TEST(Reach, KnowsWhatGoRunsFirst) {
+// A trap can't detect that an initialiser was removed. A removed test or method doesn't matter.
+TEST(Reach, FindsGoInitialisers) {
   const Reach reach(
       CodeGraph::read("1 0 10010 example.org/x.Parse\n2 0 10010 example.org/x.init.0\n"
                       "3 0 10010 example.org/x.TestParse\n4 0 10010 example.org/x.TestMain\n"));
@@ -167,7 +167,7 @@ TEST(CodeGraph, KeepsBlanksInNames) {
   EXPECT_EQ(graph.text(), text);
 }
 
-TEST(CodeGraph, SaysWhatItCannotRead) {
+TEST(CodeGraph, ReportsUnreadableInput) {
   CodeGraph graph;
   EXPECT_EQ(graph.add("a.o", "BC\xC0\xDE"), "a.o holds no machine code (link-time optimisation?)");
   EXPECT_EQ(graph.add("a.o", ""), "a.o holds no machine code (link-time optimisation?)");
@@ -177,7 +177,7 @@ TEST(CodeGraph, SaysWhatItCannotRead) {
   EXPECT_THROW(CodeGraph::read("1 2 000 - ff\n"), std::runtime_error) << "it refers to what is not there";
 }
 
-TEST(CodeGraph, SurvivesAnythingThatBeginsAsAnObject) {
+TEST(CodeGraph, SurvivesCorruptObjectFiles) {
   const std::string whole = *whole_file(std::string(SWARMPERF_BINARIES) + "/harness/edited-0.o");
   for (std::size_t size = 0; size < whole.size(); size += 997) {
     CodeGraph cut;

@@ -12,8 +12,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Of the tools themselves, which write them as they run.
-bool is_cache(const std::string& file) {
+// The tools write these caches themselves while they run.
+bool is_tool_cache(const std::string& file) {
   for (const char* folder : {"node_modules/.vite", "node_modules/.cache"}) {
     if (file.find(folder) != std::string::npos) return true;
   }
@@ -21,12 +21,12 @@ bool is_cache(const std::string& file) {
 }
 
 ReadFiles::Part run_once(const Arm& arm, const std::vector<Benchmark>& benchmarks, const std::string& folder) {
-  std::error_code none;
-  const fs::path root = fs::canonical(folder, none);
+  std::error_code ignored;
+  const fs::path root = fs::canonical(folder, ignored);
   const Footprint footprint = trace_benchmarks(arm, benchmarks, {.root = root});
   std::vector<std::string> files;
   std::ranges::copy_if(footprint.read, std::back_inserter(files),
-                       [&](const std::string& file) { return !is_cache(file) && fs::exists(root / file, none); });
+                       [&](const std::string& file) { return !is_tool_cache(file) && fs::exists(root / file, ignored); });
   if (files.empty() || !footprint.blind_spot.empty()) return {};
   return {std::move(files), parse_ran_functions(footprint.functions)};
 }

@@ -1,5 +1,5 @@
-// A suite in an interpreted language runs the text of its modules. What it opens while each benchmark runs once is all
-// that a benchmark depends on: its modules, those that they import, and data.
+// Finds the dependencies of a benchmark in an interpreted language. They are the files that its suite opens while each
+// benchmark runs once: its modules, their imports, and data.
 #pragma once
 
 #include <map>
@@ -17,13 +17,13 @@ namespace harness {
 class ReadFiles {
  public:
   struct Part {
-    std::optional<std::vector<std::string>> files;  // by path from the folder of the build
+    std::optional<std::vector<std::string>> files;  // relative to the build folder
     RanFunctions functions;
   };
-  // Returns what the benchmark's part of its suite reads and runs below `folder`. That's nothing if the suite doesn't
-  // run its benchmarks one by one, fails, or may not be watched.
+  // Returns the files below `folder` that the benchmark's part of its suite reads, and the functions that it runs. The
+  // result is empty if the suite doesn't run its benchmarks individually, fails, or can't be traced.
   const Part& of(const Arm& arm, const Benchmark& benchmark, const std::string& folder);
-  // Returns what these benchmarks run if no others ran before them. The result isn't cached.
+  // Returns the functions that these benchmarks run if no others ran before them. The result isn't cached.
   static RanFunctions run_by(const Arm& arm, const std::set<std::string>& names, const std::string& folder);
 
  private:

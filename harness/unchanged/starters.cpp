@@ -11,13 +11,13 @@
 namespace harness {
 namespace {
 
-bool is_c_starter(const CodePart& part) {
-  static const std::set<std::string> starters = {"fork",         "vfork", "clone", "posix_spawn",
+bool is_libc_spawner(const CodePart& part) {
+  static const std::set<std::string> spawners = {"fork",         "vfork", "clone", "posix_spawn",
                                                  "posix_spawnp", "popen", "system"};
-  return part.is_joint && part.targets.empty() && starters.contains(part.name);
+  return part.is_joint && part.targets.empty() && spawners.contains(part.name);
 }
 
-bool is_of_rust_itself(const std::string& name) {
+bool is_rust_standard_library(const std::string& name) {
   const std::string_view crate = crate_of(name);
   return crate == "std" || crate == "core" || crate == "alloc";
 }
@@ -36,21 +36,21 @@ bool starts_only_tools(const std::string& name) {
 std::vector<bool> starters_in(const std::vector<CodePart>& parts) {
   std::vector<bool> found(parts.size()), is_seen(parts.size());
   std::vector<std::vector<std::uint32_t>> users(parts.size());
-  std::vector<std::uint32_t> open;
+  std::vector<std::uint32_t> pending;
   for (std::uint32_t i = 0; i < parts.size(); ++i) {
     for (const std::uint32_t target : parts[i].targets) users[target].push_back(i);
     found[i] = parts[i].name == go_starter;
-    if (is_c_starter(parts[i])) open.push_back(i);
+    if (is_libc_spawner(parts[i])) pending.push_back(i);
   }
-  while (!open.empty()) {
-    const std::uint32_t used = open.back();
-    open.pop_back();
+  while (!pending.empty()) {
+    const std::uint32_t used = pending.back();
+    pending.pop_back();
     for (const std::uint32_t user : users[used]) {
       const CodePart& part = parts[user];
       if (is_seen[user] || starts_only_tools(part.name)) continue;
       is_seen[user] = true;
-      found[user] = part.is_function && !is_of_rust_itself(part.name);
-      if (!found[user]) open.push_back(user);  // a name, a table, or Rust's own function
+      found[user] = part.is_function && !is_rust_standard_library(part.name);
+      if (!found[user]) pending.push_back(user);  // a global symbol, a table, or Rust's standard library
     }
   }
   return found;

@@ -1,5 +1,5 @@
-// Finds the functions that start other processes. Such a process may enter a changed function and end there, while the
-// benchmark goes on.
+// Finds the functions that start child processes. A child may enter a trapped function and exit there unnoticed, while
+// the benchmark carries on.
 #pragma once
 
 #include <vector>
@@ -8,8 +8,8 @@
 
 namespace harness {
 
-// Says for each part whether it's such a function. These are the program's own functions that use fork() of the C
-// library or Command of Rust's standard library, and in Go the one that starts all processes.
+// Returns for each part whether it's such a function. These are the program's own functions that use the C library's
+// fork() or Rust's Command, and the one function through which Go starts all processes.
 std::vector<bool> starters_in(const std::vector<CodePart>& parts);
 
 }  // namespace harness

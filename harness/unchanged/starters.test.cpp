@@ -10,7 +10,7 @@ namespace {
 
 using testing::ElementsAre;
 
-std::vector<std::string> starters_of(const std::string& record) {
+std::vector<std::string> spawners_in_record(const std::string& record) {
   const CodeGraph graph = CodeGraph::read(record);
   const std::vector<bool> found = starters_in(graph.parts());
   std::vector<std::string> names;
@@ -21,15 +21,15 @@ std::vector<std::string> starters_of(const std::string& record) {
 }
 
 // `print` refers to a table that has the address of system().
-TEST(Starters, ReferToTheCLibrary) {
-  EXPECT_THAT(starters_of("1 0 10000 parse 1\n2 0 00001 fork\n3 0 10000 print 3\n4 0 00000 table 4\n5 0 00001 system\n"
+TEST(ProcessSpawners, IncludeCallersOfTheCLibrary) {
+  EXPECT_THAT(spawners_in_record("1 0 10000 parse 1\n2 0 00001 fork\n3 0 10000 print 3\n4 0 00000 table 4\n5 0 00001 system\n"
                           "6 0 10000 main 0\n"),
               ElementsAre("parse", "print"));
 }
 
 // criterion.rs starts tools of its own before it measures.
-TEST(Starters, OfRustUseItsCommand) {
-  EXPECT_THAT(starters_of("1 0 10000 _RNvMNtCsjrHSEGnQ3l9_3std7processNtB2_7Command6output 1\n"
+TEST(ProcessSpawners, IncludeUsersOfRustsCommand) {
+  EXPECT_THAT(spawners_in_record("1 0 10000 _RNvMNtCsjrHSEGnQ3l9_3std7processNtB2_7Command6output 1\n"
                           "2 0 00001 posix_spawnp\n"
                           "3 0 10000 _ZN5bench3run17h0123456789abcdefE 0\n"
                           "4 0 10000 _ZN14criterion_plot7version17h0123456789abcdefE 0\n"
@@ -39,10 +39,10 @@ TEST(Starters, OfRustUseItsCommand) {
               ElementsAre("_ZN5bench3run17h0123456789abcdefE"));
 }
 
-// As Rust 1.95 compiles criterion 0.3, 0.4 and 0.8. A benchmark's code is inlined into Bencher::iter.
-TEST(Starters, AreNotThoseThatCriterionRunsFirst) {
+// These are the symbols of criterion 0.3, 0.4 and 0.8 with Rust 1.95. A benchmark's code is inlined into Bencher::iter.
+TEST(ProcessSpawners, ExcludeCriterionsStartUpCode) {
   const std::string hash = "17h0123456789abcdefE", iter = "_ZN9criterion7bencher16Bencher$LT$M$GT$4iter" + hash;
-  EXPECT_THAT(starters_of("1 0 00001 posix_spawnp\n2 0 10000 _ZN9criterion22cargo_target_directory" + hash + " 0\n" +
+  EXPECT_THAT(spawners_in_record("1 0 00001 posix_spawnp\n2 0 10000 _ZN9criterion22cargo_target_directory" + hash + " 0\n" +
                           "3 0 10000 _ZN63_$LT$criterion..Criterion$u20$as$u20$core..default..Default$GT$7default" +
                           hash + " 0\n4 0 10000 " + iter + " 0\n"),
               ElementsAre(iter));

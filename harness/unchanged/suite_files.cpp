@@ -26,7 +26,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Whether the name of another file there is the beginning of its own.
+// Whether the path is that of another file plus an extension.
 bool belongs_to_another(const fs::path& folder, const std::string& path) {
   for (std::size_t dot = path.rfind('.'); dot != std::string::npos && dot > 0; dot = path.rfind('.', dot - 1)) {
     if (fs::is_regular_file(folder / path.substr(0, dot))) return true;
@@ -34,49 +34,50 @@ bool belongs_to_another(const fs::path& folder, const std::string& path) {
   return false;
 }
 
-// Whether a tool made this file beside the artefacts, and it says no more than they do. Python keeps compiled modules
-// with the time of their source, pytest its last run, pytest-benchmark its results, and pip hashes of what it installs.
-bool is_made_beside(const fs::path& folder, const std::string& path) {
-  static const std::set<std::string> kept_by_tools = {".benchmarks", ".pytest_cache", "__pycache__"};
+// Whether a tool generated this file next to the artefacts, so that it adds no information. Python caches bytecode
+// with the source's timestamp, pytest its last run, pytest-benchmark its results, and pip the hashes of installed
+// files.
+bool is_generated_sidecar(const fs::path& folder, const std::string& path) {
+  static const std::set<std::string> tool_caches = {".benchmarks", ".pytest_cache", "__pycache__"};
   for (const fs::path& part : fs::path(path).parent_path()) {
-    if (kept_by_tools.contains(part.string())) return true;
+    if (tool_caches.contains(part.string())) return true;
   }
   if (path.ends_with(".dist-info/RECORD")) return true;
-  const bool is_named_so = path.ends_with(code_ending) || path.ends_with(".no-layouts") || is_for_layouts(path) ||
+  const bool has_sidecar_name = path.ends_with(code_ending) || path.ends_with(".no-layouts") || is_for_layouts(path) ||
                            path.find(trapped_ending) != std::string::npos;
-  return is_named_so && belongs_to_another(folder, path);
+  return has_sidecar_name && belongs_to_another(folder, path);
 }
 
-// Returns the files in a folder. A link to a folder counts as a file: it may lead elsewhere in another version.
+// Lists a folder recursively. A symlink to a folder counts as a file, because its target may differ between versions.
 std::set<std::string> files_in(const std::string& folder) {
   std::set<std::string> found;
   for (const fs::directory_entry& entry : fs::recursive_directory_iterator(folder)) {
     const std::string path = entry.path().lexically_relative(folder);
-    if ((entry.is_symlink() || !entry.is_directory()) && !is_made_beside(folder, path)) found.insert(path);
+    if ((entry.is_symlink() || !entry.is_directory()) && !is_generated_sidecar(folder, path)) found.insert(path);
   }
   return found;
 }
 
-// Of a build in place, what its suites need is all that a build of a ref would keep.
+// For an in-place build, the suites may read the same artefacts that a build of a commit would keep.
 std::set<std::string> artefacts_of(const InPlace& build, const std::string& start) {
   std::set<std::string> found;
   for (const fs::path& path : named_by(build.artefacts, {build.root, start})) {
-    const std::string place = path.lexically_relative(build.root);
+    const std::string relative_path = path.lexically_relative(build.root);
     if (!fs::is_directory(path)) {
-      found.insert(place);
+      found.insert(relative_path);
       continue;
     }
-    for (const std::string& file : files_in(path)) found.insert((fs::path(place) / file).lexically_normal());
+    for (const std::string& file : files_in(path)) found.insert((fs::path(relative_path) / file).lexically_normal());
   }
   return found;
 }
 
-// Without such a list, it's the programs and every file in git, except for sources that only a compiler reads. Those
-// count, too, if a suite starts no machine code: a script may load what was compiled from them.
+// Without a list of artefacts, suites may read their programs and every file in git, except for compiled sources.
+// Those count, too, if a suite doesn't start machine code, because a script may load code that was compiled from them.
 std::set<std::string> programs_and_data(const Version& version, const std::string& root) {
   const bool are_all_compiled = std::ranges::all_of(version.suites, [](const SuiteSpec& suite) {
-    std::error_code none;
-    return is_machine_code(fs::weakly_canonical(fs::path(suite.folder) / program_path(suite.command), none));
+    std::error_code ignored;
+    return is_machine_code(fs::weakly_canonical(fs::path(suite.folder) / program_path(suite.command), ignored));
   });
   std::set<std::string> found;
   for (const std::string& file : split_at_nul(git("ls-files -z", root, {}, 60, Command::Keep::whole).output)) {
@@ -85,22 +86,22 @@ std::set<std::string> programs_and_data(const Version& version, const std::strin
   for (const SuiteSpec& suite : version.suites) {
     for (const std::string& word : suite.command) {
       const fs::path path = (fs::path(suite.folder) / word).lexically_normal();
-      std::error_code none;
-      if (lies_in(root, path) && fs::is_regular_file(path, none)) found.insert(path.lexically_relative(root));
+      std::error_code ignored;
+      if (lies_in(root, path) && fs::is_regular_file(path, ignored)) found.insert(path.lexically_relative(root));
     }
   }
   return found;
 }
 
-bool holds(const std::string& text, std::string_view word) { return text.find(word) != std::string::npos; }
+bool has_substring(const std::string& text, std::string_view word) { return text.find(word) != std::string::npos; }
 
-// Whether the text has the ending of a script. Rust and Go put no zero after a text, so anything may follow but the
-// rest of ".json".
+// Whether the text contains a script's file extension. Rust and Go don't NUL-terminate strings, so any characters may
+// follow, except for the rest of ".json".
 bool has_script_ending(const std::string& text) {
   for (std::size_t at = text.find(".js"); at != std::string::npos; at = text.find(".js", at + 1)) {
     if (text.compare(at + 3, 2, "on") != 0) return true;
   }
-  return holds(text, ".mjs") || holds(text, ".cjs");
+  return has_substring(text, ".mjs") || has_substring(text, ".cjs");
 }
 
 // Whether the word ends with the name of a folder that the file lies in, as "--data=pages" does for pages/old/a.js.
@@ -113,13 +114,13 @@ bool names_folder_of(const std::string& word, const fs::path& file) {
 
 // Removes the fields that only people, publishers and package managers read. Installed packages are compared
 // separately.
-std::string without_notes_on_package(const std::string& text) {
+std::string without_package_metadata(const std::string& text) {
   auto package = nlohmann::json::parse(text, nullptr, false);
   if (!package.is_object()) return text;
-  for (const char* note :
+  for (const char* field :
        {"author", "bugs", "contributors", "description", "devDependencies", "files", "funding", "homepage", "keywords",
         "license", "maintainers", "packageManager", "publishConfig", "repository", "scripts", "version"})
-    package.erase(note);
+    package.erase(field);
   return package.dump();
 }
 
@@ -134,9 +135,9 @@ bool names_file(const std::string& text, const std::string& name) {
     const char before = at == 0 ? ' ' : text[at - 1];
     const std::size_t end = at + name.size();
     const char after = end == text.size() ? ' ' : text[end];
-    const bool goes_on = std::isalnum(static_cast<unsigned char>(after)) != 0 ||
+    const bool continues = std::isalnum(static_cast<unsigned char>(after)) != 0 ||
                          (after != '\0' && std::string("_-./:").find(after) != std::string::npos);
-    if ((before == '/' || before == '"' || before == '\'' || before == '`') && !goes_on) return true;
+    if ((before == '/' || before == '"' || before == '\'' || before == '`') && !continues) return true;
   }
   return false;
 }
@@ -152,10 +153,10 @@ bool is_library(const std::string& path) {
   return at != std::string::npos && name.find_first_not_of(".0123456789", at + 3) == std::string::npos;
 }
 
-SuiteFiles::SuiteFiles(const Version& version, const InPlace& place) {
+SuiteFiles::SuiteFiles(const Version& version, const InPlace& in_place) {
   if (version.suites.empty()) return;
-  const bool is_in_place = !place.root.empty();
-  const fs::path folder = is_in_place          ? place.root
+  const bool is_in_place = !in_place.root.empty();
+  const fs::path folder = is_in_place          ? in_place.root
                           : version.footprints ? version.footprints->folders().root
                                                : version.suites[0].folder;
   if (!fs::is_directory(folder)) return;
@@ -163,7 +164,7 @@ SuiteFiles::SuiteFiles(const Version& version, const InPlace& place) {
   inside_ = fs::path(version.suites[0].folder).lexically_relative(folder);
   if (is_in_place) {
     files_ =
-        place.artefacts.empty() ? programs_and_data(version, folder_) : artefacts_of(place, version.suites[0].folder);
+        in_place.artefacts.empty() ? programs_and_data(version, folder_) : artefacts_of(in_place, version.suites[0].folder);
   } else if (version.footprints) {
     for (const auto& [path, entry] : version.footprints->manifest()) {
       if (entry.type != ManifestEntry::Type::folder) files_.insert(files_.end(), path);
@@ -197,37 +198,37 @@ const std::vector<std::string>& SuiteFiles::read_by(const SuiteSpec& suite) {
   return found->second;
 }
 
-// Whatever lies beside a suite may be its data, unless its kind tells that it is the code of another one.
+// Any file next to a suite may be its data, unless the file's type shows that it's the code of another suite.
 bool SuiteFiles::may_read(const SuiteSpec& suite, const std::string& file) {
   const std::string program = program_of(suite), name = fs::path(file).filename();
   const std::string& started = suite.command[program_word(suite.command)];
-  const auto is_named = [&](const std::string& word) { return &word != &started && holds(word, name); };
+  const auto is_named = [&](const std::string& word) { return &word != &started && has_substring(word, name); };
   if (std::any_of(suite.command.begin(), suite.command.end(), is_named)) return true;
   const bool is_native = !program.empty() && is_machine_code(program);
   if (programs_.contains(file)) {
-    // A suite that starts another one's program says its name.
+    // A suite that starts another suite's program contains that program's name.
     if (is_native) return names_file(text_of(program), name);
     return std::any_of(files_.begin(), files_.end(), [&](const std::string& other) {
       return !programs_.contains(other) && !is_module(other) && names_file(text_of(other), name);
     });
   }
   if (!is_native || !(is_module(file) || is_script(file))) return true;
-  // If no suite could run it, it's there to be read.
+  // If no suite could execute it, it must be data.
   const bool is_code = starts_others_ || std::any_of(programs_.begin(), programs_.end(),
                                                      [&](const std::string& other) { return !is_machine_code(other); });
-  const auto is_told_folder = [&](const std::string& word) { return &word != &started && names_folder_of(word, file); };
-  if (!is_code || std::any_of(suite.command.begin(), suite.command.end(), is_told_folder)) return true;
+  const auto names_folder = [&](const std::string& word) { return &word != &started && names_folder_of(word, file); };
+  if (!is_code || std::any_of(suite.command.begin(), suite.command.end(), names_folder)) return true;
   return std::any_of(files_.begin(), files_.end(), [&](const std::string& other) {
     return (other == program || is_library(other)) && may_use_module(other, file);
   });
 }
 
-// A module or a script of JavaScript is code for an engine. Machine code that has one of these, or that takes such
-// files for data, holds their ending, or the first bytes of every module. What has neither can only come upon them in a
-// folder that it lists: with all below it, or by the name of that folder.
+// A WebAssembly module or a script is code for an engine. A native program that embeds an engine, or reads such files
+// as data, contains their extension or WebAssembly's magic number. Any other program can only find them by listing a
+// folder, either recursively or by that folder's name.
 bool SuiteFiles::may_use_module(const std::string& program, const std::string& file) {
   using namespace std::string_view_literals;
-  const auto has = [&](std::string_view word) { return holds(text_of(program), word); };
+  const auto has = [&](std::string_view word) { return has_substring(text_of(program), word); };
   const auto [found, is_new] = uses_.try_emplace(program);
   Uses& uses = found->second;
   if (is_new) {
@@ -239,14 +240,14 @@ bool SuiteFiles::may_use_module(const std::string& program, const std::string& f
   if (uses.lists_all || (is_module(file) ? uses.modules : uses.scripts)) return true;
   if (!uses.lists_folders) return false;
   const fs::path folder = fs::path(file).parent_path();
-  const std::string place = (folder.parent_path().filename() / folder.filename()).string();
-  return place.empty() || has(place);
+  const std::string folder_name = (folder.parent_path().filename() / folder.filename()).string();
+  return folder_name.empty() || has(folder_name);
 }
 
 bool SuiteFiles::may_host_load(const SuiteSpec& suite, const std::string& module) {
   const auto [found, is_new] = modules_.try_emplace(suite.command);
   if (is_new) {
-    // The first script that the command names; where there is none, nobody knows.
+    // The host is the first script in the command. Without one, any module may be loaded.
     for (const std::string& word : suite.command) {
       const std::string path = (fs::path(inside_) / word).lexically_normal();
       if (!files_.contains(path) || !is_script(path)) continue;
@@ -268,9 +269,9 @@ const std::string& SuiteFiles::hash_of(const std::string& file) {
   const auto [found, is_new] = hashes_.try_emplace(file);
   if (is_new) {
     const fs::path path = folder_ + "/" + file;
-    std::error_code none;
-    const bool is_linked_folder = fs::is_directory(path, none);
-    found->second = hash_text(is_linked_folder ? fs::read_symlink(path, none).string() : whole_file(path).value_or(""));
+    std::error_code ignored;
+    const bool is_linked_folder = fs::is_directory(path, ignored);
+    found->second = hash_text(is_linked_folder ? fs::read_symlink(path, ignored).string() : whole_file(path).value_or(""));
   }
   return found->second;
 }
@@ -281,7 +282,7 @@ const std::string& SuiteFiles::hash_for_node(const std::string& file) {
   const auto [found, is_new] = hashes_for_node_.try_emplace(file);
   if (is_new) {
     const std::string text = whole_file(folder_ + "/" + file).value_or("");
-    found->second = hash_text(is_package ? without_notes_on_package(text) : without_comment_lines(text));
+    found->second = hash_text(is_package ? without_package_metadata(text) : without_comment_lines(text));
   }
   return found->second;
 }
@@ -299,11 +300,11 @@ bool SuiteFiles::is_own_script(const std::string& file) {
 
 bool SuiteFiles::may_run_package_scripts(const SuiteSpec& suite) {
   const std::string program = program_path(suite.command);
-  return program != "node" && program != "npx" && !holds(program, "node_modules/.bin/") && !is_for_node(program);
+  return program != "node" && program != "npx" && !has_substring(program, "node_modules/.bin/") && !is_for_node(program);
 }
 
 bool SuiteFiles::names_package(const std::string& file) {
-  return is_own_script(file) && holds(text_of(file), "package.json");
+  return is_own_script(file) && has_substring(text_of(file), "package.json");
 }
 
 bool SuiteFiles::reads_text(const std::string& file) {
@@ -311,9 +312,9 @@ bool SuiteFiles::reads_text(const std::string& file) {
   const auto [found, is_new] = reads_text_.try_emplace(file);
   if (is_new) {
     const std::string& text = text_of(file);
-    // Vite imports the text of "parse.js?raw", and that of all files that a pattern fits.
+    // Vite imports the text of "parse.js?raw", and of all files that match a glob.
     for (const char* word : {"readFile", "ReadStream", "openSync", "?raw", "import.meta.glob"})
-      found->second = found->second || holds(text, word);
+      found->second = found->second || has_substring(text, word);
   }
   return found->second;
 }

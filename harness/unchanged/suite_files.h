@@ -1,4 +1,4 @@
-// Which files of a build may its suites read? One that only another suite can use says nothing of a benchmark.
+// Determines which files of a build each suite may read. A file that only another suite uses can't affect a benchmark.
 #pragma once
 
 #include <map>
@@ -11,7 +11,7 @@
 
 namespace harness {
 
-// Of a build that we did not make: the folder that it lies in, and what of it its suites need ([build] artefacts).
+// A build that swarmperf didn't make: its folder, and the files in it that the suites need ([build] artefacts).
 struct InPlace {
   std::string root = {};
   std::vector<std::string> artefacts = {};
@@ -19,30 +19,30 @@ struct InPlace {
 
 class SuiteFiles {
  public:
-  // Of a build of a ref, whose folder holds all that its suites need; or of one in place.
-  explicit SuiteFiles(const Version& version, const InPlace& place = {});
+  // Without `in_place`, the version is a build of a commit, whose folder holds everything that its suites need.
+  explicit SuiteFiles(const Version& version, const InPlace& in_place = {});
 
-  // Whether that folder is there.
+  // Whether the build folder exists.
   bool are_known() const { return !folder_.empty(); }
-  // The path in it of the program that a suite starts; "" where that is an interpreter, or is installed.
+  // Returns the path within the build of the program that a suite starts, or "" if it's an interpreter or installed.
   std::string program_of(const SuiteSpec& suite) const;
   bool is_machine_code(const std::string& file);
-  // All that a suite may read beside its program, by path.
+  // Returns the paths of all files that a suite may read, other than its program.
   const std::vector<std::string>& read_by(const SuiteSpec& suite);
   const std::string& hash_of(const std::string& file);
-  // The same for a file that Node runs: comments of JavaScript and TypeScript don't count (comment_lines.h), nor what
-  // package.json has for people and package managers, such as scripts.
+  // Hashes a file that Node runs. It ignores JavaScript and TypeScript comments (comment_lines.h), and the fields of
+  // package.json that are meant for people and package managers, such as "scripts".
   const std::string& hash_for_node(const std::string& file);
-  // The same for a file on the class path of Java (java_code.h).
+  // Hashes a file on Java's class path (java_hash.h).
   const std::string& hash_for_java(const std::string& file);
   // Whether the command may run scripts of package.json, as "npm run bench" does.
   static bool may_run_package_scripts(const SuiteSpec& suite);
   // Whether it's a script of the project that may load package.json as data.
   bool names_package(const std::string& file);
-  // Whether a script of the project, not of a package, may read files as text: then their comments are data.
+  // Whether this is a script of the project, not of a package, that may read files as text. Their comments then count.
   bool reads_text(const std::string& file);
   const std::string& folder() const { return folder_; }
-  // Whether a suite that is no machine code may load this module for any of its benchmarks.
+  // Whether a script suite may load this module for all of its benchmarks.
   bool may_host_load(const SuiteSpec& suite, const std::string& module);
 
  private:
@@ -55,23 +55,23 @@ class SuiteFiles {
     bool lists_all = false, lists_folders = false, modules = false, scripts = false;
   };
 
-  std::string folder_;              // of the build
-  std::string inside_;              // the folder in it where suites are started
-  std::set<std::string> files_;     // by path from the first
-  std::set<std::string> programs_;  // those of them that suites start
-  bool starts_others_ = false;      // whether a suite starts a program that isn't among them, such as an interpreter
+  std::string folder_;  // the build folder
+  std::string inside_;  // the subfolder in which suites are started
+  std::set<std::string> files_;  // relative to folder_
+  std::set<std::string> programs_;  // the files that suites start
+  bool starts_others_ = false;  // whether a suite starts some other program, such as an interpreter
   std::map<std::string, std::string> hashes_, hashes_for_java_, hashes_for_node_, texts_;
   std::map<std::string, bool> reads_text_;
   std::map<std::string, Uses> uses_;                                                  // by program or library
   std::map<std::vector<std::string>, std::vector<std::string>> read_;                 // by the command of the suite
-  std::map<std::vector<std::string>, std::optional<std::set<std::string>>> modules_;  // of its host; nothing: all
+  std::map<std::vector<std::string>, std::optional<std::set<std::string>>> modules_;  // the host's; nullopt: all
 };
 
-// Whether the text has a file's name by itself, in quotes or after a slash: "bench" or /bench, but not /bench.cpp or
+// Whether the text contains the whole file name, in quotes or after a slash: "bench" or /bench, but not /bench.cpp or
 // workbench.
 bool names_file(const std::string& text, const std::string& name);
 
-// "libparse.so" or "libparse.so.1.2".
+// Matches "libparse.so" and "libparse.so.1.2".
 bool is_library(const std::string& path);
 bool is_module(const std::string& path);
 bool is_script(const std::string& path);

@@ -1,4 +1,4 @@
-// A file of a build counts for the suites that may read it.
+// Tests that a build's file only affects the suites that may read it.
 #include "harness/unchanged/suite_files.h"
 
 #include <gmock/gmock.h>
@@ -56,19 +56,19 @@ class Files : public testing::Test {
   const fs::path folder_ = temporary_.path;
 };
 
-TEST_F(Files, OfAnEngineAreNoInputOfMachineCode) {
+TEST_F(Files, NativeProgramsDoNotReadScriptsOrModules) {
   EXPECT_THAT(read_by({"./bench"}), ElementsAre("data.txt"));
   EXPECT_THAT(read_by({"node", "web/suite.mjs"}), ElementsAre("data.txt", "web/code.wasm", "web/suite.mjs"));
 }
 
 // `swarmperf init` writes such a command for the benchmarks of a Go package.
-TEST_F(Files, AreKnownOfAProgramThatEnvStarts) {
+TEST_F(Files, FindTheProgramBehindEnv) {
   write("part/bench", machine_code(""));
   EXPECT_THAT(read_by({"env", "-C", "part", "SIZE=1", "./bench"}), ElementsAre("data.txt"));
   EXPECT_THAT(read_by({"./bench"}), ElementsAre("data.txt", "part/bench")) << "which no suite starts";
 }
 
-TEST_F(Files, CountWhereTheyMayBeRead) {
+TEST_F(Files, CountIfTheyMayBeRead) {
   EXPECT_THAT(read_by({"./bench", "web/code.wasm"}), ElementsAre("data.txt", "web/code.wasm"));
   EXPECT_THAT(read_by({"env", "CODE=web/code.wasm", "./bench"}), ElementsAre("data.txt", "web/code.wasm"));
   EXPECT_THAT(read_by({"./bench", "--data=web"}), ElementsAre("data.txt", "web/code.wasm", "web/suite.mjs"));
@@ -81,20 +81,20 @@ TEST_F(Files, CountWhereTheyMayBeRead) {
   EXPECT_THAT(read_by({"./bench"}), ElementsAre("data.txt", "libown.so.1", "web/code.wasm"));
 }
 
-TEST_F(Files, OfAnEngineAreDataWhereNoSuiteCouldRunThem) {
+TEST_F(Files, ScriptsAreDataIfNoSuiteCouldRunThem) {
   const Version version = started_by({{"./bench"}, {"./other"}});
   EXPECT_THAT(SuiteFiles(version).read_by(version.suites[0]),
               ElementsAre("data.txt", "web/code.wasm", "web/suite.mjs"));
 }
 
-TEST_F(Files, AreNamedWithoutAZeroByRustAndGo) {
+TEST_F(Files, AreFoundInStringsWithoutATerminator) {
   write("bench", machine_code("pages/app.jsno such file"));
   EXPECT_THAT(read_by({"./bench"}), ElementsAre("data.txt", "web/suite.mjs"));
   write("bench", machine_code("settings.json"));
   EXPECT_THAT(read_by({"./bench"}), ElementsAre("data.txt"));
 }
 
-TEST_F(Files, AnotherSuitesProgramCountsWhereItIsNamed) {
+TEST_F(Files, AnotherSuitesProgramCountsIfItIsNamed) {
   write("web/suite.mjs", "spawn('./other'); // as the workbench does");
   EXPECT_THAT(read_by({"node", "web/suite.mjs"}), ElementsAre("data.txt", "other", "web/code.wasm", "web/suite.mjs"));
 }
@@ -112,12 +112,12 @@ TEST_F(Files, MayBeReadThroughALinkToTheirFolder) {
   EXPECT_THAT(read_by({"./bench"}), ElementsAre("data.txt", "data/2024/words", "data/2025/words", "data/newest"));
 }
 
-TEST_F(Files, AreNoneThatWereMadeBesideAProgram) {
+TEST_F(Files, ExcludeGeneratedSidecars) {
   for (const char* name : {"bench.code", "bench.layout-03", "fibonacci.code", "keys.layout-de"}) write(name, "1");
   EXPECT_THAT(read_by({"./bench"}), ElementsAre("data.txt", "fibonacci.code", "keys.layout-de"));
 }
 
-TEST_F(Files, AreNoneThatToolsOfPythonWrite) {
+TEST_F(Files, ExcludeCachesOfPythonTools) {
   for (const char* name : {"src/__pycache__/parse.cpython-311.pyc", ".pytest_cache/v/cache/nodeids",
                            ".benchmarks/1.json", "lib/parse-1.0.dist-info/RECORD", "src/parse.py"})
     write(name, "1");
@@ -135,7 +135,7 @@ TEST_F(Files, AreReadAsTextByTheProjectsOwnScripts) {
     EXPECT_FALSE(files.reads_text(file)) << file;
 }
 
-TEST_F(Files, OfAPackageCountByWhatNodeReads) {
+TEST_F(Files, PackageJsonCountsOnlyFieldsThatNodeReads) {
   const auto hash = [&](const std::string& package) {
     write("package.json", package);
     return SuiteFiles(started_by({{"node", "web/suite.mjs"}})).hash_for_node("package.json");

@@ -1,5 +1,5 @@
-// For tests: builds of a program that differ in main(). All of its benchmarks may reach that, so only a run of each
-// shows whether it does.
+// A test helper that creates builds of a program which differ only in main(). All benchmarks may reach main(), so only
+// running each one shows whether it does.
 #pragma once
 
 #include <fmt/format.h>
@@ -16,7 +16,7 @@
 
 namespace harness {
 
-// The build `key`, which lies below `folder`.
+// Creates the build `key` below `folder`.
 inline Version build_with_own_main(const std::filesystem::path& folder, const std::string& key,
                                    const std::vector<std::string>& benchmarks) {
   const std::filesystem::path program = folder / key / "bench";

@@ -22,7 +22,7 @@ std::vector<std::string> entries_of(const Manifest& manifest, const std::string&
 // Python lists folders to find modules, and then only opens those that are imported.
 bool is_importable(const fs::path& file) { return file.extension() == ".py" || file.extension() == ".pyc"; }
 
-// A benchmark that works through a folder only gets to its first files in a short run.
+// In a short run, a benchmark that works through a folder only reads the first few files, so add the others, too.
 void add_unread_siblings(const Footprint& footprint, const Manifest& manifest, const std::string& folder, bool is_top,
                          std::set<std::string>& files) {
   const std::vector<std::string> entries = entries_of(manifest, folder);
@@ -31,7 +31,7 @@ void add_unread_siblings(const Footprint& footprint, const Manifest& manifest, c
     if (footprint.read.contains(file) && !is_importable(file)) read_endings.insert(fs::path(file).extension());
   }
   for (const std::string& file : entries) {
-    // Tools list the top folder of a project, and read their settings there.
+    // Tools list a project's top folder to find their settings, so only files with the same extension count there.
     const bool is_alike = is_top ? read_endings.contains(fs::path(file).extension()) : !read_endings.empty();
     if (is_alike && !is_importable(file)) files.insert(file);
   }
@@ -64,8 +64,8 @@ std::string hash_of_all(const Manifest& manifest) {
 }
 
 std::string target_in(const std::string& root, const std::string& path) {
-  std::error_code none;
-  return fs::canonical(root + "/" + path, none).lexically_relative(root);
+  std::error_code ignored;
+  return fs::canonical(root + "/" + path, ignored).lexically_relative(root);
 }
 
 }  // namespace harness

@@ -22,8 +22,8 @@ TrappedArm::TrappedArm(const Arm& arm, const std::set<std::string>& altered, std
 }
 
 TrappedArm::~TrappedArm() {
-  std::error_code none;
-  fs::remove(copy_, none);
+  std::error_code ignored;
+  fs::remove(copy_, ignored);
 }
 
 }  // namespace harness

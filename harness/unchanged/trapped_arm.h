@@ -1,4 +1,4 @@
-// An arm whose executable ends as soon as it enters one of certain functions (code/trapped_copy.h).
+// An arm whose executable exits as soon as it enters one of the given functions (trapped_copy.h).
 #pragma once
 
 #include <cstddef>
@@ -9,15 +9,15 @@
 
 namespace harness {
 
-// The copy stands beside the executable, as long as this lives.
+// The trapped copy is written next to the executable, and removed by the destructor.
 class TrappedArm {
  public:
-  // `number` tells apart those that live at the same time.
+  // `number` distinguishes copies that exist at the same time.
   TrappedArm(const Arm& arm, const std::set<std::string>& altered, std::size_t number);
   ~TrappedArm();
   TrappedArm(const TrappedArm&) = delete;
   TrappedArm& operator=(const TrappedArm&) = delete;
-  // Nothing where one of the functions cannot be found.
+  // Returns nullptr if one of the functions wasn't found.
   const Arm* get() const { return is_written_ ? &arm_ : nullptr; }
 
  private:

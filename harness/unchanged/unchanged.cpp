@@ -24,7 +24,7 @@ CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) 
     return old_trial->is_full ? MissingTrial::none : MissingTrial::of_either_version;
   };
   const bool is_same_program = !base.program.empty() && base.program == head.program;
-  // The inputs that only one side has, or has otherwise; head's first.
+  // Collect the inputs that differ or that only one side has, starting with head's.
   std::vector<CodeInput> differing;
   std::set<std::string> commented;
   for (const auto& [inputs, others] : {std::pair(&head.inputs, &base.inputs), std::pair(&base.inputs, &head.inputs)}) {
@@ -42,32 +42,32 @@ CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) 
   }
   if (differing.empty())
     return {.is_unchanged = true, .commented = commented, .missing_trial = missing_trial(!commented.empty())};
-  CodeOf found;
+  CodeOf impact;
   for (const CodeInput& input : differing) {
-    if (found.doubt.empty()) found.doubt = input.doubt;
-    if (!input.file.empty()) found.may_read.insert(input.file);
+    if (impact.doubt.empty()) impact.doubt = input.doubt;
+    if (!input.file.empty()) impact.may_read.insert(input.file);
   }
-  if (!found.doubt.empty()) return found;
+  if (!impact.doubt.empty()) return impact;
   if (auto functions = differing_functions(differing, task, base, head))
     return {.is_unchanged = functions->empty(),
             .commented = std::move(commented),
             .changed = std::move(*functions),
             .missing_trial = missing_trial(true)};
-  for (const CodeInput& input : differing) {  // of an interpreted language, files are what is known
-    if (!input.file.empty() && std::find(found.changed.begin(), found.changed.end(), input.file) == found.changed.end())
-      found.changed.push_back(input.file);
+  for (const CodeInput& input : differing) {  // For an interpreted language, only the files are known.
+    if (!input.file.empty() && std::find(impact.changed.begin(), impact.changed.end(), input.file) == impact.changed.end())
+      impact.changed.push_back(input.file);
   }
-  found.altered = altered(base, head);
+  impact.altered = altered(base, head);
   for (const ReachedCode& now : head.reached) {
     for (const ReachedCode& before : base.reached) {
       if (before.program != now.program) continue;
       for (std::string& name : now.reach->changed_since(*before.reach, now.beginnings)) {
-        if (std::find(found.changed.begin(), found.changed.end(), name) == found.changed.end())
-          found.changed.push_back(std::move(name));
+        if (std::find(impact.changed.begin(), impact.changed.end(), name) == impact.changed.end())
+          impact.changed.push_back(std::move(name));
       }
     }
   }
-  return found;
+  return impact;
 }
 
 std::optional<std::vector<std::string>> UnchangedCode::differing_functions(const std::vector<CodeInput>& differing,
@@ -108,7 +108,7 @@ const RanFunctions& UnchangedCode::old_functions(const Arm& arm) {
 std::map<std::string, bool> UnchangedCode::changed_script_functions(const Task& task) {
   const RanFunctions& before = old_functions(*task.base_arm);
   const auto file_of = [](const std::string& function) { return function.substr(0, function.rfind(' ')); };
-  // A function's place doesn't matter here: in JavaScript, it changes if another one is added above.
+  // A function's position is ignored here, because in JavaScript it changes when another function is added above.
   std::map<std::string, std::set<std::string>> old_hashes;  // by file
   for (const auto& [function, hashes] : before.code) old_hashes[file_of(function)].insert(hashes.begin(), hashes.end());
   std::map<std::string, bool> changed;
@@ -129,13 +129,13 @@ std::map<std::string, bool> UnchangedCode::changed_script_functions(const Task& 
 }
 
 std::optional<std::set<std::string>> UnchangedCode::altered(const BenchmarkCode& base, const BenchmarkCode& head) {
-  // A module is no file that a process maps, so nothing tells what of it ran.
+  // A WebAssembly module isn't a mapped executable, so its functions can't be trapped.
   const auto is_one_program = [](const BenchmarkCode& code) {
     return code.reached.size() == 1 && !is_module(code.reached[0].program);
   };
   if (!is_one_program(base) || !is_one_program(head)) return std::nullopt;
   const Reach *before = base.reached[0].reach, *after = head.reached[0].reach;
-  // A process can't enter a constructor or an allocator that is gone.
+  // A trap can't detect that a constructor or an allocator was removed.
   if (before->run_beside(base.reached[0].beginnings) != after->run_beside(head.reached[0].beginnings))
     return std::nullopt;
   return altered_.try_emplace(after, *before, *after).first->second.reached_from(head.reached[0].beginnings);

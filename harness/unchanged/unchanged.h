@@ -1,5 +1,5 @@
-// What of a comparison needs no measurement: benchmarks that run the same machine code on the same data on both sides.
-// When in doubt, the answer is to measure.
+// Compares a benchmark's code and data between two builds. If both are identical, it needn't be measured. Whenever the
+// analysis is inconclusive, the benchmark is measured.
 #pragma once
 
 #include <array>
@@ -23,29 +23,29 @@ enum class MissingTrial { none, of_either_version, of_new_version };
 
 struct CodeOf {
   bool is_unchanged = false;
-  std::set<std::string> commented = {};   // if so: files that differ, but only in comments or docstrings
-  std::vector<std::string> changed = {};  // functions that the benchmark reaches, the likeliest cause first
-  // Mangled names of the functions that do something else than before. If the benchmark enters none of them, it runs
-  // unchanged code. Nothing where that cannot be told.
+  std::set<std::string> commented = {};  // if unchanged: files that differ only in comments or docstrings
+  std::vector<std::string> changed = {};  // changed functions that it reaches, the likeliest cause first
+  // The mangled names of the changed functions. If the benchmark enters none of them, it runs unchanged code. This is
+  // nullopt if they can't be determined.
   std::optional<std::set<std::string>> altered = {};
-  std::string doubt = {};                           // why it is measured although nothing shows that it changed, or ""
-  std::set<std::string> may_read = {};              // files that differ, and that it touches
+  std::string doubt = {};  // why it's measured although no change was found, or ""
+  std::set<std::string> may_read = {};  // changed files that it touches
   MissingTrial missing_trial = MissingTrial::none;  // `is_unchanged` only holds if this trial agrees.
 };
 
 class UnchangedCode {
  public:
-  // Of two builds whose folders hold all that their suites need.
+  // Takes two builds whose folders hold everything that their suites need.
   UnchangedCode(const Version& base, const Version& head) : base_(base), head_(head) {}
   UnchangedCode(BuildCode base, BuildCode head) : base_(std::move(base)), head_(std::move(head)) {}
 
   CodeOf of(const Task& task) { return of(task, {}); }
-  // The same if these files are known not to affect the benchmark.
+  // Ignores the `unread` files, which are known not to affect the benchmark.
   CodeOf of(const Task& task, const std::set<std::string>& unread);
 
-  // The folders of the old and the new build.
+  // Returns the folders of the old and the new build.
   std::array<std::string, 2> folders() const { return {base_.folder(), head_.folder()}; }
-  // Those of the old and the new version, if both are commits.
+  // Returns the footprints of the old and the new version. Only commits have them.
   std::array<Footprints*, 2> footprints() const { return {base_.footprints(), head_.footprints()}; }
 
   // For JavaScript and Python, returns the changed functions of the modules that this suite loads, such as "parse

@@ -14,7 +14,7 @@
 namespace harness {
 namespace {
 
-Task task_of(const Task& task, const Arm& arm) {
+Task probe_task(const Task& task, const Arm& arm) {
   Task run = task;
   run.base = task.head;
   run.base_arm = &arm;
@@ -27,8 +27,8 @@ Task task_of(const Task& task, const Arm& arm) {
 }  // namespace
 
 Unentered enter_nothing_altered(const std::vector<Candidate>& candidates, Tools& tools, Random& random, double limit_s,
-                                std::size_t most_cores) {
-  std::vector<bool> found(candidates.size());
+                                std::size_t max_cores) {
+  std::vector<bool> is_unaffected(candidates.size());
   std::map<std::pair<const Arm*, std::set<std::string>>, std::vector<std::size_t>> by_traps;
   for (std::size_t i = 0; i < candidates.size(); ++i)
     by_traps[{candidates[i].task->head_arm, candidates[i].altered}].push_back(i);
@@ -37,50 +37,50 @@ Unentered enter_nothing_altered(const std::vector<Candidate>& candidates, Tools&
           ? fmt::format("trial  running {} once, to see whether it uses changed code", candidates[0].task->base.name)
           : fmt::format("trial  running {} benchmarks once, to see which of them use changed code", candidates.size()));
   const Deadline end = after(tools.launcher, limit_s);
-  std::size_t number = 0, done = 0;
-  const auto show = [&](const Task& now) {
+  std::size_t number = 0, finished = 0;
+  const auto show = [&](const Task& current) {
     // The remaining time is unknown: it depends mostly on how many benchmarks will be measured afterwards.
-    tools.listener.show(double(done) / double(candidates.size()), std::numeric_limits<double>::infinity(),
-                        "trying " + now.base.name);
+    tools.listener.show(double(finished) / double(candidates.size()), std::numeric_limits<double>::infinity(),
+                        "trying " + current.base.name);
   };
   for (const auto& entry : by_traps) {
     const std::vector<std::size_t>& members = entry.second;
     const TrappedArm trapped(*entry.first.first, entry.first.second, number++);
     if (trapped.get() == nullptr) {
-      done += members.size();
+      finished += members.size();
       continue;
     }
     std::vector<Task> tasks;
-    for (const std::size_t i : members) tasks.push_back(task_of(*candidates[i].task, *trapped.get()));
+    for (const std::size_t i : members) tasks.push_back(probe_task(*candidates[i].task, *trapped.get()));
     std::vector<const Task*> all;
     all.reserve(tasks.size());
     for (const Task& task : tasks) all.push_back(&task);
     const std::vector<std::vector<std::size_t>> groups = groups_of(all);
-    std::vector<Random> seeded;
-    for (std::size_t i = 0; i < groups.size(); ++i) seeded.emplace_back(random());
+    std::vector<Random> generators;
+    for (std::size_t i = 0; i < groups.size(); ++i) generators.emplace_back(random());
     show(*all[0]);
-    // Asked again each time, because others may have claimed some meanwhile.
+    // Ask again each time, because other sessions may have claimed cores in the meantime.
     const std::vector<Launcher*> cores = tools.launcher.untimed_places();
-    // Nothing is timed, so a benchmark of several threads may run beside others, too.
+    // Nothing is timed, so even a multi-threaded benchmark may run alongside others.
     const bool in_time = side_by_side<std::vector<Launch>>(
-        groups.size(), std::min({cores.size(), groups.size(), most_cores}),
+        groups.size(), std::min({cores.size(), groups.size(), max_cores}),
         [&] { return seconds_until(tools.launcher, end) > 0; },
         [&](std::size_t group, std::size_t core) {
           std::vector<const Task*> together;
           together.reserve(groups[group].size());
           for (const std::size_t i : groups[group]) together.push_back(all[i]);
-          return cores[core]->alone_together(together, seeded[group]);
+          return cores[core]->alone_together(together, generators[group]);
         },
         [&](std::size_t group, std::vector<Launch> launches) {
-          // One that enters such a function ends the others with it, so that all of them are measured.
+          // A benchmark that hits a trap also ends the others in its process, so all of them are measured.
           for (std::size_t i = 0; i < launches.size(); ++i)
-            found[members[groups[group][i]]] = launches[i].failure.empty();
-          done += launches.size();
+            is_unaffected[members[groups[group][i]]] = launches[i].failure.empty();
+          finished += launches.size();
           show(*all[groups[group][0]]);
         });
     if (!in_time) break;
   }
-  return {std::move(found), candidates.size() - done};
+  return {std::move(is_unaffected), candidates.size() - finished};
 }
 
 }  // namespace harness

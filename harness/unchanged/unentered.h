@@ -1,4 +1,5 @@
-// Benchmarks that could run what a change altered, but do not: error paths, other platforms, functions behind pointers.
+// Runs benchmarks with traps in the changed functions, to find those that can reach changed code but never enter it:
+// error paths, other platforms, and functions behind pointers.
 #pragma once
 
 #include <set>
@@ -13,17 +14,17 @@ inline constexpr double trial_s = 0.5;  // This is the default of SuiteSpec::lon
 
 struct Candidate {
   const Task* task;
-  std::set<std::string> altered;  // mangled names of the functions that differ and that it may reach
+  std::set<std::string> altered;  // mangled names of the changed functions that it may reach
 };
 
 struct Unentered {
-  std::vector<bool> found;  // by candidate, whether it enters no altered function
-  std::size_t untried = 0;  // how many there was no time for
+  std::vector<bool> found;  // for each candidate, whether it entered no changed function
+  std::size_t untried = 0;  // the number of candidates for which time ran out
 };
 
-// Runs each benchmark of the new version once, on `most_cores` at most. Nothing is timed, so no core has to be
-// claimed. Commits are tried by full_trials.h instead, which also traces files. After `limit_s`, no further run begins.
+// Runs each benchmark of the new version once, on up to `max_cores`. Nothing is timed, so no core has to be claimed.
+// No run begins after `limit_s`. Commits use full_trials.h instead, which also traces files.
 Unentered enter_nothing_altered(const std::vector<Candidate>& candidates, Tools& tools, Random& random, double limit_s,
-                                std::size_t most_cores);
+                                std::size_t max_cores);
 
 }  // namespace harness

@@ -15,44 +15,44 @@
 namespace harness {
 namespace {
 
-constexpr Notice<std::size_t, std::size_t, std::string> some_functions_are_unrun{
+constexpr Notice<std::size_t, std::size_t, std::string> some_functions_are_uncovered{
     "N052", "no benchmark runs {} of the {} changed functions: {}", {"unrun", "changed", "functions"}};
-constexpr Notice<std::string> one_function_is_unrun{"N052", "no benchmark runs the changed function {}", {"functions"}};
+constexpr Notice<std::string> one_function_is_uncovered{"N052", "no benchmark runs the changed function {}", {"functions"}};
 
-std::vector<Finding> unrun_findings(std::vector<std::string> unrun, std::size_t changed) {
-  constexpr std::size_t most_named = 3;
-  if (unrun.empty()) return {};
-  if (changed == 1) return {one_function_is_unrun("", unrun[0])};
-  const std::size_t count = unrun.size();
-  unrun.resize(std::min(count, most_named));
-  const std::string others = count > most_named ? fmt::format(" and {} more", count - most_named) : "";
-  return {some_functions_are_unrun("", count, changed, fmt::format("{}{}", fmt::join(unrun, ", "), others))};
+std::vector<Finding> uncovered_findings(std::vector<std::string> uncovered, std::size_t changed) {
+  constexpr std::size_t max_named = 3;
+  if (uncovered.empty()) return {};
+  if (changed == 1) return {one_function_is_uncovered("", uncovered[0])};
+  const std::size_t count = uncovered.size();
+  uncovered.resize(std::min(count, max_named));
+  const std::string others = count > max_named ? fmt::format(" and {} more", count - max_named) : "";
+  return {some_functions_are_uncovered("", count, changed, fmt::format("{}{}", fmt::join(uncovered, ", "), others))};
 }
 
 }  // namespace
 
-std::vector<Finding> unrun_functions(const EditedFunctions& edited, const Untouched& untouched,
+std::vector<Finding> unrun_functions(const EditedFunctions& edited, const Untouched& analysis,
                                      std::span<const Task> measured) {
   const std::vector<std::string>& all = edited.names();
-  std::vector<std::string> unrun;
+  std::vector<std::string> uncovered;
   if (all.empty()) {
-    const std::map<std::string, bool> changed = untouched.changed_script_functions(measured);
+    const std::map<std::string, bool> changed = analysis.changed_script_functions(measured);
     for (const auto& [name, has_run] : changed) {
-      if (!has_run) unrun.push_back(name);
+      if (!has_run) uncovered.push_back(name);
     }
-    return unrun_findings(std::move(unrun), changed.size());
+    return uncovered_findings(std::move(uncovered), changed.size());
   }
   std::set<std::string> reached;
   for (const Task& task : measured) {
-    const std::vector<std::string> causes = edited.likeliest_first(untouched.changed_functions(task));
-    // If no edit explains why its code differs, it may contain any of them, inlined.
+    const std::vector<std::string> causes = edited.likeliest_first(analysis.changed_functions(task));
+    // If no edit explains why a benchmark's code differs, any edited function may have been inlined into it.
     const bool is_explained = !causes.empty() && std::ranges::count(all, last_name(causes[0])) > 0;
-    if (!untouched.knows_cause(task) || !is_explained) return {};
+    if (!analysis.knows_cause(task) || !is_explained) return {};
     for (const std::string& function : causes) reached.insert(last_name(function));
   }
-  unrun = all;
-  std::erase_if(unrun, [&](const std::string& function) { return reached.contains(function); });
-  return unrun_findings(std::move(unrun), all.size());
+  uncovered = all;
+  std::erase_if(uncovered, [&](const std::string& function) { return reached.contains(function); });
+  return uncovered_findings(std::move(uncovered), all.size());
 }
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// Finds the edited functions that no benchmark runs. A pass says nothing about their speed.
+// Finds the edited functions that no benchmark runs. A passing gate is no evidence about their speed.
 #pragma once
 
 #include <span>
@@ -9,8 +9,8 @@
 
 namespace harness {
 
-// Returns N052, or nothing if there are none, or if it's unknown what one of the `measured` benchmarks runs.
-std::vector<Finding> unrun_functions(const EditedFunctions& edited, const Untouched& untouched,
+// Returns N052, or nothing if there are no such functions, or if the code of a `measured` benchmark is unknown.
+std::vector<Finding> unrun_functions(const EditedFunctions& edited, const Untouched& analysis,
                                      std::span<const Task> measured);
 
 }  // namespace harness

@@ -63,7 +63,7 @@ std::vector<Finding> Untouched::leave_out(std::vector<Task>& tasks, UnchangedCod
     one_task_of_.try_emplace(task.head_arm, task);
     const CodeOf& found = reached_[key_of(task)] = code_->of(task);
     reasons.add(found);
-    // A comparison in parts divides the remaining tasks, so they mustn't depend on which trials this machine has kept.
+    // A comparison that is split into parts divides the remaining tasks, so they mustn't depend on cached trials.
     const bool may_need_trial = has_two_commits && !is_whole_program(task.head_arm->suite.kind);
     const bool is_left_out = is_proven_unchanged(found) && !may_need_trial;
     if (is_left_out) take(task);
@@ -73,7 +73,7 @@ std::vector<Finding> Untouched::leave_out(std::vector<Task>& tasks, UnchangedCod
 }
 
 std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random,
-                                                    double limit_s, std::size_t most_cores) {
+                                                    double limit_s, std::size_t max_cores) {
   std::set<std::pair<const Listing*, std::string>> left_out;
   std::vector<TrialCandidate> candidates;
   for (const Task& task : tasks) {
@@ -83,7 +83,7 @@ std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, To
       left_out.insert(key_of(task));
       continue;
     }
-    // A command may start processes, whose end it need not tell.
+    // A command may start child processes, and needn't report that one of them hit a trap.
     if (found->second.is_unchanged || (found->second.altered && !is_whole_program(task.head_arm->suite.kind)))
       candidates.push_back({&task, &found->second});
   }
@@ -91,7 +91,7 @@ std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, To
   std::size_t untried = 0;
   const auto footprints = code_ ? code_->footprints() : std::array<Footprints*, 2>();
   if (const auto [base, head] = footprints; !candidates.empty() && base != nullptr && head != nullptr) {
-    const Footprints::Traced traced = run_full_trials(candidates, *base, *head, tools, limit_s, most_cores);
+    const Footprints::Traced traced = run_full_trials(candidates, *base, *head, tools, limit_s, max_cores);
     untried = traced.untried;
     for (const TrialCandidate& candidate : candidates) {
       const Task& task = *candidate.task;
@@ -105,10 +105,10 @@ std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, To
     std::vector<Candidate> trapped;
     trapped.reserve(candidates.size());
     for (const TrialCandidate& candidate : candidates) trapped.push_back({candidate.task, *candidate.code->altered});
-    const Unentered unentered = enter_nothing_altered(trapped, tools, random, limit_s, most_cores);
-    untried = unentered.untried;
+    const Unentered probes = enter_nothing_altered(trapped, tools, random, limit_s, max_cores);
+    untried = probes.untried;
     for (std::size_t i = 0; i < trapped.size(); ++i) {
-      if (unentered.found[i]) left_out.insert(key_of(*trapped[i].task));
+      if (probes.found[i]) left_out.insert(key_of(*trapped[i].task));
     }
   }
   std::erase_if(tasks, [&](const Task& task) {

@@ -1,5 +1,5 @@
-// Benchmarks that a change does not touch: they can reach none of it, or one run shows that they enter none of it.
-// Nothing of them is measured.
+// Decides which benchmarks are skipped because a change doesn't affect them: either they can't reach any changed code,
+// or a trial run shows that they don't enter it.
 #pragma once
 
 #include <map>
@@ -20,17 +20,17 @@ class Untouched {
  public:
   explicit Untouched(double tolerance) : tolerance_(tolerance) {}
 
-  // Removes the tasks that can reach no change, and need no full trial to show it. For the others, it says what
-  // changed, or why nobody can tell.
+  // Removes the tasks that can't reach a change, and need no full trial to show it. For the others, it records what
+  // changed, or reports why that's unknown.
   std::vector<Finding> leave_out(std::vector<Task>& tasks, UnchangedCode code);
-  // Then runs the missing trials (full_trials.h), and removes the tasks that met no change. Says how many it didn't
-  // try.
+  // The second step runs the missing trials (full_trials.h), and removes the tasks that met no change. It reports how
+  // many trials there was no time for.
   std::vector<Finding> leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random, double limit_s,
-                                           std::size_t most_cores);
+                                           std::size_t max_cores);
 
-  // Of all that were removed.
+  // Returns the evidence for all removed tasks.
   const std::vector<gate::Evidence>& evidence() const { return evidence_; }
-  // What a task reaches, as people write it.
+  // Returns the demangled names of the changed functions that a task reaches.
   std::vector<std::string> changed_functions(const Task& task) const;
   // Whether those functions are the only reason to measure it.
   bool knows_cause(const Task& task) const;
@@ -45,7 +45,7 @@ class Untouched {
   std::shared_ptr<UnchangedCode> code_;
   std::map<const Arm*, Task> one_task_of_;  // by suite of the new version
   std::vector<gate::Evidence> evidence_;
-  std::map<std::pair<const Listing*, std::string>, CodeOf> reached_;  // by the new version's suite, and its name there
+  std::map<std::pair<const Listing*, std::string>, CodeOf> reached_;  // by head's suite and benchmark name
 };
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// What enters no changed function is left out, and nothing else.
+// Tests that exactly those benchmarks are skipped that enter no changed function.
 #include "harness/unchanged/untouched.h"
 
 #include <gtest/gtest.h>
@@ -13,10 +13,10 @@
 namespace harness {
 namespace {
 
-#ifdef __x86_64__  // the traps are its machine code
+#ifdef __x86_64__  // The traps are x86-64 code.
 
-// Of all implementations, only our own enters the changed function.
-class OneIsTrapped final : public Launcher {
+// Only our own implementation enters the changed function.
+class TrappingLauncher final : public Launcher {
  public:
   Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
   Launch alone(const Task& task, std::int64_t, Random&, const Meanwhile&) override {
@@ -27,8 +27,8 @@ class OneIsTrapped final : public Launcher {
   std::array<Launch, 2> pair(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
 };
 
-// Two cores. No benchmark ends before two have begun, and none enters the changed function.
-class TwoAreTried final : public Launcher {
+// Simulates two cores. No benchmark ends before two have begun, and none enters the changed function.
+class ParallelProbeLauncher final : public Launcher {
  public:
   Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
   Launch alone(const Task&, std::int64_t, Random&, const Meanwhile&) override {
@@ -48,10 +48,10 @@ class TwoAreTried final : public Launcher {
   std::size_t begun_ = 0;
 };
 
-class UntouchedOnes : public testing::Test {
+class SkippedBenchmarks : public testing::Test {
  protected:
-  // The implementations that are left, of two that may reach the change.
-  std::vector<std::string> left_by(Launcher& launcher) {
+  // Returns the implementations that remain to be measured, out of two that may reach the change.
+  std::vector<std::string> remaining_after(Launcher& launcher) {
     const std::vector<std::string> names = {"BM_sort", "BM_std"};
     const Version base = build_with_own_main(folder_.path, "old", names),
                   head = build_with_own_main(folder_.path, "new", names);
@@ -70,28 +70,28 @@ class UntouchedOnes : public testing::Test {
     Listener listener;
     Tools tools{*store, launcher, listener};
     Random random;
-    untouched_.leave_out(tasks, UnchangedCode(base, head));
+    analysis_.leave_out(tasks, UnchangedCode(base, head));
     EXPECT_EQ(tasks.size(), 2u);
-    EXPECT_TRUE(untouched_.leave_out_unentered(tasks, tools, random, 60, 2).empty()) << "all are tried";
+    EXPECT_TRUE(analysis_.leave_out_unentered(tasks, tools, random, 60, 2).empty()) << "all are tried";
     std::vector<std::string> left;
     for (const Task& task : tasks) left.push_back(task.base.impl);
     return left;
   }
 
   const TemporaryFolder folder_;
-  Untouched untouched_{0.05};
+  Untouched analysis_{0.05};
 };
 
-TEST_F(UntouchedOnes, LeaveTheOtherImplementationsOfTheirBenchmark) {
-  OneIsTrapped launcher;
-  EXPECT_EQ(left_by(launcher), std::vector{std::string(own_impl)});
-  ASSERT_EQ(untouched_.evidence().size(), 1u);
-  EXPECT_EQ(untouched_.evidence()[0].contrast.series.impl, "std");
+TEST_F(SkippedBenchmarks, DoNotIncludeOtherImplementationsOfTheSameBenchmark) {
+  TrappingLauncher launcher;
+  EXPECT_EQ(remaining_after(launcher), std::vector{std::string(own_impl)});
+  ASSERT_EQ(analysis_.evidence().size(), 1u);
+  EXPECT_EQ(analysis_.evidence()[0].contrast.series.impl, "std");
 }
 
-TEST_F(UntouchedOnes, AreFoundOnAllCoresAtOnce) {
-  TwoAreTried launcher;
-  EXPECT_EQ(left_by(launcher), std::vector<std::string>());
+TEST_F(SkippedBenchmarks, AreFoundOnAllCoresAtOnce) {
+  ParallelProbeLauncher launcher;
+  EXPECT_EQ(remaining_after(launcher), std::vector<std::string>());
 }
 
 #endif

@@ -1,5 +1,5 @@
-// Which benchmarks of a WebAssembly module an edit reaches. The objects are written here, function by function, so that
-// each test knows who calls whom.
+// Tests which benchmarks of a WebAssembly module an edit affects. The object files are generated here, function by
+// function, so that each test knows the call graph.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -26,8 +26,8 @@ struct Function {
   int constant = 1;
 };
 
-// Functions that call each other, and one constructor for each source, which knows its path and the functions of its
-// benchmarks.
+// A program has functions that call each other, and one constructor for each source, which refers to the source's path
+// and to its benchmark functions.
 struct Program {
   std::vector<Function> functions;
   std::vector<std::set<int>> sources;
@@ -62,7 +62,7 @@ struct Program {
       std::string body(1, '\0');                  // no locals
       if (!is_constructor) body += std::string("\x41") + char(functions[i].constant) + '\x1a';
       for (const int function : called) {
-        body += is_constructor ? '\x41' : '\x10';  // its place in the table, or a call
+        body += is_constructor ? '\x41' : '\x10';  // its table index, or a call
         refer(body, begin, is_constructor ? 1 : 0, std::uint64_t(function));
         if (is_constructor) body += '\x1a';
       }
@@ -134,10 +134,10 @@ TEST(WasmGraph, AnEditReachesTheSourcesWhoseBenchmarksRunIt) {
   }
 }
 
-TEST(WasmGraph, AnotherCallerOfAFunctionChangesWhatAnOptimiserMakesOfIt) {
+TEST(WasmGraph, ASecondCallerChangesInlining) {
   Program program{.functions = {{.calls = {1}}, {}, {}, {}}, .sources = {{0}, {2}}};
   const Reach before = reach_of(program);
-  program.functions[3].calls = {1};  // which nobody runs
+  program.functions[3].calls = {1};  // This function is unreachable.
   EXPECT_EQ(identity(before, 0), identity(reach_of(program), 0));
   program.functions[2].calls = {1};
   EXPECT_NE(identity(before, 0), identity(reach_of(program), 0));
@@ -151,7 +151,7 @@ TEST(WasmGraph, NamesTheChangedFunction) {
   EXPECT_THAT(after.changed_since(before, after.declared_in("bench/0.cpp:1")), testing::ElementsAre("f1"));
 }
 
-TEST(WasmGraph, RefusesWhatIsNoObject) {
+TEST(WasmGraph, RejectsLinkedAndDamagedFiles) {
   const std::string head = std::string(wasm_start) + std::string("\1\0\0\0", 4);
   CodeGraph graph;
   EXPECT_EQ(graph.add("a.wasm", head), "a.wasm is a linked WebAssembly module, whose functions have no names");
@@ -159,7 +159,7 @@ TEST(WasmGraph, RefusesWhatIsNoObject) {
   EXPECT_EQ(graph.add("a.o", head + "\1\xff\xff\xff\xff\x0f"), "a.o is a damaged WebAssembly file");
 }
 
-TEST(WasmGraph, SurvivesAnythingThatBeginsAsAnObject) {
+TEST(WasmGraph, SurvivesCorruptObjectFiles) {
   std::mt19937 random(53);
   for (int turn = 0; turn < 2000; ++turn) {
     std::string object = random_program(random).object();
