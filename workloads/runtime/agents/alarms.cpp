@@ -8,8 +8,8 @@
 
 namespace workloads::agents {
 
-Alarms::Alarms(Ring ring, std::uint64_t look_every_ns, std::function<void()> look)
-    : ring_(std::move(ring)), look_every_ns_(look_every_ns), look_(std::move(look)), thread_([this] { run(); }) {}
+Alarms::Alarms(Ring ring, std::uint64_t poll_interval_ns, std::function<void()> poll)
+    : ring_(std::move(ring)), look_every_ns_(poll_interval_ns), look_(std::move(poll)), thread_([this] { run(); }) {}
 
 Alarms::~Alarms() {
   {
@@ -20,11 +20,11 @@ Alarms::~Alarms() {
   thread_.join();
 }
 
-// Either this sees that the thread has no look in store, or the thread sees the new time: each writes first and reads
-// then.
+// No wake-up is lost: this function and the timer thread both write first and read afterwards. So either this sees that
+// no check is scheduled, or the thread sees the new time.
 void Alarms::set(Alarm& alarm, std::uint64_t now_ns, std::uint64_t at_ns) {
-  const std::uint64_t grain_ns = at_ns > now_ns + 64 ? std::bit_floor((at_ns - now_ns) / 64) : 1;
-  at_ns = (at_ns + grain_ns - 1) & ~(grain_ns - 1);
+  const std::uint64_t granularity_ns = at_ns > now_ns + 64 ? std::bit_floor((at_ns - now_ns) / 64) : 1;
+  at_ns = (at_ns + granularity_ns - 1) & ~(granularity_ns - 1);
   alarm.at_ns.store(at_ns);
   if (alarm.look_ns.load() <= at_ns) return;
   bool wake = false;
@@ -37,12 +37,12 @@ void Alarms::set(Alarm& alarm, std::uint64_t now_ns, std::uint64_t at_ns) {
 }
 
 void Alarms::enter(Alarm& alarm, std::uint64_t at_ns) {
-  const std::uint64_t known_ns = alarm.look_ns.load();
-  if (known_ns <= at_ns) return;
-  if (known_ns == never) {
+  const std::uint64_t scheduled_ns = alarm.look_ns.load();
+  if (scheduled_ns <= at_ns) return;
+  if (scheduled_ns == never) {
     entries_.emplace(at_ns, &alarm);
   } else {
-    auto entry = entries_.extract({known_ns, &alarm});
+    auto entry = entries_.extract({scheduled_ns, &alarm});
     entry.value().first = at_ns;
     entries_.insert(std::move(entry));
   }
@@ -51,7 +51,7 @@ void Alarms::enter(Alarm& alarm, std::uint64_t at_ns) {
 
 void Alarms::run() {
   std::vector<Alarm*> due;
-  std::uint64_t next_look_ns = look_every_ns_ == 0 ? never : now_ns() + look_every_ns_;
+  std::uint64_t next_poll_ns = look_every_ns_ == 0 ? never : now_ns() + look_every_ns_;
   std::unique_lock lock(mutex_);
   while (!ends_) {
     const std::uint64_t now = now_ns();
@@ -66,18 +66,18 @@ void Alarms::run() {
         due.push_back(&alarm);
       }
     }
-    if (!due.empty() || now >= next_look_ns) {
+    if (!due.empty() || now >= next_poll_ns) {
       lock.unlock();
       for (Alarm* alarm : due) ring_(*alarm);
       due.clear();
-      if (now >= next_look_ns) {
+      if (now >= next_poll_ns) {
         look_();
-        next_look_ns = now + look_every_ns_;
+        next_poll_ns = now + look_every_ns_;
       }
       lock.lock();
-      continue;  // time has passed
+      continue;  // The callbacks took time, so read the clock again.
     }
-    sleeps_until_ns_ = std::min(next_look_ns, entries_.empty() ? never : entries_.begin()->first);
+    sleeps_until_ns_ = std::min(next_poll_ns, entries_.empty() ? never : entries_.begin()->first);
     if (sleeps_until_ns_ == never) {
       changed_.wait(lock);
     } else {

@@ -1,8 +1,8 @@
-// When agents want to be woken. One thread sleeps until the next time; an agent has one alarm, because it waits for one
-// thing at a time. Most waiting ends before its deadline, so setting an alarm that is later than the last one, and
-// clearing it, are a write each: the thread looks at an alarm when its first time has come, and then again.
+// Timers that wake agents. One thread sleeps until the next one is due. Each agent has a single alarm, because it waits
+// for one thing at a time. Most waits end before their deadline, so postponing or clearing an alarm costs only one
+// write: the thread checks the alarm at its original time, and reschedules it if necessary.
 //
-// An alarm may be late by a sixty-fourth of what it was set for, so that those of many agents come together.
+// An alarm may be late by 1/64 of its duration, so that the alarms of many agents fire together.
 #pragma once
 
 #include <atomic>
@@ -18,19 +18,19 @@ namespace workloads::agents {
 inline constexpr std::uint64_t never = ~std::uint64_t(0);
 
 struct Alarm {
-  std::atomic<std::uint64_t> at_ns{never};    // when to ring
-  std::atomic<std::uint64_t> look_ns{never};  // when the thread will look at it
+  std::atomic<std::uint64_t> at_ns{never};  // When the alarm fires.
+  std::atomic<std::uint64_t> look_ns{never};  // When the timer thread will check it next.
 };
 
 class Alarms {
  public:
   using Ring = std::function<void(Alarm&)>;
-  // Calls `ring` for each alarm whose time has come, and `look` every so often; both on its own thread.
-  Alarms(Ring ring, std::uint64_t look_every_ns, std::function<void()> look);
+  // The timer thread calls `ring` for each alarm that is due, and `poll` periodically.
+  Alarms(Ring ring, std::uint64_t poll_interval_ns, std::function<void()> poll);
   ~Alarms();
   Alarms(const Alarms&) = delete;
 
-  // Sets an alarm to `at_ns`, of the clock that now_ns() reads. One thread at a time for the same alarm.
+  // Sets an alarm to `at_ns`, on the clock of now_ns(). Only one thread at a time may set a given alarm.
   void set(Alarm& alarm, std::uint64_t now_ns, std::uint64_t at_ns);
   static void clear(Alarm& alarm) { alarm.at_ns.store(never, std::memory_order_relaxed); }
 
@@ -41,9 +41,9 @@ class Alarms {
   const Ring ring_;
   const std::uint64_t look_every_ns_;
   const std::function<void()> look_;
-  std::mutex mutex_;  // of what follows
+  std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
-  std::set<std::pair<std::uint64_t, Alarm*>> entries_;  // each alarm once at most
+  std::set<std::pair<std::uint64_t, Alarm*>> entries_;  // Holds each alarm at most once.
   std::uint64_t sleeps_until_ns_ = 0;
   bool ends_ = false;
   std::thread thread_;

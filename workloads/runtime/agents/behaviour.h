@@ -1,5 +1,5 @@
-// What runs as an agent: a function that takes its Context first, and copies of what else it takes. And how the agent
-// is looked after.
+// Declares spawn() and its options. An agent's behaviour is a function that takes a Context, followed by copies of its
+// other arguments.
 #pragma once
 
 #include <chrono>
@@ -19,7 +19,7 @@ namespace workloads::agents {
 class Context;
 using Duration = std::chrono::nanoseconds;
 
-// What an agent saves its state under: a name, or a number, which is the name "17" for 17.
+// The key under which an agent saves its state. A number is converted to a name: 17 is the same as "17".
 struct Record {
   Record(std::integral auto number) : name(std::to_string(number)) {}
   Record(std::string text) : name(std::move(text)) {}
@@ -27,17 +27,17 @@ struct Record {
   std::string name;
 };
 
-// How an agent is looked after.
+// The restart policy and other options of one agent.
 struct Care {
-  unsigned restarts = 0;                               // after it has failed, at most so many...
-  Duration restarts_within = std::chrono::minutes{1};  // ...in so long; one more, and it has ended
-  std::optional<Record> record = {};                   // its state in the file Plan::records, by name or number
-  bool background = false;                             // System::run() does not wait for what it waits for
-  bool outlives_parent = false;                        // is not asked to end when the agent that spawned it has ended
-  std::string name = {};                               // for people: on the live page, and in Ended
+  unsigned restarts = 0;  // The maximum number of restarts after failures...
+  Duration restarts_within = std::chrono::minutes{1};  // ...in this period. One more failure ends the agent.
+  std::optional<Record> record = {};  // The key of its state in SystemOptions::records.
+  bool background = false;  // If set, System::run() doesn't wait for this agent.
+  bool outlives_parent = false;  // If set, it isn't dismissed when its parent ends.
+  std::string name = {};  // Shown on the live page, and in AgentExit.
 };
 
-// Kept as long as the agent, restarts included.
+// An agent's function and arguments. They are kept for the agent's whole lifetime, including restarts.
 class Behaviour {
  public:
   virtual ~Behaviour() = default;
@@ -58,26 +58,26 @@ std::shared_ptr<Behaviour> behaviour(Function function, Arguments... arguments) 
 template <class Function, class... Arguments>
 concept Runs = std::is_invocable_r_v<Agent, Function&, Context&, Arguments&...>;
 
-// What starts agents: a System from outside, a Context on behalf of its agent.
+// The base class that provides spawn(), both to System (for outside callers) and to Context (for agents).
 class Starts {
  public:
-  // Throws Full (context.h).
+  // Starts an agent and returns its address. Throws TooManyAgents (context.h).
   template <class Function, class... Arguments>
   requires Runs<Function, Arguments...> Address spawn(Function function, Arguments... arguments) {
     return spawn(Care{}, std::move(function), std::move(arguments)...);
   }
   template <class Function, class... Arguments>
-  requires Runs<Function, Arguments...> Address spawn(const Care& care, Function function, Arguments... arguments) {
-    braces::own(const_cast<std::string&>(care.name));
-    if (care.record) braces::own(const_cast<std::string&>(care.record->name));
-    return begin(care, behaviour(std::move(function), std::move(arguments)...));
+  requires Runs<Function, Arguments...> Address spawn(const Care& options, Function function, Arguments... arguments) {
+    braces::own(const_cast<std::string&>(options.name));
+    if (options.record) braces::own(const_cast<std::string&>(options.record->name));
+    return begin(options, behaviour(std::move(function), std::move(arguments)...));
   }
 
  protected:
   virtual ~Starts() = default;
 
  private:
-  virtual Address begin(const Care& care, std::shared_ptr<Behaviour> behaviour) = 0;
+  virtual Address begin(const Care& options, std::shared_ptr<Behaviour> behaviour) = 0;
 };
 
 }  // namespace workloads::agents

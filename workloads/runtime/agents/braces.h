@@ -1,8 +1,9 @@
-// Lets g++ 12 compile what people write inside of a co_await. For co_await self.save(pack(State{"a name"})) it makes
-// the string as a variable of its own in the coroutine's frame, copies its bytes into the struct, and destroys both,
-// which frees the text twice. It does the same to whatever a conditional expression picks. So the runtime's functions
-// look for the original of each string and container that they get, and empty it. What they don't get, they can't mend:
-// the README says what to write then. g++ 13 does it right: this file can go with g++ 12.
+// Works around a bug of g++ 12 with temporaries inside a co_await expression. For co_await self.save(pack(State{"a"})),
+// it constructs the string as a separate variable in the coroutine frame, copies its bytes into the struct, and
+// destroys both, which is a double free. It does the same to the result of a conditional expression. The runtime's
+// functions therefore search the frame for the original of each string and container that they receive, and empty it.
+// They can't repair objects that they don't receive; the README explains what to write in that case. g++ 13 has fixed
+// the bug, so this file can be removed together with support for g++ 12.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +16,7 @@
 
 namespace workloads::agents::braces {
 
-// The frame of the coroutine that this thread runs, an Agent or a Task. Its size is stored in front of it.
+// The frame of the Agent or Task that this thread is running. Its size is stored in front of it.
 inline thread_local constinit std::byte* running_frame = nullptr;
 inline constexpr std::size_t head_bytes = alignof(std::max_align_t);
 
@@ -36,19 +37,19 @@ inline bool is_in_frame(const void* object) {
   return reinterpret_cast<std::uintptr_t>(object) - reinterpret_cast<std::uintptr_t>(running_frame) < frame_bytes();
 }
 
-// Whether a string is short, so that it has its text within itself.
+// Returns whether `member` is a short string whose characters are stored inside the object at `location`.
 template <class Member>
-bool holds_text(const Member* place, const Member& member) {
+bool holds_text(const Member* location, const Member& member) {
   if constexpr (std::is_same_v<Member, std::string>) {
-    return reinterpret_cast<std::uintptr_t>(member.data()) - reinterpret_cast<std::uintptr_t>(place) < sizeof member;
+    return reinterpret_cast<std::uintptr_t>(member.data()) - reinterpret_cast<std::uintptr_t>(location) < sizeof member;
   } else {
     return false;
   }
 }
 
-// Gives `member`, a string or a container, what is its original's, if it has only copied the bytes. The original
-// follows it in the frame, perhaps among other copies. An earlier coroutine may have left some there, too: of a short
-// string, only the original has the text.
+// If `member` (a string or container) is only a bitwise copy, moves the original's contents into it. The original comes
+// later in the frame, possibly among other copies, some of which an earlier coroutine may have left. For a short
+// string, only the original contains the characters.
 template <class Member>
 void own(Member& member) {
   if (!is_in_frame(&member) || holds_text(&member, member)) return;
@@ -64,17 +65,17 @@ void own(Member& member) {
   if (original != nullptr) new (&member) Member(std::move(*original));
 }
 
-// A member of what can be awaited: finds the original of an object whose bytes were copied.
+// A member of awaitables that remembers its own address, so that a bitwise copy can find its original.
 class Place {
  public:
   Place() = default;
-  Place(const Place&) noexcept {}  // any other copy is an original
+  Place(const Place&) noexcept {}  // A properly constructed copy counts as an original.
   Place& operator=(const Place&) noexcept { return *this; }
-  template <class Of>
-  Of* original_of(Of* copy) const {
+  template <class Owner>
+  Owner* original_of(Owner* copy) const {
     if (made_at_ == this) return nullptr;
     const auto distance = reinterpret_cast<std::uintptr_t>(made_at_) - reinterpret_cast<std::uintptr_t>(this);
-    return reinterpret_cast<Of*>(reinterpret_cast<std::uintptr_t>(copy) + distance);
+    return reinterpret_cast<Owner*>(reinterpret_cast<std::uintptr_t>(copy) + distance);
   }
 
  private:
@@ -87,8 +88,8 @@ inline bool is_in_frame(const void*) { return false; }
 template <class Member>
 void own(Member&) {}
 struct Place {
-  template <class Of>
-  Of* original_of(Of*) const {
+  template <class Owner>
+  Owner* original_of(Owner*) const {
     return nullptr;
   }
 };

@@ -1,4 +1,4 @@
-// Whatever people write in a co_await, by braces above all, with each compiler; a sanitizer sees more.
+// Tests temporaries inside co_await expressions, especially braced ones, on every compiler. Sanitizers detect more.
 #include "workloads/runtime/agents/braces.h"
 
 #include <gmock/gmock.h>
@@ -15,7 +15,7 @@ namespace {
 using namespace workloads::agents;
 using namespace std::chrono_literals;
 
-// Both kinds of string: a short one lies in the object itself.
+// The tests use both long and short strings, because a short one is stored inside the object.
 const std::string long_text = "a text that is too long for the string itself";
 
 struct Place {
@@ -34,12 +34,12 @@ struct Order {
   bool operator==(const Order&) const = default;
 };
 
-Order make(int count) { return {long_text, count, {"short", long_text}, {long_text, "x"}, long_text, {{"tea", 2}}}; }
+Order make_order(int count) { return {long_text, count, {"short", long_text}, {long_text, "x"}, long_text, {{"tea", 2}}}; }
 std::vector<std::string> notes() { return {"first", long_text}; }
 std::map<std::string, int> prices() { return {{"tea", 2}, {long_text, 3}}; }
 std::unordered_map<std::string, int> stock() { return {{"tea", 2}, {long_text, 3}}; }
 
-// Answers with what it gets.
+// Replies with the message that it receives.
 Agent echo(Context& self) {
   while (Message message = co_await self.receive()) {
     const std::optional<Order> order = message.as<Order>();
@@ -59,26 +59,26 @@ Task<Order> look_up(Context& self, Address shop, int count) {
   co_return answer.as<Order>().value_or(Order{});
 }
 
-TEST(Braces, MayStandInAQuestion) {
+TEST(Braces, WorkInAsk) {
   System system;
-  std::vector<Order> got;
+  std::vector<Order> received;
   system.spawn([&](Context& self) -> Agent {
     const Address shop = self.spawn(echo);
     for (int count = 0; count < 4; ++count) {
       Message answer = co_await self.ask(shop, Order{"tea", count}, 10s);
-      got.push_back(*answer.as<Order>());
+      received.push_back(*answer.as<Order>());
       answer = co_await self.ask(shop, Order{.item = long_text, .count = count, .to = {long_text, "short"}}, 10s);
-      got.push_back(*answer.as<Order>());
+      received.push_back(*answer.as<Order>());
       answer = co_await self.ask(
           shop,
           pack(Order{"tea" + std::to_string(count), count, {}, notes(), long_text, prices(), stock(), {long_text, 1}}),
           10s);
-      got.push_back(*answer.as<Order>());
-      answer = co_await self.ask(shop, make(count), 10s);
-      got.push_back(*answer.as<Order>());
+      received.push_back(*answer.as<Order>());
+      answer = co_await self.ask(shop, make_order(count), 10s);
+      received.push_back(*answer.as<Order>());
       auto first = co_await first_of(self.ask(shop, Order{long_text, count}, 10s), self.sleep(1min));
-      got.push_back(*std::get<0>(first).as<Order>());
-      got.push_back(co_await look_up(self, shop, count));
+      received.push_back(*std::get<0>(first).as<Order>());
+      received.push_back(co_await look_up(self, shop, count));
       answer = co_await (count % 2 == 0 ? self.ask(shop, long_text, 10s) : self.ask(shop, "tea?", 10s));
       EXPECT_EQ(answer.body(), count % 2 == 0 ? long_text : "tea?");
       answer = co_await self.ask(shop, count % 2 == 0 ? long_text + "!" : "tea?", 10s);
@@ -88,28 +88,28 @@ TEST(Braces, MayStandInAQuestion) {
     }
   });
   system.run();
-  ASSERT_EQ(got.size(), 24u);
+  ASSERT_EQ(received.size(), 24u);
   for (int count = 0; count < 4; ++count) {
-    const Order* const of = &got[std::size_t(count) * 6];
-    EXPECT_EQ(of[0], (Order{"tea", count}));
-    EXPECT_EQ(of[1], (Order{long_text, count, {long_text, "short"}}));
-    EXPECT_EQ(of[2],
+    const Order* const orders = &received[std::size_t(count) * 6];
+    EXPECT_EQ(orders[0], (Order{"tea", count}));
+    EXPECT_EQ(orders[1], (Order{long_text, count, {long_text, "short"}}));
+    EXPECT_EQ(orders[2],
               (Order{"tea" + std::to_string(count), count, {}, notes(), long_text, prices(), stock(), {long_text, 1}}));
-    EXPECT_EQ(of[3], make(count));
-    EXPECT_EQ(of[4], (Order{long_text, count}));
-    EXPECT_EQ(of[5], (Order{long_text, count, {"short"}}));
+    EXPECT_EQ(orders[3], make_order(count));
+    EXPECT_EQ(orders[4], (Order{long_text, count}));
+    EXPECT_EQ(orders[5], (Order{long_text, count, {"short"}}));
   }
 }
 
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
-// The memory of a new coroutine may still have copies that an earlier one left there.
-TEST(Braces, AreNotMistakenForWhatAnEarlierCoroutineLeft) {
+// A new coroutine frame may still contain copies that an earlier coroutine left there.
+TEST(Braces, IgnoreStaleCopiesFromAnEarlierCoroutine) {
   constexpr std::size_t size = sizeof(std::string);
   alignas(std::max_align_t) std::byte memory[braces::head_bytes + 3 * size];
   auto* const frame = static_cast<std::byte*>(braces::begin_frame(memory, 3 * size));
   auto* const copy = reinterpret_cast<std::string*>(frame);
   auto* const original = new (frame + size) std::string("short");
-  auto* const left = reinterpret_cast<std::string*>(frame + 2 * size);
+  auto* const stale = reinterpret_cast<std::string*>(frame + 2 * size);
   std::memcpy(frame, frame + size, size);
   std::memcpy(frame + 2 * size, frame + size, size);
   braces::running_frame = frame;
@@ -118,26 +118,26 @@ TEST(Braces, AreNotMistakenForWhatAnEarlierCoroutineLeft) {
   EXPECT_EQ(*copy, "short");
   EXPECT_TRUE(braces::holds_text(copy, *copy)) << "else its destructor frees what is no allocation";
   EXPECT_EQ(*original, "");
-  EXPECT_EQ(*left, "");
+  EXPECT_EQ(*stale, "");
 }
 #endif
 
-TEST(Braces, MayStandInWhatIsSavedAndSpawned) {
+TEST(Braces, WorkInSaveAndSpawn) {
   const workloads::TemporaryFolder folder;
   std::vector<std::string> names;
   {
     System system({.workers = 1, .records = folder.path + "/agents.db", .on_end = [&](const Ended& ended) {
                      names.push_back(ended.name);
                    }});
-    const Care care{.record = 1, .name = "keeper"};
-    system.spawn(care, [](Context& self) -> Agent {
+    const Care options{.record = 1, .name = "keeper"};
+    system.spawn(options, [](Context& self) -> Agent {
       for (int i = 0; i < 3; ++i) {
         co_await self.save(pack(Order{long_text, i}));
         EXPECT_EQ(unpack<Order>(*self.saved()), (Order{long_text, i}));
         co_await self.save(pack(Order{"tea", i, {long_text}}));
         EXPECT_EQ(unpack<Order>(*self.saved()), (Order{"tea", i, {long_text}}));
-        co_await self.save(pack(make(i)));
-        EXPECT_EQ(unpack<Order>(*self.saved()), make(i));
+        co_await self.save(pack(make_order(i)));
+        EXPECT_EQ(unpack<Order>(*self.saved()), make_order(i));
         co_await self.save(i % 2 == 0 ? "an even number, and a text that is long" : long_text);
         const Message answer = co_await self.ask(self.spawn({.name = long_text}, echo), "tea?", 10s);
         EXPECT_EQ(answer.body(), "tea?");

@@ -10,7 +10,7 @@
 namespace workloads::agents {
 namespace {
 
-// Most texts need no look at the frame. To see that here is quicker than a call, and each message comes by.
+// Most strings need no search of the frame. Every message passes through here, so the check is inline to save a call.
 void own(std::string& body) {
   const auto distance = reinterpret_cast<std::uintptr_t>(body.data()) - reinterpret_cast<std::uintptr_t>(&body);
   if (distance >= sizeof body && braces::is_in_frame(&body)) braces::own(body);
@@ -26,11 +26,11 @@ std::unique_ptr<TicketMessage> take_unread(Life& life) {
   return message;
 }
 
-std::unique_ptr<TextMessage> with_text(std::unique_ptr<TicketMessage> message) {
+std::unique_ptr<TextMessage> as_text_message(std::unique_ptr<TicketMessage> message) {
   return std::unique_ptr<TextMessage>(static_cast<TextMessage*>(message.release()));
 }
 
-std::string why_missing(Missing missing) {
+std::string describe_missing(Missing missing) {
   switch (missing) {
     case Missing::late:
       return "none arrived in time";
@@ -51,7 +51,7 @@ std::string why_missing(Missing missing) {
 void Message::give_back() { core_->give_back(std::move(received_)); }
 
 void Message::throw_no_message() const {
-  throw NoMessage("there is no message, because " + why_missing(missing_) +
+  throw NoMessage("there is no message, because " + describe_missing(missing_) +
                   "; test it with `if (message)` before you use it");
 }
 
@@ -88,7 +88,7 @@ bool NextMessage::await_ready() const noexcept {
 Message NextMessage::await_resume() const {
   Life& life = self.life();
   std::unique_ptr<TicketMessage> message = life.unread.first != nullptr ? take_unread(life) : std::move(life.arrived);
-  if (message) return {life.core, with_text(std::move(message))};
+  if (message) return {life.core, as_text_message(std::move(message))};
   return Message(life.is_dismissed ? Missing::dismissed : Missing::late);
 }
 
@@ -108,10 +108,10 @@ Message Answer::await_resume() const {
   if (!answer) return Message(Missing::late);
   if (kind_of(*answer) == Kind::returned) return Message(Missing::gone);
   if (kind_of(*answer) == Kind::refused) return Message(Missing::refused);
-  return {self.core(), with_text(std::move(answer))};
+  return {self.core(), as_text_message(std::move(answer))};
 }
 
-// An agent of this process ends when messages make it. What becomes of another process is news from outside.
+// A local agent only ends in response to messages, but a remote one can end at any time, so run() must wait for it.
 bool Ending::holds() const {
   return within != forever || swarm::Coordinator::place_of(question->to) >= self.core().places();
 }
@@ -122,10 +122,10 @@ void Ending::await_suspend(std::coroutine_handle<> frame) {
   begin();
 }
 
-Context::Context(Core& core, Seat& seat, Address address, std::uint64_t first_ticket, const Care& care)
-    : life_(core, core.quotas(), seat, address, first_ticket, care) {}
+Context::Context(Core& core, Seat& seat, Address address, std::uint64_t first_ticket, const Care& options)
+    : life_(core, core.quotas(), seat, address, first_ticket, options) {}
 
-// What the agent holds goes first: it may give messages back.
+// The coroutine is destroyed first, because the messages that it holds may be returned to their senders.
 Context::~Context() {
   life_.coroutine = Agent();
   while (life_.unread.first != nullptr) core().give_back(take_unread(life_));
@@ -139,11 +139,11 @@ Sent Context::send(Address to, std::string body) {
 
 Sent Context::reply(Message& message, std::string body) {
   own(body);
-  TextMessage& asked = message.received();
-  const bool waits = kind_of(asked) == Kind::question;
-  set_kind(asked, Kind::message);  // it has its answer
-  if (!post(life_, std::make_unique<TextMessage>(waits ? Kind::answer : Kind::message, address(), asked.from,
-                                                 asked.ticket, std::move(body))))
+  TextMessage& request = message.received();
+  const bool is_question = kind_of(request) == Kind::question;
+  set_kind(request, Kind::message);  // Marks the question as answered.
+  if (!post(life_, std::make_unique<TextMessage>(is_question ? Kind::answer : Kind::message, address(), request.from,
+                                                 request.ticket, std::move(body))))
     throw CrowdedOut();
   return {};
 }
@@ -163,13 +163,13 @@ void Context::link(Address other) {
   post(life_, std::make_unique<Question>(Kind::link, address(), other, new_ticket() | link_ticket, ""));
 }
 
-Address Context::begin(const Care& care, std::shared_ptr<Behaviour> behaviour) {
+Address Context::begin(const Care& options, std::shared_ptr<Behaviour> behaviour) {
   if (life_.is_lost.load(std::memory_order_relaxed)) throw std::runtime_error("this agent was given up");
-  return core().spawn(care, std::move(behaviour), core().home_here(), address());
+  return core().spawn(options, std::move(behaviour), core().home_here(), address());
 }
 
 bool Context::remember(std::uint64_t key, const std::string& value) {
-  // One that was given up would write over what its successor keeps.
+  // An abandoned agent must not overwrite the values of its restarted successor.
   return !life_.is_lost.load(std::memory_order_relaxed) && core().quotas().remember(address(), key, value);
 }
 
@@ -181,8 +181,8 @@ Task<> Context::join_elsewhere(std::function<void()> call) {
   if (life_.is_lost.load(std::memory_order_relaxed)) throw std::runtime_error("this agent was given up");
   const std::uint64_t ticket = new_ticket();
   core().service<Helpers>()->run(std::move(call), address(), ticket);
-  const std::unique_ptr<TicketMessage> end = co_await Wait(*this, ticket, forever);
-  const std::exception_ptr& failure = static_cast<Helpers::Done&>(*end).failure;
+  const std::unique_ptr<TicketMessage> completion = co_await Wait(*this, ticket, forever);
+  const std::exception_ptr& failure = static_cast<Helpers::Done&>(*completion).failure;
   if (failure) std::rethrow_exception(failure);
 }
 

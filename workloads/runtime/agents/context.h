@@ -1,11 +1,11 @@
-// What an agent can do. Everything that it waits for it awaits, and meanwhile its worker runs other agents:
+// The API that an agent uses. An agent awaits everything that takes time, and its worker runs other agents meanwhile:
 //
 //   Agent echo(Context& self) {
 //     while (Message message = co_await self.receive()) self.reply(message, message.body());
 //   }
 //
-// first_of.h waits for the first of several things. Only the agent itself, and tasks that it awaits, may use its
-// Context.
+// To wait for the first of several events, see first_of.h. Only the agent itself, and the tasks that it awaits, may use
+// its Context.
 #pragma once
 
 #include <functional>
@@ -21,27 +21,27 @@ namespace workloads::agents {
 
 inline constexpr Duration forever = Duration::max();
 
-// There is no place for another agent.
+// Thrown by spawn() if the limit SystemOptions::agents has been reached.
 struct Full : std::runtime_error {
   Full() : std::runtime_error("every place for an agent is taken; Plan::agents sets how many there are") {}
 };
 
-// The agent that a message is for has not read so many others (Plan::letters) that there is no room for it.
+// Thrown by send() if the recipient already has the maximum number of unread messages (SystemOptions::letters).
 struct CrowdedOut : std::runtime_error {
   CrowdedOut() : std::runtime_error("the message's addressee has as many unread ones as Plan::letters allows") {}
 };
 
-// Suspends an agent until a message with this ticket has come, or for so long.
+// An awaitable that suspends an agent until a message with the given ticket arrives, or the timeout `within` expires.
 struct Wait {
-  Wait(Context& waits, std::uint64_t number, Duration time) : self(waits), ticket(number), within(time) {}
+  Wait(Context& context, std::uint64_t number, Duration time) : self(context), ticket(number), within(time) {}
   bool await_ready() const noexcept { return false; }
   void await_suspend(std::coroutine_handle<> frame) const { suspend(frame, holds()); }
-  // Nothing where the time has passed.
+  // Returns null after a timeout.
   std::unique_ptr<TicketMessage> await_resume() const;
 
-  // The parts of await_suspend(), for first_of(), which waits for several.
+  // The steps of await_suspend() are separate functions, so that first_of() can combine several awaitables.
   void suspend(std::coroutine_handle<> frame, bool holds) const;
-  bool holds() const { return ticket != any_message || within != forever; }  // whether System::run() goes on meanwhile
+  bool holds() const { return ticket != any_message || within != forever; }  // Whether System::run() must keep running.
   void begin() const {}
 
   Context& self;
@@ -49,7 +49,7 @@ struct Wait {
   Duration within;
 };
 
-// One that also ends when the agent is asked to end (Context::is_dismissed).
+// A Wait that also ends when the agent is asked to end (Context::is_dismissed).
 struct Interruptible : Wait {
   using Wait::Wait;
   bool await_ready() const noexcept;
@@ -61,11 +61,11 @@ struct NextMessage : Wait {
   bool await_ready() const noexcept;
   Message await_resume() const;
 };
-using NextLetter = NextMessage;  // its name in earlier versions
+using NextLetter = NextMessage;  // The earlier name.
 
 struct Answer : Wait {
-  Answer(Context& asks, std::uint64_t number, Duration time, std::unique_ptr<Question> asked)
-      : Wait(asks, number, time), question(std::move(asked)) {}
+  Answer(Context& context, std::uint64_t number, Duration time, std::unique_ptr<Question> request)
+      : Wait(context, number, time), question(std::move(request)) {}
   Answer(Answer&& other) noexcept : Wait(other) {
     other.own();
     question = std::move(other.question);
@@ -93,32 +93,32 @@ struct Sleep : Wait {
   void await_resume() const { Wait::await_resume(); }
 };
 
-// Sending never waits. Programs may await this all the same, which does nothing.
+// Sending never blocks. Awaiting the result is allowed, but does nothing.
 struct Sent : std::suspend_never {};
 
-// An agent that it spawns (Starts, in behaviour.h) is at home with the same worker. When the one that spawned it ends
-// or is started again, it is asked to end (System::dismiss), unless Care::outlives_parent is set.
+// Agents that are started with spawn() (AgentSpawner, in behaviour.h) get the same home worker as their parent. When
+// the parent ends or restarts, they are asked to end (System::dismiss), unless SpawnOptions::outlives_parent is set.
 class Context : public Starts {
  public:
-  Context(Core& core, Seat& seat, Address address, std::uint64_t first_ticket, const Care& care);
+  Context(Core& core, Seat& seat, Address address, std::uint64_t first_ticket, const Care& options);
   ~Context() override;
   Context(const Context&) = delete;
 
   Address address() const { return life_.address; }
-  // Whether it is asked to end. From then on, it doesn't wait for messages, language models or answers over HTTP.
+  // Returns whether the agent was asked to end. If so, it no longer waits for messages, language models or HTTP.
   bool is_dismissed() const { return life_.is_dismissed; }
-  // Goes on as if nobody had asked it to end.
+  // Cancels the request to end.
   void stay() { life_.is_dismissed = false; }
 
-  // The next message. None where none came in time, or where the agent is asked to end and has read all.
-  NextMessage receive(Duration within = forever) { return {*this, any_message, within}; }
-  // Sends a message: text, or a value of your own type (typed.h). To an agent that has gone it is lost. Throws
-  // CrowdedOut.
+  // Returns the next message. It's empty after a timeout, or if the agent was asked to end and has read all messages.
+  NextMessage receive(Duration timeout = forever) { return {*this, any_message, timeout}; }
+  // Sends text, or a value of your own type (typed.h). If the recipient has ended, the message is dropped. Throws
+  // MailboxFull.
   Sent send(Address to, std::string body);
-  // Answers whoever waits for one; to a message that was only sent, sends one back.
+  // Answers a question. If `message` came from send() instead of ask(), the reply is an ordinary message.
   Sent reply(Message& message, std::string body);
-  // Sends a question and waits for the answer; none where it did not come in time, or cannot come.
-  Answer ask(Address to, std::string body, Duration within);
+  // Sends a question and waits for the answer. The result is empty after a timeout, or if no answer can arrive.
+  Answer ask(Address to, std::string body, Duration timeout);
   template <Typed T>
   Sent send(Address to, const T& value) {
     return send(to, pack(value));
@@ -136,17 +136,17 @@ class Context : public Starts {
     return reply(message, pack(std::move(value)));
   }
   template <class T>
-  requires Typed<std::decay_t<T>> Answer ask(Address to, T&& value, Duration within) {
-    return ask(to, pack(std::forward<T>(value)), within);
+  requires Typed<std::decay_t<T>> Answer ask(Address to, T&& value, Duration timeout) {
+    return ask(to, pack(std::forward<T>(value)), timeout);
   }
-  // Waits until an agent has ended, of this process or another; at once where it has. False where the time has passed
-  // before. An agent that is started again has not ended; one whose process was killed has.
-  Ending ended(Address agent, Duration within = forever);
-  // From now on, when one of the two ends the other is asked to end (System::dismiss).
+  // Waits until a local or remote agent has ended, and returns at once if it already has. Returns false after a
+  // timeout. A restart doesn't count as an end, but a kill of the agent's process does.
+  Ending ended(Address agent, Duration timeout = forever);
+  // Links two agents: when either ends, the other is asked to end (System::dismiss).
   void link(Address other);
   Sleep sleep(Duration time) { return {*this, new_ticket(), time}; }
-  // Runs `work()` on a thread for calls that block (Plan::helpers), for as long as it takes, and returns its result, or
-  // throws what it throws.
+  // Runs `work()` on the thread pool for blocking calls (SystemOptions::helpers), without a time limit. Returns its
+  // result, or rethrows its exception.
   template <class Work>
   Task<std::invoke_result_t<std::decay_t<Work>&>> elsewhere(Work&& work) {
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
@@ -157,11 +157,11 @@ class Context : public Starts {
     return run_elsewhere(std::decay_t<Work>(std::forward<Work>(work)));
   }
 
-  // Memory within the agent's quota. What it takes there it gives back before it ends.
+  // Returns a memory resource within the agent's quota. Allocations must be freed before the agent ends.
   std::pmr::memory_resource& heap() { return life_.heap; }
-  // Keeps text, or a value of your own type, by its key: in memory while there is room and then in files, if
-  // Plan::memory names a folder. False where there is no room, or the value is larger than the agent's quota has room
-  // for. What it keeps outlives restarts, and goes with the agent.
+  // Stores text, or a value of your own type, under a key. Values stay in memory while there is room, and then spill to
+  // files if SystemOptions::memory names a folder. Returns false if there is no room, or the value exceeds the agent's
+  // quota. Values survive restarts, and are deleted when the agent ends.
   bool remember(std::uint64_t key, const std::string& value);
   template <Typed T>
   bool remember(std::uint64_t key, const T& value) {
@@ -175,31 +175,31 @@ class Context : public Starts {
   }
   void forget(std::uint64_t key);
 
-  // Saves the agent's state as the record Care::record, and returns when a kill of the process cannot lose it any
-  // more. Throws where it cannot be written.
+  // Saves the agent's state under SpawnOptions::record, and returns once it would survive a kill of the process. Throws
+  // if it can't be written.
   Task<> save(std::string state) {
     braces::own(state);
     return write(std::move(state));
   }
   template <class T>
   requires Typed<std::decay_t<T>> Task<> save(T&& value) { return write(pack_state(std::forward<T>(value))); }
-  // What was saved last as that record, by an earlier process too.
+  // Returns the state that was last saved under that record, possibly by an earlier process.
   std::optional<std::string> saved();
-  // The same as a struct. Throws StateMismatch if the record holds anything else, so that it isn't overwritten.
+  // Returns it as a struct. Throws StateMismatch if the record holds another type, so that it isn't overwritten.
   template <Typed T>
   std::optional<T> saved() {
     return unpack_state<T>(saved().value_or(""), "record", record());
   }
-  const std::string& record() const { return life_.record; }  // "": it has none
+  const std::string& record() const { return life_.record; }  // Empty if the agent has no record.
 
-  // For what completes elsewhere, a socket say: whoever has the ticket calls Core::wake() with it, or sends a
-  // TicketMessage that has more to say.
+  // Returns a ticket for an operation that completes on another thread, such as socket I/O. That thread passes it to
+  // Core::wake(), or sends a TicketMessage that carries a result.
   std::uint64_t new_ticket() { return ++life_.last_ticket; }
   Core& core() { return life_.core; }
   Life& life() { return life_; }
 
  private:
-  Address begin(const Care& care, std::shared_ptr<Behaviour> behaviour) override;
+  Address begin(const Care& options, std::shared_ptr<Behaviour> behaviour) override;
   template <class Work>
   Task<std::invoke_result_t<Work&>> run_elsewhere(Work work);
   Task<> write(std::string state);
@@ -211,15 +211,15 @@ class Context : public Starts {
 template <class Work>
 Task<std::invoke_result_t<Work&>> Context::run_elsewhere(Work work) {
   using Result = std::invoke_result_t<Work&>;
-  // Shared, because a call that hangs may outlive this. Named, because of the error in g++ 12 that elsewhere() tells
-  // of.
-  auto kept = std::make_shared<Work>(std::move(work));
+  // The callable is shared, because a call that hangs may outlive this coroutine. It has a name because of the g++ 12
+  // bug that elsewhere() describes.
+  auto shared_work = std::make_shared<Work>(std::move(work));
   if constexpr (std::is_void_v<Result>) {
-    std::function<void()> call = [kept = std::move(kept)] { (*kept)(); };
+    std::function<void()> call = [shared_work = std::move(shared_work)] { (*shared_work)(); };
     co_await join_elsewhere(std::move(call));
   } else {
     auto result = std::make_shared<std::optional<Result>>();
-    std::function<void()> call = [kept = std::move(kept), result] { result->emplace((*kept)()); };
+    std::function<void()> call = [shared_work = std::move(shared_work), result] { result->emplace((*shared_work)()); };
     co_await join_elsewhere(std::move(call));
     co_return std::move(**result);
   }

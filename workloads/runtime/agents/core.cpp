@@ -13,22 +13,22 @@
 namespace workloads::agents {
 namespace {
 
-int workers_of(const Plan& plan) {
-  if (plan.workers > 0) return plan.workers;
+int worker_count(const Plan& options) {
+  if (options.workers > 0) return options.workers;
   cpu_set_t allowed;
   CPU_ZERO(&allowed);
   return sched_getaffinity(0, sizeof allowed, &allowed) == 0 ? std::max(1, CPU_COUNT(&allowed)) : 1;
 }
 
-// Agents that are spawned one after the other often write to each other: so many are at home with one worker.
-constexpr std::size_t neighbours = 8;
+// Agents that are spawned consecutively often exchange messages, so groups of this size share a home worker.
+constexpr std::size_t agents_per_group = 8;
 
-constexpr std::size_t failures_kept = 8;  // as many as a page shows
+constexpr std::size_t max_recent_failures = 8;  // The live page shows this many.
 
 }  // namespace
 
 void complain(const std::string& text) {
-  const std::string line = "swarmperf: " + text + "\n";  // written at once, so that lines of several threads stay whole
+  const std::string line = "swarmperf: " + text + "\n";  // A single write keeps threads' lines from mixing.
   std::fwrite(line.data(), 1, line.size(), stderr);
 }
 
@@ -37,10 +37,10 @@ std::string in_words(Duration time) {
   return ms % 1000 == 0 ? std::to_string(ms / 1000) + " s" : std::to_string(ms) + " ms";
 }
 
-std::string reason_of(const std::exception_ptr& thrown) {
-  if (!thrown) return "";
+std::string reason_of(const std::exception_ptr& exception) {
+  if (!exception) return "";
   try {
-    std::rethrow_exception(thrown);
+    std::rethrow_exception(exception);
   } catch (const std::exception& e) {
     return e.what();
   } catch (const std::string& text) {
@@ -74,59 +74,59 @@ std::uint64_t Probe::latency_ns() const {
   return std::max(latency_ns_.load(), sent_ns == 0 || sent_ns > now ? 0 : now - sent_ns);
 }
 
-Core::Core(Plan plan)
-    : plan_(std::move(plan)),
+Core::Core(Plan options)
+    : plan_(std::move(options)),
       quotas_(plan_.memory),
-      coordinator_(workers_of(plan_), nullptr, plan_.caller_works ? swarm::Caller::works : swarm::Caller::waits),
-      running_(std::size_t(workers_of(plan_))),
+      coordinator_(worker_count(plan_), nullptr, plan_.caller_works ? swarm::Caller::works : swarm::Caller::waits),
+      running_(std::size_t(worker_count(plan_))),
       vacant_(running_.size()) {
   if (plan_.agents < 1 || plan_.agents >= swarm::Coordinator::most_agents)
     throw std::invalid_argument("Plan::agents is at least 1 and below " +
                                 std::to_string(swarm::Coordinator::most_agents));
   for (std::size_t i = 0; i < plan_.agents; ++i) {
-    auto seat = std::make_unique<Seat>(*this);
-    seats_.push_back(seat.get());
-    seats_.back()->next = coordinator_.add(std::move(seat));
+    auto slot = std::make_unique<Seat>(*this);
+    seats_.push_back(slot.get());
+    seats_.back()->next = coordinator_.add(std::move(slot));
   }
   auto probe = std::make_unique<Probe>();
   probe_ = probe.get();
   coordinator_.add(std::move(probe));
   for (std::size_t i = 0; i < seats_.size(); ++i) vacant_[coordinator_.home_of(i)].push_back(seats_[i]);
   const auto ring = [this](Alarm& alarm) { static_cast<Seat&>(alarm).ring(); };
-  // Finds an agent that hangs after a quarter more than the limit at most.
-  const Duration look_most = std::chrono::milliseconds{250};
-  const Duration look_every = plan_.turn_limit > Duration(0) ? std::min(plan_.turn_limit / 4, look_most) : look_most;
-  alarms_ = std::make_unique<Alarms>(ring, std::uint64_t(look_every.count()), [this] { watch(); });
+  // A hung agent is detected at most a quarter of the limit late.
+  const Duration max_poll_interval = std::chrono::milliseconds{250};
+  const Duration poll_interval = plan_.turn_limit > Duration(0) ? std::min(plan_.turn_limit / 4, max_poll_interval) : max_poll_interval;
+  alarms_ = std::make_unique<Alarms>(ring, std::uint64_t(poll_interval.count()), [this] { watch(); });
 }
 
-// The alarms' thread goes after the workers: it helps them out of agents that hang.
+// The timer thread stops after the workers, because it replaces workers that are stuck in a hung agent.
 void Core::close() {
   if (closes_) return;
   coordinator_.stop();
   alarms_.reset();
   closes_ = true;
   for (const std::shared_ptr<Service>& service : services_) service->stop();
-  for (Seat* seat : seats_) seat->close();
+  for (Seat* slot : seats_) slot->close();
 }
 
 bool Core::send(std::unique_ptr<TicketMessage> message) {
   if (closes_.load(std::memory_order_relaxed)) return true;
-  const std::size_t place = swarm::Coordinator::place_of(message->to);
-  if (is_for_receive(kind_of(*message)) && place < seats_.size()) {
-    Seat& seat = *seats_[place];
-    if (seat.unread_messages() >= plan_.letters) {
+  const std::size_t index = swarm::Coordinator::place_of(message->to);
+  if (is_for_receive(kind_of(*message)) && index < seats_.size()) {
+    Seat& slot = *seats_[index];
+    if (slot.unread_messages() >= plan_.letters) {
       give_back(std::move(message), Kind::refused);
       return false;
     }
-    seat.sent_to.fetch_add(1, std::memory_order_relaxed);
+    slot.sent_to.fetch_add(1, std::memory_order_relaxed);
   }
   TicketMessage* sent = message.release();
   if (coordinator_.send(*sent)) return true;
-  std::unique_ptr<TicketMessage> stays(sent);
+  std::unique_ptr<TicketMessage> unrouted(sent);
   if (Carrier* carrier = carrier_.load()) {
-    carrier->carry(std::move(stays));
+    carrier->carry(std::move(unrouted));
   } else {
-    give_back(std::move(stays));
+    give_back(std::move(unrouted));
   }
   return true;
 }
@@ -147,40 +147,40 @@ void Core::give_back(std::unique_ptr<TicketMessage> question, Kind why) {
   send(std::move(question));
 }
 
-Address Core::spawn(const Care& care, std::shared_ptr<Behaviour> behaviour, std::size_t home, Address parent) {
-  return settle({nobody, care, std::move(behaviour)}, home, care.outlives_parent ? nobody : parent);
+Address Core::spawn(const Care& options, std::shared_ptr<Behaviour> behaviour, std::size_t home, Address parent) {
+  return settle({nobody, options, std::move(behaviour)}, home, options.outlives_parent ? nobody : parent);
 }
 
 Address Core::spawn_own(std::shared_ptr<Behaviour> behaviour) {
   return settle({nobody, {}, std::move(behaviour), true}, home_here(), nobody);
 }
 
-Address Core::settle(Role role, std::size_t home, Address parent) {
-  Seat* seat = nullptr;
+Address Core::settle(Role spec, std::size_t home, Address parent) {
+  Seat* slot = nullptr;
   {
     const std::lock_guard lock(mutex_);
-    for (std::size_t i = 0; i < vacant_.size() && seat == nullptr; ++i) {
+    for (std::size_t i = 0; i < vacant_.size() && slot == nullptr; ++i) {
       std::deque<Seat*>& vacant = vacant_[(home + i) % vacant_.size()];
       if (vacant.empty()) continue;
-      seat = vacant.front();
+      slot = vacant.front();
       vacant.pop_front();
     }
-    if (seat == nullptr) throw Full();
-    role.address = seat->now = seat->next;
-    seat->next += swarm::Coordinator::most_agents;
-    seat->parent = parent;
-    seat->name = role.care.name;
-    if (parent != nobody) children_[parent].insert(seat->now);
+    if (slot == nullptr) throw Full();
+    spec.address = slot->now = slot->next;
+    slot->next += swarm::Coordinator::most_agents;
+    slot->parent = parent;
+    slot->name = spec.options.name;
+    if (parent != nobody) children_[parent].insert(slot->now);
   }
-  const Address address = role.address;
-  seat->occupy(std::move(role));
+  const Address address = spec.address;
+  slot->occupy(std::move(spec));
   return address;
 }
 
 bool Core::lives(Address agent) const {
-  const std::size_t place = swarm::Coordinator::place_of(agent);
+  const std::size_t index = swarm::Coordinator::place_of(agent);
   const std::lock_guard lock(mutex_);
-  return place < seats_.size() && seats_[place]->now == agent;
+  return index < seats_.size() && seats_[index]->now == agent;
 }
 
 bool Core::may_hear(Address agent) const {
@@ -189,24 +189,24 @@ bool Core::may_hear(Address agent) const {
          (swarm::Coordinator::place_of(agent) >= places() && carrier != nullptr && carrier->knows(agent));
 }
 
-void Core::vacate(Seat& seat) {
-  const Address left = seat.now;
-  dismiss_children(left);
-  if (Carrier* carrier = carrier_.load()) {  // hears of it before another can arrive here
+void Core::vacate(Seat& slot) {
+  const Address address = slot.now;
+  dismiss_children(address);
+  if (Carrier* carrier = carrier_.load()) {  // It must be notified before the slot is reused.
     {
       const std::lock_guard lock(mutex_);
-      seat.now = nobody;
+      slot.now = nobody;
     }
-    carrier->left(left);
+    carrier->left(address);
   }
   {
     const std::lock_guard lock(mutex_);
-    if (const auto siblings = children_.find(seat.parent); siblings != children_.end()) {
-      siblings->second.erase(left);
+    if (const auto siblings = children_.find(slot.parent); siblings != children_.end()) {
+      siblings->second.erase(address);
       if (siblings->second.empty()) children_.erase(siblings);
     }
-    seat.now = nobody;
-    vacant_[coordinator_.home_of(swarm::Coordinator::place_of(seat.id()))].push_back(&seat);
+    slot.now = nobody;
+    vacant_[coordinator_.home_of(swarm::Coordinator::place_of(slot.id()))].push_back(&slot);
   }
 }
 
@@ -226,14 +226,14 @@ std::size_t Core::home_here() {
   const std::size_t here = coordinator_.here();
   if (here < running_.size()) return here;
   const std::lock_guard lock(mutex_);
-  if (in_a_row_++ % neighbours == 0) ++next_home_;
+  if (in_a_row_++ % agents_per_group == 0) ++next_home_;
   return next_home_ % running_.size();
 }
 
 std::size_t Core::agents() const {
   const std::lock_guard lock(mutex_);
   std::size_t vacant = 0;
-  for (const std::deque<Seat*>& of_home : vacant_) vacant += of_home.size();
+  for (const std::deque<Seat*>& free_slots : vacant_) vacant += free_slots.size();
   return seats_.size() - vacant;
 }
 
@@ -245,37 +245,37 @@ std::vector<Core::Failure> Core::last_failures() const {
 std::map<std::string, Core::Named> Core::named() const {
   std::map<std::string, Named> found;
   const std::lock_guard lock(mutex_);
-  for (const Seat* seat : seats_) {
-    if (seat->now == nobody || seat->name.empty()) continue;
-    Named& named = found[seat->name];
+  for (const Seat* slot : seats_) {
+    if (slot->now == nobody || slot->name.empty()) continue;
+    Named& named = found[slot->name];
     ++named.agents;
-    named.unread_messages += seat->unread_messages();
+    named.unread_messages += slot->unread_messages();
   }
   return found;
 }
 
 std::vector<Core::Load> Core::load() const {
-  std::vector<Load> of_workers;
+  std::vector<Load> loads;
   for (std::size_t worker = 0; worker < running_.size(); ++worker)
-    of_workers.push_back({coordinator_.queued(worker), running_[worker].turn.load(std::memory_order_relaxed) / 2});
-  return of_workers;
+    loads.push_back({coordinator_.queued(worker), running_[worker].turn.load(std::memory_order_relaxed) / 2});
+  return loads;
 }
 
-void Core::tell(const Ended& ended, const Care& care) {
+void Core::tell(const Ended& ended, const Care& options) {
   if (ended.how != End::finished) {
     failures_.fetch_add(1, std::memory_order_relaxed);
     if (!ended.restarts) failed_.fetch_add(1, std::memory_order_relaxed);
     const std::lock_guard lock(mutex_);
     last_failures_.push_back({ended, now_ns()});
-    if (last_failures_.size() > failures_kept) last_failures_.pop_front();
+    if (last_failures_.size() > max_recent_failures) last_failures_.pop_front();
   }
   if (plan_.on_end) return plan_.on_end(ended);
   if (ended.how == End::finished || (ended.how == End::failed && ended.restarts)) return;
   std::string line = "agent " + (ended.name.empty() ? std::to_string(ended.agent) : ended.name) +
                      (ended.how == End::hung ? " has hung: it " : " has failed: ") + ended.why;
-  if (care.restarts > 0 && !ended.restarts)
-    line += "; it isn't started again, because that was more than " + std::to_string(care.restarts) +
-            " failures within " + in_words(care.restarts_within);
+  if (options.restarts > 0 && !ended.restarts)
+    line += "; it isn't started again, because that was more than " + std::to_string(options.restarts) +
+            " failures within " + in_words(options.restarts_within);
   complain(line);
 }
 
@@ -289,13 +289,13 @@ void Core::watch() {
     if (turn % 2 == 0) continue;
     if (running.watch.look(turn, now, state_of(running.thread)) < std::uint64_t(plan_.turn_limit.count())) continue;
     if (!running.turn.compare_exchange_strong(turn, turn + 1)) continue;
-    Seat& seat = *running.seat;
-    const Seat::Rest rest = seat.lose();
+    Seat& slot = *running.seat;
+    const Seat::UnfinishedTurn rest = slot.abandon();
     ++lost_threads_;
-    const sched_param none{};
-    pthread_setschedparam(running.thread, SCHED_IDLE, &none);  // from now on it has the time that nobody wants
-    seat.ring();                                               // the agent may start again even if nobody writes to it
-    coordinator_.replace(worker, seat, rest.first, rest.received);
+    const sched_param no_priority{};
+    pthread_setschedparam(running.thread, SCHED_IDLE, &no_priority);  // It now gets only idle CPU time.
+    slot.ring();  // Lets the agent restart even if it gets no message.
+    coordinator_.replace(worker, slot, rest.first, rest.received);
   }
 }
 

@@ -1,4 +1,4 @@
-// Behind System: the seats of agents (seat.h) on the coordinator's places, and what they share.
+// The internals of System: the slots in which agents run (agent_slot.h), and the services that they share.
 #pragma once
 
 #include <pthread.h>
@@ -17,40 +17,40 @@
 
 namespace workloads::agents {
 
-// Writes a line to standard error, for what nobody else would hear of.
+// Writes a line to standard error, for problems that can't be reported to a caller.
 void complain(const std::string& text);
 std::string in_words(Duration time);
-// The text of an exception of any type; "" if there is none.
-std::string reason_of(const std::exception_ptr& thrown);
+// Returns the message of an exception of any type, or "" for a null pointer.
+std::string reason_of(const std::exception_ptr& exception);
 
 struct Role;
 class Seat;
 
-// Threads that complete what agents wait for, made when the first agent needs them. stop() comes before the agents go,
-// the destructor after that.
+// Background threads that complete operations for agents. A service is created when an agent first needs it. stop() is
+// called before the agents are destroyed, and the destructor afterwards.
 class Service {
  public:
   virtual ~Service() = default;
   virtual void stop() = 0;
 };
 
-// Takes messages to agents of other processes: to addresses whose place is not of this one (remote/remote.h).
+// Delivers messages to agents in other processes, whose addresses are outside this process's slots (remote/remote.h).
 class Carrier : public Service {
  public:
   virtual void carry(std::unique_ptr<TicketMessage> message) = 0;
-  // An agent of this process has ended.
+  // Called when a local agent has ended.
   virtual void left(Address) {}
-  // False for an address that was forgotten.
+  // Returns false for an address that has been evicted.
   virtual bool knows(Address) const { return true; }
 };
 
-// Measures how long a message takes until its turn.
+// Measures how long a message waits before it's handled.
 class Probe : public swarm::Receiver {
  public:
-  // Sends itself, unless it is under way. One thread.
+  // Sends the probe message, unless it's still in flight. Only one thread may call this.
   void send(swarm::Coordinator& coordinator);
   void receive(swarm::MessageHeader& message, swarm::Coordinator&) override;
-  // Of the last one, or of one that is taking longer.
+  // Returns the latency of the last message, or of the one in flight if that is already higher.
   std::uint64_t latency_ns() const;
 
  private:
@@ -60,73 +60,73 @@ class Probe : public swarm::Receiver {
 
 class Core {
  public:
-  explicit Core(Plan plan);
+  explicit Core(Plan options);
   ~Core() { close(); }
   Core(const Core&) = delete;
 
-  // Back to the one who asked where there is no such agent, or no room. False for a message that there was no room for.
-  // Any thread.
+  // Delivers a message. If the recipient doesn't exist or its mailbox is full, a question is returned to its sender.
+  // Returns false if the mailbox was full. Thread-safe.
   bool send(std::unique_ptr<TicketMessage> message);
   void give_back(std::unique_ptr<TicketMessage> question, Kind why = Kind::returned);
-  // Ends the waiting of an agent for this ticket.
+  // Resumes an agent that waits for this ticket.
   void wake(Address agent, std::uint64_t ticket) {
     send(std::make_unique<TicketMessage>(Kind::answer, nobody, agent, ticket));
   }
-  // Throws Full. `home`: the worker to be at home with. The agent ends with `parent`, if there is one.
-  Address spawn(const Care& care, std::shared_ptr<Behaviour> behaviour, std::size_t home, Address parent = nobody);
-  // One that works for the runtime: nobody is told of its end.
+  // Throws TooManyAgents. `home` is the preferred worker. The agent is dismissed when `parent` ends, if it has one.
+  Address spawn(const Care& options, std::shared_ptr<Behaviour> behaviour, std::size_t home, Address parent = nobody);
+  // Spawns an internal agent of the runtime, whose end isn't reported.
   Address spawn_own(std::shared_ptr<Behaviour> behaviour);
   bool lives(Address agent) const;
-  // The same, and for an agent of another process whether its address is still known.
+  // Like lives(), but also returns true for a remote agent whose address is still known.
   bool may_hear(Address agent) const;
-  // The worker that runs the caller, or any where it is none.
+  // Returns the calling worker, or picks one if the caller isn't a worker.
   std::size_t home_here();
   void run() { coordinator_.run(); }
   void stop() { coordinator_.interrupt(); }
   std::size_t agents() const;
   bool caller_works() const { return plan_.caller_works; }
   const Plan& plan() const { return plan_; }
-  // The one service of its kind.
+  // Returns the single instance of a service, and creates it on first use.
   template <class Kind>
   std::shared_ptr<Kind> service() {
     const std::lock_guard lock(services_mutex_);
-    for (const std::shared_ptr<Service>& known : services_) {
-      if (auto found = std::dynamic_pointer_cast<Kind>(known)) return found;
+    for (const std::shared_ptr<Service>& existing : services_) {
+      if (auto found = std::dynamic_pointer_cast<Kind>(existing)) return found;
     }
-    auto made = std::make_shared<Kind>(*this);
-    services_.push_back(made);
-    return made;
+    auto created = std::make_shared<Kind>(*this);
+    services_.push_back(created);
+    return created;
   }
-  // One at most, before anyone knows such an address. False where there is one.
+  // Installs the carrier, which must happen before any remote address is used. Returns false if there already is one.
   bool carry_by(const std::shared_ptr<Carrier>& carrier);
-  // The first place that no agent of this process has.
+  // Returns the first slot index that local agents don't use.
   std::size_t places() const { return seats_.size() + 1; }
   double memory_share() const { return quotas_.used_share(); }
   std::uint64_t latency_ns() const { return probe_->latency_ns(); }
   std::uint64_t failures() const { return failures_.load(std::memory_order_relaxed); }
-  // Agents that have failed or hung, and aren't started again.
+  // Returns the number of agents that failed or hung, and weren't restarted.
   std::size_t failed() const { return failed_.load(std::memory_order_relaxed); }
-  // The last agents that failed or hung, the oldest first, and when.
+  // last_failures() returns the most recent failures and hangs, oldest first.
   struct Failure {
     Ended ended;
     std::uint64_t at_ns = 0;
   };
   std::vector<Failure> last_failures() const;
-  // Agents by their names, those without one left out.
+  // named() returns totals for each agent name, and omits unnamed agents.
   struct Named {
     std::size_t agents = 0;
     std::uint64_t unread_messages = 0;
   };
   std::map<std::string, Named> named() const;
-  // Of each worker: agents that wait for it, and how often it has resumed one.
+  // load() returns, for each worker, how many agents are queued and how often it has resumed one.
   struct Load {
     std::size_t waiting = 0;
     std::uint64_t wakeups = 0;
   };
   std::vector<Load> load() const;
-  // Ends all agents, once.
+  // Ends all agents. Further calls do nothing.
   void close();
-  // Threads that hang, which nobody can end.
+  // Returns the number of hung threads, which can't be stopped.
   std::size_t lost_threads() const { return lost_threads_; }
   void lose_threads(std::size_t count) { lost_threads_ += count; }
 
@@ -134,8 +134,8 @@ class Core {
   Alarms& alarms() { return *alarms_; }
   Quotas& quotas() { return quotas_; }
 
-  // For seats: what their worker is doing, and the end of an agent. `turn` is odd while the worker runs an agent; by
-  // it, the worker and whoever watches it settle whether the agent has come back.
+  // The rest is for AgentSlot. Running is the state of one worker. `turn` is odd while it runs an agent; the worker and
+  // the watchdog both compare-and-swap it, to agree on whether the agent returned in time.
   struct alignas(64) Running {
     std::atomic<std::uint64_t> turn{0};
     Seat* seat = nullptr;
@@ -143,33 +143,33 @@ class Core {
     TurnWatch watch;
   };
   Running& running_here() { return running_[coordinator_.here()]; }
-  void tell(const Ended& ended, const Care& care);
-  void vacate(Seat& seat);
+  void tell(const Ended& ended, const Care& options);
+  void vacate(Seat& slot);
   void dismiss_children(Address parent);
 
  private:
-  Address settle(Role role, std::size_t home, Address parent);
+  Address settle(Role spec, std::size_t home, Address parent);
   void watch();
 
   const Plan plan_;
   Quotas quotas_;
   swarm::Coordinator coordinator_;
-  std::vector<Running> running_;  // by worker
+  std::vector<Running> running_;  // Indexed by worker.
   std::vector<Seat*> seats_;
   Probe* probe_ = nullptr;
   std::atomic<std::uint64_t> failures_{0};
   std::atomic<std::size_t> failed_{0};
   std::mutex services_mutex_;
   std::vector<std::shared_ptr<Service>> services_;
-  std::atomic<Carrier*> carrier_{nullptr};  // one of the services
-  mutable std::mutex mutex_;                // of what follows
-  std::vector<std::deque<Seat*>> vacant_;   // by home
+  std::atomic<Carrier*> carrier_{nullptr};  // Owned by services_.
+  mutable std::mutex mutex_;  // Guards the members below.
+  std::vector<std::deque<Seat*>> vacant_;  // Free slots, indexed by home worker.
   std::unordered_map<Address, std::set<Address>> children_;
   std::size_t next_home_ = 0, in_a_row_ = 0;
   std::atomic<bool> closes_{false};
   std::size_t lost_threads_ = 0;
   std::deque<Failure> last_failures_;
-  std::unique_ptr<Alarms> alarms_;  // last: its thread uses all
+  std::unique_ptr<Alarms> alarms_;  // Declared last, because its thread uses all other members.
 };
 
 }  // namespace workloads::agents

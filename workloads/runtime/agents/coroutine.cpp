@@ -7,12 +7,12 @@
 namespace workloads::agents {
 namespace {
 
-thread_local std::pmr::memory_resource* heap_of_next = nullptr;
-// Before each coroutine stands where it came from, and its size.
+thread_local std::pmr::memory_resource* current_agent_heap = nullptr;
+// A header in front of each coroutine frame stores its memory resource and its size.
 using braces::head_bytes;
 static_assert(head_bytes >= sizeof(void*) + sizeof(std::size_t));
 
-// The coroutine that the innermost loop of transfer() on this thread runs, or is to run next.
+// The coroutine that this thread's innermost transfer() loop is running, or will run next.
 thread_local constinit std::coroutine_handle<> resumed_by_loop;
 
 }  // namespace
@@ -24,7 +24,7 @@ thread_local constinit std::coroutine_handle<> resumed_by_loop;
   if (outer == from) return;
   for (;;) {
     to.resume();
-    if (resumed_by_loop == to) break;  // it waits for something other than a task, or the agent has ended
+    if (resumed_by_loop == to) break;  // It awaits something other than a task, or the agent has ended.
     to = resumed_by_loop;
   }
   resumed_by_loop = outer;
@@ -34,11 +34,11 @@ void detail::throw_task_already_awaited() {
   throw std::logic_error("this Task was already awaited or moved; call its function again to get a new one");
 }
 
-HeapOfNext::HeapOfNext(std::pmr::memory_resource& heap) : before_(std::exchange(heap_of_next, &heap)) {}
-HeapOfNext::~HeapOfNext() { heap_of_next = before_; }
+HeapOfNext::HeapOfNext(std::pmr::memory_resource& heap) : before_(std::exchange(current_agent_heap, &heap)) {}
+HeapOfNext::~HeapOfNext() { current_agent_heap = before_; }
 
 void* Agent::promise_type::operator new(std::size_t bytes) {
-  std::pmr::memory_resource* heap = heap_of_next != nullptr ? heap_of_next : std::pmr::new_delete_resource();
+  std::pmr::memory_resource* heap = current_agent_heap != nullptr ? current_agent_heap : std::pmr::new_delete_resource();
   auto* memory = static_cast<std::byte*>(heap->allocate(bytes + head_bytes));
   new (memory) std::pmr::memory_resource*(heap);
   return braces::begin_frame(memory, bytes);

@@ -1,12 +1,12 @@
-// The two kinds of coroutine: an Agent, which the runtime runs, and a Task, a part of an agent that returns a value.
+// The two coroutine types: Agent, which the runtime runs, and Task, a subroutine of an agent that returns a value.
 //
 //   Task<std::string> look_up(Context& self, Address catalogue, std::string name) {
 //     Message answer = co_await self.ask(catalogue, std::move(name), 100ms);
 //     co_return answer ? answer.take() : "";
 //   }
 //
-// Parameters are copied into the coroutine; what is taken by reference has to outlive it. A lambda that is spawned is
-// kept as long as its agent, so its captures are safe.
+// Parameters are copied into the coroutine, but an object that is passed by reference must outlive it. A spawned lambda
+// lives as long as its agent, so its captures are safe.
 #pragma once
 
 #include <coroutine>
@@ -22,7 +22,7 @@ namespace workloads::agents {
 class Agent {
  public:
   struct promise_type {
-    // Its memory counts as the agent's.
+    // The coroutine frame counts against the agent's quota.
     static void* operator new(std::size_t bytes);
     static void operator delete(void* memory, std::size_t bytes) noexcept;
     Agent get_return_object() { return Agent(std::coroutine_handle<promise_type>::from_promise(*this)); }
@@ -43,7 +43,7 @@ class Agent {
     if (frame_) frame_.destroy();
   }
 
-  // For the runtime. It runs until it first waits; has_ended() and failure() are for an agent that has begun.
+  // The runtime calls this to run the agent until it first suspends. has_ended() and failure() require has_begun().
   void begin() {
     braces::running_frame = static_cast<std::byte*>(frame_.address());
     frame_.resume();
@@ -57,7 +57,7 @@ class Agent {
   std::coroutine_handle<promise_type> frame_;
 };
 
-// While it lives, agents of this thread are made in that memory.
+// While this object exists, Agent frames that are created on this thread are allocated from the given heap.
 class HeapOfNext {
  public:
   explicit HeapOfNext(std::pmr::memory_resource& heap);
@@ -70,12 +70,12 @@ class HeapOfNext {
 
 namespace detail {
 
-// Continues with the coroutine `to`; `from` has just suspended, and may be gone when this returns. An await_suspend()
-// that returns `to` would do the same, but only with tail calls: without them, each await leaves a stack frame behind.
+// Resumes `to`. `from` has just suspended, and may be destroyed before this returns. Returning `to` from
+// await_suspend() would do the same, but only with tail calls: without them, each await leaves a stack frame behind.
 void transfer(std::coroutine_handle<> from, std::coroutine_handle<> to) noexcept;
 [[noreturn]] void throw_task_already_awaited();
 
-// What a task's promise has whatever it returns.
+// The part of a task's promise that doesn't depend on the result type.
 struct TaskPromise {
   static void* operator new(std::size_t bytes) {
     return braces::begin_frame(::operator new(bytes + braces::head_bytes), bytes);
@@ -83,7 +83,7 @@ struct TaskPromise {
   static void operator delete(void* frame) noexcept {
     ::operator delete(static_cast<std::byte*>(frame) - braces::head_bytes);
   }
-  // Goes on with whoever awaits the task.
+  // Resumes the coroutine that awaits the task.
   struct Final {
     bool await_ready() const noexcept { return false; }
     template <class Promise>
@@ -118,7 +118,7 @@ struct VoidPromise : TaskPromise {
 
 }  // namespace detail
 
-// A task begins when it is awaited. Awaiting it a second time throws std::logic_error.
+// A task starts when it's awaited. Awaiting it a second time throws std::logic_error.
 template <class Result = void>
 class [[nodiscard]] Task {
  public:

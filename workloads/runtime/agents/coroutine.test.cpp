@@ -1,4 +1,4 @@
-// These tests are compiled without tail calls, as the programs of users who don't optimise are.
+// These tests are compiled without tail calls, like the programs of users who don't optimise.
 #include "workloads/runtime/agents/coroutine.h"
 
 #include <gmock/gmock.h>
@@ -18,7 +18,7 @@ Task<int> depth_of(Context& self, int levels) {
   co_return 0;
 }
 
-TEST(Tasks, TakeNoStackInALoop) {
+TEST(Tasks, DoNotGrowTheStackInALoop) {
   int sum = 0;
   System system;
   system.spawn([&](Context&) -> Agent {
@@ -28,7 +28,7 @@ TEST(Tasks, TakeNoStackInALoop) {
   EXPECT_EQ(sum, 1'000'000);
 }
 
-TEST(Tasks, TakeNoStackWhenTheyAreNested) {
+TEST(Tasks, DoNotGrowTheStackWhenNested) {
   int depth = 0;
   System system;
   system.spawn([&](Context& self) -> Agent { depth = co_await depth_of(self, 300'000); });
@@ -56,15 +56,15 @@ TEST(Tasks, RunInsideACoroutineThatAnotherOneResumesDirectly) {
 }
 
 TEST(Tasks, ThrowIfTheyAreAwaitedTwice) {
-  std::string why;
-  System system({.on_end = [&](const Ended& ended) { why = ended.why; }});
+  std::string reason;
+  System system({.on_end = [&](const Ended& ended) { reason = ended.why; }});
   system.spawn([](Context&) -> Agent {
     Task<int> task = one();
     co_await task;
     co_await task;
   });
   system.run();
-  EXPECT_THAT(why, testing::HasSubstr("already awaited"));
+  EXPECT_THAT(reason, testing::HasSubstr("already awaited"));
 }
 
 TEST(EmptyMessages, FailOnlyTheAgentThatUsesThem) {
@@ -74,15 +74,15 @@ TEST(EmptyMessages, FailOnlyTheAgentThatUsesThem) {
                       [](Context&, Message& message) { message.from(); },
                       [](Context& self, Message& message) { self.reply(message, "answer"); }};
   for (const Use use : uses) {
-    std::string why;
-    System system({.on_end = [&](const Ended& ended) { why = ended.why; }});
+    std::string reason;
+    System system({.on_end = [&](const Ended& ended) { reason = ended.why; }});
     system.spawn([use](Context& self) -> Agent {
       Message message = co_await self.receive(0s);
       use(self, message);
     });
     system.run();
     EXPECT_EQ(system.failed(), 1u);
-    EXPECT_THAT(why, testing::HasSubstr("none arrived in time"));
+    EXPECT_THAT(reason, testing::HasSubstr("none arrived in time"));
   }
 }
 

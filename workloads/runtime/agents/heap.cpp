@@ -52,13 +52,13 @@ Heap::~Heap() {
 }
 
 void* Heap::do_allocate(std::size_t bytes, std::size_t alignment) {
-  const std::size_t has_bytes = free_bytes + reserved_bytes_;
-  if (bytes > has_bytes - used_bytes_) {
-    const std::size_t missing_bytes = bytes - (has_bytes - used_bytes_);
-    // Large steps, so that small blocks seldom ask; the exact rest where the quota has no whole step left.
-    const std::size_t whole_bytes = (missing_bytes / step_bytes + 1) * step_bytes;
-    if (quotas_.reserve(agent_, whole_bytes)) {
-      reserved_bytes_ += whole_bytes;
+  const std::size_t capacity_bytes = free_bytes + reserved_bytes_;
+  if (bytes > capacity_bytes - used_bytes_) {
+    const std::size_t missing_bytes = bytes - (capacity_bytes - used_bytes_);
+    // Reserves whole steps, so that small allocations rarely lock the quotas. If none is left, reserves the exact rest.
+    const std::size_t rounded_bytes = (missing_bytes / step_bytes + 1) * step_bytes;
+    if (quotas_.reserve(agent_, rounded_bytes)) {
+      reserved_bytes_ += rounded_bytes;
     } else if (quotas_.reserve(agent_, missing_bytes)) {
       reserved_bytes_ += missing_bytes;
     } else {
@@ -73,7 +73,7 @@ void* Heap::do_allocate(std::size_t bytes, std::size_t alignment) {
 void Heap::do_deallocate(void* memory, std::size_t bytes, std::size_t alignment) {
   std::pmr::new_delete_resource()->deallocate(memory, bytes, alignment);
   used_bytes_ -= bytes;
-  // Keeps a step, so that a block that comes and goes does not ask each time.
+  // Keeps one step in reserve, so that repeatedly allocating and freeing a block doesn't lock the quotas each time.
   if (free_bytes + reserved_bytes_ - used_bytes_ < 3 * step_bytes || reserved_bytes_ < 2 * step_bytes) return;
   const std::size_t spare_bytes = std::min(reserved_bytes_, free_bytes + reserved_bytes_ - used_bytes_) - step_bytes;
   quotas_.release(agent_, spare_bytes);

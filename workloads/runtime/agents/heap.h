@@ -1,9 +1,9 @@
-// An agent's memory. Its coroutine lies in it, and whatever the agent takes by way of std::pmr:
+// An agent's heap. It holds the agent's coroutine frame, and everything that the agent allocates through std::pmr:
 //
 //   std::pmr::vector<float> weights(1000, &self.heap());
 //
-// All comes out of the agent's quota (state/agent_memory.h), where its remembered values make room if they can. What
-// the quota does not have throws OutOfQuota, and where the agent does not catch that, the agent ends and no other.
+// Allocations count against the agent's quota (state/agent_memory.h); remembered values are evicted to make room if
+// possible. Exceeding the quota throws OutOfQuota. If the agent doesn't catch it, only that agent ends.
 #pragma once
 
 #include <memory_resource>
@@ -20,7 +20,7 @@ struct OutOfQuota : std::bad_alloc {
   const char* what() const noexcept override { return "the agent's memory quota is used up"; }
 };
 
-// The memory of all agents, for any thread. An agent takes part from its first use on.
+// The memory quotas of all agents. An agent is registered on first use. Thread-safe.
 class Quotas {
  public:
   explicit Quotas(swarm::MemoryBudget budget);
@@ -30,7 +30,7 @@ class Quotas {
   std::optional<std::string> recall(swarm::AgentId agent, std::uint64_t key);
   void forget(swarm::AgentId agent, std::uint64_t key);
   void leave(swarm::AgentId agent);
-  // Of the budget, what values and heaps have.
+  // Returns the fraction of the budget that remembered values and heaps use.
   double used_share() const;
 
  private:
@@ -41,7 +41,7 @@ class Quotas {
   swarm::AgentMemory memory_;
 };
 
-// Only in its agent's turn.
+// May be used only while its agent is running.
 class Heap : public std::pmr::memory_resource {
  public:
   Heap(Quotas& quotas, swarm::AgentId agent) : quotas_(quotas), agent_(agent) {}
@@ -49,7 +49,7 @@ class Heap : public std::pmr::memory_resource {
   std::size_t used_bytes() const { return used_bytes_; }
 
  private:
-  // An agent that only waits is never known to the quotas.
+  // The first `free_bytes` aren't counted, so an agent that only waits is never registered with the quotas.
   static constexpr std::size_t free_bytes = 4096, step_bytes = 32 * 1024;
 
   void* do_allocate(std::size_t bytes, std::size_t alignment) override;

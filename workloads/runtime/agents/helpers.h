@@ -1,6 +1,6 @@
-// Threads for calls that block, a file or a slow service say (Context::elsewhere): agents' workers would stand still
-// meanwhile, and all other agents with them. A thread is made when a call finds none that is free, up to Plan::helpers;
-// then calls wait for their turn. One that has had nothing to do for a while ends.
+// A thread pool for blocking calls, such as file I/O or a slow library (Context::elsewhere). On a worker, such a call
+// would stall all of its agents. A thread is created when none is idle, up to SystemOptions::helpers; further calls are
+// queued. A thread exits after it has been idle for a while.
 #pragma once
 
 #include <condition_variable>
@@ -16,16 +16,16 @@ class Helpers : public Service {
  public:
   explicit Helpers(Core& core) : core_(core), desk_(std::make_shared<Desk>()) {}
   ~Helpers() override { stop(); }
-  // Waits for calls that are under way, but not for one that hangs: five seconds, or Plan::turn_limit if that is
-  // shorter and not 0. The others never begin.
+  // Waits for running calls, but in case one hangs, only for five seconds, or for SystemOptions::turn_limit if that is
+  // shorter and not 0. Queued calls never start.
   void stop() override;
 
-  // Sends Done to that agent, with this ticket, when `call` has returned and is destroyed.
+  // Sends Done with this ticket to the agent, once `call` has returned and been destroyed.
   void run(std::function<void()> call, Address agent, std::uint64_t ticket);
 
   struct Done : TicketMessage {
     using TicketMessage::TicketMessage;
-    std::exception_ptr failure;  // what the call has thrown
+    std::exception_ptr failure;  // The exception that the call threw, if any.
   };
 
  private:
@@ -34,15 +34,15 @@ class Helpers : public Service {
     Address agent = nobody;
     std::uint64_t ticket = 0;
   };
-  // Outlives a thread that never comes back.
+  // The work queue. It's shared, so that it stays valid for a thread that hangs.
   struct Desk {
-    std::mutex mutex;  // of what follows
+    std::mutex mutex;  // Guards the members below.
     std::condition_variable changed, left;
     std::deque<Call> calls;
     std::size_t threads = 0, idle = 0;
     bool ends = false;
   };
-  static void work(Core& core, const std::shared_ptr<Desk>& desk);
+  static void work(Core& core, const std::shared_ptr<Desk>& queue);
 
   Core& core_;
   const std::shared_ptr<Desk> desk_;

@@ -1,5 +1,6 @@
-// An agent from its start to its end or restart: what it waits for, and what it hasn't read. Its code changes this
-// through its Context, and its Seat when a message comes; both do so in the agent's turn.
+// The state of one incarnation of an agent, from its start to its end or restart: its pending wait and its unread
+// messages. Context changes it for the agent's code, and AgentSlot when a message arrives, both during the agent's
+// turn.
 #pragma once
 
 #include <algorithm>
@@ -17,11 +18,11 @@ namespace workloads::agents {
 
 class Seat;
 
-// The ticket of an agent that waits for any message, and of one that continues when it's asked to end. The others are
-// numbers in between.
+// Special tickets: an agent waits for `any_message` in receive(), and for `any_dismissal` if a request to end should
+// resume it. Ordinary tickets lie between the two.
 inline constexpr std::uint64_t any_message = 0, any_dismissal = ~any_message;
 
-// Messages that came while the agent waited for something else, linked by next.
+// A linked list of the messages that arrived while the agent was waiting for something else.
 struct Unread {
   swarm::MessageHeader *first = nullptr, *last = nullptr;
   std::size_t count = 0;
@@ -41,41 +42,41 @@ struct Unread {
 };
 
 struct Life {
-  Life(Core& runs_in, Quotas& quotas, Seat& sits_on, Address named, std::uint64_t first_ticket, const Care& care)
-      : core(runs_in),
-        seat(sits_on),
-        address(named),
-        background(care.background),
-        record(care.record ? care.record->name : std::string()),
+  Life(Core& owner, Quotas& quotas, Seat& slot, Address agent, std::uint64_t first_ticket, const Care& options)
+      : core(owner),
+        seat(slot),
+        address(agent),
+        background(options.background),
+        record(options.record ? options.record->name : std::string()),
         last_ticket(first_ticket),
-        heap(quotas, named) {}
-  bool awaits(std::uint64_t wanted) const {
+        heap(quotas, agent) {}
+  bool awaits(std::uint64_t candidate) const {
     return waiting &&
-           (ticket == wanted || std::find(more_tickets.begin(), more_tickets.end(), wanted) != more_tickets.end());
+           (ticket == candidate || std::find(more_tickets.begin(), more_tickets.end(), candidate) != more_tickets.end());
   }
 
   Core& core;
   Seat& seat;
   const Address address;
   const bool background;
-  const std::string record;  // "": it has none
+  const std::string record;  // Empty if the agent has no record.
   std::uint64_t last_ticket;
   Heap heap;
 
   bool is_dismissed = false;
-  bool holds = false;                         // keeps System::run() from returning
-  std::atomic<bool> is_lost{false};           // its thread was given up...
-  std::shared_ptr<Behaviour> lost_behaviour;  // ...and may still run this
+  bool holds = false;  // Whether the pending wait keeps System::run() from returning.
+  std::atomic<bool> is_lost{false};  // Whether its thread was abandoned because it hung...
+  std::shared_ptr<Behaviour> lost_behaviour;  // ...in which case that thread may still be running this.
   Unread unread;
 
-  // What it waits for, if `waiting` is set, and the message that ends that.
+  // If `waiting` is set, these describe the pending wait. `arrived` is the message that ends it.
   std::coroutine_handle<> waiting;
   std::byte* waiting_frame = nullptr;
   std::uint64_t ticket = 0, until_ns = 0;
   std::span<const std::uint64_t> more_tickets;
   std::unique_ptr<TicketMessage> arrived;
 
-  Agent coroutine;  // last: what it holds may use the rest while it goes
+  Agent coroutine;  // Declared last, because destructors in the coroutine may use the other members.
 };
 
 }  // namespace workloads::agents

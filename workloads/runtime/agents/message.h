@@ -1,10 +1,10 @@
-// What agents send each other: bytes, and who sent them. A message that asks for an answer and is destroyed without one
-// goes back, so whoever asked need not wait until its deadline.
+// The messages that agents exchange: bytes and a sender. A question that is destroyed without an answer is returned to
+// its sender, which therefore doesn't have to wait until its deadline.
 //
-// From send() to receive() it stays one object. Each of these structs adds something to the one before:
+// A message is the same object from send() to receive(). Each of these structs extends the previous one:
 //
-//   swarm::MessageHeader   who sent it, to whom, and its kind (scheduler/mailbox.h)
-//   TicketMessage          the ticket of whoever waits for it
+//   swarm::MessageHeader   the sender, the recipient and the kind (scheduler/mailbox.h)
+//   TicketMessage          the ticket of the wait that it ends
 //   TextMessage            the text
 //   Question               how long the sender waits for the answer
 //
@@ -22,64 +22,65 @@
 
 namespace workloads::agents {
 
-// Of an agent, as long as it lives, restarts included.
+// Identifies an agent for its whole lifetime, including restarts.
 using Address = swarm::AgentId;
 inline constexpr Address nobody = ~Address(0);
 
 class Core;
 
 enum class Kind : std::uint32_t {
-  message,   // nobody waits for an answer
-  question,  // somebody does
+  message,  // The sender doesn't wait for an answer.
+  question,  // The sender waits for an answer.
   // receive() returns the two above; the runtime itself reads the others.
-  watch,     // somebody waits for the end of the agent
-  link,      // the same, and wants to be watched as well
-  answer,    // to a question, or another result that an agent waits for
-  returned,  // there is no answer
-  refused,   // the one who was asked has too many unread messages
+  watch,  // The sender waits for the recipient to end.
+  link,  // Like watch, and the recipient also watches the sender.
+  answer,  // The answer to a question, or another result that an agent waits for.
+  returned,  // The question won't be answered.
+  refused,  // The question was rejected, because the recipient's mailbox is full.
   dismissal,
   arrival,
   alarm,
-  letter = message  // its name in earlier versions
+  letter = message  // The earlier name.
 };
 constexpr bool is_for_receive(Kind kind) { return kind <= Kind::question; }
 
-// The scheduler has a number for the kind, because others who use it have kinds of their own.
+// The scheduler stores the kind as a plain number, because its other users define their own kinds.
 inline Kind kind_of(const swarm::MessageHeader& message) { return Kind(message.kind); }
 inline void set_kind(swarm::MessageHeader& message, Kind kind) { message.kind = std::uint32_t(kind); }
 
-// In the ticket of who is linked: it is asked to end then, and is not waiting.
+// This bit marks the ticket of a link. Its owner isn't waiting, and is asked to end when the ticket comes back.
 inline constexpr std::uint64_t link_ticket = std::uint64_t(1) << 63;
 
-// What an agent can be resumed with. The one who receives it deletes it.
+// A message that can resume an agent. The recipient deletes it.
 struct TicketMessage : swarm::MessageHeader {
   TicketMessage() = default;
-  TicketMessage(Kind what, Address sender, Address addressee, std::uint64_t number) : ticket(number) {
+  TicketMessage(Kind message_kind, Address sender, Address recipient, std::uint64_t number) : ticket(number) {
     from = sender;
-    to = addressee;
-    set_kind(*this, what);
+    to = recipient;
+    set_kind(*this, message_kind);
   }
   virtual ~TicketMessage() = default;
   std::uint64_t ticket = 0;
 };
 
 struct TextMessage : TicketMessage {
-  TextMessage(Kind what, Address sender, Address addressee, std::uint64_t number, std::string text)
-      : TicketMessage(what, sender, addressee, number), body(std::move(text)) {}
+  TextMessage(Kind message_kind, Address sender, Address recipient, std::uint64_t number, std::string text)
+      : TicketMessage(message_kind, sender, recipient, number), body(std::move(text)) {}
   std::string body;
 };
 
-// One that an agent waits for an answer to.
+// A message whose sender waits for an answer.
 struct Question : TextMessage {
   using TextMessage::TextMessage;
-  std::uint64_t until_ns = ~std::uint64_t(0);  // for so long, by the clock that now_ns() reads
+  std::uint64_t until_ns = ~std::uint64_t(0);  // The sender's deadline, on the clock of now_ns().
 };
 
-// Why there is no message: the deadline has passed; the agent that was asked has gone, or dropped the question; the
-// agent that waits is asked to end; the agent that was asked has as many unread messages as it may (Plan::letters).
+// The reason why a Message is empty. `late`: the deadline passed. `gone`: the recipient has ended, or dropped the
+// question. `dismissed`: the waiting agent was asked to end. `refused`: the recipient's mailbox is full
+// (SystemOptions::letters).
 enum class Missing { nothing, late, gone, dismissed, refused };
 
-// An agent tried to read or answer an empty Message. The text says why it's empty.
+// Thrown if an agent reads or answers an empty Message. what() explains why it's empty.
 struct NoMessage : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -102,22 +103,22 @@ class Message {
     if (received_ && kind_of(*received_) == Kind::question) give_back();
   }
 
-  // Whether there is one. If there isn't, body(), take() and from() throw NoMessage.
+  // Returns false for an empty Message, on which body(), take() and from() throw NoMessage.
   explicit operator bool() const { return received_ != nullptr; }
   const std::string& body() const { return received().body; }
-  // The value that was sent, or nothing if the message is no such value (typed.h).
+  // Returns the value that was sent, or nothing if the message has another type (typed.h).
   template <Typed T>
   std::optional<T> as() const {
     return received_ ? unpack<T>(received_->body) : std::nullopt;
   }
-  // Takes the bytes out of the message.
+  // Moves the bytes out of the message.
   std::string take() { return std::move(received().body); }
   Address from() const { return received().from; }
-  // Why there is none.
+  // Returns the reason why the message is empty.
   Missing missing() const { return missing_; }
 
  private:
-  friend class Context;  // answers it
+  friend class Context;  // For Context::reply().
   void give_back();
   TextMessage& received() const {
     if (!received_) [[unlikely]]
@@ -131,7 +132,7 @@ class Message {
   Missing missing_ = Missing::nothing;
 };
 
-// Their names in earlier versions.
+// The earlier names.
 using Parcel = TicketMessage;
 using Envelope = TextMessage;
 using Letter = Message;

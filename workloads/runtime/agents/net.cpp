@@ -15,8 +15,8 @@ namespace {
 
 using asio::ip::tcp;
 
-// One thread that waits for all sockets. Agents read and write by themselves, without blocking; it only tells them when
-// there is something to read, or room to write.
+// A single thread polls all sockets. Agents do their own non-blocking reads and writes; the thread only wakes them when
+// a socket becomes readable or writable.
 class Network : public Service {
  public:
   explicit Network(Core&) : thread_([this] { io.run(); }) {}
@@ -28,23 +28,23 @@ class Network : public Service {
   asio::io_context io{1};
 
  private:
-  asio::executor_work_guard<asio::io_context::executor_type> stays_ = asio::make_work_guard(io);
+  asio::executor_work_guard<asio::io_context::executor_type> work_guard_ = asio::make_work_guard(io);
   std::thread thread_;
 };
 
-struct Completion : TicketMessage {
+struct SocketCompletion : TicketMessage {
   using TicketMessage::TicketMessage;
   std::error_code error;
 };
 
-// What Asio calls when an agent's waiting is over.
-class Wake {
+// An Asio completion handler that resumes the waiting agent.
+class WakeHandler {
  public:
-  Wake(Context& self, std::uint64_t ticket) : core_(self.core()), agent_(self.address()), ticket_(ticket) {}
+  WakeHandler(Context& self, std::uint64_t ticket) : core_(self.core()), agent_(self.address()), ticket_(ticket) {}
   void operator()(const std::error_code& error) const {
-    auto done = std::make_unique<Completion>(Kind::answer, nobody, agent_, ticket_);
-    done->error = error;
-    core_.send(std::move(done));
+    auto completion = std::make_unique<SocketCompletion>(Kind::answer, nobody, agent_, ticket_);
+    completion->error = error;
+    core_.send(std::move(completion));
   }
 
  private:
@@ -53,37 +53,37 @@ class Wake {
   std::uint64_t ticket_;
 };
 
-// Asio's codes of the system are of a category of its own, which does not equal std::errc.
-[[noreturn]] void fail(const std::error_code& error, const std::string& what) {
+// Converts Asio's system errors, which have their own category and so don't compare equal to std::errc.
+[[noreturn]] void throw_socket_error(const std::error_code& error, const std::string& what) {
   const bool is_system = error.category() == asio::error::get_system_category();
   throw std::system_error(is_system ? std::error_code(error.value(), std::generic_category()) : error, what);
 }
-[[noreturn]] void refuse(std::errc code, const char* what) {
+[[noreturn]] void throw_errc(std::errc code, const char* what) {
   throw std::system_error(std::make_error_code(code), what);
 }
 
-// Waits until it may be worth trying again. Whatever else woke it, the next try finds out.
-template <class Waiter>
-Task<> ready(Context& self, std::shared_ptr<Waiter> waiter, tcp::socket::wait_type what, Duration within) {
+// Waits until the operation is worth retrying. Errors are ignored here, because the retry reports them.
+template <class SocketOwner>
+Task<> wait_until_ready(Context& self, std::shared_ptr<SocketOwner> owner, tcp::socket::wait_type what, Duration timeout) {
   const std::uint64_t ticket = self.new_ticket();
-  waiter->socket.async_wait(what, Wake(self, ticket));
-  const std::unique_ptr<TicketMessage> done = co_await Wait(self, ticket, within);
-  if (done) co_return;
-  asio::post(waiter->socket.get_executor(), [waiter] {
+  owner->socket.async_wait(what, WakeHandler(self, ticket));
+  const std::unique_ptr<TicketMessage> completion = co_await Wait(self, ticket, timeout);
+  if (completion) co_return;
+  asio::post(owner->socket.get_executor(), [owner] {
     std::error_code ignored;
-    waiter->socket.cancel(ignored);
+    owner->socket.cancel(ignored);
   });
-  refuse(std::errc::timed_out, "socket");
+  throw_errc(std::errc::timed_out, "socket");
 }
 
 }  // namespace
 
 struct Connection::Socket {
-  Socket(std::shared_ptr<Network> of, tcp::socket opened) : network(std::move(of)), socket(std::move(opened)) {
+  Socket(std::shared_ptr<Network> service, tcp::socket opened) : network(std::move(service)), socket(std::move(opened)) {
     socket.non_blocking(true);
     socket.set_option(tcp::no_delay(true));
   }
-  std::shared_ptr<Network> network;  // stays as long as its sockets
+  std::shared_ptr<Network> network;  // The service must outlive its sockets.
   tcp::socket socket;
   std::string unread;
 };
@@ -93,38 +93,38 @@ struct Listener::Acceptor {
   tcp::acceptor socket;
 };
 
-Task<Connection> Connection::open(Context& self, std::string host, std::uint16_t port, Duration within) {
-  struct Opening {
+Task<Connection> Connection::open(Context& self, std::string host, std::uint16_t port, Duration timeout) {
+  struct PendingConnection {
     tcp::resolver resolver;
     tcp::socket socket;
   };
   const std::shared_ptr<Network> network = self.core().service<Network>();
-  const auto opening = std::make_shared<Opening>(Opening{tcp::resolver(network->io), tcp::socket(network->io)});
+  const auto pending = std::make_shared<PendingConnection>(PendingConnection{tcp::resolver(network->io), tcp::socket(network->io)});
   const std::uint64_t ticket = self.new_ticket();
-  const Wake wake(self, ticket);
-  opening->resolver.async_resolve(
+  const WakeHandler wake(self, ticket);
+  pending->resolver.async_resolve(
       host, std::to_string(port),
-      [opening, wake](const std::error_code& error, const tcp::resolver::results_type& found) {
+      [pending, wake](const std::error_code& error, const tcp::resolver::results_type& endpoints) {
         if (error) return wake(error);
-        asio::async_connect(opening->socket, found,
-                            [opening, wake](const std::error_code& refused, const tcp::endpoint&) { wake(refused); });
+        asio::async_connect(pending->socket, endpoints,
+                            [pending, wake](const std::error_code& connect_error, const tcp::endpoint&) { wake(connect_error); });
       });
-  const std::unique_ptr<TicketMessage> done = co_await Wait(self, ticket, within);
-  if (!done) {
-    asio::post(network->io, [opening] {
+  const std::unique_ptr<TicketMessage> completion = co_await Wait(self, ticket, timeout);
+  if (!completion) {
+    asio::post(network->io, [pending] {
       std::error_code ignored;
-      opening->resolver.cancel();
-      opening->socket.close(ignored);
+      pending->resolver.cancel();
+      pending->socket.close(ignored);
     });
-    refuse(std::errc::timed_out, "connection");
+    throw_errc(std::errc::timed_out, "connection");
   }
-  if (const std::error_code error = static_cast<Completion&>(*done).error)
-    fail(error, host + ":" + std::to_string(port));
-  co_return Connection(std::make_shared<Socket>(network, std::move(opening->socket)));
+  if (const std::error_code error = static_cast<SocketCompletion&>(*completion).error)
+    throw_socket_error(error, host + ":" + std::to_string(port));
+  co_return Connection(std::make_shared<Socket>(network, std::move(pending->socket)));
 }
 
-Task<std::string> Connection::receive(Context& self, std::shared_ptr<Socket> socket, Duration within) {
-  const TimeLeft time(within);
+Task<std::string> Connection::receive(Context& self, std::shared_ptr<Socket> socket, Duration timeout) {
+  const TimeLeft deadline(timeout);
   std::string bytes(16 * 1024, '\0');
   for (;;) {
     std::error_code error;
@@ -134,45 +134,45 @@ Task<std::string> Connection::receive(Context& self, std::shared_ptr<Socket> soc
       bytes.resize(count);
       co_return bytes;
     }
-    if (error != asio::error::would_block) fail(error, "socket");
-    co_await ready(self, socket, tcp::socket::wait_read, time.left());
+    if (error != asio::error::would_block) throw_socket_error(error, "socket");
+    co_await wait_until_ready(self, socket, tcp::socket::wait_read, deadline.left());
   }
 }
 
-Task<std::string> Connection::read(Context& self, Duration within) {
+Task<std::string> Connection::read(Context& self, Duration timeout) {
   const std::shared_ptr<Socket> socket = socket_;
   if (!socket->unread.empty()) co_return std::exchange(socket->unread, {});
-  co_return co_await receive(self, socket, within);
+  co_return co_await receive(self, socket, timeout);
 }
 
-Task<std::string> Connection::read_line(Context& self, Duration within) {
+Task<std::string> Connection::read_line(Context& self, Duration timeout) {
   const std::shared_ptr<Socket> socket = socket_;
-  const TimeLeft time(within);
-  for (std::size_t looked = 0;;) {
+  const TimeLeft deadline(timeout);
+  for (std::size_t scanned = 0;;) {
     std::string& unread = socket->unread;
-    const std::size_t end = unread.find('\n', looked);
+    const std::size_t end = unread.find('\n', scanned);
     if (end != std::string::npos) {
       std::string line = unread.substr(0, end > 0 && unread[end - 1] == '\r' ? end - 1 : end);
       unread.erase(0, end + 1);
       co_return line;
     }
-    if (unread.size() > line_bytes_max) refuse(std::errc::message_size, "the line is too long");
-    looked = unread.size();
-    const std::string bytes = co_await receive(self, socket, time.left());
-    if (bytes.empty()) refuse(std::errc::connection_reset, "the other side has closed before the end of the line");
+    if (unread.size() > line_bytes_max) throw_errc(std::errc::message_size, "the line is too long");
+    scanned = unread.size();
+    const std::string bytes = co_await receive(self, socket, deadline.left());
+    if (bytes.empty()) throw_errc(std::errc::connection_reset, "the other side has closed before the end of the line");
     unread += bytes;
   }
 }
 
-Task<> Connection::write(Context& self, std::string bytes, Duration within) {
+Task<> Connection::write(Context& self, std::string bytes, Duration timeout) {
   const std::shared_ptr<Socket> socket = socket_;
-  const TimeLeft time(within);
+  const TimeLeft deadline(timeout);
   for (std::size_t written = 0; written < bytes.size();) {
     std::error_code error;
     written += socket->socket.write_some(asio::buffer(bytes.data() + written, bytes.size() - written), error);
     if (!error) continue;
-    if (error != asio::error::would_block) fail(error, "socket");
-    co_await ready(self, socket, tcp::socket::wait_write, time.left());
+    if (error != asio::error::would_block) throw_socket_error(error, "socket");
+    co_await wait_until_ready(self, socket, tcp::socket::wait_write, deadline.left());
   }
 }
 
@@ -180,28 +180,28 @@ Listener::Listener(System& system, std::uint16_t port, const std::string& addres
   std::shared_ptr<Network> network = system.core().service<Network>();
   tcp::acceptor socket(network->io);
   std::error_code error;
-  const tcp::endpoint place(asio::ip::make_address(address, error), port);
-  if (!error) socket.open(place.protocol(), error);
+  const tcp::endpoint endpoint(asio::ip::make_address(address, error), port);
+  if (!error) socket.open(endpoint.protocol(), error);
   if (!error) socket.set_option(tcp::acceptor::reuse_address(true), error);
-  if (!error) socket.bind(place, error);
+  if (!error) socket.bind(endpoint, error);
   if (!error) socket.listen(tcp::acceptor::max_listen_connections, error);
   if (!error) socket.non_blocking(true, error);
-  if (error) fail(error, address + ":" + std::to_string(port));
+  if (error) throw_socket_error(error, address + ":" + std::to_string(port));
   acceptor_ = std::make_shared<Acceptor>(Acceptor{std::move(network), std::move(socket)});
 }
 
 std::uint16_t Listener::port() const { return acceptor_->socket.local_endpoint().port(); }
 
-Task<Connection> Listener::accept(Context& self, Duration within) {
+Task<Connection> Listener::accept(Context& self, Duration timeout) {
   const std::shared_ptr<Acceptor> acceptor = acceptor_;
-  const TimeLeft time(within);
+  const TimeLeft deadline(timeout);
   for (;;) {
     std::error_code error;
     tcp::socket socket = acceptor->socket.accept(error);
     if (!error) co_return Connection(std::make_shared<Connection::Socket>(acceptor->network, std::move(socket)));
-    // Who called has gone again: the next one may still be there.
-    if (error != asio::error::would_block && error != asio::error::connection_aborted) fail(error, "listening socket");
-    co_await ready(self, acceptor, tcp::socket::wait_read, time.left());
+    // If a client has already disconnected, keep waiting for the next one.
+    if (error != asio::error::would_block && error != asio::error::connection_aborted) throw_socket_error(error, "listening socket");
+    co_await wait_until_ready(self, acceptor, tcp::socket::wait_read, deadline.left());
   }
 }
 

@@ -7,19 +7,19 @@ namespace {
 using namespace workloads::agents;
 using namespace std::chrono_literals;
 
-// Answers each line with itself, twice.
+// Echoes each line twice.
 Agent serve(Context& self, Listener listener) {
   for (;;) {
-    Connection caller = co_await listener.accept(self);
+    Connection client = co_await listener.accept(self);
     self.spawn(
         {.background = true},
-        [](Context& own, Connection connection) -> Agent {
+        [](Context& handler, Connection connection) -> Agent {
           for (;;) {
-            const std::string line = co_await connection.read_line(own, forever);
-            co_await connection.write(own, line + line + "\r\n", 10s);
+            const std::string line = co_await connection.read_line(handler, forever);
+            co_await connection.write(handler, line + line + "\r\n", 10s);
           }
         },
-        caller);
+        client);
   }
 }
 
@@ -27,7 +27,7 @@ TEST(Net, AgentsTalkOverSockets) {
   System system({.workers = 2});
   const Listener listener(system);
   system.spawn({.background = true}, serve, listener);
-  std::atomic<int> right{0};
+  std::atomic<int> correct{0};
   for (int i = 0; i < 20; ++i) {
     system.spawn([&, i](Context& self) -> Agent {
       Connection server = co_await Connection::open(self, "127.0.0.1", listener.port(), 60s);
@@ -35,15 +35,15 @@ TEST(Net, AgentsTalkOverSockets) {
         const std::string text(length, char('a' + i));
         co_await server.write(self, text + "\n", 60s);
         const std::string answer = co_await server.read_line(self, 60s);
-        right += answer == text + text;
+        correct += answer == text + text;
       }
     });
   }
   system.run();
-  EXPECT_EQ(right, 60);
+  EXPECT_EQ(correct, 60);
 }
 
-TEST(Net, SaysWhatWentWrong) {
+TEST(Net, ReportsErrorCodes) {
   System system;
   std::vector<std::error_code> errors;
   const Listener silent(system);

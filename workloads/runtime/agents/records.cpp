@@ -3,7 +3,7 @@
 namespace workloads::agents {
 namespace {
 
-const std::string& name_of(const std::string& record) {
+const std::string& require_record(const std::string& record) {
   if (record.empty())
     throw std::logic_error(
         "an agent saves its state by the name Care::record, and this one has none; start it with "
@@ -31,16 +31,16 @@ void Records::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-void Records::want(Wanted wanted) {
+void Records::want(Wanted request) {
   {
     const std::lock_guard lock(mutex_);
-    const std::string& record = wanted.of.record;
-    Address& owner = owners_.try_emplace(record, wanted.agent).first->second;
-    if (owner != wanted.agent && core_.lives(owner))
+    const std::string& record = request.of.record;
+    Address& owner = owners_.try_emplace(record, request.agent).first->second;
+    if (owner != request.agent && core_.lives(owner))
       throw std::logic_error("another agent saves its state as record " + record +
                              "; give each agent a Care::record of its own");
-    owner = wanted.agent;
-    wanted_.push_back(std::move(wanted));
+    owner = request.agent;
+    wanted_.push_back(std::move(request));
   }
   changed_.notify_one();
 }
@@ -53,37 +53,37 @@ std::optional<std::string> Records::load(const std::string& record) {
   return std::string(reinterpret_cast<const char*>(state->data()), state->size());
 }
 
-// Together, or each alone if they are too large together.
-void Records::save_states(std::vector<Wanted>& all) {
+// Saves all states in one write, or one by one if they are too large together.
+void Records::save_states(std::vector<Wanted>& requests) {
   const std::lock_guard lock(store_mutex_);
   std::vector<swarm::StateChange> changes;
-  std::vector<std::string*> problems;  // of each
-  for (Wanted& one : all) {
-    if (one.what != What::save) continue;
-    const std::optional<swarm::AgentId> number = store_.number_of(one.of.record, true);
+  std::vector<std::string*> problems;  // Parallel to `changes`.
+  for (Wanted& request : requests) {
+    if (request.what != What::save) continue;
+    const std::optional<swarm::AgentId> number = store_.number_of(request.of.record, true);
     if (number) {
-      changes.push_back({*number, std::as_bytes(std::span(one.of.steps.front()))});
-      problems.push_back(&one.problem);
+      changes.push_back({*number, std::as_bytes(std::span(request.of.steps.front()))});
+      problems.push_back(&request.problem);
     } else {
-      one.problem = store_.problem();
+      request.problem = store_.problem();
     }
   }
   if (changes.empty() || store_.save(changes)) return;
-  const bool may_fit = store_.is_too_large();
+  const bool may_fit_alone = store_.is_too_large();
   for (std::size_t i = 0; i < changes.size(); ++i) {
-    if (!may_fit || !store_.save({&changes[i], 1})) *problems[i] = store_.problem();
+    if (!may_fit_alone || !store_.save({&changes[i], 1})) *problems[i] = store_.problem();
   }
 }
 
-// Together, or else each alone, so that only those fail whose steps can't be written.
-void Records::append_steps(std::vector<Wanted>& all) {
-  std::vector<swarm::NewSteps> together;
-  for (const Wanted& one : all) {
-    if (one.what == What::append) together.push_back(one.of);
+// Appends all steps in one write. If that fails, retries one by one, so that only the faulty requests fail.
+void Records::append_steps(std::vector<Wanted>& requests) {
+  std::vector<swarm::NewSteps> batch;
+  for (const Wanted& request : requests) {
+    if (request.what == What::append) batch.push_back(request.of);
   }
-  if (together.empty() || steps().append(together)) return;
-  for (Wanted& one : all) {
-    if (one.what == What::append && !steps().append({&one.of, 1})) one.problem = steps().problem();
+  if (batch.empty() || steps().append(batch)) return;
+  for (Wanted& request : requests) {
+    if (request.what == What::append && !steps().append({&request.of, 1})) request.problem = steps().problem();
   }
 }
 
@@ -97,20 +97,20 @@ void Records::run() {
   for (;;) {
     changed_.wait(lock, [this] { return ends_ || !wanted_.empty(); });
     if (wanted_.empty()) return;
-    std::vector<Wanted> all = std::exchange(wanted_, {});
+    std::vector<Wanted> requests = std::exchange(wanted_, {});
     lock.unlock();
-    save_states(all);
-    append_steps(all);
-    for (Wanted& one : all) {
-      auto saved = std::make_unique<Saved>(Kind::answer, nobody, one.agent, one.ticket);
-      if (one.what == What::read) {
-        std::optional<std::vector<std::string>> read = steps().read(one.of.record);
+    save_states(requests);
+    append_steps(requests);
+    for (Wanted& request : requests) {
+      auto saved = std::make_unique<Saved>(Kind::answer, nobody, request.agent, request.ticket);
+      if (request.what == What::read) {
+        std::optional<std::vector<std::string>> read = steps().read(request.of.record);
         if (read) saved->steps = std::move(*read);
-        if (!read) one.problem = steps().problem();
-      } else if (one.what == What::forget && !steps().forget(one.of.record)) {
-        one.problem = steps().problem();
+        if (!read) request.problem = steps().problem();
+      } else if (request.what == What::forget && !steps().forget(request.of.record)) {
+        request.problem = steps().problem();
       }
-      saved->problem = std::move(one.problem);
+      saved->problem = std::move(request.problem);
       core_.send(std::move(saved));
     }
     lock.lock();
@@ -118,7 +118,7 @@ void Records::run() {
 }
 
 Task<> Context::write(std::string state) {
-  const std::string& record = name_of(life_.record);
+  const std::string& record = require_record(life_.record);
   if (life_.is_lost.load(std::memory_order_relaxed)) throw std::runtime_error("this agent was given up");
   const std::uint64_t ticket = new_ticket();
   core().service<Records>()->save(record, std::move(state), address(), ticket);
@@ -127,6 +127,6 @@ Task<> Context::write(std::string state) {
   if (!problem.empty()) throw std::runtime_error(problem);
 }
 
-std::optional<std::string> Context::saved() { return core().service<Records>()->load(name_of(life_.record)); }
+std::optional<std::string> Context::saved() { return core().service<Records>()->load(require_record(life_.record)); }
 
 }  // namespace workloads::agents

@@ -1,6 +1,6 @@
-// Agents' state on disk, in a StateStore (state/store.h), and the steps that they have taken, in a StepLog
-// (state/step_log.h) in the same file. A thread writes what all agents want to save together, so that many share one
-// write; an agent goes on when its state is there.
+// Persists agents' state in a StateStore (state/store.h), and their steps in a StepLog (state/step_log.h) in the same
+// file. A background thread batches the requests of all agents into one write. Each agent resumes once its data is
+// written.
 #pragma once
 
 #include <condition_variable>
@@ -17,19 +17,19 @@ namespace workloads::agents {
 
 class Records : public Service {
  public:
-  // In the file that Plan::records names. Throws std::runtime_error where there is none or it cannot be used.
+  // Opens the file SystemOptions::records. Throws std::runtime_error if none is set, or it can't be used.
   explicit Records(Core& core);
   ~Records() override { stop(); }
   void stop() override;
 
   struct Saved : TicketMessage {
     using TicketMessage::TicketMessage;
-    std::string problem;             // "": it is done
-    std::vector<std::string> steps;  // what was read
+    std::string problem;  // Empty on success.
+    std::vector<std::string> steps;  // The result of read_steps().
   };
 
-  // Each of these sends Saved to that agent, with this ticket, when it is done. A record belongs to the agent that has
-  // used it, until that ends; they throw std::logic_error for another one.
+  // On completion, each of these sends Saved with this ticket to the agent. A record belongs to the agent that uses it,
+  // until that agent ends. They throw std::logic_error for any other agent.
   void save(const std::string& record, std::string state, Address agent, std::uint64_t ticket) {
     want({What::save, {record, 0, {std::move(state)}}, agent, ticket});
   }
@@ -47,24 +47,25 @@ class Records : public Service {
 
  private:
   enum class What { save, append, read, forget };
+  // A queued request.
   struct Wanted {
     What what;
-    swarm::NewSteps of;  // a state is its only step
+    swarm::NewSteps of;  // The data. For What::save, the state is the only step.
     Address agent;
     std::uint64_t ticket;
     std::string problem = {};
   };
-  void want(Wanted wanted);
+  void want(Wanted request);
   void run();
-  void save_states(std::vector<Wanted>& all);
-  void append_steps(std::vector<Wanted>& all);
+  void save_states(std::vector<Wanted>& requests);
+  void append_steps(std::vector<Wanted>& requests);
   swarm::StepLog& steps();
 
   Core& core_;
   std::mutex store_mutex_;
   swarm::StateStore store_;
-  std::unique_ptr<swarm::StepLog> steps_;  // of the thread
-  std::mutex mutex_;                       // of what follows
+  std::unique_ptr<swarm::StepLog> steps_;  // Used only by the background thread.
+  std::mutex mutex_;  // Guards the members below.
   std::unordered_map<std::string, Address> owners_;
   std::condition_variable changed_;
   std::vector<Wanted> wanted_;

@@ -24,7 +24,7 @@ class Records : public testing::Test {
   const std::string file_ = folder_.path + "/agents.db";
 };
 
-// Counts, and says so when the count is saved.
+// A counter that replies once its new value has been saved.
 Agent counter(Context& self) {
   std::uint64_t count = std::stoull(self.saved().value_or("0"));
   while (Message message = co_await self.receive()) {
@@ -33,7 +33,7 @@ Agent counter(Context& self) {
   }
 }
 
-TEST_F(Records, StateIsThereForTheNextSystem) {
+TEST_F(Records, StatePersistsAcrossSystems) {
   for (int turn = 0; turn < 3; ++turn) {
     System system({.records = file_});
     for (std::uint32_t number = 0; number < 5; ++number) {
@@ -45,21 +45,21 @@ TEST_F(Records, StateIsThereForTheNextSystem) {
   }
 }
 
-TEST_F(Records, SayWhatIsMissing) {
-  std::vector<std::string> why;
-  const auto attempt = [&](Plan plan, const Care& care) {
-    plan.on_end = [&](const Ended& ended) { why.push_back(ended.why); };
-    System system(plan);
-    system.spawn(care, [](Context& self) -> Agent { co_await self.save("state"); });
+TEST_F(Records, ReportMissingSettings) {
+  std::vector<std::string> reasons;
+  const auto attempt = [&](Plan system_options, const Care& options) {
+    system_options.on_end = [&](const Ended& ended) { reasons.push_back(ended.why); };
+    System system(system_options);
+    system.spawn(options, [](Context& self) -> Agent { co_await self.save("state"); });
     system.run();
   };
   attempt({.records = file_}, {});
   attempt({}, {.record = 1});
   attempt({.records = folder_.path + "/no/such/folder"}, {.record = 1});
-  ASSERT_EQ(why.size(), 3u);
-  EXPECT_THAT(why[0], testing::HasSubstr("Care::record"));
-  EXPECT_THAT(why[1], testing::HasSubstr("Plan::records"));
-  EXPECT_THAT(why[2], testing::HasSubstr("cannot be opened"));
+  ASSERT_EQ(reasons.size(), 3u);
+  EXPECT_THAT(reasons[0], testing::HasSubstr("Care::record"));
+  EXPECT_THAT(reasons[1], testing::HasSubstr("Plan::records"));
+  EXPECT_THAT(reasons[2], testing::HasSubstr("cannot be opened"));
 }
 
 struct Basket {
@@ -67,8 +67,8 @@ struct Basket {
   int items = 0;
 };
 
-// Records go by names, and a number is one, too.
-TEST_F(Records, HaveNamesAndYourOwnTypes) {
+// Records are keyed by name, and a number also works as a name.
+TEST_F(Records, SupportNamesAndUserTypes) {
   const std::vector<Record> names = {"Ann", std::string("Bob"), 17};
   for (int turn = 0; turn < 2; ++turn) {
     System system({.records = file_});
@@ -146,23 +146,23 @@ TEST_F(Records, AreReadIfTheyWereSavedWithoutMemberNames) {
 
 Agent saves_twice(Context& self, std::string text, std::shared_ptr<std::vector<std::string>> found) {
   co_await self.save(text);
-  co_await self.receive();  // the other one tries meanwhile
+  co_await self.receive();  // Meanwhile, the other agent tries to save.
   found->push_back(self.saved().value_or(""));
 }
 
-// Two agents with one number would overwrite each other's state. When the first has ended, another may go on with it.
+// Two agents with the same record would overwrite each other's state. Once the first has ended, another may use it.
 TEST_F(Records, BelongToOneAgentAtATime) {
   const auto found = std::make_shared<std::vector<std::string>>();
-  std::vector<std::string> why;
+  std::vector<std::string> reasons;
   System system({.records = file_, .on_end = [&](const Ended& ended) {
-                   if (ended.how == End::failed) why.push_back(ended.why);
+                   if (ended.how == End::failed) reasons.push_back(ended.why);
                  }});
   const Address first = system.spawn({.record = 1}, saves_twice, std::string("one"), found);
   system.run();
   system.spawn({.record = 1}, saves_twice, std::string("two"), found);
   system.run();
-  ASSERT_EQ(why.size(), 1u);
-  EXPECT_THAT(why[0], testing::HasSubstr("another agent saves its state as record 1"));
+  ASSERT_EQ(reasons.size(), 1u);
+  EXPECT_THAT(reasons[0], testing::HasSubstr("another agent saves its state as record 1"));
   system.dismiss(first);
   system.run();
   const Address next = system.spawn({.record = 1}, saves_twice, std::string("three"), found);
@@ -170,11 +170,11 @@ TEST_F(Records, BelongToOneAgentAtATime) {
   system.dismiss(next);
   system.run();
   EXPECT_THAT(*found, testing::ElementsAre("one", "three"));
-  EXPECT_EQ(why.size(), 1u);
+  EXPECT_EQ(reasons.size(), 1u);
 }
 
-// The file takes 128 MiB at a time.
-TEST_F(Records, AreSavedThoughTheyAreTooLargeTogether) {
+// The store accepts at most 128 MiB in one write.
+TEST_F(Records, AreSavedSeparatelyIfTooLargeTogether) {
   System system({.records = file_});
   std::atomic<int> saved{0};
   for (std::uint32_t number = 0; number < 3; ++number) {
@@ -187,20 +187,20 @@ TEST_F(Records, AreSavedThoughTheyAreTooLargeTogether) {
   EXPECT_EQ(saved, 3);
 }
 
-// What the killed process tells about one of its counters: what it found saved, or what it was told is saved.
+// The child process reports each counter's value: first the one that it loaded, and then each one that was saved.
 enum Field { agent_at, first_at, count_at };
 using Report = std::array<std::uint64_t, 3>;
 constexpr std::uint32_t counters = 8;
 
-[[noreturn]] void count_until_killed(const std::string& file, int to) {
+[[noreturn]] void count_until_killed(const std::string& file, int fd) {
   System system({.workers = 2, .records = file});
   for (std::uint32_t number = 0; number < counters; ++number) {
     system.spawn(
-        [to](Context& self, Address agent, std::uint32_t own) -> Agent {
+        [fd](Context& self, Address agent, std::uint32_t counter_index) -> Agent {
           for (bool is_first = true;; is_first = false) {
             Message answer = co_await self.ask(agent, is_first ? "?" : "add", 10s);
-            const Report report = {own, is_first, std::stoull(answer.body())};
-            if (write(to, report.data(), sizeof report) != sizeof report) _exit(1);
+            const Report report = {counter_index, is_first, std::stoull(answer.body())};
+            if (write(fd, report.data(), sizeof report) != sizeof report) _exit(1);
           }
         },
         system.spawn({.record = number}, counter), number);
@@ -209,25 +209,25 @@ constexpr std::uint32_t counters = 8;
   _exit(1);
 }
 
-// Every count that a killed process was told is saved is found by the next one. RECORDS_KILLS sets how many are killed.
+// The next process finds every count that was acknowledged before a kill. RECORDS_KILLS sets the number of kills.
 TEST_F(Records, SurviveAKillOfTheProcess) {
-  const char* wanted = std::getenv("RECORDS_KILLS");
-  const int kills = wanted != nullptr ? std::atoi(wanted) : 5;
+  const char* kills_setting = std::getenv("RECORDS_KILLS");
+  const int kills = kills_setting != nullptr ? std::atoi(kills_setting) : 5;
   std::mt19937 random(7);
   std::uint64_t acknowledged[counters] = {}, slowest_ns = 0;
   for (int kill_number = 0; kill_number <= kills; ++kill_number) {
-    int ends[2];
-    ASSERT_EQ(pipe(ends), 0);
+    int pipe_fds[2];
+    ASSERT_EQ(pipe(pipe_fds), 0);
     const std::uint64_t start_ns = now_ns();
     const pid_t child = fork();
     if (child == 0) {
-      close(ends[0]);
-      count_until_killed(file_, ends[1]);
+      close(pipe_fds[0]);
+      count_until_killed(file_, pipe_fds[1]);
     }
-    close(ends[1]);
+    close(pipe_fds[1]);
     const unsigned reports_wanted = counters + unsigned(random() % 500);
     unsigned reports = 0, firsts = 0;
-    for (Report report; read(ends[0], report.data(), sizeof report) == sizeof report;) {
+    for (Report report; read(pipe_fds[0], report.data(), sizeof report) == sizeof report;) {
       if (report[first_at]) {
         EXPECT_GE(report[count_at], acknowledged[report[agent_at]]) << "lost after kill " << kill_number;
         EXPECT_LE(report[count_at], acknowledged[report[agent_at]] + 1) << "at most the one that was being saved";
@@ -236,17 +236,17 @@ TEST_F(Records, SurviveAKillOfTheProcess) {
       acknowledged[report[agent_at]] = report[count_at];
       if (++reports >= reports_wanted && firsts == counters) kill(child, SIGKILL);
     }
-    close(ends[0]);
+    close(pipe_fds[0]);
     int status = 0;
     waitpid(child, &status, 0);
     ASSERT_TRUE(WIFSIGNALED(status)) << "it ended by itself";
     ASSERT_EQ(firsts, counters);
   }
   std::uint64_t sum = 0;
-  for (const std::uint64_t one : acknowledged) sum += one;
+  for (const std::uint64_t count : acknowledged) sum += count;
   EXPECT_GT(sum, std::uint64_t(kills));
   RecordProperty("kills", kills);
-  if (wanted != nullptr) {
+  if (kills_setting != nullptr) {
     std::printf("%d kills, %lu counts, all agents answered again after %.1f ms at most\n", kills, (unsigned long)sum,
                 double(slowest_ns) / 1e6);
   }

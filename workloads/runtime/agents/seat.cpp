@@ -1,4 +1,4 @@
-// The seat's turn: which messages its agent gets, and what becomes of it.
+// Dispatches messages to the agent in a slot, and handles its failures, restarts and end.
 #include "workloads/runtime/agents/seat.h"
 
 #include <unistd.h>
@@ -12,8 +12,8 @@
 namespace workloads::agents {
 namespace {
 
-std::string why_hung(const Plan& plan) {
-  return "kept its worker for " + in_words(plan.turn_limit) +
+std::string describe_hang(const Plan& options) {
+  return "kept its worker for " + in_words(options.turn_limit) +
          " (Plan::turn_limit); let it await something in between, and call what blocks through elsewhere()";
 }
 
@@ -30,14 +30,14 @@ Seat::~Seat() {
 
 void Seat::receive(swarm::MessageHeader& message, swarm::Coordinator&) {
   rest_ = message.next;
-  ++in_turn_;
+  ++handled_in_turn_;
   handle(message);
-  if (rest_ == nullptr) in_turn_ = 0;
+  if (rest_ == nullptr) handled_in_turn_ = 0;
 }
 
-// Runs code of the agent, which may hang: who watches may give this thread up meanwhile. Then another goes on in its
-// place, and this one never comes back. So until the code has returned, this thread has the context and its behaviour,
-// and leaves the seat alone.
+// Runs the agent's code, which may hang. The watchdog may then abandon this thread and start a replacement, in which
+// case this function never returns. So until `code` has returned, this thread may use only the context and the
+// behaviour, and must not touch the slot.
 template <class Code>
 void Seat::run(const Code& code) {
   Core::Running& running = core_.running_here();
@@ -52,25 +52,25 @@ void Seat::run(const Code& code) {
   }
 }
 
-Seat::Rest Seat::lose() {
-  Life& life = context_.release()->life();  // the lost thread has it
-  life.lost_behaviour = role_.behaviour;
+Seat::UnfinishedTurn Seat::abandon() {
+  Life& life = context_.release()->life();  // The abandoned thread still uses it, so it's leaked.
+  life.lost_behaviour = spec_.behaviour;
   life.is_lost.store(true);
-  count_read(life.unread.count);  // they are lost, too
+  count_read(life.unread.count);  // Its unread messages are lost with it.
   is_lost_ = true;
-  const Rest left{rest_, in_turn_};
-  if (rest_ == nullptr) in_turn_ = 0;
-  return left;
+  const UnfinishedTurn remaining{rest_, handled_in_turn_};
+  if (rest_ == nullptr) handled_in_turn_ = 0;
+  return remaining;
 }
 
-void Seat::occupy(Role&& role) {
-  arriving_ = std::move(role);
+void Seat::occupy(Role&& spec) {
+  arriving_ = std::move(spec);
   arrival_.to = arriving_.address;
   core_.coordinator().send(arrival_);
 }
 
 void Seat::ring() {
-  if (rings_.exchange(true)) return;  // it will look at the clock when it gets that one
+  if (alarm_in_flight_.exchange(true)) return;  // An alarm message is in flight, and its handler will check the clock.
   alarm_message_.to = id();
   core_.coordinator().send(alarm_message_);
 }
@@ -78,17 +78,17 @@ void Seat::ring() {
 void Seat::handle(swarm::MessageHeader& message) {
   if (is_lost_) {
     is_lost_ = false;
-    if (role_.address != nobody) leave(End::hung, nullptr);
+    if (spec_.address != nobody) leave(End::hung, nullptr);
   }
   switch (kind_of(message)) {
     case Kind::alarm:
-      rings_.store(false);
+      alarm_in_flight_.store(false);
       if (context_ && context_->life().waiting && context_->life().until_ns <= now_ns()) resume(nullptr);
       return;
     case Kind::arrival:
-      role_ = std::move(arriving_);
+      spec_ = std::move(arriving_);
       restarts_ = 0;
-      live(begin(nullptr));
+      handle_exit(begin(nullptr));
       return;
     default:
       handle(std::unique_ptr<TicketMessage>(static_cast<TicketMessage*>(&message)));
@@ -97,28 +97,28 @@ void Seat::handle(swarm::MessageHeader& message) {
 
 void Seat::handle(std::unique_ptr<TicketMessage> message) {
   const Kind kind = kind_of(*message);
-  if (!context_ || message->to != role_.address) {
+  if (!context_ || message->to != spec_.address) {
     if (is_for_receive(kind)) count_read(1);
     return core_.give_back(std::move(message));
   }
   Life& life = context_->life();
-  const bool reads = life.awaits(any_message);
-  if (is_for_receive(kind) && reads) count_read(1);
+  const bool is_receiving = life.awaits(any_message);
+  if (is_for_receive(kind) && is_receiving) count_read(1);
   switch (kind) {
     case Kind::message:
     case Kind::question:
-      return reads ? resume(std::move(message)) : life.unread.add(std::move(message));
+      return is_receiving ? resume(std::move(message)) : life.unread.add(std::move(message));
     case Kind::dismissal:
       life.is_dismissed = true;
-      if (reads || life.awaits(any_dismissal)) resume(nullptr);
+      if (is_receiving || life.awaits(any_dismissal)) resume(nullptr);
       return;
     case Kind::watch:
     case Kind::link:
       return watch(std::move(message));
     default:
       if ((message->ticket & link_ticket) != 0)
-        return handle(std::make_unique<TicketMessage>(Kind::dismissal, nobody, role_.address, 0));
-      // What came too late is nobody's any more.
+        return handle(std::make_unique<TicketMessage>(Kind::dismissal, nobody, spec_.address, 0));
+      // A result that arrives too late is dropped.
       if (life.awaits(message->ticket)) resume(std::move(message));
   }
 }
@@ -128,19 +128,19 @@ void Seat::watch(std::unique_ptr<TicketMessage> watcher) {
   const bool is_linked = (watcher->ticket & link_ticket) != 0;
   if (kind_of(*watcher) == Kind::link) {
     const std::uint64_t ticket = context_->new_ticket() | link_ticket;
-    core_.send(std::make_unique<Question>(Kind::watch, role_.address, from, ticket, ""));
+    core_.send(std::make_unique<Question>(Kind::watch, spec_.address, from, ticket, ""));
   }
   if (!watchers_) watchers_ = std::make_unique<decltype(watchers_)::element_type>();
-  if (std::has_single_bit(watchers_->size() >> 6)) {  // now and then, those that have ended themselves
+  if (std::has_single_bit(watchers_->size() >> 6)) {  // Occasionally prunes watchers that have ended.
     std::erase_if(*watchers_, [this](const auto& entry) { return !core_.may_hear(entry.first.first); });
   }
   (*watchers_)[{from, is_linked}] = std::move(watcher);
 }
 
-void Seat::tell_watchers() {
+void Seat::notify_watchers() {
   const auto watchers = std::exchange(watchers_, nullptr);
   if (!watchers) return;
-  for (auto& [who, watcher] : *watchers) core_.give_back(std::move(watcher));
+  for (auto& [key, watcher] : *watchers) core_.give_back(std::move(watcher));
 }
 
 void Seat::resume(std::unique_ptr<TicketMessage> message) {
@@ -148,26 +148,26 @@ void Seat::resume(std::unique_ptr<TicketMessage> message) {
   life.arrived = std::move(message);
   life.more_tickets = {};
   if (life.until_ns != never) Alarms::clear(*this);
-  // The message that is being received holds run() from here on.
+  // From here on, the message that is being handled keeps System::run() from returning.
   if (std::exchange(life.holds, false)) core_.coordinator().release();
   run([frame = std::exchange(life.waiting, nullptr), variables = life.waiting_frame] {
     braces::running_frame = variables;
     frame.resume();
   });
-  if (life.coroutine.has_ended()) live(life.coroutine.failure());
+  if (life.coroutine.has_ended()) handle_exit(life.coroutine.failure());
 }
 
-// Starts the agent of this role, with the messages that the one before had not read. Returns why it could not begin.
-std::exception_ptr Seat::begin(std::unique_ptr<Context> before) {
-  context_ = std::make_unique<Context>(core_, *this, role_.address, std::uint64_t(++lives_) << 32, role_.care);
+// Starts the agent, and hands it the unread messages of its previous incarnation. Returns its exception, if any.
+std::exception_ptr Seat::begin(std::unique_ptr<Context> previous) {
+  context_ = std::make_unique<Context>(core_, *this, spec_.address, std::uint64_t(++incarnations_) << 32, spec_.options);
   Life& life = context_->life();
-  if (before) {
-    life.unread = std::exchange(before->life().unread, {});
-    life.is_dismissed = before->is_dismissed();
+  if (previous) {
+    life.unread = std::exchange(previous->life().unread, {});
+    life.is_dismissed = previous->is_dismissed();
   }
   std::exception_ptr failure;
-  run([&before, &failure, &life, &context = *context_, &behaviour = *role_.behaviour] {
-    before.reset();
+  run([&previous, &failure, &life, &context = *context_, &behaviour = *spec_.behaviour] {
+    previous.reset();
     try {
       const HeapOfNext heap(life.heap);
       life.coroutine = behaviour.begin(context);
@@ -181,50 +181,50 @@ std::exception_ptr Seat::begin(std::unique_ptr<Context> before) {
   return life.coroutine.has_ended() ? life.coroutine.failure() : nullptr;
 }
 
-// Ends or restarts the agent, as often as it comes to its end at once.
-void Seat::live(std::exception_ptr failure) {
-  const auto is_over = [this] {
+// If the agent has ended, removes it or restarts it. This loops, because a restarted agent may fail immediately.
+void Seat::handle_exit(std::exception_ptr failure) {
+  const auto has_ended = [this] {
     const agents::Agent& coroutine = context_->life().coroutine;
     return !coroutine.has_begun() || coroutine.has_ended();
   };
-  while (is_over()) {
+  while (has_ended()) {
     if (!failure || !may_restart()) return leave(failure ? End::failed : End::finished, failure);
-    if (!role_.is_own) core_.tell({role_.address, End::failed, reason_of(failure), true, role_.care.name}, role_.care);
-    core_.dismiss_children(role_.address);
+    if (!spec_.is_internal) core_.tell({spec_.address, End::failed, reason_of(failure), true, spec_.options.name}, spec_.options);
+    core_.dismiss_children(spec_.address);
     failure = begin(std::move(context_));
   }
 }
 
 bool Seat::may_restart() {
-  if (role_.care.restarts == 0) return false;
+  if (spec_.options.restarts == 0) return false;
   const std::uint64_t time_ns = now_ns();
-  if (restarts_ == 0 || time_ns - first_restart_ns_ > std::uint64_t(role_.care.restarts_within.count())) {
+  if (restarts_ == 0 || time_ns - first_restart_ns_ > std::uint64_t(spec_.options.restarts_within.count())) {
     restarts_ = 0;
     first_restart_ns_ = time_ns;
   }
-  return ++restarts_ <= role_.care.restarts;
+  return ++restarts_ <= spec_.options.restarts;
 }
 
-// For an agent that hangs its context is lost already, and it may start again here.
+// Frees the slot. A hung agent, whose context is already abandoned, may be restarted instead.
 void Seat::leave(End how, const std::exception_ptr& failure) {
-  std::optional<Ended> ended;  // unless nobody wants to know
+  std::optional<Ended> ended;  // Stays empty if there is nothing to report.
   if (how != End::finished || core_.plan().on_end) {
-    ended = Ended{role_.address, how, how == End::hung ? why_hung(core_.plan()) : reason_of(failure),
-                  how == End::hung && may_restart(), role_.care.name};
+    ended = Ended{spec_.address, how, how == End::hung ? describe_hang(core_.plan()) : reason_of(failure),
+                  how == End::hung && may_restart(), spec_.options.name};
   }
   if (ended && ended->restarts) {
-    core_.tell(*ended, role_.care);
-    core_.dismiss_children(role_.address);
-    return live(begin(nullptr));
+    core_.tell(*ended, spec_.options);
+    core_.dismiss_children(spec_.address);
+    return handle_exit(begin(nullptr));
   }
   if (context_) run([&life = context_->life()] { life.coroutine = agents::Agent(); });
   context_.reset();
-  const Role role = std::move(role_);
-  role_.address = nobody;
-  core_.quotas().leave(role.address);
+  const Role spec = std::move(spec_);
+  spec_.address = nobody;
+  core_.quotas().leave(spec.address);
   core_.vacate(*this);
-  tell_watchers();  // who hears of it may take the place and the record at once
-  if (ended && !role.is_own) core_.tell(*ended, role.care);  // last: from now on another may arrive here
+  notify_watchers();  // After vacate(), so that a watcher can reuse the slot and the record at once.
+  if (ended && !spec.is_internal) core_.tell(*ended, spec.options);  // Last, because the slot may be reused now.
 }
 
 }  // namespace workloads::agents

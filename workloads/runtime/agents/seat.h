@@ -1,5 +1,5 @@
-// Where an agent lives: the mailbox stays, agents come and go. Everything that concerns an agent comes here as a
-// message and is handled in the seat's turn, so nothing of an agent needs a lock.
+// A slot hosts one agent at a time, and keeps its mailbox when that agent ends. Every event that concerns the agent
+// arrives as a message and is handled in the slot's turn, so the agent's state needs no lock.
 #pragma once
 
 #include <map>
@@ -12,12 +12,12 @@
 
 namespace workloads::agents {
 
-// Who an agent is, restarts included.
+// The parts of an agent that survive restarts.
 struct Role {
   Address address = nobody;
-  Care care;
+  Care options;
   std::shared_ptr<Behaviour> behaviour;
-  bool is_own = false;  // of the runtime: its end concerns nobody
+  bool is_internal = false;  // The end of the runtime's own agents isn't reported.
 };
 
 class Seat : public swarm::Receiver, public Alarm {
@@ -29,32 +29,32 @@ class Seat : public swarm::Receiver, public Alarm {
   ~Seat() override;
   void receive(swarm::MessageHeader& message, swarm::Coordinator&) override;
 
-  // Any thread, for a seat that nobody sits on.
-  void occupy(Role&& role);
+  // Starts an agent in this slot, which must be free. Thread-safe.
+  void occupy(Role&& spec);
   void ring();
-  // The thread that runs it was given up; returns what is left of the turn.
-  struct Rest {
+  // abandon() gives up the hung thread that runs this slot, and returns the messages that its turn hasn't handled.
+  struct UnfinishedTurn {
     swarm::MessageHeader* first;
     std::size_t received;
   };
-  Rest lose();
+  UnfinishedTurn abandon();
 
-  // Ends the agent where it waits, when nobody works any more.
+  // Destroys the suspended agent. The workers must have stopped.
   void close() { context_.reset(); }
 
-  // These belong to Core.
-  Address next = 0;                       // of the next agent here: this place, and a turn that counts up
-  Address now = nobody, parent = nobody;  // who is here, and who has spawned it
-  std::string name;                       // Care::name of who is here
-  std::atomic<std::uint64_t> sent_to{0};  // so many messages for receive() were sent here
+  // Core manages these members.
+  Address next = 0;  // The next agent's address: the slot index and a generation counter.
+  Address now = nobody, parent = nobody;  // The current agent, and the agent that spawned it.
+  std::string name;  // The current agent's SpawnOptions::name.
+  std::atomic<std::uint64_t> sent_to{0};  // How many messages for receive() were sent to this slot.
 
-  // Which the agent has not read. Those that it has read are counted first: each of them was sent before, so there
-  // can't be more of them.
+  // Loads the count of read messages first. Each of them was counted as sent earlier, so the difference can't be
+  // negative.
   std::uint64_t unread_messages() const {
     const std::uint64_t read = read_.load(std::memory_order_acquire);
     return sent_to.load(std::memory_order_relaxed) - read;
   }
-  void count_read(std::uint64_t messages) {  // in its turn
+  void count_read(std::uint64_t messages) {  // Only in this slot's turn.
     read_.store(read_.load(std::memory_order_relaxed) + messages, std::memory_order_release);
   }
 
@@ -62,27 +62,27 @@ class Seat : public swarm::Receiver, public Alarm {
   void handle(swarm::MessageHeader& message);
   void handle(std::unique_ptr<TicketMessage> message);
   void watch(std::unique_ptr<TicketMessage> watcher);
-  void tell_watchers();
+  void notify_watchers();
   void resume(std::unique_ptr<TicketMessage> message);
   template <class Code>
   void run(const Code& code);
-  void live(std::exception_ptr failure);
-  std::exception_ptr begin(std::unique_ptr<Context> before);
+  void handle_exit(std::exception_ptr failure);
+  std::exception_ptr begin(std::unique_ptr<Context> previous);
   bool may_restart();
   void leave(End how, const std::exception_ptr& failure);
 
   Core& core_;
   std::atomic<std::uint64_t> read_{0};
-  Role role_;
+  Role spec_;
   std::unique_ptr<Context> context_;
-  // Those who want to know when the agent ends, each once: by address, and whether it is linked.
+  // The agents to notify when this one ends. The key is the watcher's address, and whether it's linked.
   std::unique_ptr<std::map<std::pair<Address, bool>, std::unique_ptr<TicketMessage>>> watchers_;
-  unsigned restarts_ = 0, lives_ = 0;
+  unsigned restarts_ = 0, incarnations_ = 0;
   std::uint64_t first_restart_ns_ = 0;
   bool is_lost_ = false;
-  swarm::MessageHeader* rest_ = nullptr;  // of the turn
-  std::size_t in_turn_ = 0;               // messages of it so far
-  std::atomic<bool> rings_{false};        // alarm_message_ is under way
+  swarm::MessageHeader* rest_ = nullptr;  // The remaining messages of the current turn.
+  std::size_t handled_in_turn_ = 0;  // The messages handled so far in this turn.
+  std::atomic<bool> alarm_in_flight_{false};  // Whether alarm_message_ has been sent.
   swarm::MessageHeader alarm_message_, arrival_;
   Role arriving_;
 };

@@ -9,36 +9,36 @@ namespace {
 
 using Reply = std::optional<std::string>;
 
-Agent ask_for(Context& self, Address to, std::string body, Duration within,
+Agent ask_on_behalf(Context& self, Address to, std::string body, Duration timeout,
               std::shared_ptr<std::promise<Reply>> answer) {
-  Message message = co_await self.ask(to, std::move(body), within);
+  Message message = co_await self.ask(to, std::move(body), timeout);
   answer->set_value(message ? Reply(message.take()) : std::nullopt);
 }
 
 }  // namespace
 
-System::System(Plan plan) : core_(std::make_unique<Core>(std::move(plan))) {}
+System::System(Plan options) : core_(std::make_unique<Core>(std::move(options))) {}
 
-// A thread that hangs may come back at any time, and looks at the core then: so that stays.
+// A hung thread may resume at any time and access the core, so in that case the core is leaked deliberately.
 System::~System() {
   core_->close();
   if (core_->lost_threads() > 0) (void)core_.release();
 }
 
-Address System::begin(const Care& care, std::shared_ptr<Behaviour> behaviour) {
-  return core_->spawn(care, std::move(behaviour), core_->home_here());
+Address System::begin(const Care& options, std::shared_ptr<Behaviour> behaviour) {
+  return core_->spawn(options, std::move(behaviour), core_->home_here());
 }
 
 void System::send(Address to, std::string body) {
   if (!core_->send(std::make_unique<TextMessage>(Kind::message, nobody, to, 0, std::move(body)))) throw CrowdedOut();
 }
 
-std::optional<std::string> System::ask(Address to, std::string body, Duration within) {
+std::optional<std::string> System::ask(Address to, std::string body, Duration timeout) {
   auto answer = std::make_shared<std::promise<Reply>>();
-  std::future<Reply> promised = answer->get_future();
-  core_->spawn_own(behaviour(ask_for, to, std::move(body), within, std::move(answer)));
+  std::future<Reply> future = answer->get_future();
+  core_->spawn_own(behaviour(ask_on_behalf, to, std::move(body), timeout, std::move(answer)));
   if (core_->caller_works()) core_->run();
-  return promised.get();
+  return future.get();
 }
 
 void System::dismiss(Address agent) { core_->send(std::make_unique<TicketMessage>(Kind::dismissal, nobody, agent, 0)); }

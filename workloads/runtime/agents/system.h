@@ -1,12 +1,12 @@
-// Runs agents:
+// System owns the worker threads and runs agents on them:
 //
 //   System system;
 //   const Address service = system.spawn(echo);
 //   std::optional<std::string> answer = system.ask(service, "hello", 1s);
 //   system.run();     // until all agents have ended, or wait for messages that nobody can send
 //
-// An exception that an agent does not catch, and an agent that does not give its worker back, end that agent and
-// nothing else. Care says whether it is started again: it keeps its address and the messages that it has not read.
+// An uncaught exception, or a hang that blocks the worker, ends only that agent. SpawnOptions determines whether it's
+// restarted. A restarted agent keeps its address and its unread messages.
 #pragma once
 
 #include <optional>
@@ -17,68 +17,68 @@ namespace workloads::agents {
 
 enum class End { finished, failed, hung };
 
-// What became of an agent.
+// Describes how an agent ended.
 struct Ended {
   Address agent = nobody;
   End how = End::finished;
-  std::string why;        // what the exception said
-  bool restarts = false;  // it is started again
-  std::string name = {};  // Care::name
+  std::string why;  // The exception's message.
+  bool restarts = false;  // Whether the agent will be restarted.
+  std::string name = {};  // SpawnOptions::name
 };
 
 struct Plan {
-  int workers = 0;             // threads; 0: as many as there are cores
-  std::size_t agents = 16384;  // at a time, at most
-  // An agent has hung if it keeps its worker for longer: in processor time, and in calls that block. 0: nobody looks.
+  int workers = 0;  // The number of worker threads; 0 means one for each core.
+  std::size_t agents = 16384;  // The maximum number of agents at a time.
+  // An agent counts as hung if it keeps its worker longer, in CPU time plus blocking calls. 0 disables the check.
   Duration turn_limit = std::chrono::minutes{1};
-  // Of all agents together, and the folder of what has no room. With {}, g++ 12 warns of uninitialised memory where
-  // there's none.
+  // The memory budget of all agents together, and the folder to which values spill. The initialiser isn't {}, because
+  // g++ 12 then gives a false warning about uninitialised memory.
   swarm::MemoryBudget memory = swarm::MemoryBudget();
-  std::string records = {};                       // the file of what agents save
-  std::function<void(const Ended&)> on_end = {};  // of agents that you have spawned; called by any worker
-  // The caller of run() is one of the workers. If it's the only one, agents run only during run(). Nobody can help it
-  // out of an agent that hangs.
+  std::string records = {};  // The file in which agents save their state.
+  std::function<void(const Ended&)> on_end = {};  // Called on any worker when one of your agents ends.
+  // If set, the caller of run() is one of the workers. If it's the only one, agents run only during run(). That thread
+  // can't be replaced if an agent hangs.
   bool caller_works = false;
-  std::size_t letters = 1'000'000;  // unread messages of an agent, at most; who sends one more is told (CrowdedOut)
-  std::size_t helpers = 256;        // threads for Context::elsewhere(), at most; they are made when needed
+  std::size_t letters = 1'000'000;  // The mailbox capacity of each agent. Beyond it, send() throws MailboxFull.
+  std::size_t helpers = 256;  // The maximum number of threads for Context::elsewhere(), created on demand.
 };
 
-// Starts agents by spawn() (Starts, in behaviour.h).
+// To start agents, call spawn(), which is inherited from AgentSpawner (behaviour.h).
 class System : public Starts {
  public:
-  explicit System(Plan plan = {});
-  // Agents that are left end where they wait.
+  explicit System(Plan options = {});
+  // Remaining agents are destroyed at the point where they are suspended.
   ~System() override;
   System(const System&) = delete;
 
-  // For threads that are no agents. send() throws CrowdedOut (context.h).
+  // These are for threads that aren't agents. send() throws MailboxFull (context.h).
   void send(Address to, std::string body);
-  std::optional<std::string> ask(Address to, std::string body, Duration within);
-  // The same with values of your own types (typed.h).
+  std::optional<std::string> ask(Address to, std::string body, Duration timeout);
+  // These overloads take values of your own types (typed.h).
   template <Typed T>
   void send(Address to, const T& value) {
     send(to, pack(value));
   }
-  template <Typed Answered, Typed T>
-  std::optional<Answered> ask(Address to, const T& value, Duration within) {
-    const std::optional<std::string> answer = ask(to, pack(value), within);
-    return answer ? unpack<Answered>(*answer) : std::nullopt;
+  template <Typed Result, Typed T>
+  std::optional<Result> ask(Address to, const T& value, Duration timeout) {
+    const std::optional<std::string> answer = ask(to, pack(value), timeout);
+    return answer ? unpack<Result>(*answer) : std::nullopt;
   }
-  // Asks an agent to end: when it has read its messages, receive() returns none.
+  // Asks an agent to end: once it has read its messages, receive() returns an empty Message.
   void dismiss(Address agent);
 
-  // Returns when nothing is under way any more and no agent waits for a time, an answer or a socket; or after stop().
+  // Returns when no message is in flight and no agent waits for a timer, an answer or a socket, or after stop().
   void run();
-  // May be called by any thread, agents included.
+  // Makes run() return. Any thread may call this, including agents.
   void stop();
 
   std::size_t agents() const;
-  // How many have failed or hung, and aren't started again. If there are any, main() can return 1.
+  // Returns how many agents failed or hung, and weren't restarted. If there are any, main() can return 1.
   std::size_t failed() const;
   Core& core() { return *core_; }
 
  private:
-  Address begin(const Care& care, std::shared_ptr<Behaviour> behaviour) override;
+  Address begin(const Care& options, std::shared_ptr<Behaviour> behaviour) override;
   std::unique_ptr<Core> core_;
 };
 

@@ -19,7 +19,7 @@ Agent echo(Context& self) {
   while (Message message = co_await self.receive()) co_await self.reply(message, message.body());
 }
 
-TEST(Agents, AnswerWhoAsks) {
+TEST(Agents, ReplyToQuestions) {
   System system;
   const Address service = system.spawn(echo);
   EXPECT_EQ(system.ask(service, "hello", 10s), "hello");
@@ -27,7 +27,7 @@ TEST(Agents, AnswerWhoAsks) {
   EXPECT_EQ(system.ask(service, long_text, 10s), long_text);
 }
 
-TEST(Agents, RunUntilNothingIsUnderWay) {
+TEST(Agents, RunUntilNoMessageIsInFlight) {
   for (const bool caller_works : {false, true}) {
     System system({.workers = 2, .caller_works = caller_works});
     const Address service = system.spawn(echo);
@@ -63,27 +63,27 @@ TEST(Agents, MessagesComeInOrderWhileAnAgentWaitsForSomethingElse) {
   EXPECT_EQ(system.agents(), 0);
 }
 
-TEST(Agents, SayWhyThereIsNoMessage) {
+TEST(Agents, ReportWhyAMessageIsMissing) {
   System system;
   const Address sleeper = system.spawn([](Context& self) -> Agent { co_await self.sleep(10s); });
   const Address dropper = system.spawn([](Context& self) -> Agent { co_await self.receive(); });
   const Address gone = system.spawn([](Context&) -> Agent { co_return; });
-  std::vector<Missing> why;
+  std::vector<Missing> reasons;
   const std::uint64_t start_ns = workloads::now_ns();
   system.spawn([&](Context& self) -> Agent {
-    why.push_back((co_await self.receive(1ms)).missing());
-    why.push_back((co_await self.ask(sleeper, "", 1ms)).missing());
-    why.push_back((co_await self.ask(gone, "", 5s)).missing());
-    why.push_back((co_await self.ask(dropper, "", 5s)).missing());
-    why.push_back((co_await self.ask(nobody, "", 5s)).missing());
+    reasons.push_back((co_await self.receive(1ms)).missing());
+    reasons.push_back((co_await self.ask(sleeper, "", 1ms)).missing());
+    reasons.push_back((co_await self.ask(gone, "", 5s)).missing());
+    reasons.push_back((co_await self.ask(dropper, "", 5s)).missing());
+    reasons.push_back((co_await self.ask(nobody, "", 5s)).missing());
     system.stop();
   });
   system.run();
-  EXPECT_THAT(why, ElementsAre(Missing::late, Missing::late, Missing::gone, Missing::gone, Missing::gone));
+  EXPECT_THAT(reasons, ElementsAre(Missing::late, Missing::late, Missing::gone, Missing::gone, Missing::gone));
   EXPECT_LT(workloads::now_ns() - start_ns, 5'000'000'000);
 }
 
-TEST(Agents, WaitNoShorterThanTheyAsked) {
+TEST(Agents, NeverWakeEarly) {
   System system;
   std::atomic<int> early{0}, awake{0};
   for (int i = 0; i < 300; ++i) {
@@ -101,7 +101,7 @@ TEST(Agents, WaitNoShorterThanTheyAsked) {
   EXPECT_EQ(early, 0);
 }
 
-TEST(Agents, HaveWorkDoneElsewhere) {
+TEST(Agents, RunBlockingCallsOnThePool) {
   System system({.workers = 2});
   std::string result;
   system.spawn([&](Context& self) -> Agent {
@@ -121,8 +121,8 @@ TEST(Agents, HaveWorkDoneElsewhere) {
   EXPECT_EQ(result, "done and done, then it broke");
 }
 
-// All of them have to be under way at the same time, or none returns.
-TEST(Agents, HaveThreadsForCallsThatBlock) {
+// The calls return only if all of them run at the same time.
+TEST(Agents, RunBlockingCallsConcurrently) {
   constexpr int calls = 20;
   System system({.workers = 1});
   std::atomic<int> begun{0}, others{0};
@@ -141,14 +141,14 @@ TEST(Agents, HaveThreadsForCallsThatBlock) {
   EXPECT_EQ(begun, calls);
 }
 
-TEST(Agents, HaveNoMoreThreadsForCallsThanThePlanSays) {
+TEST(Agents, RespectThePoolSizeLimit) {
   System system({.helpers = 2});
-  std::atomic<int> now{0}, most{0}, done{0};
+  std::atomic<int> now{0}, excess{0}, done{0};
   for (int i = 0; i < 10; ++i) {
     system.spawn([&](Context& self) -> Agent {
       co_await self.elsewhere([&] {
-        const int with_this = ++now;
-        if (with_this > 2) most = with_this;
+        const int concurrent = ++now;
+        if (concurrent > 2) excess = concurrent;
         std::this_thread::sleep_for(1ms);
         --now;
         ++done;
@@ -157,10 +157,10 @@ TEST(Agents, HaveNoMoreThreadsForCallsThanThePlanSays) {
   }
   system.run();
   EXPECT_EQ(done, 10);
-  EXPECT_EQ(most, 0);
+  EXPECT_EQ(excess, 0);
 }
 
-TEST(Agents, HaveOneThreadForCallsAtLeast) {
+TEST(Agents, HaveAtLeastOnePoolThread) {
   System system({.helpers = 0});
   bool is_done = false;
   system.spawn([&](Context& self) -> Agent { co_await self.elsewhere([&] { is_done = true; }); });
@@ -168,8 +168,8 @@ TEST(Agents, HaveOneThreadForCallsAtLeast) {
   EXPECT_TRUE(is_done);
 }
 
-// Whoever writes counts what the other has not read, while that one reads and others write.
-TEST(Agents, HaveRoomForOneMessageOfEach) {
+// Senders compute the recipient's unread count while it's reading and others are sending. That must never overflow.
+TEST(Agents, CountUnreadMessagesCorrectlyUnderContention) {
   constexpr int writers = 20, rounds = 5000;
   System system({.workers = 2, .caller_works = true});
   std::vector<Address> crew;
@@ -178,21 +178,21 @@ TEST(Agents, HaveRoomForOneMessageOfEach) {
       while (Message message = co_await self.receive()) self.reply(message, "");
     }));
   }
-  int heard = 0;
+  int replies = 0;
   const Address leader = system.spawn([&](Context& self) -> Agent {
     while (co_await self.receive()) {
       for (const Address each : crew) self.send(each, "");
-      for (int i = 0; i < writers; ++i, ++heard) co_await self.receive();
+      for (int i = 0; i < writers; ++i, ++replies) co_await self.receive();
     }
   });
   for (int round = 1; round <= rounds; ++round) {
     system.send(leader, "");
     system.run();
-    ASSERT_EQ(heard, round * writers);
+    ASSERT_EQ(replies, round * writers);
   }
 }
 
-TEST(Agents, RefuseMessagesThatTheyHaveNoRoomFor) {
+TEST(Agents, RejectMessagesWhenTheMailboxIsFull) {
   System system({.letters = 3});
   std::atomic<bool> reads{false};
   std::atomic<int> read{0};
@@ -202,21 +202,21 @@ TEST(Agents, RefuseMessagesThatTheyHaveNoRoomFor) {
   });
   for (int i = 0; i < 3; ++i) system.send(busy, "fits");
   EXPECT_THROW(system.send(busy, "one too many"), CrowdedOut);
-  Missing why = Missing::nothing;
-  bool is_told = false;
+  Missing reason = Missing::nothing;
+  bool has_thrown = false;
   system.spawn([&](Context& self) -> Agent {
     const Message answer = co_await self.ask(busy, "?", 10s);
-    why = answer.missing();
+    reason = answer.missing();
     try {
       self.send(busy, "one too many");
     } catch (const CrowdedOut&) {
-      is_told = true;
+      has_thrown = true;
     }
     reads = true;
   });
   system.run();
-  EXPECT_EQ(why, Missing::refused);
-  EXPECT_TRUE(is_told);
+  EXPECT_EQ(reason, Missing::refused);
+  EXPECT_TRUE(has_thrown);
   EXPECT_EQ(read, 3);
   for (int i = 0; i < 10; ++i) {
     system.send(busy, "there is room again");
@@ -228,11 +228,11 @@ TEST(Agents, RefuseMessagesThatTheyHaveNoRoomFor) {
 TEST(Agents, EndWithTheirParent) {
   for (const bool outlives : {false, true}) {
     System system;
-    const Care care{.outlives_parent = outlives};
-    system.spawn([care](Context& self) -> Agent {
+    const Care options{.outlives_parent = outlives};
+    system.spawn([options](Context& self) -> Agent {
       for (int i = 0; i < 3; ++i) {
-        self.spawn(care, [care](Context& child) -> Agent {
-          child.spawn(care, echo);
+        self.spawn(options, [options](Context& child) -> Agent {
+          child.spawn(options, echo);
           while (co_await child.receive()) {
           }
         });
@@ -244,12 +244,12 @@ TEST(Agents, EndWithTheirParent) {
   }
 }
 
-TEST(Agents, StartAgainWithoutTheirChildren) {
+TEST(Agents, RestartWithoutTheirChildren) {
   System system;
-  int lives = 0;
-  system.spawn({.restarts = 2}, [&lives](Context& self) -> Agent {
+  int starts = 0;
+  system.spawn({.restarts = 2}, [&starts](Context& self) -> Agent {
     self.spawn(echo);
-    if (++lives < 3) throw std::runtime_error("again");
+    if (++starts < 3) throw std::runtime_error("again");
     co_await self.receive();
   });
   system.run();
@@ -279,17 +279,17 @@ TEST(Agents, AwaitTasks) {
   EXPECT_THAT(found, ElementsAre(2, 4, 6, -1));
 }
 
-struct Log {
-  void operator()(const Ended& one) {
+struct ExitLog {
+  void operator()(const Ended& event) {
     const std::lock_guard lock(mutex);
-    all.push_back(one);
+    all.push_back(event);
   }
   std::mutex mutex;
   std::vector<Ended> all;
 };
 
-TEST(Agents, ThatTheRuntimeNeedsAreNotReported) {
-  Log log;
+TEST(Agents, InternalAgentsAreNotReported) {
+  ExitLog log;
   System system({.on_end = std::ref(log)});
   const Address service = system.spawn(echo);
   EXPECT_EQ(system.ask(service, "hello", 10s), "hello");
@@ -299,8 +299,8 @@ TEST(Agents, ThatTheRuntimeNeedsAreNotReported) {
   EXPECT_EQ(log.all[0].agent, own);
 }
 
-// Without Plan::on_end, nobody else would hear of it.
-TEST(Agents, ThatFailForGoodSayWhy) {
+// Without SystemOptions::on_end, the failure would otherwise go unnoticed.
+TEST(Agents, PermanentFailuresArePrinted) {
   testing::internal::CaptureStderr();
   {
     System system({.workers = 1});
@@ -314,16 +314,16 @@ TEST(Agents, ThatFailForGoodSayWhy) {
     system.run();
     EXPECT_EQ(system.failed(), 3u) << "counter is one of them, and not three";
   }
-  const std::string said = testing::internal::GetCapturedStderr();
-  EXPECT_THAT(said, HasSubstr("swarmperf: agent reader has failed: the configuration is missing\n"));
-  EXPECT_THAT(said, HasSubstr("swarmperf: agent writer has failed: no disk\n"));
+  const std::string output = testing::internal::GetCapturedStderr();
+  EXPECT_THAT(output, HasSubstr("swarmperf: agent reader has failed: the configuration is missing\n"));
+  EXPECT_THAT(output, HasSubstr("swarmperf: agent writer has failed: no disk\n"));
   EXPECT_THAT(
-      said, HasSubstr("of the type int; it isn't started again, because that was more than 2 failures within 60 s\n"));
-  EXPECT_EQ(std::count(said.begin(), said.end(), '\n'), 3) << said;
+      output, HasSubstr("of the type int; it isn't started again, because that was more than 2 failures within 60 s\n"));
+  EXPECT_EQ(std::count(output.begin(), output.end(), '\n'), 3) << output;
 }
 
-TEST(Agents, FailAloneAndRestartAsOftenAsTheyMay) {
-  Log log;
+TEST(Agents, FailInIsolationAndRestartUpToTheLimit) {
+  ExitLog log;
   System system({.on_end = std::ref(log)});
   const Address other = system.spawn(echo);
   const Address fragile = system.spawn({.restarts = 2}, [](Context& self) -> Agent {
@@ -343,8 +343,8 @@ TEST(Agents, FailAloneAndRestartAsOftenAsTheyMay) {
   system.run();
   const std::lock_guard lock(log.mutex);
   std::vector<bool> restarts;
-  for (const Ended& one : log.all) {
-    if (one.agent == fragile) restarts.push_back(one.restarts && one.how == End::failed && one.why == "broken");
+  for (const Ended& event : log.all) {
+    if (event.agent == fragile) restarts.push_back(event.restarts && event.how == End::failed && event.why == "broken");
   }
   EXPECT_THAT(restarts, ElementsAre(true, true, false));
 }
@@ -353,7 +353,7 @@ TEST(Agents, KeepTheirUnreadMessagesOverARestart) {
   System system;
   std::vector<std::string> read;
   const Address agent = system.spawn({.restarts = 1}, [&read](Context& self) -> Agent {
-    co_await self.sleep(5ms);  // until all have come
+    co_await self.sleep(5ms);  // Lets all messages arrive.
     while (Message message = co_await self.receive()) {
       if (message.body() == "break") throw std::runtime_error("broken");
       read.push_back(message.take());
@@ -364,8 +364,8 @@ TEST(Agents, KeepTheirUnreadMessagesOverARestart) {
   EXPECT_THAT(read, ElementsAre("a", "b"));
 }
 
-TEST(Agents, ThatCannotBeginEnd) {
-  Log log;
+TEST(Agents, EndIfTheyFailToStart) {
+  ExitLog log;
   System system({.on_end = std::ref(log)});
   system.spawn({.restarts = 3}, [](Context&) -> Agent { throw std::runtime_error("no coroutine at all"); });
   system.run();
@@ -373,16 +373,16 @@ TEST(Agents, ThatCannotBeginEnd) {
   EXPECT_EQ(system.agents(), 0);
 }
 
-// One that never gives its worker back costs a thread and no more: the others go on, and it starts again.
-TEST(Agents, ThatHangEndAlone) {
-  static std::atomic<bool> hangs{true};  // the thread that hangs outlives the test
-  Log log;
-  std::atomic<int> lives{0};
+// A hung agent costs only one thread: the other agents continue, and it's restarted.
+TEST(Agents, HangsDoNotAffectOtherAgents) {
+  static std::atomic<bool> hangs{true};  // Static, because the hung thread outlives the test.
+  ExitLog log;
+  std::atomic<int> starts{0};
   {
     System system({.workers = 2, .turn_limit = 500ms, .on_end = std::ref(log)});
     const Address other = system.spawn(echo);
-    const Address stuck = system.spawn({.restarts = 1}, [&lives](Context& self) -> Agent {
-      ++lives;
+    const Address stuck = system.spawn({.restarts = 1}, [&starts](Context& self) -> Agent {
+      ++starts;
       while (Message message = co_await self.receive()) {
         while (message.body() == "hang" && hangs) std::this_thread::sleep_for(1ms);
         co_await self.reply(message, message.body());
@@ -393,7 +393,7 @@ TEST(Agents, ThatHangEndAlone) {
     EXPECT_EQ(system.ask(other, "others answer", 10s), "others answer");
     EXPECT_EQ(system.ask(stuck, "after", 10s), "after");
     system.run();
-    EXPECT_EQ(lives, 2);
+    EXPECT_EQ(starts, 2);
     EXPECT_EQ(system.core().lost_threads(), 1);
     system.send(stuck, "hang");
     system.run();
@@ -405,7 +405,7 @@ TEST(Agents, ThatHangEndAlone) {
   hangs = false;
 }
 
-TEST(Agents, ComeAndGoWhileOthersWork) {
+TEST(Agents, SpawnAndEndConcurrently) {
   System system({.workers = 2, .agents = 64});
   std::atomic<int> done{0};
   const auto family = [&](Context& self) -> Agent {
@@ -423,8 +423,8 @@ TEST(Agents, ComeAndGoWhileOthersWork) {
   EXPECT_EQ(system.agents(), 0);
 }
 
-TEST(Agents, ThatUseUpTheirMemoryEndAlone) {
-  Log log;
+TEST(Agents, ExceedingTheQuotaEndsOnlyThatAgent) {
+  ExitLog log;
   System system({.memory = {.budget_bytes = 1 << 20, .floor_bytes = 64 << 10}, .on_end = std::ref(log)});
   const Address other = system.spawn(echo);
   const Address greedy = system.spawn([](Context& self) -> Agent {
@@ -467,23 +467,23 @@ struct Remembered {
 
 TEST(Agents, RememberValuesOfYourOwnTypes) {
   System system;
-  std::optional<Remembered> kept;
+  std::optional<Remembered> recalled;
   system.spawn([&](Context& self) -> Agent {
     const Remembered tea{"tea", 2};
     EXPECT_TRUE(self.remember(7, tea));
     EXPECT_TRUE(self.remember(8, "text"));
-    kept = self.recall<Remembered>(7);
+    recalled = self.recall<Remembered>(7);
     EXPECT_FALSE(self.recall<Remembered>(8));
     EXPECT_FALSE(self.recall<Remembered>(9));
     co_return;
   });
   system.run();
-  ASSERT_TRUE(kept);
-  EXPECT_EQ(kept->name, "tea");
-  EXPECT_EQ(kept->count, 2);
+  ASSERT_TRUE(recalled);
+  EXPECT_EQ(recalled->name, "tea");
+  EXPECT_EQ(recalled->count, 2);
 }
 
-TEST(Agents, AreRefusedWhereThereIsNoPlace) {
+TEST(Agents, SpawnThrowsAtTheAgentLimit) {
   System system({.agents = 2});
   system.spawn(echo);
   system.spawn(echo);
@@ -491,7 +491,7 @@ TEST(Agents, AreRefusedWhereThereIsNoPlace) {
   EXPECT_THROW(System({.agents = 0}), std::invalid_argument);
 }
 
-TEST(Agents, ThatAreLeftLetGoOfWhatTheyHold) {
+TEST(Agents, ReleaseTheirResourcesAtShutdown) {
   const auto held = std::make_shared<int>(1);
   {
     System system;

@@ -1,4 +1,4 @@
-"""The examples of the manual do what their pages say."""
+"""Checks that the manual's examples behave as documented."""
 import json
 import re
 import shutil
@@ -15,9 +15,9 @@ BUILD = Path(__file__).resolve().parents[3] / "build/release"
 
 
 def run(name, *arguments):
-    done = subprocess.run([BUILD / f"example_{name}", *arguments], capture_output=True, text=True, timeout=60)
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+    result = subprocess.run([BUILD / f"example_{name}", *arguments], capture_output=True, text=True, timeout=60)
+    assert result.returncode == 0, result.stderr
+    return result.stdout
 
 
 @pytest.mark.parametrize(("page", "example"), [("README.md", "echo_agent.cpp"), ("llm/README.md", "tea_shop.cpp")])
@@ -48,7 +48,7 @@ def test_a_transfer_counts_once(tmp_path):
 
 
 class Model(BaseHTTPRequestHandler):
-    """Answers each question by its last word, and only as many at a time as `gate` lets through."""
+    """Answers each question with its last word. Each answer needs a permit from `gate`."""
     asked: list[str] = []
     gate = threading.Semaphore(0)
 
@@ -67,7 +67,7 @@ class Model(BaseHTTPRequestHandler):
 
 
 @pytest.mark.skipif(not (BUILD / "example_summaries").exists(), reason="libcurl4-openssl-dev is missing")
-def test_a_killed_program_asks_only_for_what_is_missing(tmp_path):
+def test_a_killed_program_requests_only_the_missing_answers(tmp_path):
     words = ["tea", "coffee", "milk"]
     for word in words:
         (tmp_path / word).write_text(f"Today we drink {word}")
@@ -77,27 +77,27 @@ def test_a_killed_program_asks_only_for_what_is_missing(tmp_path):
     with subprocess.Popen(command, cwd=tmp_path, stdout=subprocess.PIPE, text=True) as first:
         Model.gate.release()
         assert re.fullmatch(r"\w+: It says \w+\.\n", first.stdout.readline())
-        while len(Model.asked) < len(words):  # it asks all at once, and the server may be slow to hear them
+        while len(Model.asked) < len(words):  # It asks everything at once, but the requests may take time to arrive.
             time.sleep(0.01)
         first.kill()
     Model.gate.release(100)
     Model.asked.clear()
-    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=60)
+    result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=60)
     server.shutdown()
-    assert sorted(line.split(":")[0] for line in done.stdout.splitlines()) == sorted(words), done.stderr
+    assert sorted(line.split(":")[0] for line in result.stdout.splitlines()) == sorted(words), result.stderr
     assert len(Model.asked) == 2
 
 
 class Shop(Model):
-    """Calls both tools at once, and then repeats what they said."""
+    """Calls both tools at once, and then repeats their results."""
     def do_POST(self):
-        said = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["messages"]
+        messages = json.loads(self.rfile.read(int(self.headers["Content-Length"])))["messages"]
         calls = [{"id": name, "type": "function", "function": {"name": name, "arguments": json.dumps(arguments)}}
                  for name, arguments in (("weather", {"name": "Oslo"}), ("order", {"item": "tea", "count": 3}))]
-        results = " and ".join(one["content"] for one in said if one["role"] == "tool")
+        results = " and ".join(one["content"] for one in messages if one["role"] == "tool")
         message = {"content": results} if results else {"content": None, "tool_calls": calls}
         answer = json.dumps({"choices": [{"message": message, "finish_reason": "stop" if results else "tool_calls"}]}).encode()
-        self.asked.append(said[-1]["role"])
+        self.asked.append(messages[-1]["role"])
         self.send_response(200)
         self.send_header("Content-Length", str(len(answer)))
         self.end_headers()
@@ -110,15 +110,15 @@ def test_an_agent_uses_two_tools(tmp_path):
     threading.Thread(target=server.serve_forever, daemon=True).start()
     Shop.asked.clear()
     command = [BUILD / "example_tea_shop", f"http://127.0.0.1:{server.server_port}/v1", "If it's cold in Oslo, order tea."]
-    for _ in range(2):  # the second time, the answer comes from the file
-        done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=60)
-        assert done.stdout == "-5 degrees, snow and 3 tea will come tomorrow\n", done.stderr
+    for _ in range(2):  # The second time, the answer comes from the file.
+        result = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, timeout=60)
+        assert result.stdout == "-5 degrees, snow and 3 tea will come tomorrow\n", result.stderr
     server.shutdown()
     assert Shop.asked == ["user", "tool"]
 
 
-class Closed(Model):
-    """Lets nobody in."""
+class Unauthorised(Model):
+    """Rejects every request as unauthorised."""
     def do_POST(self):
         self.rfile.read(int(self.headers["Content-Length"]))
         self.send_response(401)
@@ -128,16 +128,16 @@ class Closed(Model):
 
 @pytest.mark.skipif(not (BUILD / "example_tea_shop").exists(), reason="libcurl4-openssl-dev is missing")
 def test_a_program_fails_with_its_agent(tmp_path):
-    server = ThreadingHTTPServer(("127.0.0.1", 0), Closed)
+    server = ThreadingHTTPServer(("127.0.0.1", 0), Unauthorised)
     threading.Thread(target=server.serve_forever, daemon=True).start()
-    for url, why in ((f"http://127.0.0.1:{server.server_port}/v1", "no such key"), ("127.0.0.1", "ModelPlan::url is https://")):
-        done = subprocess.run([BUILD / "example_tea_shop", url, "?"], cwd=tmp_path, capture_output=True, text=True, timeout=60)
-        assert done.returncode == 1 and why in done.stderr and done.stderr.count("\n") == 1, done.stderr
+    for url, reason in ((f"http://127.0.0.1:{server.server_port}/v1", "no such key"), ("127.0.0.1", "ModelPlan::url is https://")):
+        result = subprocess.run([BUILD / "example_tea_shop", url, "?"], cwd=tmp_path, capture_output=True, text=True, timeout=60)
+        assert result.returncode == 1 and reason in result.stderr and result.stderr.count("\n") == 1, result.stderr
     server.shutdown()
 
 
 class Slow(Model):
-    """Answers when the test lets it."""
+    """Answers only when the test releases `gate`."""
     asked: list[str] = []
     gate = threading.Semaphore(0)
 
@@ -168,13 +168,13 @@ def test_agents_of_two_processes_talk():
 
 @pytest.mark.skipif(not (BUILD / "example_train_digits").exists() or not shutil.which("nats-server", path="/usr/sbin"),
                     reason="libnats-dev or nats-server is missing")
-def test_four_processes_learn_and_outlive_a_kill():
-    said = run("train_digits", BUILD.parents[1] / "docs/examples/digits/digits.csv.gz")
-    assert re.search(r"process (\d+), the leader, is killed .*\nprocess (?!\1)\d+ leads from round 10\d on", said), said
-    assert int(re.search(r"round 400: (\d+) %", said)[1]) >= 90
+def test_four_processes_learn_and_survive_a_kill():
+    output = run("train_digits", BUILD.parents[1] / "docs/examples/digits/digits.csv.gz")
+    assert re.search(r"process (\d+), the leader, is killed .*\nprocess (?!\1)\d+ leads from round 10\d on", output), output
+    assert int(re.search(r"round 400: (\d+) %", output)[1]) >= 90
 
 
 @pytest.mark.skipif(not (BUILD / "example_train_digits").exists(), reason="libnats-dev is missing")
-def test_training_without_images_says_what_it_wants():
-    done = subprocess.run([BUILD / "example_train_digits", "absent.csv"], capture_output=True, text=True, timeout=60)
-    assert done.returncode == 1 and "absent.csv has no images; want docs/examples/digits/digits.csv.gz" in done.stderr
+def test_training_without_images_names_the_expected_file():
+    result = subprocess.run([BUILD / "example_train_digits", "absent.csv"], capture_output=True, text=True, timeout=60)
+    assert result.returncode == 1 and "absent.csv has no images; want docs/examples/digits/digits.csv.gz" in result.stderr

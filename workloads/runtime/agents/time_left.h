@@ -1,4 +1,4 @@
-// What is left of the time that an agent has for something, over several waits.
+// A deadline that spans several waits.
 #pragma once
 
 #include <algorithm>
@@ -10,19 +10,19 @@ namespace workloads::agents {
 
 class TimeLeft {
  public:
-  // `forever` has no end.
-  explicit TimeLeft(Duration within)
-      : ends_(within < forever), at_ns_(ends_ ? now_ns() + std::uint64_t(std::max(within, Duration(0)).count()) : 0) {}
-  // At most `most`.
-  Duration left(Duration most = forever) const {
-    if (!ends_) return most;
+  // A timeout of `forever` never expires.
+  explicit TimeLeft(Duration timeout)
+      : is_finite_(timeout < forever), at_ns_(is_finite_ ? now_ns() + std::uint64_t(std::max(timeout, Duration(0)).count()) : 0) {}
+  // Returns the remaining time, but at most `limit`.
+  Duration left(Duration limit = forever) const {
+    if (!is_finite_) return limit;
     const std::uint64_t now = now_ns();
-    return std::min(most, Duration(now < at_ns_ ? std::int64_t(at_ns_ - now) : 0));
+    return std::min(limit, Duration(now < at_ns_ ? std::int64_t(at_ns_ - now) : 0));
   }
   bool is_over() const { return left() == Duration(0); }
 
  private:
-  bool ends_;
+  bool is_finite_;
   std::uint64_t at_ns_;
 };
 

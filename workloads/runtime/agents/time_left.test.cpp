@@ -7,11 +7,11 @@ namespace {
 using namespace workloads::agents;
 using namespace std::chrono_literals;
 
-TEST(TimeLeft, EndsUnlessItIsForever) {
+TEST(TimeLeft, ExpiresUnlessTheTimeoutIsForever) {
   EXPECT_TRUE(TimeLeft(forever).left() == forever);
   EXPECT_TRUE(TimeLeft(forever).left(5s) == 5s);
   EXPECT_FALSE(TimeLeft(forever).is_over());
-  for (const Duration none : {Duration(0), Duration(-5)}) EXPECT_TRUE(TimeLeft(none).is_over());
+  for (const Duration expired : {Duration(0), Duration(-5)}) EXPECT_TRUE(TimeLeft(expired).is_over());
   const TimeLeft hours(24h);
   EXPECT_FALSE(hours.is_over());
   EXPECT_TRUE(hours.left() <= 24h);

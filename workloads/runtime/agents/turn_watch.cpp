@@ -13,11 +13,11 @@ ThreadState state_of(pthread_t thread) {
   timespec time{};
   if (pthread_getcpuclockid(thread, &clock) != 0 || clock_gettime(clock, &time) != 0) return state;
   state.processor_ns = std::uint64_t(time.tv_sec) * 1'000'000'000 + std::uint64_t(time.tv_nsec);
-  // The kernel's number of the thread is part of that of its clock: CPUCLOCK_PID in linux/posix-timers.h.
+  // The ID of a thread's CPU clock encodes its kernel thread ID; see CPUCLOCK_PID in linux/posix-timers.h.
   std::ifstream file("/proc/self/task/" + std::to_string(~(clock >> 3)) + "/stat");
   std::string line;
   std::getline(file, line);
-  const std::size_t name_end = line.rfind(") ");  // proc(5): the state follows
+  const std::size_t name_end = line.rfind(") ");  // The state follows the name; see proc(5).
   state.sleeps = name_end != std::string::npos && (line[name_end + 2] == 'S' || line[name_end + 2] == 'D');
   return state;
 }

@@ -1,5 +1,5 @@
-// Finds agents that don't give their workers back. What counts is processor time, so that a busy machine ends nobody,
-// and the time for which a call blocks the worker.
+// Detects agents that block their worker. It counts CPU time and time in blocking calls, not wall time, so that a busy
+// machine doesn't make an agent look hung.
 #pragma once
 
 #include <pthread.h>
@@ -8,17 +8,17 @@
 
 namespace workloads::agents {
 
-// A thread, as it is now.
+// A snapshot of a thread.
 struct ThreadState {
-  std::uint64_t processor_ns = 0;  // that it has had
-  bool sleeps = false;             // in a call that blocks
+  std::uint64_t processor_ns = 0;  // The CPU time that it has used.
+  bool sleeps = false;  // Whether it's in a blocking call.
 };
 ThreadState state_of(pthread_t thread);
 
-// Looks at one worker now and then.
+// Samples one worker periodically.
 class TurnWatch {
  public:
-  // Returns how long the turn has lasted since it was first seen. `turn` is a number that no other turn has.
+  // Returns how long the turn has lasted since it was first sampled. `turn` must be unique to that turn.
   std::uint64_t look(std::uint64_t turn, std::uint64_t now_ns, ThreadState thread);
 
  private:

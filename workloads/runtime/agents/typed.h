@@ -1,14 +1,14 @@
-// Messages that are values of your own types. Any struct without constructors will do:
+// Serialises your own types for messages and saved state. Any struct without constructors works:
 //
 //   struct Order { std::string item; int count = 1; };
 //
 //   self.send(shop, Order{"tea", 2});
-//   if (const std::optional<Order> order = message.as<Order>()) ...        // nothing: it is no Order
+//   if (const std::optional<Order> order = message.as<Order>()) ...        // empty if it isn't an Order
 //
-// Its members may be numbers, bool, enums, std::string, std::vector, std::array, std::optional, std::pair, maps, and
-// such structs; sixteen at most. The bytes begin with a number that stands for the type's name and members, so two
-// programs understand each other as long as they have the same struct, and notice where they have not. In a message,
-// only the members' types count. In saved state, their names count, too.
+// It may have up to sixteen members: numbers, bool, enums, std::string, std::vector, std::array, std::optional,
+// std::pair, maps, and other such structs. The bytes begin with a hash of the type's name and members, so two programs
+// can exchange a struct if they define it identically, and detect it if they don't. For messages, the hash covers only
+// the members' types. For saved state, it also covers their names.
 //
 // To read what an earlier version of a struct wrote, keep a copy of that version, and give it its former name:
 //
@@ -33,7 +33,7 @@
 
 namespace workloads::agents {
 
-// pack() makes the bytes of a message. unpack() reads them, or saved state, and returns nothing for another type.
+// pack() serialises a message. unpack() parses a message or saved state, and returns nothing if it has another type.
 template <class T>
 concept Typed = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_convertible_v<T, std::string_view>;
 template <Typed T>
@@ -43,7 +43,7 @@ std::string pack(T&& value);
 template <Typed T>
 std::optional<T> unpack(std::string_view bytes);
 
-// Saved state exists, but isn't of the type that was asked for.
+// Thrown if saved state exists, but has another type than the requested one.
 struct StateMismatch : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -52,10 +52,10 @@ namespace typed {
 
 static_assert(std::endian::native == std::endian::little, "bytes of other machines have to be turned round");
 
-template <class T, template <class...> class Of>
+template <class T, template <class...> class Template>
 inline constexpr bool is_a = false;
-template <template <class...> class Of, class... Parts>
-inline constexpr bool is_a<Of<Parts...>, Of> = true;
+template <template <class...> class Template, class... Parts>
+inline constexpr bool is_a<Template<Parts...>, Template> = true;
 template <class T>
 inline constexpr bool is_array = false;
 template <class T, std::size_t size>
@@ -67,7 +67,7 @@ concept Map = requires {
   typename T::mapped_type;
 };
 
-// How many members a struct has: so many values can it be made of.
+// To count a struct's members, members() finds the largest number of initialisers that the struct accepts.
 struct Anything {
   template <class T>
   constexpr operator T() const noexcept;
@@ -116,9 +116,9 @@ constexpr decltype(auto) with_members(T& value, Use use) {
   // clang-format on
 }
 
-// C++20 can't list the names of members. But compilers write them, in the name of a function whose template argument
-// is the member's address. The value is never constructed. Its holder has to be defined all the same, because a
-// struct that is local to a function can't be declared extern.
+// C++20 can't list the names of members, but __PRETTY_FUNCTION__ contains the name if a template argument is the
+// member's address. The value is never constructed. Its holder must still be defined, because a struct that is local to
+// a function can't be declared extern.
 template <class T>
 union Holder {
   Holder() {}
@@ -137,13 +137,13 @@ template <auto argument>
 constexpr std::string_view name_of_argument() {
   std::string_view text = __PRETTY_FUNCTION__;
   text = text.substr(text.find("argument = "));
-  text = text.substr(0, text.find(';'));  // g++ says more behind it
-  const auto is_part = [](char c) {
+  text = text.substr(0, text.find(';'));  // g++ appends more after a semicolon.
+  const auto is_identifier_char = [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_' || (c & 0x80) != 0;
   };
-  while (!is_part(text.back())) text.remove_suffix(1);
+  while (!is_identifier_char(text.back())) text.remove_suffix(1);
   std::size_t begin = text.size();
-  while (begin > 0 && is_part(text[begin - 1])) --begin;
+  while (begin > 0 && is_identifier_char(text[begin - 1])) --begin;
   return text.substr(begin);
 }
 template <class T, std::size_t i>
@@ -170,9 +170,9 @@ std::string_view name_of() {
   return text.substr(0, text.find_first_of(";]"));
 }
 
-// The type in words. One that holds itself is described once.
+// Appends a description of the type. A recursive type is expanded only once.
 template <class T>
-void describe(std::string& text, std::vector<std::string_view>& known, bool with_member_names = false) {
+void describe(std::string& text, std::vector<std::string_view>& visited, bool with_member_names = false) {
   if constexpr (Number<T>) {
     text += std::is_enum_v<T> ? 'e' : std::is_floating_point_v<T> ? 'f' : std::is_signed_v<T> ? 'i' : 'u';
     text += std::to_string(sizeof(T));
@@ -180,27 +180,27 @@ void describe(std::string& text, std::vector<std::string_view>& known, bool with
     text += 's';
   } else if constexpr (is_array<T>) {
     text += 'a' + std::to_string(std::tuple_size_v<T>);
-    describe<typename T::value_type>(text, known, with_member_names);
+    describe<typename T::value_type>(text, visited, with_member_names);
   } else if constexpr (is_a<T, std::optional> || is_a<T, std::vector>) {
     text += is_a<T, std::vector> ? 'v' : 'o';
-    describe<typename T::value_type>(text, known, with_member_names);
+    describe<typename T::value_type>(text, visited, with_member_names);
   } else if constexpr (is_a<T, std::pair> || Map<T>) {
     using Pair = typename std::conditional_t<Map<T>, T, std::vector<T>>::value_type;
     text += Map<T> ? 'm' : 'p';
-    describe<std::remove_const_t<typename Pair::first_type>>(text, known, with_member_names);
-    describe<typename Pair::second_type>(text, known, with_member_names);
+    describe<std::remove_const_t<typename Pair::first_type>>(text, visited, with_member_names);
+    describe<typename Pair::second_type>(text, visited, with_member_names);
   } else {
     static_assert(Typed<T>, "a message has members of the types that typed.h lists");
     const std::string_view name = name_of<T>();
     text += name;
-    for (const std::string_view one : known) {
-      if (one == name) return;
+    for (const std::string_view visited_name : visited) {
+      if (visited_name == name) return;
     }
-    known.push_back(name);
+    visited.push_back(name);
     text += '{';
     T value{};
     with_members(value, [&]<class... Members>(Members&...) {
-      (describe<std::remove_const_t<Members>>(text, known, with_member_names), ...);
+      (describe<std::remove_const_t<Members>>(text, visited, with_member_names), ...);
     });
     if (with_member_names) {
       for (const std::string& member : member_names<T>()) text.append(" ").append(member);
@@ -209,7 +209,7 @@ void describe(std::string& text, std::vector<std::string_view>& known, bool with
   }
 }
 
-// FNV-1a: the same number in every process.
+// Uses FNV-1a, which gives the same hash in every process.
 inline std::uint64_t hash_of(std::string_view text) {
   std::uint64_t hash = 0xcbf29ce484222325;
   for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 0x100000001b3;
@@ -221,8 +221,8 @@ template <class T, bool with_member_names = false>
 std::uint64_t number_of() {
   static const std::uint64_t number = [] {
     std::string text;
-    std::vector<std::string_view> known;
-    describe<T>(text, known, with_member_names);
+    std::vector<std::string_view> visited;
+    describe<T>(text, visited, with_member_names);
     return hash_of(text);
   }();
   return number;
@@ -256,7 +256,7 @@ void write(std::string& bytes, const T& value) {
   }
 }
 
-// Takes what it has read off `bytes`. False where they are too few.
+// The read functions consume their input from the front of `bytes`, and return false if it's too short.
 inline bool read_size(std::string_view& bytes, std::size_t& size) {
   size = 0;
   for (unsigned shift = 0; shift < 64 && !bytes.empty(); shift += 7) {
@@ -299,7 +299,7 @@ bool read(std::string_view& bytes, T& value) {
     if (!read_size(bytes, size)) return false;
     value.clear();
     for (std::size_t i = 0; i < size; ++i) {
-      if (bytes.empty()) return false;  // a size that is none must not take memory
+      if (bytes.empty()) return false;  // A corrupt size must not allocate memory.
       if constexpr (Map<T>) {
         std::pair<typename T::key_type, typename T::mapped_type> each;
         if (!read(bytes, each)) return false;
@@ -316,7 +316,7 @@ bool read(std::string_view& bytes, T& value) {
   return true;
 }
 
-// For values that braces inside a co_await may have made (braces.h).
+// Applies the g++ 12 workaround (gcc12_workaround.h) to each member of a temporary inside a co_await.
 template <class T>
 void own(T& value) {
   if constexpr (is_array<T>) {
@@ -361,7 +361,7 @@ std::optional<T> unpack(std::string_view bytes) {
   return value;
 }
 
-// Packs a value that later versions of the program will read, so that they notice members that have changed places.
+// Packs a value together with its member names, so that later versions of the program detect reordered members.
 template <class T>
 requires Typed<std::decay_t<T>> std::string pack_state(T&& value) {
   std::string bytes = pack(std::forward<T>(value));
@@ -370,7 +370,7 @@ requires Typed<std::decay_t<T>> std::string pack_state(T&& value) {
   return bytes;
 }
 
-// Returns nothing only if there are no bytes. StateMismatch names their source by `kind` ("record") and `name`.
+// Returns nothing only if `bytes` is empty. StateMismatch identifies the source by `kind` (e.g. "record") and `name`.
 template <Typed T>
 std::optional<T> unpack_state(std::string_view bytes, std::string_view kind, std::string_view name) {
   std::optional<T> value = unpack<T>(bytes);

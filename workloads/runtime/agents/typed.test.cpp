@@ -49,7 +49,7 @@ struct Route {
   std::vector<Part> legs;
 };
 
-Order any_order(std::mt19937& random) {
+Order random_order(std::mt19937& random) {
   const auto word = [&] { return std::string(random() % 200, char(random() % 256)); };
   Order order{int(random()), Size(random() % 2), {}, {}, {}, {random() % 2 == 0}, {int(random()), word()}};
   for (unsigned i = random() % 4; i > 0; --i) order.items.push_back({word(), double(random()) / 7});
@@ -58,27 +58,27 @@ Order any_order(std::mt19937& random) {
   return order;
 }
 
-TEST(TypedMessages, ComeOutAsTheyWentIn) {
+TEST(TypedMessages, SurviveARoundTrip) {
   std::mt19937 random(3);
   for (int i = 0; i < 200; ++i) {
-    const Order order = any_order(random);
+    const Order order = random_order(random);
     EXPECT_EQ(unpack<Order>(pack(order)), order);
   }
   const Tree tree{1, {{2, {}}, {3, {{4, {}}}}}};
   EXPECT_EQ(unpack<Tree>(pack(tree)), tree);
 }
 
-TEST(TypedMessages, AreNothingWhereTheyAreOfAnotherTypeOrDamaged) {
+TEST(TypedMessages, RejectOtherTypesAndCorruptData) {
   EXPECT_TRUE(unpack<Stop>(pack(Stop{})));
   EXPECT_FALSE(unpack<Start>(pack(Stop{})));
   EXPECT_FALSE(unpack<Order>("text"));
   EXPECT_FALSE(unpack<Order>(""));
   std::mt19937 random(5);
-  const std::string whole = pack(any_order(random));
-  for (std::size_t size = 0; size < whole.size(); ++size) EXPECT_FALSE(unpack<Order>(whole.substr(0, size))) << size;
-  EXPECT_FALSE(unpack<Order>(whole + "x"));
-  for (int i = 0; i < 1000; ++i) {  // any outcome but a crash, or memory without end
-    std::string damaged = whole;
+  const std::string packed = pack(random_order(random));
+  for (std::size_t size = 0; size < packed.size(); ++size) EXPECT_FALSE(unpack<Order>(packed.substr(0, size))) << size;
+  EXPECT_FALSE(unpack<Order>(packed + "x"));
+  for (int i = 0; i < 1000; ++i) {  // Any outcome is fine, except a crash or unbounded allocation.
+    std::string damaged = packed;
     for (int change = 0; change < 3; ++change) damaged[8 + random() % (damaged.size() - 8)] = char(random());
     (void)unpack<Order>(damaged);
   }
@@ -95,11 +95,11 @@ TEST(SavedState, NoticesRenamedMembersOfInnerStructs) {
   EXPECT_THROW(unpack_state<Route<Leg>>("text", "record", "r"), StateMismatch);
   EXPECT_FALSE(unpack_state<Route<Leg>>("", "record", "r"));
   std::mt19937 random(7);
-  const Order order = any_order(random);
+  const Order order = random_order(random);
   EXPECT_EQ(unpack<Order>(pack_state(order)), order);
 }
 
-TEST(TypedMessages, GoBesideText) {
+TEST(TypedMessages, CanBeMixedWithText) {
   System system;
   const Address shop = system.spawn([](Context& self) -> Agent {
     while (Message message = co_await self.receive()) {

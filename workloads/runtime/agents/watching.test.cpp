@@ -1,4 +1,4 @@
-// Agents that wait for the end of others, or end with them.
+// Tests Context::ended() and Context::link().
 #include <gmock/gmock.h>
 
 #include "workloads/runtime/agents/core.h"
@@ -14,7 +14,7 @@ Agent listen(Context& self) {
   }
 }
 
-TEST(Watching, HearsOfEachEndButNotOfARestart) {
+TEST(Watching, ReportsEachEndButNotARestart) {
   System system;
   std::vector<std::string> seen;
   const Address finished = system.spawn([](Context&) -> Agent { co_return; });
@@ -50,28 +50,28 @@ TEST(Watching, DoesNotKeepTheSystemRunning) {
   EXPECT_TRUE(is_over);
 }
 
-// Stands for other processes, and has forgotten all but one address.
-struct Others : Carrier {
+// A fake connection to other processes, which has evicted all addresses but one.
+struct FakeCarrier : Carrier {
   void stop() override {}
-  void carry(std::unique_ptr<TicketMessage>) override { ++told; }
+  void carry(std::unique_ptr<TicketMessage>) override { ++carried; }
   bool knows(Address agent) const override { return agent == known; }
-  std::atomic<int> told{0};
+  std::atomic<int> carried{0};
   Address known = nobody;
 };
 
-TEST(Watching, KeepsNobodyWhoCannotBeTold) {
+TEST(Watching, PrunesUnreachableWatchers) {
   System system;
-  const auto others = std::make_shared<Others>();
-  ASSERT_TRUE(system.core().carry_by(others));
-  others->known = Address(system.core().places());
+  const auto carrier = std::make_shared<FakeCarrier>();
+  ASSERT_TRUE(system.core().carry_by(carrier));
+  carrier->known = Address(system.core().places());
   const Address watched = system.spawn(listen);
   for (Address i = 0; i < 1000; ++i)
-    system.core().send(std::make_unique<Question>(Kind::watch, others->known + i, watched, 1, ""));
+    system.core().send(std::make_unique<Question>(Kind::watch, carrier->known + i, watched, 1, ""));
   system.run();
   system.dismiss(watched);
   system.run();
-  EXPECT_GE(others->told, 1);
-  EXPECT_LE(others->told, 128);
+  EXPECT_GE(carrier->carried, 1);
+  EXPECT_LE(carrier->carried, 128);
 }
 
 TEST(Linked, AgentsEndTogether) {
@@ -91,7 +91,7 @@ TEST(Linked, AgentsEndTogether) {
   }
 }
 
-TEST(Linked, ToAnAgentThatHasEndedIsAnEnd) {
+TEST(Linked, LinkingToAnEndedAgentDismissesTheCaller) {
   System system;
   const Address ended = system.spawn([](Context&) -> Agent { co_return; });
   system.run();

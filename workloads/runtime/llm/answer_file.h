@@ -1,4 +1,4 @@
-// Answers of language models in a SQLite file, by their whole question. Several processes may use the same file.
+// A SQLite cache of language models' answers, keyed by the whole question. Several processes may share the file.
 #pragma once
 
 #include <mutex>
@@ -12,11 +12,11 @@ namespace workloads::agents {
 
 class AnswerFile {
  public:
-  // Throws std::runtime_error where it cannot be used. Beyond `most_bytes`, the oldest answers go.
-  AnswerFile(const std::string& path, std::uint64_t most_bytes);
+  // Throws std::runtime_error if the file can't be used. Above `max_bytes`, the oldest answers are evicted.
+  AnswerFile(const std::string& path, std::uint64_t max_bytes);
 
-  // Any thread. Where the file fails, there is no answer, and none is kept: the model can still be asked. Standard
-  // error says so, once.
+  // Thread-safe. If the file fails, find() returns nothing and keep() stores nothing, so the model can still be asked.
+  // The failure is reported once on standard error.
   std::optional<Completion> find(const std::string& question);
   void keep(const std::string& question, const Completion& answer);
 
@@ -25,7 +25,7 @@ class AnswerFile {
 
   const std::string path_;
   const std::uint64_t most_bytes_;
-  std::mutex mutex_;  // of what follows
+  std::mutex mutex_;  // Guards the members below.
   swarm::SqliteFile file_{"answers of language models"};
   bool has_failed_ = false;
 };

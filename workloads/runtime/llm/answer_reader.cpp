@@ -11,32 +11,32 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::size_t problem_most_bytes = 300;
-constexpr const char* allow_more = "; set Prompt::tokens higher, or ConversationPlan::answer_tokens";
+constexpr std::size_t max_error_bytes = 300;
+constexpr const char* token_limit_hint = "; set Prompt::tokens higher, or ConversationPlan::answer_tokens";
 
 bool is_one_of(std::initializer_list<std::string_view> words, std::string_view word) {
   return std::find(words.begin(), words.end(), word) != words.end();
 }
 
-// Servers have different words for why an answer has ended. The model has finished it:
+// Servers use different words for the reason why an answer ended. These mean that the model finished it.
 bool ends_turn(std::string_view reason) {
   return is_one_of({"stop", "end_turn", "stop_sequence", "eos", "eos_token"}, reason);
 }
-// Whether the answer was cut off because it reached a limit.
-bool cuts_answer(std::string_view reason) {
+// Returns whether the answer was truncated because it reached a limit.
+bool is_truncation(std::string_view reason) {
   return is_one_of({"length", "model_length", "max_tokens", "model_context_window_exceeded"}, reason);
 }
-// The server has failed in the middle of it:
-bool breaks_answer(std::string_view reason) {
+// Returns whether the server failed in the middle of the answer.
+bool is_server_failure(std::string_view reason) {
   return is_one_of({"error", "abort", "aborted", "insufficient_system_resource"}, reason);
 }
 
-// Whether a piece belongs to another call, although it has the same index. Ollama's server gives each call an id.
-// Gemini's has none, but sends each call in one piece.
-bool begins_another(const ToolCall& piece, const ToolCall& known) {
-  if (!piece.id.empty() && !known.id.empty()) return piece.id != known.id;
-  if (piece.name.empty() || known.name.empty()) return false;
-  return piece.name != known.name || (!piece.arguments.empty() && json::accept(known.arguments));
+// Returns whether a fragment starts a new call, although it has the same index. Ollama gives each call an ID. Gemini
+// doesn't, but sends each call in one fragment.
+bool starts_new_call(const ToolCall& piece, const ToolCall& existing) {
+  if (!piece.id.empty() && !existing.id.empty()) return piece.id != existing.id;
+  if (piece.name.empty() || existing.name.empty()) return false;
+  return piece.name != existing.name || (!piece.arguments.empty() && json::accept(existing.arguments));
 }
 
 void append_piece(json& text, const json& more) {
@@ -46,10 +46,10 @@ void append_piece(json& text, const json& more) {
 
 }  // namespace
 
-ServerError::ServerError(const std::string& body) : text(body.substr(0, problem_most_bytes)) {
-  const json said = json::parse(body, nullptr, false);
-  if (!said.is_object() || !said.contains("error")) return;
-  const json& error = said["error"];
+ServerError::ServerError(const std::string& body) : text(body.substr(0, max_error_bytes)) {
+  const json parsed = json::parse(body, nullptr, false);
+  if (!parsed.is_object() || !parsed.contains("error")) return;
+  const json& error = parsed["error"];
   const auto read = [&error](const char* name, std::string& to) {
     if (error.is_object() && error.contains(name) && error[name].is_string()) to = error[name];
   };
@@ -58,12 +58,12 @@ ServerError::ServerError(const std::string& body) : text(body.substr(0, problem_
   read("param", part);
 }
 
-// Members that are missing or of another type are empty.
+// A lenient view of a JSON object: members that are missing or have another type read as empty.
 struct AnswerReader::Event {
-  explicit Event(const json& object) : of(object) {}
+  explicit Event(const json& object) : node(object) {}
   const json& operator[](const char* name) const {
     static const json none;
-    return of.is_object() && of.contains(name) ? of[name] : none;
+    return node.is_object() && node.contains(name) ? node[name] : none;
   }
   Event at(const char* name) const { return Event((*this)[name]); }
   std::string string(const char* name) const {
@@ -74,15 +74,15 @@ struct AnswerReader::Event {
     const json& value = (*this)[name];
     return value.is_number_unsigned() ? value.get<std::uint64_t>() : 0;
   }
-  const json& of;
+  const json& node;
 };
 
 std::string AnswerReader::read(const std::string& bytes) {
-  rest_ += bytes;
+  partial_line_ += bytes;
   std::string text;
   std::size_t begin = 0;
-  for (std::size_t end; (end = rest_.find('\n', begin)) != std::string::npos; begin = end + 1) {
-    std::string_view line = std::string_view(rest_).substr(begin, end - begin);
+  for (std::size_t end; (end = partial_line_.find('\n', begin)) != std::string::npos; begin = end + 1) {
+    std::string_view line = std::string_view(partial_line_).substr(begin, end - begin);
     if (!line.empty() && line.back() == '\r') line.remove_suffix(1);
     if (line.starts_with("data:")) {
       has_events_ = true;
@@ -92,20 +92,20 @@ std::string AnswerReader::read(const std::string& bytes) {
       plain_ += line;
     }
   }
-  rest_.erase(0, begin);
+  partial_line_.erase(0, begin);
   completion.text += text;
   return text;
 }
 
 std::string AnswerReader::end() {
   const bool has_last_event =
-      rest_.starts_with("data:") && (json::accept(rest_.substr(5)) || rest_.find("[DONE]") != std::string::npos);
+      partial_line_.starts_with("data:") && (json::accept(partial_line_.substr(5)) || partial_line_.find("[DONE]") != std::string::npos);
   const std::string last = has_last_event ? read("\n") : "";
   std::string text;
-  if (!cut_.empty()) {
-    read_event(cut_, text);
-  } else if (!is_whole_ && !has_events_ && !rest_.starts_with("data:")) {
-    plain_ = mend_json(plain_ + rest_);
+  if (!split_event_.empty()) {
+    read_event(split_event_, text);
+  } else if (!is_complete_ && !has_events_ && !partial_line_.starts_with("data:")) {
+    plain_ = mend_json(plain_ + partial_line_);
     if (json::accept(plain_)) read_event(plain_, text);
   }
   completion.text += text;
@@ -113,7 +113,7 @@ std::string AnswerReader::end() {
 }
 
 bool AnswerReader::is_foreign() const {
-  return !is_whole_ && !has_events_ && !plain_.empty() && (plain_.front() != '{' || json::accept(plain_));
+  return !is_complete_ && !has_events_ && !plain_.empty() && (plain_.front() != '{' || json::accept(plain_));
 }
 
 std::string AnswerReader::why_none(bool has_tools) const {
@@ -126,9 +126,9 @@ std::string AnswerReader::why_none(bool has_tools) const {
   if (!refusal_.empty()) return "it refuses: " + refusal_;
   if (is_filtered_) return "a content filter has stopped its answer";
   if (completion.is_cut && !calls.empty())
-    return std::string("it has used up its tokens in the middle of a tool call") + allow_more;
+    return std::string("it has used up its tokens in the middle of a tool call") + token_limit_hint;
   if (completion.is_cut && completion.text.empty())
-    return std::string("it has used up its tokens before it began to answer") + allow_more;
+    return std::string("it has used up its tokens before it began to answer") + token_limit_hint;
   return completion.text.empty() && calls.empty() && !has_ended_turn_ ? "its answer is empty" : "";
 }
 
@@ -140,18 +140,18 @@ std::string AnswerReader::thoughts() const {
   return all.is_null() ? "" : all.dump();
 }
 
-// Some servers cut an answer in the middle of a character. The event with the first half waits for the next one, which
-// has the second half.
+// Some servers split a surrogate pair across two events. The event with the high surrogate is held back until the next
+// one supplies the low surrogate.
 void AnswerReader::take_event(std::string data, std::string& text) {
-  if (!cut_.empty()) {
-    if (const std::size_t half = find_lone_half(data); has_half_at(data, half, true)) {
-      cut_.insert(find_lone_half(cut_) + half_bytes, data, half, half_bytes);
-      data.erase(half, half_bytes);
+  if (!split_event_.empty()) {
+    if (const std::size_t offset = find_lone_half(data); has_half_at(data, offset, true)) {
+      split_event_.insert(find_lone_half(split_event_) + half_bytes, data, offset, half_bytes);
+      data.erase(offset, half_bytes);
     }
-    read_event(std::exchange(cut_, {}), text);
+    read_event(std::exchange(split_event_, {}), text);
   }
   if (has_half_at(data, find_lone_half(data), false)) {
-    cut_ = std::move(data);
+    split_event_ = std::move(data);
   } else {
     read_event(data, text);
   }
@@ -159,13 +159,13 @@ void AnswerReader::take_event(std::string data, std::string& text) {
 
 void AnswerReader::read_event(std::string_view data, std::string& text) {
   if (data.find("[DONE]") != std::string_view::npos && data.find('{') == std::string_view::npos) {
-    is_whole_ = true;
+    is_complete_ = true;
     return;
   }
   const json parsed = read_json(data);
-  // Without this piece, the answer would say something else.
+  // Skipping an unreadable event would silently change the answer.
   if (parsed.is_discarded() && data.find('{') != std::string_view::npos)
-    problem = std::string(data.substr(0, problem_most_bytes)) + ", which isn't JSON";
+    problem = std::string(data.substr(0, max_error_bytes)) + ", which isn't JSON";
   if (!parsed.is_object()) return;
   const Event event(parsed);
   if (!event["error"].is_null()) {
@@ -173,7 +173,7 @@ void AnswerReader::read_event(std::string_view data, std::string& text) {
     status = int(event.at("error").number("code"));
   }
   if (event["type"].is_string() && event["choices"].is_null()) return read_message(event, text);
-  if (const Event usage = event.at("usage"); usage.of.is_object()) {
+  if (const Event usage = event.at("usage"); usage.node.is_object()) {
     completion.prompt_tokens = usage.number("prompt_tokens");
     completion.answer_tokens = usage.number("completion_tokens");
   }
@@ -184,7 +184,7 @@ void AnswerReader::read_event(std::string_view data, std::string& text) {
 ToolCall& AnswerReader::call_of(const ToolCall& piece, std::int64_t index) {
   for (std::size_t i = indexes_.size(); i-- > 0;) {
     if (indexes_[i] != index) continue;
-    if (begins_another(piece, completion.calls[i])) break;
+    if (starts_new_call(piece, completion.calls[i])) break;
     return completion.calls[i];
   }
   indexes_.push_back(index);
@@ -192,16 +192,17 @@ ToolCall& AnswerReader::call_of(const ToolCall& piece, std::int64_t index) {
 }
 
 void AnswerReader::read_choice(const Event& choice, std::string& text) {
-  // The whole answer at once. Perplexity's server also adds what has come so far to each piece.
+  // A "message" is the whole answer at once, except that Perplexity also attaches the text so far to each delta.
   const bool is_message = choice["message"].is_object() && !(has_events_ && choice["delta"].is_object());
   const Event part = choice.at(is_message ? "message" : "delta");
-  is_whole_ = is_whole_ || is_message;
+  is_complete_ = is_complete_ || is_message;
   text += part.string("content");
-  if (part["content"].is_array()) {  // in parts, and some of these may be thoughts
-    for (const json& one : part["content"]) text += text_at(one, "text");
+  if (part["content"].is_array()) {  // A list of parts, some of which may be reasoning.
+    for (const json& element : part["content"]) text += text_at(element, "text");
   }
   refusal_ += part.string("refusal");
-  for (const char* const name : {"reasoning_content", "reasoning"}) {  // DeepSeek's name, and that of vLLM and Ollama
+  // DeepSeek uses the first name, and vLLM and Ollama the second.
+  for (const char* const name : {"reasoning_content", "reasoning"}) {
     if (part[name].is_string()) append_piece(thoughts_[name], part[name]);
   }
   const auto add = [this](const Event& function, std::int64_t index, const std::string& id) {
@@ -217,24 +218,24 @@ void AnswerReader::read_choice(const Event& choice, std::string& text) {
   for (std::size_t i = 0; calls.is_array() && i < calls.size(); ++i) {
     const Event call(calls[i]);
     const json& index = call["index"];
-    const std::int64_t place = index.is_number_integer() ? index.get<std::int64_t>() : std::int64_t(i);
-    add(call.at("function"), place, call.string("id"));
+    const std::int64_t call_index = index.is_number_integer() ? index.get<std::int64_t>() : std::int64_t(i);
+    add(call.at("function"), call_index, call.string("id"));
   }
-  // llama-cpp-python sends each call in the older form, too.
-  if (const Event older = part.at("function_call"); older.of.is_object() && calls.empty()) add(older, 0, "");
+  // llama-cpp-python also sends each call in the legacy format.
+  if (const Event legacy = part.at("function_call"); legacy.node.is_object() && calls.empty()) add(legacy, 0, "");
   const std::string finish = choice.string("finish_reason");
-  if (finish.empty() || finish == "null") return;  // some servers write that while the answer goes on
-  is_whole_ = true;
-  if (breaks_answer(finish) && problem.empty()) problem = "finish_reason " + finish;
-  completion.is_cut = cuts_answer(finish);
+  if (finish.empty() || finish == "null") return;  // Some servers send "null" while the answer continues.
+  is_complete_ = true;
+  if (is_server_failure(finish) && problem.empty()) problem = "finish_reason " + finish;
+  completion.is_cut = is_truncation(finish);
   is_filtered_ = finish == "content_filter";
   has_nameless_call_ = finish == "tool_calls" || finish == "function_call";
-  has_ended_turn_ = has_ended_turn_ || (part.of.is_object() && ends_turn(finish));
+  has_ended_turn_ = has_ended_turn_ || (part.node.is_object() && ends_turn(finish));
 }
 
 void AnswerReader::read_block(const Event& block, std::string& text) {
   block_type_ = block.string("type");
-  parts_.push_back(block.of);
+  parts_.push_back(block.node);
   if (block_type_ == "text") text += block.string("text");
   if (block_type_ != "tool_use") return;
   const json& input = block["input"];
@@ -269,18 +270,18 @@ void AnswerReader::read_message(const Event& event, std::string& text) {
     text += delta.string("text");
     if (block_type_ == "tool_use") completion.calls.back().arguments += delta.string("partial_json");
     extend_part(delta);
-  } else if (type == "message") {  // the whole answer at once
+  } else if (type == "message") {  // The whole answer at once.
     for (const json& block : event["content"]) read_block(Event(block), text);
   }
   count(event.at("usage"));
   count(event.at("message").at("usage"));
-  is_whole_ = is_whole_ || type == "message_stop" || type == "message";
-  const Event about = type == "message" ? event : event.at("delta");
-  if (const std::string id = about.at("container").string("id"); !id.empty()) container = id;
-  const std::string stop = about.string("stop_reason");
+  is_complete_ = is_complete_ || type == "message_stop" || type == "message";
+  const Event details = type == "message" ? event : event.at("delta");
+  if (const std::string id = details.at("container").string("id"); !id.empty()) container = id;
+  const std::string stop = details.string("stop_reason");
   if (stop.empty()) return;
   is_paused_ = stop == "pause_turn";
-  completion.is_cut = cuts_answer(stop);
+  completion.is_cut = is_truncation(stop);
   if (stop == "refusal") refusal_ = "it gives no reason";
   has_ended_turn_ = ends_turn(stop) && (type != "message" || event["content"].is_array());
 }

@@ -1,5 +1,5 @@
-// Takes a model's answer out of what its server sends: events as they come, or one JSON object. It knows the forms of
-// OpenAI's chat completions and of Anthropic's messages by what is in them.
+// Parses a model server's response, which is either a stream of server-sent events or one JSON object. The format,
+// OpenAI's chat completions or Anthropic's messages, is detected from the content.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -11,8 +11,8 @@
 
 namespace workloads::agents {
 
-// What a server says in an error: {"error": {"message": ..., "param": ...}}, or anything. `part` is the member of the
-// request that it's about, "" if the server doesn't tell.
+// A server's error response, usually {"error": {"message": ..., "param": ...}}. `part` is the request parameter that
+// caused the error, or "" if the server doesn't name it.
 struct ServerError {
   explicit ServerError(const std::string& body);
   std::string text, part;
@@ -20,51 +20,51 @@ struct ServerError {
 
 class AnswerReader {
  public:
-  // `begun`: the parts of another reader, if Anthropic's server had paused and now sends the rest of its turn.
-  explicit AnswerReader(nlohmann::json begun = nlohmann::json::array()) : parts_(std::move(begun)) {}
-  // Returns the text that is new.
+  // If Anthropic's server paused and now sends the rest of its turn, pass the parts() of the previous parser.
+  explicit AnswerReader(nlohmann::json earlier_parts = nlohmann::json::array()) : parts_(std::move(earlier_parts)) {}
+  // Consumes more of the response, and returns the new text.
   std::string read(const std::string& bytes);
-  // The answer has ended. A server that doesn't stream sends one JSON object; returns its text.
+  // Call this at the end of the response. If the server didn't stream, returns the text of its single JSON object.
   std::string end();
 
-  bool is_whole() const { return is_whole_; }
-  // It's neither events nor the beginning of an object, but a page to sign in, say; plain() is what it said.
+  bool is_whole() const { return is_complete_; }
+  // Returns whether the response is neither events nor partial JSON, e.g. a login page. plain() returns its content.
   bool is_foreign() const;
   const std::string& plain() const { return plain_; }
-  // Why a whole answer can't be used, or "". An empty one can if the model has ended its turn: it has nothing to add.
-  // `has_tools`: the model was offered some.
+  // Returns why a complete answer is unusable, or "". An empty answer is valid if the model ended its turn normally.
+  // `has_tools` is whether the model was offered tools.
   std::string why_none(bool has_tools) const;
-  // For Completion::thoughts.
+  // Returns the value for Completion::thoughts.
   std::string thoughts() const;
-  // Anthropic's server pauses a long turn in which it runs tools itself. It continues if it gets the parts back, and
-  // the container in which these tools run.
+  // Anthropic's server pauses long turns in which it runs tools itself. To continue, it needs the parts so far, and the
+  // container in which those tools run.
   bool is_paused() const { return is_paused_ && completion.calls.empty(); }
   const nlohmann::json& parts() const { return parts_; }
 
   Completion completion;
-  std::string container;  // its id, "" if there is none
-  std::string problem;    // that it told instead of an answer, and its status
+  std::string container;  // The container's ID, or "" if there is none.
+  std::string problem;  // The error that the server sent instead of an answer; `status` is its code.
   int status = 0;
 
  private:
   struct Event;
-  void take_event(std::string data, std::string& text);  // if it ends with half of a character, reads it later
+  void take_event(std::string data, std::string& text);  // Defers an event that ends in a high surrogate.
   void read_event(std::string_view data, std::string& text);
-  void read_choice(const Event& event, std::string& text);   // of chat completions
-  void read_message(const Event& event, std::string& text);  // of Anthropic's
-  void read_block(const Event& block, std::string& text);    // a part of that
-  void extend_part(const Event& delta);                      // the last one
+  void read_choice(const Event& event, std::string& text);  // OpenAI's format.
+  void read_message(const Event& event, std::string& text);  // Anthropic's format.
+  void read_block(const Event& block, std::string& text);  // One content block of Anthropic's format.
+  void extend_part(const Event& delta);  // Appends to the last block.
   ToolCall& call_of(const ToolCall& piece, std::int64_t index);
 
-  std::string rest_;   // the beginning of a line
-  std::string cut_;    // an event that ends with half of a character
-  std::string plain_;  // lines that are no events
+  std::string partial_line_;
+  std::string split_event_;  // An event that ends in a high surrogate.
+  std::string plain_;  // The lines that aren't events.
   std::string refusal_;
-  std::vector<std::int64_t> indexes_;  // of completion.calls, as the server counts
-  std::string block_type_;             // of the part that Anthropic's server is sending
-  nlohmann::json thoughts_;            // members of a chat's message
-  nlohmann::json parts_;               // of Anthropic's
-  bool is_whole_ = false, is_filtered_ = false, has_events_ = false, has_nameless_call_ = false;
+  std::vector<std::int64_t> indexes_;  // The server's index for each of completion.calls.
+  std::string block_type_;  // The type of Anthropic's current content block.
+  nlohmann::json thoughts_;  // The reasoning members of an OpenAI message.
+  nlohmann::json parts_;  // Anthropic's content blocks.
+  bool is_complete_ = false, is_filtered_ = false, has_events_ = false, has_nameless_call_ = false;
   bool has_ended_turn_ = false, is_paused_ = false;
 };
 

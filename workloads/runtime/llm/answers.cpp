@@ -10,16 +10,16 @@ Answers::Wish::Wish(Answers& answers, std::string question, Address agent)
   answers_.wishes_[question_].push_back(this);
 }
 
-// The next one is woken, and is the first now.
+// Wakes the next waiter, which may now be the first.
 Answers::Wish::~Wish() {
   const std::lock_guard lock(answers_.mutex_);
   const auto found = answers_.wishes_.find(question_);
   if (found == answers_.wishes_.end()) return;
-  std::vector<Wish*>& wishes = found->second;
-  std::erase(wishes, this);
-  if (wishes.empty()) {
+  std::vector<Wish*>& waiters = found->second;
+  std::erase(waiters, this);
+  if (waiters.empty()) {
     answers_.wishes_.erase(found);
-  } else if (const Wish& next = *wishes.front(); next.ticket_ != 0) {
+  } else if (const Wish& next = *waiters.front(); next.ticket_ != 0) {
     answers_.core_.wake(next.agent_, next.ticket_);
   }
 }
@@ -41,13 +41,13 @@ void Answers::Wish::finish(const std::optional<Completion>& answer, const std::e
   const std::lock_guard lock(answers_.mutex_);
   const auto found = answers_.wishes_.find(question_);
   if (found == answers_.wishes_.end()) return;
-  const std::vector<Wish*> wishes = std::move(found->second);
-  answers_.wishes_.erase(found);  // who comes later begins anew
-  for (Wish* wish : wishes) {
-    if (wish == this) continue;
-    wish->answer_ = answer;
-    wish->failure_ = failure;
-    answers_.core_.wake(wish->agent_, wish->ticket_);
+  const std::vector<Wish*> waiters = std::move(found->second);
+  answers_.wishes_.erase(found);  // An agent that asks later starts a new request.
+  for (Wish* waiter : waiters) {
+    if (waiter == this) continue;
+    waiter->answer_ = answer;
+    waiter->failure_ = failure;
+    answers_.core_.wake(waiter->agent_, waiter->ticket_);
   }
 }
 

@@ -1,4 +1,4 @@
-// Who asks what at the moment, so that equal questions at the same time are asked once, and the answers that are kept.
+// Caches a model's answers, and tracks pending questions so that identical concurrent ones are sent only once.
 #pragma once
 
 #include <atomic>
@@ -12,18 +12,18 @@ namespace workloads::agents {
 
 class Answers {
  public:
-  Answers(Core& core, const std::string& path, std::uint64_t most_bytes) : core_(core), file(path, most_bytes) {}
+  Answers(Core& core, const std::string& path, std::uint64_t max_bytes) : core_(core), file(path, max_bytes) {}
 
-  // An agent that wants an answer. The first one gets it for all, and if it ends without one, another takes its place.
+  // One agent's pending request. The first agent fetches the answer for all; if it ends early, the next takes over.
   class Wish {
    public:
     Wish(Answers& answers, std::string question, Address agent);
     ~Wish();
     Wish(const Wish&) = delete;
 
-    // Whether to get the answer. Otherwise wait for this ticket, and look at answer() then.
+    // Returns whether this agent must fetch the answer. Otherwise it should wait for `ticket`, and then call answer().
     bool is_first(std::uint64_t ticket);
-    // Throws what the first one has failed with.
+    // Rethrows the exception with which the first agent failed.
     std::optional<Completion> answer() const;
     void finish(const Completion& answer) { finish(answer, nullptr); }
     void fail(const std::exception_ptr& failure) { finish(std::nullopt, failure); }
@@ -42,11 +42,12 @@ class Answers {
 
  private:
   Core& core_;
-  mutable std::mutex mutex_;  // of what follows, and of all wishes
+  mutable std::mutex mutex_;  // Guards `wishes_`, and the members of every Wish.
   std::unordered_map<std::string, std::vector<Wish*>> wishes_;
 
  public:
   AnswerFile file;
+  // The counters for CacheStats: all questions, hits in the file, shared requests, and saved tokens.
   std::atomic<std::uint64_t> asked{0}, kept{0}, joined{0}, saved_tokens{0};
 };
 

@@ -14,26 +14,27 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::uint64_t bytes_per_token = 4;  // of English text, roughly
+constexpr std::uint64_t bytes_per_token = 4;  // A rough figure for English text.
 constexpr const char* outcome_unknown =
     "This call was interrupted, so nobody knows whether it was carried out. It was not repeated.";
-constexpr const char* given_up = "Nobody waited for the result of this call.";
+constexpr const char* abandoned_call = "Nobody waited for the result of this call.";
 
-std::string beginning_of(std::string text, std::size_t most) {
-  if (most == 0 || text.size() <= most) return text;
-  const std::string all = std::to_string(text.size());
-  while (most > 0 && (static_cast<unsigned char>(text[most]) & 0xc0) == 0x80) --most;  // not within a character
-  text.resize(most);
-  return text + "\n[These are the first " + std::to_string(most) + " of " + all + " bytes. Ask for less.]";
+std::string truncate_result(std::string text, std::size_t max_bytes) {
+  if (max_bytes == 0 || text.size() <= max_bytes) return text;
+  const std::string total = std::to_string(text.size());
+  // Keeps UTF-8 characters whole.
+  while (max_bytes > 0 && (static_cast<unsigned char>(text[max_bytes]) & 0xc0) == 0x80) --max_bytes;
+  text.resize(max_bytes);
+  return text + "\n[These are the first " + std::to_string(max_bytes) + " of " + total + " bytes. Ask for less.]";
 }
 
-// One row of the record. Results and the beginnings of calls belong to the answer before them.
+// One row of the saved record. Results and started calls refer to the preceding answer.
 struct Step {
   enum Kind { question, answer, begun, result } kind = question;
-  Said said;
-  std::uint64_t tokens = 0;        // of an answer
-  std::vector<std::size_t> calls;  // that have begun, or the one that has this result
-  std::string key;                 // of the first question: no other conversation has it
+  Said message;
+  std::uint64_t tokens = 0;  // The cost of an answer.
+  std::vector<std::size_t> calls;  // The calls that started, or the one that this result belongs to.
+  std::string key;  // Set in the first question, and unique to this conversation.
 };
 
 std::string new_key() {
@@ -41,12 +42,12 @@ std::string new_key() {
   return "-" + std::to_string((std::uint64_t(random()) << 32) | random());
 }
 
-// As steps are saved: bytes that aren't UTF-8 are replaced.
-std::string json_of(const json& row) { return row.dump(-1, ' ', false, json::error_handler_t::replace); }
+// Serialises a row, and replaces bytes that aren't valid UTF-8.
+std::string dump_row(const json& row) { return row.dump(-1, ' ', false, json::error_handler_t::replace); }
 
-std::string text_of(const Step& step) {
+std::string serialise_step(const Step& step) {
   json row = json::object();
-  const std::string& text = step.said.text;
+  const std::string& text = step.message.text;
   switch (step.kind) {
     case Step::question:
       row["question"] = text;
@@ -55,8 +56,8 @@ std::string text_of(const Step& step) {
     case Step::answer:
       row["answer"] = text;
       row["tokens"] = step.tokens;
-      if (!step.said.thoughts.empty()) row["thoughts"] = step.said.thoughts;
-      for (const ToolCall& call : step.said.calls)
+      if (!step.message.thoughts.empty()) row["thoughts"] = step.message.thoughts;
+      for (const ToolCall& call : step.message.calls)
         row["calls"].push_back({{"id", call.id}, {"name", call.name}, {"arguments", call.arguments}});
       break;
     case Step::begun:
@@ -65,31 +66,31 @@ std::string text_of(const Step& step) {
     case Step::result:
       row["result"] = text;
       row["call"] = step.calls.front();
-      if (step.said.is_failure) row["is_failure"] = true;
+      if (step.message.is_failure) row["is_failure"] = true;
   }
-  return json_of(row);
+  return dump_row(row);
 }
 
-Step step_of(const std::string& text) {
+Step parse_step(const std::string& text) {
   const json row = json::parse(text);
   Step step;
   if (row.contains("question")) {
-    step.said = {"user", row["question"]};
+    step.message = {"user", row["question"]};
     step.key = row.value("key", "");
   } else if (row.contains("answer")) {
     step.kind = Step::answer;
-    step.said = {"assistant", row["answer"]};
-    step.said.thoughts = row.value("thoughts", "");
+    step.message = {"assistant", row["answer"]};
+    step.message.thoughts = row.value("thoughts", "");
     step.tokens = row.value("tokens", std::uint64_t(0));
     for (const json& call : row.value("calls", json::array()))
-      step.said.calls.push_back({call.at("id"), call.at("name"), call.at("arguments")});
+      step.message.calls.push_back({call.at("id"), call.at("name"), call.at("arguments")});
   } else if (row.contains("begun")) {
     step.kind = Step::begun;
     row["begun"].get_to(step.calls);
   } else {
     step.kind = Step::result;
-    step.said = {"tool", row.at("result")};
-    step.said.is_failure = row.value("is_failure", false);
+    step.message = {"tool", row.at("result")};
+    step.message.is_failure = row.value("is_failure", false);
     step.calls = {row.at("call")};
   }
   return step;
@@ -98,13 +99,13 @@ Step step_of(const std::string& text) {
 }  // namespace
 
 struct Conversation::Parts {
-  Parts(Context& agent, LanguageModel asked, ConversationPlan wanted)
-      : self(agent), model(std::move(asked)), plan(std::move(wanted)) {
+  Parts(Context& agent, LanguageModel language_model, ConversationPlan options)
+      : self(agent), model(std::move(language_model)), plan(std::move(options)) {
     record = plan.record.empty() ? self.life().record : plan.record;
     for (Tool& tool : plan.tools) {
       const std::string& name = tool.definition.name;
-      const auto is_odd = [](unsigned char c) { return std::isalnum(c) == 0 && c != '_' && c != '-'; };
-      if (name.empty() || std::any_of(name.begin(), name.end(), is_odd))
+      const auto is_invalid = [](unsigned char c) { return std::isalnum(c) == 0 && c != '_' && c != '-'; };
+      if (name.empty() || std::any_of(name.begin(), name.end(), is_invalid))
         throw std::invalid_argument("a tool's name has letters, digits, _ and -, and not '" + name + "'");
       if (find(name)) throw std::invalid_argument("two tools are called " + name + "; change one's definition.name");
       prompt.tools.push_back(tool.definition);
@@ -121,23 +122,23 @@ struct Conversation::Parts {
     return nullptr;
   }
 
-  // Brings what is said up to date with a step that is saved.
+  // Updates the messages with a step that has been saved.
   void apply(Step step);
-  void add(Said one, std::uint64_t tokens) {
-    said.push_back(std::move(one));
+  void add(Said entry, std::uint64_t tokens) {
+    messages.push_back(std::move(entry));
     costs.push_back(tokens);
   }
   bool has_open_calls() const { return !calls.empty(); }
-  bool is_answered() const { return !said.empty() && said.back().role == "assistant" && !has_open_calls(); }
-  // The place of the next question, from `place` on.
-  std::size_t question_from(std::size_t place) const {
-    while (place < said.size() && said[place].role != "user") ++place;
-    return place;
+  bool is_answered() const { return !messages.empty() && messages.back().role == "assistant" && !has_open_calls(); }
+  // Returns the index of the first question at or after `position`.
+  std::size_t question_from(std::size_t position) const {
+    while (position < messages.size() && messages[position].role != "user") ++position;
+    return position;
   }
   void check(const Limits& limits) const;
 
   void clear() {
-    said.clear();
+    messages.clear();
     costs.clear();
     calls.clear();
     rows = 0;
@@ -145,7 +146,7 @@ struct Conversation::Parts {
   Task<> read();
   Task<> save(std::vector<Step> steps);
   Task<Records::Saved> wait_for(std::uint64_t ticket);
-  Task<> run_calls(TimeLeft time);
+  Task<> run_calls(TimeLeft deadline);
 
   Context& self;
   LanguageModel model;
@@ -153,17 +154,17 @@ struct Conversation::Parts {
   std::string record, key;
   std::vector<std::shared_ptr<const Tool>> tools;
   Prompt prompt;
-  std::vector<Said> said;
-  std::vector<std::uint64_t> costs;  // in tokens, of each
-  std::size_t next = 0;              // where the next question is, or comes to
-  std::uint64_t rows = 0;            // of the record
-  bool is_read = false;
+  std::vector<Said> messages;
+  std::vector<std::uint64_t> costs;  // The tokens of each message.
+  std::size_t next = 0;  // The index that the next question has, or will have.
+  std::uint64_t rows = 0;  // The number of steps in the record.
+  bool is_loaded = false;
 
-  // Of the last answer, until all of them have a result.
+  // The state of the last answer's tool calls, until all of them have a result.
   struct Call {
     bool has_begun = false;
     std::optional<Said> result;
-    Address agent = nobody;  // that carries it out, or did so before ask() threw
+    Address agent = nobody;  // The agent that runs it, or that did before ask() threw.
   };
   std::vector<Call> calls;
 };
@@ -173,24 +174,24 @@ void Conversation::Parts::apply(Step step) {
   switch (step.kind) {
     case Step::question:
     case Step::answer: {
-      // A model wants a result for each call.
-      const std::vector<ToolCall> asked = has_open_calls() ? said.back().calls : std::vector<ToolCall>();
-      for (std::size_t i = 0; i < asked.size(); ++i)
-        add(calls[i].result.value_or(Said{"tool", given_up, {}, asked[i].id, true}), 0);
+      // Models require a result for every call.
+      const std::vector<ToolCall> requested = has_open_calls() ? messages.back().calls : std::vector<ToolCall>();
+      for (std::size_t i = 0; i < requested.size(); ++i)
+        add(calls[i].result.value_or(Said{"tool", abandoned_call, {}, requested[i].id, true}), 0);
       calls.clear();
-      if (said.empty()) key = step.key;
-      if (step.kind == Step::answer) calls.resize(step.said.calls.size());
-      return add(std::move(step.said), step.tokens);
+      if (messages.empty()) key = step.key;
+      if (step.kind == Step::answer) calls.resize(step.message.calls.size());
+      return add(std::move(step.message), step.tokens);
     }
     case Step::begun:
       for (const std::size_t call : step.calls) calls.at(call).has_begun = true;
       return;
     case Step::result:
       const std::size_t call = step.calls.front();
-      step.said.call_id = said.back().calls.at(call).id;
-      calls.at(call).result = std::move(step.said);
-      if (!std::all_of(calls.begin(), calls.end(), [](const Call& one) { return one.result.has_value(); })) return;
-      for (Call& one : std::exchange(calls, {})) add(std::move(*one.result), 0);
+      step.message.call_id = messages.back().calls.at(call).id;
+      calls.at(call).result = std::move(step.message);
+      if (!std::all_of(calls.begin(), calls.end(), [](const Call& entry) { return entry.result.has_value(); })) return;
+      for (Call& entry : std::exchange(calls, {})) add(std::move(*entry.result), 0);
   }
 }
 
@@ -202,97 +203,97 @@ Task<Records::Saved> Conversation::Parts::wait_for(std::uint64_t ticket) {
 }
 
 Task<> Conversation::Parts::read() {
-  if (is_read) co_return;
+  if (is_loaded) co_return;
   if (!record.empty()) {
     const std::uint64_t ticket = self.new_ticket();
     self.core().service<Records>()->read_steps(record, self.address(), ticket);
     const Records::Saved saved = co_await wait_for(ticket);
     try {
-      for (const std::string& row : saved.steps) apply(step_of(row));
+      for (const std::string& row : saved.steps) apply(parse_step(row));
     } catch (const std::exception& e) {
       clear();
       throw std::runtime_error("the record '" + record + "' is damaged (" + e.what() +
                                "); use another record, or forget() this one");
     }
   }
-  is_read = true;
+  is_loaded = true;
 }
 
 Task<> Conversation::Parts::save(std::vector<Step> steps) {
   if (!record.empty()) {
     std::vector<std::string> texts;
-    for (const Step& step : steps) texts.push_back(text_of(step));
+    for (const Step& step : steps) texts.push_back(serialise_step(step));
     const std::uint64_t ticket = self.new_ticket();
     self.core().service<Records>()->append({record, rows, std::move(texts)}, self.address(), ticket);
     co_await wait_for(ticket);
   }
-  std::vector<Said> told;
+  std::vector<Said> new_messages;
   for (Step& step : steps) {
-    if (plan.on_step && (step.kind == Step::answer || step.kind == Step::result)) told.push_back(step.said);
+    if (plan.on_step && (step.kind == Step::answer || step.kind == Step::result)) new_messages.push_back(step.message);
     apply(std::move(step));
   }
-  for (const Said& one : told) plan.on_step(one);  // after all were applied: it may throw
+  for (const Said& entry : new_messages) plan.on_step(entry);  // Last, because it may throw.
 }
 
-Task<> Conversation::Parts::run_calls(TimeLeft time) {
-  const std::vector<ToolCall> asked = said.back().calls;
+Task<> Conversation::Parts::run_calls(TimeLeft deadline) {
+  const std::vector<ToolCall> requested = messages.back().calls;
   std::vector<Step> steps;
   std::vector<std::pair<std::size_t, std::shared_ptr<const Tool>>> to_run;
-  Step begins;
-  begins.kind = Step::begun;
-  const auto result = [this, &asked](std::size_t call, std::string text, bool is_failure) {
+  Step start_step;
+  start_step.kind = Step::begun;
+  const auto result = [this, &requested](std::size_t call, std::string text, bool is_failure) {
     Step step;
     step.kind = Step::result;
-    text = (is_failure ? "Error: " : "") + beginning_of(std::move(text), plan.result_bytes);
-    step.said = {"tool", std::move(text), {}, asked[call].id, is_failure};
+    text = (is_failure ? "Error: " : "") + truncate_result(std::move(text), plan.result_bytes);
+    step.message = {"tool", std::move(text), {}, requested[call].id, is_failure};
     step.calls = {call};
     return step;
   };
-  for (std::size_t i = 0; i < asked.size(); ++i) {
+  for (std::size_t i = 0; i < requested.size(); ++i) {
     if (calls[i].result) continue;
-    const std::shared_ptr<const Tool> tool = find(asked[i].name);
+    const std::shared_ptr<const Tool> tool = find(requested[i].name);
     if (!tool) {
       std::string names;
-      for (const auto& one : tools) names += (names.empty() ? "" : ", ") + one->definition.name;
-      steps.push_back(result(i, "there is no tool " + asked[i].name + "; there are " + names, true));
+      for (const auto& entry : tools) names += (names.empty() ? "" : ", ") + entry->definition.name;
+      steps.push_back(result(i, "there is no tool " + requested[i].name + "; there are " + names, true));
     } else if (calls[i].has_begun && !tool->plan.repeatable) {
       steps.push_back(result(i, outcome_unknown, true));
     } else {
       to_run.emplace_back(i, tool);
-      if (!tool->plan.repeatable) begins.calls.push_back(i);
+      if (!tool->plan.repeatable) start_step.calls.push_back(i);
     }
   }
-  if (!steps.empty()) co_await save(std::move(steps));  // on_step may throw, and no call has begun
-  if (!begins.calls.empty()) {
+  if (!steps.empty()) co_await save(std::move(steps));  // If on_step throws, no call has started.
+  if (!start_step.calls.empty()) {
     steps.clear();
-    steps.push_back(std::move(begins));
+    steps.push_back(std::move(start_step));
     co_await save(std::move(steps));
   }
-  for (const auto& one : to_run) calls[one.first].has_begun = false;  // that's saved, but they begin below
-  if (self.is_dismissed() || time.is_over()) co_return;               // answer() throws
+  for (const auto& entry : to_run) calls[entry.first].has_begun = false;  // Saved as started, but they start below.
+  if (self.is_dismissed() || deadline.is_over()) co_return;  // The caller, answer(), throws.
 
   ToolCalls running(self);
-  const std::string place = record + key + "/" + std::to_string(said.size() - 1) + "/";
+  const std::string record_prefix = record + key + "/" + std::to_string(messages.size() - 1) + "/";
   for (auto& [call, tool] : to_run) {
-    std::string its_record = record.empty() ? "" : place + std::to_string(call);
+    std::string call_record = record.empty() ? "" : record_prefix + std::to_string(call);
     Address& agent = calls[call].agent;
-    agent = running.begin(call, std::move(tool), asked[call].arguments, std::move(its_record), agent);
+    agent = running.begin(call, std::move(tool), requested[call].arguments, std::move(call_record), agent);
     calls[call].has_begun = true;
   }
   while (!running.are_done()) {
-    std::vector<ToolCalls::Result> results = co_await running.next(time.left());
+    std::vector<ToolCalls::Result> results = co_await running.next(deadline.left());
     if (results.empty()) throw LimitReached("the time for this question is over, and tools still run (Limits::time)");
-    std::vector<Step> done;
-    for (ToolCalls::Result& one : results) done.push_back(result(one.call, std::move(one.text), one.is_failure));
-    co_await save(std::move(done));
+    std::vector<Step> finished;
+    for (ToolCalls::Result& entry : results) finished.push_back(result(entry.call, std::move(entry.text), entry.is_failure));
+    co_await save(std::move(finished));
   }
 }
 
 void Conversation::Parts::check(const Limits& limits) const {
   int steps = 0;
   std::uint64_t tokens = 0;
-  for (std::size_t i = next; i < said.size(); ++i) {
-    steps += said[i].role == "assistant";
+  for (std::size_t i = next; i < messages.size(); ++i) {
+    steps += messages[i].role == "assistant";
     tokens += costs[i];
   }
   if (steps >= limits.steps)
@@ -308,86 +309,86 @@ Conversation::Conversation(Context& self, LanguageModel model, ConversationPlan 
 Conversation::~Conversation() = default;
 
 const Limits& Conversation::limits() const { return parts_->plan.limits; }
-const std::vector<Said>& Conversation::said() const { return parts_->said; }
+const std::vector<Said>& Conversation::said() const { return parts_->messages; }
 
 std::uint64_t Conversation::tokens() const {
   std::uint64_t sum = 0;
-  for (const std::uint64_t one : parts_->costs) sum += one;
+  for (const std::uint64_t entry : parts_->costs) sum += entry;
   return sum;
 }
 
 Task<std::string> Conversation::answer(std::string question, Limits limits) {
   Parts& p = *parts_;
-  const TimeLeft time(limits.time);
-  question = as_utf8(question);  // the next process compares it with what was saved
+  const TimeLeft deadline(limits.time);
+  question = as_utf8(question);  // A later process compares it with the saved text.
   co_await p.read();
   const std::size_t after = p.question_from(p.next + 1);
-  const bool is_last = after >= p.said.size();
-  const bool is_there = p.next < p.said.size() && p.said[p.next].text == question;
-  if (!is_there && p.next < p.said.size() && !(is_last && !p.is_answered()))
-    throw std::logic_error("the record '" + p.record + "' has '" + p.said[p.next].text + "' where '" + question +
+  const bool is_last = after >= p.messages.size();
+  const bool is_saved = p.next < p.messages.size() && p.messages[p.next].text == question;
+  if (!is_saved && p.next < p.messages.size() && !(is_last && !p.is_answered()))
+    throw std::logic_error("the record '" + p.record + "' has '" + p.messages[p.next].text + "' where '" + question +
                            "' is asked; use another record, forget() this one, or go_to_end() first");
-  if (is_there && !is_last) {  // answered by an earlier process, or given up
-    const Said& last = p.said[after - 1];
+  if (is_saved && !is_last) {  // An earlier process answered or abandoned it.
+    const Said& last = p.messages[after - 1];
     p.next = after;
     if (last.role != "assistant") throw ModelError("there was no answer to '" + question + "' before", 0);
     co_return last.text;
   }
-  if (!is_there) {
-    Step asks;
-    asks.said = {"user", question};
-    if (p.said.empty()) asks.key = new_key();
+  if (!is_saved) {
+    Step question_step;
+    question_step.message = {"user", question};
+    if (p.messages.empty()) question_step.key = new_key();
     std::vector<Step> steps;
-    steps.push_back(std::move(asks));
+    steps.push_back(std::move(question_step));
     co_await p.save(std::move(steps));
-    p.next = p.said.size() - 1;
+    p.next = p.messages.size() - 1;
   }
 
   while (!p.is_answered()) {
-    if (time.is_over()) throw LimitReached("the time for this question is over (Limits::time)");
+    if (deadline.is_over()) throw LimitReached("the time for this question is over (Limits::time)");
     if (p.has_open_calls()) {
       if (p.self.is_dismissed()) throw ModelError("the agent is asked to end, so no tool is called", 0);
-      co_await p.run_calls(time);
+      co_await p.run_calls(deadline);
       continue;
     }
     p.check(limits);
-    p.prompt.said = p.said;
+    p.prompt.said = p.messages;
     if (!p.plan.instructions.empty()) p.prompt.said.insert(p.prompt.said.begin(), {"system", p.plan.instructions});
     Completion completion;
     try {
-      completion = co_await p.model.ask(p.self, p.prompt, time.left(), p.plan.hear);
+      completion = co_await p.model.ask(p.self, p.prompt, deadline.left(), p.plan.hear);
     } catch (const ModelError& e) {
-      if (!time.is_over() || p.self.is_dismissed()) throw;
+      if (!deadline.is_over() || p.self.is_dismissed()) throw;
       throw LimitReached(std::string("the time for this question is over (Limits::time): ") + e.what());
     }
     if (completion.is_cut)
       throw LimitReached("the answer is longer than " + std::to_string(p.prompt.tokens) +
                          " tokens; set ConversationPlan::answer_tokens higher");
-    Step answers;
-    answers.kind = Step::answer;
-    answers.tokens = completion.prompt_tokens + completion.answer_tokens;
-    if (answers.tokens == 0) {  // the server doesn't count
-      answers.tokens = completion.text.size() / bytes_per_token + 1;
-      for (const Said& one : p.prompt.said) answers.tokens += one.text.size() / bytes_per_token;
+    Step answer_step;
+    answer_step.kind = Step::answer;
+    answer_step.tokens = completion.prompt_tokens + completion.answer_tokens;
+    if (answer_step.tokens == 0) {  // The server doesn't report usage, so estimate it.
+      answer_step.tokens = completion.text.size() / bytes_per_token + 1;
+      for (const Said& entry : p.prompt.said) answer_step.tokens += entry.text.size() / bytes_per_token;
     }
-    answers.said = {"assistant", std::move(completion.text), std::move(completion.calls)};
-    answers.said.thoughts = std::move(completion.thoughts);
+    answer_step.message = {"assistant", std::move(completion.text), std::move(completion.calls)};
+    answer_step.message.thoughts = std::move(completion.thoughts);
     std::vector<Step> steps;
-    steps.push_back(std::move(answers));
+    steps.push_back(std::move(answer_step));
     co_await p.save(std::move(steps));
   }
-  p.next = p.said.size();
-  co_return p.said.back().text;
+  p.next = p.messages.size();
+  co_return p.messages.back().text;
 }
 
 Task<std::optional<std::string>> Conversation::go_to_end() {
   Parts& p = *parts_;
   co_await p.read();
-  p.next = p.said.size();
-  if (p.said.empty() || p.is_answered()) co_return std::nullopt;
-  while (p.said[--p.next].role != "user") {
+  p.next = p.messages.size();
+  if (p.messages.empty() || p.is_answered()) co_return std::nullopt;
+  while (p.messages[--p.next].role != "user") {
   }
-  co_return p.said[p.next].text;
+  co_return p.messages[p.next].text;
 }
 
 Task<> Conversation::forget() {
@@ -399,7 +400,7 @@ Task<> Conversation::forget() {
   }
   p.clear();
   p.next = 0;
-  p.is_read = true;
+  p.is_loaded = true;
 }
 
 }  // namespace workloads::agents

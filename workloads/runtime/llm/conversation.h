@@ -1,59 +1,59 @@
-// A conversation with a language model that may call tools (tool.h), until it answers.
+// A conversation with a language model, which may call tools (tool.h) before it answers.
 //
 //   Agent assistant(Context& self, LanguageModel model, std::vector<Tool> tools) {
-//     Conversation talk(self, model, {.instructions = "You run a tea shop.", .tools = tools});
-//     std::cout << co_await talk.ask("Is it cold enough in Oslo to sell more tea?") << '\n';
+//     Conversation conversation(self, model, {.instructions = "You run a tea shop.", .tools = tools});
+//     std::cout << co_await conversation.ask("Is it cold enough in Oslo to sell more tea?") << '\n';
 //   }
 //
 //   system.spawn({.record = "oslo"}, assistant, model, tools);
 //
-// Every answer, call and result is saved under the agent's record (Care::record, in the file Plan::records) before the
-// next step begins. So if the program is killed, start it again with the same agents: they ask the same questions, get
-// what was saved at once, and go on from there. Without a record, nothing is saved.
+// Every answer, call and result is saved under the agent's record (SpawnOptions::record, in the file
+// SystemOptions::records) before the next step starts. If the program is killed, restart it with the same agents: they
+// ask the same questions, get the saved answers at once, and continue from there. Without a record, nothing is saved.
 #pragma once
 
 #include "workloads/runtime/llm/tool.h"
 
 namespace workloads::agents {
 
-// What one question may take. Steps and tokens that were saved by an earlier process count, and time doesn't.
+// The limits for one question. Steps and tokens that an earlier process saved count, but its time doesn't.
 struct Limits {
-  int steps = 50;            // answers of the model, those that call tools included
-  std::uint64_t tokens = 0;  // that the model reads and writes, all steps together; 0: no limit
+  int steps = 50;  // The model's answers, including those that call tools.
+  std::uint64_t tokens = 0;  // Input and output tokens of all steps together; 0 means no limit.
   Duration time = forever;
 };
 
 struct ConversationPlan {
-  std::string instructions = {};  // what the model hears first, as "system"
+  std::string instructions = {};  // The system prompt.
   std::vector<Tool> tools = {};
   Limits limits = {};
-  std::uint64_t answer_tokens = 4096;  // of each answer, at most
-  std::string settings = {};           // further members of the request, as Prompt::settings
-  // What these throw, ask() throws.
-  LanguageModel::Hear hear = {};                       // gets each piece of text as it comes
-  std::function<void(const Said& step)> on_step = {};  // gets each answer and result that is new, once it's saved
-  std::string record = {};                             // instead of Care::record, if an agent has several conversations
-  // How much of a tool's result the model gets, at most; 0: no limit. If there's more, it hears how much. A result
-  // that's too long for the model would end the conversation, because it's sent again with every question.
+  std::uint64_t answer_tokens = 4096;  // The maximum length of each answer.
+  std::string settings = {};  // Extra members of the request, as in Prompt::settings.
+  // An exception from either callback propagates out of ask().
+  LanguageModel::Hear hear = {};  // Called with each piece of streamed text.
+  std::function<void(const Said& step)> on_step = {};  // Called with each new answer and result, once saved.
+  std::string record = {};  // Overrides SpawnOptions::record, for agents with several conversations.
+  // Longer tool results are truncated, with a note of their full size; 0 means no limit. A result that is too long for
+  // the model would end the conversation, because it's sent again with every question.
   std::size_t result_bytes = 400'000;
 };
 
-// One of Limits was reached. What was said until then is kept: ask the same question again with higher limits, or
-// another one.
+// Thrown if one of the Limits is reached. The messages so far are kept, so you can ask the same question again with
+// higher limits, or ask another one.
 struct LimitReached : ModelError {
   explicit LimitReached(const std::string& why) : ModelError(why, 0) {}
 };
 
 class Conversation {
  public:
-  // Throws std::invalid_argument if two tools have the same name. `self` outlives it.
-  Conversation(Context& self, LanguageModel model, ConversationPlan plan = {});
+  // Throws std::invalid_argument if two tools have the same name. `self` must outlive the conversation.
+  Conversation(Context& self, LanguageModel model, ConversationPlan options = {});
   ~Conversation();
   Conversation(const Conversation&) = delete;
 
-  // Returns the model's answer, "" if it has nothing to add. Throws ModelError if there is none, LimitReached, and
-  // std::logic_error if this question differs from the one that was saved in its place. After an error, the same
-  // question goes on where it was.
+  // Returns the model's answer, or "" if it has nothing to add. Throws ModelError if there is no answer, LimitReached,
+  // or std::logic_error if a different question was saved at this position. After an error, asking the same question
+  // again continues where it stopped.
   Task<std::string> ask(std::string question) {
     braces::own(question);
     return answer(std::move(question), limits());
@@ -62,14 +62,14 @@ class Conversation {
     braces::own(question);
     return answer(std::move(question), limits);
   }
-  // For people who go on with an earlier conversation, and don't repeat its questions: the next ask() comes after all
-  // that was said. A question that has no answer is returned; ask it again to get one.
+  // Skips to the end of a saved conversation, so that it can be continued without repeating its questions. If the last
+  // question is unanswered, returns it; ask it again to get the answer.
   Task<std::optional<std::string>> go_to_end();
 
-  // All that was said, without the instructions. Before the first ask() or go_to_end(), it's empty.
+  // Returns all messages except the system prompt. The list is empty before the first ask() or go_to_end().
   const std::vector<Said>& said() const;
-  std::uint64_t tokens() const;  // that all of it took
-  // Removes what was saved. The next question begins anew.
+  std::uint64_t tokens() const;  // The total of the whole conversation.
+  // Deletes the saved conversation, so that the next question starts a new one.
   Task<> forget();
 
  private:

@@ -1,4 +1,4 @@
-// Against a stand-in for a model's server, in which each answer follows from what was said.
+// These tests use a fake model server, whose answers are a function of the request.
 #include "workloads/runtime/llm/conversation.h"
 
 #include <gmock/gmock.h>
@@ -31,18 +31,18 @@ struct Weather {
 
 class Conversations : public ::testing::Test {
  protected:
-  using Talk = std::function<Task<>(Context& self, const LanguageModel& model)>;
-  // Runs an agent with the record "tea"; returns what it threw.
-  std::string run(const StandIn& server, const Talk& talk, const ModelPlan& plan = {}) {
+  using Script = std::function<Task<>(Context& self, const LanguageModel& model)>;
+  // Runs an agent with the record "tea", and returns the message of its exception, if any.
+  std::string run(const StandIn& server, const Script& script, const ModelPlan& options = {}) {
     std::string problem;
-    ModelPlan model_plan = plan;
-    model_plan.url = server.url();
-    model_plan.tries = 1;
+    ModelPlan model_options = options;
+    model_options.url = server.url();
+    model_options.tries = 1;
     System system({.records = folder + "/agents.db", .on_end = [](const Ended&) {}});
-    const LanguageModel model(system, model_plan);
+    const LanguageModel model(system, model_options);
     system.spawn({.record = "tea"}, [&](Context& self) -> Agent {
       try {
-        co_await talk(self, model);
+        co_await script(self, model);
       } catch (const std::exception& e) {
         problem = e.what();
       }
@@ -55,7 +55,7 @@ class Conversations : public ::testing::Test {
     return {
         tool("weather", "Tells the weather in a city.",
              [this](Context& self, City city) -> Task<Weather> {
-               ++weathers;
+               ++weather_calls;
                co_await self.sleep(1ms);
                if (city.name == "Nowhere") throw std::runtime_error("there is no such city");
                co_return Weather{"sunny in " + city.name, 21.5};
@@ -68,7 +68,7 @@ class Conversations : public ::testing::Test {
              }),
     };
   }
-  // What an earlier process has left.
+  // Writes steps to the record, as an earlier process would have.
   void save(const std::vector<std::string>& steps) {
     workloads::swarm::StateStore store(folder + "/agents.db");
     workloads::swarm::StepLog log(folder + "/agents.db");
@@ -83,7 +83,7 @@ class Conversations : public ::testing::Test {
   }
   const workloads::TemporaryFolder temporary;
   const std::string folder = temporary.path;
-  std::atomic<int> weathers{0}, orders{0};
+  std::atomic<int> weather_calls{0}, orders{0};
 };
 
 // Calls both tools at once, then one more, and answers.
@@ -99,13 +99,13 @@ TEST_F(Conversations, CallToolsUntilTheModelAnswers) {
   const StandIn server(shop);
   std::vector<std::string> steps;
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model,
+    Conversation conversation(self, model,
                       {.instructions = "You run a shop.", .tools = tools(), .on_step = [&](const Said& step) {
                          steps.push_back(step.role);
                        }});
-    const std::string answer = co_await talk.ask("Sell tea.");
+    const std::string answer = co_await conversation.ask("Sell tea.");
     EXPECT_EQ(answer, "All done.");
-    EXPECT_EQ(talk.tokens(), 45u);
+    EXPECT_EQ(conversation.tokens(), 45u);
   });
   EXPECT_EQ(problem, "");
   EXPECT_THAT(steps, ElementsAre("assistant", "tool", "tool", "assistant", "tool", "assistant"));
@@ -118,17 +118,17 @@ TEST_F(Conversations, CallToolsUntilTheModelAnswers) {
   EXPECT_EQ(last["tools"][0]["function"]["parameters"]["required"], json::array({"name"}));
 }
 
-// The same question is answered from the file; the next one goes on.
+// A repeated question is answered from the file, and a new one continues the conversation.
 TEST_F(Conversations, AreNotRepeatedByTheNextProcess) {
   const StandIn server(
       [](const json& request) { return StandIn::says("answer " + std::to_string(request["messages"].size())); });
   for (int process = 0; process < 3; ++process) {
     std::vector<std::string> answers;
     const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-      Conversation talk(self, model);
+      Conversation conversation(self, model);
       for (int i = 0; i <= process; ++i) {
         std::string question = "question " + std::to_string(i);
-        answers.push_back(co_await talk.ask(question));
+        answers.push_back(co_await conversation.ask(question));
       }
     });
     EXPECT_EQ(problem, "");
@@ -137,32 +137,32 @@ TEST_F(Conversations, AreNotRepeatedByTheNextProcess) {
   }
   EXPECT_EQ(server.requests().size(), 3u);
   const auto asks_another = [](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model);
-    co_await talk.ask("something else");
+    Conversation conversation(self, model);
+    co_await conversation.ask("something else");
   };
   EXPECT_THAT(run(server, asks_another), HasSubstr("has 'question 0' where 'something else' is asked"));
   EXPECT_EQ(run(server,
                 [](Context& self, const LanguageModel& model) -> Task<> {
-                  Conversation talk(self, model);
-                  EXPECT_FALSE(co_await talk.go_to_end());
-                  EXPECT_EQ(talk.said().size(), 6u);
-                  EXPECT_EQ(co_await talk.ask("something else"), "answer 7");
-                  co_await talk.forget();
-                  EXPECT_EQ(co_await talk.ask("something else"), "answer 1");
+                  Conversation conversation(self, model);
+                  EXPECT_FALSE(co_await conversation.go_to_end());
+                  EXPECT_EQ(conversation.said().size(), 6u);
+                  EXPECT_EQ(co_await conversation.ask("something else"), "answer 7");
+                  co_await conversation.forget();
+                  EXPECT_EQ(co_await conversation.ask("something else"), "answer 1");
                 }),
             "");
   EXPECT_EQ(run(server, asks_another), "");
 }
 
-TEST_F(Conversations, SendWhatModelsCanRead) {
+TEST_F(Conversations, SendValidUtf8AndTruncateLongResults) {
   const StandIn server([](const json& request) {
     return request["messages"].back()["role"] == "tool" ? StandIn::says("warm") : StandIn::calls({{"degrees", "{}"}});
   });
   const std::vector<Tool> latin1 = {tool("degrees", "", [] { return std::string("21 \xb0 C, b\u00e4h"); })};
   for (int process = 0; process < 2; ++process) {
     const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-      Conversation talk(self, model, {.tools = latin1, .result_bytes = 10});
-      EXPECT_EQ(co_await talk.ask("How's the caf\xe9?"), "warm");
+      Conversation conversation(self, model, {.tools = latin1, .result_bytes = 10});
+      EXPECT_EQ(co_await conversation.ask("How's the caf\xe9?"), "warm");
     });
     EXPECT_EQ(problem, "");
   }
@@ -172,7 +172,7 @@ TEST_F(Conversations, SendWhatModelsCanRead) {
       ElementsAre("How's the caf\uFFFD?", "-", "21 \uFFFD C, b\n[These are the first 9 of 12 bytes. Ask for less.]"));
 }
 
-TEST_F(Conversations, HearWhatIsWrongWithACall) {
+TEST_F(Conversations, ReportInvalidCallsToTheModel) {
   const std::pair<std::pair<std::string, std::string>, const char*> cases[] = {
       {{"weather", R"({"name":5})"}, "Error: the arguments don't fit the schema: name: want a text, and not 5"},
       {{"weather", R"({"name":)"}, "Error: the arguments don't fit the schema: not JSON"},
@@ -186,15 +186,15 @@ TEST_F(Conversations, HearWhatIsWrongWithACall) {
                                                                     : StandIn::calls({cases[next++].first});
   });
   std::vector<Tool> guarded = tools();
-  guarded[1].call = [call = guarded[1].call](Context& its, const std::string& arguments) {
+  guarded[1].call = [call = guarded[1].call](Context& context, const std::string& arguments) {
     if (arguments.find("tea") == std::string::npos) throw std::string("only tea is allowed");
-    return call(its, arguments);
+    return call(context, arguments);
   };
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model, {.tools = guarded});
-    for (const auto& [call, why] : cases) {
-      EXPECT_EQ(co_await talk.ask(call.second), "sorry");
-      EXPECT_THAT(talk.said().at(talk.said().size() - 2).text, HasSubstr(why));
+    Conversation conversation(self, model, {.tools = guarded});
+    for (const auto& [call, reason] : cases) {
+      EXPECT_EQ(co_await conversation.ask(call.second), "sorry");
+      EXPECT_THAT(conversation.said().at(conversation.said().size() - 2).text, HasSubstr(reason));
     }
   });
   EXPECT_EQ(problem, "");
@@ -204,26 +204,26 @@ TEST_F(Conversations, HearWhatIsWrongWithACall) {
   EXPECT_EQ(last["messages"][13]["tool_calls"][0]["function"]["name"], "fly_away") << "and names with a space";
 }
 
-TEST_F(Conversations, GoOnAfterACallbackHasThrown) {
+TEST_F(Conversations, ContinueAfterACallbackThrows) {
   const StandIn server([](const json& request) {
     return request["messages"].back()["role"] == "tool"
                ? StandIn::says("sorry")
                : StandIn::calls({{"fly", "{}"}, {"swim", "{}"}, {"order", R"({"item":"tea"})"}});
   });
   std::vector<std::string> steps, outcomes;
-  bool has_heard = false;
-  const auto hear = [&](const std::string&) {
-    if (!std::exchange(has_heard, true)) throw std::runtime_error("heard enough");
+  bool has_streamed = false;
+  const auto on_text = [&](const std::string&) {
+    if (!std::exchange(has_streamed, true)) throw std::runtime_error("heard enough");
   };
   const auto on_step = [&](const Said& step) {
     steps.push_back(step.role + " " + step.call_id);
     if (step.is_failure) throw std::runtime_error("seen enough");
   };
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model, {.tools = tools(), .hear = hear, .on_step = on_step});
+    Conversation conversation(self, model, {.tools = tools(), .hear = on_text, .on_step = on_step});
     for (int i = 0; i < 3; ++i) {
       try {
-        outcomes.push_back(co_await talk.ask("?"));
+        outcomes.push_back(co_await conversation.ask("?"));
       } catch (const std::exception& e) {
         outcomes.push_back(e.what());
       }
@@ -235,50 +235,50 @@ TEST_F(Conversations, GoOnAfterACallbackHasThrown) {
   EXPECT_EQ(orders, 1) << "it had not begun";
 }
 
-TEST_F(Conversations, BeginNoCallOnceTheyAreCancelled) {
+TEST_F(Conversations, StartNoCallAfterCancellation) {
   const StandIn server([](const json& request) {
     return request["messages"].back()["role"] == "tool" ? StandIn::says("done")
                                                         : StandIn::calls({{"order", R"({"item":"tea"})"}});
   });
-  std::string why;
+  std::string reason;
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
     const auto dismiss = [&](const Said&) {
-      if (why.empty()) self.core().send(std::make_unique<TicketMessage>(Kind::dismissal, nobody, self.address(), 0));
+      if (reason.empty()) self.core().send(std::make_unique<TicketMessage>(Kind::dismissal, nobody, self.address(), 0));
     };
-    Conversation talk(self, model, {.tools = tools(), .on_step = dismiss});
+    Conversation conversation(self, model, {.tools = tools(), .on_step = dismiss});
     try {
-      co_await talk.ask("?");
+      co_await conversation.ask("?");
     } catch (const ModelError& e) {
-      why = e.what();
+      reason = e.what();
     }
     EXPECT_EQ(orders, 0);
     self.stay();
-    EXPECT_EQ(co_await talk.ask("?"), "done");
-    EXPECT_EQ(talk.said().at(2).text, "ordered 1 tea");
+    EXPECT_EQ(co_await conversation.ask("?"), "done");
+    EXPECT_EQ(conversation.said().at(2).text, "ordered 1 tea");
   });
   EXPECT_EQ(problem, "");
-  EXPECT_THAT(why, HasSubstr("asked to end"));
+  EXPECT_THAT(reason, HasSubstr("asked to end"));
 }
 
-// After ask() has thrown, a call may still run for a while. If it's repeated, both have the same record, which only one
-// agent may use.
+// After ask() has thrown, a call may keep running for a while. Its repetition has the same record, which only one agent
+// may use at a time.
 TEST_F(Conversations, RepeatACallOnceItHasEnded) {
   const StandIn server([](const json& request) {
     return request["messages"].back()["role"] == "tool" ? StandIn::says("done")
                                                         : StandIn::calls({{"long", "{}"}, {"short", "{}"}});
   });
   std::atomic<int> runs{0};
-  const auto take_long = [&](Context& its) -> Task<std::string> {
+  const auto take_long = [&](Context& context) -> Task<std::string> {
     const std::string state = "run " + std::to_string(runs + 1);
-    co_await its.save(state);
+    co_await context.save(state);
     if (++runs == 1) {
-      while (!its.is_dismissed()) co_await its.sleep(1ms);
-      co_await its.sleep(100ms);
+      while (!context.is_dismissed()) co_await context.sleep(1ms);
+      co_await context.sleep(100ms);
     }
     co_return state;
   };
-  const auto wait_for_it = [&](Context& its) -> Task<> {
-    while (runs == 0) co_await its.sleep(1ms);
+  const auto wait_for_it = [&](Context& context) -> Task<> {
+    while (runs == 0) co_await context.sleep(1ms);
   };
   const std::vector<Tool> both = {tool("long", "", take_long, {.repeatable = true}), tool("short", "", wait_for_it)};
   bool has_thrown = false;
@@ -286,103 +286,103 @@ TEST_F(Conversations, RepeatACallOnceItHasEnded) {
     if (step.role == "tool" && !std::exchange(has_thrown, true)) throw std::runtime_error("seen enough");
   };
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model, {.tools = both, .on_step = on_step});
+    Conversation conversation(self, model, {.tools = both, .on_step = on_step});
     try {
-      co_await talk.ask("?");
-    } catch (const std::runtime_error&) {  // the short call has ended, and the long one hasn't
+      co_await conversation.ask("?");
+    } catch (const std::runtime_error&) {  // The short call has ended, but the long one hasn't.
     }
-    EXPECT_EQ(co_await talk.ask("?"), "done");
-    EXPECT_EQ(talk.said().at(2).text, "run 2");
+    EXPECT_EQ(co_await conversation.ask("?"), "done");
+    EXPECT_EQ(conversation.said().at(2).text, "run 2");
   });
   EXPECT_EQ(problem, "");
 }
 
-// Another call isn't held up, and the agent goes on.
+// The other call isn't delayed, and the agent continues.
 TEST_F(Conversations, DoNotWaitForAToolThatHangs) {
   const StandIn server([](const json& request) {
     return request["messages"].back()["role"] == "tool" ? StandIn::says("well")
                                                         : StandIn::calls({{"hangs", "{}"}, {"answers", ""}});
   });
-  std::atomic<bool> is_told{false};
+  std::atomic<bool> was_dismissed{false};
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
     const std::vector<Tool> both = {
-        tool("hangs", "", [&](Context& its) -> Task<> { is_told = !co_await its.receive(); }, {.within = 20ms}),
+        tool("hangs", "", [&](Context& context) -> Task<> { was_dismissed = !co_await context.receive(); }, {.within = 20ms}),
         tool("answers", "", [] { return 5; })};
-    Conversation talk(self, model, {.tools = both});
-    EXPECT_EQ(co_await talk.ask("?"), "well");
-    EXPECT_THAT(talk.said()[2].text, HasSubstr("Error: the tool has not answered within 20 ms; nobody knows whether"));
-    EXPECT_EQ(talk.said()[3].text, "5");
+    Conversation conversation(self, model, {.tools = both});
+    EXPECT_EQ(co_await conversation.ask("?"), "well");
+    EXPECT_THAT(conversation.said()[2].text, HasSubstr("Error: the tool has not answered within 20 ms; nobody knows whether"));
+    EXPECT_EQ(conversation.said()[3].text, "5");
   });
   EXPECT_EQ(problem, "");
-  EXPECT_TRUE(is_told);
+  EXPECT_TRUE(was_dismissed);
 }
 
-TEST_F(Conversations, ReturnNoAnswerThatWasCut) {
+TEST_F(Conversations, RejectTruncatedAnswers) {
   const StandIn server([](const json&) {
     json answer = StandIn::says("It was a dark and stormy");
     answer["body"]["choices"][0]["finish_reason"] = "length";
     return answer;
   });
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model, {.answer_tokens = 6});
-    co_await talk.ask("?");
+    Conversation conversation(self, model, {.answer_tokens = 6});
+    co_await conversation.ask("?");
   });
   EXPECT_THAT(problem, HasSubstr("longer than 6 tokens; set ConversationPlan::answer_tokens higher"));
 }
 
-TEST_F(Conversations, GoOnAfterAnAnswerInAnotherForm) {
+TEST_F(Conversations, ContinueAfterAMalformedResponse) {
   std::atomic<int> asked{0};
   const StandIn server([&](const json&) -> json {
     if (++asked == 1) return {{"status", 200}, {"body", "<html>Sign in</html>"}};
     return StandIn::says("hello");
   });
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model);
-    std::string why;
+    Conversation conversation(self, model);
+    std::string reason;
     try {
-      co_await talk.ask("?");
+      co_await conversation.ask("?");
     } catch (const ModelError& e) {
-      why = e.what();
+      reason = e.what();
     }
-    EXPECT_THAT(why, HasSubstr("does not answer as chat completions do: <html>Sign in"));
-    EXPECT_EQ(co_await talk.ask("?"), "hello");
+    EXPECT_THAT(reason, HasSubstr("does not answer as chat completions do: <html>Sign in"));
+    EXPECT_EQ(co_await conversation.ask("?"), "hello");
   });
   EXPECT_EQ(problem, "");
 }
 
-TEST_F(Conversations, GoOnAfterALimit) {
+TEST_F(Conversations, ContinueAfterReachingALimit) {
   const StandIn server([](const json& request) {
     return request["messages"].size() < 12 ? StandIn::calls({{"order", R"({"item":"tea"})"}}) : StandIn::says("enough");
   });
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model, {.tools = tools(), .limits = {.steps = 2}});
-    std::string why;
+    Conversation conversation(self, model, {.tools = tools(), .limits = {.steps = 2}});
+    std::string reason;
     try {
-      co_await talk.ask("?");
+      co_await conversation.ask("?");
     } catch (const LimitReached& e) {
-      why = e.what();
+      reason = e.what();
     }
-    EXPECT_THAT(why, HasSubstr("has taken 2 steps and has not answered (Limits::steps)"));
+    EXPECT_THAT(reason, HasSubstr("has taken 2 steps and has not answered (Limits::steps)"));
     try {
-      co_await talk.ask("?", {.tokens = 40});
+      co_await conversation.ask("?", {.tokens = 40});
     } catch (const LimitReached& e) {
-      why = e.what();
+      reason = e.what();
     }
-    EXPECT_THAT(why, HasSubstr("has taken 45 tokens"));
+    EXPECT_THAT(reason, HasSubstr("has taken 45 tokens"));
     try {
-      co_await talk.ask("?", {.time = 0ms});
+      co_await conversation.ask("?", {.time = 0ms});
     } catch (const LimitReached& e) {
-      why = e.what();
+      reason = e.what();
     }
-    EXPECT_THAT(why, HasSubstr("Limits::time"));
-    EXPECT_EQ(co_await talk.ask("another question", {.steps = 9}), "enough");
+    EXPECT_THAT(reason, HasSubstr("Limits::time"));
+    EXPECT_EQ(co_await conversation.ask("another question", {.steps = 9}), "enough");
   });
   EXPECT_EQ(problem, "");
   EXPECT_EQ(orders, 5);
 }
 
-// What an agent was doing when its process was killed, as its record tells. Both calls had begun.
-TEST_F(Conversations, RepeatOnlyCallsThatMayBeRepeated) {
+// The saved record is that of a process that was killed while it ran tool calls.
+TEST_F(Conversations, RepeatOnlyRepeatableCalls) {
   const StandIn server([](const json& request) {
     return request["messages"].back()["role"] == "tool" ? StandIn::says("done") : StandIn::says("unexpected");
   });
@@ -392,55 +392,55 @@ TEST_F(Conversations, RepeatOnlyCallsThatMayBeRepeated) {
         R"({"id":"c","name":"order","arguments":"{\"item\":\"milk\"}"}]})",
         R"({"begun":[0]})"});
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model, {.tools = tools()});
+    Conversation conversation(self, model, {.tools = tools()});
     try {
-      co_await talk.ask("?", {.time = 0ms});
-    } catch (const LimitReached&) {  // and no call has begun
+      co_await conversation.ask("?", {.time = 0ms});
+    } catch (const LimitReached&) {  // No further call has started.
     }
-    EXPECT_EQ(co_await talk.ask("?"), "done");
-    EXPECT_THAT(talk.said()[2].text, HasSubstr("This call was interrupted, so nobody knows"));
-    EXPECT_THAT(talk.said()[3].text, HasSubstr("sunny in Oslo"));
-    EXPECT_EQ(talk.said()[4].text, "ordered 1 milk") << "it had not begun";
+    EXPECT_EQ(co_await conversation.ask("?"), "done");
+    EXPECT_THAT(conversation.said()[2].text, HasSubstr("This call was interrupted, so nobody knows"));
+    EXPECT_THAT(conversation.said()[3].text, HasSubstr("sunny in Oslo"));
+    EXPECT_EQ(conversation.said()[4].text, "ordered 1 milk") << "it had not begun";
   });
   EXPECT_EQ(problem, "");
   EXPECT_EQ(orders, 1);
-  EXPECT_EQ(weathers, 1);
+  EXPECT_EQ(weather_calls, 1);
 }
 
-TEST_F(Conversations, SayEachTimeThatTheirRecordIsDamaged) {
+TEST_F(Conversations, ReportADamagedRecordEveryTime) {
   const StandIn server([](const json&) { return StandIn::says("hello"); });
   save({R"({"question":"?"})", R"({"answ)"});
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model);
+    Conversation conversation(self, model);
     for (int turn = 0; turn < 2; ++turn) {
-      std::string why;
+      std::string reason;
       try {
-        co_await talk.ask("?");
+        co_await conversation.ask("?");
       } catch (const std::runtime_error& e) {
-        why = e.what();
+        reason = e.what();
       }
-      EXPECT_THAT(why, HasSubstr("the record 'tea' is damaged"));
+      EXPECT_THAT(reason, HasSubstr("the record 'tea' is damaged"));
     }
-    co_await talk.forget();
-    EXPECT_EQ(co_await talk.ask("?"), "hello");
+    co_await conversation.forget();
+    EXPECT_EQ(co_await conversation.ask("?"), "hello");
   });
   EXPECT_EQ(problem, "");
 }
 
-// Services recognise repeated calls by it, so a conversation that begins anew must not use the old ones again.
+// Services use the record to detect repeated calls, so a new conversation must not reuse earlier ones.
 TEST_F(Conversations, GiveEachCallARecordOfItsOwn) {
   const StandIn server([](const json& request) {
     return request["messages"].back()["role"] == "tool" ? StandIn::says("done")
                                                         : StandIn::calls({{"name", "{}"}, {"name", "{}"}});
   });
   std::set<std::string> records;
-  const std::vector<Tool> names = {tool("name", "", [](Context& its) { return its.record(); })};
+  const std::vector<Tool> names = {tool("name", "", [](Context& context) { return context.record(); })};
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model, {.tools = names});
+    Conversation conversation(self, model, {.tools = names});
     for (int i = 0; i < 2; ++i) {
-      co_await talk.ask("?");
-      for (const std::size_t call : {2, 3}) records.insert(talk.said().at(call).text);
-      co_await talk.forget();
+      co_await conversation.ask("?");
+      for (const std::size_t call : {2, 3}) records.insert(conversation.said().at(call).text);
+      co_await conversation.forget();
     }
   });
   EXPECT_EQ(problem, "");
@@ -453,32 +453,32 @@ TEST_F(Conversations, AreCancelledWithTheirAgentUnlessItStays) {
   });
   System system({.records = folder + "/agents.db", .on_end = [](const Ended&) {}});
   const LanguageModel model(system, {.url = server.url()});
-  std::atomic<bool> waits{false}, is_told{false};
+  std::atomic<bool> waits{false}, was_dismissed{false};
   std::string problem, answer;
   const std::vector<Tool> all = {tool("waits", "", [&](Context& self) -> Task<> {
     waits = true;
-    is_told = !co_await self.receive();
+    was_dismissed = !co_await self.receive();
   })};
   const Address agent = system.spawn([&](Context& self) -> Agent {
-    Conversation talk(self, model, {.tools = all});
+    Conversation conversation(self, model, {.tools = all});
     try {
-      co_await talk.ask("?");
+      co_await conversation.ask("?");
     } catch (const ModelError& e) {
       problem = e.what();
     }
     self.stay();
-    answer = co_await talk.ask("another question");
+    answer = co_await conversation.ask("another question");
   });
   while (!waits) std::this_thread::sleep_for(1ms);
   system.dismiss(agent);
   system.run();
   EXPECT_THAT(problem, HasSubstr("asked to end"));
-  EXPECT_TRUE(is_told);
+  EXPECT_TRUE(was_dismissed);
   EXPECT_EQ(answer, "hello");
 }
 
-// Anthropic's form: results of tools are said by the user, and the key has a header of its own.
-TEST_F(Conversations, SpeakToAnthropicsServersToo) {
+// In Anthropic's format, tool results belong to a user message, and the API key has its own header.
+TEST_F(Conversations, SupportAnthropicsFormat) {
   const StandIn server([](const json& request) -> json {
     const bool is_first = request["messages"].size() == 1;
     const json call = {{"type", "tool_use"}, {"id", "x:1"}, {"name", "order"}, {"input", {{"item", "tea"}}}};
@@ -506,12 +506,12 @@ TEST_F(Conversations, SpeakToAnthropicsServersToo) {
         "\n\n";
     return {{"status", 200}, {"body", events}};
   });
-  const auto talks = [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model, {.instructions = "Be brief.", .tools = tools()});
-    EXPECT_EQ(co_await talk.ask("Tea, please."), "Done.");
-    EXPECT_EQ(talk.tokens(), 46u);
+  const auto converse = [&](Context& self, const LanguageModel& model) -> Task<> {
+    Conversation conversation(self, model, {.instructions = "Be brief.", .tools = tools()});
+    EXPECT_EQ(co_await conversation.ask("Tea, please."), "Done.");
+    EXPECT_EQ(conversation.tokens(), 46u);
   };
-  EXPECT_EQ(run(server, talks, {.key = "secret", .name = "large", .form = ModelForm::anthropic}), "");
+  EXPECT_EQ(run(server, converse, {.key = "secret", .name = "large", .form = ModelForm::anthropic}), "");
   EXPECT_EQ(orders, 1);
   const json last = server.requests().back();
   EXPECT_EQ(last["system"], "Be brief.");
@@ -524,10 +524,10 @@ TEST_F(Conversations, SpeakToAnthropicsServersToo) {
   EXPECT_THAT(server.heads().back(), HasSubstr("x-api-key: secret"));
 }
 
-// Also by the next process. A conversation may go on with a model of the other form.
-TEST_F(Conversations, GiveModelsTheirThoughtsBack) {
+// This also holds for the next process. A conversation may continue with a model that uses the other format.
+TEST_F(Conversations, SendReasoningBackToTheModel) {
   const auto event = [](const std::string& data) { return "data: " + data + "\n\n"; };
-  const std::string thinks =
+  const std::string thinking_events =
       event(R"({"type":"content_block_start","content_block":{"type":"thinking","thinking":"","signature":""}})") +
       event(R"({"type":"content_block_delta","delta":{"type":"thinking_delta","thinking":"It's "}})") +
       event(R"({"type":"content_block_delta","delta":{"type":"thinking_delta","thinking":"cold."}})") +
@@ -539,20 +539,20 @@ TEST_F(Conversations, GiveModelsTheirThoughtsBack) {
       event(
           R"({"type":"content_block_delta","delta":{"type":"input_json_delta","partial_json":"{\"item\":\"tea\"}"}})") +
       event(R"({"type":"message_delta","delta":{"stop_reason":"tool_use"}})") + event(R"({"type":"message_stop"})");
-  const std::string says = event(R"({"type":"content_block_start","content_block":{"type":"text","text":"Done."}})") +
+  const std::string final_events = event(R"({"type":"content_block_start","content_block":{"type":"text","text":"Done."}})") +
                            event(R"({"type":"message_stop"})");
   std::atomic<int> asked{0};
   const StandIn anthropic([&](const json&) -> json {
     const int number = ++asked;
     if (number == 2) return {{"status", 500}, {"body", "no room"}};
-    return {{"status", 200}, {"body", number == 1 ? thinks + calls : says}};
+    return {{"status", 200}, {"body", number == 1 ? thinking_events + calls : final_events}};
   });
-  const auto talks = [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model, {.tools = tools()});
-    EXPECT_EQ(co_await talk.ask("Tea, please."), "Done.");
+  const auto converse = [&](Context& self, const LanguageModel& model) -> Task<> {
+    Conversation conversation(self, model, {.tools = tools()});
+    EXPECT_EQ(co_await conversation.ask("Tea, please."), "Done.");
   };
-  EXPECT_THAT(run(anthropic, talks, {.form = ModelForm::anthropic}), HasSubstr("no room"));
-  EXPECT_EQ(run(anthropic, talks, {.form = ModelForm::anthropic}), "");
+  EXPECT_THAT(run(anthropic, converse, {.form = ModelForm::anthropic}), HasSubstr("no room"));
+  EXPECT_EQ(run(anthropic, converse, {.form = ModelForm::anthropic}), "");
   const json sent = anthropic.requests().back()["messages"][1]["content"];
   EXPECT_EQ(sent[0], json::parse(R"({"type":"thinking","thinking":"It's cold.","signature":"abc"})"));
   EXPECT_EQ(sent[1], json::parse(R"({"type":"redacted_thinking","data":"xyz"})"));
@@ -564,30 +564,30 @@ TEST_F(Conversations, GiveModelsTheirThoughtsBack) {
     answer["body"]["choices"][0]["message"]["reasoning_content"] = "Tea needs milk.";
     return answer;
   });
-  const auto goes_on = [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation talk(self, model, {.tools = tools()});
-    co_await talk.go_to_end();
-    EXPECT_EQ(co_await talk.ask("And milk."), "Done.");
+  const auto resume = [&](Context& self, const LanguageModel& model) -> Task<> {
+    Conversation conversation(self, model, {.tools = tools()});
+    co_await conversation.go_to_end();
+    EXPECT_EQ(co_await conversation.ask("And milk."), "Done.");
   };
-  EXPECT_EQ(run(chat, goes_on), "");
+  EXPECT_EQ(run(chat, resume), "");
   const json messages = chat.requests().back()["messages"];
   EXPECT_FALSE(messages[1].contains("reasoning_content"));
   EXPECT_EQ(messages[5]["reasoning_content"], "Tea needs milk.");
   EXPECT_EQ(orders, 2);
 }
 
-TEST_F(Conversations, RefuseToolsThatNobodyCouldTellApart) {
+TEST_F(Conversations, RejectDuplicateAndInvalidToolNames) {
   const StandIn server([](const json&) { return StandIn::says("hello"); });
-  const auto with = [&](const std::vector<Tool>& wanted) {
+  const auto run_with_tools = [&](const std::vector<Tool>& offered) {
     return run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-      Conversation talk(self, model, {.tools = wanted});
-      co_await talk.ask("?");
+      Conversation conversation(self, model, {.tools = offered});
+      co_await conversation.ask("?");
     });
   };
   const Tool one = tool("one", "", [] {});
-  EXPECT_EQ(with({one}), "");
-  EXPECT_THAT(with({one, one}), HasSubstr("two tools are called one"));
-  EXPECT_THAT(with({tool("two words", "", [] {})}), HasSubstr("a tool's name has letters"));
+  EXPECT_EQ(run_with_tools({one}), "");
+  EXPECT_THAT(run_with_tools({one, one}), HasSubstr("two tools are called one"));
+  EXPECT_THAT(run_with_tools({tool("two words", "", [] {})}), HasSubstr("a tool's name has letters"));
 }
 
 }  // namespace

@@ -11,32 +11,32 @@
 namespace workloads::agents {
 namespace {
 
-constexpr long connect_most_ms = 10'000;
-// Servers close connections that nobody uses, many after five seconds. What is sent at that moment is lost.
-constexpr long unused_most_s = 3;
-constexpr std::uint64_t rest_most_ns = 1'000'000'000;
-constexpr std::size_t unread_most_bytes = 64 * 1024 * 1024;  // an answer that nobody reads must not take all memory
+constexpr long connect_timeout_ms = 10'000;
+// Servers close idle connections, often after five seconds, and a request that is sent at that moment is lost.
+constexpr long max_idle_s = 3;
+constexpr std::uint64_t drain_timeout_ns = 1'000'000'000;
+constexpr std::size_t max_unread_bytes = 64 * 1024 * 1024;  // Bounds the memory of a response that nobody reads.
 
 }  // namespace
 
 bool is_this_machine(const std::string& url) {
   const std::size_t scheme = url.find("://");
   const std::string_view host = std::string_view(url).substr(scheme == std::string::npos ? 0 : scheme + 3);
-  const auto is = [host](std::string_view name) {
+  const auto is_host = [host](std::string_view name) {
     return host.substr(0, name.size()) == name &&
            (host.size() == name.size() || host[name.size()] == ':' || host[name.size()] == '/');
   };
-  return is("127.0.0.1") || is("localhost") || is("[::1]");
+  return is_host("127.0.0.1") || is_host("localhost") || is_host("[::1]");
 }
 
 std::string HttpAnswer::header(std::string_view name) const {
-  const auto is_same = [](char a, char b) {
+  const auto equal_ignoring_case = [](char a, char b) {
     return std::tolower(static_cast<unsigned char>(a)) == std::tolower(static_cast<unsigned char>(b));
   };
   for (std::size_t begin = 0, end = 0; (end = headers.find('\n', begin)) != std::string::npos; begin = end + 1) {
     std::string_view line = std::string_view(headers).substr(begin, end - begin);
     if (line.size() <= name.size() || line[name.size()] != ':' ||
-        !std::equal(name.begin(), name.end(), line.begin(), is_same))
+        !std::equal(name.begin(), name.end(), line.begin(), equal_ignoring_case))
       continue;
     line.remove_prefix(name.size() + 1);
     const std::size_t first = line.find_first_not_of(" \t"), last = line.find_last_not_of(" \t\r");
@@ -45,30 +45,30 @@ std::string HttpAnswer::header(std::string_view name) const {
   return "";
 }
 
-Task<HttpAnswer> fetch_from(Context& self, HttpRequest request, Duration within,
+Task<HttpAnswer> fetch_from(Context& self, HttpRequest request, Duration timeout,
                             std::function<bool(std::string_view piece)> has_enough) {
   const std::string url = request.url;
   if (!url.starts_with("http://") && !url.starts_with("https://"))
     throw HttpError("an address begins with http:// or https://, and not '" + url + "'");
-  const TimeLeft time(within);
+  const TimeLeft deadline(timeout);
   const std::shared_ptr<HttpCall> call = self.core().service<Http>()->begin(std::move(request));
-  HttpAnswer answer;
+  HttpAnswer response;
   for (;;) {
-    const Duration left = time.left();
-    HttpCall::News news = co_await call->next(self, left);
-    answer.body += news.body;
-    answer.status = news.status;
-    answer.headers = std::move(news.headers);
-    if (has_enough && has_enough(news.body)) {
+    const Duration left = deadline.left();
+    HttpCall::News progress = co_await call->next(self, left);
+    response.body += progress.body;
+    response.status = progress.status;
+    response.headers = std::move(progress.headers);
+    if (has_enough && has_enough(progress.body)) {
       call->let_end();
-      co_return answer;
+      co_return response;
     }
-    if (news.is_over) {
-      if (news.problem.empty()) co_return answer;
-      throw HttpError(url + " gives no answer: " + news.problem);
+    if (progress.is_over) {
+      if (progress.problem.empty()) co_return response;
+      throw HttpError(url + " gives no answer: " + progress.problem);
     }
     if (self.is_dismissed()) throw HttpError(url + ": the agent is asked to end, so the call was cancelled");
-    if (left == Duration(0)) throw HttpError(url + " has not answered within " + in_words(within));
+    if (left == Duration(0)) throw HttpError(url + " has not answered within " + in_words(timeout));
   }
 }
 
@@ -76,27 +76,27 @@ void HttpCall::wake() {
   if (const Address agent = std::exchange(agent_, nobody); agent != nobody) core_.wake(agent, ticket_);
 }
 
-Task<HttpCall::News> HttpCall::next(Context& self, Duration within) {
+Task<HttpCall::News> HttpCall::next(Context& self, Duration timeout) {
   const std::uint64_t ticket = self.new_ticket();
-  bool waits = false;
+  bool must_wait = false;
   {
     const std::lock_guard lock(mutex_);
-    waits = news_.body.empty() && !news_.is_over;
-    if (waits) {
+    must_wait = news_.body.empty() && !news_.is_over;
+    if (must_wait) {
       agent_ = self.address();
       ticket_ = ticket;
     }
   }
-  if (waits) co_await Interruptible(self, ticket, within);
+  if (must_wait) co_await Interruptible(self, ticket, timeout);
   const std::lock_guard lock(mutex_);
   agent_ = nobody;
-  News news = news_;
+  News progress = news_;
   news_.body.clear();
-  news.headers = answer_headers_;
-  co_return news;
+  progress.headers = answer_headers_;
+  co_return progress;
 }
 
-void HttpCall::let_end() { drop_at_ns_ = now_ns() + rest_most_ns; }
+void HttpCall::let_end() { drop_at_ns_ = now_ns() + drain_timeout_ns; }
 
 Http::Http(Core& core) : core_(core), multi_((curl_global_init(CURL_GLOBAL_DEFAULT), curl_multi_init())) {
   if (multi_ == nullptr) throw std::runtime_error("libcurl cannot be used: it has no memory");
@@ -124,7 +124,7 @@ std::shared_ptr<HttpCall> Http::begin(HttpRequest request) {
     new_.push_back(call);
   }
   curl_multi_wakeup(multi_);
-  // The thread keeps the call until it has let go of it.
+  // The deleter passes the call to the I/O thread, which keeps it alive until libcurl is done with it.
   return {call.get(), [this, call](HttpCall*) {
             const std::lock_guard lock(mutex_);
             if (ends_) return;
@@ -138,7 +138,7 @@ void Http::start(const std::shared_ptr<HttpCall>& call) {
   CURL* easy = curl_easy_init();
   curl_slist* headers = nullptr;
   for (const std::string& header : request.headers) headers = curl_slist_append(headers, header.c_str());
-  headers = curl_slist_append(headers, "Expect:");  // servers answer late that a body may follow, or never
+  headers = curl_slist_append(headers, "Expect:");  // Some servers send "100 Continue" late, or never.
   call->easy_ = easy;
   call->headers_ = headers;
   curl_easy_setopt(easy, CURLOPT_PRIVATE, call.get());
@@ -153,52 +153,52 @@ void Http::start(const std::shared_ptr<HttpCall>& call) {
   if (!only_reads && !request.is_repeatable) {
     curl_easy_setopt(easy, CURLOPT_PREREQFUNCTION, before_sending);
     curl_easy_setopt(easy, CURLOPT_PREREQDATA, call.get());
-    curl_easy_setopt(easy, CURLOPT_MAXAGE_CONN, unused_most_s);
+    curl_easy_setopt(easy, CURLOPT_MAXAGE_CONN, max_idle_s);
   }
   curl_easy_setopt(easy, CURLOPT_HEADERFUNCTION, on_header);
   curl_easy_setopt(easy, CURLOPT_HEADERDATA, call.get());
   curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, on_body);
   curl_easy_setopt(easy, CURLOPT_WRITEDATA, call.get());
-  curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, connect_most_ms);
+  curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT_MS, connect_timeout_ms);
   curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
   if (!request.authorities.empty()) curl_easy_setopt(easy, CURLOPT_CAINFO, request.authorities.c_str());
-  if (is_this_machine(request.url)) curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");  // none could reach it
+  if (is_this_machine(request.url)) curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");  // A proxy couldn't reach it.
   curl_multi_add_handle(multi_, easy);
 }
 
-// If the connection breaks before the answer, libcurl may want to send the request again, although the server may have
-// done what it says. It does so if the connection was open already, and on a new one if others have used it since, as
-// HTTP/2 allows.
+// Aborts a second attempt. If the connection breaks before the response, libcurl may resend the request, although the
+// server may have carried it out. It does so if the connection was reused, and also on a new connection that other
+// requests have shared since, as HTTP/2 allows.
 int Http::before_sending(void* call, char*, char*, int, int) {
   return std::exchange(static_cast<HttpCall*>(call)->is_sent_, true) ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
 }
 
 std::size_t Http::on_body(char* bytes, std::size_t size, std::size_t count, void* call) {
-  HttpCall& of = *static_cast<HttpCall*>(call);
+  HttpCall& http_call = *static_cast<HttpCall*>(call);
   long status = 0;
-  curl_easy_getinfo(of.easy_, CURLINFO_RESPONSE_CODE, &status);
-  const std::lock_guard lock(of.mutex_);
-  if (of.news_.body.size() > unread_most_bytes) return 0;
-  of.news_.status = int(status);
-  of.news_.body.append(bytes, size * count);
-  of.wake();
+  curl_easy_getinfo(http_call.easy_, CURLINFO_RESPONSE_CODE, &status);
+  const std::lock_guard lock(http_call.mutex_);
+  if (http_call.news_.body.size() > max_unread_bytes) return 0;
+  http_call.news_.status = int(status);
+  http_call.news_.body.append(bytes, size * count);
+  http_call.wake();
   return size * count;
 }
 
-// Of an answer that sends elsewhere, or comes before the real one, nothing stays.
+// Discards the headers of redirects and interim responses.
 std::size_t Http::on_header(char* bytes, std::size_t size, std::size_t count, void* call) {
-  HttpCall& of = *static_cast<HttpCall*>(call);
+  HttpCall& http_call = *static_cast<HttpCall*>(call);
   const std::string_view line(bytes, size * count);
-  const std::lock_guard lock(of.mutex_);
+  const std::lock_guard lock(http_call.mutex_);
   if (line.starts_with("HTTP/"))
-    of.answer_headers_.clear();
+    http_call.answer_headers_.clear();
   else
-    of.answer_headers_ += line;
+    http_call.answer_headers_ += line;
   return line.size();
 }
 
-// `problem`: nullptr if the answer is whole.
+// `problem` is null if the response is complete.
 void Http::finish(HttpCall& call, const char* problem) {
   if (call.easy_ == nullptr) return;
   long status = 0;
@@ -221,15 +221,15 @@ void Http::finish(HttpCall& call, const char* problem) {
 void Http::run() {
   std::vector<std::shared_ptr<HttpCall>> calls, dropped;
   for (;;) {
-    std::vector<std::shared_ptr<HttpCall>> begun;
+    std::vector<std::shared_ptr<HttpCall>> new_calls;
     {
       const std::lock_guard lock(mutex_);
       if (ends_) break;
-      begun.swap(new_);
+      new_calls.swap(new_);
       dropped.insert(dropped.end(), dropped_.begin(), dropped_.end());
       dropped_.clear();
     }
-    for (const std::shared_ptr<HttpCall>& call : begun) {
+    for (const std::shared_ptr<HttpCall>& call : new_calls) {
       start(call);
       calls.push_back(call);
     }
@@ -245,16 +245,16 @@ void Http::run() {
       if (message->msg != CURLMSG_DONE) continue;
       char* call = nullptr;
       curl_easy_getinfo(message->easy_handle, CURLINFO_PRIVATE, &call);
-      HttpCall& of = *reinterpret_cast<HttpCall*>(call);
+      HttpCall& http_call = *reinterpret_cast<HttpCall*>(call);
       long status = 0;
       curl_easy_getinfo(message->easy_handle, CURLINFO_RESPONSE_CODE, &status);
       const CURLcode code = message->data.result;
-      const char* const problem = of.is_sent_ && status == 0  // libcurl may tell why it couldn't send it again
+      const char* const problem = http_call.is_sent_ && status == 0  // libcurl may only report the aborted resend.
                                       ? "the connection broke, so nobody knows whether the request was carried out"
                                       : curl_easy_strerror(code);
-      finish(of, code == CURLE_OK ? nullptr : problem);
+      finish(http_call, code == CURLE_OK ? nullptr : problem);
     }
-    curl_multi_poll(multi_, nullptr, 0, 1000, nullptr);  // until there is something to do
+    curl_multi_poll(multi_, nullptr, 0, 1000, nullptr);
   }
   for (const std::shared_ptr<HttpCall>& call : calls) finish(*call, "the program ends");
 }

@@ -1,9 +1,9 @@
-// Calls over HTTP and HTTPS, for as many agents as there are: one thread reads for all.
+// An HTTP and HTTPS client for agents. A single thread does the I/O for all of them.
 //
-//   const HttpAnswer answer = co_await fetch(self, "https://shop.example/prices.json", 10s);
-//   if (answer.status == 200) std::cout << answer.body;
+//   const HttpResponse response = co_await fetch(self, "https://shop.example/prices.json", 10s);
+//   if (response.status == 200) std::cout << response.body;
 //
-// http.cpp is the project's only door to libcurl.
+// http.cpp is the runtime's only user of libcurl.
 #pragma once
 
 #include <concepts>
@@ -17,63 +17,63 @@
 namespace workloads::agents {
 
 struct HttpRequest {
-  std::string url, body = {};             // posts it; without one, it gets the page
+  std::string url, body = {};  // With a body, the request is a POST; otherwise it's a GET.
   std::vector<std::string> headers = {};  // "Name: value"
-  std::string authorities = {};           // a file of certificates to trust besides those of the system
-  std::string method = {};                // instead of GET and POST
-  // The request may arrive twice: if a connection that was open already breaks before the answer, it's sent again.
-  // Requests without a body or a method always are.
+  std::string authorities = {};  // A file of CA certificates to trust, besides the system's.
+  std::string method = {};  // Overrides GET or POST.
+  // Whether the request is idempotent. If so, it's resent when a reused connection breaks before the response.
+  // Requests with neither a body nor a method always count as repeatable.
   bool is_repeatable = false;
 };
 struct HttpAnswer {
-  int status = 0;  // what the server has answered, 404 say
+  int status = 0;  // The HTTP status, such as 404.
   std::string body;
-  std::string headers;  // as they came, a line each
-  // The value of one, "" if there is none. Names are the same in large and small letters.
+  std::string headers;  // The raw headers, one on each line.
+  // Returns a header's value, or "" if it's missing. Names are case-insensitive.
   std::string header(std::string_view name) const;
 };
-// There is no answer, or not a whole one.
+// Thrown if there is no response, or an incomplete one.
 struct HttpError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Returns the whole answer, whatever its status. Throws HttpError. If the agent is asked to end, the call is broken
-// off. `has_enough` gets each piece of the body; if it returns true, the rest isn't waited for.
-Task<HttpAnswer> fetch_from(Context& self, HttpRequest request, Duration within,
+// Returns the whole response, whatever its status. Throws HttpError. The request is cancelled if the agent is asked to
+// end. `has_enough` is called with each piece of the body, and can return true to skip the rest.
+Task<HttpAnswer> fetch_from(Context& self, HttpRequest request, Duration timeout,
                             std::function<bool(std::string_view piece)> has_enough = {});
-inline Task<HttpAnswer> fetch(Context& self, const HttpRequest& request, Duration within) {
-  return fetch_from(self, request, within);
+inline Task<HttpAnswer> fetch(Context& self, const HttpRequest& request, Duration timeout) {
+  return fetch_from(self, request, timeout);
 }
 template <std::convertible_to<std::string> Url>
-Task<HttpAnswer> fetch(Context& self, const Url& url, Duration within) {
+Task<HttpAnswer> fetch(Context& self, const Url& url, Duration timeout) {
   HttpRequest request;
   request.url = url;
-  return fetch_from(self, std::move(request), within);
+  return fetch_from(self, std::move(request), timeout);
 }
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
-// g++ 12 destroys twice what stands in braces inside of a co_await. It shows the next line, and so what to write
-// instead.
+// g++ 12 destroys a braced temporary inside a co_await twice. Its error message quotes the next line, whose comment
+// shows what to write instead.
 Task<HttpAnswer> fetch(Context&, HttpRequest&&, Duration) = delete;  // before it: const HttpRequest request{...};
 #endif
 
-// Whether the address is of the machine that the program runs on.
+// Returns whether the URL's host is the local machine.
 bool is_this_machine(const std::string& url);
 
-// What came of a call. The thread fills it, and the agent takes out.
+// A request in progress. The I/O thread adds the data that it receives, and the agent consumes it.
 class HttpCall {
  public:
-  // What has come since, and whether that is the end.
+  // The data that has arrived since the last next(), and whether the response has ended.
   struct News {
     std::string body;
     bool is_over = false;
-    int status = 0;             // 0: there was no answer
-    Duration retry_after = {};  // what the server asks for
-    std::string problem = {};   // why it broke off
-    std::string headers = {};   // all that have come
+    int status = 0;  // 0 if there was no response.
+    Duration retry_after = {};  // The server's Retry-After header.
+    std::string problem = {};  // The reason why the transfer failed.
+    std::string headers = {};  // All headers so far.
   };
-  // "" and no end: nothing came in time, or the agent is asked to end.
-  Task<News> next(Context& self, Duration within);
-  // Call this if nobody needs the rest of the answer. If it ends soon, the connection can be used again.
+  // After a timeout, or if the agent is asked to end, the result has an empty body and `is_over` is false.
+  Task<News> next(Context& self, Duration timeout);
+  // Call this if the rest of the response isn't needed. If it ends soon, the connection can be reused.
   void let_end();
 
  private:
@@ -83,14 +83,14 @@ class HttpCall {
 
   const HttpRequest request_;
   Core& core_;
-  void* easy_ = nullptr;          // of the thread
-  void* headers_ = nullptr;       // of the thread
-  bool is_sent_ = false;          // of the thread, for requests that may be sent only once
-  std::uint64_t drop_at_ns_ = 0;  // set before the agent lets go of the call
-  std::mutex mutex_;              // of what follows
+  void* easy_ = nullptr;  // Used only by the I/O thread.
+  void* headers_ = nullptr;  // Used only by the I/O thread.
+  bool is_sent_ = false;  // Likewise; it tracks requests that mustn't be resent.
+  std::uint64_t drop_at_ns_ = 0;  // Set before the agent releases the call.
+  std::mutex mutex_;  // Guards the members below.
   News news_;
   std::string answer_headers_;
-  Address agent_ = nobody;  // who waits
+  Address agent_ = nobody;  // The agent that is waiting.
   std::uint64_t ticket_ = 0;
 };
 
@@ -100,20 +100,20 @@ class Http : public Service {
   ~Http() override;
   void stop() override;
 
-  // The call is broken off when the result goes.
+  // Starts a request. It's cancelled when the returned pointer is released.
   std::shared_ptr<HttpCall> begin(HttpRequest request);
 
  private:
   void run();
   void start(const std::shared_ptr<HttpCall>& call);
   void finish(HttpCall& call, const char* problem);
-  static int before_sending(void* call, char* there, char* here, int port_there, int port_here);
+  static int before_sending(void* call, char* remote_ip, char* local_ip, int remote_port, int local_port);
   static std::size_t on_body(char* bytes, std::size_t size, std::size_t count, void* call);
   static std::size_t on_header(char* bytes, std::size_t size, std::size_t count, void* call);
 
   Core& core_;
   void* const multi_;
-  std::mutex mutex_;  // of what follows
+  std::mutex mutex_;  // Guards the members below.
   std::vector<std::shared_ptr<HttpCall>> new_, dropped_;
   bool ends_ = false;
   std::thread thread_;

@@ -1,4 +1,4 @@
-// A struct as JSON, and the JSON schema of its type, which tells a model what a tool takes:
+// Converts structs to and from JSON, and generates the JSON schema that describes a tool's arguments to a model:
 //
 //   enum class Size { small, large };
 //   struct Order { std::string item; int count = 1; std::optional<Size> size; };
@@ -7,9 +7,9 @@
 //   from_json<Order>(R"({"item": "tea"})")     Order{"tea", 1}
 //   to_json(Order{"tea", 2})                   {"item":"tea","count":2}
 //
-// The members may be of the types that typed.h lists; the keys of maps are texts. A member may be left out if it's a
-// std::optional, or if the struct gives it a value other than 0, false or "". Enumerators go by their names, if the
-// first has the number 0 and there are 32 at most.
+// Members may have the types that typed.h lists, and map keys must be strings. A member may be omitted if it's a
+// std::optional, or has a default other than 0, false or "". Enumerators are written by name if they start at 0 and
+// there are at most 32.
 #pragma once
 
 #include <array>
@@ -22,7 +22,7 @@ namespace workloads::agents {
 
 template <Typed T>
 std::string json_schema();
-// Throws std::invalid_argument, which names the member that doesn't fit, and what it should be.
+// Throws std::invalid_argument, whose message names the invalid member and the expected type.
 template <Typed T>
 T from_json(std::string_view text);
 template <Typed T>
@@ -34,13 +34,13 @@ using typed::member_name;
 using typed::member_names;
 using typed::name_of_argument;
 
-// Of enumerators 0, 1 and so on; none where the type has no such names.
+// enumerators() returns the names of the values 0, 1 and so on. It's empty if the type has no such names.
 inline constexpr std::size_t enumerators_max = 32;
 template <class T>
 const std::vector<std::string>& enumerators() {
   static const std::vector<std::string> names = [] {
     std::vector<std::string> found;
-    if constexpr (requires { T{0}; }) {  // another type might not have so large a number
+    if constexpr (requires { T{0}; }) {  // Other enums may be unable to represent these values.
       const auto add = [&found](std::string_view name) {
         const bool is_number = name.front() >= '0' && name.front() <= '9';
         if (!is_number) found.emplace_back(name);
@@ -62,15 +62,15 @@ template <class T>
 concept Struct = !typed::Number<T> && !Text<T> && !List<T> && !typed::Map<T> && !typed::is_a<T, std::optional> &&
                  !typed::is_a<T, std::pair>;
 
-// Whether a struct's member with this first value may be left out.
+// Returns whether a member with this default value may be omitted.
 template <class T>
-bool may_lack(const T& first) {
+bool may_lack(const T& default_value) {
   if constexpr (typed::is_a<T, std::optional>) {
     return true;
   } else if constexpr (typed::Number<T>) {
-    return first != T{};
+    return default_value != T{};
   } else if constexpr (Text<T> || typed::is_a<T, std::vector> || typed::Map<T>) {
-    return !first.empty();
+    return !default_value.empty();
   } else {
     return false;
   }
@@ -128,7 +128,7 @@ void write(std::string& json, const T& value) {
   }
 }
 
-// A struct that holds others of its own type is described so many times within itself.
+// The schema of a recursive struct is expanded to this depth.
 inline constexpr int depth_max = 6;
 template <class T>
 void describe(std::string& json, int depth = 0) {
@@ -175,33 +175,33 @@ void describe(std::string& json, int depth = 0) {
     json += R"({"type":"object","properties":{)";
     std::vector<std::string> required;
     std::size_t i = 0;
-    const auto add = [&]<class Member>(const Member& first) {
+    const auto add = [&]<class Member>(const Member& default_value) {
       const std::string& name = member_names<T>()[i];
       json += (i++ > 0 ? ",\"" : "\"") + name + "\":";
       describe<Member>(json, depth + 1);
-      if (!may_lack(first)) return required.push_back(name);
+      if (!may_lack(default_value)) return required.push_back(name);
       if constexpr (!typed::is_a<Member, std::optional>) {
         json.back() = ',';
         json += "\"default\":";
-        write(json, first);
+        write(json, default_value);
         json += '}';
       }
     };
-    const T firsts{};
-    typed::with_members(firsts, [&](const auto&... each) { (add(each), ...); });
+    const T defaults{};
+    typed::with_members(defaults, [&](const auto&... each) { (add(each), ...); });
     json += "},\"required\":";
     write(json, required);
     json += R"(,"additionalProperties":false})";
   }
 }
 
-// Where a value doesn't fit, "[2].count", and why.
+// The path of an invalid value, such as "[2].count", and the reason.
 struct Misfit {
   std::string where, why;
 };
 
-inline bool misfits(const JsonValue& from, const char* wanted, Misfit& misfit) {
-  misfit.why = std::string("want ") + wanted + ", and not " + from.text();
+inline bool misfits(const JsonValue& from, const char* expected, Misfit& misfit) {
+  misfit.why = std::string("want ") + expected + ", and not " + from.text();
   return false;
 }
 
@@ -217,9 +217,9 @@ bool read(const JsonValue& from, T& to, Misfit& misfit) {
       const auto found = std::find(names.begin(), names.end(), text);
       to = T(found - names.begin());
       if (is_text && found != names.end()) return true;
-      std::string wanted = "one of ";
-      write(wanted, names);
-      return misfits(from, wanted.c_str(), misfit);
+      std::string expected = "one of ";
+      write(expected, names);
+      return misfits(from, expected.c_str(), misfit);
     }
     std::underlying_type_t<T> number{};
     const bool is_read = read(from, number, misfit);
@@ -234,8 +234,8 @@ bool read(const JsonValue& from, T& to, Misfit& misfit) {
     std::conditional_t<std::is_unsigned_v<T>, std::uint64_t, std::int64_t> number = 0;
     const bool fits = from.read(number) && std::in_range<T>(number);
     to = T(number);
-    constexpr const char* wanted = std::is_unsigned_v<T> ? "a whole number from 0 on" : "a whole number";
-    return fits || misfits(from, wanted, misfit);
+    constexpr const char* expected = std::is_unsigned_v<T> ? "a whole number from 0 on" : "a whole number";
+    return fits || misfits(from, expected, misfit);
   } else if constexpr (Text<T>) {
     return from.read(to) || misfits(from, "a text", misfit);
   } else if constexpr (typed::is_a<T, std::optional>) {
@@ -287,7 +287,7 @@ bool read(const JsonValue& from, T& to, Misfit& misfit) {
       for (const std::string& name : from.names()) {
         if (std::find(names.begin(), names.end(), name) != names.end()) continue;
         misfit = {"." + name, "isn't there; want "};
-        for (const std::string& one : names) misfit.why += (&one == names.data() ? "" : ", ") + one;
+        for (const std::string& candidate : names) misfit.why += (&candidate == names.data() ? "" : ", ") + candidate;
         if (names.empty()) misfit.why += "an object without members";
         return false;
       }

@@ -62,7 +62,7 @@ TEST(JsonTypes, AreWrittenAndReadBack) {
   EXPECT_EQ(tree.children.at(0).name, "b");
 }
 
-TEST(JsonTypes, MayLackWhatHasAValue) {
+TEST(JsonTypes, AllowOmittingMembersWithDefaults) {
   const Order order = from_json<Order>(R"({"item":"tea","to":[]})");
   EXPECT_EQ(order.count, 1);
   EXPECT_FALSE(order.size);
@@ -71,7 +71,7 @@ TEST(JsonTypes, MayLackWhatHasAValue) {
   EXPECT_NO_THROW(from_json<Nothing>("")) << "some servers send no arguments so";
 }
 
-TEST(JsonTypes, SayWhatDoesNotFit) {
+TEST(JsonTypes, NameTheInvalidMember) {
   const std::pair<const char*, const char*> cases[] = {
       {R"({"to":[]})", "item: is missing"},
       {R"({"item":5,"to":[]})", "item: want a text, and not 5"},
@@ -84,12 +84,12 @@ TEST(JsonTypes, SayWhatDoesNotFit) {
       {R"(["tea"])", "want an object, and not [\"tea\"]"},
       {R"({"item":"te)", "not JSON: byte"},
   };
-  for (const auto& [text, why] : cases) {
+  for (const auto& [text, expected_error] : cases) {
     try {
       from_json<Order>(text);
       ADD_FAILURE() << text;
     } catch (const std::invalid_argument& e) {
-      EXPECT_THAT(e.what(), HasSubstr(why)) << text;
+      EXPECT_THAT(e.what(), HasSubstr(expected_error)) << text;
     }
   }
   EXPECT_THROW(from_json<All>(R"({"small":-1})"), std::invalid_argument);

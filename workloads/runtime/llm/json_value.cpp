@@ -8,12 +8,12 @@ namespace workloads::agents {
 namespace {
 
 using nlohmann::json;
-constexpr std::size_t text_most_bytes = 80;
+constexpr std::size_t max_excerpt_bytes = 80;
 
-const json& of(const void* value) { return *static_cast<const json*>(value); }
+const json& as_json(const void* value) { return *static_cast<const json*>(value); }
 
 template <class Number>
-bool read_whole(const json& from, Number& to) {
+bool read_integer(const json& from, Number& to) {
   if (from.is_number_unsigned()) {
     const auto number = from.get<std::uint64_t>();
     to = Number(number);
@@ -25,9 +25,9 @@ bool read_whole(const json& from, Number& to) {
     return std::in_range<Number>(number);
   }
   // Some models write 3.0 for 3.
-  constexpr double most = 9e15;
+  constexpr double max_exact = 9e15;
   const double number = from.is_number() ? from.get<double>() : 0.5;
-  if (number != std::floor(number) || std::abs(number) > most || (std::is_unsigned_v<Number> && number < 0))
+  if (number != std::floor(number) || std::abs(number) > max_exact || (std::is_unsigned_v<Number> && number < 0))
     return false;
   to = Number(number);
   return true;
@@ -41,49 +41,49 @@ JsonValue JsonValue::parse(std::string_view text) {
     return {document, document.get()};
   } catch (const json::parse_error& e) {
     throw std::invalid_argument("not JSON: byte " + std::to_string(e.byte) + " of '" +
-                                std::string(text.substr(0, text_most_bytes)) + "'");
+                                std::string(text.substr(0, max_excerpt_bytes)) + "'");
   }
 }
 
 bool JsonValue::read(bool& to) const {
-  if (!of(value_).is_boolean()) return false;
-  to = of(value_).get<bool>();
+  if (!as_json(value_).is_boolean()) return false;
+  to = as_json(value_).get<bool>();
   return true;
 }
-bool JsonValue::read(std::int64_t& to) const { return read_whole(of(value_), to); }
-bool JsonValue::read(std::uint64_t& to) const { return read_whole(of(value_), to); }
+bool JsonValue::read(std::int64_t& to) const { return read_integer(as_json(value_), to); }
+bool JsonValue::read(std::uint64_t& to) const { return read_integer(as_json(value_), to); }
 bool JsonValue::read(double& to) const {
-  if (!of(value_).is_number()) return false;
-  to = of(value_).get<double>();
+  if (!as_json(value_).is_number()) return false;
+  to = as_json(value_).get<double>();
   return true;
 }
 bool JsonValue::read(std::string& to) const {
-  if (!of(value_).is_string()) return false;
-  to = of(value_).get_ref<const std::string&>();
+  if (!as_json(value_).is_string()) return false;
+  to = as_json(value_).get_ref<const std::string&>();
   return true;
 }
 
-bool JsonValue::is_null() const { return of(value_).is_null(); }
-bool JsonValue::is_list() const { return of(value_).is_array(); }
-bool JsonValue::is_object() const { return of(value_).is_object(); }
-std::size_t JsonValue::size() const { return of(value_).size(); }
-JsonValue JsonValue::at(std::size_t place) const { return {document_, &of(value_).at(place)}; }
+bool JsonValue::is_null() const { return as_json(value_).is_null(); }
+bool JsonValue::is_list() const { return as_json(value_).is_array(); }
+bool JsonValue::is_object() const { return as_json(value_).is_object(); }
+std::size_t JsonValue::size() const { return as_json(value_).size(); }
+JsonValue JsonValue::at(std::size_t index) const { return {document_, &as_json(value_).at(index)}; }
 
 std::optional<JsonValue> JsonValue::member(const char* name) const {
-  const auto found = of(value_).find(name);
-  if (found == of(value_).end()) return std::nullopt;
+  const auto found = as_json(value_).find(name);
+  if (found == as_json(value_).end()) return std::nullopt;
   return JsonValue(document_, &*found);
 }
 
 std::vector<std::string> JsonValue::names() const {
   std::vector<std::string> names;
-  for (const auto& member : of(value_).items()) names.push_back(member.key());
+  for (const auto& member : as_json(value_).items()) names.push_back(member.key());
   return names;
 }
 
 std::string JsonValue::text() const {
-  std::string text = of(value_).dump(-1, ' ', true, json::error_handler_t::replace);
-  if (text.size() > text_most_bytes) text.replace(text_most_bytes, std::string::npos, "...");
+  std::string text = as_json(value_).dump(-1, ' ', true, json::error_handler_t::replace);
+  if (text.size() > max_excerpt_bytes) text.replace(max_excerpt_bytes, std::string::npos, "...");
   return text;
 }
 

@@ -1,5 +1,5 @@
-// A value of a JSON text, for json_type.h, which makes structs of it. The library behind it stays out of headers, so
-// programs that use the runtime needn't have it.
+// A read-only JSON value, which json_type.h converts to structs. It hides the JSON library, so that programs that use
+// the runtime don't need its headers.
 #pragma once
 
 #include <cstdint>
@@ -13,10 +13,10 @@ namespace workloads::agents {
 
 class JsonValue {
  public:
-  // Throws std::invalid_argument, which says where the text isn't JSON.
+  // Throws std::invalid_argument, with the position of the syntax error.
   static JsonValue parse(std::string_view text);
 
-  // False if it's of another kind, or too large.
+  // These return false if the value has another type, or is out of range.
   bool read(bool& to) const;
   bool read(std::int64_t& to) const;
   bool read(std::uint64_t& to) const;
@@ -26,11 +26,11 @@ class JsonValue {
   bool is_null() const;
   bool is_list() const;
   bool is_object() const;
-  std::size_t size() const;                                 // of a list
-  JsonValue at(std::size_t place) const;                    // of a list
-  std::optional<JsonValue> member(const char* name) const;  // of an object
-  std::vector<std::string> names() const;                   // of an object's members
-  // As JSON; a long one is cut.
+  std::size_t size() const;  // For lists.
+  JsonValue at(std::size_t index) const;  // For lists.
+  std::optional<JsonValue> member(const char* name) const;  // For objects.
+  std::vector<std::string> names() const;  // The keys of an object.
+  // Returns the value as JSON, truncated if it's long.
   std::string text() const;
 
  private:
@@ -39,9 +39,9 @@ class JsonValue {
   const void* value_;
 };
 
-// Appends a text in quotes. Bytes that are no UTF-8 are replaced.
+// Appends a quoted JSON string, and replaces bytes that aren't valid UTF-8.
 void append_quoted(std::string& json, const std::string& text);
-// Appends the shortest number that reads back as this one; null if it's none.
+// Appends the shortest text that parses back to the same number, or null if the number isn't finite.
 void append_number(std::string& json, double number);
 
 }  // namespace workloads::agents

@@ -1,12 +1,12 @@
-// Language models for agents: any server that speaks the protocol of OpenAI's chat completions, as vLLM, llama.cpp and
-// Ollama do, or that of Anthropic's messages. conversation.h has them call tools.
+// A language model client for agents. It works with any server that implements OpenAI's chat completions (as vLLM,
+// llama.cpp and Ollama do) or Anthropic's messages. For tool calls, see conversation.h.
 //
 //   const LanguageModel model(system, {.url = "https://models.example/v1", .key = key, .name = "large"});
 //   const Prompt prompt{.said = {{"user", "Name a colour."}}};
 //   const Completion answer = co_await model.ask(self, prompt, 1min);
 //
-// Hundreds of agents can wait at the same time; no thread waits with them. When the agent ends or is asked to end, its
-// call is broken off, and the server need not go on.
+// Hundreds of agents can wait at the same time without blocking a thread. If an agent ends or is asked to end, its
+// request is cancelled, so that the server can stop generating.
 #pragma once
 
 #include <functional>
@@ -18,101 +18,101 @@
 
 namespace workloads::agents {
 
-// What a server's requests and answers look like.
+// The format of a server's requests and responses.
 enum class ModelForm { openai, anthropic };
 
 struct ModelPlan {
-  std::string url = {};    // up to, and without, /chat/completions or /messages
-  std::string key = {};    // of yours; refused for http:// to another machine, where all could read it
-  std::string name = {};   // of the model
-  std::size_t calls = 16;  // at the same time; others wait for their turn
+  std::string url = {};  // The base URL, without /chat/completions or /messages.
+  std::string key = {};  // The API key. It's refused for unencrypted http:// to another machine.
+  std::string name = {};  // The model's name.
+  std::size_t calls = 16;  // The maximum number of concurrent requests; others are queued.
   std::uint64_t tokens_per_minute =
-      0;                         // of questions and answers together, estimated until a call is over; 0: no limit
-  int tries = 5;                 // of each question, if the server is too busy or breaks off
-  std::string authorities = {};  // a file of certificates (PEM) to trust besides those of the system
-  // A file that keeps the answers: an equal question is answered from there, by later processes, too. Equal questions
-  // at the same time are asked once. Without, each question is asked, and always if it offers tools.
+      0;  // Input and output together, estimated until a request ends; 0 means no limit.
+  int tries = 5;  // Attempts for each question, if the server is busy or disconnects.
+  std::string authorities = {};  // A file of CA certificates (PEM) to trust, besides the system's.
+  // A cache file, which later processes share. An identical question is answered from it, and identical concurrent ones
+  // are sent only once. Without a file, every question is sent, and so is every question that offers tools.
   std::string answers = {};
-  std::uint64_t answers_bytes = 1 << 30;  // then the oldest go
+  std::uint64_t answers_bytes = 1 << 30;  // Above this size, the oldest answers are evicted.
   ModelForm form = ModelForm::openai;
 };
 
-// That a model wants. Arguments are a JSON object.
+// A model's request to call a tool. `arguments` is a JSON object.
 struct ToolCall {
   std::string id, name, arguments;
 };
-// What a model is told about a tool; the schema is that of its arguments, as JSON.
+// Describes a tool to the model. `about` is the description, and `schema` is the JSON schema of its arguments.
 struct ToolDefinition {
   std::string name, about, schema;
 };
 
 struct Said {
-  std::string role;  // "system", "user", "assistant", or "tool" for what a call has returned
+  std::string role;  // "system", "user", "assistant", or "tool" for the result of a call.
   std::string text;
-  std::vector<ToolCall> calls = {};  // of an assistant
-  std::string call_id = {};          // of a tool: which call it was
-  bool is_failure = false;           // of a tool
-  std::string thoughts = {};         // of an assistant: those of its Completion, which servers want back
+  std::vector<ToolCall> calls = {};  // For "assistant": the tools that it calls.
+  std::string call_id = {};  // For "tool": the ID of the call.
+  bool is_failure = false;  // For "tool": whether the call failed.
+  std::string thoughts = {};  // For "assistant": Completion::thoughts, which servers expect back.
 };
 struct Prompt {
-  std::vector<Said> said;
-  std::uint64_t tokens = 1024;  // that the answer may have
-  std::string settings = {};    // further members of the request, as JSON: R"({"temperature": 0})"
+  std::vector<Said> said;  // The messages so far, oldest first.
+  std::uint64_t tokens = 1024;  // The maximum length of the answer.
+  std::string settings = {};  // Extra members of the request, as JSON: R"({"temperature": 0})"
   std::vector<ToolDefinition> tools = {};
 };
 
 struct Completion {
-  std::string text;     // "" if the model has nothing to say, or only calls tools
-  bool is_cut = false;  // it has as many tokens as it may, and would go on
+  std::string text;  // Empty if the model has nothing to add, or only calls tools.
+  bool is_cut = false;  // Whether the answer was truncated at the token limit.
   std::uint64_t prompt_tokens = 0, answer_tokens = 0;
-  int tries = 1;                     // 0: the answer was there already
-  std::vector<ToolCall> calls = {};  // of Prompt::tools; each has an id
-  std::string thoughts = {};         // JSON that only the server understands: what the model thought before
+  int tries = 1;  // 0 if the answer came from the cache.
+  std::vector<ToolCall> calls = {};  // Calls of Prompt::tools. Each has an ID.
+  std::string thoughts = {};  // The model's reasoning, as server-specific JSON.
 };
 
-// What ModelPlan::answers has saved, of the questions of this program.
+// How many of this process's questions the cache (ModelOptions::answers) has answered.
 struct Saved {
   std::uint64_t questions = 0, from_file = 0, asked_together = 0;
-  std::uint64_t tokens = 0;  // that nobody had to compute
+  std::uint64_t tokens = 0;  // The tokens that didn't have to be computed.
 };
 
-// There is no answer, and another try would not help or came too late. The message says why. A refusal, an answer that
-// a filter has stopped, and one that calls a tool that it wasn't offered count as none.
+// Thrown if there is no answer, and a retry wouldn't help or would come too late. Refusals, answers that a content
+// filter stopped, and calls of tools that weren't offered also count as no answer.
 struct ModelError : std::runtime_error {
   ModelError(const std::string& why, int code) : std::runtime_error(why), status(code) {}
-  int status;  // of HTTP; 0: no answer at all
+  int status;  // The HTTP status, or 0 if there was no response.
 };
 
 class Answers;
 class Turns;
 struct Refused;
 
-// Copies share the limits.
+// Copies share the same rate limits.
 class LanguageModel {
  public:
-  // Throws std::invalid_argument for a plan that cannot work.
-  LanguageModel(System& system, ModelPlan plan);
+  // Throws std::invalid_argument if the options are invalid.
+  LanguageModel(System& system, ModelPlan options);
 
-  // Called with each piece of the answer as it comes, in the agent's turn.
+  // A callback for each piece of the streamed answer. It runs in the agent's turn.
   using Hear = std::function<void(const std::string& piece)>;
-  // Throws ModelError. Waits as long as a busy server asks for (Retry-After), if there is so much time. An answer that
-  // breaks off is asked for again, unless `hear` has had a part of it. If Anthropic's server pauses to run tools of its
-  // own (pause_turn), it's asked to continue, up to ten times.
-  Task<Completion> ask(Context& self, const Prompt& prompt, Duration within, Hear hear = {}) const {
-    return begin(self, prompt, within, std::move(hear));
+  // Throws ModelError. Honours a busy server's Retry-After if the timeout allows. An interrupted answer is requested
+  // again, unless `on_text` has already received part of it. If Anthropic's server pauses to run its own tools
+  // (pause_turn), it's asked to continue, up to ten times.
+  Task<Completion> ask(Context& self, const Prompt& prompt, Duration timeout, Hear on_text = {}) const {
+    return begin(self, prompt, timeout, std::move(on_text));
   }
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
-  // g++ 12 compiles no list in braces inside of a co_await. It shows the next line, and so what to write instead.
+  // g++ 12 can't compile a braced list inside a co_await. Its error quotes the next line, which shows the alternative.
   Task<Completion> ask(Context&, Prompt&&, Duration, Hear = {}) const = delete;  // before it: const Prompt prompt{...};
 #endif
   Saved saved() const;
 
  private:
-  Task<Completion> begin(Context& self, Prompt prompt, Duration within, Hear hear) const;
+  Task<Completion> begin(Context& self, Prompt prompt, Duration timeout, Hear on_text) const;
   std::shared_ptr<const ModelPlan> plan_;
   std::shared_ptr<Turns> turns_;
   std::shared_ptr<Refused> refused_;
-  std::shared_ptr<Answers> answers_;  // nullptr: none are kept
+  std::shared_ptr<Answers> answers_;  // Null if caching is off.
 };
 
 }  // namespace workloads::agents

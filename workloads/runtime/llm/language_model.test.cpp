@@ -1,4 +1,4 @@
-// Against a server on this machine that is slow, breaks off, and refuses.
+// These tests use a local server that can be slow, disconnect, and reject requests.
 #include "workloads/runtime/llm/language_model.h"
 
 #include <gmock/gmock.h>
@@ -23,25 +23,25 @@ std::string event(const std::string& text, const std::string& finish = "null") {
   return R"(data: {"choices":[{"delta":{"content":")" + text + R"("},"finish_reason":)" + finish + "}]}\n\n";
 }
 
-// Answers a question that is "slow" and so on.
+// A fake server whose behaviour is selected by keywords in the question, such as "slow".
 struct ModelServer {
   ModelServer() : listener(system) {
     system.spawn({.background = true}, [this](Context& self) -> Agent {
       for (;;) {
-        Connection caller = co_await listener.accept(self);
-        self.spawn({.background = true}, answer, caller, this);
+        Connection client = co_await listener.accept(self);
+        self.spawn({.background = true}, answer, client, this);
       }
     });
   }
 
-  static Agent answer(Context& self, Connection caller, ModelServer* server) {
-    const StandIn::Request heard = co_await StandIn::hear(self, caller);
-    const auto asks = [&heard](const char* word) { return heard.body.find(word) != std::string::npos; };
+  static Agent answer(Context& self, Connection client, ModelServer* server) {
+    const StandIn::Request request = co_await StandIn::read_request(self, client);
+    const auto asks = [&request](const char* word) { return request.body.find(word) != std::string::npos; };
     const int asked = ++server->asked;
-    server->most = std::max<int>(server->most, ++server->at_once);
+    server->max_concurrent = std::max<int>(server->max_concurrent, ++server->concurrent);
     {
       const std::lock_guard lock(server->mutex);
-      server->last = heard.heads + heard.body;
+      server->last = request.heads + request.body;
     }
     std::string answer = "HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nConnection: close\r\n\r\n";
     const std::string usage = "data: {\"choices\":[],\"usage\":{\"prompt_tokens\":7,\"completion_tokens\":2}}\n\n";
@@ -114,29 +114,29 @@ struct ModelServer {
     } else if (asks("hang") && (asked == 1 || !asks("once"))) {
       answer += event("not m");
       try {
-        co_await caller.write(self, std::move(answer), 10s);
-        const std::string end = co_await caller.read(self, 1min);  // "": the other side has hung up
+        co_await client.write(self, std::move(answer), 10s);
+        const std::string end = co_await client.read(self, 1min);  // Empty if the client has disconnected.
         server->hung_up += end.empty();
-      } catch (const std::system_error& e) {  // it had hung up before the answer
+      } catch (const std::system_error& e) {  // The client disconnected before the answer.
         server->hung_up += e.code() != std::errc::timed_out;
       }
-      --server->at_once;
+      --server->concurrent;
       co_return;
     } else {
       answer += event("good ");
       if (asks("slow")) {
-        co_await caller.write(self, std::move(answer), 10s);
+        co_await client.write(self, std::move(answer), 10s);
         co_await self.sleep(20ms);
         answer.clear();
       }
       answer += event("day", "\"stop\"") + usage + "data: [DONE]\n\n";
     }
-    --server->at_once;
-    co_await caller.write(self, std::move(answer), 10s);
+    --server->concurrent;
+    co_await client.write(self, std::move(answer), 10s);
   }
 
   std::string url() const { return "http://127.0.0.1:" + std::to_string(listener.port()) + "/v1/"; }
-  std::atomic<int> asked{0}, at_once{0}, most{0}, hung_up{0};
+  std::atomic<int> asked{0}, concurrent{0}, max_concurrent{0}, hung_up{0};
   std::mutex mutex;
   std::string last;
   System system;
@@ -150,15 +150,15 @@ struct Outcome {
   int status = -1;
 };
 
-Outcome ask_at(const ModelPlan& plan, const std::string& question, Duration within, bool hears) {
+Outcome ask_at(const ModelPlan& options, const std::string& question, Duration timeout, bool is_streaming) {
   System system;
-  const LanguageModel model(system, plan);
+  const LanguageModel model(system, options);
   Outcome outcome;
   system.spawn([&](Context& self) -> Agent {
-    const LanguageModel::Hear hear = [&](const std::string& piece) { outcome.pieces.push_back(piece); };
+    const LanguageModel::Hear on_text = [&](const std::string& piece) { outcome.pieces.push_back(piece); };
     const Prompt prompt{.said = {{"user", question}}, .settings = R"({"temperature": 0})"};
     try {
-      outcome.completion = co_await model.ask(self, prompt, within, hears ? hear : nullptr);
+      outcome.completion = co_await model.ask(self, prompt, timeout, is_streaming ? on_text : nullptr);
     } catch (const ModelError& e) {
       outcome.problem = e.what();
       outcome.status = e.status;
@@ -168,12 +168,12 @@ Outcome ask_at(const ModelPlan& plan, const std::string& question, Duration with
   return outcome;
 }
 
-Outcome ask(ModelServer& server, const std::string& question, Duration within, bool hears, ModelPlan plan = {}) {
-  plan.url = server.url();
-  return ask_at(plan, question, within, hears);
+Outcome ask(ModelServer& server, const std::string& question, Duration timeout, bool is_streaming, ModelPlan options = {}) {
+  options.url = server.url();
+  return ask_at(options, question, timeout, is_streaming);
 }
 
-// Makes a certificate for this machine, says its port, and answers one question behind it.
+// Creates a certificate for this machine, prints its port, and answers one question over TLS.
 constexpr const char* tls_server = R"(
 import http.server, ssl, subprocess, sys
 subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=127.0.0.1", "-addext",
@@ -198,22 +198,22 @@ print(server.server_port, flush=True)
 while not server.is_done: server.handle_request()
 )";
 
-TEST(LanguageModels, AreAskedByTlsIfTheirCertificateIsTrusted) {
+TEST(LanguageModels, UseTlsOnlyWithATrustedCertificate) {
   const workloads::TemporaryFolder folder;
   std::ofstream(folder.path + "/server.py") << tls_server;
   FILE* const server = popen(("cd '" + folder.path + "' && exec timeout 100 python3 server.py").c_str(), "r");
   int port = 0;
   ASSERT_EQ(fscanf(server, "%d", &port), 1) << "it needs python3 and openssl";
-  ModelPlan plan{.url = "https://127.0.0.1:" + std::to_string(port) + "/v1", .key = "secret", .tries = 1};
-  const Outcome stranger = ask_at(plan, "a question", 10s, false);
-  EXPECT_THAT(stranger.problem, HasSubstr("certificate"));
-  plan.authorities = folder.path + "/cert.pem";
-  const Outcome known = ask_at(plan, "a question", 10s, false);
-  EXPECT_EQ(known.completion.text, "safe") << known.problem;
+  ModelPlan options{.url = "https://127.0.0.1:" + std::to_string(port) + "/v1", .key = "secret", .tries = 1};
+  const Outcome untrusted = ask_at(options, "a question", 10s, false);
+  EXPECT_THAT(untrusted.problem, HasSubstr("certificate"));
+  options.authorities = folder.path + "/cert.pem";
+  const Outcome trusted = ask_at(options, "a question", 10s, false);
+  EXPECT_EQ(trusted.completion.text, "safe") << trusted.problem;
   pclose(server);
 }
 
-TEST(LanguageModels, AnswerPieceByPiece) {
+TEST(LanguageModels, StreamTheirAnswer) {
   ModelServer server;
   const Outcome outcome = ask(server, "a slow \"question\"", 10s, true, {.key = "secret", .name = "large"});
   EXPECT_EQ(outcome.problem, "");
@@ -228,7 +228,7 @@ TEST(LanguageModels, AnswerPieceByPiece) {
     EXPECT_THAT(server.last, HasSubstr(part));
 }
 
-TEST(LanguageModels, AreAskedAgainWhenTheyAreBusyOrBreakOff) {
+TEST(LanguageModels, RetryWhenBusyOrDisconnected) {
   for (const char* question : {"busy", "break"}) {
     ModelServer server;
     const Outcome outcome = ask(server, question, 1min, false);
@@ -237,24 +237,24 @@ TEST(LanguageModels, AreAskedAgainWhenTheyAreBusyOrBreakOff) {
   }
 }
 
-// None of these is returned as an empty answer, and the model isn't asked again and again.
-TEST(LanguageModels, SayWhyAnAnswerHasNoText) {
+// Each of these throws, instead of returning an empty answer or retrying.
+TEST(LanguageModels, ReportWhyAnAnswerHasNoText) {
   const std::pair<const char*, const char*> cases[] = {
       {"call a tool", "calls the tool weather"}, {"refuse", "refuses: I would rather not"},
       {"be filtered", "content filter"},         {"think long", "set Prompt::tokens higher, or Conv"},
       {"fail inside", "the prompt is too long"}, {"sign in", "does not answer as chat completions do: <html>Sign in"},
       {"end at once", "its answer is empty"},    {"point at a tool", "calls a tool that it does not name"},
   };
-  for (const auto& [question, why] : cases) {
+  for (const auto& [question, expected_error] : cases) {
     ModelServer server;
     const Outcome outcome = ask(server, question, 10s, false);
-    EXPECT_THAT(outcome.problem, HasSubstr(why)) << question;
+    EXPECT_THAT(outcome.problem, HasSubstr(expected_error)) << question;
     EXPECT_EQ(server.asked, 1) << question;
   }
 }
 
-// Servers have words of their own for why an answer has ended, and some have one for an answer that goes on.
-TEST(LanguageModels, TakeNoPartForAWholeAnswer) {
+// Servers use their own words for why an answer ended, and some even send one while it continues.
+TEST(LanguageModels, DoNotTreatAPartialAnswerAsComplete) {
   ModelServer server;
   EXPECT_TRUE(ask(server, "outgrow", 10s, false).completion.is_cut);
   EXPECT_THAT(ask(server, "give up", 10s, false, {.tries = 1}).problem,
@@ -263,7 +263,7 @@ TEST(LanguageModels, TakeNoPartForAWholeAnswer) {
     EXPECT_THAT(ask(server, question, 10s, false, {.tries = 1}).problem, HasSubstr("its answer broke off")) << question;
 }
 
-TEST(LanguageModels, MayHaveNothingToSay) {
+TEST(LanguageModels, AcceptAnEmptyAnswer) {
   ModelServer server;
   const Outcome outcome = ask(server, "say nothing", 10s, true);
   EXPECT_EQ(outcome.problem, "");
@@ -272,7 +272,7 @@ TEST(LanguageModels, MayHaveNothingToSay) {
   EXPECT_THAT(outcome.pieces, testing::IsEmpty());
 }
 
-TEST(LanguageModels, MayAnswerAtOnce) {
+TEST(LanguageModels, AcceptUnstreamedAnswers) {
   ModelServer server;
   for (const char* question : {"answer at once", "answer in parts"}) {
     const Outcome outcome = ask(server, question, 10s, true);
@@ -289,8 +289,8 @@ TEST(LanguageModels, LoseNoPieceOfAnAnswer) {
   EXPECT_THAT(ask(server, "stammer", 10s, false, {.tries = 1}).problem, HasSubstr("\"del, which isn't JSON"));
 }
 
-// Perplexity's server sends all that has come so far with each piece, and an empty piece with a whole answer.
-TEST(AnswerReaders, ReadNoPartTwice) {
+// Perplexity's server attaches the text so far to each delta, and an empty delta to a complete answer.
+TEST(ResponseParsers, DoNotDuplicateText) {
   const auto choice = [](const std::string& piece, const std::string& all) {
     return R"({"choices":[{"delta":{"content":")" + piece + R"("},"message":{"content":")" + all + "\"}}]}";
   };
@@ -302,7 +302,7 @@ TEST(AnswerReaders, ReadNoPartTwice) {
   EXPECT_EQ(whole.completion.text, "good day");
 }
 
-TEST(AnswerReaders, ReadALastLineThatHasNoEnd) {
+TEST(ResponseParsers, ReadAnUnterminatedLastLine) {
   const std::string first = R"(data: {"choices":[{"delta":{"content":"good "}}]})";
   const std::string last = R"(data: {"choices":[{"delta":{"content":"day"},"finish_reason":"stop"}]})";
   AnswerReader whole, broken;
@@ -314,7 +314,7 @@ TEST(AnswerReaders, ReadALastLineThatHasNoEnd) {
   EXPECT_FALSE(broken.is_whole());
 }
 
-TEST(AnswerReaders, JoinThePiecesOfEachCallAndNoOthers) {
+TEST(ResponseParsers, GroupFragmentsByToolCall) {
   const auto calls_in = [](const std::vector<std::string>& pieces) {
     AnswerReader reader;
     for (const std::string& piece : pieces) reader.read("data: {\"choices\":[{\"delta\":{" + piece + "}}]}\n\n");
@@ -336,13 +336,13 @@ TEST(AnswerReaders, JoinThePiecesOfEachCallAndNoOthers) {
   EXPECT_THAT(calls_in(ollama), testing::ElementsAre(oslo, rome));
   const std::string begins = R"({"name":"weather","arguments":"{\"name\":"})";
   const std::string ends = R"({"name":"weather","arguments":"\"Oslo\"}"})";
-  std::vector<std::string> both_forms;  // of llama-cpp-python
+  std::vector<std::string> both_forms;  // As llama-cpp-python sends them.
   for (const std::string& part : {begins, ends})
     both_forms.push_back("\"function_call\":" + part + ",\"tool_calls\":[{\"index\":0,\"function\":" + part + "}]");
   EXPECT_THAT(calls_in(both_forms), testing::ElementsAre(oslo));
 }
 
-TEST(LanguageModels, NeedNotKnowEveryPartOfARequest) {
+TEST(LanguageModels, OmitFieldsThatTheServerRejects) {
   ModelServer server;
   System system;
   const LanguageModel model(system, {.url = server.url(), .tries = 1});
@@ -361,7 +361,7 @@ TEST(LanguageModels, NeedNotKnowEveryPartOfARequest) {
   EXPECT_THAT(server.last, HasSubstr(R"("max_completion_tokens":77)"));
 }
 
-TEST(LanguageModels, AreAskedForWholeAnswersIfTheyDoNotStream) {
+TEST(LanguageModels, FallBackIfStreamingIsRejected) {
   ModelServer server;
   System system;
   const LanguageModel model(system, {.url = server.url(), .tries = 1});
@@ -378,7 +378,7 @@ TEST(LanguageModels, AreAskedForWholeAnswersIfTheyDoNotStream) {
   EXPECT_EQ(server.asked, 3) << "it refuses to stream only once";
 }
 
-TEST(LanguageModels, SayWhichSettingAModelRefuses) {
+TEST(LanguageModels, NameTheRejectedSetting) {
   ModelServer server;
   const Outcome outcome = ask(server, "ponder", 10s, false);
   EXPECT_THAT(outcome.problem, HasSubstr("'temperature' does not support 0 with this model."));
@@ -387,7 +387,7 @@ TEST(LanguageModels, SayWhichSettingAModelRefuses) {
   EXPECT_EQ(server.asked, 1);
 }
 
-TEST(LanguageModels, SayWhyThereIsNoAnswer) {
+TEST(LanguageModels, ReportWhyThereIsNoAnswer) {
   ModelServer server;
   const Outcome wrong = ask(server, "wrong", 10s, false);
   EXPECT_THAT(wrong.problem, HasSubstr("it answered 401: no such key"));
@@ -396,16 +396,16 @@ TEST(LanguageModels, SayWhyThereIsNoAnswer) {
   const Outcome closed = ask(server, "closed", 10s, false);
   EXPECT_THAT(closed.problem, HasSubstr("the next try would be in 3600 s"));
   EXPECT_EQ(server.asked, 2);
-  Outcome heard;  // on a busy machine, its first words take longer
-  for (Duration within = 50ms; heard.pieces.empty() && within < 1min; within *= 2)
-    heard = ask(server, "hang", within, true);
-  EXPECT_THAT(heard.problem, HasSubstr("has not answered in time"));
-  EXPECT_THAT(heard.pieces, testing::ElementsAre("not m"));
+  Outcome partial;  // On a busy machine, the first words may need a longer timeout.
+  for (Duration timeout = 50ms; partial.pieces.empty() && timeout < 1min; timeout *= 2)
+    partial = ask(server, "hang", timeout, true);
+  EXPECT_THAT(partial.problem, HasSubstr("has not answered in time"));
+  EXPECT_THAT(partial.pieces, testing::ElementsAre("not m"));
   ModelServer other;
   EXPECT_THAT(ask(other, "break", 10s, true).problem, HasSubstr("a part of the answer was heard"));
 }
 
-TEST(LanguageModels, HearThatNobodyWaitsAnyMore) {
+TEST(LanguageModels, DisconnectWhenTheAgentIsDismissed) {
   ModelServer server;
   System system;
   const LanguageModel model(system, {.url = server.url()});
@@ -425,7 +425,7 @@ TEST(LanguageModels, HearThatNobodyWaitsAnyMore) {
   while (server.hung_up == 0) std::this_thread::sleep_for(1ms);
 }
 
-TEST(LanguageModels, GetNoMoreCallsThanTheyMay) {
+TEST(LanguageModels, LimitConcurrentRequests) {
   ModelServer server;
   System system;
   const LanguageModel model(system, {.url = server.url(), .calls = 3});
@@ -441,10 +441,10 @@ TEST(LanguageModels, GetNoMoreCallsThanTheyMay) {
   }
   system.run();
   EXPECT_EQ(answers, 30);
-  EXPECT_LE(server.most, 3);
+  EXPECT_LE(server.max_concurrent, 3);
 }
 
-TEST(LanguageModels, WaitForTokens) {
+TEST(LanguageModels, LimitTokensPerMinute) {
   ModelServer server;
   System system;
   const LanguageModel model(system, {.url = server.url(), .tokens_per_minute = 1000});
@@ -461,7 +461,7 @@ TEST(LanguageModels, WaitForTokens) {
     }
   });
   system.run();
-  // The first two took nine tokens each in truth.
+  // The first two actually used only nine tokens each.
   EXPECT_THAT(outcomes, testing::ElementsAre("good day", "good day", HasSubstr("waited for its turn")));
 }
 
@@ -489,7 +489,7 @@ TEST(LanguageModels, AreAskedOnceForEqualQuestions) {
   }
 }
 
-// Whoever asks first is asked to end: another one gets the answer.
+// The first agent to ask is dismissed, so another one fetches the answer.
 TEST(LanguageModels, AnswerTheOthersWhenTheFirstOneGivesUp) {
   const workloads::TemporaryFolder folder;
   ModelServer server;
@@ -514,7 +514,7 @@ TEST(LanguageModels, AnswerTheOthersWhenTheFirstOneGivesUp) {
   EXPECT_EQ(answers, 1);
 }
 
-TEST(LanguageModels, KeepNoAnswerWithoutText) {
+TEST(LanguageModels, DoNotCacheEmptyAnswers) {
   const workloads::TemporaryFolder folder;
   ModelServer server;
   for (const char* question : {"call a tool", "say nothing"}) {
@@ -524,7 +524,7 @@ TEST(LanguageModels, KeepNoAnswerWithoutText) {
     }
   }
   EXPECT_EQ(server.asked, 4);
-  AnswerFile file(folder.path + "/older.db", 300'000);  // as versions before wrote them
+  AnswerFile file(folder.path + "/older.db", 300'000);  // Earlier versions stored empty answers.
   file.keep("question", {.text = ""});
   EXPECT_FALSE(file.find("question"));
 }
@@ -545,14 +545,14 @@ TEST(AnswerFiles, KeepTheNewestAndSurviveDamage) {
   EXPECT_THROW(AnswerFile(folder.path + "/none/answers.db", 1), std::runtime_error);
 }
 
-TEST(LanguageModels, RefuseAPlanThatCannotWork) {
+TEST(LanguageModels, RejectInvalidOptions) {
   System system;
-  const auto plan = [&](ModelPlan of) { const LanguageModel model(system, std::move(of)); };
-  EXPECT_THROW(plan({.url = "models.example"}), std::invalid_argument);
-  EXPECT_THROW(plan({.url = "http://models.example/v1", .key = "secret"}), std::invalid_argument);
-  EXPECT_THROW(plan({.url = "http://localhost.example/v1", .key = "secret"}), std::invalid_argument);
-  EXPECT_THROW(plan({.url = "https://models.example/v1", .key = "a\nb: c"}), std::invalid_argument);
-  EXPECT_NO_THROW(plan({.url = "http://localhost:8080/v1", .key = "secret"}));
+  const auto construct = [&](ModelPlan options) { const LanguageModel model(system, std::move(options)); };
+  EXPECT_THROW(construct({.url = "models.example"}), std::invalid_argument);
+  EXPECT_THROW(construct({.url = "http://models.example/v1", .key = "secret"}), std::invalid_argument);
+  EXPECT_THROW(construct({.url = "http://localhost.example/v1", .key = "secret"}), std::invalid_argument);
+  EXPECT_THROW(construct({.url = "https://models.example/v1", .key = "a\nb: c"}), std::invalid_argument);
+  EXPECT_NO_THROW(construct({.url = "http://localhost:8080/v1", .key = "secret"}));
 }
 
 }  // namespace

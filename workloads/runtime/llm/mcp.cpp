@@ -15,15 +15,15 @@ namespace {
 using nlohmann::json;
 
 constexpr const char* revision = "2025-06-18";
-constexpr int pages_most = 1000;  // of the list of tools
-constexpr Duration tell_within = std::chrono::seconds{10};
+constexpr int max_pages = 1000;  // A limit for the paginated list of tools.
+constexpr Duration notification_timeout = std::chrono::seconds{10};
 
-std::string text(const json& value) { return value.dump(-1, ' ', false, json::error_handler_t::replace); }
+std::string dump_json(const json& value) { return value.dump(-1, ' ', false, json::error_handler_t::replace); }
 
-// Finds the answer among what a server says on the way: lines "data: ...", up to an empty one, are one message.
-class Events {
+// Finds the response in a stream of server-sent events. The "data:" lines up to an empty line form one message.
+class EventStream {
  public:
-  // Takes what has come next, and returns whether the answer is there.
+  // Consumes more of the stream, and returns whether the response has arrived.
   bool read(std::string_view bytes) {
     for (std::size_t end; answer.empty() && (end = bytes.find('\n')) != std::string_view::npos;
          bytes.remove_prefix(end + 1)) {
@@ -37,7 +37,7 @@ class Events {
     return !answer.empty();
   }
   std::string answer;
-  std::vector<std::string> replies;  // to what the server has asked
+  std::vector<std::string> replies;  // The replies to the server's own requests.
 
  private:
   void take_message() {
@@ -45,13 +45,13 @@ class Events {
     if (std::string reply = reply_to_request(message); !reply.empty()) {
       replies.push_back(std::move(reply));
     } else if (message.is_object() && (message.contains("result") || message.contains("error"))) {
-      answer = text(message);
+      answer = dump_json(message);
     }
   }
   std::string line_, data_;
 };
 
-// The server doesn't know the session any more, so it hasn't done what it was asked.
+// The server has forgotten the session, so it didn't carry out the request.
 struct SessionEnded : McpError {
   using McpError::McpError;
 };
@@ -64,48 +64,48 @@ class Session {
   std::string name() const { return plan_.command.empty() ? plan_.url : plan_.command.front(); }
 
   // Returns the result. Throws McpError.
-  Task<json> ask(Context& self, std::string method, json parameters, Duration within) {
-    const TimeLeft time(within);
+  Task<json> ask(Context& self, std::string method, json parameters, Duration timeout) {
+    const TimeLeft deadline(timeout);
     const std::uint64_t id = ++last_id_;
     json message = {{"jsonrpc", "2.0"}, {"id", id}, {"method", method}};
     if (!parameters.empty()) message["params"] = std::move(parameters);
-    std::string line = text(message), said, why;
+    std::string line = dump_json(message), response, failure;
     try {
       if (program_) {
-        said = co_await program_->ask(self, id, std::move(line), within);
+        response = co_await program_->ask(self, id, std::move(line), timeout);
       } else {
-        said = co_await post(self, std::move(line), within);
+        response = co_await post(self, std::move(line), timeout);
       }
     } catch (const SessionEnded&) {
       throw;
     } catch (const std::runtime_error& e) {
-      why = e.what();
+      failure = e.what();
     }
-    if (said.empty()) {
-      const bool is_given_up = time.is_over() || self.is_dismissed();
-      if (is_given_up && method != "initialize") tell_cancelled(self, id);
+    if (response.empty()) {
+      const bool is_abandoned = deadline.is_over() || self.is_dismissed();
+      if (is_abandoned && method != "initialize") notify_cancelled(self, id);
       throw McpError("the MCP server " + name() +
-                     (is_given_up ? " has not answered " + method + " in time"
-                                  : " gives no result for " + method + (why.empty() ? "" : ": " + why)));
+                     (is_abandoned ? " has not answered " + method + " in time"
+                                  : " gives no result for " + method + (failure.empty() ? "" : ": " + failure)));
     }
-    const json answer = read_json(said);
+    const json answer = read_json(response);
     if (answer.is_object() && answer.contains("result") && answer["result"].is_object()) co_return answer["result"];
     const std::string reason = answer.is_object() ? text_at(answer.value("error", json()), "message") : "";
     throw McpError("the MCP server " + name() + " refuses " + method + ": " +
-                   (reason.empty() ? said.substr(0, 300) : reason));
+                   (reason.empty() ? response.substr(0, 300) : reason));
   }
 
-  Task<> begin(Context& self, Duration within) {
+  Task<> begin(Context& self, Duration timeout) {
     json hello = {{"protocolVersion", revision}, {"capabilities", json::object()}};
     hello["clientInfo"] = {{"name", "swarmperf"}, {"version", "1"}};
-    const json about = co_await ask(self, "initialize", std::move(hello), within);
-    agreed_ = text_at(about, "protocolVersion");
-    if (agreed_.empty()) agreed_ = revision;
+    const json server_info = co_await ask(self, "initialize", std::move(hello), timeout);
+    protocol_version_ = text_at(server_info, "protocolVersion");
+    if (protocol_version_.empty()) protocol_version_ = revision;
     const std::string ready = R"({"jsonrpc":"2.0","method":"notifications/initialized"})";
     if (program_) {
-      program_->tell(ready);
+      program_->send_line(ready);
     } else {
-      co_await post(self, ready, within);
+      co_await post(self, ready, timeout);
     }
   }
 
@@ -117,87 +117,87 @@ class Session {
     request.headers = plan_.headers;
     request.headers.emplace_back("Content-Type: application/json");
     request.headers.emplace_back("Accept: application/json, text/event-stream");
-    if (!agreed_.empty()) request.headers.push_back("MCP-Protocol-Version: " + agreed_);
-    if (!session_.empty()) request.headers.push_back("Mcp-Session-Id: " + session_);
+    if (!protocol_version_.empty()) request.headers.push_back("MCP-Protocol-Version: " + protocol_version_);
+    if (!session_id_.empty()) request.headers.push_back("Mcp-Session-Id: " + session_id_);
     return request;
   }
 
-  // Sends a message that gets no answer, and doesn't wait until it has arrived.
+  // Sends a message that has no response, without waiting for its delivery.
   void post_later(Context& self, std::string line) const {
-    const auto deliver = [](Context& its, const HttpRequest& request) -> Agent {
+    const auto deliver = [](Context& context, const HttpRequest& request) -> Agent {
       try {
-        co_await fetch(its, request, tell_within);
-      } catch (const HttpError&) {  // then the server doesn't get it
+        co_await fetch(context, request, notification_timeout);
+      } catch (const HttpError&) {  // Delivery is best effort.
       }
     };
     try {
       self.core().spawn_own(behaviour(deliver, request_of(std::move(line))));
-    } catch (const Full&) {  // the same, and the call goes on
+    } catch (const Full&) {  // Likewise, and the call itself continues.
     }
   }
 
-  // The answer is one object, or an event among others.
-  Task<std::string> post(Context& self, std::string line, Duration within) {
+  // The response is either one JSON object, or one event in a stream.
+  Task<std::string> post(Context& self, std::string line, Duration timeout) {
     HttpRequest request = request_of(std::move(line));
-    Events events;
+    EventStream events;
     const auto reply = [this, &self, &events] {
-      for (std::string& one : std::exchange(events.replies, {})) post_later(self, std::move(one));
+      for (std::string& message : std::exchange(events.replies, {})) post_later(self, std::move(message));
     };
     const std::function<bool(std::string_view)> has_answer = [this, &events, &reply](std::string_view piece) {
-      const bool is_there = events.read(piece);
-      if (!agreed_.empty()) reply();  // before that, the session isn't known
-      return is_there;
+      const bool has_response = events.read(piece);
+      if (!protocol_version_.empty()) reply();  // Until then, the session ID isn't known.
+      return has_response;
     };
-    const HttpAnswer answer = co_await fetch_from(self, std::move(request), within, has_answer);
-    // By the protocol it's 404, but many servers answer 400: "No valid session ID provided".
+    const HttpAnswer answer = co_await fetch_from(self, std::move(request), timeout, has_answer);
+    // The protocol specifies 404, but many servers respond with 400: "No valid session ID provided".
     const bool is_unknown =
         answer.status == 404 || (answer.status == 400 && answer.body.find("session ID") != std::string::npos);
-    if (is_unknown && !session_.empty())
+    if (is_unknown && !session_id_.empty())
       throw SessionEnded("the MCP server " + name() + " forgets each session at once; if several servers share this " +
                          "address, each session has to stay with one of them");
     if (answer.status < 200 || answer.status > 299)
       throw HttpError("it answered " + std::to_string(answer.status) + ": " + answer.body.substr(0, 300));
-    if (agreed_.empty()) session_ = answer.header("Mcp-Session-Id");  // later, several tools read it at the same time
+    if (protocol_version_.empty()) session_id_ = answer.header("Mcp-Session-Id");  // Later, tools read it concurrently.
     if (!answer.header("Content-Type").starts_with("text/event-stream")) co_return answer.body;
-    events.read("\n\n");  // if the last event has no end
+    events.read("\n\n");  // The last event may be unterminated.
     reply();
     co_return events.answer;
   }
-  void tell_cancelled(Context& self, std::uint64_t id) const {
+  void notify_cancelled(Context& self, std::uint64_t id) const {
     const json message = {{"jsonrpc", "2.0"}, {"method", "notifications/cancelled"}, {"params", {{"requestId", id}}}};
-    program_ ? program_->tell(text(message)) : post_later(self, text(message));
+    program_ ? program_->send_line(dump_json(message)) : post_later(self, dump_json(message));
   }
 
   const McpServer& plan_;
   std::unique_ptr<McpProgram> program_;
   std::atomic<std::uint64_t> last_id_{0};
-  std::string agreed_, session_;  // set by begin()
+  std::string protocol_version_, session_id_;  // Set by begin().
 };
 
-// Shared by the tools of a server.
+// The connection that all tools of one server share.
 class Server {
  public:
   explicit Server(McpServer plan) : plan_(std::move(plan)) {}
   const McpServer& plan() const { return plan_; }
 
-  Task<> begin(Context& self, Duration within) {
+  Task<> begin(Context& self, Duration timeout) {
     const auto session = std::make_shared<Session>(plan_);
-    co_await session->begin(self, within);
+    co_await session->begin(self, timeout);
     const std::lock_guard lock(mutex_);
     session_ = session;
   }
 
-  // Returns the result. Throws McpError. If the server was restarted, it's asked again in a new session.
-  Task<json> ask(Context& self, std::string method, json parameters, Duration within) {
-    const TimeLeft time(within);
+  // Returns the result. Throws McpError. If the server was restarted, the request is repeated in a new session.
+  Task<json> ask(Context& self, std::string method, json parameters, Duration timeout) {
+    const TimeLeft deadline(timeout);
     const std::shared_ptr<Session> first = session();
     try {
-      co_return co_await first->ask(self, method, parameters, within);
-    } catch (const SessionEnded&) {  // asked again below: a handler can't wait
+      co_return co_await first->ask(self, method, parameters, timeout);
+    } catch (const SessionEnded&) {  // Retried below, because a handler can't use co_await.
     }
-    if (session() == first) co_await begin(self, time.left());  // no other agent has
+    if (session() == first) co_await begin(self, deadline.left());  // Unless another agent has already done it.
     const std::shared_ptr<Session> next = session();
-    co_return co_await next->ask(self, std::move(method), std::move(parameters), time.left());
+    co_return co_await next->ask(self, std::move(method), std::move(parameters), deadline.left());
   }
 
  private:
@@ -207,24 +207,24 @@ class Server {
   }
   const McpServer plan_;
   mutable std::mutex mutex_;
-  std::shared_ptr<Session> session_;  // the newest
+  std::shared_ptr<Session> session_;  // The current session.
 };
 
-// The model gets a result's texts, resources and links, and a word for anything else, such as an image.
+// Converts a result for the model: it gets text, resources and links, but only the type name of the rest (e.g. images).
 std::string content_of(const json& result) {
-  std::string all;
+  std::string joined;
   for (const json& part : result.value("content", json::array())) {
     const std::string kind = text_at(part, "type");
-    all += all.empty() ? "" : "\n";
-    all += kind == "text"            ? text_at(part, "text")
-           : kind == "resource"      ? text(part.value("resource", json()))
-           : kind == "resource_link" ? text(part)
+    joined += joined.empty() ? "" : "\n";
+    joined += kind == "text"            ? text_at(part, "text")
+           : kind == "resource"      ? dump_json(part.value("resource", json()))
+           : kind == "resource_link" ? dump_json(part)
                                      : "(" + kind + ")";
   }
-  return all.empty() && result.contains("structuredContent") ? text(result["structuredContent"]) : all;
+  return joined.empty() && result.contains("structuredContent") ? dump_json(result["structuredContent"]) : joined;
 }
 
-Task<std::string> call(Context& self, std::shared_ptr<Server> server, std::string name, std::string arguments) {
+Task<std::string> call_tool(Context& self, std::shared_ptr<Server> server, std::string name, std::string arguments) {
   json parameters = {{"name", std::move(name)}, {"arguments", json::parse(arguments.empty() ? "{}" : arguments)}};
   const json result = co_await server->ask(self, "tools/call", std::move(parameters), server->plan().call_within);
   std::string content = content_of(result);
@@ -232,34 +232,34 @@ Task<std::string> call(Context& self, std::shared_ptr<Server> server, std::strin
   co_return content;
 }
 
-Tool tool_of(const std::shared_ptr<Server>& server, const json& about, std::string known) {
-  const std::string name = text_at(about, "name");
-  const json hints = about.value("annotations", json());
-  json schema = {{"type", "object"}, {"properties", json::object()}};  // some models' servers want both
-  if (const json given = about.value("inputSchema", json()); given.is_object()) schema.update(given);
+Tool tool_of(const std::shared_ptr<Server>& server, const json& description, std::string model_name) {
+  const std::string name = text_at(description, "name");
+  const json hints = description.value("annotations", json());
+  json schema = {{"type", "object"}, {"properties", json::object()}};  // Some model servers require both.
+  if (const json given = description.value("inputSchema", json()); given.is_object()) schema.update(given);
   Tool tool;
-  tool.definition = {std::move(known), text_at(about, "description"), text(schema)};
+  tool.definition = {std::move(model_name), text_at(description, "description"), dump_json(schema)};
   tool.plan.repeatable = is_true_at(hints, "readOnlyHint") || is_true_at(hints, "idempotentHint");
   tool.plan.within = server->plan().call_within;
   tool.call = [server, name](Context& self, const std::string& arguments) {
-    return call(self, server, name, arguments);
+    return call_tool(self, server, name, arguments);
   };
   return tool;
 }
 
-Task<std::vector<Tool>> all_tools(Context& self, McpServer plan) {
+Task<std::vector<Tool>> list_tools(Context& self, McpServer plan) {
   const auto server = std::make_shared<Server>(std::move(plan));
   co_await server->begin(self, server->plan().start_within);
   std::vector<json> found;
   std::vector<std::string> names;
   json parameters = json::object();
-  for (int page = 0; page < pages_most; ++page) {
+  for (int page = 0; page < max_pages; ++page) {
     const json listed = co_await server->ask(self, "tools/list", parameters, server->plan().start_within);
-    for (const json& about : listed.value("tools", json::array())) {
-      std::string name = text_at(about, "name");
-      if (std::find(names.begin(), names.end(), name) != names.end()) continue;  // pages may overlap
+    for (const json& description : listed.value("tools", json::array())) {
+      std::string name = text_at(description, "name");
+      if (std::find(names.begin(), names.end(), name) != names.end()) continue;  // Pages may overlap.
       names.push_back(std::move(name));
-      found.push_back(about);
+      found.push_back(description);
     }
     if (!listed.contains("nextCursor") || !listed["nextCursor"].is_string()) break;
     parameters["cursor"] = listed["nextCursor"];
@@ -277,7 +277,7 @@ Task<std::vector<Tool>> tools_of(Context& self, const McpServer& server) {
     throw std::invalid_argument("McpServer wants either a command or a url");
   if (server.url.starts_with("http://") && !server.headers.empty() && !is_this_machine(server.url))
     throw std::invalid_argument("all could read the headers on their way to " + server.url + "; use https://");
-  return all_tools(self, server);
+  return list_tools(self, server);
 }
 
 }  // namespace workloads::agents

@@ -1,13 +1,13 @@
-// Tools of a server that speaks the Model Context Protocol (modelcontextprotocol.io, revision 2025-06-18): a program
-// that is started here, or one that is reached over HTTP.
+// Imports the tools of a Model Context Protocol server (modelcontextprotocol.io, revision 2025-06-18). The server is
+// either started as a child process, or reached over HTTP.
 //
 //   const McpServer files{.command = {"npx", "-y", "@modelcontextprotocol/server-filesystem", "/srv/texts"}};
 //   const std::vector<Tool> tools = co_await tools_of(self, files);
-//   Conversation talk(self, model, {.tools = tools});
+//   Conversation conversation(self, model, {.tools = tools});
 //
-// The program ends with the last of its tools. If a server behind HTTP was restarted, the next call begins a new
-// session, as the protocol demands. A tool counts as repeatable if the server says that it only reads, or that a second
-// call changes nothing (readOnlyHint, idempotentHint).
+// The child process ends when the last of its tools is destroyed. If an HTTP server was restarted, the next call starts
+// a new session, as the protocol requires. A tool counts as repeatable if the server marks it as read-only or
+// idempotent (readOnlyHint, idempotentHint).
 #pragma once
 
 #include "workloads/runtime/llm/tool.h"
@@ -15,19 +15,19 @@
 namespace workloads::agents {
 
 struct McpServer {
-  std::vector<std::string> command = {};  // the program and its arguments, or else:
+  std::vector<std::string> command = {};  // The program and its arguments. Set either this or `url`.
   std::string url = {};
   std::vector<std::string> headers = {};  // "Authorization: Bearer ..."; refused for http:// to another machine
-  Duration start_within = std::chrono::minutes{1};  // until it has told its tools
-  Duration call_within = std::chrono::minutes{5};   // ToolPlan::within
+  Duration start_within = std::chrono::minutes{1};  // The timeout for starting and listing the tools.
+  Duration call_within = std::chrono::minutes{5};  // Becomes ToolOptions::within.
 };
 
-// The server has refused or not answered. The message says what it said.
+// Thrown if the server returns an error or doesn't respond. The message includes the server's error.
 struct McpError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
-// Throws McpError, and std::invalid_argument for a server that has both a command and an address, or none.
+// Throws McpError, or std::invalid_argument unless exactly one of `command` and `url` is set.
 Task<std::vector<Tool>> tools_of(Context& self, const McpServer& server);
 
 }  // namespace workloads::agents

@@ -1,4 +1,4 @@
-// Against a server of the Model Context Protocol that is a program, and one behind HTTP.
+// These tests use two Model Context Protocol servers: a child process, and one that is reached over HTTP.
 #include "workloads/runtime/llm/mcp.h"
 
 #include <gmock/gmock.h>
@@ -22,8 +22,8 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-// It asks back before it lists its tools, in two pages, and says something that nobody asked for. It writes null or {}
-// for what a tool doesn't have, Latin-1, and half of an emoji.
+// This server pings the client before it lists its tools in two pages, and sends an unsolicited notification. It also
+// sends null or {} for missing fields, Latin-1 text, and an unpaired surrogate.
 constexpr const char* program = R"(
 import json, sys
 tools = [{"name": "add", "description": "Adds.", "inputSchema": {"type": "object"}, "annotations": {"readOnlyHint": True}},
@@ -54,10 +54,10 @@ for line in sys.stdin:
         if name == "end": sys.exit()
 )";
 
-// Runs an agent; returns what it threw.
-std::string run(const std::function<Task<>(Context& self)>& work, const Plan& system_plan = {}) {
+// Runs an agent, and returns the message of its exception, if any.
+std::string run(const std::function<Task<>(Context& self)>& work, const Plan& options = {}) {
   std::string problem;
-  System system(system_plan);
+  System system(options);
   system.spawn([&](Context& self) -> Agent {
     try {
       co_await work(self);
@@ -70,22 +70,22 @@ std::string run(const std::function<Task<>(Context& self)>& work, const Plan& sy
 }
 
 Task<std::string> call(Context& self, const Tool& tool, std::string arguments) {
-  std::string said;
+  std::string result;
   try {
-    said = co_await tool.call(self, arguments);
+    result = co_await tool.call(self, arguments);
   } catch (const McpError& e) {
-    said = e.what();
+    result = e.what();
   }
-  co_return said;
+  co_return result;
 }
 
 Task<std::string> call_first(Context& self, const McpServer& server) {
   const std::vector<Tool> tools = co_await tools_of(self, server);
-  std::string said = co_await call(self, tools.at(0), "{}");
-  co_return said;
+  std::string result = co_await call(self, tools.at(0), "{}");
+  co_return result;
 }
 
-TEST(McpServers, MayBePrograms) {
+TEST(McpServers, WorkAsChildProcesses) {
   const workloads::TemporaryFolder folder;
   std::ofstream(folder.path + "/server.py") << program;
   const McpServer server{.command = {"python3", folder.path + "/server.py"}};
@@ -98,23 +98,23 @@ TEST(McpServers, MayBePrograms) {
     EXPECT_FALSE(tools[1].plan.repeatable);
     for (const std::size_t bare : {2, 3})
       EXPECT_EQ(tools[bare].definition.schema, R"({"properties":{},"type":"object"})") << bare;
-    std::string said = co_await call(self, tools[0], R"({"a":2,"b":3})");
-    EXPECT_EQ(said, "5\n(image)\n{\"type\":\"resource_link\",\"uri\":\"x\"}");
-    said = co_await call(self, tools[1], "");
-    EXPECT_EQ(said, "no caf\uFFFD \uFFFD");
-    said = co_await call(self, tools[3], "{}");
-    EXPECT_THAT(said, HasSubstr("python3 has ended"));
+    std::string result = co_await call(self, tools[0], R"({"a":2,"b":3})");
+    EXPECT_EQ(result, "5\n(image)\n{\"type\":\"resource_link\",\"uri\":\"x\"}");
+    result = co_await call(self, tools[1], "");
+    EXPECT_EQ(result, "no caf\uFFFD \uFFFD");
+    result = co_await call(self, tools[3], "{}");
+    EXPECT_THAT(result, HasSubstr("python3 has ended"));
     McpServer hasty = server;
     hasty.call_within = 20ms;
     const std::vector<Tool> others = co_await tools_of(self, hasty);
-    said = co_await call(self, others.at(2), "{}");
-    EXPECT_THAT(said, HasSubstr("has not answered tools/call in time"));
+    result = co_await call(self, others.at(2), "{}");
+    EXPECT_THAT(result, HasSubstr("has not answered tools/call in time"));
   });
   EXPECT_EQ(problem, "");
 }
 
-// This one reads a single byte, and the rest only after its own output has been read.
-TEST(McpPrograms, MaySayMuchBeforeTheyReadOn) {
+// This server reads a single byte, and reads the rest only after its own output has been consumed.
+TEST(McpProcesses, DoNotDeadlockOnLargeOutput) {
   const std::vector<std::string> command = {"python3", "-c", R"(
 import os, sys
 os.read(0, 1)
@@ -122,26 +122,26 @@ print('{"id": "mine", "method": "ping"}\n' + '{"method": "news"}\n' * 100000, fl
 print('{"id": 1, "result": %d}' % len(sys.stdin.readline()), flush=True)
 )"};
   const std::string line(1'000'000, 'x');
-  std::string said;
+  std::string result;
   const std::string problem = run([&](Context& self) -> Task<> {
-    McpProgram talker(command);
-    said = co_await talker.ask(self, 1, line, 1min);
+    McpProgram process(command);
+    result = co_await process.ask(self, 1, line, 1min);
   });
   EXPECT_EQ(problem, "");
-  EXPECT_EQ(said, R"({"id": 1, "result": 1000000})");
+  EXPECT_EQ(result, R"({"id": 1, "result": 1000000})");
 }
 
-// The answers of a server that's reached over HTTP.
-json answer_to(const json& asked, const std::string& session) {
-  const json id = asked.value("id", json());
-  if (id.is_null() || !asked.contains("method")) return {{"status", 202}, {"body", ""}};
-  if (asked["method"] == "initialize") {
+// Returns the response of the HTTP server.
+json answer_to(const json& request, const std::string& session) {
+  const json id = request.value("id", json());
+  if (id.is_null() || !request.contains("method")) return {{"status", 202}, {"body", ""}};
+  if (request["method"] == "initialize") {
     const json body = {{"jsonrpc", "2.0"}, {"id", id}, {"result", {{"protocolVersion", "2025-03-26"}}}};
     const std::string headers = "Mcp-Session-Id: " + session + "\r\nContent-Type: application/json\r\n";
     return {{"status", 200}, {"headers", headers}, {"body", body}};
   }
   json result = {{"content", json::array({{{"type", "text"}, {"text", "sunny"}}})}};
-  if (asked["method"] == "tools/list") result = {{"tools", json::array({{{"name", "weather.now"}}})}};
+  if (request["method"] == "tools/list") result = {{"tools", json::array({{{"name", "weather.now"}}})}};
   const json body = {{"jsonrpc", "2.0"}, {"id", id}, {"result", result}};
   const std::string events =
       "event: message\ndata: {\"jsonrpc\":\"2.0\",\"method\":\"notifications/progress\"}\n\ndata: " + body.dump() +
@@ -150,22 +150,22 @@ json answer_to(const json& asked, const std::string& session) {
 }
 
 void expect_sunny(const StandIn& server) {
-  const McpServer plan{.url = server.url()};
-  std::string said;
-  const std::string problem = run([&](Context& self) -> Task<> { said = co_await call_first(self, plan); });
+  const McpServer config{.url = server.url()};
+  std::string result;
+  const std::string problem = run([&](Context& self) -> Task<> { result = co_await call_first(self, config); });
   EXPECT_EQ(problem, "");
-  EXPECT_EQ(said, "sunny");
+  EXPECT_EQ(result, "sunny");
 }
 
-TEST(McpServers, MayBeReachedOverHttp) {
-  const StandIn server([](const json& asked) { return answer_to(asked, "17"); });
-  const McpServer plan{.url = server.url(), .headers = {"Authorization: Bearer secret"}};
+TEST(McpServers, WorkOverHttp) {
+  const StandIn server([](const json& request) { return answer_to(request, "17"); });
+  const McpServer config{.url = server.url(), .headers = {"Authorization: Bearer secret"}};
   const std::string problem = run([&](Context& self) -> Task<> {
-    const std::vector<Tool> tools = co_await tools_of(self, plan);
+    const std::vector<Tool> tools = co_await tools_of(self, config);
     EXPECT_EQ(tools.size(), 1u);
     EXPECT_EQ(tools.at(0).definition.name, "weather_now");
-    const std::string said = co_await call(self, tools.at(0), R"({"city":"Oslo"})");
-    EXPECT_EQ(said, "sunny");
+    const std::string result = co_await call(self, tools.at(0), R"({"city":"Oslo"})");
+    EXPECT_EQ(result, "sunny");
   });
   EXPECT_EQ(problem, "");
   EXPECT_EQ(server.requests().back()["params"]["name"], "weather.now");
@@ -175,8 +175,8 @@ TEST(McpServers, MayBeReachedOverHttp) {
 }
 
 TEST(McpServers, GetAllRequestsOnOneConnection) {
-  const StandIn server([](const json& asked) {
-    json answer = answer_to(asked, "17");
+  const StandIn server([](const json& request) {
+    json answer = answer_to(request, "17");
     answer["is_kept"] = true;
     return answer;
   });
@@ -185,44 +185,44 @@ TEST(McpServers, GetAllRequestsOnOneConnection) {
   EXPECT_EQ(server.connections(), 1);
 }
 
-// js/models.test.mjs wants the same names.
-TEST(McpServers, MayHaveToolsThatWouldGetTheSameName) {
-  const std::map<std::string, std::string> wanted = {{"files_read", "files_read"},
+// js/models.test.mjs expects the same names.
+TEST(McpServers, DisambiguateCollidingToolNames) {
+  const std::map<std::string, std::string> expected = {{"files_read", "files_read"},
                                                      {"files_read_feef3122", "files.read"},
                                                      {"___dd4acd3f", "\u5929\u6c14"},
                                                      {"___c2aacf0a", "\u5730\u56fe"},
                                                      {"_t_", "\u00e9t\u00e9"}};
-  std::vector<std::string> names = {"files.read", "files_read", "files_read"};  // one is listed twice
+  std::vector<std::string> names = {"files.read", "files_read", "files_read"};  // One is listed twice.
   for (const char* name : {"\u5929\u6c14", "\u5730\u56fe", "\u00e9t\u00e9"}) names.emplace_back(name);
   for (int order = 0; order < 2; ++order) {
-    const StandIn server([&names](const json& asked) -> json {
-      if (asked["method"] != "tools/list") return answer_to(asked, "17");
-      json body = {{"jsonrpc", "2.0"}, {"id", asked["id"]}};
+    const StandIn server([&names](const json& request) -> json {
+      if (request["method"] != "tools/list") return answer_to(request, "17");
+      json body = {{"jsonrpc", "2.0"}, {"id", request["id"]}};
       for (std::size_t i = 0; i < names.size(); ++i) body["result"]["tools"][i]["name"] = names[i];
       return {{"status", 200}, {"headers", "Content-Type: application/json\r\n"}, {"body", body}};
     });
-    const McpServer plan{.url = server.url()};
+    const McpServer config{.url = server.url()};
     std::map<std::string, std::string> called;
     const std::string problem = run([&](Context& self) -> Task<> {
-      const std::vector<Tool> tools = co_await tools_of(self, plan);
-      EXPECT_EQ(tools.size(), wanted.size());
+      const std::vector<Tool> tools = co_await tools_of(self, config);
+      EXPECT_EQ(tools.size(), expected.size());
       for (const Tool& tool : tools) {
-        const std::string said = co_await call(self, tool, "{}");
-        EXPECT_EQ(said, "sunny");
+        const std::string result = co_await call(self, tool, "{}");
+        EXPECT_EQ(result, "sunny");
         called[tool.definition.name] = server.requests().back()["params"]["name"].get<std::string>();
       }
     });
     EXPECT_EQ(problem, "");
-    EXPECT_EQ(called, wanted) << "the order of the list doesn't matter";
+    EXPECT_EQ(called, expected) << "the order of the list doesn't matter";
     std::reverse(names.begin(), names.end());
   }
 }
 
-// The answer, which may be several lines of data, comes before the end of the stream.
-TEST(McpServers, MayKeepTheirStreamOfEventsOpen) {
-  const StandIn server([](const json& asked) {
-    json answer = answer_to(asked, "17");
-    if (asked["method"] != "tools/call") return answer;
+// The response, which may span several data lines, arrives before the stream ends.
+TEST(McpServers, MayKeepTheEventStreamOpen) {
+  const StandIn server([](const json& request) {
+    json answer = answer_to(request, "17");
+    if (request["method"] != "tools/call") return answer;
     std::string events = answer["body"];
     events.insert(events.rfind("data: {") + 7, "\r\ndata:");
     answer["body"] = events;
@@ -232,10 +232,10 @@ TEST(McpServers, MayKeepTheirStreamOfEventsOpen) {
   expect_sunny(server);
 }
 
-TEST(McpServers, MayAskBackOverHttp) {
-  const StandIn server([](const json& asked) {
-    json answer = answer_to(asked, "17");
-    if (asked.value("method", "") != "tools/call") return answer;
+TEST(McpServers, MaySendRequestsOverHttp) {
+  const StandIn server([](const json& request) {
+    json answer = answer_to(request, "17");
+    if (request.value("method", "") != "tools/call") return answer;
     answer["body"] =
         "data: {\"jsonrpc\":\"2.0\",\"id\":\"mine\",\"method\":\"ping\"}\n\n"
         "data: {\"jsonrpc\":\"2.0\",\"id\":5,\"method\":\"roots/list\"}\n\n" +
@@ -251,19 +251,19 @@ TEST(McpServers, MayAskBackOverHttp) {
   EXPECT_THAT(server.heads().back(), HasSubstr("Mcp-Session-Id: 17"));
 }
 
-TEST(McpServers, HearOverHttpThatNobodyWaitsAnyMore) {
-  const StandIn server([](const json& asked) {
-    json answer = answer_to(asked, "17");
-    if (asked["method"] != "tools/call") return answer;
+TEST(McpServers, AreNotifiedOfCancellationOverHttp) {
+  const StandIn server([](const json& request) {
+    json answer = answer_to(request, "17");
+    if (request["method"] != "tools/call") return answer;
     answer["body"] = "";
     answer["is_open"] = true;
     return answer;
   });
-  const McpServer plan{.url = server.url(), .call_within = 20ms};
-  std::string said;
-  const auto calls = [&](Context& self) -> Task<> { said = co_await call_first(self, plan); };
+  const McpServer config{.url = server.url(), .call_within = 20ms};
+  std::string result;
+  const auto calls = [&](Context& self) -> Task<> { result = co_await call_first(self, config); };
   EXPECT_EQ(run(calls, {.agents = 1}), "") << "there is no place for an agent that tells the server";
-  EXPECT_THAT(said, HasSubstr("has not answered tools/call in time"));
+  EXPECT_THAT(result, HasSubstr("has not answered tools/call in time"));
   EXPECT_EQ(run(calls), "");
   EXPECT_THAT(
       server.requests(),
@@ -277,27 +277,27 @@ TEST(McpServers, GetANewSessionIfTheyWereRestarted) {
     SCOPED_TRACE(refusal.second);
     std::atomic<int> sessions{0};
     std::atomic<bool> is_restarted{false};
-    const StandIn server([&](const json& asked) -> json {
-      if (asked["method"] == "initialize") {
+    const StandIn server([&](const json& request) -> json {
+      if (request["method"] == "initialize") {
         is_restarted = false;
         ++sessions;
       }
       if (is_restarted) return {{"status", refusal.first}, {"body", refusal.second}};
-      return answer_to(asked, "session-" + std::to_string(sessions.load()));
+      return answer_to(request, "session-" + std::to_string(sessions.load()));
     });
-    const McpServer plan{.url = server.url()};
-    std::vector<std::string> said;
+    const McpServer config{.url = server.url()};
+    std::vector<std::string> results;
     const std::string problem = run([&](Context& self) -> Task<> {
-      const std::vector<Tool> tools = co_await tools_of(self, plan);
+      const std::vector<Tool> tools = co_await tools_of(self, config);
       for (int i = 0; i < 3; ++i) {
         is_restarted = i == 1;
-        said.push_back(co_await call(self, tools.at(0), R"({"city":"Oslo"})"));
+        results.push_back(co_await call(self, tools.at(0), R"({"city":"Oslo"})"));
       }
     });
     EXPECT_EQ(problem, "");
-    EXPECT_THAT(said, ElementsAre("sunny", "sunny", "sunny"));
+    EXPECT_THAT(results, ElementsAre("sunny", "sunny", "sunny"));
     std::vector<std::string> methods;
-    for (const json& asked : server.requests()) methods.push_back(asked["method"].get<std::string>());
+    for (const json& request : server.requests()) methods.push_back(request["method"].get<std::string>());
     EXPECT_THAT(methods,
                 ElementsAre("initialize", "notifications/initialized", "tools/list", "tools/call", "tools/call",
                             "initialize", "notifications/initialized", "tools/call", "tools/call"));
@@ -310,7 +310,7 @@ TEST(McpServers, GetANewSessionIfTheyWereRestarted) {
   }
 }
 
-TEST(McpServers, SayWhatIsWrong) {
+TEST(McpServers, ReportErrors) {
   const auto start = [](const McpServer& server) {
     return run([&](Context& self) -> Task<> { co_await tools_of(self, server); });
   };
@@ -320,39 +320,39 @@ TEST(McpServers, SayWhatIsWrong) {
   EXPECT_THAT(start({.url = "http://models.example/mcp", .headers = {"Authorization: x"}}), HasSubstr("use https://"));
   const StandIn refuses([](const json&) -> json { return {{"status", 404}, {"body", "not here"}}; });
   EXPECT_THAT(start({.url = refuses.url()}), HasSubstr("it answered 404: not here"));
-  const StandIn forgets([](const json& asked) -> json {
-    if (asked["method"] == "initialize") return answer_to(asked, "17");
+  const StandIn forgets([](const json& request) -> json {
+    if (request["method"] == "initialize") return answer_to(request, "17");
     return {{"status", 404}, {"body", "no such session"}};
   });
   EXPECT_THAT(start({.url = forgets.url()}), HasSubstr("forgets each session at once"));
 }
 
-TEST(Http, WantsAWholeAddress) {
+TEST(Http, RequiresAUrlWithAScheme) {
   EXPECT_THAT(run([](Context& self) -> Task<> { co_await fetch(self, "localhost/page", 10s); }),
               HasSubstr("begins with http:// or https://, and not 'localhost/page'"));
 }
 
-// The server may have done what it was asked to before it broke down, on a new connection or one that was open already.
-TEST(Http, SendsNoOrderTwice) {
+// The server may have carried out the request before it failed, whether the connection was new or reused.
+TEST(Http, NeverResendsAPost) {
   for (const int last : {1, 2}) {
     std::atomic<int> orders{0};
     System shop;
     Listener listener(shop);
-    const auto serve = [](Context& self, Connection caller, std::atomic<int>* count, int broken) -> Agent {
+    const auto serve = [](Context& self, Connection client, std::atomic<int>* count, int broken) -> Agent {
       const std::string answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
       try {
         for (;;) {
-          co_await StandIn::hear(self, caller);
+          co_await StandIn::read_request(self, client);
           if (++*count == broken) co_return;
-          co_await caller.write(self, answer, 10s);
+          co_await client.write(self, answer, 10s);
         }
-      } catch (const std::system_error&) {  // who asked has gone
+      } catch (const std::system_error&) {  // The client has disconnected.
       }
     };
     shop.spawn({.background = true}, [&](Context& self) -> Agent {
       for (;;) {
-        Connection caller = co_await listener.accept(self);
-        self.spawn({.background = true}, serve, caller, &orders, last);
+        Connection client = co_await listener.accept(self);
+        self.spawn({.background = true}, serve, client, &orders, last);
       }
     });
     const HttpRequest order{.url = "http://127.0.0.1:" + std::to_string(listener.port()) + "/", .body = "tea"};
@@ -367,41 +367,41 @@ TEST(Http, SendsNoOrderTwice) {
   }
 }
 
-// Many servers end a stream of events a moment after the answer. Here, that's once the agent has it.
-TEST(Http, UsesAConnectionAgainWhenTheRestOfAnAnswerHasCome) {
+// Many servers end an event stream shortly after the response. This one ends it once the agent has the response.
+TEST(Http, ReusesAConnectionOnceTheResponseHasDrained) {
   struct Page {
-    std::atomic<int> heard{0};
+    std::atomic<int> received{0};
     std::atomic<bool> is_used_again{false};
   } page;
   System site;
   Listener listener(site);
-  const auto serve = [](Context& self, Connection caller, Page* of) -> Agent {
+  const auto serve = [](Context& self, Connection client, Page* state) -> Agent {
     const std::string begin = "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nok", end = "!";
     try {
       for (bool is_first = true;; is_first = false) {
-        co_await StandIn::hear(self, caller);
-        if (!is_first) of->is_used_again = true;
-        const int before = of->heard;
-        co_await caller.write(self, begin, 10s);
-        while (of->heard == before && !self.is_dismissed()) co_await self.sleep(1ms);
-        co_await caller.write(self, end, 10s);
+        co_await StandIn::read_request(self, client);
+        if (!is_first) state->is_used_again = true;
+        const int before = state->received;
+        co_await client.write(self, begin, 10s);
+        while (state->received == before && !self.is_dismissed()) co_await self.sleep(1ms);
+        co_await client.write(self, end, 10s);
       }
-    } catch (const std::system_error&) {  // who asked has gone
+    } catch (const std::system_error&) {  // The client has disconnected.
     }
   };
   site.spawn({.background = true}, [&](Context& self) -> Agent {
     for (;;) {
-      Connection caller = co_await listener.accept(self);
-      self.spawn({.background = true}, serve, caller, &page);
+      Connection client = co_await listener.accept(self);
+      self.spawn({.background = true}, serve, client, &page);
     }
   });
   const HttpRequest question{.url = "http://127.0.0.1:" + std::to_string(listener.port()) + "/", .body = "?"};
   const std::string problem = run([&](Context& self) -> Task<> {
     const std::function<bool(std::string_view)> has_enough = [](std::string_view piece) { return !piece.empty(); };
-    for (int i = 0; i < 1000 && !page.is_used_again; ++i) {  // the next question may come before the rest
+    for (int i = 0; i < 1000 && !page.is_used_again; ++i) {  // A request may start before the last one has drained.
       const HttpAnswer answer = co_await fetch_from(self, question, 10s, has_enough);
       EXPECT_EQ(answer.body, "ok");
-      ++page.heard;
+      ++page.received;
     }
   });
   EXPECT_EQ(problem, "");
@@ -409,8 +409,8 @@ TEST(Http, UsesAConnectionAgainWhenTheRestOfAnAnswerHasCome) {
 }
 
 TEST(Http, GetsPagesWithTheirHeaders) {
-  const StandIn server([](const json& asked) -> json {
-    return {{"status", 201}, {"headers", "X-Kind:  tea \r\n"}, {"body", asked["question"]}};
+  const StandIn server([](const json& json_request) -> json {
+    return {{"status", 201}, {"headers", "X-Kind:  tea \r\n"}, {"body", json_request["question"]}};
   });
   const std::string problem = run([&](Context& self) -> Task<> {
     const HttpRequest request{.url = server.url(), .body = R"({"question":"?"})", .method = "PUT"};

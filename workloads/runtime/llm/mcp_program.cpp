@@ -19,20 +19,20 @@ extern char** environ;
 namespace workloads::agents {
 namespace {
 
-constexpr std::chrono::milliseconds end_most{2000}, look_every{20};  // before it's asked to end, and then killed
+constexpr std::chrono::milliseconds exit_grace_period{2000}, exit_poll_interval{20};  // The wait before each signal.
 
-// Whether it has ended. Who starts a program has to take its last word, or it stays in the system's table.
-bool waits_for(int child, std::chrono::milliseconds most) {
-  for (std::chrono::milliseconds waited{0}; waited < most; waited += look_every) {
+// Returns whether the child exited in time. This also reaps it, so that it doesn't remain as a zombie.
+bool wait_for_exit(int child, std::chrono::milliseconds timeout) {
+  for (std::chrono::milliseconds waited{0}; waited < timeout; waited += exit_poll_interval) {
     if (waitpid(child, nullptr, WNOHANG) != 0) return true;
-    std::this_thread::sleep_for(look_every);
+    std::this_thread::sleep_for(exit_poll_interval);
   }
   return false;
 }
 
-void end(int child) {
+void terminate_child(int child) {
   for (const int signal : {SIGTERM, SIGKILL}) {
-    if (waits_for(child, end_most)) return;
+    if (wait_for_exit(child, exit_grace_period)) return;
     kill(child, signal);
   }
   waitpid(child, nullptr, 0);
@@ -53,23 +53,23 @@ std::string reply_to_request(const nlohmann::json& message) {
 
 McpProgram::McpProgram(const std::vector<std::string>& command)
     : name_(command.front()), shared_(std::make_shared<Shared>()) {
-  // A socket and not a pipe: writing to a program that has ended is an error then, and no signal.
-  int ends[2];
+  // With a socket instead of a pipe, writing to a process that has exited gives an error, not SIGPIPE.
+  int sockets[2];
   shared_->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-  if (shared_->wake < 0 || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0)
+  if (shared_->wake < 0 || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, sockets) != 0)
     throw std::runtime_error(name_ + " cannot be started: " + std::strerror(errno));
-  shared_->program = ends[0];
-  std::vector<char*> words;
-  for (const std::string& word : command) words.push_back(const_cast<char*>(word.c_str()));
-  words.push_back(nullptr);
-  posix_spawn_file_actions_t files;
-  posix_spawn_file_actions_init(&files);
-  posix_spawn_file_actions_adddup2(&files, ends[1], STDIN_FILENO);
-  posix_spawn_file_actions_adddup2(&files, ends[1], STDOUT_FILENO);
+  shared_->program = sockets[0];
+  std::vector<char*> argv;
+  for (const std::string& word : command) argv.push_back(const_cast<char*>(word.c_str()));
+  argv.push_back(nullptr);
+  posix_spawn_file_actions_t actions;
+  posix_spawn_file_actions_init(&actions);
+  posix_spawn_file_actions_adddup2(&actions, sockets[1], STDIN_FILENO);
+  posix_spawn_file_actions_adddup2(&actions, sockets[1], STDOUT_FILENO);
   pid_t child = 0;
-  const int code = posix_spawnp(&child, words[0], &files, nullptr, words.data(), environ);
-  posix_spawn_file_actions_destroy(&files);
-  close(ends[1]);
+  const int code = posix_spawnp(&child, argv[0], &actions, nullptr, argv.data(), environ);
+  posix_spawn_file_actions_destroy(&actions);
+  close(sockets[1]);
   if (code != 0) throw std::runtime_error(name_ + " cannot be started: " + std::strerror(code));
   std::thread(serve, shared_, child).detach();
 }
@@ -82,9 +82,9 @@ McpProgram::Shared::~Shared() {
   }
 }
 
-// Writes and reads at the same time, because a program may read nothing until its own output has been read.
+// Writes and reads concurrently, because the process may stop reading until its own output has been read.
 void McpProgram::serve(const std::shared_ptr<Shared>& shared, int child) {
-  std::string unsent, rest;
+  std::string unsent, buffer;
   std::vector<char> bytes(65536);
   for (;;) {
     {
@@ -92,10 +92,10 @@ void McpProgram::serve(const std::shared_ptr<Shared>& shared, int child) {
       unsent += std::exchange(shared->unsent, {});
     }
     const auto events = short(unsent.empty() ? POLLIN : POLLIN | POLLOUT);
-    pollfd waits[] = {{shared->program, events, 0}, {shared->wake, POLLIN, 0}};
-    poll(waits, 2, -1);
-    eventfd_t times = 0;
-    eventfd_read(shared->wake, &times);
+    pollfd fds[] = {{shared->program, events, 0}, {shared->wake, POLLIN, 0}};
+    poll(fds, 2, -1);
+    eventfd_t wakeups = 0;
+    eventfd_read(shared->wake, &wakeups);
     if (!unsent.empty()) {
       const ssize_t size = send(shared->program, unsent.data(), unsent.size(), MSG_DONTWAIT | MSG_NOSIGNAL);
       unsent.erase(0, std::size_t(std::max<ssize_t>(size, 0)));
@@ -103,23 +103,23 @@ void McpProgram::serve(const std::shared_ptr<Shared>& shared, int child) {
     const ssize_t size = recv(shared->program, bytes.data(), bytes.size(), MSG_DONTWAIT);
     if (size < 0 && (errno == EAGAIN || errno == EINTR)) continue;
     if (size <= 0) break;
-    std::size_t begin = 0, line = rest.size();
-    rest.append(bytes.data(), std::size_t(size));
-    for (; (line = rest.find('\n', line)) != std::string::npos; begin = ++line)
-      take(*shared, rest.substr(begin, line - begin));
-    rest.erase(0, begin);
+    std::size_t begin = 0, line = buffer.size();
+    buffer.append(bytes.data(), std::size_t(size));
+    for (; (line = buffer.find('\n', line)) != std::string::npos; begin = ++line)
+      handle_line(*shared, buffer.substr(begin, line - begin));
+    buffer.erase(0, begin);
   }
   {
     const std::lock_guard lock(shared->mutex);
     shared->has_ended = true;
     for (const auto& [id, asked] : shared->asked) asked->core->wake(asked->agent, asked->ticket);
   }
-  shutdown(shared->program, SHUT_RDWR);  // ends a program that has only closed its output
-  end(child);
+  shutdown(shared->program, SHUT_RDWR);  // Ends a process that has only closed its output.
+  terminate_child(child);
 }
 
-// An answer, or something that the server asks or tells.
-void McpProgram::take(Shared& shared, const std::string& line) {
+// Handles one line from the server: a response, a request or a notification.
+void McpProgram::handle_line(Shared& shared, const std::string& line) {
   const nlohmann::json message = read_json(line);
   if (!message.is_object() || !message.contains("id")) return;
   const std::string reply = reply_to_request(message);
@@ -129,12 +129,12 @@ void McpProgram::take(Shared& shared, const std::string& line) {
     return;
   }
   const auto found = shared.asked.find(message["id"].is_number_unsigned() ? message["id"].get<std::uint64_t>() : 0);
-  if (found == shared.asked.end()) return;  // nobody waits any more
+  if (found == shared.asked.end()) return;  // The caller has stopped waiting.
   found->second->answer = line;
   found->second->core->wake(found->second->agent, found->second->ticket);
 }
 
-void McpProgram::tell(const std::string& line) {
+void McpProgram::send_line(const std::string& line) {
   {
     const std::lock_guard lock(shared_->mutex);
     shared_->unsent += line + "\n";
@@ -142,33 +142,33 @@ void McpProgram::tell(const std::string& line) {
   eventfd_write(shared_->wake, 1);
 }
 
-Task<std::string> McpProgram::ask(Context& self, std::uint64_t id, std::string line, Duration within) {
+Task<std::string> McpProgram::ask(Context& self, std::uint64_t id, std::string line, Duration timeout) {
   const std::shared_ptr<Shared> shared = shared_;
-  const TimeLeft time(within);
-  Asked asked{&self.core(), self.address(), self.new_ticket(), ""};
-  // Also if the agent ends where it waits.
-  struct Entry {
-    Entry(Shared& of, std::uint64_t number, Asked& what) : in(of), key(number) {
-      const std::lock_guard lock(in.mutex);
-      in.asked[key] = &what;
+  const TimeLeft deadline(timeout);
+  PendingRequest asked{&self.core(), self.address(), self.new_ticket(), ""};
+  // Unregisters the request on every exit, even if the agent is destroyed while it waits.
+  struct Registration {
+    Registration(Shared& state, std::uint64_t number, PendingRequest& pending) : owner(state), key(number) {
+      const std::lock_guard lock(owner.mutex);
+      owner.asked[key] = &pending;
     }
-    ~Entry() {
-      const std::lock_guard lock(in.mutex);
-      in.asked.erase(key);
+    ~Registration() {
+      const std::lock_guard lock(owner.mutex);
+      owner.asked.erase(key);
     }
-    Shared& in;
+    Shared& owner;
     std::uint64_t key;
   };
-  const Entry entry(*shared, id, asked);
-  tell(line);
+  const Registration entry(*shared, id, asked);
+  send_line(line);
   for (;;) {
     {
       const std::lock_guard lock(shared->mutex);
       if (!asked.answer.empty()) co_return std::move(asked.answer);
       if (shared->has_ended) throw std::runtime_error(name_ + " has ended");
     }
-    if (time.is_over() || self.is_dismissed()) co_return "";
-    co_await Interruptible(self, asked.ticket, time.left());
+    if (deadline.is_over() || self.is_dismissed()) co_return "";
+    co_await Interruptible(self, asked.ticket, deadline.left());
   }
 }
 

@@ -1,4 +1,4 @@
-// A program that answers lines on its standard output, for as many agents as ask: an MCP server that runs here.
+// Runs an MCP server as a child process, and exchanges JSON lines with it on behalf of any number of agents.
 #pragma once
 
 #include <map>
@@ -11,42 +11,42 @@
 
 namespace workloads::agents {
 
-// The reply to a message from an MCP server, as JSON; "" unless it's a request. Pings are answered, and other
+// Returns the JSON reply to a message from an MCP server, or "" unless it's a request. Pings are answered, and other
 // requests are refused.
 std::string reply_to_request(const nlohmann::json& message);
 
 class McpProgram {
  public:
-  // Throws std::runtime_error if it can't be started.
+  // Throws std::runtime_error if the process can't be started.
   explicit McpProgram(const std::vector<std::string>& command);
-  // Closes its standard input, and ends it if it doesn't end by itself.
+  // Closes the process's standard input, and kills it if it doesn't exit by itself.
   ~McpProgram();
   McpProgram(const McpProgram&) = delete;
 
-  // Writes a line and waits for the answer with this id, as JSON; "" if none came in time, or the agent is asked to
-  // end. Throws std::runtime_error if the program has ended.
-  Task<std::string> ask(Context& self, std::uint64_t id, std::string line, Duration within);
-  // Doesn't wait until the program reads it.
-  void tell(const std::string& line);
+  // Writes a line, and returns the JSON response with this ID. Returns "" after a timeout, or if the agent is asked to
+  // end. Throws std::runtime_error if the process has exited.
+  Task<std::string> ask(Context& self, std::uint64_t id, std::string line, Duration timeout);
+  // Queues a line, without waiting for the process to read it.
+  void send_line(const std::string& line);
 
  private:
-  struct Asked {
+  struct PendingRequest {
     Core* core = nullptr;
     Address agent = nobody;
     std::uint64_t ticket = 0;
     std::string answer;
   };
-  // The thread that reads and writes needs it until the program has ended.
+  // The state that is shared with the I/O thread, which needs it until the process has exited.
   struct Shared {
     ~Shared();
-    int program = -1, wake = -1;  // its socket, and what makes the thread look at `unsent`
-    std::mutex mutex;             // of what follows
-    std::map<std::uint64_t, Asked*> asked;
+    int program = -1, wake = -1;  // The process's socket, and an eventfd that signals data in `unsent`.
+    std::mutex mutex;  // Guards the members below.
+    std::map<std::uint64_t, PendingRequest*> asked;
     std::string unsent;
     bool has_ended = false;
   };
   static void serve(const std::shared_ptr<Shared>& shared, int child);
-  static void take(Shared& shared, const std::string& line);
+  static void handle_line(Shared& shared, const std::string& line);
 
   std::string name_;
   std::shared_ptr<Shared> shared_;

@@ -1,4 +1,4 @@
-// A question to a model as JSON, in the form that its server wants (ModelPlan::form).
+// Builds the HTTP request for a model, in the format that its server expects (ModelOptions::form).
 #pragma once
 
 #include <string>
@@ -10,16 +10,16 @@ namespace workloads::agents {
 class AnswerReader;
 
 // Throws std::invalid_argument if Prompt::settings or a tool's schema isn't a JSON object.
-std::string body_of(const ModelPlan& plan, const Prompt& prompt);
-// Returns the request that makes Anthropic's server continue after a pause. `body` is that of the question.
+std::string body_of(const ModelPlan& options, const Prompt& prompt);
+// Returns the request that makes Anthropic's server continue after a pause. `body` is the original request.
 std::string body_after_pause(const std::string& body, const AnswerReader& paused);
-// Return the address that requests are posted to, and the headers that say who asks.
-std::string address_of(const ModelPlan& plan);
-std::vector<std::string> headers_of(const ModelPlan& plan);
-// Returns the names that models get for an MCP server's tools. Characters that models' servers refuse become _, so
-// files.read is called files_read. If another tool has that name, too, it's files_read_feef3122, with a hash of its own
-// name: saved steps have these names, and a server may list its tools in another order next time. js/mcp_tools.mjs does
-// the same.
+// Return the URL to which requests are posted, and their headers, including authentication.
+std::string address_of(const ModelPlan& options);
+std::vector<std::string> headers_of(const ModelPlan& options);
+// Returns the names under which models see an MCP server's tools. Characters that model servers reject become _, so
+// files.read becomes files_read. If that collides with another tool, a hash of the original name is appended, as in
+// files_read_feef3122. A counter wouldn't do: saved steps contain these names, and a server may list its tools in
+// another order next time. js/mcp_tools.mjs does the same.
 std::vector<std::string> names_for_models(const std::vector<std::string>& names);
 
 }  // namespace workloads::agents

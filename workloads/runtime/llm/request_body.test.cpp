@@ -10,7 +10,7 @@ namespace {
 using namespace workloads::agents;
 using nlohmann::json;
 
-// Servers refuse such a message, and Anthropic's also one that ends with thoughts.
+// Servers reject such a message, and Anthropic's also rejects one that ends with reasoning.
 TEST(Requests, LeaveOutAnswersWithoutText) {
   const json silent = json::parse(
       R"({"type":"message","content":[{"type":"thinking","thinking":"Hm.","signature":"abc"}],"stop_reason":"end_turn"})");
@@ -28,9 +28,9 @@ TEST(Requests, LeaveOutAnswersWithoutText) {
     const LanguageModel model(system, {.url = server.url(), .tries = 1, .form = form});
     std::vector<std::string> answers;
     system.spawn([&](Context& self) -> Agent {
-      Conversation talk(self, model);
-      answers.push_back(co_await talk.ask("?"));
-      answers.push_back(co_await talk.ask("!"));
+      Conversation conversation(self, model);
+      answers.push_back(co_await conversation.ask("?"));
+      answers.push_back(co_await conversation.ask("!"));
     });
     system.run();
     EXPECT_THAT(answers, testing::ElementsAre("", "Hello."));
@@ -41,7 +41,7 @@ TEST(Requests, LeaveOutAnswersWithoutText) {
   }
 }
 
-TEST(Requests, GiveThoughtsBackByTheirNameUnlessTheServerRefusesThat) {
+TEST(Requests, SendReasoningBackUnlessTheServerRejectsIt) {
   for (const bool is_strict : {false, true}) {
     const StandIn server([is_strict](const json& request) -> json {
       const json& messages = request["messages"];
@@ -59,14 +59,14 @@ TEST(Requests, GiveThoughtsBackByTheirNameUnlessTheServerRefusesThat) {
     const std::vector<Tool> tools = {tool("order", "", [] {})};
     std::string answer;
     system.spawn([&](Context& self) -> Agent {
-      Conversation talk(self, model, {.tools = tools});
-      answer = co_await talk.ask("Tea, please.");
+      Conversation conversation(self, model, {.tools = tools});
+      answer = co_await conversation.ask("Tea, please.");
     });
     testing::internal::CaptureStderr();
     system.run();
-    const std::string told = testing::internal::GetCapturedStderr();
-    EXPECT_EQ(told.ends_with("left out from now on; it said: property 'reasoning' is unsupported\n"), is_strict)
-        << told;
+    const std::string warnings = testing::internal::GetCapturedStderr();
+    EXPECT_EQ(warnings.ends_with("left out from now on; it said: property 'reasoning' is unsupported\n"), is_strict)
+        << warnings;
     EXPECT_EQ(answer, "Done.");
     const std::vector<json> requests = server.requests();
     ASSERT_EQ(requests.size(), is_strict ? 3u : 2u);
@@ -75,7 +75,7 @@ TEST(Requests, GiveThoughtsBackByTheirNameUnlessTheServerRefusesThat) {
   }
 }
 
-TEST(Requests, StillGiveThoughtsBackAfterTheServerHasOnlyMentionedThem) {
+TEST(Requests, KeepSendingReasoningIfAnErrorOnlyMentionsIt) {
   for (const char* const problem : {"The `reasoning_content` in the thinking mode must be passed back to the API.",
                                     "'temperature' is not supported with reasoning models",
                                     "Unsupported value: 'reasoning_effort' does not support 'minimal'"}) {
@@ -90,10 +90,10 @@ TEST(Requests, StillGiveThoughtsBackAfterTheServerHasOnlyMentionedThem) {
     const std::vector<Tool> tools = {tool("order", "", [] {})};
     int problems = 0;
     system.spawn([&](Context& self) -> Agent {
-      Conversation talk(self, model, {.tools = tools});
+      Conversation conversation(self, model, {.tools = tools});
       for (int i = 0; i < 2; ++i) {
         try {
-          co_await talk.ask("Tea, please.");
+          co_await conversation.ask("Tea, please.");
         } catch (const ModelError&) {
           ++problems;
         }
@@ -107,11 +107,11 @@ TEST(Requests, StillGiveThoughtsBackAfterTheServerHasOnlyMentionedThem) {
   }
 }
 
-// The server pauses when it has run its own tools for a long time, and continues if it gets back what it said.
+// The server pauses after running its own tools for a long time, and continues if it gets its partial answer back.
 TEST(Requests, ContinueATurnThatAnthropicsServerHasPaused) {
   const auto events = [](const std::vector<std::string>& all) {
     std::string text;
-    for (const std::string& one : all) text += "data: " + one + "\n\n";
+    for (const std::string& event : all) text += "data: " + event + "\n\n";
     return text;
   };
   const std::string pauses = events({
@@ -161,12 +161,12 @@ TEST(Requests, ContinueATurnThatAnthropicsServerHasPaused) {
 }
 
 TEST(Requests, GiveEachCallADifferentIdForAnthropic) {
-  std::vector<Said> said = {{"user", "?"}};
+  std::vector<Said> messages = {{"user", "?"}};
   for (int turn = 0; turn < 2; ++turn) {
-    said.push_back({"assistant", "I add.", {{"x:1", "add", "{}"}, {"x.1", "add", "{}"}}});
-    for (const char* id : {"x:1", "x.1"}) said.push_back({"tool", "3", {}, id});
+    messages.push_back({"assistant", "I add.", {{"x:1", "add", "{}"}, {"x.1", "add", "{}"}}});
+    for (const char* id : {"x:1", "x.1"}) messages.push_back({"tool", "3", {}, id});
   }
-  const json body = json::parse(body_of({.form = ModelForm::anthropic}, {.said = said}));
+  const json body = json::parse(body_of({.form = ModelForm::anthropic}, {.said = messages}));
   std::vector<std::string> calls, results;
   for (const json& message : body["messages"]) {
     for (const json& part : message["content"]) {

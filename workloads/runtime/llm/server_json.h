@@ -1,5 +1,4 @@
-// JSON from servers that aren't strict: some send bytes that aren't UTF-8, halves of characters, and null for what
-// they don't have.
+// Lenient JSON parsing. Some servers send invalid UTF-8, unpaired surrogates, or null for values that they don't have.
 #pragma once
 
 #include <nlohmann/json.hpp>
@@ -8,52 +7,52 @@
 
 namespace workloads::agents {
 
-// Replaces bytes that aren't UTF-8 by "�".
+// Replaces bytes that aren't valid UTF-8 with "�".
 inline std::string as_utf8(std::string_view text) {
   const nlohmann::json value = std::string(text);
   const std::string quoted = value.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   return nlohmann::json::parse(quoted).get<std::string>();
 }
 
-// JSON can write a character as two halves: \ud83d\ude00 is an emoji. Tells whether there's a first half at this place,
-// or a second one.
+// JSON can escape a character as a surrogate pair: \ud83d\ude00 is an emoji. has_surrogate_at() returns whether there
+// is a high surrogate at `offset`, or a low one if `is_low` is set.
 constexpr std::size_t half_bytes = 6;
-inline bool has_half_at(std::string_view text, std::size_t place, bool is_second) {
-  if (place >= text.size() || text.size() - place < half_bytes) return false;
-  const std::string_view digits = is_second ? "cdefCDEF" : "89abAB";
-  return text[place] == '\\' && text[place + 1] == 'u' && (text[place + 2] == 'd' || text[place + 2] == 'D') &&
-         digits.find(text[place + 3]) != std::string_view::npos;
+inline bool has_half_at(std::string_view text, std::size_t offset, bool is_low) {
+  if (offset >= text.size() || text.size() - offset < half_bytes) return false;
+  const std::string_view digits = is_low ? "cdefCDEF" : "89abAB";
+  return text[offset] == '\\' && text[offset + 1] == 'u' && (text[offset + 2] == 'd' || text[offset + 2] == 'D') &&
+         digits.find(text[offset + 3]) != std::string_view::npos;
 }
 
-// The place of the next half that lacks the other one, or npos. `from` isn't inside an escape.
+// Returns the offset of the next unpaired surrogate, or npos. `from` must not be inside an escape sequence.
 inline std::size_t find_lone_half(std::string_view text, std::size_t from = 0) {
   for (std::size_t at = text.find('\\', from); at != std::string_view::npos; at = text.find('\\', at + 2)) {
-    const bool is_first = has_half_at(text, at, false);
-    if (is_first && has_half_at(text, at + half_bytes, true)) {
+    const bool is_high = has_half_at(text, at, false);
+    if (is_high && has_half_at(text, at + half_bytes, true)) {
       at += half_bytes;
-    } else if (is_first || has_half_at(text, at, true)) {
+    } else if (is_high || has_half_at(text, at, true)) {
       return at;
     }
   }
   return std::string_view::npos;
 }
 
-// Replaces bytes that aren't UTF-8, and lone halves, by "�".
+// Replaces invalid UTF-8 and unpaired surrogates with "�".
 inline std::string mend_json(std::string_view text) {
-  std::string mended = as_utf8(text);
-  for (std::size_t at = find_lone_half(mended); at != std::string::npos; at = find_lone_half(mended, at))
-    mended.replace(at, half_bytes, "\\ufffd");
-  return mended;
+  std::string repaired = as_utf8(text);
+  for (std::size_t at = find_lone_half(repaired); at != std::string::npos; at = find_lone_half(repaired, at))
+    repaired.replace(at, half_bytes, "\\ufffd");
+  return repaired;
 }
 
-// Discarded (is_discarded) if the text isn't JSON.
+// Parses the text, and repairs it if necessary. If it isn't JSON, the result's is_discarded() is true.
 inline nlohmann::json read_json(std::string_view text) {
   nlohmann::json value = nlohmann::json::parse(text, nullptr, false);
   if (value.is_discarded()) value = nlohmann::json::parse(mend_json(text), nullptr, false);
   return value;
 }
 
-// "" or false if the member is missing or has another type.
+// These return "" or false if the member is missing or has another type.
 inline std::string text_at(const nlohmann::json& object, const char* name) {
   const auto found = object.find(name);
   return found != object.end() && found->is_string() ? found->get<std::string>() : "";

@@ -1,4 +1,4 @@
-"""Agents that use tools lose and repeat nothing when their process is killed: with a stand-in for a model, and with llama.cpp's server.
+"""Checks that agents with tools lose and repeat nothing when their process is killed, with a fake model and with llama.cpp's server.
 TOOL_STUDY="KILLS AGENTS STEPS" makes both studies larger, which may take an hour."""
 import os
 import re
@@ -20,25 +20,25 @@ pytestmark = pytest.mark.skipif(not STUDY.exists(), reason="libcurl4-openssl-dev
 
 
 def study(*arguments: str) -> tuple[int, int]:
-    """Kills and saved steps."""
-    done = subprocess.run([STUDY, *arguments], capture_output=True, text=True, timeout=3600 if LARGER else 300)
-    assert done.returncode == 0, done.stdout + done.stderr
-    kills, steps = re.match(r"(\d+) kills, \d+ agents, (\d+) steps saved, .* 0 problems", done.stdout).groups()
+    """Runs the study, and returns the numbers of kills and saved steps."""
+    result = subprocess.run([STUDY, *arguments], capture_output=True, text=True, timeout=3600 if LARGER else 300)
+    assert result.returncode == 0, result.stdout + result.stderr
+    kills, steps = re.match(r"(\d+) kills, \d+ agents, (\d+) steps saved, .* 0 problems", result.stdout).groups()
     return int(kills), int(steps)
 
 
-def test_killed_agents_go_on():
+def test_killed_agents_resume():
     kills, steps = study(*LARGER or ("5", "10", "6"))
     assert kills > 0 and steps >= 10 * 6
 
 
-class Elsewhere(BaseHTTPRequestHandler):
-    """Knows no page."""
+class NotFound(BaseHTTPRequestHandler):
+    """Responds to every request with 404."""
     asked = 0
 
     def do_POST(self) -> None:
         self.rfile.read(int(self.headers["Content-Length"]))
-        Elsewhere.asked += 1
+        NotFound.asked += 1
         self.send_response(404)
         self.end_headers()
         self.wfile.write(b"no such page")
@@ -48,17 +48,17 @@ class Elsewhere(BaseHTTPRequestHandler):
 
 
 def test_a_wrong_address_is_noticed():
-    server = ThreadingHTTPServer(("127.0.0.1", 0), Elsewhere)
+    server = ThreadingHTTPServer(("127.0.0.1", 0), NotFound)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     command = [STUDY, "0", "1", "1", f"http://127.0.0.1:{server.server_port}"]
-    done = subprocess.run(command, capture_output=True, text=True, timeout=300)
+    result = subprocess.run(command, capture_output=True, text=True, timeout=300)
     server.shutdown()
-    assert done.returncode == 1 and "it answered 404: no such page" in done.stderr
-    assert Elsewhere.asked == 20
+    assert result.returncode == 1 and "it answered 404: no such page" in result.stderr
+    assert NotFound.asked == 20
 
 
 @pytest.mark.skipif(find_server() is None, reason="llama-server is neither on PATH nor in build/llama; scripts/setup installs it with micromamba")
-def test_killed_agents_go_on_with_a_real_server():
+def test_killed_agents_resume_with_a_real_server():
     with served() as url:
         kills, steps = study(*LARGER or ("2", "3", "3"), url)
     assert kills > 0 and steps >= 3 * 3

@@ -1,4 +1,4 @@
-// For tests and benchmarks: a model's server on this machine, whose answers a function makes.
+// A fake model server for tests and benchmarks. It runs on this machine, and a callback produces its responses.
 #pragma once
 
 #include <atomic>
@@ -13,16 +13,16 @@ namespace workloads::agents {
 
 class StandIn {
  public:
-  // Gets the request, and returns what the server sends: {"status": 200, "body": ...}, and "headers" that end in \r\n.
-  // With {"is_open": true}, more seems to follow until the caller has gone. With {"is_kept": true}, the connection
-  // stays open for the next request. Any worker calls it.
+  // Takes the request, and returns the response as {"status": 200, "body": ...}, with optional "headers" that end in
+  // \r\n. With {"is_open": true}, the body stays incomplete until the client disconnects. With {"is_kept": true}, the
+  // connection stays open for the next request. Any worker may call it.
   using Answer = std::function<nlohmann::json(const nlohmann::json& request)>;
   explicit StandIn(Answer function) : answer_(std::move(function)), listener_(system_) {
     system_.spawn({.background = true}, [this](Context& self) -> Agent {
       for (;;) {
-        Connection caller = co_await listener_.accept(self);
+        Connection client = co_await listener_.accept(self);
         ++connections_;
-        self.spawn({.background = true}, serve, caller, this);
+        self.spawn({.background = true}, serve, client, this);
       }
     });
   }
@@ -37,24 +37,24 @@ class StandIn {
     return heads_;
   }
 
-  // The next request on a connection.
+  // read_request() reads the next HTTP request from a connection.
   struct Request {
     std::string heads, body;
   };
-  static Task<Request> hear(Context& self, Connection caller) {
+  static Task<Request> read_request(Context& self, Connection client) {
     std::size_t size = 0;
     Request request;
     for (;;) {
-      const std::string line = co_await caller.read_line(self, within);
+      const std::string line = co_await client.read_line(self, timeout);
       if (line.empty()) break;
       if (line.rfind("Content-Length: ", 0) == 0) size = std::stoul(line.substr(16));
       request.heads += line + "\n";
     }
-    while (request.body.size() < size) request.body += co_await caller.read(self, within);
+    while (request.body.size() < size) request.body += co_await client.read(self, timeout);
     co_return request;
   }
 
-  // What a server of chat completions says.
+  // These build chat completion responses, with text or with tool calls.
   static nlohmann::json says(const std::string& text) { return completion({{"content", text}}, "stop"); }
   static nlohmann::json calls(const std::vector<std::pair<std::string, std::string>>& tools) {
     nlohmann::json calls = nlohmann::json::array();
@@ -66,7 +66,7 @@ class StandIn {
   }
 
  private:
-  static constexpr std::chrono::seconds within{60};
+  static constexpr std::chrono::seconds timeout{60};
 
   static nlohmann::json completion(const nlohmann::json& message, const char* finish) {
     nlohmann::json choice = {{"message", message}, {"finish_reason", finish}};
@@ -74,36 +74,36 @@ class StandIn {
     body["choices"].push_back(choice);
     return {{"status", 200}, {"body", body}};
   }
-  static Agent serve(Context& self, Connection caller, StandIn* server) {
+  static Agent serve(Context& self, Connection client, StandIn* server) {
     try {
-      for (bool is_kept = true; is_kept;) is_kept = co_await answer(self, caller, server);
-    } catch (const std::system_error&) {  // who asked has gone
+      for (bool is_kept = true; is_kept;) is_kept = co_await answer(self, client, server);
+    } catch (const std::system_error&) {  // The client has disconnected.
     }
   }
   // Returns whether the connection stays open.
-  static Task<bool> answer(Context& self, Connection caller, StandIn* server) {
-    const Request heard = co_await hear(self, caller);
-    const nlohmann::json request = nlohmann::json::parse(heard.body);
+  static Task<bool> answer(Context& self, Connection client, StandIn* server) {
+    const Request http_request = co_await read_request(self, client);
+    const nlohmann::json request = nlohmann::json::parse(http_request.body);
     {
       const std::lock_guard lock(server->mutex_);
       server->requests_.push_back(request);
-      server->heads_.push_back(heard.heads);
+      server->heads_.push_back(http_request.heads);
     }
     const nlohmann::json answer = server->answer_(request);
     const nlohmann::json& content = answer["body"];
     const std::string text = content.is_string() ? content.get<std::string>() : content.dump();
     const bool is_open = answer.value("is_open", false), is_kept = answer.value("is_kept", false);
-    std::string all = "HTTP/1.1 " + answer["status"].dump() + " x\r\n" + answer.value("headers", "") +
+    std::string response = "HTTP/1.1 " + answer["status"].dump() + " x\r\n" + answer.value("headers", "") +
                       "Content-Length: " + std::to_string(text.size() + (is_open ? 1 : 0)) +
                       (is_kept ? "" : "\r\nConnection: close") + "\r\n\r\n" + text;
-    co_await caller.write(self, std::move(all), within);
-    if (is_open) co_await caller.read(self, within);
+    co_await client.write(self, std::move(response), timeout);
+    if (is_open) co_await client.read(self, timeout);
     co_return is_kept;
   }
 
   const Answer answer_;
   std::atomic<int> connections_{0};
-  mutable std::mutex mutex_;  // of what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::vector<nlohmann::json> requests_;
   std::vector<std::string> heads_;
   System system_;

@@ -1,5 +1,5 @@
-// What a model may call: a function that takes a struct, or nothing. The struct's JSON schema tells the model what to
-// give (json_type.h).
+// Turns a function into a tool that a model can call. The function takes one struct, or nothing. The model gets the
+// struct's JSON schema (json_type.h).
 //
 //   struct City { std::string name; };
 //   struct Order { std::string item; int count = 1; };
@@ -12,9 +12,10 @@
 //       tool("price", "Tells what an order costs, in cents.", price, {.repeatable = true}),
 //   };
 //
-// It returns a text, a number, or a struct, which the model gets as JSON. What it throws, the model hears. Each call
-// has an agent of its own. If the conversation is saved, self.record() is different for each call and the same when one
-// is repeated: give it to a service that must not do the same thing twice. A long call may save() how far it is.
+// The function returns a string, a number, or a struct, which the model receives as JSON. If it throws, the model
+// receives the error message. Each call runs in its own agent. If the conversation is saved, self.record() is unique to
+// each call and stays the same when a call is repeated, so it can serve as an idempotency key. A long call may save()
+// its progress.
 #pragma once
 
 #include <functional>
@@ -25,17 +26,17 @@
 namespace workloads::agents {
 
 struct ToolPlan {
-  // A call may run twice. If the program is killed while one runs, the next process repeats it only then. Of any other
-  // tool, the model hears that nobody knows whether the call was carried out.
+  // Whether a call may safely run twice. If the program is killed during a call, the next process repeats it only if
+  // this is set. Otherwise the model is informed that the outcome of the call is unknown.
   bool repeatable = false;
-  // For one call. Then the model hears that it took too long, and the tool is asked to end (Context::is_dismissed).
+  // The timeout of one call. After it, the model gets an error, and the tool is asked to end (Context::is_dismissed).
   Duration within = std::chrono::minutes{5};
 };
 
 struct Tool {
   ToolDefinition definition;
   ToolPlan plan;
-  // Returns what the model gets. The arguments are JSON.
+  // Takes the arguments as JSON, and returns the result for the model.
   std::function<Task<std::string>(Context& self, const std::string& arguments)> call;
 };
 
@@ -54,12 +55,12 @@ struct Awaited<Task<T>> {
   using Result = T;
 };
 
-// Of a function that takes a Context, a struct, both or nothing.
-template <class Returned, class... Taken>
+// The signature of a function that takes a Context, a struct, both or neither.
+template <class Returned, class... Parameters>
 struct Shape {
   using Result = Returned;
-  static constexpr bool takes_context = (std::is_same_v<std::decay_t<Taken>, Context> || ...);
-  static constexpr std::size_t arguments = sizeof...(Taken) - takes_context;
+  static constexpr bool takes_context = (std::is_same_v<std::decay_t<Parameters>, Context> || ...);
+  static constexpr std::size_t arguments = sizeof...(Parameters) - takes_context;
   static_assert(arguments <= 1, "a tool takes one struct, whose members are what the model gives");
   struct Nothing {};
   template <class...>
@@ -70,7 +71,7 @@ struct Shape {
   struct Last<First, Rest...> {
     using Type = std::conditional_t<sizeof...(Rest) == 0, std::decay_t<First>, typename Last<Rest...>::Type>;
   };
-  using Arguments = std::conditional_t<arguments == 0, Nothing, typename Last<Taken...>::Type>;
+  using Arguments = std::conditional_t<arguments == 0, Nothing, typename Last<Parameters...>::Type>;
 };
 template <class Function>
 struct Of : Of<decltype(&Function::operator())> {};
@@ -114,7 +115,7 @@ decltype(auto) start(Context& self, Function& function, Arguments& arguments) {
   }
 }
 
-// It has the function, whose captures a coroutine needs to its end.
+// Shares ownership of the function, because a coroutine lambda needs its captures until it ends.
 template <class Function, class Arguments>
 Task<std::string> run(Context& self, std::shared_ptr<Function> function, Arguments arguments) {
   using Returned = typename Of<Function>::Result;
@@ -139,13 +140,13 @@ Task<std::string> run(Context& self, std::shared_ptr<Function> function, Argumen
 }  // namespace tools
 
 template <class Function>
-Tool tool(std::string name, std::string about, Function function, ToolPlan plan = {}) {
+Tool tool(std::string name, std::string description, Function function, ToolPlan options = {}) {
   using Arguments = typename tools::Of<Function>::Arguments;
-  const auto kept = std::make_shared<Function>(std::move(function));
+  const auto shared_function = std::make_shared<Function>(std::move(function));
   return {
-      {std::move(name), std::move(about), json_schema<Arguments>()},
-      plan,
-      [kept](Context& self, const std::string& json) { return tools::run(self, kept, tools::read<Arguments>(json)); }};
+      {std::move(name), std::move(description), json_schema<Arguments>()},
+      options,
+      [shared_function](Context& self, const std::string& json) { return tools::run(self, shared_function, tools::read<Arguments>(json)); }};
 }
 
 }  // namespace workloads::agents

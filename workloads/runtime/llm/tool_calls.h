@@ -1,5 +1,5 @@
-// Runs calls of tools at the same time. Each has an agent of its own, so one that fails, hangs or takes too long harms
-// nobody else.
+// Runs tool calls concurrently. Each gets its own agent, so a call that fails, hangs or times out doesn't affect the
+// others.
 #pragma once
 
 #include <memory>
@@ -13,25 +13,25 @@ namespace workloads::agents {
 
 class ToolCalls {
  public:
-  // `self` waits for them.
+  // `self` is the agent that waits for the results.
   explicit ToolCalls(Context& self);
-  // Those that still run are asked to end.
+  // Asks the calls that are still running to end.
   ~ToolCalls();
   ToolCalls(const ToolCalls&) = delete;
 
   struct Result {
-    std::size_t call = 0;  // its number, as begin() was given it
+    std::size_t call = 0;  // The number that was passed to begin().
     std::string text;
     bool is_failure = false;
   };
 
-  // Returns the tool's agent, which has that record. It waits until `before` has ended: an agent that was asked to end
-  // may still carry out the same call, with the same record.
+  // Starts a call in a new agent with the given record, and returns its address. The agent first waits for
+  // `predecessor` to end, because a dismissed agent may still be running the same call with the same record.
   Address begin(std::size_t call, std::shared_ptr<const Tool> tool, std::string arguments, std::string record,
-                Address before);
+                Address predecessor);
   bool are_done() const { return running_.empty(); }
-  // The results that are new; none if there was none in time. Throws ModelError if the agent is asked to end.
-  Task<std::vector<Result>> next(Duration within);
+  // Returns the new results, or none after a timeout. Throws ModelError if the agent is asked to end.
+  Task<std::vector<Result>> next(Duration timeout);
 
  private:
   struct Running {
@@ -40,12 +40,12 @@ class ToolCalls {
     Address agent;
     TimeLeft time;
   };
-  struct Done;
+  struct ResultQueue;
   std::vector<Result> take();
 
   Context& self_;
   const std::uint64_t ticket_;
-  const std::shared_ptr<Done> done_;
+  const std::shared_ptr<ResultQueue> results_;
   std::vector<Running> running_;
 };
 

@@ -6,14 +6,14 @@ namespace {
 
 using namespace workloads::agents;
 
-// The only worker runs the tool to its end before it comes back to the agent that waits.
-TEST(ToolCalls, KeepWhatWasDoneBeforeTheirAgentIsAskedToEnd) {
+// With a single worker, the tool runs to completion before the waiting agent is resumed.
+TEST(ToolCalls, KeepResultsThatFinishedBeforeDismissal) {
   System system({.workers = 1});
   std::vector<ToolCalls::Result> results;
   system.spawn([&](Context& self) -> Agent {
-    const Address asks = self.address();
-    const auto cancel = [&system, asks] {
-      system.dismiss(asks);
+    const Address caller = self.address();
+    const auto cancel = [&system, caller] {
+      system.dismiss(caller);
       return 5;
     };
     const auto canceller = std::make_shared<const Tool>(tool("cancel", "", cancel));

@@ -9,9 +9,9 @@ constexpr std::uint64_t minute_ns = 60'000'000'000;
 
 }  // namespace
 
-Turns::Turn::Turn(Turns& turns, Address agent, std::uint64_t tokens) : turns_(turns), agent_(agent), tokens_(tokens) {
-  const std::lock_guard lock(turns.mutex_);
-  turns.waiting_.push_back(this);
+Turns::Turn::Turn(Turns& limiter, Address agent, std::uint64_t tokens) : turns_(limiter), agent_(agent), tokens_(tokens) {
+  const std::lock_guard lock(limiter.mutex_);
+  limiter.waiting_.push_back(this);
 }
 
 Turns::Turn::~Turn() {
@@ -37,9 +37,9 @@ std::optional<Duration> Turns::Turn::wait(std::uint64_t ticket) {
     turns_.spent_tokens_ -= turns_.spent_.front().tokens;
     turns_.spent_.pop_front();
   }
-  const std::uint64_t known = turns_.spent_tokens_ + turns_.under_way_tokens_;
-  // One that is larger than the limit goes alone.
-  if (turns_.tokens_per_minute_ > 0 && known > 0 && known + tokens_ > turns_.tokens_per_minute_) {
+  const std::uint64_t used_tokens = turns_.spent_tokens_ + turns_.under_way_tokens_;
+  // A request that exceeds the limit by itself is sent when there are no others.
+  if (turns_.tokens_per_minute_ > 0 && used_tokens > 0 && used_tokens + tokens_ > turns_.tokens_per_minute_) {
     if (turns_.spent_.empty()) return forever;
     return Duration(turns_.spent_.front().at_ns + minute_ns - now);
   }
@@ -47,7 +47,7 @@ std::optional<Duration> Turns::Turn::wait(std::uint64_t ticket) {
   turns_.waiting_.pop_front();
   ++turns_.under_way_;
   turns_.under_way_tokens_ += tokens_;
-  turns_.wake_first();  // there may be room for more
+  turns_.wake_first();  // There may be room for another request.
   return std::nullopt;
 }
 

@@ -1,5 +1,5 @@
-// Who may call a service now: so many at once, and so many tokens in a minute. The others wait in the order in which
-// they came.
+// Limits the number of concurrent requests to a service, and the tokens per minute. Waiting requests are admitted in
+// order of arrival.
 #pragma once
 
 #include <deque>
@@ -12,19 +12,20 @@ namespace workloads::agents {
 
 class Turns {
  public:
-  // 0 tokens: no limit.
+  // A `tokens_per_minute` of 0 means no limit.
   Turns(Core& core, std::size_t calls, std::uint64_t tokens_per_minute)
       : core_(core), calls_(calls), tokens_per_minute_(tokens_per_minute) {}
 
-  // Held while a call is under way, or waits for its turn.
+  // Represents one request, both while it's queued and while it runs.
   class Turn {
    public:
-    Turn(Turns& turns, Address agent, std::uint64_t tokens);
+    Turn(Turns& limiter, Address agent, std::uint64_t tokens);
     ~Turn();
     Turn(const Turn&) = delete;
-    // The turn has come; or else wait for this ticket, but not longer than the result.
+    // Returns nothing once the request may start. Otherwise wait for `ticket`, at most for the returned time, and
+    // retry.
     std::optional<Duration> wait(std::uint64_t ticket);
-    // So many tokens it were in truth.
+    // Replaces the estimate with the actual number of tokens.
     void count(std::uint64_t tokens);
 
    private:
@@ -44,9 +45,9 @@ class Turns {
   Core& core_;
   const std::size_t calls_;
   const std::uint64_t tokens_per_minute_;
-  std::mutex mutex_;  // of what follows
+  std::mutex mutex_;  // Guards the members below.
   std::list<Turn*> waiting_;
-  std::deque<Spent> spent_;  // in the last minute, by calls that are over
+  std::deque<Spent> spent_;  // The requests that finished in the last minute.
   std::uint64_t spent_tokens_ = 0, under_way_tokens_ = 0;
   std::size_t under_way_ = 0;
 };

@@ -8,15 +8,15 @@
 namespace workloads::agents {
 
 pid_t start_child(const std::string& path, const std::vector<std::string>& arguments) {
-  std::vector<char*> texts{const_cast<char*>(path.c_str())};
-  for (const std::string& argument : arguments) texts.push_back(const_cast<char*>(argument.c_str()));
-  texts.push_back(nullptr);
+  std::vector<char*> argv{const_cast<char*>(path.c_str())};
+  for (const std::string& argument : arguments) argv.push_back(const_cast<char*>(argument.c_str()));
+  argv.push_back(nullptr);
   const pid_t parent = getpid(), child = fork();
   if (child != 0) return child;
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   if (getppid() != parent) _exit(1);
-  closefrom(3);  // connections would stay open with the child
-  execv(path.c_str(), texts.data());
+  closefrom(3);  // Otherwise the child would keep the parent's connections open.
+  execv(path.c_str(), argv.data());
   _exit(127);
 }
 

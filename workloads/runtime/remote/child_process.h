@@ -1,4 +1,4 @@
-// Starts programs that end with this one.
+// Starts child processes that die with their parent.
 #pragma once
 
 #include <sys/types.h>
@@ -8,10 +8,10 @@
 
 namespace workloads::agents {
 
-// The program at a path; "/proc/self/exe" is this one. It is killed when the thread that calls this ends, however that
-// happens, and gets none of this program's open files. -1 where no process can be made.
+// Starts the program at `path` ("/proc/self/exe" for this one), or returns -1. The child inherits only the standard
+// streams, and is killed when the calling thread ends for any reason.
 pid_t start_child(const std::string& path, const std::vector<std::string>& arguments);
-// Kills it and waits for its end.
+// Kills the child, and waits until it has exited.
 void kill_child(pid_t child);
 
 }  // namespace workloads::agents

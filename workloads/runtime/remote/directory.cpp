@@ -12,7 +12,7 @@ constexpr std::size_t names_min = 1024;
 
 }  // namespace
 
-// The last place is left out: `nobody` is there.
+// The last slot index isn't used, because it belongs to the address `nobody`.
 Directory::Directory(std::size_t first_place) : first_sender_(first_place), first_name_(first_place + senders_max) {
   if (first_name_ + names_min >= Coordinator::most_agents)
     throw std::length_error("Plan::agents leaves no addresses for agents of other processes; at most " +
@@ -21,7 +21,7 @@ Directory::Directory(std::size_t first_place) : first_sender_(first_place), firs
 
 Address Directory::named(std::string_view subject) {
   const std::lock_guard lock(mutex_);
-  if (const auto known = known_names_.find(subject); known != known_names_.end()) return known->second;
+  if (const auto existing = known_names_.find(subject); existing != known_names_.end()) return existing->second;
   if (first_name_ + names_.size() + 1 >= Coordinator::most_agents)
     throw std::length_error("there are too many names of agents of other processes");
   const Address address = Address(first_name_ + names_.size());
@@ -32,7 +32,7 @@ Address Directory::named(std::string_view subject) {
 
 Address Directory::sender(std::string_view subject) {
   const std::lock_guard lock(mutex_);
-  if (const auto known = known_senders_.find(subject); known != known_senders_.end()) return known->second;
+  if (const auto existing = known_senders_.find(subject); existing != known_senders_.end()) return existing->second;
   if (senders_.size() < senders_max) {
     const Address address = Address(first_sender_ + senders_.size());
     senders_.push_back({std::string(subject), address});
@@ -42,7 +42,7 @@ Address Directory::sender(std::string_view subject) {
   Entry& entry = senders_[oldest_];
   oldest_ = (oldest_ + 1) % senders_max;
   known_senders_.erase(entry.subject);
-  // Not the address of who was forgotten: the bits above the place count up.
+  // Increments the generation bits, so that the new sender doesn't get the evicted one's address.
   entry.address += Coordinator::most_agents;
   entry.subject = subject;
   known_senders_.emplace(subject, entry.address);
@@ -51,11 +51,11 @@ Address Directory::sender(std::string_view subject) {
 
 std::string Directory::subject_of(Address address) const {
   const std::lock_guard lock(mutex_);
-  const std::size_t place = Coordinator::place_of(address);
-  const bool is_name = place >= first_name_;
+  const std::size_t slot = Coordinator::place_of(address);
+  const bool is_name = slot >= first_name_;
   const std::vector<Entry>& entries = is_name ? names_ : senders_;
-  const std::size_t at = place - (is_name ? first_name_ : first_sender_);
-  return at < entries.size() && entries[at].address == address ? entries[at].subject : "";
+  const std::size_t index = slot - (is_name ? first_name_ : first_sender_);
+  return index < entries.size() && entries[index].address == address ? entries[index].subject : "";
 }
 
 }  // namespace workloads::agents

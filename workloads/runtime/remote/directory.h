@@ -1,5 +1,5 @@
-// Which addresses stand for agents of other processes, and by which subject of NATS each is reached. Such an address
-// has a place that no agent of this process has (Core::places), so nothing else has to know of them.
+// Maps the addresses of remote agents to their NATS subjects. These addresses use slot indexes that no local agent has
+// (Core::places), so the rest of the runtime needs no special case for them.
 #pragma once
 
 #include <mutex>
@@ -14,16 +14,16 @@ namespace workloads::agents {
 
 class Directory {
  public:
-  // Of those who wrote, so many are remembered: the newest.
+  // Only this many senders are remembered; the oldest are evicted.
   static constexpr std::size_t senders_max = 65536;
 
-  // Throws std::length_error where `first_place` leaves no room.
+  // Throws std::length_error if `first_place` leaves too few addresses.
   explicit Directory(std::size_t first_place);
 
-  // For ever.
+  // Both return the address for a subject. Addresses from named() are never evicted.
   Address named(std::string_view subject);
   Address sender(std::string_view subject);
-  // "" where it is nobody's, or forgotten.
+  // Returns "" if the address is unknown, or was evicted.
   std::string subject_of(Address address) const;
 
  private:
@@ -35,7 +35,7 @@ class Directory {
     Address address = nobody;
   };
   const std::size_t first_sender_, first_name_;
-  mutable std::mutex mutex_;  // of what follows
+  mutable std::mutex mutex_;  // Guards the members below.
   std::vector<Entry> senders_, names_;
   std::size_t oldest_ = 0;
   std::unordered_map<std::string, Address, Hash, std::equal_to<>> known_senders_, known_names_;

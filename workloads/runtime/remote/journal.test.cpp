@@ -1,4 +1,4 @@
-// Each System here stands for a process: they share nothing but the server.
+// Each System here represents a separate process: they share nothing but the server.
 #include <gmock/gmock.h>
 
 #include "workloads/runtime/agents/net.h"
@@ -21,7 +21,7 @@ class Journals : public testing::Test {
   std::optional<LocalServer> server_;
 };
 
-// Appends `count` messages to the state, and saves each.
+// Appends `count` messages to the state, and saves after each.
 Agent collect(Context& self, Remote remote, int count, std::string* state) {
   Journal journal = co_await Journal::stand_by(self, remote, "log");
   for (int i = 0; i < count; ++i) {
@@ -49,7 +49,7 @@ TEST_F(Journals, KeepMessagesAndStateForTheNextProcess) {
   const Remote remote = join(writer);
   for (int turn = 0; turn < 3; ++turn) {
     writer.spawn(write, remote, 10 * turn, 10 * turn + 10);
-    if (turn == 0) writer.run();  // nobody reads yet
+    if (turn == 0) writer.run();  // There is no reader yet.
     System reader;
     std::string state;
     reader.spawn(collect, join(reader), 10, &state);
@@ -67,7 +67,7 @@ struct Visits {
   std::vector<std::string> pages = {};
 };
 
-// Text may stand beside them.
+// Typed values and text can be mixed in one journal.
 TEST_F(Journals, KeepValuesOfYourOwnTypes) {
   const std::string long_page = "a page whose name is too long for the string itself";
   Visits visits;
@@ -108,7 +108,7 @@ TEST_F(Journals, KeepValuesOfYourOwnTypes) {
   EXPECT_THAT(texts, testing::ElementsAre(long_page, "text"));
 }
 
-TEST_F(Journals, ReadAgainWhatNoStateCovers) {
+TEST_F(Journals, RedeliverMessagesThatNoSaveCovers) {
   std::vector<std::string> read;
   for (int turn = 0; turn < 3; ++turn) {
     System system;
@@ -128,10 +128,10 @@ TEST_F(Journals, ReadAgainWhatNoStateCovers) {
   EXPECT_THAT(read, testing::ElementsAre("0", "1", "", "0", "1", "one", "1", "2", "one"));
 }
 
-TEST_F(Journals, BelongToWhoOpenedThemLast) {
+TEST_F(Journals, BelongToTheLastOpener) {
   System old_one, new_one;
   const Remote before = join(old_one), after = join(new_one);
-  std::string why;
+  std::string reason;
   old_one.spawn([&](Context& self) -> Agent {
     Journal journal = co_await Journal::open(self, before, "log");
     co_await journal.save(self, "old");
@@ -146,7 +146,7 @@ TEST_F(Journals, BelongToWhoOpenedThemLast) {
     try {
       co_await journal.save(self, "too late");
     } catch (const Superseded& e) {
-      why = e.what();
+      reason = e.what();
     }
     Journal again = co_await Journal::open(self, before, "log");
     EXPECT_EQ(again.state(), "new");
@@ -154,22 +154,22 @@ TEST_F(Journals, BelongToWhoOpenedThemLast) {
     EXPECT_EQ(none, std::nullopt);
   });
   old_one.run();
-  EXPECT_THAT(why, HasSubstr("another agent has opened the journal"));
+  EXPECT_THAT(reason, HasSubstr("another agent has opened the journal"));
 }
 
-TEST_F(Journals, LetInOneOfThoseWhoComeAtTheSameTime) {
+TEST_F(Journals, AdmitOnlyOneOfSeveralStandbys) {
   constexpr int journals = 10, processes = 4;
-  std::atomic<int> inside[journals] = {}, entered = 0, crowded = 0;
+  std::atomic<int> inside[journals] = {}, entered = 0, overlaps = 0;
   std::vector<std::unique_ptr<System>> systems;
   for (int i = 0; i < processes; ++i) {
     systems.push_back(std::make_unique<System>());
     const Remote remote = join(*systems.back());
     for (int journal = 0; journal < journals; ++journal) {
-      systems.back()->spawn([&inside, &entered, &crowded, remote, journal](Context& self) -> Agent {
+      systems.back()->spawn([&inside, &entered, &overlaps, remote, journal](Context& self) -> Agent {
         std::string name = "log-" + std::to_string(journal);
         const Journal held = co_await Journal::stand_by(self, remote, std::move(name));
         ++entered;
-        crowded += ++inside[journal] > 1;
+        overlaps += ++inside[journal] > 1;
         co_await self.sleep(50ms);
         --inside[journal];
       });
@@ -177,12 +177,12 @@ TEST_F(Journals, LetInOneOfThoseWhoComeAtTheSameTime) {
   }
   for (const std::unique_ptr<System>& system : systems) system->run();
   EXPECT_EQ(entered, journals * processes);
-  EXPECT_EQ(crowded, 0);
+  EXPECT_EQ(overlaps, 0);
 }
 
-// The agent is given up, and its process lives on.
-TEST_F(Journals, GoOnAfterAnAgentThatHangs) {
-  static std::atomic<bool> hangs{false}, is_over{false}, is_refused{false};  // its thread outlives the test
+// The hung agent is abandoned, but its process keeps running.
+TEST_F(Journals, FailOverFromAHungAgent) {
+  static std::atomic<bool> hangs{false}, is_over{false}, is_refused{false};  // Its thread outlives the test.
   {
     System stuck({.turn_limit = 500ms}), other;
     const Remote remote = join(stuck), other_remote = join(other);
@@ -232,20 +232,20 @@ TEST_F(Journals, LoseNothingWhenTheServerIsKilled) {
   EXPECT_EQ(state, numbers(messages));
 }
 
-// Carries bytes between clients and the server until it is cut; then both sides hear nothing, as with a broken cable.
-// Or only the clients do.
-struct Cable {
-  explicit Cable(const std::string& url) : server_port(port_of(url)), listener(system) {
+// A TCP proxy between clients and the server. With `is_cut`, no data passes, as in a network partition. With
+// `holds_responses`, requests pass, but responses are held back.
+struct Proxy {
+  explicit Proxy(const std::string& url) : server_port(port_of(url)), listener(system) {
     system.spawn({.background = true}, [this](Context& self) -> Agent {
       for (;;) {
         Connection client = co_await listener.accept(self);
         Connection server = co_await Connection::open(self, "127.0.0.1", server_port, 10s);
-        const auto carry = [this](Context& own, Connection from, Connection to, bool is_answer) -> Agent {
+        const auto carry = [this](Context& context, Connection from, Connection to, bool is_answer) -> Agent {
           for (;;) {
-            std::string bytes = co_await from.read(own, forever);
+            std::string bytes = co_await from.read(context, forever);
             if (bytes.empty()) co_return;
-            while (is_cut || (is_answer && is_deaf)) co_await own.sleep(1ms);
-            co_await to.write(own, std::move(bytes), 10s);
+            while (is_cut || (is_answer && holds_responses)) co_await context.sleep(1ms);
+            co_await to.write(context, std::move(bytes), 10s);
           }
         };
         self.spawn({.background = true}, carry, client, server, false);
@@ -258,15 +258,15 @@ struct Cable {
   }
   std::string url() const { return "nats://127.0.0.1:" + std::to_string(listener.port()); }
   const std::uint16_t server_port;
-  std::atomic<bool> is_cut{false}, is_deaf{false};
+  std::atomic<bool> is_cut{false}, holds_responses{false};
   System system;
   Listener listener;
 };
 
-TEST_F(Journals, GoOnElsewhereWhileAProcessIsCutOffAndStayWhole) {
-  Cable cable(server_->url());
+TEST_F(Journals, FailOverConsistentlyDuringAPartition) {
+  Proxy proxy(server_->url());
   System cut_off, writer, other;
-  const Remote cut_remote(cut_off, {.server = cable.url()}), writer_remote = join(writer);
+  const Remote cut_remote(cut_off, {.server = proxy.url()}), writer_remote = join(writer);
   const Remote other_remote = join(other);
   std::atomic<int> read{0};
   std::atomic<bool> is_superseded{false};
@@ -285,15 +285,15 @@ TEST_F(Journals, GoOnElsewhereWhileAProcessIsCutOffAndStayWhole) {
   writer.spawn(write, writer_remote, 0, 10);
   writer.run();
   while (read < 10) std::this_thread::sleep_for(1ms);
-  cable.is_cut = true;
+  proxy.is_cut = true;
   writer.spawn(write, writer_remote, 10, 20);
   std::string state;
   other.spawn(collect, other_remote, 10, &state);
   other.run();
   EXPECT_EQ(state, numbers(20));
   EXPECT_FALSE(is_superseded);
-  cable.is_cut = false;
-  writer.spawn(write, writer_remote, 20, 21);  // the first reader still believes that it has the journal
+  proxy.is_cut = false;
+  writer.spawn(write, writer_remote, 20, 21);  // The first reader still believes that it owns the journal.
   cut_off.run();
   EXPECT_TRUE(is_superseded);
   System last;
@@ -302,11 +302,11 @@ TEST_F(Journals, GoOnElsewhereWhileAProcessIsCutOffAndStayWhole) {
   EXPECT_EQ(state, numbers(21));
 }
 
-// The server hears each try, and forgets after a moment which it has stored.
+// The server receives every attempt, and has a short deduplication window.
 TEST_F(Journals, DoNotRepeatAMessageThatWouldCountTwice) {
   System system;
   system.spawn([&](Context& self) -> Agent {
-    Connection server = co_await Connection::open(self, "127.0.0.1", Cable::port_of(server_->url()), 10s);
+    Connection server = co_await Connection::open(self, "127.0.0.1", Proxy::port_of(server_->url()), 10s);
     const std::string config =
         R"({"name":"swarm_letters","subjects":["swarm.letters.>"],"retention":"limits","storage":"file",)"
         R"("num_replicas":1,"allow_direct":true,"duplicate_window":2000000000})";
@@ -316,22 +316,22 @@ TEST_F(Journals, DoNotRepeatAMessageThatWouldCountTwice) {
     for (std::string line; line.rfind("MSG made", 0) != 0;) line = co_await server.read_line(self, 10s);
   });
   system.run();
-  Cable cable(server_->url());
-  const Remote deaf(system, {.server = cable.url()});
-  std::string why;
+  Proxy proxy(server_->url());
+  const Remote proxied(system, {.server = proxy.url()});
+  std::string reason;
   system.spawn([&](Context& self) -> Agent {
-    co_await deaf.post(self, "log", "0", 10s);
-    cable.is_deaf = true;
+    co_await proxied.post(self, "log", "0", 10s);
+    proxy.holds_responses = true;
     try {
-      co_await deaf.post(self, "log", "1", 10s);
+      co_await proxied.post(self, "log", "1", 10s);
     } catch (const RemoteError& e) {
-      why = e.what();
+      reason = e.what();
     }
-    cable.is_deaf = false;
-    co_await deaf.post(self, "log", "2", 10s);
+    proxy.holds_responses = false;
+    co_await proxied.post(self, "log", "2", 10s);
   });
   system.run();
-  EXPECT_THAT(why, HasSubstr("has not answered in time"));
+  EXPECT_THAT(reason, HasSubstr("has not answered in time"));
   System reader;
   std::string state;
   reader.spawn(collect, join(reader), 3, &state);
@@ -339,21 +339,21 @@ TEST_F(Journals, DoNotRepeatAMessageThatWouldCountTwice) {
   EXPECT_EQ(state, "0,1,2,");
 }
 
-TEST(JournalProblems, AServerThatStoresNothing) {
+TEST(JournalProblems, ReportsAServerWithoutJetStream) {
   if (!LocalServer::is_installed()) GTEST_SKIP() << "the package nats-server is missing";
   const LocalServer server(LocalServer::Storage::none);
   System system;
   const Remote remote(system, {.server = server.url()});
-  std::string why;
+  std::string reason;
   system.spawn([&](Context& self) -> Agent {
     try {
       co_await Journal::open(self, remote, "log", 2s);
     } catch (const RemoteError& e) {
-      why = e.what();
+      reason = e.what();
     }
   });
   system.run();
-  EXPECT_THAT(why, HasSubstr("start it with: nats-server -js"));
+  EXPECT_THAT(reason, HasSubstr("start it with: nats-server -js"));
 }
 
 }  // namespace

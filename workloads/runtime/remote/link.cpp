@@ -1,12 +1,12 @@
-// Messages between agents as messages of NATS. An agent of this process is reached by <space>.agents.<name> if it has
-// one, and by
+// Maps agents' messages to NATS messages. A local agent is reached at the subject <space>.agents.<name> if it has a
+// name, and at
 //
 //   <space>.at.<process>.<agent>.<asked>[.<ticket>]
 //
-// What comes there with a ticket is the answer to that question of that agent, from the address that it had asked. So
-// each question says where its answer goes, with `by` for `at`: there the server says where nobody listens, and there
-// answer programs without agents, which are asked and ask as any service of NATS. Who has a name is asked at
-// <space>.who.<name>; questions.h says what for.
+// A message with a ticket is the answer to that agent's question, from the address <asked>. Each question carries such
+// a reply subject, with `by` instead of `at`. It also receives the server's "no responders" status, and the answers of
+// programs without agents, which send and receive requests like any NATS service. The owners of a name are discovered
+// at <space>.who.<name>; question_tracker.h explains why.
 #include "workloads/runtime/remote/link.h"
 
 #include <algorithm>
@@ -24,45 +24,45 @@ namespace {
 using By = ServerConnection::By;
 using Incoming = ServerConnection::Incoming;
 
-// In the place of <asked>: what is wanted is not an answer, but to know when the agent ends.
+// These words replace <asked> if the sender wants to know when the agent ends, instead of an answer.
 constexpr const char *watch_word = "watch", *link_word = "link";
 
-// The numbers that a text begins with, between points.
-struct Numbers {
-  std::uint64_t of[3] = {};
+// The dot-separated numbers at the start of a subject.
+struct SubjectNumbers {
+  std::uint64_t values[3] = {};
   int count = 0;
 };
-Numbers numbers_in(std::string_view text) {
-  Numbers numbers;
-  const char *at = text.data(), *const end = at + text.size();
-  while (at < end && numbers.count < 3) {
-    const auto [next, error] = std::from_chars(at, end, numbers.of[numbers.count]);
+SubjectNumbers parse_numbers(std::string_view text) {
+  SubjectNumbers numbers;
+  const char *cursor = text.data(), *const end = cursor + text.size();
+  while (cursor < end && numbers.count < 3) {
+    const auto [next, error] = std::from_chars(cursor, end, numbers.values[numbers.count]);
     if (error != std::errc()) break;
     ++numbers.count;
-    at = next + 1;
+    cursor = next + 1;
   }
   return numbers;
 }
 
-class NatsLink : public Link, Questions::Way {
+class NatsLink : public Link, Questions::Transport {
  public:
-  NatsLink(Core& core, const RemotePlan& plan)
+  NatsLink(Core& core, const RemotePlan& options)
       : core_(core),
-        space_(plan.space),
+        space_(options.space),
         directory_(core.places()),
         writers_(core.places()),
         shared_(core.places()),
         questions_(*this) {
     std::random_device random;
     number_ = std::max<Process>(1, std::uint64_t(random()) << 32 | random());
-    process_ = at(number_);
-    asked_by_ = process_;
-    set_way(asked_by_, "by");
+    process_ = process_prefix(number_);
+    reply_prefix_ = process_;
+    set_route(reply_prefix_, "by");
     server_ = std::make_unique<ServerConnection>(
-        plan, [this] { questions_.look(now_ns()); }, Questions::look_every_ns);
-    const auto hear = [this](const Incoming& incoming) { receive(incoming); };
-    server_->listen(process_ + ">", nullptr, By::reader, hear);
-    server_->listen(asked_by_ + ">", nullptr, By::library, hear);
+        options, [this] { questions_.look(now_ns()); }, Questions::look_every_ns);
+    const auto on_message = [this](const Incoming& incoming) { receive(incoming); };
+    server_->listen(process_ + ">", nullptr, By::reader, on_message);
+    server_->listen(reply_prefix_ + ">", nullptr, By::library, on_message);
   }
 
   void stop() override { server_->stop(); }
@@ -71,86 +71,86 @@ class NatsLink : public Link, Questions::Way {
     const Kind kind = kind_of(*message);
     std::string subject = directory_.subject_of(message->to);
     if (subject.empty() || kind > Kind::refused) return core_.give_back(std::move(message));
-    const bool is_agent = subject.back() == '.';  // of a process that has written, and no name
+    const bool is_agent = subject.back() == '.';  // A specific sender, not a shared name.
     if (kind >= Kind::answer) {
       if (is_agent) subject += std::to_string(message->ticket);
       if (kind == Kind::answer && server_->publish(subject, "", static_cast<TextMessage&>(*message).body)) return;
-      if (is_agent) set_way(subject, "by");
+      if (is_agent) set_route(subject, "by");
       return server_->refuse(subject, true);
     }
     note_writer(message->from);
     if (kind == Kind::message) {
       const std::string reply =
-          message->from == nobody ? "" : asked_by_ + std::to_string(message->from) + "." + std::to_string(message->to);
+          message->from == nobody ? "" : reply_prefix_ + std::to_string(message->from) + "." + std::to_string(message->to);
       if (is_agent) subject.pop_back();
       server_->publish(subject, reply, static_cast<TextMessage&>(*message).body);
       return;
     }
     std::unique_ptr<Question> question(static_cast<Question*>(message.release()));
     if (is_agent) {
-      const Numbers numbers = numbers_in(std::string_view(subject).substr(space_.size() + way_size));
-      return questions_.ask(std::move(question), {numbers.of[0], Address(numbers.of[1])});
+      const SubjectNumbers numbers = parse_numbers(std::string_view(subject).substr(space_.size() + route_size));
+      return questions_.ask(std::move(question), {numbers.values[0], Address(numbers.values[1])});
     }
     if (is_name(subject)) return questions_.ask(std::move(question));
-    if (!ask_anyone(*question)) core_.give_back(std::move(question));  // whoever wrote has no agents
+    if (!ask_anyone(*question)) core_.give_back(std::move(question));  // The recipient is a program without agents.
   }
 
   Address address_of(const std::string& name) override { return directory_.named(agents_ + checked_name(name)); }
 
   void share(const std::string& name, Address agent) override {
     const std::string member = std::to_string(number_) + "." + std::to_string(agent);
-    const auto hear = [this, agent](const Incoming& incoming) { receive_for(agent, incoming); };
-    const auto tell = [this, member](const Incoming& incoming) { publish(std::string(incoming.reply()), member); };
-    // In this order: whoever finds nobody here sends a question to anyone there, and does not know who has got it.
-    const ServerConnection::Ear* const who = server_->listen(who_has(checked_name(name)), nullptr, By::library, tell);
-    const Shared shared{agent, server_->listen(agents_ + name, "agents", By::reader, hear), who};
+    const auto on_message = [this, agent](const Incoming& incoming) { receive_for(agent, incoming); };
+    const auto announce = [this, member](const Incoming& incoming) { publish(std::string(incoming.reply()), member); };
+    // Discovery comes first, because a sender that finds no owner lets the server pick one, and can't track which.
+    const ServerConnection::Subscriber* const discovery = server_->listen(discovery_subject(checked_name(name)), nullptr, By::library, announce);
+    const SharedName shared{agent, server_->listen(agents_ + name, "agents", By::reader, on_message), discovery};
     {
       const std::lock_guard lock(mutex_);
       names_.emplace(name, shared);
     }
-    if (const std::size_t place = swarm::Coordinator::place_of(agent); place < shared_.size()) {
-      shared_[place] = agent + 1;
+    if (const std::size_t slot = swarm::Coordinator::place_of(agent); slot < shared_.size()) {
+      shared_[slot] = agent + 1;
       if (!core_.lives(agent)) left(agent);
     }
-    server_->flush();  // others reach it when this returns, or when the connection is back
+    server_->flush();  // Others can reach the name once this returns, or once the connection is back.
     if (holds_.exchange(true)) return;
-    // Holds System::run().
+    // Keeps System::run() from returning.
     const auto wait = [](Context& self) -> Agent { co_await self.sleep(forever); };
     core_.spawn_own(behaviour(wait));
   }
 
   void withdraw(const std::string& name) override {
-    withdraw([&name](const std::string& one, Address) { return one == name; });
+    withdraw([&name](const std::string& candidate, Address) { return candidate == name; });
   }
 
   void left(Address agent) override {
-    const std::size_t place = swarm::Coordinator::place_of(agent);
-    Address known = agent + 1;
-    if (place >= shared_.size() || !shared_[place].compare_exchange_strong(known, 0)) return;
-    withdraw([agent](const std::string&, Address one) { return one == agent; });
+    const std::size_t slot = swarm::Coordinator::place_of(agent);
+    Address expected = agent + 1;
+    if (slot >= shared_.size() || !shared_[slot].compare_exchange_strong(expected, 0)) return;
+    withdraw([agent](const std::string&, Address candidate) { return candidate == agent; });
   }
 
   bool knows(Address agent) const override { return !directory_.subject_of(agent).empty(); }
 
   void request(Context& self, std::uint64_t ticket, const std::string& subject, const std::string& body,
                const std::vector<Header>& headers) override {
-    if (self.life().is_lost) throw RemoteError("this agent was given up");  // its system may be gone, too
+    if (self.life().is_lost) throw RemoteError("this agent was given up");  // Its system may be gone, too.
     if (server_->publish(subject, reply_to(self.address(), nobody, ticket), body, headers)) return;
-    if (const std::size_t most = server_->body_most_bytes(); body.size() > most)
+    if (const std::size_t max_bytes = server_->body_most_bytes(); body.size() > max_bytes)
       throw RemoteError("a message of " + std::to_string(body.size()) + " bytes is larger than the " +
-                        std::to_string(most) + " that the NATS server takes; its setting max_payload says how many");
+                        std::to_string(max_bytes) + " that the NATS server takes; its setting max_payload says how many");
   }
 
   void publish(const std::string& subject, const std::string& body) override { server_->publish(subject, "", body); }
 
   std::shared_ptr<void> listen(const std::string& subject, Ring ring) override {
-    const ServerConnection::Ear* ear =
+    const ServerConnection::Subscriber* subscriber =
         server_->listen(subject, nullptr, By::library, [this, ring = std::move(ring)](const Incoming& incoming) {
           const std::optional<std::string> answer = ring(incoming.body());
           if (answer && !incoming.reply().empty()) publish(std::string(incoming.reply()), *answer);
         });
-    // Who has asked just before is still answered, and need not wait for its deadline.
-    return std::shared_ptr<void>(nullptr, [this, ear](void*) { server_->withdraw(ear); });
+    // Drains the subscription, so that a request that was just sent is still answered instead of timing out.
+    return std::shared_ptr<void>(nullptr, [this, subscriber](void*) { server_->withdraw(subscriber); });
   }
 
   const std::string& process() const override { return process_; }
@@ -158,14 +158,14 @@ class NatsLink : public Link, Questions::Way {
   const std::string& space() const override { return space_; }
 
  private:
-  struct Shared {
+  struct SharedName {
     Address agent = nobody;
-    const ServerConnection::Ear *messages = nullptr, *who = nullptr;
+    const ServerConnection::Subscriber *messages = nullptr, *discovery = nullptr;
   };
 
-  // How questions.h sends.
+  // These functions implement QuestionTracker::Transport.
   bool ask(const Question& question, const Member& member) override {
-    std::string subject = at(member.process) + std::to_string(member.agent);
+    std::string subject = process_prefix(member.process) + std::to_string(member.agent);
     switch (kind_of(question)) {
       case Kind::watch:
         return send(question, subject + "." + watch_word);
@@ -173,13 +173,13 @@ class NatsLink : public Link, Questions::Way {
         return send(question, subject + "." + link_word);
       default:
         subject += ".0";
-        // The other side sees whether the agent still has the name.
+        // The name lets the receiving process check that the agent still has it.
         if (const std::string name = directory_.subject_of(question.to); is_name(name))
           subject += "." + name.substr(agents_.size());
         return send(question, subject);
     }
   }
-  // A program without agents has nothing that can be watched.
+  // A program without agents can't be watched.
   bool ask_anyone(const Question& question) override {
     return kind_of(question) == Kind::question && send(question, directory_.subject_of(question.to));
   }
@@ -188,96 +188,96 @@ class NatsLink : public Link, Questions::Way {
     return server_->publish(subject, reply_to(question.from, question.to, question.ticket), question.body);
   }
   void seek(Address name) override {
-    const std::string subject = who_has(directory_.subject_of(name).substr(agents_.size()));
-    server_->publish(subject, asked_by_ + "who." + std::to_string(name), "");
+    const std::string subject = discovery_subject(directory_.subject_of(name).substr(agents_.size()));
+    server_->publish(subject, reply_prefix_ + "who." + std::to_string(name), "");
   }
   void look_for(Process process) override {
-    server_->publish(at(process) + "alive", asked_by_ + "alive." + std::to_string(process), "");
+    server_->publish(process_prefix(process) + "alive", reply_prefix_ + "alive." + std::to_string(process), "");
   }
   void give_up(Address asked, Address asker, std::uint64_t ticket) override {
     core_.send(std::make_unique<TicketMessage>(Kind::returned, asked, asker, ticket));
   }
-  // What came to that.
-  void learn(std::string_view what, const Incoming& incoming) {
-    const bool is_nobody = incoming.is_undelivered();
-    if (what.substr(0, 4) == "who.") {
-      const Address name = Address(numbers_in(what.substr(4)).of[0]);
-      if (is_nobody) return questions_.nobody_has(name);
-      const Numbers member = numbers_in(incoming.body());
-      if (member.count == 2) questions_.found(name, {member.of[0], Address(member.of[1])});
-    } else if (what.substr(0, 5) == "took.") {
-      const Numbers question = numbers_in(what.substr(5)), member = numbers_in(incoming.body());
+  // Handles the control messages for discovery and liveness checks.
+  void handle_control(std::string_view suffix, const Incoming& incoming) {
+    const bool has_no_responders = incoming.is_undelivered();
+    if (suffix.substr(0, 4) == "who.") {
+      const Address name = Address(parse_numbers(suffix.substr(4)).values[0]);
+      if (has_no_responders) return questions_.nobody_has(name);
+      const SubjectNumbers member = parse_numbers(incoming.body());
+      if (member.count == 2) questions_.found(name, {member.values[0], Address(member.values[1])});
+    } else if (suffix.substr(0, 5) == "took.") {
+      const SubjectNumbers question = parse_numbers(suffix.substr(5)), member = parse_numbers(incoming.body());
       if (question.count == 2 && member.count == 2)
-        questions_.is_taken(Address(question.of[0]), question.of[1], {member.of[0], Address(member.of[1])});
-    } else if (what == "alive") {
+        questions_.is_taken(Address(question.values[0]), question.values[1], {member.values[0], Address(member.values[1])});
+    } else if (suffix == "alive") {
       if (!incoming.reply().empty()) publish(std::string(incoming.reply()), "");
-    } else if (what.substr(0, 6) == "alive.") {
-      const Process process = numbers_in(what.substr(6)).of[0];
-      return is_nobody ? questions_.is_missing(process) : questions_.is_there(process);
+    } else if (suffix.substr(0, 6) == "alive.") {
+      const Process process = parse_numbers(suffix.substr(6)).values[0];
+      return has_no_responders ? questions_.is_missing(process) : questions_.is_there(process);
     }
   }
 
-  // What comes for this process.
+  // Handles a message that is addressed to this process.
   void receive(const Incoming& incoming) {
-    const std::string_view what = incoming.subject().substr(process_.size());
-    const Numbers numbers = numbers_in(what);
-    if (numbers.count == 0) return learn(what, incoming);
-    const Address agent = Address(numbers.of[0]);
+    const std::string_view suffix = incoming.subject().substr(process_.size());
+    const SubjectNumbers numbers = parse_numbers(suffix);
+    if (numbers.count == 0) return handle_control(suffix, incoming);
+    const Address agent = Address(numbers.values[0]);
     Kind kind = Kind::question;
     if (numbers.count == 1) {
-      const std::string_view word = what.substr(what.find('.') + 1);
+      const std::string_view word = suffix.substr(suffix.find('.') + 1);
       if (word != watch_word && word != link_word) return;
       kind = word == watch_word ? Kind::watch : Kind::link;
     }
-    // A question has 0 in the place of <asked>, and then the name, which may begin with a number.
-    if (numbers.count == 3 && numbers.of[1] != 0) return answer(incoming, Address(numbers.of[1]), agent, numbers.of[2]);
-    if (incoming.is_undelivered()) return;  // nobody waits for an answer
-    const std::size_t point = numbers.count > 1 ? what.find('.', what.find('.') + 1) : std::string_view::npos;
-    const bool arrives = point == std::string_view::npos ? is_reachable(agent) : has(what.substr(point + 1), agent);
-    if (arrives) return deliver(agent, incoming, kind);
+    // A question has 0 as <asked>, followed by the name, which may begin with a digit.
+    if (numbers.count == 3 && numbers.values[1] != 0) return answer(incoming, Address(numbers.values[1]), agent, numbers.values[2]);
+    if (incoming.is_undelivered()) return;  // No agent waits for an answer.
+    const std::size_t dot = numbers.count > 1 ? suffix.find('.', suffix.find('.') + 1) : std::string_view::npos;
+    const bool is_accepted = dot == std::string_view::npos ? is_reachable(agent) : has_name(suffix.substr(dot + 1), agent);
+    if (is_accepted) return deliver(agent, incoming, kind);
     if (!incoming.reply().empty()) server_->refuse(std::string(incoming.reply()), false);
   }
 
-  // What comes for a name that the agent has.
+  // Handles a message that is addressed to one of the agent's names.
   void receive_for(Address agent, const Incoming& incoming) {
     if (core_.lives(agent) || swarm::Coordinator::place_of(agent) >= shared_.size()) {
-      tell_asker(agent, incoming.reply());
+      notify_asker(agent, incoming.reply());
       return deliver(agent, incoming, Kind::question);
     }
-    // The name was being withdrawn. Others may have it, and this process does not get it again.
+    // The name was being withdrawn, so republish the message for its other owners. This process won't receive it again.
     server_->publish(std::string(incoming.subject()), incoming.reply(), incoming.body());
   }
 
-  // The other process has sent a question to anyone, because nobody had the name just before.
-  void tell_asker(Address agent, std::string_view reply) {
-    if (!is_of_agent(reply)) return;
+  // Informs the sender which agent took its question. The sender had found no owner, and let the server pick one.
+  void notify_asker(Address agent, std::string_view reply) {
+    if (!is_agent_reply(reply)) return;
     const std::size_t asker = end_of_process(reply);
-    const Numbers numbers = numbers_in(reply.substr(asker));
+    const SubjectNumbers numbers = parse_numbers(reply.substr(asker));
     if (numbers.count != 3) return;
-    publish(std::string(reply.substr(0, asker)) + "took." + std::to_string(numbers.of[0]) + "." +
-                std::to_string(numbers.of[2]),
+    publish(std::string(reply.substr(0, asker)) + "took." + std::to_string(numbers.values[0]) + "." +
+                std::to_string(numbers.values[2]),
             std::to_string(number_) + "." + std::to_string(agent));
   }
-  // Of where an answer goes.
-  bool is_of_agent(std::string_view reply) const {
-    return reply.substr(0, space_.size()) == space_ && reply.substr(space_.size(), way_size) == ".by.";
+  // Returns whether a reply subject belongs to an agent, as opposed to another NATS client.
+  bool is_agent_reply(std::string_view reply) const {
+    return reply.substr(0, space_.size()) == space_ && reply.substr(space_.size(), route_size) == ".by.";
   }
   std::size_t end_of_process(std::string_view reply) const {
-    return std::min(reply.find('.', space_.size() + way_size), reply.size() - 1) + 1;
+    return std::min(reply.find('.', space_.size() + route_size), reply.size() - 1) + 1;
   }
 
-  // `kind`: if an answer is awaited.
+  // `kind` applies only if the sender waits for an answer.
   void deliver(Address to, const Incoming& incoming, Kind kind) {
     const std::string_view reply = incoming.reply();
     Address from = nobody;
     std::uint64_t ticket = 0;
     bool is_question = !reply.empty();
-    if (is_question && is_of_agent(reply)) {
-      const Numbers numbers = numbers_in(reply.substr(end_of_process(reply)));
+    if (is_question && is_agent_reply(reply)) {
+      const SubjectNumbers numbers = parse_numbers(reply.substr(end_of_process(reply)));
       is_question = numbers.count == 3;
-      ticket = numbers.of[2];
+      ticket = numbers.values[2];
       std::string subject(is_question ? reply.substr(0, reply.rfind('.')) : reply);
-      set_way(subject, "at");
+      set_route(subject, "at");
       from = directory_.sender(subject += '.');
     } else if (is_question) {
       from = directory_.sender(reply);
@@ -304,69 +304,69 @@ class NatsLink : public Link, Questions::Way {
     core_.send(std::make_unique<TextMessage>(Kind::answer, from, to, ticket, std::string(incoming.body())));
   }
 
-  // An agent is reached by its name and by those to whom it has written, and by nobody who tries numbers.
+  // An agent can be reached only by its name, or by those that it has written to, and not by guessing addresses.
   void note_writer(Address agent) {
-    const std::size_t place = swarm::Coordinator::place_of(agent);
-    if (place < writers_.size()) writers_[place].store(agent + 1, std::memory_order_relaxed);
+    const std::size_t slot = swarm::Coordinator::place_of(agent);
+    if (slot < writers_.size()) writers_[slot].store(agent + 1, std::memory_order_relaxed);
   }
   bool is_reachable(Address agent) const {
-    const std::size_t place = swarm::Coordinator::place_of(agent);
-    return place < writers_.size() && (writers_[place] == agent + 1 || shared_[place] == agent + 1) &&
+    const std::size_t slot = swarm::Coordinator::place_of(agent);
+    return slot < writers_.size() && (writers_[slot] == agent + 1 || shared_[slot] == agent + 1) &&
            core_.lives(agent);
   }
 
-  bool has(std::string_view name, Address agent) {
+  bool has_name(std::string_view name, Address agent) {
     const std::lock_guard lock(mutex_);
     const auto [begin, end] = names_.equal_range(std::string(name));
     return std::any_of(begin, end, [agent](const auto& entry) { return entry.second.agent == agent; });
   }
 
-  template <class Of>
-  void withdraw(Of of) {
-    std::vector<Shared> withdrawn;
+  template <class Predicate>
+  void withdraw(Predicate matches) {
+    std::vector<SharedName> withdrawn;
     {
       const std::lock_guard lock(mutex_);
       std::erase_if(names_, [&](const auto& entry) {
-        if (!of(entry.first, entry.second.agent)) return false;
+        if (!matches(entry.first, entry.second.agent)) return false;
         withdrawn.push_back(entry.second);
         return true;
       });
     }
-    for (const Shared& shared : withdrawn) {
-      server_->close(shared.who);
+    for (const SharedName& shared : withdrawn) {
+      server_->close(shared.discovery);
       server_->withdraw(shared.messages);
     }
   }
 
-  // The two ways to a process differ in these letters, behind the name of the space.
-  static constexpr std::size_t way_size = 4;  // with a point on each side
-  void set_way(std::string& subject, const char* way) const { subject.replace(space_.size() + 1, 2, way); }
+  // A process has two routes, "at" and "by", which follow the name of the space in a subject.
+  static constexpr std::size_t route_size = 4;  // Includes the dot on each side.
+  void set_route(std::string& subject, const char* route) const { subject.replace(space_.size() + 1, 2, route); }
   bool is_name(const std::string& subject) const { return subject.compare(0, agents_.size(), agents_) == 0; }
-  std::string at(Process process) const { return space_ + ".at." + std::to_string(process) + "."; }
-  std::string who_has(const std::string& name) const { return space_ + ".who." + name; }
+  std::string process_prefix(Process process) const { return space_ + ".at." + std::to_string(process) + "."; }
+  std::string discovery_subject(const std::string& name) const { return space_ + ".who." + name; }
   std::string reply_to(Address asker, Address asked, std::uint64_t ticket) const {
-    return asked_by_ + std::to_string(asker) + "." + std::to_string(asked) + "." + std::to_string(ticket);
+    return reply_prefix_ + std::to_string(asker) + "." + std::to_string(asked) + "." + std::to_string(ticket);
   }
 
   Core& core_;
-  const std::string space_, agents_ = space_ + ".agents.";  // what begins the subjects of names
+  const std::string space_, agents_ = space_ + ".agents.";  // The prefix of named subjects.
   Directory directory_;
-  std::vector<std::atomic<Address>> writers_, shared_;  // by place, plus 1
+  std::vector<std::atomic<Address>> writers_, shared_;  // The address plus 1, indexed by slot.
   Questions questions_;
   Process number_ = 0;
-  std::string process_, asked_by_;  // what begins the subjects of this process
+  std::string process_, reply_prefix_;  // The prefixes of this process's two routes.
   std::atomic<std::uint64_t> ids_{0};
   std::atomic<bool> holds_{false};
-  std::mutex mutex_;  // of what follows
-  std::unordered_multimap<std::string, Shared> names_;
-  std::unique_ptr<ServerConnection> server_;  // last: its threads use the rest
+  std::mutex mutex_;  // Guards `names_`.
+  std::unordered_multimap<std::string, SharedName> names_;
+  std::unique_ptr<ServerConnection> server_;  // Declared last, because its threads use the other members.
 };
 
 }  // namespace
 
-std::shared_ptr<Link> Link::make(Core& core, const RemotePlan& plan) {
-  checked_name(plan.space);
-  auto link = std::make_shared<NatsLink>(core, plan);
+std::shared_ptr<Link> Link::make(Core& core, const RemotePlan& options) {
+  checked_name(options.space);
+  auto link = std::make_shared<NatsLink>(core, options);
   if (!core.carry_by(link)) throw RemoteError("this system has a Remote; make copies of it");
   return link;
 }

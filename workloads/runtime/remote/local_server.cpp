@@ -18,13 +18,13 @@ namespace workloads::agents {
 namespace {
 
 constexpr const char* program = "/usr/sbin/nats-server";
-constexpr std::uint64_t start_within_ns = 10'000'000'000;
+constexpr std::uint64_t start_timeout_ns = 10'000'000'000;
 
 }  // namespace
 
 bool LocalServer::is_installed() { return access(program, X_OK) == 0; }
 
-LocalServer::LocalServer(Storage storage, std::vector<std::string> more) : storage_(storage), more_(std::move(more)) {
+LocalServer::LocalServer(Storage storage, std::vector<std::string> extra_arguments) : storage_(storage), more_(std::move(extra_arguments)) {
   if (!is_installed()) throw RemoteError(std::string(program) + " is missing; install the package nats-server");
   std::string folder = std::filesystem::temp_directory_path() / "nats-XXXXXX";
   if (mkdtemp(folder.data()) == nullptr) throw RemoteError("no folder can be made at " + folder);
@@ -47,13 +47,13 @@ void LocalServer::start() {
   arguments.insert(arguments.end(), more_.begin(), more_.end());
   process_ = start_child(program, arguments);
   if (process_ < 0) process_ = 0;
-  // It writes where it listens when it does.
+  // The server writes its address to this file once it's listening.
   const std::string ports = folder_ + "/nats-server_" + std::to_string(process_) + ".ports";
-  for (const std::uint64_t end_ns = now_ns() + start_within_ns; now_ns() < end_ns;) {
+  for (const std::uint64_t end_ns = now_ns() + start_timeout_ns; now_ns() < end_ns;) {
     std::ifstream file(ports);
-    const nlohmann::json said = nlohmann::json::parse(file, nullptr, false);
-    if (said.is_object() && said.contains("nats") && !said["nats"].empty()) {
-      url_ = said["nats"][0];
+    const nlohmann::json addresses = nlohmann::json::parse(file, nullptr, false);
+    if (addresses.is_object() && addresses.contains("nats") && !addresses["nats"].empty()) {
+      url_ = addresses["nats"][0];
       return;
     }
     if (process_ == 0 || waitpid(process_, nullptr, WNOHANG) != 0) {

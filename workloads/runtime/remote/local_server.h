@@ -1,5 +1,5 @@
-// A NATS server of one's own, for tests, benchmarks and trying out: on this machine only, at a port that was free, with
-// its files in a folder of its own.
+// Runs a private NATS server for tests, benchmarks and experiments. It listens only on this machine, on a free port,
+// and keeps its files in a temporary folder.
 //
 //   LocalServer server;
 //   Remote remote(system, {.server = server.url()});
@@ -14,24 +14,24 @@ namespace workloads::agents {
 
 class LocalServer {
  public:
-  enum class Storage { files, none };  // without, there are no journals
-  // `more`: further arguments of nats-server. Throws RemoteError where it does not start. It is killed when the thread
-  // that starts it ends, however that happens; where the whole program is killed, the folder stays.
-  explicit LocalServer(Storage storage = Storage::files, std::vector<std::string> more = {});
-  // Stops it, and removes its folder.
+  enum class Storage { files, none };  // Journals need `files`.
+  // Throws RemoteError if nats-server doesn't start. The server is killed when the thread that started it ends for any
+  // reason. If the whole program is killed, the folder is left behind.
+  explicit LocalServer(Storage storage = Storage::files, std::vector<std::string> extra_arguments = {});
+  // Stops the server, and removes its folder.
   ~LocalServer();
   LocalServer(const LocalServer&) = delete;
 
-  // Whether there is the program nats-server.
+  // Returns whether nats-server is installed.
   static bool is_installed();
   const std::string& url() const { return url_; }
 
-  // As if the machine failed, and came back with its files at the same address.
+  // These simulate a machine that crashes, and comes back at the same address with its files intact.
   void kill();
   void start();
-  // From the next start on.
-  void set_arguments(std::vector<std::string> more) { more_ = std::move(more); }
-  // As if the network were cut, and healed: nothing answers, nothing is refused.
+  // Takes effect at the next start().
+  void set_arguments(std::vector<std::string> extra_arguments) { more_ = std::move(extra_arguments); }
+  // These simulate a network partition and its end. In between, requests are neither answered nor refused.
   void freeze() const;
   void thaw() const;
 

@@ -6,10 +6,10 @@
 namespace workloads::agents {
 namespace {
 
-// A process that has lost its connection is missing, too, and mostly back within two looks.
-constexpr unsigned misses_most = 3;
-constexpr unsigned looks_remembered = 20;          // of a process that nobody asks about any more
-constexpr unsigned looks_until_sought_again = 10;  // for others who have the name by now
+// A process that has lost its connection also appears to be missing, but is usually back within two polls.
+constexpr unsigned max_misses = 3;
+constexpr unsigned polls_until_forgotten = 20;  // How long the misses of a process are kept without a new one.
+constexpr unsigned polls_until_rediscovery = 10;  // How often names are rediscovered, to find new owners.
 
 }  // namespace
 
@@ -25,7 +25,7 @@ void Questions::pick(std::shared_ptr<Question> question) {
     name.is_used = true;
     if (name.members.empty()) {
       name.waiting.push_back(std::move(question));
-      if (name.waiting.size() > 1) return;  // somebody seeks already
+      if (name.waiting.size() > 1) return;  // Discovery is already in progress.
     } else {
       member = name.members[name.next++ % name.members.size()];
     }
@@ -39,7 +39,7 @@ void Questions::send(const std::shared_ptr<Question>& question, const Member& me
   const std::uint64_t ticket = question->ticket;
   {
     const std::lock_guard lock(mutex_);
-    // An agent that waits for the same end again no longer waits with its last ticket.
+    // If an agent watches the same target again, its previous ticket is obsolete.
     if (kind_of(*question) == Kind::watch && (ticket & link_ticket) == 0) {
       std::uint64_t& last = watches_[{asker, to}];
       asked_.erase(Key{asker, std::exchange(last, ticket)});
@@ -52,9 +52,9 @@ void Questions::send(const std::shared_ptr<Question>& question, const Member& me
 }
 
 void Questions::is_answered(Address asker, std::uint64_t ticket) {
-  decltype(asked_)::node_type gone;  // without the lock
+  decltype(asked_)::node_type removed;  // Destroyed after the lock is released.
   const std::lock_guard lock(mutex_);
-  gone = asked_.extract({asker, ticket});
+  removed = asked_.extract({asker, ticket});
 }
 
 void Questions::is_taken(Address asker, std::uint64_t ticket, const Member& member) {
@@ -67,10 +67,10 @@ void Questions::is_undelivered(Address asked, Address asker, std::uint64_t ticke
   {
     const std::lock_guard lock(mutex_);
     if (const auto node = asked_.extract({asker, ticket})) {
-      const Asked& of = node.mapped();
-      if (const auto name = names_.find(of.to); name != names_.end()) {
-        std::erase(name->second.members, of.member);
-        question = of.question;
+      const Asked& entry = node.mapped();
+      if (const auto name = names_.find(entry.to); name != names_.end()) {
+        std::erase(name->second.members, entry.member);
+        question = entry.question;
       }
     }
   }
@@ -82,9 +82,9 @@ void Questions::found(Address name, const Member& member) {
   std::deque<std::shared_ptr<Question>> waiting;
   {
     const std::lock_guard lock(mutex_);
-    Name& of = names_[name];
-    if (std::find(of.members.begin(), of.members.end(), member) == of.members.end()) of.members.push_back(member);
-    waiting.swap(of.waiting);
+    Name& entry = names_[name];
+    if (std::find(entry.members.begin(), entry.members.end(), member) == entry.members.end()) entry.members.push_back(member);
+    waiting.swap(entry.waiting);
   }
   for (const std::shared_ptr<Question>& question : waiting) send(question, member);
 }
@@ -93,9 +93,9 @@ void Questions::nobody_has(Address name) {
   std::deque<std::shared_ptr<Question>> waiting;
   {
     const std::lock_guard lock(mutex_);
-    Name& of = names_[name];
-    of.members.clear();
-    waiting.swap(of.waiting);
+    Name& entry = names_[name];
+    entry.members.clear();
+    waiting.swap(entry.waiting);
     for (const auto& question : waiting)
       asked_[{question->from, question->ticket}] = {nullptr, name, {}, question->until_ns};
   }
@@ -114,9 +114,9 @@ void Questions::is_missing(Process process) {
   {
     const std::lock_guard lock(mutex_);
     Misses& misses = misses_[process];
-    if (misses.count > 0 && misses.look == looks_) return;  // what was asked while the server was away comes at once
+    if (misses.count > 0 && misses.look == looks_) return;  // Checks that were queued during an outage fail in a burst.
     misses.look = looks_;
-    if (++misses.count < misses_most) return;
+    if (++misses.count < max_misses) return;
     misses_.erase(process);
     for (auto& [address, name] : names_)
       std::erase_if(name.members, [process](const Member& member) { return member.process == process; });
@@ -131,28 +131,28 @@ void Questions::is_missing(Process process) {
 
 void Questions::look(std::uint64_t now_ns) {
   std::set<Process> processes;
-  std::vector<Address> sought;
+  std::vector<Address> names_to_discover;
   {
     const std::lock_guard lock(mutex_);
-    const bool is_time_to_tidy = ++looks_ % looks_until_sought_again == 0;
+    const bool is_time_to_tidy = ++looks_ % polls_until_rediscovery == 0;
     for (auto entry = asked_.begin(); entry != asked_.end();) {
       Asked& asked = entry->second;
       if (std::exchange(asked.is_old, true) && asked.member.process != 0) {
         asked.question.reset();
         processes.insert(asked.member.process);
       }
-      const bool is_over = asked.until_ns <= now_ns || (is_time_to_tidy && !way_.is_waiting(entry->first.asker));
-      entry = is_over ? asked_.erase(entry) : std::next(entry);
+      const bool is_expired = asked.until_ns <= now_ns || (is_time_to_tidy && !way_.is_waiting(entry->first.asker));
+      entry = is_expired ? asked_.erase(entry) : std::next(entry);
     }
     for (auto& [address, name] : names_) {
       std::erase_if(name.waiting, [now_ns](const auto& question) { return question->until_ns <= now_ns; });
-      const bool is_due = ++name.looks >= looks_until_sought_again && name.is_used;
+      const bool is_due = ++name.looks >= polls_until_rediscovery && name.is_used;
       if (!is_due && name.waiting.empty()) continue;
       name.looks = 0;
       name.is_used = false;
-      sought.push_back(address);
+      names_to_discover.push_back(address);
     }
-    std::erase_if(misses_, [this](const auto& entry) { return looks_ - entry.second.look > looks_remembered; });
+    std::erase_if(misses_, [this](const auto& entry) { return looks_ - entry.second.look > polls_until_forgotten; });
     if (is_time_to_tidy) {
       std::erase_if(watches_, [this](const auto& entry) {
         return !asked_.contains(Key{entry.first.first, entry.second});
@@ -160,7 +160,7 @@ void Questions::look(std::uint64_t now_ns) {
     }
   }
   for (const Process process : processes) way_.look_for(process);
-  for (const Address name : sought) way_.seek(name);
+  for (const Address name : names_to_discover) way_.seek(name);
 }
 
 }  // namespace workloads::agents

@@ -1,7 +1,7 @@
-// Which process has which question of this one, so that whoever asked hears at once when that process is killed. A NATS
-// server that picks one of several processes tells nobody which. This picks by itself: it asks who has a name, sends
-// each question to one of those, and looks ten times a second whether the processes that are taking long still exist.
-// Messages that are only sent, and questions to programs without agents, go where the server sends them.
+// Tracks which remote process has each outstanding question, so that the asker learns at once if that process is
+// killed. A NATS server doesn't reveal which member of a queue group it picked, so this class does the picking: it
+// discovers the owners of a name, sends each question to one of them, and checks ten times a second that slow processes
+// still exist. Plain messages, and questions to programs without agents, are routed by the server.
 #pragma once
 
 #include <deque>
@@ -14,9 +14,9 @@
 
 namespace workloads::agents {
 
-using Process = std::uint64_t;  // the number by which others know it; 0: none
+using Process = std::uint64_t;  // Identifies a process to the others; 0 means none.
 
-// An agent behind a name.
+// A remote agent, such as one of the owners of a name.
 struct Member {
   Process process = 0;
   Address agent = nobody;
@@ -25,34 +25,36 @@ struct Member {
 
 class Questions {
  public:
-  // What it does with the connection. Called by any thread, without a lock.
-  class Way {
+  // The tracker's interface to the connection. Any thread may call it, and holds no lock then.
+  class Transport {
    public:
-    // False where it cannot be sent.
+    // Returns false if the question can't be sent.
     virtual bool ask(const Question& question, const Member& member) = 0;
-    // Lets the server pick who gets it.
+    // Lets the server pick the recipient.
     virtual bool ask_anyone(const Question& question) = 0;
-    // Whoever has the name answers: found(). If there is nobody: nobody_has().
+    // Discovers the owners of a name. The result is a call of found() for each, or of nobody_has().
     virtual void seek(Address name) = 0;
-    // The process answers: is_there(). If there is none: is_missing().
+    // Checks whether a process is alive. The result is a call of is_there() or is_missing().
     virtual void look_for(Process process) = 0;
     virtual bool is_waiting(Address asker) = 0;
-    // There is no answer.
+    // Informs the asker that there will be no answer.
     virtual void give_up(Address asked, Address asker, std::uint64_t ticket) = 0;
 
    protected:
-    ~Way() = default;
+    ~Transport() = default;
   };
-  explicit Questions(Way& way) : way_(way) {}
+  using Way = Transport;  // The earlier name.
+  explicit Questions(Transport& transport) : way_(transport) {}
 
-  // To one of those who have the name.
+  // Sends the question to one of the owners of its name.
   void ask(std::unique_ptr<Question> question);
-  // To this agent.
+  // Sends the question to this agent.
   void ask(std::unique_ptr<Question> question, const Member& member);
+  // The functions from here to is_missing() report events; despite their names, they aren't predicates.
   void is_answered(Address asker, std::uint64_t ticket);
-  // An agent has a question that could have gone to anyone: it has got the name meanwhile.
+  // An agent that got the name only just now has taken a question whose recipient the server picked.
   void is_taken(Address asker, std::uint64_t ticket, const Member& member);
-  // It has reached nobody: another gets it, or the one who asked hears that there is no answer.
+  // The question reached no recipient. It's sent to another owner, or else the asker learns that there is no answer.
   void is_undelivered(Address asked, Address asker, std::uint64_t ticket);
 
   void found(Address name, const Member& member);
@@ -61,7 +63,7 @@ class Questions {
   void is_missing(Process process);
 
   static constexpr std::uint64_t look_every_ns = 100'000'000;
-  // Call it so often.
+  // Does the periodic checks. Call it every `look_every_ns`.
   void look(std::uint64_t now_ns);
 
  private:
@@ -74,17 +76,17 @@ class Questions {
     std::size_t operator()(const Key& key) const { return key.ticket * 0x9e3779b97f4a7c15 ^ key.asker; }
   };
   struct Asked {
-    std::shared_ptr<Question> question;  // kept until it must have arrived
+    std::shared_ptr<Question> question;  // Kept for resending, until it must have arrived.
     Address to = nobody;
     Member member;
     std::uint64_t until_ns = 0;
-    bool is_old = false;  // was there at the last look
+    bool is_old = false;  // Whether it already existed at the last poll.
   };
   struct Name {
     std::vector<Member> members;
     std::size_t next = 0;
-    std::deque<std::shared_ptr<Question>> waiting;  // until it is known who has the name
-    bool is_used = false;                           // since the last look
+    std::deque<std::shared_ptr<Question>> waiting;  // Queued until an owner is discovered.
+    bool is_used = false;  // Whether it was used since the last discovery.
     unsigned looks = 0;
   };
   struct Misses {
@@ -93,10 +95,10 @@ class Questions {
   void pick(std::shared_ptr<Question> question);
   void send(const std::shared_ptr<Question>& question, const Member& member);
 
-  Way& way_;
-  std::mutex mutex_;  // of what follows
+  Transport& way_;
+  std::mutex mutex_;  // Guards the members below.
   std::unordered_map<Key, Asked, Hash> asked_;
-  std::map<std::pair<Address, Address>, std::uint64_t> watches_;  // by who watches whom, the last ticket
+  std::map<std::pair<Address, Address>, std::uint64_t> watches_;  // The last ticket, by watcher and target.
   std::unordered_map<Address, Name> names_;
   std::unordered_map<Process, Misses> misses_;
   unsigned looks_ = 0;

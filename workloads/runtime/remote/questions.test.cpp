@@ -9,10 +9,10 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 
 constexpr Address name = 20'000, asker = 7;
-constexpr std::uint64_t look_ns = Questions::look_every_ns;
+constexpr std::uint64_t poll_interval_ns = Questions::look_every_ns;
 
-// Writes down what is sent.
-struct Log : Questions::Way {
+// Records everything that the tracker sends.
+struct RecordingTransport : Questions::Transport {
   bool ask(const Question& question, const Member& member) override {
     lines.push_back(question.body + " to " + std::to_string(member.process) + "." + std::to_string(member.agent));
     return question.body != "too large";
@@ -32,114 +32,114 @@ struct Log : Questions::Way {
   bool waits = true;
 };
 
-class QuestionsTest : public testing::Test {
+class QuestionTrackerTest : public testing::Test {
  protected:
   void ask(const std::string& body, std::uint64_t until_ns = ~std::uint64_t(0)) {
     auto question = std::make_unique<Question>(Kind::question, asker, name, ++ticket, body);
     question->until_ns = until_ns;
-    questions.ask(std::move(question));
+    tracker.ask(std::move(question));
   }
-  void look() { questions.look(now_ns += look_ns); }
+  void run_poll() { tracker.look(now_ns += poll_interval_ns); }
   std::uint64_t ticket = 0, now_ns = 0;
-  Log log;
-  Questions questions{log};
+  RecordingTransport log;
+  Questions tracker{log};
 };
 
-TEST_F(QuestionsTest, GoToOneAfterTheOther) {
+TEST_F(QuestionTrackerTest, DistributesQuestionsRoundRobin) {
   ask("a");
   ask("b");
   EXPECT_THAT(log.take(), ElementsAre("who?"));
-  questions.found(name, {1, 4});
-  questions.found(name, {2, 5});
-  questions.found(name, {1, 4});
+  tracker.found(name, {1, 4});
+  tracker.found(name, {2, 5});
+  tracker.found(name, {1, 4});
   EXPECT_THAT(log.take(), ElementsAre("a to 1.4", "b to 1.4"));
   for (const char* body : {"c", "d", "e"}) ask(body);
   EXPECT_THAT(log.take(), testing::UnorderedElementsAre("c to 1.4", "d to 2.5", "e to 1.4"));
 }
 
-TEST_F(QuestionsTest, GoToAnyoneWhereNoAgentHasTheName) {
+TEST_F(QuestionTrackerTest, LetsTheServerPickIfNoAgentHasTheName) {
   ask("a");
-  questions.nobody_has(name);
+  tracker.nobody_has(name);
   ask("b");
   EXPECT_THAT(log.take(), ElementsAre("who?", "a to anyone", "who?"));
 }
 
-TEST_F(QuestionsTest, AreWatchedWhereAnAgentHasGotTheNameMeanwhile) {
+TEST_F(QuestionTrackerTest, TracksAQuestionThatANewOwnerTook) {
   ask("a");
-  questions.nobody_has(name);
-  for (int i = 0; i < 5; ++i) look();
-  questions.is_taken(asker, 1, {3, 4});
-  look();
+  tracker.nobody_has(name);
+  for (int i = 0; i < 5; ++i) run_poll();
+  tracker.is_taken(asker, 1, {3, 4});
+  run_poll();
   EXPECT_THAT(log.take(), ElementsAre("who?", "a to anyone", "alive 3?"));
 }
 
-TEST_F(QuestionsTest, GoToAnotherWhereTheyWereNotDelivered) {
-  questions.found(name, {1, 4});
-  questions.found(name, {2, 5});
+TEST_F(QuestionTrackerTest, ResendsUndeliveredQuestions) {
+  tracker.found(name, {1, 4});
+  tracker.found(name, {2, 5});
   ask("a");
-  questions.is_undelivered(name, asker, 1);
+  tracker.is_undelivered(name, asker, 1);
   EXPECT_THAT(log.take(), ElementsAre("a to 1.4", "a to 2.5"));
-  questions.is_undelivered(name, asker, 1);
+  tracker.is_undelivered(name, asker, 1);
   EXPECT_THAT(log.take(), ElementsAre("who?"));
-  questions.nobody_has(name);
-  questions.is_undelivered(name, asker, 1);
+  tracker.nobody_has(name);
+  tracker.is_undelivered(name, asker, 1);
   EXPECT_THAT(log.take(), ElementsAre("a to anyone", "no answer to 1"));
 }
 
-TEST_F(QuestionsTest, AreGivenUpWhenTheirProcessIsMissingForThreeLooks) {
-  questions.found(name, {1, 4});
+TEST_F(QuestionTrackerTest, GivesUpAfterThreeMissedPolls) {
+  tracker.found(name, {1, 4});
   ask("a");
   ask("b");
-  questions.is_answered(asker, 2);
+  tracker.is_answered(asker, 2);
   log.take();
-  look();
+  run_poll();
   EXPECT_THAT(log.take(), IsEmpty()) << "most answers come before";
   for (int i = 0; i < 2; ++i) {
-    look();
-    for (int twice = 0; twice < 2; ++twice) questions.is_missing(1);
+    run_poll();
+    for (int twice = 0; twice < 2; ++twice) tracker.is_missing(1);
     EXPECT_THAT(log.take(), ElementsAre("alive 1?"));
   }
-  look();
-  questions.is_there(1);  // it was back
+  run_poll();
+  tracker.is_there(1);  // The process came back in time.
   log.take();
   for (int i = 0; i < 3; ++i) {
     EXPECT_THAT(log.take(), IsEmpty());
-    look();
+    run_poll();
     log.take();
-    questions.is_missing(1);
+    tracker.is_missing(1);
   }
   EXPECT_THAT(log.take(), ElementsAre("no answer to 1"));
   ask("c");
   EXPECT_THAT(log.take(), ElementsAre("who?")) << "it has the name no more";
 }
 
-// Whoever waits for messages or an end, whichever comes first, watches again after each message.
-TEST_F(QuestionsTest, KeepOnlyTheLastOfThoseForTheSameEnd) {
-  questions.found(name, {1, 4});
-  for (int i = 0; i < 3; ++i) questions.ask(std::make_unique<Question>(Kind::watch, asker, name, ++ticket, "end"));
+// An agent that waits for either a message or an end watches again after each message.
+TEST_F(QuestionTrackerTest, KeepsOnlyTheLatestWatchOfATarget) {
+  tracker.found(name, {1, 4});
+  for (int i = 0; i < 3; ++i) tracker.ask(std::make_unique<Question>(Kind::watch, asker, name, ++ticket, "end"));
   for (int i = 0; i < 3; ++i) {
-    look();
+    run_poll();
     log.take();
-    questions.is_missing(1);
+    tracker.is_missing(1);
   }
   EXPECT_THAT(log.take(), ElementsAre("no answer to 3"));
 }
 
-TEST_F(QuestionsTest, AreForgottenWhenNobodyWaits) {
-  questions.found(name, {1, 4});
-  ask("a", 2 * look_ns);
+TEST_F(QuestionTrackerTest, ForgetsQuestionsThatNoAgentWaitsFor) {
+  tracker.found(name, {1, 4});
+  ask("a", 2 * poll_interval_ns);
   ask("too large");
   EXPECT_THAT(log.take(), ElementsAre("a to 1.4", "too large to 1.4", "no answer to 2"));
-  for (int i = 0; i < 3; ++i) look();
+  for (int i = 0; i < 3; ++i) run_poll();
   log.take();
-  look();
+  run_poll();
   EXPECT_THAT(log.take(), IsEmpty());
   ask("b");
   log.take();
   log.waits = false;
-  for (int i = 0; i < 20; ++i) look();
+  for (int i = 0; i < 20; ++i) run_poll();
   log.take();
-  look();
+  run_poll();
   EXPECT_THAT(log.take(), IsEmpty());
 }
 

@@ -1,16 +1,16 @@
-// Agents of other processes and machines, by way of a NATS server. They have addresses as the agents of this process
-// have, so the same code writes to both:
+// Connects agents in different processes and machines through a NATS server. Remote agents have addresses like local
+// ones, so the same code can send to both:
 //
 //   Remote remote(system);                                       // nats://127.0.0.1:4222
 //   remote.share("accounts", system.spawn(accounts));            // in one process
 //   const Address accounts = remote.address_of("accounts");      // in another
 //   Message answer = co_await self.ask(accounts, "balance of 7", 1s);
 //
-// A message that is only sent, and a question, can be lost with the connection: the question is then late. A Journal
-// loses neither messages nor state. Times are lengths measured by each machine itself, so clocks need not agree.
+// Messages and questions can be lost when the connection fails; a lost question times out. A Journal loses neither
+// messages nor state. Each machine measures timeouts by itself, so clocks needn't be synchronised.
 //
-// Whoever reaches the server reaches the agents: give it a password and TLS (tls://name:password@host) before it
-// listens to more than this machine.
+// Anyone who can reach the server can reach the agents. Set up a password and TLS (tls://name:password@host) before it
+// accepts connections from other machines.
 #pragma once
 
 #include <functional>
@@ -20,69 +20,68 @@
 
 namespace workloads::agents {
 
-// The server cannot be used, or does not do what was asked. The message says why and what to do.
+// Thrown if the server can't be used, or a request fails. The message gives the reason, and what to do.
 struct RemoteError : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
-// Another agent has opened the journal since.
+// Thrown if another agent has taken over the journal.
 struct Superseded : RemoteError {
   using RemoteError::RemoteError;
 };
 
 struct RemotePlan {
-  // Or several, with commas between them. With tls://, nothing is said to a server before it has proved who it is.
+  // One URL, or several separated by commas. With tls://, nothing is sent before the server has been authenticated.
   std::string server = "nats://127.0.0.1:4222";
-  std::string space = "swarm";  // agents of different spaces do not hear of each other
+  std::string space = "swarm";  // A namespace. Agents in different spaces can't reach each other.
   Duration connect_within = std::chrono::seconds{2};
-  // Hears that the connection is lost or back, and of messages that could not be sent. Called by any thread. Without
-  // it, that is written to standard error.
+  // Called on any thread when the connection is lost or restored, or a message can't be sent. By default, these events
+  // are written to standard error.
   std::function<void(const std::string&)> on_event = {};
-  // A file of certificates (PEM): servers of tls:// may prove who they are by these, besides those that the system
-  // knows.
+  // A file of CA certificates (PEM) to trust for tls://, besides the system's.
   std::string authorities = {};
 };
 
 class Link;
 
-// Copies are the same connection, which lasts as long as the system. One for each system.
+// A system can have only one Remote. Copies share its connection, which lasts as long as the system.
 class Remote {
  public:
-  // Throws RemoteError where no server answers, or one that is too old (before 2.2). A connection that is lost later
-  // comes back by itself, and what was sent meanwhile is sent then; after a password that was refused, it is lost.
-  explicit Remote(System& system, const RemotePlan& plan = {});
+  // Throws RemoteError if no server responds, or it's older than 2.2. If the connection is lost later, it's restored
+  // automatically, and messages sent in the meantime are delivered then, unless the server refused the password.
+  explicit Remote(System& system, const RemotePlan& options = {});
 
-  // Others reach the agent by this name from now on: letters, digits and -_/. Agents that share one name share its
-  // messages; each goes to one of them. It has the name until it ends. System::run() does not return any more until
+  // Publishes the agent under a name, which may contain letters, digits and -_/. If several agents share a name, each
+  // message goes to one of them. The agent keeps the name until it ends. After this call, System::run() returns only on
   // System::stop().
   void share(const std::string& name, Address agent) const;
-  // No agent of this process has the name any more. Messages that are under way still arrive.
+  // Removes the name from all local agents. Messages in flight still arrive.
   void withdraw(const std::string& name) const;
-  // The address of whoever has the name when a message is sent. Where nobody has, a question is answered with
-  // Missing::gone at once, and where the process that has the question is killed, within half a second. Message::from()
-  // of a message from elsewhere is such an address too; it is good until 65,536 others have written.
+  // Returns an address that resolves to the name's current owner for each message. A question fails with Missing::gone
+  // at once if there is no owner, and within half a second if the recipient's process is killed. For a remote message,
+  // Message::from() is such an address, too; it stays valid until 65,536 other senders have written.
   Address address_of(const std::string& name) const;
 
-  // Sends a message to a journal: text, or a value of your own type (agents/typed.h). Returns when the server has
-  // stored it, once, however often it had to be sent. Throws RemoteError where the time has passed: then the message
-  // may be there or not. That may be earlier than you say: the server knows for two minutes which messages it has, and
-  // to send one again after that could store it twice.
-  Task<> post(Context& self, std::string journal, std::string body, Duration within) const {
+  // Appends text, or a value of your own type (agents/typed.h), to a journal. Returns when the server has stored it
+  // exactly once, however many attempts that took. Throws RemoteError after a timeout, and then the message may or may
+  // not be stored. It may give up before `timeout`: the server detects duplicates for only two minutes, so a later
+  // attempt could store the message twice.
+  Task<> post(Context& self, std::string journal, std::string body, Duration timeout) const {
     braces::own(body);
-    return write(self, std::move(journal), std::move(body), within);
+    return write(self, std::move(journal), std::move(body), timeout);
   }
   template <class T>
-  Task<> post(Context& self, std::string journal, T&& value, Duration within) const requires Typed<std::decay_t<T>> {
-    return write(self, std::move(journal), pack(std::forward<T>(value)), within);
+  Task<> post(Context& self, std::string journal, T&& value, Duration timeout) const requires Typed<std::decay_t<T>> {
+    return write(self, std::move(journal), pack(std::forward<T>(value)), timeout);
   }
 
  private:
   friend class Journal;
-  Task<> write(Context& self, std::string journal, std::string body, Duration within) const;
+  Task<> write(Context& self, std::string journal, std::string body, Duration timeout) const;
   std::shared_ptr<Link> link_;
 };
 
-// Messages and state that outlive processes. The server (2.9 or newer, started with -js) stores both; one agent at a
-// time reads the messages, and saves what it has made of them:
+// A durable queue of messages, with state that outlives processes. The server (2.9 or newer, started with -js) stores
+// both. One agent at a time reads the messages, and saves the resulting state:
 //
 //   Agent counter(Context& self, Remote remote) {
 //     Journal journal = co_await Journal::stand_by(self, remote, "visits");
@@ -92,46 +91,46 @@ class Remote {
 //     }
 //   }
 //
-// A message that was read and not covered by a save is read again by whoever opens the journal next. The state says
-// which messages it covers, so it counts none twice. A kill of any process, the server included, loses nothing that
-// post() or save() has reported; after a power failure the last two minutes may be missing (NATS: sync_interval).
+// A message that was read, but not covered by a save, is read again by the next agent that opens the journal. The state
+// records which messages it covers, so none is counted twice. Killing any process, even the server, loses nothing that
+// post() or save() has confirmed. After a power failure, the last two minutes may be missing (NATS: sync_interval).
 class Journal {
  public:
-  // Takes the journal over: whoever had it cannot save any more and gets Superseded.
-  static Task<Journal> open(Context& self, Remote remote, std::string name, Duration within = std::chrono::seconds{5});
-  // The same, but waits until nobody has it: a process that was killed is noticed within a tenth of a second, one that
-  // hangs within a second.
+  // Takes over the journal. Its previous owner can't save any more, and gets Superseded.
+  static Task<Journal> open(Context& self, Remote remote, std::string name, Duration timeout = std::chrono::seconds{5});
+  // Like open(), but waits until the journal has no owner. A killed owner is detected within a tenth of a second, and a
+  // hung one within a second.
   static Task<Journal> stand_by(Context& self, Remote remote, std::string name);
 
-  // As it was saved last, "" if never.
+  // Returns the last saved state, or "" if there is none.
   const std::string& state() const;
-  // The same as a value of your own type; nothing if none was saved. Throws StateMismatch if it's of another type.
+  // Returns it as a value of your own type, or nothing if none was saved. Throws StateMismatch if it has another type.
   template <Typed T>
   std::optional<T> state() const {
     return unpack_state<T>(state(), "journal", name());
   }
-  // The next message; nothing where none came in time. unpack() gets a value out of it (agents/typed.h). Bridges a
-  // server that is away, and throws RemoteError only for one that answers that it cannot.
-  Task<std::optional<std::string>> next(Context& self, Duration within = forever);
-  // Saves the state, text or a value of your own type. It covers all messages that next() has returned. Throws
-  // Superseded, and RemoteError where the server does not confirm it in time: then it may be saved or not, and the
-  // journal has to be opened again.
-  Task<> save(Context& self, std::string state, Duration within = std::chrono::seconds{5}) {
+  // Returns the next message, or nothing after a timeout. Use unpack() (agents/typed.h) to get a value from it. Waits
+  // through server outages, and throws RemoteError only if the server responds with an error.
+  Task<std::optional<std::string>> next(Context& self, Duration timeout = forever);
+  // Saves text, or a value of your own type, as the state that covers all messages that next() has returned. Throws
+  // Superseded, or RemoteError if the server doesn't confirm in time. The state may or may not be saved then, and the
+  // journal must be opened again.
+  Task<> save(Context& self, std::string state, Duration timeout = std::chrono::seconds{5}) {
     braces::own(state);
-    return write(self, std::move(state), within);
+    return write(self, std::move(state), timeout);
   }
   template <class T>
-  requires Typed<std::decay_t<T>> Task<> save(Context& self, T&& value, Duration within = std::chrono::seconds{5}) {
-    return write(self, pack_state(std::forward<T>(value)), within);
+  requires Typed<std::decay_t<T>> Task<> save(Context& self, T&& value, Duration timeout = std::chrono::seconds{5}) {
+    return write(self, pack_state(std::forward<T>(value)), timeout);
   }
 
  private:
-  struct Place;
-  enum class Reader { any, absent, hangs };  // whom it may be taken from
-  static Task<Journal> take(Context& self, Remote remote, std::string name, Duration within, Reader reader);
-  Task<> write(Context& self, std::string state, Duration within);
+  struct Place;  // The journal's implementation.
+  enum class Reader { any, absent, hangs };  // The state that the current reader must be in for a takeover.
+  static Task<Journal> take(Context& self, Remote remote, std::string name, Duration timeout, Reader reader);
+  Task<> write(Context& self, std::string state, Duration timeout);
   const std::string& name() const;
-  explicit Journal(std::shared_ptr<Place> place) : place_(std::move(place)) {}
+  explicit Journal(std::shared_ptr<Place> impl) : place_(std::move(impl)) {}
   std::shared_ptr<Place> place_;
 };
 

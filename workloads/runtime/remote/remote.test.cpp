@@ -1,4 +1,4 @@
-// Each System here stands for a process: they share nothing but the server.
+// Each System here represents a separate process: they share nothing but the server.
 #include "workloads/runtime/remote/remote.h"
 
 #include <gmock/gmock.h>
@@ -30,7 +30,7 @@ Agent echo(Context& self) {
   while (Message message = co_await self.receive()) self.reply(message, message.body() + "!");
 }
 
-TEST_F(RemoteAgents, AnswerAsThoseOfThisProcess) {
+TEST_F(RemoteAgents, AnswerLikeLocalAgents) {
   System here, there;
   const Remote remote = join(here);
   join(there).share("echo", there.spawn(echo));
@@ -57,8 +57,8 @@ TEST_F(RemoteAgents, MayHaveNamesThatBeginWithANumber) {
   }
 }
 
-// Sends numbers to and fro: whoever gets a message can write to its sender, and ask it.
-TEST_F(RemoteAgents, WriteToWhoeverWroteToThem) {
+// The recipient of a message can both send to its sender and ask it.
+TEST_F(RemoteAgents, CanSendToTheSenderOfAMessage) {
   System here, there;
   const Remote remote = join(here);
   join(there).share("other", there.spawn([](Context& self) -> Agent {
@@ -67,36 +67,36 @@ TEST_F(RemoteAgents, WriteToWhoeverWroteToThem) {
       self.send(message.from(), more ? "heard " + more.body() : "nothing");
     }
   }));
-  std::vector<std::string> heard;
+  std::vector<std::string> received;
   here.spawn([&](Context& self) -> Agent {
     for (int i = 0; i < 3; ++i) {
       self.send(remote.address_of("other"), std::to_string(i));
       Message question = co_await self.receive(10s);
       self.reply(question, question.body() + "yes");
       const Message end = co_await self.receive(10s);
-      heard.push_back(end.body());
+      received.push_back(end.body());
     }
   });
   here.run();
-  EXPECT_THAT(heard, testing::ElementsAre("heard 0?yes", "heard 1?yes", "heard 2?yes"));
+  EXPECT_THAT(received, testing::ElementsAre("heard 0?yes", "heard 1?yes", "heard 2?yes"));
 }
 
-TEST_F(RemoteAgents, GetMessagesOfThreadsThatAreNoAgents) {
+TEST_F(RemoteAgents, ReceiveMessagesFromOrdinaryThreads) {
   System here, there;
   const Remote remote = join(here);
-  std::string heard;
+  std::string received;
   join(there).share("other", there.spawn([&](Context& self) -> Agent {
     const Message message = co_await self.receive();
-    heard = message.body();
+    received = message.body();
     EXPECT_EQ(message.from(), nobody);
     there.stop();
   }));
   here.send(remote.address_of("other"), "hello");
   there.run();
-  EXPECT_EQ(heard, "hello");
+  EXPECT_EQ(received, "hello");
 }
 
-TEST_F(RemoteAgents, SayWhyThereIsNoAnswer) {
+TEST_F(RemoteAgents, ReportWhyThereIsNoAnswer) {
   System here, there;
   const Remote remote = join(here), other = join(there);
   other.share("slow", there.spawn([](Context& self) -> Agent {
@@ -104,21 +104,21 @@ TEST_F(RemoteAgents, SayWhyThereIsNoAnswer) {
     co_await self.sleep(forever);
   }));
   other.share("careless", there.spawn([](Context& self) -> Agent {
-    for (;;) co_await self.receive();  // drops each message
+    for (;;) co_await self.receive();  // Drops each message.
   }));
   const Address ended = there.spawn([](Context&) -> Agent { co_return; });
   other.share("ended", ended);
-  std::vector<Missing> why;
+  std::vector<Missing> reasons;
   here.spawn([&](Context& self) -> Agent {
     for (const char* name : {"unknown", "careless", "ended", "slow"}) {
       const Address agent = remote.address_of(name);
-      const Duration within = name == std::string("slow") ? Duration(20ms) : Duration(10s);
-      const Message answer = co_await self.ask(agent, "question", within);
-      why.push_back(answer.missing());
+      const Duration timeout = name == std::string("slow") ? Duration(20ms) : Duration(10s);
+      const Message answer = co_await self.ask(agent, "question", timeout);
+      reasons.push_back(answer.missing());
     }
   });
   here.run();
-  EXPECT_THAT(why, testing::ElementsAre(Missing::gone, Missing::gone, Missing::gone, Missing::late));
+  EXPECT_THAT(reasons, testing::ElementsAre(Missing::gone, Missing::gone, Missing::gone, Missing::late));
 }
 
 TEST_F(RemoteAgents, ShareTheMessagesOfOneName) {
@@ -141,7 +141,7 @@ TEST_F(RemoteAgents, ShareTheMessagesOfOneName) {
   EXPECT_GT(count[1], 0);
 }
 
-// One of two behind a name ends. No question is lost, whenever it comes.
+// One of a name's two owners ends. No question may be lost, whenever it arrives.
 TEST_F(RemoteAgents, LoseTheirNameWhenTheyEnd) {
   System here, there;
   const Remote remote = join(here), other = join(there);
@@ -177,10 +177,10 @@ TEST_F(RemoteAgents, AreWatchedAndLinked) {
     EXPECT_TRUE(answer);
   });
   here.run();
-  while (there.agents() > 1) std::this_thread::sleep_for(1ms);  // the one that is left holds run()
+  while (there.agents() > 1) std::this_thread::sleep_for(1ms);  // The remaining agent is the one that holds run().
 }
 
-TEST_F(RemoteAgents, LoseANameByHand) {
+TEST_F(RemoteAgents, CanWithdrawAName) {
   System here, there;
   const Remote remote = join(here), other = join(there);
   const Address agent = there.spawn(echo);
@@ -194,21 +194,21 @@ TEST_F(RemoteAgents, LoseANameByHand) {
   EXPECT_EQ(here.ask(remote.address_of("one"), "d", 10s), "d!");
 }
 
-constexpr const char* url_of_child = "SWARMPERF_TEST_SERVER";
+constexpr const char* server_url_variable = "SWARMPERF_TEST_SERVER";
 
-// The process that the next test kills.
+// This is the child process that the next test kills.
 TEST(ChildOfRemoteAgents, DISABLED_NeverAnswers) {
-  const char* url = std::getenv(url_of_child);
+  const char* url = std::getenv(server_url_variable);
   ASSERT_NE(url, nullptr);
   System system;
   Remote(system, {.server = url}).share("slow", system.spawn([](Context& self) -> Agent {
-    std::vector<Message> kept;
+    std::vector<Message> unanswered;
     for (;;) {
       Message message = co_await self.receive();
       if (message.body() == "hello") {
         self.reply(message, "here I am");
       } else {
-        kept.push_back(std::move(message));
+        unanswered.push_back(std::move(message));
       }
     }
   }));
@@ -216,7 +216,7 @@ TEST(ChildOfRemoteAgents, DISABLED_NeverAnswers) {
 }
 
 TEST_F(RemoteAgents, AreGoneAtOnceWhenTheirProcessIsKilled) {
-  ::setenv(url_of_child, server_->url().c_str(), 1);
+  ::setenv(server_url_variable, server_->url().c_str(), 1);
   System here;
   const Remote remote = join(here);
   const Address slow = remote.address_of("slow");
@@ -238,7 +238,7 @@ TEST_F(RemoteAgents, AreGoneAtOnceWhenTheirProcessIsKilled) {
       const Message none = co_await self.receive(10min);
       is_dismissed = none.missing() == Missing::dismissed;
     });
-    // The last ones may be on their way when it dies, and the first must be there.
+    // In the first round, the questions have arrived before the kill. In the second, some may still be in flight.
     if (kills == 1) std::this_thread::sleep_for(250ms);
     kill_child(child);
     here.run();
@@ -248,24 +248,24 @@ TEST_F(RemoteAgents, AreGoneAtOnceWhenTheirProcessIsKilled) {
   }
 }
 
-// A program without agents, which speaks the protocol of NATS by itself.
-TEST_F(RemoteAgents, AnswerOtherProgramsAndKeepToThemselves) {
+// The client is a program without agents, which speaks the NATS protocol directly.
+TEST_F(RemoteAgents, AnswerPlainClientsButRejectGuessedAddresses) {
   System here, client;
   const Remote remote = join(here);
   remote.share("echo", here.spawn(echo));
   remote.share("careless", here.spawn([](Context& self) -> Agent {
-    for (;;) co_await self.receive();  // drops each message
+    for (;;) co_await self.receive();  // Drops each message.
   }));
   std::atomic<int> disturbed{0};
   const Address quiet = here.spawn([&](Context& self) -> Agent {
     while (Message message = co_await self.receive()) ++disturbed;
   });
-  std::string heard;
+  std::string received;
   here.spawn([&](Context& self) -> Agent {
-    while (heard.empty()) {
+    while (received.empty()) {
       self.send(remote.address_of("spy"), "here I am");
       const Message message = co_await self.receive(10ms);
-      if (message) heard = message.body();
+      if (message) received = message.body();
     }
     here.stop();
   });
@@ -300,15 +300,15 @@ TEST_F(RemoteAgents, AnswerOtherProgramsAndKeepToThemselves) {
     const std::string other = writer.substr(0, process_end) + std::to_string(quiet) + writer.substr(agent_end);
     std::string messages = "PUB " + other + " 3\r\nyou\r\nPUB " + writer + " 3\r\nyou\r\n";
     co_await server.write(self, std::move(messages), 10s);
-    co_await server.read(self, 10s);  // until it is there
+    co_await server.read(self, 10s);  // Waits until the messages have arrived.
   });
   here.run();
   client.run();
-  EXPECT_EQ(heard, "you");
+  EXPECT_EQ(received, "you");
   EXPECT_EQ(disturbed, 0);
 }
 
-TEST_F(RemoteAgents, SurviveTheServersDeath) {
+TEST_F(RemoteAgents, SurviveAServerRestart) {
   System here, there;
   std::mutex mutex;
   std::vector<std::string> events;
@@ -331,8 +331,8 @@ TEST_F(RemoteAgents, SurviveTheServersDeath) {
   EXPECT_THAT(events.back(), HasSubstr("is back"));
 }
 
-// The library of NATS gives up after two refusals.
-TEST_F(RemoteAgents, ComeBackAfterAPasswordWasRefused) {
+// The NATS library gives up after two refusals.
+TEST_F(RemoteAgents, ReconnectAfterAPasswordWasRefused) {
   const auto start_with = [this](const char* password) {
     server_->kill();
     server_->set_arguments({"--user", "agents", "--pass", password});
@@ -352,44 +352,44 @@ TEST_F(RemoteAgents, ComeBackAfterAPasswordWasRefused) {
   while (!is_closed) std::this_thread::sleep_for(1ms);
   start_with("right");
   std::optional<std::string> answer;
-  while (!answer) {  // each of the two tries again once a second
+  while (!answer) {  // Both connections retry once a second.
     answer = here.ask(agent, "after", 100ms);
     std::this_thread::sleep_for(1ms);
   }
   EXPECT_EQ(answer, "after!");
 }
 
-TEST_F(RemoteAgents, TellOfAMessageThatTheServerDoesNotTake) {
+TEST_F(RemoteAgents, ReportAnOversizedMessage) {
   System here;
   std::string event;
   const Remote remote(here, {.server = server_->url(), .on_event = [&](const std::string& text) { event = text; }});
-  Missing why = Missing::nothing;
+  Missing reason = Missing::nothing;
   here.spawn([&](Context& self) -> Agent {
     const Message answer = co_await self.ask(remote.address_of("echo"), std::string(2'000'000, 'x'), 10s);
-    why = answer.missing();
+    reason = answer.missing();
   });
   here.run();
-  EXPECT_EQ(why, Missing::gone);
+  EXPECT_EQ(reason, Missing::gone);
   EXPECT_THAT(event, HasSubstr("2000000 bytes is larger than the 1048576"));
 }
 
-TEST_F(RemoteAgents, SayThatTheirAnswerIsTooLarge) {
+TEST_F(RemoteAgents, FailTheQuestionIfTheAnswerIsTooLarge) {
   System here, there;
   const Remote remote = join(here);
   join(there).share("large", there.spawn([](Context& self) -> Agent {
     Message question = co_await self.receive();
     self.reply(question, std::string(2'000'000, 'x'));
   }));
-  Missing why = Missing::nothing;
+  Missing reason = Missing::nothing;
   here.spawn([&](Context& self) -> Agent {
     const Message answer = co_await self.ask(remote.address_of("large"), "question", 10s);
-    why = answer.missing();
+    reason = answer.missing();
   });
   here.run();
-  EXPECT_EQ(why, Missing::gone);
+  EXPECT_EQ(reason, Missing::gone);
 }
 
-TEST_F(RemoteAgents, RefuseWhatIsNoName) {
+TEST_F(RemoteAgents, RejectInvalidNames) {
   System here;
   const Remote remote = join(here);
   for (const char* name : {"", "a b", "a.b", "*", ">", "a\n"})
@@ -397,50 +397,50 @@ TEST_F(RemoteAgents, RefuseWhatIsNoName) {
   EXPECT_THROW(join(here), RemoteError) << "a second one";
 }
 
-std::string problem_with(const RemotePlan& plan) {
+std::string connection_error(const RemotePlan& options) {
   System system;
   try {
-    const Remote remote(system, plan);
+    const Remote remote(system, options);
   } catch (const RemoteError& e) {
     return e.what();
   }
   return "";
 }
 
-TEST(RemoteProblems, AServerThatIsAbsent) {
+TEST(RemoteProblems, ReportsAnUnreachableServer) {
   std::uint16_t free_port = 0;
   {
     System system;
     free_port = Listener(system).port();
   }
-  const std::string place = "127.0.0.1:" + std::to_string(free_port);
-  EXPECT_EQ(problem_with({.server = "nats://name:secret@" + place}),
-            "no NATS server answers at nats://" + place + "; start one by: nats-server -a 127.0.0.1 -js");
-  EXPECT_THAT(problem_with({.server = "no address at all"}), HasSubstr("no address at all"));
-  EXPECT_THAT(problem_with({.server = ""}), HasSubstr("NATS server"));
+  const std::string endpoint = "127.0.0.1:" + std::to_string(free_port);
+  EXPECT_EQ(connection_error({.server = "nats://name:secret@" + endpoint}),
+            "no NATS server answers at nats://" + endpoint + "; start one by: nats-server -a 127.0.0.1 -js");
+  EXPECT_THAT(connection_error({.server = "no address at all"}), HasSubstr("no address at all"));
+  EXPECT_THAT(connection_error({.server = ""}), HasSubstr("NATS server"));
 }
 
-TEST(RemoteProblems, AServerWithoutTheTlsThatIsDemanded) {
+TEST(RemoteProblems, RejectsAServerWithoutTls) {
   if (!LocalServer::is_installed()) GTEST_SKIP() << "the package nats-server is missing";
   const LocalServer server(LocalServer::Storage::none);
-  EXPECT_THAT(problem_with({.server = "tls://name:secret@" + server.url().substr(7)}), HasSubstr("offers no TLS"));
+  EXPECT_THAT(connection_error({.server = "tls://name:secret@" + server.url().substr(7)}), HasSubstr("offers no TLS"));
 }
 
-TEST(RemoteProblems, AServerWithACertificateOfItsOwn) {
+TEST(RemoteProblems, TrustsASelfSignedCertificateOnlyIfConfigured) {
   if (!LocalServer::is_installed()) GTEST_SKIP() << "the package nats-server is missing";
   const workloads::TemporaryFolder folder;
   const std::string certificate = folder.path + "/certificate", key = folder.path + "/key";
-  const std::string make =
+  const std::string command =
       "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -days 2 "
       "-subj /CN=localhost -addext subjectAltName=DNS:localhost -keyout " +
       key + " -out " + certificate + " 2>/dev/null";
-  if (std::system(make.c_str()) != 0) GTEST_SKIP() << "the package openssl is missing";
+  if (std::system(command.c_str()) != 0) GTEST_SKIP() << "the package openssl is missing";
   const LocalServer server(LocalServer::Storage::none, {"--tls", "--tlscert", certificate, "--tlskey", key});
   const std::string port = server.url().substr(server.url().rfind(':')), url = "tls://localhost" + port;
-  EXPECT_THAT(problem_with({.server = url}), HasSubstr("does not prove who it is"));
-  EXPECT_THAT(problem_with({.server = "tls://127.0.0.1" + port, .authorities = certificate}),
+  EXPECT_THAT(connection_error({.server = url}), HasSubstr("does not prove who it is"));
+  EXPECT_THAT(connection_error({.server = "tls://127.0.0.1" + port, .authorities = certificate}),
               HasSubstr("does not prove who it is"));
-  EXPECT_THAT(problem_with({.server = url, .authorities = folder.path + "/none"}), HasSubstr("no certificates"));
+  EXPECT_THAT(connection_error({.server = url, .authorities = folder.path + "/none"}), HasSubstr("no certificates"));
   {
     System here, there;
     Remote(there, {.server = url, .authorities = certificate}).share("echo", there.spawn(echo));
@@ -450,8 +450,8 @@ TEST(RemoteProblems, AServerWithACertificateOfItsOwn) {
   }
 }
 
-// What a server of version 1 says of itself.
-TEST(RemoteProblems, AServerThatIsTooOld) {
+// The fake server sends the greeting of NATS version 1.
+TEST(RemoteProblems, RejectsAServerThatIsTooOld) {
   System system;
   const Listener listener(system);
   system.spawn({.background = true}, [&](Context& self) -> Agent {
@@ -463,7 +463,7 @@ TEST(RemoteProblems, AServerThatIsTooOld) {
       if (line == "PING") co_await caller.write(self, "PONG\r\n", 10s);
     }
   });
-  EXPECT_THAT(problem_with({.server = "nats://127.0.0.1:" + std::to_string(listener.port())}), HasSubstr("too old"));
+  EXPECT_THAT(connection_error({.server = "nats://127.0.0.1:" + std::to_string(listener.port())}), HasSubstr("too old"));
 }
 
 }  // namespace

@@ -25,10 +25,10 @@ bool wants_tls(const std::string& list) {
 
 std::string shown(const std::string& list) {
   std::string text;
-  for (std::string one : servers_in(list)) {
-    const std::size_t scheme = one.find("://"), from = scheme == std::string::npos ? 0 : scheme + 3;
-    if (const std::size_t at = one.rfind('@'); at != std::string::npos && at >= from) one.erase(from, at + 1 - from);
-    text += (text.empty() ? "" : ",") + one;
+  for (std::string server : servers_in(list)) {
+    const std::size_t scheme = server.find("://"), from = scheme == std::string::npos ? 0 : scheme + 3;
+    if (const std::size_t at = server.rfind('@'); at != std::string::npos && at >= from) server.erase(from, at + 1 - from);
+    text += (text.empty() ? "" : ",") + server;
   }
   return text;
 }

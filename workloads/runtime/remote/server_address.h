@@ -1,4 +1,4 @@
-// What RemotePlan::server says, and what is said of it.
+// Parses the list of URLs in RemoteOptions::server, and formats it for messages.
 #pragma once
 
 #include <string>
@@ -6,11 +6,12 @@
 
 namespace workloads::agents {
 
-// Between the commas.
+// Splits the list at its commas.
 std::vector<std::string> servers_in(const std::string& list);
-// The NATS library reads tls:// as it reads nats://, and says a password to a server that has proved nothing.
+// Returns whether any URL has tls://. The NATS library treats that like nats://, and would send the password
+// unprotected.
 bool wants_tls(const std::string& list);
-// Without names and passwords, for messages.
+// Returns the list without user names and passwords, for use in messages.
 std::string shown(const std::string& list);
 
 }  // namespace workloads::agents

@@ -13,20 +13,19 @@ namespace workloads::agents {
 namespace {
 
 constexpr std::int64_t reconnect_wait_ms = 20, ping_interval_ms = 1000;
-constexpr int pings_unanswered = 3;  // then the connection counts as lost
-constexpr std::uint64_t connect_again_ns = 1'000'000'000;
-constexpr std::int64_t drain_ms = 1000;  // for what is under way to a place that is withdrawn
-// Looking whether there is a message costs a little for each subscription: beyond so many the library's thread hands
-// out.
-constexpr std::size_t looked_at_max = 64;
+constexpr int max_unanswered_pings = 3;  // After this many, the connection counts as lost.
+constexpr std::uint64_t reconnect_interval_ns = 1'000'000'000;
+constexpr std::int64_t drain_ms = 1000;  // The time for in-flight messages to reach a withdrawn subscription.
+// Polling costs a little for each subscription, so beyond this many, the library's thread delivers the messages.
+constexpr std::size_t max_polled = 64;
 constexpr const char *status_header = "Status", *no_responders = "503";
-// How services of NATS refuse, in every language: ADR-32 of nats-io/nats-architecture-and-design. The library of
-// JavaScript does not see a `Status` that a client has written.
+// The standard error headers of NATS services in all languages (ADR-32 in nats-io/nats-architecture-and-design). They
+// are needed because the JavaScript library ignores a `Status` header that a client wrote.
 constexpr const char *error_header = "Nats-Service-Error", *error_code_header = "Nats-Service-Error-Code";
 
-template <class Thing, void (*destroy)(Thing*)>
+template <class Object, void (*destroy)(Object*)>
 struct Destroyer {
-  void operator()(Thing* thing) const { destroy(thing); }
+  void operator()(Object* object) const { destroy(object); }
 };
 using Options = std::unique_ptr<natsOptions, Destroyer<natsOptions, natsOptions_Destroy>>;
 using NatsMessage = std::unique_ptr<natsMsg, Destroyer<natsMsg, natsMsg_Destroy>>;
@@ -37,11 +36,11 @@ void check(natsStatus status, const std::string& what) {
   if (status != NATS_OK) throw RemoteError(what + ": " + natsStatus_GetText(status));
 }
 
-std::string why_not(natsStatus status, const RemotePlan& plan) {
-  const std::string server = "the NATS server at " + shown(plan.server);
+std::string describe_connect_error(natsStatus status, const RemotePlan& options) {
+  const std::string server = "the NATS server at " + shown(options.server);
   switch (status) {
     case NATS_NO_SERVER:
-      return "no NATS server answers at " + shown(plan.server) + "; start one by: nats-server -a 127.0.0.1 -js";
+      return "no NATS server answers at " + shown(options.server) + "; start one by: nats-server -a 127.0.0.1 -js";
     case NATS_TIMEOUT:
       return server + " does not answer in time; see whether it hangs";
     case NATS_CONNECTION_AUTH_FAILED:
@@ -58,51 +57,51 @@ std::string why_not(natsStatus status, const RemotePlan& plan) {
   }
 }
 
-natsMsg* of(void* message) { return static_cast<natsMsg*>(message); }
+natsMsg* as_message(void* message) { return static_cast<natsMsg*>(message); }
 
-// Set while a thread publishes, which then writes by itself what it has published.
-thread_local bool writes_itself = false;
+// Set while a thread publishes. That thread flushes the data itself, so the I/O thread needn't be woken.
+thread_local bool is_publishing = false;
 
 }  // namespace
 
-std::string_view ServerConnection::Incoming::subject() const { return natsMsg_GetSubject(of(message_)); }
+std::string_view ServerConnection::Incoming::subject() const { return natsMsg_GetSubject(as_message(message_)); }
 std::string_view ServerConnection::Incoming::reply() const {
-  const char* reply = natsMsg_GetReply(of(message_));
+  const char* reply = natsMsg_GetReply(as_message(message_));
   return reply != nullptr ? reply : "";
 }
 std::string_view ServerConnection::Incoming::body() const {
-  return {natsMsg_GetData(of(message_)), std::size_t(natsMsg_GetDataLength(of(message_)))};
+  return {natsMsg_GetData(as_message(message_)), std::size_t(natsMsg_GetDataLength(as_message(message_)))};
 }
 const char* ServerConnection::Incoming::header(const char* name) const {
   const char* text = nullptr;
-  return natsMsgHeader_Get(of(message_), name, &text) == NATS_OK ? text : nullptr;
+  return natsMsgHeader_Get(as_message(message_), name, &text) == NATS_OK ? text : nullptr;
 }
 bool ServerConnection::Incoming::is_refused() const { return header(error_code_header) != nullptr; }
 bool ServerConnection::Incoming::is_undelivered() const {
-  return natsMsg_IsNoResponders(of(message_)) && !is_refused();
+  return natsMsg_IsNoResponders(as_message(message_)) && !is_refused();
 }
 
-class ServerConnection::Ear {
+class ServerConnection::Subscriber {
  public:
   std::string subject;
   const char* queue = nullptr;
   By by = By::reader;
-  Hear hear;
+  Handler handler;
   Subscription subscription = {};
   bool is_withdrawn = false;
 };
 
 class ServerConnection::Library {
  public:
-  Library(const RemotePlan& plan, std::function<void()> look, std::uint64_t look_every_ns)
-      : plan_(plan), look_(std::move(look)), gate_(std::make_shared<Gate>()) {
+  Library(const RemotePlan& options, std::function<void()> poll, std::uint64_t poll_interval_ns)
+      : options_(options), poll_(std::move(poll)), gate_(std::make_shared<Gate>()) {
     gate_->library = this;
-    watch_ = std::make_unique<SocketWatch>([this] { read(); }, [this] { write_waiting(); }, [this] { look_around(); },
-                                           look_every_ns);
+    watch_ = std::make_unique<SocketWatch>([this] { read(); }, [this] { flush_pending(); }, [this] { run_periodic_tasks(); },
+                                           poll_interval_ns);
     connect();
     if (natsConnection_HasHeaderSupport(connection_) == NATS_OK) return;
     stop();
-    throw RemoteError("the NATS server at " + shown(plan.server) + " is too old; agents need 2.2 or newer");
+    throw RemoteError("the NATS server at " + shown(options.server) + " is too old; agents need 2.2 or newer");
   }
   ~Library() { stop(); }
 
@@ -117,60 +116,60 @@ class ServerConnection::Library {
       natsConnection_Close(connection_);
     }
     watch_->stop();
-    ears_.clear();
+    subscribers_.clear();
     for (natsConnection* connection : connections_) natsConnection_Destroy(connection);
   }
 
-  const Ear* listen(Ear ear) {
+  const Subscriber* listen(Subscriber subscriber) {
     const std::lock_guard lock(mutex_);
-    if (ear.by == By::reader && looked_at_ == looked_at_max) ear.by = By::library;
-    subscribe(ear);
-    looked_at_ += ear.by == By::reader;
-    return &ears_.emplace_back(std::move(ear));
+    if (subscriber.by == By::reader && polled_count_ == max_polled) subscriber.by = By::library;
+    subscribe(subscriber);
+    polled_count_ += subscriber.by == By::reader;
+    return &subscribers_.emplace_back(std::move(subscriber));
   }
 
-  void withdraw(const Ear* which) {
+  void withdraw(const Subscriber* target) {
     const std::lock_guard lock(mutex_);
-    for (Ear& ear : ears_) {
-      if (&ear != which || ear.is_withdrawn) continue;
-      ear.is_withdrawn = true;
-      natsSubscription_DrainTimeout(ear.subscription.get(), drain_ms);
+    for (Subscriber& subscriber : subscribers_) {
+      if (&subscriber != target || subscriber.is_withdrawn) continue;
+      subscriber.is_withdrawn = true;
+      natsSubscription_DrainTimeout(subscriber.subscription.get(), drain_ms);
     }
   }
 
-  template <class Of>
-  void close(Of of) {
-    std::list<Ear> closed;  // goes without the lock
+  template <class Predicate>
+  void close(Predicate matches) {
+    std::list<Subscriber> closed;  // Destroyed after the lock is released.
     const std::lock_guard lock(mutex_);
-    for (auto ear = ears_.begin(); ear != ears_.end();) {
-      const auto next = std::next(ear);
-      if (of(*ear)) {
-        looked_at_ -= ear->by == By::reader;
-        closed.splice(closed.end(), ears_, ear);
+    for (auto subscriber = subscribers_.begin(); subscriber != subscribers_.end();) {
+      const auto next = std::next(subscriber);
+      if (matches(*subscriber)) {
+        polled_count_ -= subscriber->by == By::reader;
+        closed.splice(closed.end(), subscribers_, subscriber);
       }
-      ear = next;
+      subscriber = next;
     }
   }
 
   bool publish(const std::string& subject, std::string_view reply, std::string_view body,
                const std::vector<Header>& headers) {
-    const std::string back(reply);
-    const char* const answer = back.empty() ? nullptr : back.c_str();
+    const std::string reply_subject(reply);
+    const char* const answer = reply_subject.empty() ? nullptr : reply_subject.c_str();
     natsStatus status = NATS_OK;
     if (headers.empty()) {
       status = write([&] {
-        return answer == nullptr  // which the other function refuses
+        return answer == nullptr  // PublishRequest rejects a null reply subject.
                    ? natsConnection_Publish(connection_, subject.c_str(), body.data(), int(body.size()))
                    : natsConnection_PublishRequest(connection_, subject.c_str(), answer, body.data(), int(body.size()));
       });
     } else {
-      natsMsg* made = nullptr;
-      status = natsMsg_Create(&made, subject.c_str(), answer, body.data(), int(body.size()));
-      const NatsMessage message(made);
+      natsMsg* raw = nullptr;
+      status = natsMsg_Create(&raw, subject.c_str(), answer, body.data(), int(body.size()));
+      const NatsMessage message(raw);
       for (const Header& header : headers) {
-        if (status == NATS_OK) status = natsMsgHeader_Set(made, header.name, header.value.c_str());
+        if (status == NATS_OK) status = natsMsgHeader_Set(raw, header.name, header.value.c_str());
       }
-      if (status == NATS_OK) status = write([&] { return natsConnection_PublishMsg(connection_, made); });
+      if (status == NATS_OK) status = write([&] { return natsConnection_PublishMsg(connection_, raw); });
     }
     if (status == NATS_OK) return true;
     if (status == NATS_MAX_PAYLOAD) {
@@ -185,144 +184,144 @@ class ServerConnection::Library {
   void flush() { natsConnection_FlushTimeout(connection_, connect_ms()); }
   std::size_t body_most_bytes() const { return std::size_t(natsConnection_GetMaxPayload(connection_)); }
   void tell(const std::string& event) const {
-    if (plan_.on_event) return plan_.on_event(event);
+    if (options_.on_event) return options_.on_event(event);
     complain(event);
   }
 
  private:
-  // What the library's threads may use: it goes on with what it has begun when this has gone already.
+  // The library's threads reach this object through a Gate, because their callbacks may run after it's destroyed.
   struct Gate {
     std::mutex mutex;
     Library* library = nullptr;
   };
-  struct Heard {
+  struct HandlerClosure {
     std::shared_ptr<Gate> gate;
-    Hear hear;
+    Handler handler;
   };
 
   void connect() {
-    natsOptions* made = nullptr;
-    check(natsOptions_Create(&made), "NATS");
-    const Options options(made);
-    const std::vector<std::string> servers = servers_in(plan_.server);
+    natsOptions* raw = nullptr;
+    check(natsOptions_Create(&raw), "NATS");
+    const Options owned_options(raw);
+    const std::vector<std::string> servers = servers_in(options_.server);
     std::vector<const char*> urls;
     urls.reserve(servers.size());
     for (const std::string& server : servers) urls.push_back(server.c_str());
-    // Its callbacks may come until it says that it is closed.
+    // Callbacks may arrive until on_closed(), which deletes this pointer.
     auto gate = std::make_unique<std::shared_ptr<Gate>>(gate_);
     for (const natsStatus status : {
-             natsOptions_SetServers(made, urls.data(), int(urls.size())),
-             natsOptions_SetTimeout(made, connect_ms()),
-             natsOptions_SetSendAsap(made, true),
-             natsOptions_SetEventLoop(made, this, on_socket, on_read, on_write, on_no_socket),
-             natsOptions_UseGlobalMessageDelivery(made, true),
-             natsOptions_SetMaxReconnect(made, -1),
-             natsOptions_SetReconnectWait(made, reconnect_wait_ms),
-             natsOptions_SetReconnectJitter(made, reconnect_wait_ms, reconnect_wait_ms),
-             natsOptions_SetPingInterval(made, ping_interval_ms),
-             natsOptions_SetMaxPingsOut(made, pings_unanswered),
-             natsOptions_SetDisconnectedCB(made, on_lost, gate.get()),
-             natsOptions_SetReconnectedCB(made, on_back, gate.get()),
-             natsOptions_SetErrorHandler(made, on_error, gate.get()),
-             natsOptions_SetClosedCB(made, on_closed, gate.get()),
+             natsOptions_SetServers(raw, urls.data(), int(urls.size())),
+             natsOptions_SetTimeout(raw, connect_ms()),
+             natsOptions_SetSendAsap(raw, true),
+             natsOptions_SetEventLoop(raw, this, on_socket, on_read, on_write, on_no_socket),
+             natsOptions_UseGlobalMessageDelivery(raw, true),
+             natsOptions_SetMaxReconnect(raw, -1),
+             natsOptions_SetReconnectWait(raw, reconnect_wait_ms),
+             natsOptions_SetReconnectJitter(raw, reconnect_wait_ms, reconnect_wait_ms),
+             natsOptions_SetPingInterval(raw, ping_interval_ms),
+             natsOptions_SetMaxPingsOut(raw, max_unanswered_pings),
+             natsOptions_SetDisconnectedCB(raw, on_lost, gate.get()),
+             natsOptions_SetReconnectedCB(raw, on_reconnected, gate.get()),
+             natsOptions_SetErrorHandler(raw, on_error, gate.get()),
+             natsOptions_SetClosedCB(raw, on_closed, gate.get()),
          })
-      check(status, "the NATS server's address " + shown(plan_.server) + " is none");
-    if (is_secure_) check(natsOptions_SetSecure(made, true), "TLS cannot be used");
-    if (!plan_.authorities.empty())
-      check(natsOptions_LoadCATrustedCertificates(made, plan_.authorities.c_str()),
-            plan_.authorities + ", which RemotePlan::authorities names, has no certificates that can be read");
+      check(status, "the NATS server's address " + shown(options_.server) + " is none");
+    if (is_secure_) check(natsOptions_SetSecure(raw, true), "TLS cannot be used");
+    if (!options_.authorities.empty())
+      check(natsOptions_LoadCATrustedCertificates(raw, options_.authorities.c_str()),
+            options_.authorities + ", which RemotePlan::authorities names, has no certificates that can be read");
     natsConnection* connection = nullptr;
-    const natsStatus status = natsConnection_Connect(&connection, made);
-    if (status != NATS_OK) throw RemoteError(why_not(status, plan_));
+    const natsStatus status = natsConnection_Connect(&connection, raw);
+    if (status != NATS_OK) throw RemoteError(describe_connect_error(status, options_));
     (void)gate.release();
     connections_.push_back(connection);
     connection_ = connection;
   }
 
-  // The library reconnects by itself, but closes the connection for good when the server has refused the password
-  // twice. It may have been wrong for a moment only.
-  void connect_again() {
+  // The library reconnects automatically, but gives up once the server has refused the password twice. The refusal may
+  // have been temporary, so this opens a new connection.
+  void reconnect() {
     const std::lock_guard lock(connect_mutex_);
     if (is_stopped_) return;
-    connect_ns_ = now_ns() + connect_again_ns;
+    connect_ns_ = now_ns() + reconnect_interval_ns;
     try {
       connect();
       is_closed_ = false;
-      const std::lock_guard ears_lock(mutex_);
-      for (Ear& ear : ears_) {
-        if (!ear.is_withdrawn) subscribe(ear);
+      const std::lock_guard subscribers_lock(mutex_);
+      for (Subscriber& subscriber : subscribers_) {
+        if (!subscriber.is_withdrawn) subscribe(subscriber);
       }
-    } catch (const RemoteError&) {  // on_closed has said that it is tried again
+    } catch (const RemoteError&) {  // on_closed() has already reported the retries.
       return;
     }
-    tell("the connection to the NATS server at " + shown(plan_.server) + " is back");
+    tell("the connection to the NATS server at " + shown(options_.server) + " is back");
   }
 
-  void look_around() {
-    if (is_closed_ && now_ns() >= connect_ns_) connect_again();
-    close([](const Ear& ear) {
-      return ear.is_withdrawn && natsSubscription_DrainCompletionStatus(ear.subscription.get()) != NATS_ILLEGAL_STATE;
+  void run_periodic_tasks() {
+    if (is_closed_ && now_ns() >= connect_ns_) reconnect();
+    close([](const Subscriber& subscriber) {
+      return subscriber.is_withdrawn && natsSubscription_DrainCompletionStatus(subscriber.subscription.get()) != NATS_ILLEGAL_STATE;
     });
-    look_();
+    poll_();
   }
 
-  void subscribe(Ear& ear) {
-    natsSubscription* made = nullptr;
-    const char *subject = ear.subject.c_str(), *queue = ear.queue;
-    const std::string problem = "NATS cannot listen to " + ear.subject;
-    if (ear.by == By::reader) {
-      check(queue == nullptr ? natsConnection_SubscribeSync(&made, connection_, subject)
-                             : natsConnection_QueueSubscribeSync(&made, connection_, subject, queue),
+  void subscribe(Subscriber& subscriber) {
+    natsSubscription* raw = nullptr;
+    const char *subject = subscriber.subject.c_str(), *queue = subscriber.queue;
+    const std::string problem = "NATS cannot listen to " + subscriber.subject;
+    if (subscriber.by == By::reader) {
+      check(queue == nullptr ? natsConnection_SubscribeSync(&raw, connection_, subject)
+                             : natsConnection_QueueSubscribeSync(&raw, connection_, subject, queue),
             problem);
-      ear.subscription.reset(made);
+      subscriber.subscription.reset(raw);
     } else {
-      auto heard = std::make_unique<Heard>(Heard{gate_, ear.hear});
+      auto context = std::make_unique<HandlerClosure>(HandlerClosure{gate_, subscriber.handler});
       check(queue == nullptr
-                ? natsConnection_Subscribe(&made, connection_, subject, on_message, heard.get())
-                : natsConnection_QueueSubscribe(&made, connection_, subject, queue, on_message, heard.get()),
+                ? natsConnection_Subscribe(&raw, connection_, subject, on_message, context.get())
+                : natsConnection_QueueSubscribe(&raw, connection_, subject, queue, on_message, context.get()),
             problem);
-      ear.subscription.reset(made);
-      check(natsSubscription_SetOnCompleteCB(made, on_complete, heard.release()), problem);
+      subscriber.subscription.reset(raw);
+      check(natsSubscription_SetOnCompleteCB(raw, on_complete, context.release()), problem);
     }
-    natsSubscription_SetPendingLimits(made, -1, -1);  // mailboxes have their own
+    natsSubscription_SetPendingLimits(raw, -1, -1);  // Mailboxes have their own limits.
   }
 
-  // Publishes, and writes it at once: the watch would have to be woken for that.
+  // Publishes and flushes on the calling thread, which avoids waking the I/O thread.
   template <class Publish>
   natsStatus write(Publish publish) {
-    writes_itself = true;
+    is_publishing = true;
     const natsStatus status = publish();
-    writes_itself = false;
-    write_waiting();
-    if (watch_->waits_to_write()) watch_->wake();  // the system has not taken all
+    is_publishing = false;
+    flush_pending();
+    if (watch_->waits_to_write()) watch_->wake();  // The socket didn't accept all of the data.
     return status;
   }
-  // The library takes it for the end of the connection where it is asked to write and has nothing, so one thread at a
-  // time looks and writes.
-  void write_waiting() {
+  // If the library gets a write event with nothing to write, it treats the connection as closed. So the check and the
+  // write share a lock.
+  void flush_pending() {
     const std::lock_guard lock(write_mutex_);
     if (watch_->waits_to_write()) natsConnection_ProcessWriteEvent(watched_);
   }
 
   void read() {
-    if (is_secure_) {  // OpenSSL wants one thread at a time for a connection
+    if (is_secure_) {  // OpenSSL allows only one thread at a time on a connection.
       const std::lock_guard lock(write_mutex_);
       natsConnection_ProcessReadEvent(watched_);
     } else {
       natsConnection_ProcessReadEvent(watched_);
     }
-    // The last first: who listens to all that concerns this process came first, and a message to a name should be heard
-    // before the question that was sent after it.
+    // Polls in reverse order. The process-wide subscription was made first, and a message to a name should be delivered
+    // before a question that was sent after it.
     const std::lock_guard lock(mutex_);
-    for (auto ear = ears_.rbegin(); ear != ears_.rend(); ++ear) {
-      if (ear->by != By::reader) continue;
+    for (auto subscriber = subscribers_.rbegin(); subscriber != subscribers_.rend(); ++subscriber) {
+      if (subscriber->by != By::reader) continue;
       natsMsg* received = nullptr;
       for (natsStatus status;
-           (status = natsSubscription_NextMsg(&received, ear->subscription.get(), 0)) != NATS_TIMEOUT;) {
-        if (status == NATS_NO_RESPONDERS) continue;  // for a message, or a question of a foreign program
+           (status = natsSubscription_NextMsg(&received, subscriber->subscription.get(), 0)) != NATS_TIMEOUT;) {
+        if (status == NATS_NO_RESPONDERS) continue;  // It concerns a plain message, or another client's request.
         if (status != NATS_OK) break;
         const NatsMessage message(received);
-        ear->hear(Incoming(received));
+        subscriber->handler(Incoming(received));
       }
     }
   }
@@ -334,14 +333,14 @@ class ServerConnection::Library {
     self.watch_->look_at(socket);
     return NATS_OK;
   }
-  static natsStatus on_read(void* library, bool begins) {
-    static_cast<Library*>(library)->watch_->wait_to_read(begins);
+  static natsStatus on_read(void* library, bool is_enabled) {
+    static_cast<Library*>(library)->watch_->wait_to_read(is_enabled);
     return NATS_OK;
   }
-  static natsStatus on_write(void* library, bool begins) {
+  static natsStatus on_write(void* library, bool is_enabled) {
     SocketWatch& watch = *static_cast<Library*>(library)->watch_;
-    watch.wait_to_write(begins);
-    if (begins && !writes_itself) watch.wake();
+    watch.wait_to_write(is_enabled);
+    if (is_enabled && !is_publishing) watch.wake();
     return NATS_OK;
   }
   static natsStatus on_no_socket(void* library) {
@@ -351,66 +350,66 @@ class ServerConnection::Library {
 
   template <class Use>
   static void with_library(void* gate, Use use) {
-    Gate& behind = **static_cast<std::shared_ptr<Gate>*>(gate);
-    const std::lock_guard lock(behind.mutex);
-    if (behind.library != nullptr) use(*behind.library);
+    Gate& shared_gate = **static_cast<std::shared_ptr<Gate>*>(gate);
+    const std::lock_guard lock(shared_gate.mutex);
+    if (shared_gate.library != nullptr) use(*shared_gate.library);
   }
-  static void tell_of_connection(void* gate, const char* what) {
+  static void report_connection(void* gate, const char* what) {
     with_library(gate, [what](Library& library) {
-      library.tell("the connection to the NATS server at " + shown(library.plan_.server) + " is " + what);
+      library.tell("the connection to the NATS server at " + shown(library.options_.server) + " is " + what);
     });
   }
-  static void on_lost(natsConnection*, void* gate) { tell_of_connection(gate, "lost; trying again until it is back"); }
-  static void on_back(natsConnection*, void* gate) { tell_of_connection(gate, "back"); }
+  static void on_lost(natsConnection*, void* gate) { report_connection(gate, "lost; trying again until it is back"); }
+  static void on_reconnected(natsConnection*, void* gate) { report_connection(gate, "back"); }
   static void on_error(natsConnection*, natsSubscription*, natsStatus status, void* gate) {
     with_library(gate,
                  [status](Library& library) { library.tell(std::string("NATS: ") + natsStatus_GetText(status)); });
   }
   static void on_closed(natsConnection*, void* gate) {
-    tell_of_connection(gate, "closed, because the server refuses it; trying again every second");
+    report_connection(gate, "closed, because the server refuses it; trying again every second");
     with_library(gate, [](Library& library) { library.is_closed_ = true; });
     delete static_cast<std::shared_ptr<Gate>*>(gate);
   }
-  static void on_complete(void* heard) { delete static_cast<Heard*>(heard); }
+  static void on_complete(void* context) { delete static_cast<HandlerClosure*>(context); }
   static void on_message(natsConnection*, natsSubscription*, natsMsg* received, void* closure) {
     const NatsMessage message(received);
-    const Heard& heard = *static_cast<Heard*>(closure);
-    const std::lock_guard lock(heard.gate->mutex);
-    if (heard.gate->library != nullptr) heard.hear(Incoming(received));
+    const HandlerClosure& context = *static_cast<HandlerClosure*>(closure);
+    const std::lock_guard lock(context.gate->mutex);
+    if (context.gate->library != nullptr) context.handler(Incoming(received));
   }
 
   std::int64_t connect_ms() const {
-    return std::max<std::int64_t>(1, plan_.connect_within / std::chrono::milliseconds{1});
+    return std::max<std::int64_t>(1, options_.connect_within / std::chrono::milliseconds{1});
   }
 
-  const RemotePlan plan_;
-  const bool is_secure_ = wants_tls(plan_.server);
-  const std::function<void()> look_;
+  const RemotePlan options_;
+  const bool is_secure_ = wants_tls(options_.server);
+  const std::function<void()> poll_;
   const std::shared_ptr<Gate> gate_;
   std::atomic<bool> is_closed_{false}, is_stopped_{false};
-  std::uint64_t connect_ns_ = 0;  // when to try again
+  std::uint64_t connect_ns_ = 0;  // When to try reconnecting.
   std::mutex connect_mutex_;
-  std::vector<natsConnection*> connections_;  // those that are closed, too: somebody may be using them
+  std::vector<natsConnection*> connections_;  // Includes closed ones, which a thread may still be using.
   std::atomic<natsConnection*> connection_{nullptr};
-  std::atomic<natsConnection*> watched_{nullptr};  // the same, which the library's functions use before it is returned
+  std::atomic<natsConnection*> watched_{nullptr};  // Like connection_, but set before connect() returns.
   std::mutex write_mutex_;
-  std::mutex mutex_;  // of what follows
-  std::list<Ear> ears_;
-  std::size_t looked_at_ = 0;
+  std::mutex mutex_;  // Guards the subscribers and their count.
+  std::list<Subscriber> subscribers_;
+  std::size_t polled_count_ = 0;
   std::unique_ptr<SocketWatch> watch_;
 };
 
-ServerConnection::ServerConnection(const RemotePlan& plan, std::function<void()> look, std::uint64_t look_every_ns)
-    : library_(std::make_unique<Library>(plan, std::move(look), look_every_ns)) {}
+ServerConnection::ServerConnection(const RemotePlan& options, std::function<void()> poll, std::uint64_t poll_interval_ns)
+    : library_(std::make_unique<Library>(options, std::move(poll), poll_interval_ns)) {}
 ServerConnection::~ServerConnection() = default;
 void ServerConnection::stop() { library_->stop(); }
 
-const ServerConnection::Ear* ServerConnection::listen(std::string subject, const char* queue, By by, Hear hear) {
-  return library_->listen({std::move(subject), queue, by, std::move(hear)});
+const ServerConnection::Subscriber* ServerConnection::listen(std::string subject, const char* queue, By by, Handler handler) {
+  return library_->listen({std::move(subject), queue, by, std::move(handler)});
 }
-void ServerConnection::withdraw(const Ear* ear) { library_->withdraw(ear); }
-void ServerConnection::close(const Ear* ear) {
-  library_->close([ear](const Ear& one) { return &one == ear; });
+void ServerConnection::withdraw(const Subscriber* subscriber) { library_->withdraw(subscriber); }
+void ServerConnection::close(const Subscriber* subscriber) {
+  library_->close([subscriber](const Subscriber& candidate) { return &candidate == subscriber; });
 }
 
 bool ServerConnection::publish(const std::string& subject, std::string_view reply, std::string_view body,

@@ -1,5 +1,5 @@
-// A connection to a NATS server that lasts: what was listened to is listened to again when it is back. Files that speak
-// with the server use this; server_connection.cpp is the project's only door to the library of NATS.
+// A NATS connection that reconnects and restores its subscriptions automatically. server_connection.cpp is the
+// runtime's only user of the NATS library.
 #pragma once
 
 #include <list>
@@ -17,47 +17,49 @@ struct Header {
 
 class ServerConnection {
  public:
-  // What has come, as long as it is looked at.
+  // A view of a received message, which is valid only during the handler's call.
   class Incoming {
    public:
     explicit Incoming(void* message) : message_(message) {}
     std::string_view subject() const;
-    std::string_view reply() const;  // where an answer goes; "": nobody waits for one
+    std::string_view reply() const;  // The reply subject, or "" if no answer is expected.
     std::string_view body() const;
-    const char* header(const char* name) const;  // nullptr: it has none
-    // The server says so where nobody listens, and refuse() in its stead.
+    const char* header(const char* name) const;  // Null if the header is missing.
+    // Returns whether this is a "no responders" status, from the server or from refuse().
     bool is_undelivered() const;
-    // A service of NATS gives no answer.
+    // Returns whether a NATS service received the request, but won't answer it.
     bool is_refused() const;
 
    private:
-    void* const message_;  // natsMsg
+    void* const message_;  // A natsMsg.
   };
-  using Hear = std::function<void(const Incoming&)>;
+  using Handler = std::function<void(const Incoming&)>;
+  using Hear = Handler;  // The earlier name.
 
-  // Throws RemoteError. Calls `look` every so often.
-  ServerConnection(const RemotePlan& plan, std::function<void()> look, std::uint64_t look_every_ns);
+  // Throws RemoteError. Calls `poll` periodically.
+  ServerConnection(const RemotePlan& options, std::function<void()> poll, std::uint64_t poll_interval_ns);
   ~ServerConnection();
-  // Nothing is heard any more.
+  // After this, no handler is called.
   void stop();
   ServerConnection(const ServerConnection&) = delete;
 
-  // Who calls `hear`: the thread that reads the connection is faster, but the server's word that nobody listens only
-  // comes by threads of the library.
+  // The thread that calls a handler. The one that reads the socket is faster, but only the library's threads deliver
+  // the server's "no responders" status.
   enum class By { reader, library };
-  class Ear;
-  // `queue`: the name of a group whose members share what comes, or nullptr.
-  const Ear* listen(std::string subject, const char* queue, By by, Hear hear);
-  // Closes it when what is under way has come.
-  void withdraw(const Ear* ear);
-  void close(const Ear* ear);
+  class Subscriber;
+  using Ear = Subscriber;  // The earlier name.
+  // Subscribes to a subject. `queue` is the name of a queue group whose members share the messages, or null.
+  const Subscriber* listen(std::string subject, const char* queue, By by, Handler handler);
+  // Unsubscribes once the messages in flight have arrived. close() does so immediately.
+  void withdraw(const Subscriber* subscriber);
+  void close(const Subscriber* subscriber);
 
-  // False where it cannot be sent; RemotePlan::on_event has heard why.
+  // Returns false if the message can't be sent. The reason is reported to RemoteOptions::on_event.
   bool publish(const std::string& subject, std::string_view reply, std::string_view body,
                const std::vector<Header>& headers = {});
-  // Answers that there is no answer: because an agent has had the question, or nobody.
+  // Replies that there will be no answer. `was_delivered` is whether an agent received the question.
   void refuse(const std::string& reply, bool was_delivered);
-  // Returns when the server has heard all, or after RemotePlan::connect_within.
+  // Returns when the server has received everything, or after RemoteOptions::connect_within.
   void flush();
   std::size_t body_most_bytes() const;
   void tell(const std::string& event) const;

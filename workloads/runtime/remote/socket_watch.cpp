@@ -11,12 +11,12 @@
 
 namespace workloads::agents {
 
-SocketWatch::SocketWatch(std::function<void()> read, std::function<void()> write, std::function<void()> look,
-                         std::uint64_t look_every_ns)
+SocketWatch::SocketWatch(std::function<void()> read, std::function<void()> write, std::function<void()> periodic,
+                         std::uint64_t interval_ns)
     : read_(std::move(read)),
       write_(std::move(write)),
-      look_(std::move(look)),
-      look_every_ns_(look_every_ns),
+      look_(std::move(periodic)),
+      look_every_ns_(interval_ns),
       wake_(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
   if (wake_ < 0) throw std::system_error(errno, std::generic_category(), "eventfd");
   thread_ = std::thread([this] { run(); });
@@ -49,28 +49,28 @@ void SocketWatch::wait_to_write(bool waits) { writes_ = waits; }
 
 void SocketWatch::wake() const {
   const std::uint64_t one = 1;
-  (void)!write(wake_, &one, sizeof one);  // fails only where it is awake already
+  (void)!write(wake_, &one, sizeof one);  // Fails only if a wake-up is already pending.
 }
 
 void SocketWatch::run() {
-  std::uint64_t look_ns = now_ns() + look_every_ns_;
+  std::uint64_t next_periodic_ns = now_ns() + look_every_ns_;
   while (!ends_) {
     std::uint64_t now = now_ns();
-    if (now >= look_ns) {
+    if (now >= next_periodic_ns) {
       look_();
       now = now_ns();
-      look_ns = now + look_every_ns_;
+      next_periodic_ns = now + look_every_ns_;
     }
-    const int wait_ms = int((look_ns - now) / 1'000'000 + 1);
+    const int wait_ms = int((next_periodic_ns - now) / 1'000'000 + 1);
     const short events = short((reads_ ? POLLIN : 0) | (writes_ ? POLLOUT : 0));
-    pollfd waited[] = {{wake_, POLLIN, 0}, {events != 0 ? int(socket_) : -1, events, 0}};
-    if (poll(waited, 2, wait_ms) < 0) continue;
-    if (waited[0].revents != 0) {
+    pollfd fds[] = {{wake_, POLLIN, 0}, {events != 0 ? int(socket_) : -1, events, 0}};
+    if (poll(fds, 2, wait_ms) < 0) continue;
+    if (fds[0].revents != 0) {
       std::uint64_t count = 0;
       (void)!read(wake_, &count, sizeof count);
     }
-    if ((waited[1].revents & POLLOUT) != 0) write_();
-    if ((waited[1].revents & ~POLLOUT) != 0) read_();
+    if ((fds[1].revents & POLLOUT) != 0) write_();
+    if ((fds[1].revents & ~POLLOUT) != 0) read_();
   }
 }
 

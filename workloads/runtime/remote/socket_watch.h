@@ -1,6 +1,6 @@
-// A thread that waits for one socket after another and calls whoever reads and writes it. The NATS library can be given
-// one (natsOptions_SetEventLoop): what comes is then handed to agents by the thread that has read it, where the
-// library's own would wake another one for each message.
+// An event loop for one socket at a time, which calls back when it's readable or writable. It's passed to the NATS
+// library (natsOptions_SetEventLoop), so that the thread that reads a message also delivers it to the agent. The
+// library's own loop would wake a second thread for each message.
 #pragma once
 
 #include <atomic>
@@ -12,15 +12,15 @@ namespace workloads::agents {
 
 class SocketWatch {
  public:
-  // All are called by the thread; `look` every so often, whatever the socket does.
-  SocketWatch(std::function<void()> read, std::function<void()> write, std::function<void()> look,
-              std::uint64_t look_every_ns);
+  // All callbacks run on the loop's thread. `periodic` is called at the given interval, regardless of the socket.
+  SocketWatch(std::function<void()> read, std::function<void()> write, std::function<void()> periodic,
+              std::uint64_t interval_ns);
   ~SocketWatch();
-  // Ends the thread; the rest does nothing from then on.
+  // Stops the thread. The other functions have no effect afterwards.
   void stop();
   SocketWatch(const SocketWatch&) = delete;
 
-  // Any thread. Of a new socket, only reading is waited for; -1: none.
+  // These are thread-safe. A new socket is watched only for reading at first; -1 means no socket.
   void look_at(int socket);
   void wait_to_read(bool waits);
   void wait_to_write(bool waits);

@@ -1,4 +1,4 @@
-"""Work goes on where one of four processes is killed, and nothing that was acknowledged is lost."""
+"""Checks that work continues when one of four processes is killed, and that no acknowledged message is lost."""
 import re
 import shutil
 import subprocess
@@ -13,11 +13,11 @@ pytestmark = pytest.mark.skipif(not STUDY.exists() or not shutil.which("nats-ser
 
 
 def test_killed_processes_lose_nothing():
-    done = subprocess.run([STUDY, "3"], capture_output=True, text=True, timeout=120)
-    assert done.returncode == 0, done.stderr
-    assert int(re.match(r"3 kills, (\d+) messages acknowledged, each counted once", done.stdout)[1]) > 8
+    result = subprocess.run([STUDY, "3"], capture_output=True, text=True, timeout=120)
+    assert result.returncode == 0, result.stderr
+    assert int(re.match(r"3 kills, (\d+) messages acknowledged, each counted once", result.stdout)[1]) > 8
 
 
-def test_says_what_it_wants():
-    done = subprocess.run([STUDY, "none"], capture_output=True, text=True, timeout=20)
-    assert (done.returncode, done.stderr) == (2, "kill_study: want the number of kills, 1 or more\n")
+def test_rejects_an_invalid_number_of_kills():
+    result = subprocess.run([STUDY, "none"], capture_output=True, text=True, timeout=20)
+    assert (result.returncode, result.stderr) == (2, "kill_study: want the number of kills, 1 or more\n")

@@ -13,7 +13,7 @@ Coordinator::Coordinator(int workers, RunQueues::Clock clock, Caller caller)
 
 Coordinator::~Coordinator() { stop(); }
 
-// Threads may still be replaced until the last has left.
+// Waits for all threads to exit before it joins them, because until then they may still be replaced.
 void Coordinator::stop() {
   stop_.store(true);
   queues_.wake_all();
@@ -42,22 +42,22 @@ bool Coordinator::send(MessageHeader& message) {
   return true;
 }
 
-// Work that is handed to and fro by one worker alone stays with it: a worker that has nothing else to do keeps an agent
-// whose home is idle, because bringing the task there takes longer than most of them.
+// A worker with an empty queue keeps an agent whose home worker is idle, because waking that worker takes longer than
+// most turns. So messages that bounce between the agents of one busy worker stay on it.
 void Coordinator::schedule(Receiver& agent) {
   const std::size_t home = home_of(place_of(agent.id())), here = traffic_.worker_or(home);
   queues_.push(agent, queues_.is_empty(here) && queues_.is_idle(home) ? here : home);
 }
 
-// One turn: everything that has come so far. An agent that gets more meanwhile goes to the end of the queue.
+// Runs one turn, with all messages that have arrived so far. If more arrive meanwhile, the agent is queued again.
 inline void Coordinator::work(Receiver& agent, MessageHeader* first, std::size_t received, std::size_t worker) {
   for (MessageHeader* message = first; message != nullptr; ++received) {
-    MessageHeader* following = message->next;  // receive() may send the message on
+    MessageHeader* following = message->next;  // receive() may forward the message.
     agent.receive(*message, *this);
     message = following;
   }
   if (!agent.mailbox.finish()) schedule(agent);
-  // After finish(), so that no agent has a turn any more when run() returns.
+  // This comes after finish(), so that no turn is in progress when run() returns.
   traffic_.received(worker, received);
   if (caller_ == Caller::waits) {
     if (waiting_.load() == 0 || !traffic_.is_over()) return;
@@ -80,7 +80,7 @@ void Coordinator::run() {
   is_interrupted_ = false;
 }
 
-// Who waits counts itself before it looks whether all is over, as who sleeps does (Traffic::received).
+// A waiter registers itself before it checks for completion, as sleeping workers do (Traffic::received).
 void Coordinator::wait() {
   std::unique_lock lock(over_mutex_);
   waiting_.fetch_add(1);
@@ -97,7 +97,7 @@ void Coordinator::interrupt() {
 }
 
 void Coordinator::replace(std::size_t worker, Receiver& agent, MessageHeader* rest, std::size_t received) {
-  const std::lock_guard lock(over_mutex_);  // stop() joins the new one, even if that leaves at once
+  const std::lock_guard lock(over_mutex_);  // Ensures that stop() joins the new thread, even if it exits at once.
   std::thread& thread = helpers_[caller_ == Caller::works ? worker - 1 : worker];
   thread.detach();
   thread = std::thread([this, worker, &agent, rest, received] {

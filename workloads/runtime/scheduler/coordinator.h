@@ -1,6 +1,6 @@
-// Runs agents on a few threads. To the coordinator, an agent is a Receiver: an identity, a mailbox and a receive(). It
-// runs on one thread at a time, and agents share nothing but messages. The thread that calls run() works too, so one
-// worker means no thread at all.
+// Schedules agents on a few threads. To the coordinator, an agent is a Receiver, with an ID, a mailbox and receive().
+// An agent runs on one thread at a time, and agents share nothing but messages. By default, the thread that calls run()
+// is a worker, so a single worker needs no extra thread.
 #pragma once
 
 #include <condition_variable>
@@ -19,62 +19,62 @@ class Coordinator;
 class Receiver : private Scheduled {
  public:
   virtual ~Receiver() = default;
-  // Handles one message. May send any number of messages, this one included.
+  // Handles one message. It may send any number of messages, including this one.
   virtual void receive(MessageHeader& message, Coordinator& coordinator) = 0;
   AgentId id() const { return id_; }
 
  protected:
-  // What it will not receive any more, linked by next: for the destructor, when nobody works.
+  // Returns the linked list of messages that were never received. It's for destructors, after the workers have stopped.
   MessageHeader* unread() { return mailbox.drain(); }
 
  private:
   friend class Coordinator;
   AgentId id_ = 0;
 };
-using Agent = Receiver;  // its name in earlier versions
+using Agent = Receiver;  // The earlier name.
 
-// What the caller of run() does until all is over: the work of one worker, or nothing.
+// Whether the caller of run() acts as one of the workers, or only waits for them.
 enum class Caller { works, waits };
 
 class Coordinator {
  public:
-  // With `workers` >= 1 of them; the caller of run() is one if it works. `clock`, if any, is what their waiting is
-  // counted by.
+  // `workers` must be at least 1, and includes the caller of run() if it works. The optional `clock` measures how long
+  // the workers wait.
   explicit Coordinator(int workers, RunQueues::Clock clock = nullptr, Caller caller = Caller::works);
   ~Coordinator();
   Coordinator(const Coordinator&) = delete;
 
-  // The lower 20 bits of an identity are an agent's place; whoever has agents come and go on one place tells them apart
-  // by the others (spawner.h).
+  // The low 20 bits of an ID are the agent's slot index, or "place". Code that reuses a slot for successive agents
+  // distinguishes them by the high bits (spawner.h).
   static constexpr AgentId most_agents = 1 << 20;
   static constexpr std::size_t place_of(AgentId id) { return id % most_agents; }
 
-  // Adds an agent, below `most_agents` of them, and returns its identity: 0, 1, 2 ... Only while nothing is under way.
-  // Those that send to each other are best added one after the other: neighbours share a worker and its cache.
+  // Adds an agent, up to `most_agents`, and returns its ID: 0, 1, 2 ... No messages may be in flight. Add agents that
+  // communicate with each other consecutively, because neighbours share a worker and its cache.
   AgentId add(std::unique_ptr<Receiver> agent);
-  // Posts a message to the place of message.to; false if there is no such place. Any thread.
+  // Posts a message to the slot of message.to, or returns false if there is no such slot. Thread-safe.
   bool send(MessageHeader& message);
-  // Works until every message was received, those included that were sent meanwhile. After interrupt() a caller
-  // that waits returns at once, and one that works as soon as it has nothing to do.
+  // Runs until every message has been received, including those sent meanwhile. After interrupt(), a waiting caller
+  // returns at once, and a working caller as soon as it's idle.
   void run();
   void interrupt();
-  // Ends the threads after their turns. No agent runs any more.
+  // Stops the threads after their current turns. No agent runs afterwards.
   void stop();
 
-  // An agent that waits for more than messages, for a timer say, holds run() until it releases it. In its turn only.
+  // hold() keeps run() from returning until release(), e.g. while an agent waits for a timer. Call both in its turn.
   void hold() { traffic_.sent(); }
   void release() { traffic_.received(here(), 1); }
-  // The worker that the calling thread is; the number of workers if it is none.
+  // Returns the index of the calling worker, or the number of workers if the caller isn't one.
   std::size_t here() const { return traffic_.worker_or(workers_); }
-  // The worker at which the agent of a place is at home.
+  // Returns the home worker of the agent in a slot.
   std::size_t home_of(std::size_t place) const { return std::size_t(place * homes_ >> 32); }
-  // Gives up a worker's thread, which will never come back from the agent's receive(). Another one takes its place and
-  // finishes the turn, of which `rest` is left and `received` messages are gone. Not for the caller of run().
+  // Abandons a worker's thread that is stuck in the agent's receive(). A new thread finishes the turn, in which
+  // `received` messages were handled and `rest` remains. The caller of run() can't be replaced.
   void replace(std::size_t worker, Receiver& agent, MessageHeader* rest, std::size_t received);
 
-  // How many agents wait for a worker.
+  // Returns how many agents are queued for a worker.
   std::size_t queued(std::size_t worker) const { return queues_.size(worker); }
-  // What that clock said of all workers' waiting for agents (RunQueues::waited).
+  // Returns the total time that the workers have waited for agents, measured with `clock` (RunQueues::waited).
   std::uint64_t waited() const { return queues_.waited(); }
 
  private:
@@ -86,17 +86,17 @@ class Coordinator {
 
   std::vector<std::unique_ptr<Receiver>> agents_;
   std::size_t workers_;
-  std::uint64_t homes_ = 0;  // workers for an agent, times 2^32
+  std::uint64_t homes_ = 0;  // Workers per agent, times 2^32.
   RunQueues queues_;
   Traffic traffic_;
   std::atomic<bool> stop_{false};
   const Caller caller_;
   std::mutex over_mutex_;
-  std::condition_variable over_;  // for callers that wait, and for helpers_ that have left
-  std::atomic<int> waiting_{0};   // of them
+  std::condition_variable over_;  // Signals completion to waiting callers, and thread exits to stop().
+  std::atomic<int> waiting_{0};  // The number of waiting callers.
   std::atomic<bool> is_interrupted_{false};
-  std::size_t left_ = 0;              // of helpers_
-  std::vector<std::thread> helpers_;  // of the workers, the caller of run() left out
+  std::size_t left_ = 0;  // The number of `helpers_` that have exited.
+  std::vector<std::thread> helpers_;  // The worker threads, except the caller of run().
 };
 
 }  // namespace workloads::swarm

@@ -5,7 +5,7 @@
 namespace workloads::swarm {
 namespace {
 
-constexpr int locked_most_ms = 5000;  // while another process writes
+constexpr int busy_timeout_ms = 5000;  // How long to wait while another process writes.
 
 }  // namespace
 
@@ -25,8 +25,8 @@ std::span<const std::byte> SqliteFile::Rows::bytes(int column) const {
 }
 
 std::string SqliteFile::Rows::text(int column) const {
-  const std::span<const std::byte> found = bytes(column);
-  return {reinterpret_cast<const char*>(found.data()), found.size()};
+  const std::span<const std::byte> data = bytes(column);
+  return {reinterpret_cast<const char*>(data.data()), data.size()};
 }
 
 SqliteFile::~SqliteFile() {
@@ -37,7 +37,7 @@ SqliteFile::~SqliteFile() {
 bool SqliteFile::open(const std::string& path) {
   if (sqlite3_open(path.c_str(), &file_) != SQLITE_OK)
     return fail(path + " cannot be opened; see whether its folder is there and may be written");
-  return sqlite3_busy_timeout(file_, locked_most_ms) == SQLITE_OK;
+  return sqlite3_busy_timeout(file_, busy_timeout_ms) == SQLITE_OK;
 }
 
 bool SqliteFile::run(const char* statements) {
@@ -53,24 +53,24 @@ bool SqliteFile::refuse(const std::string& what) {
   return false;
 }
 
-// By its address: a program has few, and writes each in one place.
+// Caches statements by the address of their text, because a program has few, and each is a literal.
 sqlite3_stmt* SqliteFile::prepare(const char* statement) {
-  for (const auto& [text, known] : statements_) {
-    if (text == statement) return known;
+  for (const auto& [text, cached] : statements_) {
+    if (text == statement) return cached;
   }
-  sqlite3_stmt* made = nullptr;
-  if (sqlite3_prepare_v2(file_, statement, -1, &made, nullptr) == SQLITE_OK) statements_.emplace_back(statement, made);
-  return made;
+  sqlite3_stmt* prepared = nullptr;
+  if (sqlite3_prepare_v2(file_, statement, -1, &prepared, nullptr) == SQLITE_OK) statements_.emplace_back(statement, prepared);
+  return prepared;
 }
 
-void SqliteFile::bind(sqlite3_stmt* statement, int place, std::int64_t number) {
-  sqlite3_bind_int64(statement, place, number);
+void SqliteFile::bind(sqlite3_stmt* statement, int index, std::int64_t number) {
+  sqlite3_bind_int64(statement, index, number);
 }
-void SqliteFile::bind(sqlite3_stmt* statement, int place, std::string_view text) {
-  sqlite3_bind_text64(statement, place, text.data(), text.size(), SQLITE_STATIC, SQLITE_UTF8);
+void SqliteFile::bind(sqlite3_stmt* statement, int index, std::string_view text) {
+  sqlite3_bind_text64(statement, index, text.data(), text.size(), SQLITE_STATIC, SQLITE_UTF8);
 }
-void SqliteFile::bind(sqlite3_stmt* statement, int place, std::span<const std::byte> bytes) {
-  sqlite3_bind_blob64(statement, place, bytes.data(), bytes.size(), SQLITE_STATIC);
+void SqliteFile::bind(sqlite3_stmt* statement, int index, std::span<const std::byte> bytes) {
+  sqlite3_bind_blob64(statement, index, bytes.data(), bytes.size(), SQLITE_STATIC);
 }
 
 }  // namespace workloads::swarm

@@ -1,4 +1,4 @@
-// A SQLite file, which several processes may use. Nothing here throws:
+// A thin wrapper around a SQLite file, which several processes may share. It never throws:
 //
 //   auto rows = file.rows("select data from steps where record = ?", record);
 //   while (rows.next()) use(rows.text(0));
@@ -20,17 +20,17 @@ namespace workloads::swarm {
 
 class SqliteFile {
  public:
-  // What a statement finds. The same statement can't be used again before this goes.
+  // The result of a query. The same statement can't be used again until this is destroyed.
   class Rows {
    public:
-    explicit Rows(sqlite3_stmt* of) : of_(of) {}
+    explicit Rows(sqlite3_stmt* statement) : of_(statement) {}
     ~Rows();
     Rows(const Rows&) = delete;
     bool next();
-    // Whether there are no more. Otherwise next() was false because it failed.
+    // After next() has returned false, this distinguishes the end of the rows (true) from an error (false).
     bool is_done() const { return is_done_; }
     std::int64_t number(int column) const;
-    std::span<const std::byte> bytes(int column) const;  // until next()
+    std::span<const std::byte> bytes(int column) const;  // Valid until next().
     std::string text(int column) const;
 
    private:
@@ -38,41 +38,41 @@ class SqliteFile {
     bool is_done_ = false;
   };
 
-  // Each problem begins with what is in the file.
+  // `content` describes the file, and is the prefix of every error message.
   explicit SqliteFile(std::string content) : content_(std::move(content)) {}
   ~SqliteFile();
   SqliteFile(const SqliteFile&) = delete;
 
   bool open(const std::string& path);
-  // Statements without question marks.
+  // Runs statements that have no parameters.
   bool run(const char* statements);
-  // One with a value for each question mark: numbers, and texts and bytes that last as long as the rows.
+  // Runs a statement with one value for each "?": numbers, or strings and bytes, which must outlive the rows.
   template <class... Values>
   Rows rows(const char* statement, const Values&... values) {
     sqlite3_stmt* const prepared = prepare(statement);
-    int place = 0;
-    (bind(prepared, ++place, values), ...);
+    int index = 0;
+    (bind(prepared, ++index, values), ...);
     return Rows(prepared);
   }
   template <class... Values>
   bool change(const char* statement, const Values&... values) {
-    Rows none = rows(statement, values...);
-    return !none.next() && none.is_done();
+    Rows result = rows(statement, values...);
+    return !result.next() && result.is_done();
   }
-  // Whether the last change was refused because there is such a row.
+  // Returns whether the last change violated a constraint, because such a row already exists.
   bool is_there() const;
 
-  // Both return false. fail() adds what SQLite says.
+  // Both record an error and return false. fail() appends SQLite's message.
   bool fail(const std::string& what);
   bool refuse(const std::string& what);
-  // What went wrong last, "" if nothing has.
+  // Returns the last error, or "" if there was none.
   const std::string& problem() const { return problem_; }
 
  private:
   sqlite3_stmt* prepare(const char* statement);
-  static void bind(sqlite3_stmt* statement, int place, std::int64_t number);
-  static void bind(sqlite3_stmt* statement, int place, std::string_view text);
-  static void bind(sqlite3_stmt* statement, int place, std::span<const std::byte> bytes);
+  static void bind(sqlite3_stmt* statement, int index, std::int64_t number);
+  static void bind(sqlite3_stmt* statement, int index, std::string_view text);
+  static void bind(sqlite3_stmt* statement, int index, std::span<const std::byte> bytes);
 
   const std::string content_;
   std::string problem_;

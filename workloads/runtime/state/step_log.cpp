@@ -5,12 +5,12 @@
 namespace workloads::swarm {
 
 struct StepLog::Parts {
-  bool insert(std::span<const NewSteps> more) {
-    for (const NewSteps& of : more) {
-      std::uint64_t number = of.first;
-      for (const std::string& step : of.steps) {
-        if (file.change("insert into steps values(?, ?, ?)", of.record, number++, step)) continue;
-        return file.fail(file.is_there() ? "another program goes on with the record '" + of.record + "'"
+  bool insert(std::span<const NewSteps> batches) {
+    for (const NewSteps& batch : batches) {
+      std::uint64_t number = batch.first;
+      for (const std::string& step : batch.steps) {
+        if (file.change("insert into steps values(?, ?, ?)", batch.record, number++, step)) continue;
+        return file.fail(file.is_there() ? "another program goes on with the record '" + batch.record + "'"
                                          : "cannot be written");
       }
     }
@@ -23,21 +23,21 @@ struct StepLog::Parts {
 
 StepLog::StepLog(const std::string& path) : parts_(std::make_unique<Parts>()) {
   SqliteFile& file = parts_->file;
-  const char* const make =
+  const char* const schema =
       "pragma journal_mode = wal; pragma synchronous = normal;"
       "create table if not exists steps(record text not null, step integer not null, data text not null,"
       " primary key(record, step)) without rowid";
-  parts_->is_usable = file.open(path) && (file.run(make) || file.fail(path + " cannot keep them"));
+  parts_->is_usable = file.open(path) && (file.run(schema) || file.fail(path + " cannot keep them"));
 }
 StepLog::~StepLog() = default;
 
 const std::string& StepLog::problem() const { return parts_->file.problem(); }
 
-bool StepLog::append(std::span<const NewSteps> more) {
+bool StepLog::append(std::span<const NewSteps> batches) {
   SqliteFile& file = parts_->file;
   if (!parts_->is_usable) return false;
   if (!file.run("begin immediate")) return file.fail("the file is locked");
-  if (parts_->insert(more) && (file.run("commit") || file.fail("cannot be written"))) return true;
+  if (parts_->insert(batches) && (file.run("commit") || file.fail("cannot be written"))) return true;
   file.run("rollback");
   return false;
 }

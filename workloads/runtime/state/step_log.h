@@ -1,6 +1,6 @@
-// Steps of records in a SQLite file, in their order: what an agent has done, one text after the other. Steps are only
-// added, so a long record costs no more to go on with than a short one. What append() has reported outlives a kill of
-// the process. (After a power failure, the latest may be missing: nothing waits for the disk.)
+// An append-only log of each agent's steps, stored as strings in a SQLite file. Appending to a long record costs no
+// more than to a short one. Once append() has returned, the steps survive a kill of the process. After a power failure,
+// the latest may be missing, because writes aren't synced to disk.
 #pragma once
 
 #include <cstdint>
@@ -14,23 +14,23 @@ namespace workloads::swarm {
 
 struct NewSteps {
   std::string record;
-  std::uint64_t first = 0;  // the number of the first one: so many the record has
+  std::uint64_t first = 0;  // The index of the first new step, i.e. the record's current length.
   std::vector<std::string> steps;
 };
 
 class StepLog {
  public:
-  // The file may hold a StateStore too, which has to be opened first. Where this fails, every call fails, and problem()
-  // says why.
+  // The file may also hold a StateStore, which must be opened first. If opening fails, every call fails, and problem()
+  // returns the reason.
   explicit StepLog(const std::string& path);
   ~StepLog();
 
-  // Writes all or nothing. False if it can't be written, and if another program has added steps to the same record.
-  bool append(std::span<const NewSteps> more);
-  // Nothing if it can't be read.
+  // Writes all or nothing. Returns false if writing fails, or another program has added steps to the same record.
+  bool append(std::span<const NewSteps> batches);
+  // Returns nothing if the file can't be read.
   std::optional<std::vector<std::string>> read(const std::string& record);
   bool forget(const std::string& record);
-  // What went wrong last, "" if nothing has.
+  // Returns the last error, or "" if there was none.
   const std::string& problem() const;
 
  private:

@@ -24,7 +24,7 @@ class StepLogTest : public testing::Test {
   const std::string folder = temporary.path, path = folder + "/agents.db";
 };
 
-TEST_F(StepLogTest, HasTheStepsOfEachRecordInTheirOrder) {
+TEST_F(StepLogTest, KeepsEachRecordsStepsInOrder) {
   const std::string odd("with a \0 and 'quotes'", 21);
   for (std::uint64_t opened = 0; opened < 3; ++opened) {
     StepLog log(path);
@@ -40,7 +40,7 @@ TEST_F(StepLogTest, HasTheStepsOfEachRecordInTheirOrder) {
   EXPECT_EQ(log.read("two")->size(), 3u);
 }
 
-TEST_F(StepLogTest, RefusesWhatAnotherProgramHasAdded) {
+TEST_F(StepLogTest, RejectsAConflictingAppend) {
   StepLog log(path), other(path);
   EXPECT_TRUE(add(log, "one", 0, {"mine"}));
   const NewSteps both[] = {{"two", 0, {"x"}}, {"one", 0, {"theirs"}}};
@@ -62,7 +62,7 @@ TEST_F(StepLogTest, SharesItsFileWithAStateStore) {
   }
 }
 
-TEST_F(StepLogTest, SaysWhyItCannotBeUsed) {
+TEST_F(StepLogTest, ReportsWhyItCannotBeUsed) {
   StepLog absent(folder + "/none/agents.db");
   EXPECT_THAT(absent.problem(), HasSubstr("cannot be opened"));
   EXPECT_FALSE(add(absent, "one", 0, {"x"}));
@@ -72,8 +72,8 @@ TEST_F(StepLogTest, SaysWhyItCannotBeUsed) {
   EXPECT_THAT(StepLog(path).problem(), HasSubstr("cannot keep them"));
 }
 
-// Programs that count their records and those that name them may use the same file.
-TEST_F(StepLogTest, NamesOfRecordsStandForNumbersOfTheirOwn) {
+// Programs that number their records and programs that name them can share a file.
+TEST_F(StepLogTest, MapsRecordNamesToDistinctNumbers) {
   for (int opened = 0; opened < 2; ++opened) {
     StateStore store(path);
     EXPECT_EQ(store.number_of("17", false), 17u);

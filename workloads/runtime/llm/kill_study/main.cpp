@@ -1,11 +1,11 @@
-// Kills a process whose agents use tools, again and again, and says whether that lost or repeated anything.
+// Repeatedly kills a process whose agents use tools, and checks that nothing was lost or repeated.
 //
-//   tool_study [KILLS [AGENTS [STEPS [URL]]]]      default: 30 50 20, and a stand-in for a model's server
+//   tool_study [KILLS [AGENTS [STEPS [URL]]]]      default: 30 50 20, and a fake model server
 //
-// Each agent asks until the model has answered so many times. The model may call two tools, of which one may be
-// repeated. The process tells by a pipe which calls begin, and which steps it was told are saved. It's killed after a
-// random number of these lines. Exits with 1 if a saved step is missing or was made twice, if a call is repeated that
-// has a saved result, or whose tool isn't marked as repeatable; and also if the model answers nothing.
+// Each agent asks questions until the model has answered STEPS times. The model can call two tools, one of which is
+// repeatable. The process reports through a pipe when a call starts and when a step is saved, and it's killed after a
+// random number of these lines. Exits with 1 if a saved step is missing or duplicated, if a call is repeated although
+// its result was saved or its tool isn't repeatable, or if the model doesn't answer at all.
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -25,9 +25,9 @@ namespace {
 
 using namespace workloads::agents;
 
-constexpr int failures_most = 20;  // of an agent's questions in a row
+constexpr int max_failures = 20;  // Consecutive failed questions of one agent.
 
-struct Wanted {
+struct StudyOptions {
   int kills = 30, agents = 50, steps = 20;
   std::string url;
 };
@@ -35,67 +35,67 @@ struct Name {
   std::string name;
 };
 
-// One write, so lines of several threads stay whole.
-void tell(int to, const std::string& line) {
-  if (write(to, line.data(), line.size()) != ssize_t(line.size())) _exit(3);
+// A single write keeps the lines of different threads from mixing.
+void write_line(int fd, const std::string& line) {
+  if (write(fd, line.data(), line.size()) != ssize_t(line.size())) _exit(3);
 }
 
-std::string hash_of(const Said& said) {
-  std::string all = said.role + said.text;
-  for (const ToolCall& call : said.calls) all += call.name + call.arguments;
+std::string hash_of(const Said& message) {
+  std::string all = message.role + message.text;
+  for (const ToolCall& call : message.calls) all += call.name + call.arguments;
   return std::to_string(std::hash<std::string>()(all));
 }
 
-// A result begins with the record of its call.
-std::string call_of(const Said& said) {
-  return said.role == "tool" && !said.is_failure ? said.text.substr(0, said.text.find(' ')) : "-";
+// Returns the record of the call that produced a tool result, which is the result's first word.
+std::string call_of(const Said& message) {
+  return message.role == "tool" && !message.is_failure ? message.text.substr(0, message.text.find(' ')) : "-";
 }
 
-Agent assistant(Context& self, LanguageModel model, int steps, int to) {
-  const auto use = [to](const char* tool) {
-    return [to, tool](Context& its, const Name& name) {
-      tell(to, std::string("run ") + tool + " " + its.record() + "\n");
-      return its.record() + " " + std::to_string(name.name.size());
+Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
+  const auto use = [fd](const char* tool) {
+    return [fd, tool](Context& context, const Name& name) {
+      write_line(fd, std::string("run ") + tool + " " + context.record() + "\n");
+      return context.record() + " " + std::to_string(name.name.size());
     };
   };
   const std::string record = self.record();
-  const auto on_step = [to, &record](const Said& step) {
-    tell(to, "saved " + record + " " + hash_of(step) + " " + call_of(step) + "\n");
+  const auto on_step = [fd, &record](const Said& step) {
+    write_line(fd, "saved " + record + " " + hash_of(step) + " " + call_of(step) + "\n");
   };
   const std::vector<Tool> tools = {tool("find", "Finds something by its name.", use("find"), {.repeatable = true}),
                                    tool("order", "Orders something by its name.", use("order"))};
-  Conversation talk(self, model, {.tools = tools, .answer_tokens = 200, .on_step = on_step});
-  const auto answers = [&talk] {
-    const std::vector<Said>& said = talk.said();
-    return std::count_if(said.begin(), said.end(), [](const Said& one) { return one.role == "assistant"; });
+  Conversation conversation(self, model, {.tools = tools, .answer_tokens = 200, .on_step = on_step});
+  const auto answers = [&conversation] {
+    const std::vector<Said>& messages = conversation.said();
+    return std::count_if(messages.begin(), messages.end(), [](const Said& message) { return message.role == "assistant"; });
   };
   for (int i = 0, failures = 0; answers() < steps; ++i) {
     try {
       const std::string question = std::to_string(i);
-      co_await talk.ask(question);
+      co_await conversation.ask(question);
       failures = 0;
-    } catch (const ModelError& e) {  // a random model may well write what is no answer
-      if (++failures < failures_most) continue;
-      tell(to, "failed " + record + " " + std::string(e.what()).substr(0, 400) + "\n");
-      _exit(1);  // the others would hear the same
+    } catch (const ModelError& e) {  // A model with random weights may well produce an invalid answer.
+      if (++failures < max_failures) continue;
+      write_line(fd, "failed " + record + " " + std::string(e.what()).substr(0, 400) + "\n");
+      _exit(1);  // The other agents would get the same error.
     }
   }
-  for (const Said& one : talk.said()) {
-    if (one.role != "user") tell(to, "has " + record + " " + hash_of(one) + " -\n");
+  for (const Said& message : conversation.said()) {
+    if (message.role != "user") write_line(fd, "has " + record + " " + hash_of(message) + " -\n");
   }
-  tell(to, "done " + record + " - -\n");
+  write_line(fd, "done " + record + " - -\n");
 }
 
-[[noreturn]] void work(const Wanted& wanted, const std::string& file, int to) {
+[[noreturn]] void run_agents(const StudyOptions& options, const std::string& file, int fd) {
   System system({.records = file});
-  const LanguageModel model(system, {.url = wanted.url, .calls = 64});
-  for (int i = 0; i < wanted.agents; ++i)
-    system.spawn({.record = "a" + std::to_string(i)}, assistant, model, wanted.steps, to);
+  const LanguageModel model(system, {.url = options.url, .calls = 64});
+  for (int i = 0; i < options.agents; ++i)
+    system.spawn({.record = "a" + std::to_string(i)}, assistant, model, options.steps, fd);
   system.run();
   _exit(0);
 }
 
-// Answers by chance, and an equal question always in the same way.
+// Returns a pseudo-random answer, which is the same for equal questions.
 nlohmann::json answer(const nlohmann::json& request) {
   std::mt19937_64 random(std::hash<std::string>()(request["messages"].dump()));
   if (random() % 3 == 0) return StandIn::says("well " + std::to_string(random() % 1000));
@@ -105,32 +105,32 @@ nlohmann::json answer(const nlohmann::json& request) {
   return StandIn::calls(calls);
 }
 
-pid_t serve(std::string& url) {
-  int ends[2];
-  if (pipe(ends) != 0) throw std::runtime_error("no pipe");
+pid_t start_server(std::string& url) {
+  int pipe_fds[2];
+  if (pipe(pipe_fds) != 0) throw std::runtime_error("no pipe");
   const pid_t child = fork();
   if (child == 0) {
     const StandIn server(answer);
-    tell(ends[1], server.url());
-    close(ends[1]);
+    write_line(pipe_fds[1], server.url());
+    close(pipe_fds[1]);
     for (;;) pause();
   }
-  close(ends[1]);
+  close(pipe_fds[1]);
   char text[100];
-  const ssize_t size = read(ends[0], text, sizeof text);
+  const ssize_t size = read(pipe_fds[0], text, sizeof text);
   url.assign(text, std::size_t(std::max<ssize_t>(size, 0)));
-  close(ends[0]);
+  close(pipe_fds[0]);
   return child;
 }
 
-// What all processes have told.
-struct Told {
-  std::map<std::string, int> saved, has;  // by agent and hash
+// Collects and checks the lines that all processes have reported.
+struct EventLog {
+  std::map<std::string, int> saved, has;  // Counts, keyed by agent and hash.
   std::set<std::string> runs, results, done;
   std::size_t steps = 0, repeated = 0;
   int problems = 0;
 
-  void complain(const std::string& what) {
+  void add_problem(const std::string& what) {
     ++problems;
     std::fprintf(stderr, "tool_study: %s\n", what.c_str());
   }
@@ -139,10 +139,10 @@ struct Told {
     std::string what, first, second, third;
     words >> what >> first >> second >> third;
     if (what == "run") {
-      const bool is_again = !runs.insert(second).second;
-      repeated += is_again;
-      if (is_again && first != "find") complain("call " + second + " of " + first + " was repeated");
-      if (results.count(second) > 0) complain("call " + second + " was repeated, and its result was saved");
+      const bool is_repeat = !runs.insert(second).second;
+      repeated += is_repeat;
+      if (is_repeat && first != "find") add_problem("call " + second + " of " + first + " was repeated");
+      if (results.count(second) > 0) add_problem("call " + second + " was repeated, and its result was saved");
     } else if (what == "saved") {
       ++saved[first + " " + second];
       ++steps;
@@ -152,46 +152,46 @@ struct Told {
     } else if (what == "done") {
       done.insert(first);
     } else {
-      complain(line);
+      add_problem(line);
     }
   }
   void compare() {
     for (const auto& [step, count] : saved) {
       if (count > has[step])
-        complain("a step of agent " + step + " was saved " + std::to_string(count) + " times, and is there " +
+        add_problem("a step of agent " + step + " was saved " + std::to_string(count) + " times, and is there " +
                  std::to_string(has[step]) + " times");
     }
   }
 };
 
-int study(Wanted wanted) {
+int run_study(StudyOptions options) {
   const workloads::TemporaryFolder folder;
-  const pid_t server = wanted.url.empty() ? serve(wanted.url) : 0;
-  Told told;
+  const pid_t server = options.url.empty() ? start_server(options.url) : 0;
+  EventLog events;
   std::mt19937 random(1);
-  // So many lines until the end, roughly: a step is saved, and every other one begins a call.
-  const int lines_each = wanted.agents * wanted.steps * 2 / (wanted.kills + 1);
+  // Estimates the total number of lines: one for each saved step, and one for the call that every other step starts.
+  const int lines_each = options.agents * options.steps * 2 / (options.kills + 1);
   int killed = 0;
   for (bool is_over = false; !is_over;) {
-    int ends[2];
-    if (pipe(ends) != 0) throw std::runtime_error("no pipe");
+    int pipe_fds[2];
+    if (pipe(pipe_fds) != 0) throw std::runtime_error("no pipe");
     const pid_t child = fork();
     if (child == 0) {
-      close(ends[0]);
-      work(wanted, folder.path + "/agents.db", ends[1]);
+      close(pipe_fds[0]);
+      run_agents(options, folder.path + "/agents.db", pipe_fds[1]);
     }
-    close(ends[1]);
-    FILE* const lines = fdopen(ends[0], "r");
-    const int most = killed < wanted.kills ? 1 + int(random() % unsigned(2 * lines_each)) : 1 << 30;
+    close(pipe_fds[1]);
+    FILE* const lines = fdopen(pipe_fds[0], "r");
+    const int kill_at_line = killed < options.kills ? 1 + int(random() % unsigned(2 * lines_each)) : 1 << 30;
     char* text = nullptr;
-    std::size_t room = 0;
+    std::size_t capacity = 0;
     bool is_killed = false;
-    told.has.clear();  // each process tells anew what there is
-    told.done.clear();
-    for (int line = 1; getline(&text, &room, lines) > 0; ++line) {
-      const std::string one(text, std::string(text).find('\n'));
-      told.read(one);
-      if (line == most) is_killed = kill(child, SIGKILL) == 0;
+    events.has.clear();  // Each process reports its whole conversation again.
+    events.done.clear();
+    for (int line = 1; getline(&text, &capacity, lines) > 0; ++line) {
+      const std::string event_line(text, std::string(text).find('\n'));
+      events.read(event_line);
+      if (line == kill_at_line) is_killed = kill(child, SIGKILL) == 0;
     }
     std::free(text);
     std::fclose(lines);
@@ -199,31 +199,31 @@ int study(Wanted wanted) {
     waitpid(child, &status, 0);
     killed += is_killed;
     if (is_killed && isatty(STDERR_FILENO) != 0)
-      std::fprintf(stderr, "tool_study: %d of %d kills, %zu steps saved\n", killed, wanted.kills, told.steps);
+      std::fprintf(stderr, "tool_study: %d of %d kills, %zu steps saved\n", killed, options.kills, events.steps);
     is_over = !is_killed;
-    if (is_over && (!WIFEXITED(status) || WEXITSTATUS(status) != 0)) told.complain("the process has failed");
+    if (is_over && (!WIFEXITED(status) || WEXITSTATUS(status) != 0)) events.add_problem("the process has failed");
   }
-  if (told.done.size() == std::size_t(wanted.agents)) {
-    told.compare();
+  if (events.done.size() == std::size_t(options.agents)) {
+    events.compare();
   } else {
-    told.complain("not all agents came to their end");
+    events.add_problem("not all agents came to their end");
   }
   if (server != 0) kill(server, SIGKILL);
   std::printf("%d kills, %d agents, %zu steps saved, %zu calls, %zu of them repeated, %d problems\n", killed,
-              wanted.agents, told.steps, told.runs.size(), told.repeated, told.problems);
-  return told.problems == 0 ? 0 : 1;
+              options.agents, events.steps, events.runs.size(), events.repeated, events.problems);
+  return events.problems == 0 ? 0 : 1;
 }
 
 }  // namespace
 
 int main(int count, char** arguments) {
-  Wanted wanted;
-  int* const numbers[] = {&wanted.kills, &wanted.agents, &wanted.steps};
+  StudyOptions options;
+  int* const numbers[] = {&options.kills, &options.agents, &options.steps};
   for (int i = 1; i < std::min(count, 4); ++i) *numbers[i - 1] = std::atoi(arguments[i]);
-  if (count > 4) wanted.url = arguments[4];
-  if (count > 5 || wanted.kills < 0 || wanted.agents < 1 || wanted.steps < 1) {
+  if (count > 4) options.url = arguments[4];
+  if (count > 5 || options.kills < 0 || options.agents < 1 || options.steps < 1) {
     std::fputs("tool_study: want KILLS AGENTS STEPS URL, the first three as numbers\n", stderr);
     return 2;
   }
-  return study(wanted);
+  return run_study(options);
 }

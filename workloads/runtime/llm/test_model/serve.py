@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Serves the tiny model on this machine, until it's stopped: serve.py [PORT]
+"""Serves the tiny model on this machine until it's stopped: serve.py [PORT]
 
-That's llama.cpp's server, so tests meet a real one. It's looked for on PATH and in build/llama, where scripts/setup installs it
-from conda-forge if micromamba is there."""
+This runs llama.cpp's server, so that tests can use a real one. The program is looked up on PATH and in build/llama, where
+scripts/setup installs it from conda-forge if micromamba is available."""
 import os
 import shutil
 import signal
@@ -20,8 +20,8 @@ from pathlib import Path
 from tiny_model import CONTEXT, write_model
 
 HERE = Path(__file__).resolve().parent
-SLOTS = 4  # answers at the same time
-START_MOST_S = 120
+SLOTS = 4  # The number of concurrent requests.
+START_TIMEOUT_S = 120
 
 
 def find_server() -> str | None:
@@ -31,7 +31,7 @@ def find_server() -> str | None:
 
 @contextmanager
 def served(port: int = 0) -> Iterator[str]:
-    """The server's address, as LanguageModel wants it."""
+    """Runs the server, and yields its URL in the form that LanguageModel expects."""
     program = find_server()
     if program is None:
         raise FileNotFoundError("llama-server is neither on PATH nor in build/llama; scripts/setup installs it if micromamba is there")
@@ -52,8 +52,8 @@ def served(port: int = 0) -> Iterator[str]:
 
 
 def wait_for(address: str, server: subprocess.Popen, log: Path) -> None:
-    until = time.monotonic() + START_MOST_S
-    while time.monotonic() < until and server.poll() is None:
+    deadline = time.monotonic() + START_TIMEOUT_S
+    while time.monotonic() < deadline and server.poll() is None:
         try:
             with urllib.request.urlopen(address, timeout=5):
                 return
@@ -63,7 +63,7 @@ def wait_for(address: str, server: subprocess.Popen, log: Path) -> None:
 
 
 if __name__ == "__main__":
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # which stops the server, too
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # Exiting also stops the server.
     with served(int(sys.argv[1]) if len(sys.argv) > 1 else 0) as url:
         print(url, flush=True)
         while True:

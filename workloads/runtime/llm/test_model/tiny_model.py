@@ -1,8 +1,8 @@
 """Writes a language model with random weights, for tests: tiny_model.py FILE.gguf
 
-llama-server serves its half a megabyte like any other model, at thousands of tokens a second. It answers with a few random
-characters, and every third time or so with calls of the tools that it was given. Their arguments fit the schemas, because the
-server's grammar sees to that. The format is GGUF 3, which the repository of ggml describes."""
+The model has half a megabyte, and llama-server serves it like any other, at thousands of tokens a second. It answers with a few
+random characters, or about one time in three with calls of the tools that it was offered. The server's grammar ensures that their
+arguments match the schemas. The file format is GGUF 3, which is documented in the ggml repository."""
 import random
 import struct
 import sys
@@ -10,10 +10,10 @@ from array import array
 from pathlib import Path
 
 WIDTH, HEADS, INNER, LAYERS, CONTEXT = 64, 4, 128, 2, 32768
-NORMAL, UNKNOWN, CONTROL, BYTE = 1, 2, 3, 6  # kinds of tokens
+NORMAL, UNKNOWN, CONTROL, BYTE = 1, 2, 3, 6  # Token types.
 ALIGNMENT = 32
 
-# Text is read as single characters, or as bytes where there's none for it.
+# Text is tokenised as single characters, with bytes as the fallback.
 VOCABULARY = [(b"<unk>", UNKNOWN), (b"<s>", CONTROL), (b"</s>", CONTROL)]
 VOCABULARY += [(b"<0x%02X>" % byte, BYTE) for byte in range(256)]
 VOCABULARY += [(bytes([code]), NORMAL) for code in range(33, 127)]
@@ -26,7 +26,7 @@ def text(value: bytes) -> bytes:
 
 
 def field(name: str, value: int | float | str | list) -> bytes:
-    """A name and its value, of a type that follows from Python's."""
+    """Encodes a metadata field. Its GGUF type follows from the value's Python type."""
     kinds = {int: (4, "I"), float: (6, "f")}
     head = text(name.encode())
     if isinstance(value, str):
@@ -41,30 +41,30 @@ def field(name: str, value: int | float | str | list) -> bytes:
 
 
 def matrices() -> dict[str, tuple[list[int], array]]:
-    """Name, sizes with the inner one first, and numbers."""
-    chance = random.Random(1)
+    """Returns each tensor's shape (innermost dimension first) and values, by name."""
+    rng = random.Random(1)
 
     def normal(spread: float, *sizes: int) -> tuple[list[int], array]:
         count = sizes[0] * (sizes[1] if len(sizes) > 1 else 1)
-        return list(sizes), array("f", (chance.gauss(0, spread) for _ in range(count)))
+        return list(sizes), array("f", (rng.gauss(0, spread) for _ in range(count)))
 
-    # The first number of each position stays positive, so the first column of the output says which tokens are written at all: no
-    # control tokens and no single bytes, which would be broken UTF-8; the end, or a tool call, after a few characters. Quotes are
-    # frequent, too, so that texts within arguments stay short. The end is likelier than another call.
+    # The first component of each position stays positive, so the first column of the output matrix biases the tokens. It suppresses
+    # control tokens and single bytes, which would be invalid UTF-8, and favours the end or a tool call after a few characters. Quotes
+    # are frequent, too, so that strings in arguments stay short. The end is more likely than another call.
     embedding, output = normal(0.3, WIDTH, len(VOCABULARY)), normal(0.1, WIDTH, len(VOCABULARY))
-    often = {END: 0.25, TOOL_CALL: 0.2, VOCABULARY.index((b'"', NORMAL)): 0.15}
+    biases = {END: 0.25, TOOL_CALL: 0.2, VOCABULARY.index((b'"', NORMAL)): 0.15}
     for token, (_, kind) in enumerate(VOCABULARY):
         embedding[1][token * WIDTH] = 3
-        output[1][token * WIDTH] = often.get(token, 0 if kind == NORMAL else -5)
+        output[1][token * WIDTH] = biases.get(token, 0 if kind == NORMAL else -5)
     ones = [WIDTH], array("f", [1] * WIDTH)
-    found = {"token_embd.weight": embedding, "output.weight": output, "output_norm.weight": ones}
+    tensors = {"token_embd.weight": embedding, "output.weight": output, "output_norm.weight": ones}
     for layer in range(LAYERS):
         part = f"blk.{layer}."
-        found |= {part + "attn_norm.weight": ones, part + "ffn_norm.weight": ones}
-        found |= {f"{part}attn_{name}.weight": normal(0.05, WIDTH, WIDTH) for name in ("q", "k", "v", "output")}
-        found |= {part + "ffn_gate.weight": normal(0.05, WIDTH, INNER), part + "ffn_up.weight": normal(0.05, WIDTH, INNER),
+        tensors |= {part + "attn_norm.weight": ones, part + "ffn_norm.weight": ones}
+        tensors |= {f"{part}attn_{name}.weight": normal(0.05, WIDTH, WIDTH) for name in ("q", "k", "v", "output")}
+        tensors |= {part + "ffn_gate.weight": normal(0.05, WIDTH, INNER), part + "ffn_up.weight": normal(0.05, WIDTH, INNER),
                   part + "ffn_down.weight": normal(0.05, INNER, WIDTH)}
-    return found
+    return tensors
 
 
 def write_model(path: Path) -> None:

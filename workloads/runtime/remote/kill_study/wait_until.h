@@ -1,4 +1,4 @@
-// How the studies of killed processes wait for reports of other processes.
+// A polling helper with which the kill studies wait for reports from other processes.
 #pragma once
 
 #include <chrono>
@@ -7,13 +7,13 @@
 
 namespace workloads::agents {
 
-// `books` has a mutex, under which `condition` is asked each millisecond. False if it does not hold within a minute.
-template <class Books, class Condition>
-bool wait_until(Books& books, Condition condition) {
+// Checks `condition` every millisecond, with `state.mutex` locked. Returns false if it isn't true within a minute.
+template <class State, class Condition>
+bool wait_until(State& state, Condition condition) {
   const auto end = std::chrono::steady_clock::now() + std::chrono::minutes(1);
   while (std::chrono::steady_clock::now() < end) {
     {
-      const std::lock_guard lock(books.mutex);
+      const std::lock_guard lock(state.mutex);
       if (condition()) return true;
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
