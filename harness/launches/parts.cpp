@@ -104,7 +104,7 @@ bool measures_as_long_as_asked(SuiteKind kind) { return kind == SuiteKind::bench
 void split(Task& task, const Launch& pilot) {
   if (task.head_arm == nullptr || task.parts > 1 || task.seen) return;
   const bool has_layouts = !task.base_arm->suite.layouts.empty() || !task.head_arm->suite.layouts.empty();
-  if (!has_layouts || !starts_quickly(task, pilot)) return;
+  if (!has_layouts || has_random_alignment(task.base_arm->suite.kind) || !starts_quickly(task, pilot)) return;
   task.parts = parts_of_pair;
   if (is_whole_program(task.base_arm->suite.kind)) return;
   if (task.iterations > 0) {

@@ -73,6 +73,7 @@ TEST(Parts, AreWorthwhileWhereLayoutsMatterAndStartingCostsLittle) {
   EXPECT_EQ(parts(0.1, [](Task&, Arm& arm) { arm.suite.kind = SuiteKind::criterion; }), 4);
   EXPECT_EQ(parts(0.5, [](Task& task, Arm&) { task.operation_s = 0.45; }), 4) << "the operation is slow, not the start";
   EXPECT_EQ(parts(0.5, [](Task&, Arm&) {}), 1);
+  EXPECT_EQ(parts(0.1, [](Task&, Arm& arm) { arm.suite.kind = SuiteKind::go; }), 1) << "its offsets are random anyway";
   EXPECT_EQ(parts(0.1, [](Task&, Arm& arm) { arm.listing.start_s = 1; }), 1);
   EXPECT_EQ(parts(0.1, [](Task&, Arm& arm) { arm.suite.layouts.clear(); }), 1);
   EXPECT_EQ(parts(0.1, [](Task& task, Arm&) { task.head_arm = nullptr; }), 1) << "nothing to compare";

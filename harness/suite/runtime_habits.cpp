@@ -31,6 +31,11 @@ double first_share(SuiteKind kind) {
   return habits == nullptr ? default_first_share : habits->first_share;
 }
 
+bool has_random_alignment(SuiteKind kind) {
+  const RuntimeHabits* habits = habits_of(kind);
+  return habits != nullptr && habits->has_random_alignment;
+}
+
 void let_spread(SuiteKind kind, Command& command) {
   const RuntimeHabits* habits = habits_of(kind);
   if (habits != nullptr && habits->let_spread) habits->let_spread(command);

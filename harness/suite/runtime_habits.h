@@ -20,11 +20,14 @@ struct RuntimeHabits {
   std::function<void(Command&)> let_spread = {};
   // The first pairs of a benchmark measure for this share of the usual time. It's 1 if shorter ones are useless.
   double first_share = default_first_share;
+  // Its linker can't put functions at a chosen offset, so a process for each offset would only shorten the batches.
+  bool has_random_alignment = false;
 };
 
 // Those of a kind; where it has none, nothing is asked for.
 double least_repetition_s(SuiteKind kind);
 double first_share(SuiteKind kind);
+bool has_random_alignment(SuiteKind kind);
 void let_spread(SuiteKind kind, Command& command);
 
 struct RuntimeHabitsRegistration {

@@ -24,7 +24,7 @@ namespace {
 // versions, 20 ms for each repetition left differences of 20 %, and 60 ms those of 4 % (Go 1.19).
 constexpr double least_s = 0.06;
 // That's three times as long as other tools get, so the first pairs take a smaller share of it.
-constexpr double first_pairs_share = 1.0 / 16;
+constexpr double first_pairs_share = 1.0 / 12;
 constexpr double overshoot = 1.2;  // Go aims at this multiple of -benchtime
 
 // Each part between slashes is matched by itself. Where two packages have the name, the reader puts theirs before it.
@@ -160,7 +160,8 @@ ADAPTER({.kind = SuiteKind::go,
 RUNTIME_HABITS({.kind = SuiteKind::go,
                 .least_repetition_s = least_s,
                 .let_spread = give_all_processors,
-                .first_share = first_pairs_share});
+                .first_share = first_pairs_share,
+                .has_random_alignment = true});
 
 }  // namespace
 }  // namespace harness::go_suite
