@@ -44,9 +44,7 @@ void Common::add_selection(App app) {
 }
 
 void Common::add_measuring(App app) {
-  app.add_option(
-      "--budget", budget,
-      "time limit for measuring, such as 90s or 5m; builds and the search for unchanged benchmarks come on top");
+  app.add_option("--budget", budget, "time limit for measuring, such as 90s or 5m; builds come on top");
   app.add_option("--limit", limit,
                  "kill a benchmark process after this long, such as 3m (default: 60s, or as in bench.toml)");
   app.add_option("--seed", seed, "seed for all random choices (default: random; it is stored)");

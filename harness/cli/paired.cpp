@@ -170,9 +170,7 @@ std::vector<Exit> compare_sides(const PairedOptions& options) {
   Progress progress(options.common.quiet);
   const auto store = store_to_fill(options.common);
   if (request.measuring.time_limit_s && request.base.kind == Source::Kind::ref) {
-    progress.say(fmt::format(
-        "note: --budget {} limits the measuring; builds and the search for unchanged benchmarks come on top",
-        options.common.budget));
+    progress.say(fmt::format("note: --budget {} limits the measuring; builds come on top", options.common.budget));
   }
   const Compared compared = Engine(*store, progress).compare(request);
   progress.clear();

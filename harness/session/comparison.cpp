@@ -137,8 +137,10 @@ Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen cho
       found.evidence.push_back(unmeasured(task, {VerdictKind::missing, "the part that has it did not report"}));
   }
   const std::size_t most_cores = request.measuring.cores.value_or(std::numeric_limits<std::size_t>::max());
+  const Deadline trials_start = tools.launcher.now();
   found.told.add(
       untouched.leave_out_unentered(tasks, tools, random, TimeLimit::for_entering_s(policy.budget_s), most_cores));
+  const auto budget_s = TimeLimit::after_entering_s(policy.budget_s, seconds_since(tools.launcher, trials_start));
   if (request.pair.empty() && shard.of == 1) {
     found.changed_files = account_for_changes(sides.base, sides.head, selected, tasks);
     // A benchmark that is new, or that a filter leaves out, may well run the other functions.
@@ -153,11 +155,11 @@ Found measure(const Comparing& with, const Shard& shard, bool counts, Chosen cho
                                        [&listener = tools.listener](const std::string& line) { listener.say(line); });
 
   found.told.add(check_layouts(tasks, chosen));  // like the builds, this comes before the time limit
-  const TimeLimit limit(policy.budget_s, tools.launcher);
+  const TimeLimit limit(budget_s, tools.launcher);
   Counted counted;
   if (counts) {
     const Effort effort;
-    const double limit_s = (timed ? counting_share : 1) * policy.budget_s.value_or(0);
+    const double limit_s = (timed ? counting_share : 1) * budget_s.value_or(0);
     counted = count_both({tools, session.id(), effort, random, limit_s, !tasks.empty()}, policy, sides,
                          request.measuring.lanes, chosen.selection);
   }

@@ -1,6 +1,7 @@
 #include "harness/session/time_limit.h"
 
 #include <algorithm>
+#include <cmath>
 #include <limits>
 
 namespace harness {
@@ -10,8 +11,14 @@ double TimeLimit::left_s() const {
 }
 
 double TimeLimit::for_entering_s(std::optional<double> set_s) {
-  constexpr double least_s = 120;
-  return set_s ? std::max(*set_s, least_s) : std::numeric_limits<double>::infinity();
+  constexpr double least_s = 15;
+  return set_s ? std::max(*set_s / 2, least_s) : std::numeric_limits<double>::infinity();
+}
+
+std::optional<double> TimeLimit::after_entering_s(std::optional<double> set_s, double spent_s) {
+  if (!set_s) return std::nullopt;
+  // Whole seconds keep the announced limit a round number if there were no trials.
+  return std::max(*set_s - std::floor(spent_s), *set_s / 2);
 }
 
 double TimeLimit::for_trials_s() const {

@@ -26,10 +26,11 @@ class TimeLimit {
  public:
   static constexpr double default_s = 300;
 
-  // The time for trials that show which benchmarks enter a changed function. They come before the limit begins.
-  // Measuring a benchmark takes ten times as long as such a trial, so there's time for hundreds of trials even if the
-  // limit is short.
+  // The time for trials that show which benchmarks enter a changed function. They get half of a limit, but
+  // some seconds even of a tiny one, because measuring a benchmark takes much longer than such a trial.
   static double for_entering_s(std::optional<double> set_s);
+  // The part of a limit that's left after those trials.
+  static std::optional<double> after_entering_s(std::optional<double> set_s, double spent_s);
 
   // Begins now. Where nobody `set` one, a comparison has the default, or what its plan needs.
   TimeLimit(std::optional<double> set_s, const Launcher& launcher)

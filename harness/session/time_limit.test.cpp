@@ -28,9 +28,16 @@ TEST(TimeLimit, GivesAPlanWhatItNeeds) {
 }
 
 TEST(TimeLimit, LetsCheapTrialsEndWhereItIsShort) {
-  EXPECT_EQ(TimeLimit::for_entering_s(10), 120);
-  EXPECT_EQ(TimeLimit::for_entering_s(600), 600);
+  EXPECT_EQ(TimeLimit::for_entering_s(10), 15);
+  EXPECT_EQ(TimeLimit::for_entering_s(600), 300);
   EXPECT_EQ(TimeLimit::for_entering_s({}), std::numeric_limits<double>::infinity());
+}
+
+TEST(TimeLimit, IncludesTheTrialsButKeepsHalfForMeasuring) {
+  EXPECT_EQ(TimeLimit::after_entering_s(90, 0.01), 90);
+  EXPECT_EQ(TimeLimit::after_entering_s(90, 30), 60);
+  EXPECT_EQ(TimeLimit::after_entering_s(10, 15), 5);
+  EXPECT_EQ(TimeLimit::after_entering_s({}, 30), std::nullopt);
 }
 
 TEST(TimeLimit, EndsWhenSomebodySaidSo) {
