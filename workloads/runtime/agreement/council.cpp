@@ -142,7 +142,7 @@ void Council::add_wanted(std::string_view text) {
   const auto entries = entries_of(text);
   if (!entries) return;
   for (const Entry& entry : *entries) {
-    if (wanted_.size() == wanted_max) return;
+    if (wanted_.size() >= wanted_max) return;
     if (!ids_.contains(id_of(entry)) && wanted_ids_.insert(entry.id).second) wanted_.push_back(entry);
   }
 }
