@@ -26,10 +26,11 @@ class TimeLimit {
  public:
   static constexpr double default_s = 300;
 
-  // Returns the time for the probes that show which benchmarks enter a changed function. They run before the limit
-  // begins. A probe takes a tenth as long as measuring, so there's time for hundreds of them even if the limit is
-  // short.
+  // Returns the time for the trials that show which benchmarks enter a changed function. They get half of the limit,
+  // but some seconds even of a tiny one, because measuring a benchmark takes much longer than its trial.
   static double for_entering_s(std::optional<double> set_s);
+  // The part of a limit that's left after those trials.
+  static std::optional<double> after_entering_s(std::optional<double> set_s, double spent_s);
 
   // Starts the clock. Without `set_s`, a comparison gets the default, or as much as its plan needs.
   TimeLimit(std::optional<double> set_s, const Launcher& launcher)

@@ -27,10 +27,17 @@ TEST(TimeLimit, GivesAPlanWhatItNeeds) {
   EXPECT_EQ(limit.for_pairs(9000, 0).longest_s, 1800) << "if a CI job has the time";
 }
 
-TEST(TimeLimit, LetsProbesFinishEvenIfItIsShort) {
-  EXPECT_EQ(TimeLimit::for_entering_s(10), 120);
-  EXPECT_EQ(TimeLimit::for_entering_s(600), 600);
+TEST(TimeLimit, GivesTrialsHalfOfItOrSomeSeconds) {
+  EXPECT_EQ(TimeLimit::for_entering_s(10), 15);
+  EXPECT_EQ(TimeLimit::for_entering_s(600), 300);
   EXPECT_EQ(TimeLimit::for_entering_s({}), std::numeric_limits<double>::infinity());
+}
+
+TEST(TimeLimit, IncludesTheTrialsButKeepsHalfForMeasuring) {
+  EXPECT_EQ(TimeLimit::after_entering_s(90, 0.01), 90);
+  EXPECT_EQ(TimeLimit::after_entering_s(90, 30), 60);
+  EXPECT_EQ(TimeLimit::after_entering_s(10, 15), 5);
+  EXPECT_EQ(TimeLimit::after_entering_s({}, 30), std::nullopt);
 }
 
 TEST(TimeLimit, KeepsAnExplicitLimit) {

@@ -31,6 +31,11 @@ double first_share(SuiteKind kind) {
   return traits == nullptr ? default_first_share : traits->first_share;
 }
 
+bool has_random_alignment(SuiteKind kind) {
+  const RuntimeHabits* habits = habits_of(kind);
+  return habits != nullptr && habits->has_random_alignment;
+}
+
 void let_spread(SuiteKind kind, Command& command) {
   const RuntimeHabits* traits = runtime_traits_of(kind);
   if (traits != nullptr && traits->let_spread) traits->let_spread(command);

@@ -24,7 +24,7 @@ namespace {
 // versions differed by 20 % with repetitions of 20 ms, and by 4 % with 60 ms (Go 1.19).
 constexpr double min_repetition_s = 0.06;
 // That's three times as long as other tools get, so the first pairs take a smaller fraction of it.
-constexpr double first_pairs_share = 1.0 / 16;
+constexpr double first_pairs_share = 1.0 / 12;
 constexpr double overshoot = 1.2;  // Go aims at this multiple of -benchtime
 
 // Go matches each part between slashes separately. The importer prefixes the package if a name occurs in several.
@@ -160,7 +160,8 @@ ADAPTER({.kind = SuiteKind::go,
 RUNTIME_HABITS({.kind = SuiteKind::go,
                 .least_repetition_s = min_repetition_s,
                 .let_spread = give_all_processors,
-                .first_share = first_pairs_share});
+                .first_share = first_pairs_share,
+                .has_random_alignment = true});
 
 }  // namespace
 }  // namespace harness::go_suite
