@@ -39,6 +39,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   wire::Bytes frame;
   writer.finish(frame, 0);
   const auto read_back = payloads_of(frame, frame.size());
-  if (read_back.size() != 1 || !std::equal(read_back[0].begin(), read_back[0].end(), sent.begin(), sent.end())) std::abort();
+  if (read_back.size() != 1 || !std::equal(read_back[0].begin(), read_back[0].end(), sent.begin(), sent.end()))
+    std::abort();
   return 0;
 }

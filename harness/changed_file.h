@@ -13,7 +13,7 @@ namespace harness {
 enum class FileCoverage {
   measured,        // The benchmarks touch it, and were measured.
   untraced,        // They may touch it, and were measured.
-  built,  // None touches it, but they use build output that differs, and were measured.
+  built,           // None touches it, but they use build output that differs, and were measured.
   same_functions,  // They load it, but run none of its changed code.
   unused           // None touches it, or runs built code that differs.
 };

@@ -11,7 +11,7 @@ namespace harness {
 namespace {
 
 struct BuiltVersions {
-  Sides sides;
+  VersionPair sides;
   std::optional<Release> release;
 };
 
@@ -20,8 +20,8 @@ BuiltVersions build_versions(const Request& request, Tools& tools) {
   const bool are_refs = request.base.kind == Source::Kind::ref && request.head.kind == Source::Kind::ref;
   if (!request.release.empty() && !are_refs)
     throw Error(Exit::usage, "a release is a ref: it goes with refs, not with builds or commands", Setting::release);
-  if (are_refs) doubt_by_build_here(request.measuring, "", tools);
-  Sides sides = sides_of(request, tools);
+  if (are_refs) warn_if_filter_matches_nothing(request.measuring, "", tools);
+  VersionPair sides = prepare_versions(request, tools);
   std::optional<Release> release = release_of(request, sides, tools);
   return {std::move(sides), std::move(release)};
 }
@@ -40,26 +40,27 @@ Engine::Engine(Store& store, Listener& listener)
 
 Engine::Engine(Store& store, Listener& listener, Launcher& launcher) : tools_{store, launcher, listener} {}
 
-Compared Engine::compare(const Request& request) { return compare(request, nullptr); }
-Compared Engine::compare(const Request& request, const PairRule& rule) { return compare(request, &rule); }
+ComparisonResult Engine::compare(const Request& request) { return compare(request, nullptr); }
+ComparisonResult Engine::compare(const Request& request, const StoppingRule& rule) { return compare(request, &rule); }
 
-Compared Engine::compare(const Request& request, const PairRule* rule) {
+ComparisonResult Engine::compare(const Request& request, const StoppingRule* rule) {
   const BuiltVersions versions = [&] {
     try {
       return harness::build_versions(request, tools_);
     } catch (const Error& error) {
-      keep_failure(tools_.store, {.kind = request.kind, .parent = {}, .base = {}, .head = {}}, error);
+      store_failed_gate(tools_.store, {.kind = request.kind, .parent = {}, .base = {}, .head = {}}, error);
       throw;
     }
   }();
   if (rule != nullptr) return harness::compare(request, versions.sides, tools_, *rule);
-  Within options;
-  if (versions.release) options.then = [&](Compared& result) { judge_since(*versions.release, tools_, result); };
+  ComparisonOptions options;
+  if (versions.release)
+    options.then = [&](ComparisonResult& result) { compare_with_release(*versions.release, tools_, result); };
   return harness::compare(request, versions.sides, tools_, options);
 }
 
-Ran Engine::run(const RunRequest& request) { return run_alone(request, tools_); }
-Profiled Engine::profile(const ProfileRequest& request) { return harness::profile(request, tools_); }
+RunResult Engine::run(const RunRequest& request) { return run_alone(request, tools_); }
+ProfileResult Engine::profile(const ProfileRequest& request) { return harness::profile(request, tools_); }
 Bisected Engine::bisect(const BisectRequest& request) { return harness::bisect(request, tools_); }
 Backfilled Engine::backfill(const BackfillRequest& request) { return harness::backfill(request, tools_); }
 

@@ -21,7 +21,7 @@
 
 namespace harness {
 
-struct PairRule;
+struct StoppingRule;
 
 // Saves its measurements in `store`, and reports progress to `listener`. Every call throws Error if it can't produce a
 // result.
@@ -33,22 +33,24 @@ class Engine {
   Engine(Store& store, Listener& listener, Launcher& launcher);
 
   // Finds out which benchmarks are slower, faster or the same.
-  Compared compare(const Request& request);
+  ComparisonResult compare(const Request& request);
   // Measures the same pairs, but judges them by a custom rule instead of the gate's (stopping_rule.h).
-  Compared compare(const Request& request, const PairRule& rule);
+  ComparisonResult compare(const Request& request, const StoppingRule& rule);
   // Measures how long each benchmark of this build takes.
-  Ran run(const RunRequest& request);
+  RunResult run(const RunRequest& request);
   // Finds the functions in which a benchmark spends its time.
-  Profiled profile(const ProfileRequest& request);
+  ProfileResult profile(const ProfileRequest& request);
   // Finds the commit that introduced a change.
   Bisected bisect(const BisectRequest& request);
   // Measures earlier commits to fill in the history.
   Backfilled backfill(const BackfillRequest& request);
 
  private:
-  Compared compare(const Request& request, const PairRule* rule);
+  ComparisonResult compare(const Request& request, const StoppingRule* rule);
   std::unique_ptr<Launcher> processes_;  // null if the caller supplied a launcher
   Tools tools_;
 };
 
 }  // namespace harness
+
+#include "compat/names/engine.h"

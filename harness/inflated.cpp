@@ -9,10 +9,11 @@
 
 namespace harness {
 
-Inflated inflate_onto(std::string& text, std::string_view& packed, Deflated kind, std::size_t most_bytes) {
+InflateStatus inflate_onto(std::string& text, std::string_view& packed, DeflateFormat kind, std::size_t most_bytes) {
   constexpr int with_gzip_header = MAX_WBITS + 16, without_header = -MAX_WBITS;
   z_stream stream{};
-  if (inflateInit2(&stream, kind == Deflated::gzip ? with_gzip_header : without_header) != Z_OK) throw std::bad_alloc();
+  if (inflateInit2(&stream, kind == DeflateFormat::gzip ? with_gzip_header : without_header) != Z_OK)
+    throw std::bad_alloc();
   const std::unique_ptr<z_stream, int (*)(z_stream*)> end(&stream, inflateEnd);
   std::array<char, 1 << 16> buffer;
   while (true) {
@@ -25,9 +26,9 @@ Inflated inflate_onto(std::string& text, std::string_view& packed, Deflated kind
     const int result = inflate(&stream, Z_NO_FLUSH);
     packed.remove_prefix(input_size - stream.avail_in);
     text.append(buffer.data(), buffer.size() - stream.avail_out);
-    if (text.size() > most_bytes) return Inflated::too_large;
-    if (result == Z_STREAM_END) return Inflated::whole;
-    if (result != Z_OK) return result == Z_BUF_ERROR ? Inflated::cut_short : Inflated::damaged;
+    if (text.size() > most_bytes) return InflateStatus::too_large;
+    if (result == Z_STREAM_END) return InflateStatus::whole;
+    if (result != Z_OK) return result == Z_BUF_ERROR ? InflateStatus::cut_short : InflateStatus::damaged;
   }
 }
 

@@ -7,11 +7,11 @@
 
 namespace harness {
 
-enum class Deflated { gzip, bare };
-enum class Inflated { whole, too_large, cut_short, damaged };
+enum class DeflateFormat { gzip, bare };
+enum class InflateStatus { whole, too_large, cut_short, damaged };
 
 // Unpacks the stream at the beginning of `packed`, removes it from there, and appends the result to `text`. Stops once
 // `text` has more than `most_bytes`.
-Inflated inflate_onto(std::string& text, std::string_view& packed, Deflated kind, std::size_t most_bytes);
+InflateStatus inflate_onto(std::string& text, std::string_view& packed, DeflateFormat kind, std::size_t most_bytes);
 
 }  // namespace harness

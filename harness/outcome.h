@@ -74,7 +74,7 @@ constexpr std::array<std::string_view, 11> words_of(Unmeasured) {
 struct Acceptance {
   std::string owner;
   std::string until = {};  // the last day, such as 2026-06-15
-  double limit = 0;  // the largest accepted slowdown, as a fraction
+  double limit = 0;        // the largest accepted slowdown, as a fraction
   std::string reason = {};
 
   bool empty() const { return owner.empty(); }  // nobody accepts it

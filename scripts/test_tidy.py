@@ -83,6 +83,12 @@ def test_layers(tmp_path, path, header, allowed):
     assert bool(tidy.layers(tree(tmp_path, {**ANY, path: include(header)}))) != allowed
 
 
+@pytest.mark.parametrize("path, rest, allowed", [("harness/gate/a.h", "", True), ("harness/gate/a.h", "int f();\n", False), ("harness/gate/b.h", "", False)])
+def test_only_the_last_line_of_a_header_includes_its_earlier_names(tmp_path, path, rest, allowed):
+    files = {**ANY, "compat/names/a.h": include("harness/gate/a.h"), path: include("compat/names/a.h") + rest}
+    assert bool(tidy.layers(tree(tmp_path, files))) != allowed
+
+
 def test_installed(tmp_path):
     files = ANY | {"harness/model.h": include("harness/gate/a.h"), "packaging/headers.txt": "# all\nharness/model.h\nkernels/isa/a.h\nharness/lost.h\n"}
     lost, included = tidy.installed(tree(tmp_path, files))

@@ -190,7 +190,10 @@ def layers(tree: Tree) -> list[str]:
     for path, number, header in tree.includes():
         if header in moved and header not in tree.text:
             problems.append(f"{path}:{number}: {header} is an old path; include {' or '.join(moved[header])}")
-        if within(header, "compat") and not within(path, "compat"):
+        if within(header, "compat/names"):
+            if f'#include "{path}"' not in tree.text.get(header, "") or number != len(tree.text[path].splitlines()):
+                problems.append(f"{path}:{number}: only the header whose earlier names are in {header} includes it, in its last line")
+        elif within(header, "compat") and not within(path, "compat"):
             problems.append(f"{path}:{number}: {header} is there for older programs; include what took its place")
         if header.split("/")[0] not in ("harness", "kernels", "workloads") or header not in tree.text:
             continue

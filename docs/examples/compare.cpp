@@ -12,9 +12,10 @@ int main(int argc, char** argv) {
   using harness::Source;
   try {
     const auto store = harness::open_sqlite("compare.db", harness::Access::write);
-    const harness::Compared compared = harness::Engine(*store).compare({.base = {Source::Kind::command, argv[1]},
-                                                                        .head = {Source::Kind::command, argv[2]},
-                                                                        .measuring = {.time_limit_s = 60}});
+    const harness::ComparisonResult compared =
+        harness::Engine(*store).compare({.base = {Source::Kind::command, argv[1]},
+                                         .head = {Source::Kind::command, argv[2]},
+                                         .measuring = {.time_limit_s = 60}});
     for (const harness::Verdict& v : compared.verdicts) {
       const std::string& verdict = v.verdict.text();  // slower, faster, same, unsure ...
       std::printf("%-8s %s\n", verdict.c_str(), v.series.benchmark.c_str());

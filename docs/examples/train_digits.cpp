@@ -105,8 +105,8 @@ class Network {
   kernels::Mlp net_;
 };
 
-void report_failure(const Ended& ended) {
-  if (ended.how != End::finished)
+void report_failure(const AgentExit& ended) {
+  if (ended.how != ExitReason::finished)
     std::cerr << "an agent of process " << getpid() << " has failed: " << ended.why << '\n';
 }
 

@@ -8,16 +8,16 @@ namespace budget {
 
 using namespace harness;
 
-std::string Reached::text() const {
+std::string TargetTally::text() const {
   return fmt::format("{} of {} {} reached", met, number_of(measured, "target"), measured == 1 ? "is" : "are");
 }
 
-std::string Reached::rest() const {
+std::string TargetTally::rest() const {
   if (missed_musts == 0) return "";
   return fmt::format(", {} {} not", number_of(missed_musts, "must-have"), missed_musts == 1 ? "is" : "are");
 }
 
-std::string Reached::open() const {
+std::string TargetTally::open() const {
   std::string text;
   if (unmeasured > 0)
     text = fmt::format("{} {} measured yet", number_of(unmeasured, "target"), unmeasured == 1 ? "isn't" : "aren't");
@@ -26,8 +26,8 @@ std::string Reached::open() const {
   return text + (text.empty() ? "" : ", and ") + others + " can't be measured here.";
 }
 
-std::optional<Reached> reached(const Scorecard& card) {
-  Reached tally;
+std::optional<TargetTally> reached(const Scorecard& card) {
+  TargetTally tally;
   bool has_benchmark_result = false;
   for (const BudgetResult& r : card.budgets) {
     const TargetStatus status = r.status;

@@ -9,9 +9,9 @@
 
 namespace budget {
 
-struct Reached {
+struct TargetTally {
   std::size_t met = 0, measured = 0;  // `measured` counts the targets that have a value
-  std::size_t missed_musts = 0;  // missed targets of tier 1
+  std::size_t missed_musts = 0;       // missed targets of tier 1
   std::size_t unmeasured = 0, unmeasurable = 0;
 
   std::string text() const;  // "47 of 71 targets are reached"
@@ -20,6 +20,6 @@ struct Reached {
 };
 
 // Returns nothing if no benchmark has measured any target, because the results then belong to another project.
-std::optional<Reached> reached(const harness::Scorecard& card);
+std::optional<TargetTally> reached(const harness::Scorecard& card);
 
 }  // namespace budget

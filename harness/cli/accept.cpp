@@ -123,7 +123,7 @@ Exit accept(const Options& o) {
                        {"limit", entry.limit},
                        {"until", date_text(entry.until)}});
     summary += fmt::format("{} may be up to {:g} % slower until {}; owner: {}\n", visible(benchmark), 100 * entry.limit,
-                        date_text(entry.until), visible(entry.owner));
+                           date_text(entry.until), visible(entry.owner));
   }
   // Validates the whole file, because an earlier mistake in it would fail the next gate.
   parse_acknowledgements(text, path);

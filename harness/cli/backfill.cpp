@@ -72,7 +72,7 @@ Exit backfill(BackfillOptions options) {
   options.request.metrics = parse_metrics(options.metrics, "--metrics: ");
   options.request.measuring = options.common.measuring();
   Progress progress(options.common.quiet);
-  const auto store = store_to_fill(options.common);
+  const auto store = open_store_for_writing(options.common);
   const Backfilled filled = filled_in(options.request, *store, progress);
   progress.clear();
   options.common.json

@@ -53,7 +53,7 @@ void take_regression(BisectOptions& options, Store& store) {
 void remember(Store& store, const Bisected& found) {
   if (found.ends.verdict->verdict != VerdictKind::slower) return;
   const std::int64_t session = found.against_parent ? found.against_parent->session : found.ends.session;
-  keep_cause(store, found.ends.verdict->series, found.line[found.last], session, find_project("."));
+  record_cause(store, found.ends.verdict->series, found.line[found.last], session, find_project("."));
 }
 
 void refuse_mistakes(const BisectOptions& o) {
@@ -82,7 +82,7 @@ Exit bisect(BisectOptions options) {
   if (!options.tolerance.empty()) options.request.tolerance = parse_share(options.tolerance, "--tolerance");
   options.common.measuring();  // refuses mistakes before the store is opened
   Progress progress(options.common.quiet);
-  const auto store = store_to_fill(options.common);
+  const auto store = open_store_for_writing(options.common);
   if (options.regression != 0) take_regression(options, *store);
   options.request.measuring = options.common.measuring();
   const Bisected found = Engine(*store, progress).bisect(options.request);

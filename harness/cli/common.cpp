@@ -66,7 +66,7 @@ void Common::add_kind(App app) {
                  "out'; the processes then run one after the other");
 }
 
-harness::Measuring Common::measuring() const {
+harness::MeasurementOptions Common::measuring() const {
   if (!better.empty() && kind != harness::text_of(harness::SuiteKind::metric))
     throw harness::Error(harness::Exit::usage,
                          "--better needs --kind metric. For a suite of bench.toml, write better = \"less\" or "
@@ -80,7 +80,7 @@ harness::Measuring Common::measuring() const {
           .launch_limit_s = seconds(limit, "--limit"),
           .seed = seed,
           .suite_kind = harness::Word<harness::SuiteKind>(kind),
-          .numbers = {.all = harness::numbers_of(better)},
+          .numbers = {.all = harness::parse_number_directions(better)},
           .prepare = prepare};
 }
 
@@ -101,7 +101,7 @@ const std::string& from_environment() {
 
 std::string store_name(const Common& common) {
   const std::string& named = common.db.empty() ? from_environment() : common.db;
-  harness::refuse_near_address(named);
+  harness::reject_mistyped_address(named);
   if (!named.empty()) return named;
   const std::string project = harness::find_project(".");
   return project.empty() ? "swarmperf.db" : project + "/swarmperf.db";
@@ -109,7 +109,7 @@ std::string store_name(const Common& common) {
 
 std::string store_path(const Common& common) {
   const std::string name = store_name(common);
-  return harness::is_shared(name) ? copy_of_server(name) : name;
+  return harness::is_shared(name) ? local_copy_path(name) : name;
 }
 
 std::string shared_journal(const Common& common) {
@@ -125,9 +125,9 @@ std::string path_to_show(const Common& common) {
   return std::filesystem::exists(journal) ? journal : own;
 }
 
-std::string path_to_begin(const Common& common) {
+std::string store_path_allowing_empty(const Common& common) {
   const std::string name = store_name(common);
-  return harness::is_shared(name) ? copy_of_server(name, true) : name;
+  return harness::is_shared(name) ? local_copy_path(name, true) : name;
 }
 
 }  // namespace cli

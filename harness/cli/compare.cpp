@@ -117,9 +117,9 @@ nlohmann::json json_of(const ComparedRuns& c) {
 }
 
 // One file whose rounds pair base and head is judged as gate judges its pairs.
-Compared judge_pairs(StoredRun run, const Filter& filter, const gate::Tolerance& tolerance) {
-  const std::vector<Finding> converted = to_old_work(run.launches);
-  Compared compared = judge_recorded(run.launches, run.label, filter, tolerance);
+ComparisonResult judge_pairs(StoredRun run, const Filter& filter, const gate::Tolerance& tolerance) {
+  const std::vector<Finding> converted = normalise_to_base_work(run.launches);
+  ComparisonResult compared = judge_recorded(run.launches, run.label, filter, tolerance);
   std::vector<Finding> findings = {notices::others_pairs("")};
   findings.insert(findings.end(), run.findings.begin(), run.findings.end());
   findings.insert(findings.end(), converted.begin(), converted.end());
@@ -127,7 +127,7 @@ Compared judge_pairs(StoredRun run, const Filter& filter, const gate::Tolerance&
   return compared;
 }
 
-Exit print_pairs(const Compared& compared, bool as_json) {
+Exit print_pairs(const ComparisonResult& compared, bool as_json) {
   if (!as_json) {
     fmt::print("{}", screens::as_text(compared));
     return compared.exits.front();
@@ -143,7 +143,7 @@ Exit print_pairs(const Compared& compared, bool as_json) {
 StoredRun find_side(const std::string& db, const std::vector<std::string>& names) {
   std::vector<StoredRun> runs;
   for (const std::string& name : names) runs.push_back(find_run(db, name));
-  return joined(std::move(runs));
+  return merge_runs(std::move(runs));
 }
 
 struct VersionsFound {
@@ -190,14 +190,14 @@ std::optional<Exit> compare_commits(const std::string& db, const std::string& ba
   const auto store = open_sqlite(db, Access::read);
   const auto commits = two_commits(store->sessions(), base, head);
   if (!commits) return std::nullopt;
-  const std::vector<OnMachines> machines = on_machines(*store, *commits, filter, tolerance);
+  const std::vector<ResultsByMachine> machines = compare_on_each_machine(*store, *commits, filter, tolerance);
   if (machines.empty()) return std::nullopt;
   ComparedRuns c;
   c.base.commit = commits->base;
   c.head.commit = commits->head;
   c.base.label = short_commit(commits->base);
   c.head.label = short_commit(commits->head);
-  auto runs = runs_on_one(*store, *commits);
+  auto runs = runs_on_same_machine(*store, *commits);
   const bool has_runs = runs.has_value();
   if (has_runs) c = compare_runs(std::move(runs->first), std::move(runs->second), filter, tolerance, 1, metrics);
   if (as_json) {
@@ -211,7 +211,7 @@ std::optional<Exit> compare_commits(const std::string& db, const std::string& ba
   } else {
     fmt::print("base   {}\nhead   {}\n", c.base.label, c.head.label);
   }
-  if (!has_runs || are_several(machines)) fmt::print("\n{}", screens::machines_as_text(machines));
+  if (!has_runs || has_several_machines(machines)) fmt::print("\n{}", screens::machines_as_text(machines));
   return Exit::ok;
 }
 
@@ -255,7 +255,7 @@ VERB("compare", "Compare two stored runs or result files", [](App app) {
       found.names.insert(found.names.end(), options->more.begin(), options->more.end());
       for (const std::string& name : found.names) {
         StoredRun base = find_run(db, options->base), head = find_run(db, name);
-        pair_only_ones(base, head);
+        match_single_benchmarks(base, head);
         found.compared.push_back(
             compare_runs(std::move(base), std::move(head), filter, limit, found.names.size(), metrics));
       }
@@ -285,7 +285,7 @@ VERB("compare", "Compare two stored runs or result files", [](App app) {
     } else {
       sides = {std::move(base), several ? find_side(db, options->heads) : find_run(db, options->head)};
       if (options->pair.empty()) {
-        pair_only_ones(sides.first, sides.second);
+        match_single_benchmarks(sides.first, sides.second);
       } else {
         sides = two_benchmarks(sides.first, sides.second, options->pair);
       }

@@ -43,7 +43,7 @@ double age_s(const std::string& text) {
 }
 
 Exit merge_all(const Options& options) {
-  const std::string into = path_to_begin(options.common);
+  const std::string into = store_path_allowing_empty(options.common);
   nlohmann::json out = nlohmann::json::array();
   bool conflict = false;
   for (const std::string& from : options.from) {
@@ -103,26 +103,26 @@ struct Copied {
   bool json = false;
 };
 
-Moved copy(const std::string& from, const std::string& to) {
-  stop_by_signals();
-  for (const std::string& db : {from, to}) refuse_near_address(db);
+TransferResult copy(const std::string& from, const std::string& to) {
+  make_transfers_interruptible();
+  for (const std::string& db : {from, to}) reject_mistyped_address(db);
   if (!is_shared(from) && !std::filesystem::exists(from))
     throw Error(Exit::store, fmt::format("database {}: not found", from));
   if (is_shared(from) && is_shared(to)) {
     const TemporaryFolder between;
-    download(from, between.path + "/results.db", FileIs::other);
-    return upload(to, between.path + "/results.db", FileIs::other);
+    download(from, between.path + "/results.db", FileRole::other);
+    return upload(to, between.path + "/results.db", FileRole::other);
   }
-  if (is_shared(from)) return download(from, to, FileIs::other);
-  if (is_shared(to)) return upload(to, from, FileIs::other);
+  if (is_shared(from)) return download(from, to, FileRole::other);
+  if (is_shared(to)) return upload(to, from, FileRole::other);
   const Merged merged = merge(to, from);
   return {merged.sessions, merged.launches};
 }
 
 // Fails if the copy differs.
 Exit copy_database(const Copied& options) {
-  const Moved moved = copy(options.from, options.to);
-  tell_refused(moved);
+  const TransferResult moved = copy(options.from, options.to);
+  warn_about_refusals(moved);
   const std::vector<std::string> differing = differences(options.from, options.to);
   const std::string from = masked(options.from), to = masked(options.to);
   if (options.json) {
@@ -150,12 +150,13 @@ Exit push_results(const Common& common, std::int64_t left_out) {
         fmt::format("{} is a file; to send it to a server: swarmperf db copy {} postgresql://USER@HOST/DATABASE",
                     address, address));
   }
-  stop_by_signals();
-  if (left_out != 0) leave_out(copy_of_server(address, true), left_out);
-  const Moved moved = send_results_to(address);
+  make_transfers_interruptible();
+  if (left_out != 0) leave_out(local_copy_path(address, true), left_out);
+  const TransferResult moved = send_results_to(address);
   if (common.json) {
     nlohmann::json refused = nlohmann::json::array();
-    for (const Moved::Refusal& one : moved.refused) refused.push_back({{"what", one.what}, {"why", masked(one.why)}});
+    for (const TransferResult::Refusal& one : moved.refused)
+      refused.push_back({{"what", one.what}, {"why", masked(one.why)}});
     fmt::print(
         "{}",
         json_text({{"schema", 1}, {"sessions", moved.sessions}, {"launches", moved.launches}, {"refused", refused}}));

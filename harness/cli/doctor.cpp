@@ -79,7 +79,7 @@ std::vector<Check> checks(const Machine& machine) {
   const std::string no_counts = counting_obstacle();
   out.push_back({no_counts.empty(), "N035", "counts",
                  no_counts.empty() ? "valgrind can count instructions and allocations" : no_counts});
-  const std::string figures = figure_maker();
+  const std::string figures = figure_python_version();
   out.push_back({!figures.empty(), "N031", "figures",
                  figures.empty()
                      ? "no Python with matplotlib, which report --figures needs: apt-get install python3-matplotlib"

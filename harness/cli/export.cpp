@@ -104,7 +104,7 @@ class Reader {
  private:
   void carry_code(std::optional<Build>& build) {
     if (with_code_ && build && carrying_.insert(build->key).second)
-      put_code(build->details, code_history(store_.history()).code_of(build->key));
+      embed_code_hashes(build->details, code_history(store_.history()).code_of(build->key));
   }
 
   Store& store_;
@@ -139,7 +139,7 @@ Exit export_sessions(const Options& options) {
   const auto store = open_sqlite(store_path(options.common), Access::read);
   Reader reader(*store, store->sessions(), options.format == "json");
   const std::vector<Session> wanted = chosen(reader.sessions(), options);
-  std::optional<WrittenFile> file;
+  std::optional<FileWriter> file;
   if (!options.out.empty()) file.emplace(options.out);
   const auto put = [&](const std::string& text) { file ? file->add(text) : fmt::print("{}", text); };
   if (format->pieces) {

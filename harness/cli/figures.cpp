@@ -49,7 +49,7 @@ std::string find_figure_script() {
 
 }  // namespace
 
-std::string figure_maker() {
+std::string figure_python_version() {
   const Python found = find_python();
   return found.path.empty() ? "" : found.path + ": " + found.versions;
 }

@@ -10,6 +10,6 @@ namespace cli {
 void draw_figures(const nlohmann::json& facts, const std::string& folder);
 
 // Describes the Python that draws them, for `doctor`: "python3: matplotlib 3.6.3", or "" if there is none.
-std::string figure_maker();
+std::string figure_python_version();
 
 }  // namespace cli

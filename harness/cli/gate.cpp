@@ -38,8 +38,8 @@ Exit measure_part(const PairedOptions& options, const Parts& parts) {
   if (options.resume) throw Error(Exit::usage, "--shard always measures its whole part again; leave out --resume");
   const Request request = options.request();
   Progress progress(options.common.quiet);
-  const auto store = store_to_fill(options.common);
-  const Compared compared = measure_shard(request, shard, *store, progress);
+  const auto store = open_store_for_writing(options.common);
+  const ComparisonResult compared = measure_shard(request, shard, *store, progress);
   progress.clear();
   const auto is_ours = [](const Verdict& v) { return v.verdict != VerdictKind::missing; };
   const auto ours = std::count_if(compared.verdicts.begin(), compared.verdicts.end(), is_ours);
@@ -67,8 +67,8 @@ Exit join_parts(const PairedOptions& options, const Parts& parts) {
       throw Error(Exit::usage, fmt::format("--head: there is no commit '{}'", options.head.text));
     commit = named.id;
   }
-  const auto store = store_to_fill(options.common);
-  const Compared compared = [&] {
+  const auto store = open_store_for_writing(options.common);
+  const ComparisonResult compared = [&] {
     try {
       return join_shards(*store, commit, options.strict);
     } catch (const Error& error) {

@@ -96,7 +96,7 @@ Measured measured_by(const std::string& label, const std::string& commit, const 
 void rename_benchmarks(Record& record, const KnownNames& known) {
   Packages packages = packages_of(*record.session.head);
   known.rename(record.launches, packages);
-  if (!packages.empty()) keep_packages(*record.session.head, packages);
+  if (!packages.empty()) store_packages(*record.session.head, packages);
 }
 
 // What a foreign file does not say, and a session has to have.
@@ -156,12 +156,12 @@ void merge(Record& into, Record more) {
   rename_benchmarks(more, known);
   Packages packages = packages_of(*into.session.head);
   packages.merge(packages_of(*more.session.head));
-  keep_packages(*into.session.head, packages);
+  store_packages(*into.session.head, packages);
   add_launches(into.launches, std::move(more.launches));
   std::move(more.findings.begin(), more.findings.end(), std::back_inserter(into.findings));
   const std::string &was = into.session.machine.machine_class, &is = more.session.machine.machine_class;
   if (was != is) into.findings.push_back(notices::two_machines("", was, is));
-  for (const OtherCondition& one : other_conditions(into.session.machine.details, more.session.machine.details))
+  for (const ConditionDifference& one : other_conditions(into.session.machine.details, more.session.machine.details))
     into.findings.push_back(notices::mixed_conditions("", one.what, one.base, one.head));
 }
 
@@ -190,7 +190,7 @@ std::vector<Record> read_all(const Options& options) {
       throw Error(Exit::usage, fmt::format("cannot read {}: {}; nothing was imported", file, error.what()));
     }
   }
-  name_as_stored(path_to_begin(options.common), records);
+  name_as_stored(store_path_allowing_empty(options.common), records);
   for (std::size_t i = 0; i < records.size(); ++i) complete(records[i], paths[i], measured);
   if (records.size() > 1 && !(options.label + options.commit).empty())
     throw Error(Exit::usage,
@@ -218,7 +218,7 @@ std::vector<Finding> findings_of(const std::vector<Record>& records) {
 
 Exit import_files(const Options& options) {
   const std::vector<Record> records = read_all(options);
-  const std::string db = path_to_fill(options.common);
+  const std::string db = writable_store_path(options.common);
   const std::vector<BulkAdded> added = add_records(db, records);
   std::size_t fresh = 0, launches = 0, values = 0, failed = 0;
   for (std::size_t i = 0; i < added.size(); ++i) {

@@ -133,12 +133,14 @@ Recipe recipe_of(const Options& options) {
   // Otherwise, bench.toml has other commands than those that init tries.
   if (options.build.empty() && !options.only_ci)
     search.build_shared = [&](const auto& commands, const auto& products) { return shared.run(commands, products); };
-  Recipe recipe = options.suite.empty() ? recipe_here(search) : recipe_with(options.suite, options.build, search);
+  Recipe recipe =
+      options.suite.empty() ? recipe_here(search) : recipe_for_command(options.suite, options.build, search);
   if (!options.suite.empty() && recipe.suites.size() == 1) keep_name(recipe.suites[0], options.suite);
   if (!options.build.empty()) recipe.commands = options.build;
   if (recipe.problem().empty()) shared.keep_for(recipe.commands);
   recipe.artefacts = options.artefacts;
-  if (!options.only_ci && recipe.problem().empty()) recipe.tests = own_tests(options.cmake_arguments, search.say);
+  if (!options.only_ci && recipe.problem().empty())
+    recipe.tests = find_project_tests(options.cmake_arguments, search.say);
   return recipe;
 }
 
@@ -191,8 +193,9 @@ void write_job(Ci ci, const JobFile& file, const Here& place, const Origin& orig
   const fs::path path = fs::path(place.root) / file.path;
   std::error_code in_the_way;  // then the file cannot be written either
   fs::create_directories(path.parent_path(), in_the_way);
-  const std::string others = ci == Ci::gitlab && file.path != ".gitlab-ci.yml" ? with_included(place.root) : "";
-  write_file(path, job_text(ci, {file.name, place.inside, origin.release, recipe.preparation, stage_of_one_more(others),
+  const std::string others =
+      ci == Ci::gitlab && file.path != ".gitlab-ci.yml" ? gitlab_config_with_includes(place.root) : "";
+  write_file(path, job_text(ci, {file.name, place.inside, origin.release, recipe.preparation, stage_for_new_job(others),
                                  origin.sources}));
   const auto shown = [&](const std::string& name) {
     return place.inside.empty() ? name : (fs::path(place.root) / name).lexically_relative(fs::current_path()).string();
@@ -208,12 +211,12 @@ void write_job(Ci ci, const JobFile& file, const Here& place, const Origin& orig
     } else if (more != text) {
       written.remarks.push_back(shown(".gitlab-ci.yml") + ": includes " + file.path + " now");
     }
-    if (parts_pipelines(others)) {
+    if (would_split_pipeline(others)) {
       written.remarks.push_back(fmt::format(
           "the performance job has a pipeline of its own, without your other jobs. GitLab looks only at that "
           "one before it merges, even if your tests failed in the other. To run all jobs in one pipeline, "
           "add to .gitlab-ci.yml:\n\n{}",
-          one_pipeline));
+          single_pipeline_rules));
     }
   }
   if (origin.release.archive.empty()) {

@@ -24,7 +24,7 @@ using namespace harness;
 
 Exit list_verb(const Common& common, const std::string& command) {
   ProcessLauncher launcher;
-  std::vector<Unlisted> unlisted;
+  std::vector<UnlistedSuite> unlisted;
   const auto arms = arms_of(launcher, suites_here(command, common.measuring()), common.lanes, &unlisted);
   const std::vector<Finding> findings = findings_of(unlisted, "");
   const Exit exit = findings.empty() ? Exit::ok : Exit::benchmark;

@@ -69,13 +69,13 @@ std::string next_step(const std::vector<Session>& sessions, Store& store) {
     return s.base && s.head && (s.kind == SessionKind::gate || s.kind == SessionKind::ab);
   });
   if (newest == sessions.rend()) return "";
-  const Compared compared{.session = *newest,
-                          .base = *newest->base,
-                          .head = *newest->head,
-                          .verdicts = store.verdicts(newest->id),
-                          .findings = {},
-                          .doubts = {},
-                          .exits = {}};
+  const ComparisonResult compared{.session = *newest,
+                                  .base = *newest->base,
+                                  .head = *newest->head,
+                                  .verdicts = store.verdicts(newest->id),
+                                  .findings = {},
+                                  .doubts = {},
+                                  .exits = {}};
   const std::vector<screens::NextStep> steps = screens::next_steps(compared, compared.verdicts, true);
   return steps.empty() ? "" : fmt::format("\n{}: {}\n", steps[0].title, steps[0].command);
 }

@@ -224,7 +224,7 @@ VerbRegistration::VerbRegistration(const std::string& names, std::string help,
 int main(int argc, char** argv) {
   cli::report_lack_of_memory_on_terminate();
   harness::watch_interrupts();
-  harness::Busy::say = [](const std::string& text) { cli::fail(harness::Exit::ok, text); };
+  harness::BusyHandler::say = [](const std::string& text) { cli::fail(harness::Exit::ok, text); };
   harness::allowed_cores();  // as given to us, before the harness leaves one of them
   int code = 0;
   try {

@@ -153,8 +153,8 @@ Exit compare_versions(const std::vector<PairedOptions>& versions, const std::vec
   }
   const Common& common = versions[0].common;
   Progress progress(common.quiet);
-  const auto store = store_to_fill(common);
-  std::vector<Compared> compared;
+  const auto store = open_store_for_writing(common);
+  std::vector<ComparisonResult> compared;
   for (std::size_t i = 0; i < requests.size(); ++i) {
     progress.say(fmt::format("version  {} ({} of {})", visible(names[i]), i + 1, requests.size()));
     compared.push_back(Engine(*store, progress).compare(requests[i]));
@@ -168,11 +168,11 @@ Exit compare_versions(const std::vector<PairedOptions>& versions, const std::vec
 std::vector<Exit> compare_sides(const PairedOptions& options) {
   const Request request = options.request();
   Progress progress(options.common.quiet);
-  const auto store = store_to_fill(options.common);
+  const auto store = open_store_for_writing(options.common);
   if (request.measuring.time_limit_s && request.base.kind == Source::Kind::ref) {
     progress.say(fmt::format("note: --budget {} limits the measuring; builds come on top", options.common.budget));
   }
-  const Compared compared = Engine(*store, progress).compare(request);
+  const ComparisonResult compared = Engine(*store, progress).compare(request);
   progress.clear();
   options.files.write(compared);
   if (options.explain && !options.common.json) fmt::print("{}", screens::changed_files_text(compared.changed_files));

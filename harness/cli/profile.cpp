@@ -31,8 +31,8 @@ Exit profile(ProfileOptions options) {
   request.measuring = common.measuring();
   if (compares) request.sides = options.sides.request();
   Progress progress(common.quiet);
-  const auto store = store_to_fill(common);
-  const Profiled profiled = Engine(*store, progress).profile(request);
+  const auto store = open_store_for_writing(common);
+  const ProfileResult profiled = Engine(*store, progress).profile(request);
   progress.clear();
   fmt::print("{}", common.json ? screens::as_json(profiled) : screens::as_text(profiled));
   return Exit::ok;

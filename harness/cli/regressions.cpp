@@ -66,9 +66,9 @@ class Present {
   }
 
  private:
-  std::optional<trend::Today> of(const Regression& r) const {
+  std::optional<trend::RemainingSlowdown> of(const Regression& r) const {
     const auto found = changes_.find(r.series);
-    return found == changes_.end() ? std::nullopt : trend::today(r, found->second);
+    return found == changes_.end() ? std::nullopt : trend::remaining_slowdown(r, found->second);
   }
 
   std::map<std::int64_t, std::vector<ChangePoint>> changes_;

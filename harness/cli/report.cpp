@@ -109,7 +109,7 @@ VERB("report", "Write an HTML report that opens offline", [](App app) {
   options->common.add_store(app);
   app.add_flag("--json", options->common.json, "print the path of the report as JSON");
   return [options] {
-    page::write_for_pages();
+    page::force_utf8_locale();
     return report(*options);
   };
 });

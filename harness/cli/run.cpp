@@ -28,17 +28,17 @@ struct RunOptions {
   bool all = false;
 };
 
-bool is_failure(const Failed& f) { return !f.skipped; }
+bool is_failure(const BenchmarkFailure& f) { return !f.skipped; }
 
 // A suite may skip what this machine cannot run, as for gate; a run of nothing else has measured nothing.
-Exit exit_of(const Ran& result) {
+Exit exit_of(const RunResult& result) {
   const bool fails = std::any_of(result.failures.begin(), result.failures.end(), is_failure);
   const bool is_empty = !result.failures.empty() && result.summaries.empty();
   return fails || is_empty ? Exit::benchmark : Exit::ok;
 }
 
 // Results are worth more than what they are held against: a mistake in a target costs nobody his run.
-RunContext held_against(const Ran& ran, const RunRequest& request, Store& store) {
+RunContext held_against(const RunResult& ran, const RunRequest& request, Store& store) {
   try {
     RunContext context = context_of(ran.session, store, find_project("."));
     const bool is_whole = request.suite.empty() && request.measuring.filter.patterns().empty();
@@ -51,12 +51,12 @@ RunContext held_against(const Ran& ran, const RunRequest& request, Store& store)
   }
 }
 
-void print_json(const Ran& result, const RunContext& context) {
+void print_json(const RunResult& result, const RunContext& context) {
   nlohmann::json out = json_head(result.session.machine);
   out["session"] = {{"id", result.session.id}, {"uuid", result.session.uuid}, {"seed", result.session.seed}};
   out["results"] = summary_json(result.summaries);
   out["failures"] = nlohmann::json::array();
-  for (const Failed& f : result.failures) {
+  for (const BenchmarkFailure& f : result.failures) {
     out["failures"].push_back(
         {{"benchmark", f.benchmark}, {"impl", f.impl}, {"lane", f.lane}, {"why", f.why}, {"skipped", f.skipped}});
   }
@@ -74,8 +74,8 @@ Exit run_verb(RunOptions options) {
     throw Error(Exit::usage, "--gaps measures time only; leave out --metrics");
   request.measuring = options.common.measuring();
   Progress progress(options.common.quiet);
-  const auto store = store_to_fill(options.common);
-  const Ran ran = Engine(*store, progress).run(request);
+  const auto store = open_store_for_writing(options.common);
+  const RunResult ran = Engine(*store, progress).run(request);
   progress.clear();
   const RunContext context = held_against(ran, request, *store);
   options.common.json ? print_json(ran, context) : fmt::print("{}", run_text(ran, context, options.all));

@@ -75,12 +75,12 @@ class PageCache {
 
   live::Resource render(const std::string& address) const {
     const auto store = open_sqlite(db_, Access::read);
-    page::Wanted wanted{
+    page::ReportOptions wanted{
         .repository = options_.common.repository, .project = find_project("."), .journal = journal_, .is_served = true};
     const std::size_t between = address.find("..");
     if (between == std::string::npos) {
       wanted.session = address;
-      if (!address.empty() && !page::session_called(store->sessions(), address))
+      if (!address.empty() && !page::session_by_name(store->sessions(), address))
         return {"text/plain", fmt::format("no session is called {}\n", address), "404 Not Found"};
       return {"text/html", page::as_html(page::facts(*store, wanted))};
     }
@@ -126,7 +126,7 @@ VERB("serve", "Show the report of the newest results to browsers", [](App app) {
   options->common.add_repository(app);
   options->common.add_store(app);
   return [options] {
-    page::write_for_pages();
+    page::force_utf8_locale();
     return serve(*options);
   };
 });

@@ -41,10 +41,10 @@ void warn(const std::string& text) {
 void fetch(const std::string& address, bool allow_empty) {
   LocalCopy& copy = copies().at(address);
   try {
-    download(address, copy.path, FileIs::copy);
+    download(address, copy.path, FileRole::copy);
     copy.problem.clear();
   } catch (const Error& error) {
-    if (error.exit != Exit::store && dynamic_cast<const Refused*>(&error) == nullptr) throw;
+    if (error.exit != Exit::store && dynamic_cast<const DataRejected*>(&error) == nullptr) throw;
     // An unreadable history must not be mistaken for an empty one.
     if (!allow_empty && (!std::filesystem::exists(copy.path) || !has_sessions(copy.path))) throw;
     if (copy.problem == error.what()) return;
@@ -67,8 +67,8 @@ std::vector<std::string> sample_commits(Store& store) {
 
 }  // namespace
 
-std::string path_to_fill(const Common& common) {
-  std::string path = path_to_begin(common);
+std::string writable_store_path(const Common& common) {
+  std::string path = store_path_allowing_empty(common);
   const std::string name = store_name(common);
   if (!is_shared(name) || !std::filesystem::exists(path)) return path;
   if (knows_any(find_project("."), sample_commits(*open_sqlite(path, Access::read)))) return path;
@@ -79,12 +79,14 @@ std::string path_to_fill(const Common& common) {
               Setting::store);
 }
 
-std::unique_ptr<Store> store_to_fill(const Common& common) { return open_sqlite(path_to_fill(common), Access::write); }
+std::unique_ptr<Store> open_store_for_writing(const Common& common) {
+  return open_sqlite(writable_store_path(common), Access::write);
+}
 
-void stop_by_signals() { Server::each_step = throw_if_interrupted; }
+void make_transfers_interruptible() { Server::each_step = throw_if_interrupted; }
 
-std::string copy_of_server(const std::string& address, bool allow_empty) {
-  stop_by_signals();
+std::string local_copy_path(const std::string& address, bool allow_empty) {
+  make_transfers_interruptible();
   if (const auto used = copies().find(address); used != copies().end()) return used->second.path;
   check_address(address);
   // Programs that are built and measured see neither the server's address nor its password.
@@ -107,16 +109,16 @@ std::string copy_of_server(const std::string& address, bool allow_empty) {
 
 void refresh_copy(const std::string& address) { fetch(address, true); }
 
-Moved send_results_to(const std::string& address) {
-  const std::string path = copy_of_server(address);
+TransferResult send_results_to(const std::string& address) {
+  const std::string path = local_copy_path(address);
   copies().erase(address);
-  Moved moved = upload(address, path, FileIs::copy);
-  tell_refused(moved, address);
+  TransferResult moved = upload(address, path, FileRole::copy);
+  warn_about_refusals(moved, address);
   return moved;
 }
 
-void tell_refused(const Moved& moved, const std::string& address) {
-  for (const Moved::Refusal& refusal : moved.refused) {
+void warn_about_refusals(const TransferResult& moved, const std::string& address) {
+  for (const TransferResult::Refusal& refusal : moved.refused) {
     std::string text = fmt::format("the server refuses {}: {}. All others were sent", refusal.what, refusal.why);
     if (!address.empty()) text += "; this one stays on this machine, and every command tries again";
     if (!address.empty() && refusal.session != 0) {
@@ -133,7 +135,7 @@ void send_results() {
     if (!std::filesystem::exists(copy.path)) continue;
     std::fflush(stdout);  // print the verdict before any warning about the upload
     try {
-      tell_refused(upload(address, copy.path, FileIs::copy), address);
+      warn_about_refusals(upload(address, copy.path, FileRole::copy), address);
     } catch (const std::exception& error) {
       warn(fmt::format("{}the results are kept on this machine, and the next command sends them. To do it at once: {}",
                        copy.problem == error.what() ? "" : error.what() + std::string("; "),

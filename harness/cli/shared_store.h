@@ -16,25 +16,25 @@ struct Common;
 std::string store_name(const Common& common);
 
 // Opens the store for this project's measurements. Throws Error(usage) if a server has another project's results.
-std::unique_ptr<harness::Store> store_to_fill(const Common& common);
-std::string path_to_fill(const Common& common);
+std::unique_ptr<harness::Store> open_store_for_writing(const Common& common);
+std::string writable_store_path(const Common& common);
 // Like store_path(), for a command that writes: it may start an empty copy while the server is unreachable.
-std::string path_to_begin(const Common& common);
+std::string store_path_allowing_empty(const Common& common);
 
 // Makes Ctrl-C interrupt transfers to and from a server.
-void stop_by_signals();
+void make_transfers_interruptible();
 
 // Returns the path of the local copy, which is updated once per command. If the server is unreachable, this warns and
 // keeps the copy, but rethrows the error if the copy is empty and `allow_empty` is false. Throws Error(usage) for an
 // invalid address.
-std::string copy_of_server(const std::string& address, bool allow_empty = false);
+std::string local_copy_path(const std::string& address, bool allow_empty = false);
 // Updates the copy again, for long-running commands.
 void refresh_copy(const std::string& address);
 
 // Uploads the pending results in that server's copy. Throws Error(store) on failure.
-harness::Moved send_results_to(const std::string& address);
+harness::TransferResult send_results_to(const std::string& address);
 // Warns about results that the server refused. With an `address`, it adds advice on those that remain in its copy.
-void tell_refused(const harness::Moved& moved, const std::string& address = "");
+void warn_about_refusals(const harness::TransferResult& moved, const std::string& address = "");
 // Uploads the pending results of all copies that this command used. If that fails, they stay in the copy, and a warning
 // explains how to send them.
 void send_results();

@@ -45,7 +45,7 @@ struct Options {
 // By the number of the series.
 class Named {
  public:
-  explicit Named(const trend::Looked& looked) {
+  explicit Named(const trend::ScanResult& looked) {
     for (const SeriesHistory& h : looked.histories) by_series_.emplace(h.stored.id, &h.stored.series);
   }
   const Series& operator[](std::int64_t series) const { return *by_series_.at(series); }
@@ -67,14 +67,14 @@ std::string backfill_command(const std::string& project) {
 }
 
 // Whether some benchmark was measured often enough, but not on one machine.
-bool are_apart(const trend::Looked& looked) {
+bool are_apart(const trend::ScanResult& looked) {
   std::map<std::string, std::size_t> points;
-  for (const SeriesHistory& h : looked.histories) points[name_everywhere(h.stored.series)] += h.points.size();
+  for (const SeriesHistory& h : looked.histories) points[machine_independent_key(h.stored.series)] += h.points.size();
   return std::any_of(points.begin(), points.end(), [](const auto& of) { return of.second >= trend::fewest_points; });
 }
 
 // How much history there was to look at.
-std::string extent(const trend::Looked& looked, const std::string& project) {
+std::string extent(const trend::ScanResult& looked, const std::string& project) {
   const std::size_t all = looked.histories.size(), skipped = looked.short_ones;
   std::string more = backfill_command(project);
   if (!more.empty()) more = "; to measure earlier commits: " + more;
@@ -98,7 +98,7 @@ std::string extent(const trend::Looked& looked, const std::string& project) {
 }
 
 // Every change there is, also those that are small or over.
-std::string changes_table(const trend::Looked& looked, bool classes) {
+std::string changes_table(const trend::ScanResult& looked, bool classes) {
   const Named named(looked);
   std::vector<const ChangePoint*> sorted;
   for (const ChangePoint& c : looked.changes) {
@@ -133,7 +133,7 @@ std::string changes_table(const trend::Looked& looked, bool classes) {
                                                                                   rows);
 }
 
-void print_text(const trend::Looked& looked, const std::vector<OnMachines>& machines, const std::string& db,
+void print_text(const trend::ScanResult& looked, const std::vector<ResultsByMachine>& machines, const std::string& db,
                 const std::string& project, const Options& options) {
   if (looked.short_ones < looked.histories.size()) {
     const TrendScreen screen{.room = screen_width(),
@@ -141,8 +141,8 @@ void print_text(const trend::Looked& looked, const std::vector<OnMachines>& mach
                              .all = options.all,
                              .now_ns = now_ns(),
                              .commits = trend::commits_of(looked, db, project)};
-    fmt::print("{}", standing_text(looked, screen));
-    if (are_several(machines)) fmt::print("\n{}", screens::machines_as_text(machines));
+    fmt::print("{}", trend_summary_text(looked, screen));
+    if (has_several_machines(machines)) fmt::print("\n{}", screens::machines_as_text(machines));
     if (options.all || options.classes) fmt::print("{}", changes_table(looked, options.classes));
     fmt::print("\n");
   }
@@ -156,8 +156,8 @@ void print_text(const trend::Looked& looked, const std::vector<OnMachines>& mach
   fmt::print("{}\n", extent(looked, project));
 }
 
-void print_json(const trend::Looked& looked, const std::vector<OnMachines>& machines, const std::string& project,
-                const std::string& not_stored) {
+void print_json(const trend::ScanResult& looked, const std::vector<ResultsByMachine>& machines,
+                const std::string& project, const std::string& not_stored) {
   const Named named(looked);
   nlohmann::json out = json_head(this_machine());
   out["results"] = nlohmann::json::array();
@@ -226,13 +226,13 @@ Exit trend_verb(const Options& options) {
   const std::string path = store_path(options.common);
   const auto db = open_sqlite(path, options.dry ? Access::read : best_access(path));
   const std::string project = find_project(".");
-  const trend::LookRequest request{.filter = Filter(options.common.filter),
+  const trend::ScanRequest request{.filter = Filter(options.common.filter),
                                    .lanes = options.common.lanes,
                                    .impls = options.impls,
                                    .reference = options.reference == no_reference ? "" : options.reference,
                                    .tolerance = parse_share(options.tolerance, "--tolerance"),
                                    .secondary = options.secondary};
-  trend::Looked looked = trend::look(request, db->history());
+  trend::ScanResult looked = trend::scan_histories(request, db->history());
   if (looked.histories.empty()) {
     const bool selects = !options.common.filter.empty() || !options.common.lanes.empty();
     if (selects) throw Error(Exit::usage, "no stored benchmark matches; " + stored_names(db->history()));
@@ -251,7 +251,7 @@ Exit trend_verb(const Options& options) {
     if (error.exit != Exit::store) throw;
     not_stored = error.what();
   }
-  const std::vector<OnMachines> machines = trend::by_machine(looked, request.tolerance);
+  const std::vector<ResultsByMachine> machines = trend::by_machine(looked, request.tolerance);
   if (options.common.json) {
     print_json(looked, machines, project, not_stored);
   } else {

@@ -23,9 +23,9 @@ namespace {
 
 using namespace harness;
 using trend::Block;
-using trend::Standing;
+using trend::CurrentChange;
 
-constexpr std::size_t max_block_entries = 5;  // per block
+constexpr std::size_t max_block_entries = 5;    // per block
 constexpr std::size_t max_searched_blocks = 3;  // the number of blocks whose changed functions are looked up in git
 constexpr std::size_t chart_columns = 16, longest_name = 44;
 constexpr double min_chart_range = 0.1;  // a chart's smallest range, relative to its lowest value
@@ -40,7 +40,7 @@ struct Row {
   Direction direction;
 };
 
-Row row_of(const Standing& s, const TrendScreen& screen, bool has_lanes) {
+Row row_of(const CurrentChange& s, const TrendScreen& screen, bool has_lanes) {
   const Series& series = s.history->stored.series;
   const std::string& reference = s.history->reference;
   const double base = reference.empty() ? s.before.value_or(0) : 0;
@@ -61,7 +61,8 @@ Row row_of(const Standing& s, const TrendScreen& screen, bool has_lanes) {
 
 class BlockLayout {
  public:
-  BlockLayout(const trend::Looked& scan, const TrendScreen& screen, std::span<const Block> blocks) : screen_(screen) {
+  BlockLayout(const trend::ScanResult& scan, const TrendScreen& screen, std::span<const Block> blocks)
+      : screen_(screen) {
     std::set<std::string> lanes;
     for (const SeriesHistory& h : scan.histories) lanes.insert(h.stored.series.lane);
     for (const Block& block : blocks) {
@@ -143,7 +144,7 @@ bool can_be_remeasured(const Series& series) {
 
 // Suggests finding the commit if there are several candidates, and otherwise the function.
 std::string next_step(const Block& block, const std::string& project) {
-  const auto found = std::find_if(block.entries.begin(), block.entries.end(), [](const Standing& s) {
+  const auto found = std::find_if(block.entries.begin(), block.entries.end(), [](const CurrentChange& s) {
     return s.regression != 0 && can_be_remeasured(s.history->stored.series);
   });
   if (found == block.entries.end()) return "";
@@ -187,11 +188,9 @@ bool can_be_bisected(const Series& series, const std::string& before, const std:
   return can_be_remeasured(series) && commits_between(project, before, after, 2).size() > 1;
 }
 
-std::string standing_text(const trend::Looked& scan, const TrendScreen& screen) {
-  const std::vector<Block> slower = trend::slower(scan), faster = trend::faster(scan),
-                           changed = trend::changed(scan);
-  std::string out =
-      coloured(trend::headline(scan, slower), slower.empty() ? Direction::none : Direction::worse) + "\n";
+std::string trend_summary_text(const trend::ScanResult& scan, const TrendScreen& screen) {
+  const std::vector<Block> slower = trend::slower(scan), faster = trend::faster(scan), changed = trend::changed(scan);
+  std::string out = coloured(trend::headline(scan, slower), slower.empty() ? Direction::none : Direction::worse) + "\n";
   std::string reasons;
   for (const std::string& sentence : trend::grounds(scan, slower)) reasons += (reasons.empty() ? "" : " ") + sentence;
   for (const std::string& line : wrapped(reasons, screen.room)) out += line + "\n";

@@ -11,14 +11,14 @@ namespace cli {
 
 struct TrendScreen {
   std::size_t room = 80;    // columns of the terminal
-  bool utf8 = true;  // otherwise signs and charts use ASCII
-  bool all = false;  // show every benchmark of a block
+  bool utf8 = true;         // otherwise signs and charts use ASCII
+  bool all = false;         // show every benchmark of a block
   std::int64_t now_ns = 0;  // the reference time for ages
   trend::Commits commits;
 };
 
 // Formats the number of slower benchmarks, the reasons, and the blocks.
-std::string standing_text(const trend::Looked& scan, const TrendScreen& screen);
+std::string trend_summary_text(const trend::ScanResult& scan, const TrendScreen& screen);
 
 // Draws a sparkline of `columns` characters. Its range is at least 10 %, so that noise looks flat.
 std::string chart(std::span<const double> values, std::size_t columns, bool utf8);

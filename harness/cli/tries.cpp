@@ -44,9 +44,9 @@ std::string total_text(const std::vector<Idea>& ideas, Store& store) {
   for (auto s = sessions.rbegin(); s != sessions.rend(); ++s) {
     if (!s->base || !s->head || s->base->commit != best->start || s->head->commit != best->commit) continue;
     for (const Verdict& v : store.verdicts(s->id)) {
-      const std::optional<double> change = referee::share_of(v.change, v);
+      const std::optional<double> change = referee::relative_change(v.change, v);
       if (v.series.benchmark != best->benchmark || !change) continue;
-      const ShareChange estimate{*change, referee::share_of(v.lo, v), referee::share_of(v.hi, v)};
+      const RelativeChange estimate{*change, referee::relative_change(v.lo, v), referee::relative_change(v.hi, v)};
       return fmt::format("total    {} {}, measured on {:%Y-%m-%d at %H:%M} UTC\n", changed_name(v.series),
                          change_in_words(estimate, v, "at the start"),
                          fmt::gmtime(std::time_t(s->started_ns / 1'000'000'000)));
@@ -85,11 +85,11 @@ Exit tries_verb(const TriesOptions& options) {
     const Idea& idea = ideas[i];
     const bool is_kept = idea.answer == Answer::kept;
     if (!is_kept && !options.all) continue;
-    const Verdict v = decided_by(idea, *store);
-    const ShareChange estimate{idea.change.value_or(0), idea.lo, idea.hi};
-    rows.push_back({std::to_string(i + 1), options.all ? idea.answer.text() : "", idea.change ? gain_text(estimate, v) : "",
-                    gain_interval(estimate, v), idea.total ? gain_text({*idea.total}, v) : "", short_commit(idea.commit),
-                    short_words(idea.words)});
+    const Verdict v = deciding_verdict(idea, *store);
+    const RelativeChange estimate{idea.change.value_or(0), idea.lo, idea.hi};
+    rows.push_back({std::to_string(i + 1), options.all ? idea.answer.text() : "",
+                    idea.change ? gain_text(estimate, v) : "", gain_interval(estimate, v),
+                    idea.total ? gain_text({*idea.total}, v) : "", short_commit(idea.commit), short_words(idea.words)});
   }
   if (!rows.empty()) {
     fmt::print(

@@ -20,7 +20,7 @@ namespace cli {
 
 std::string journal_path(const Common& common) {
   const std::string shared = shared_journal(common);
-  return shared.empty() ? path_to_fill(common) : shared;
+  return shared.empty() ? writable_store_path(common) : shared;
 }
 
 namespace try_verb {
@@ -31,17 +31,17 @@ using namespace harness;
 struct TryOptions {
   Common common;
   std::string words, least;
-  bool apply = false, anew = false, allow_edits = false, trust_gain = false, total = false;
+  bool apply = false, start_new_loop = false, allow_edits = false, trust_gain = false, total = false;
 };
 
-referee::Asked build_try_request(const TryOptions& options, const std::string& project) {
-  referee::Asked try_request{.words = options.words,
-                       .measuring = options.common.measuring(),
-                       .project = project,
-                       .apply = options.apply,
-                       .anew = options.anew,
-                       .allow_edits = options.allow_edits,
-                       .trust_gain = options.trust_gain};
+referee::IdeaOptions build_try_request(const TryOptions& options, const std::string& project) {
+  referee::IdeaOptions try_request{.words = options.words,
+                                   .measuring = options.common.measuring(),
+                                   .project = project,
+                                   .apply = options.apply,
+                                   .start_new_loop = options.start_new_loop,
+                                   .allow_edits = options.allow_edits,
+                                   .trust_gain = options.trust_gain};
   read_config(project);  // reports mistakes anywhere in the file
   const std::string path = project + "/bench.toml";
   try_request.rules = parse_loop_rules(whole_file(path).value_or(""), path);
@@ -58,7 +58,7 @@ void refuse_new_config(const std::string& project) {
               "add bench.toml && git commit -m 'Measure with swarmperf' bench.toml");
 }
 
-Exit exit_of(const referee::Answered& result) {
+Exit exit_of(const referee::TryResult& result) {
   switch (result.idea.answer) {
     case Answer::kept:
       return Exit::ok;
@@ -75,14 +75,14 @@ void print_remarks(const std::vector<std::string>& remarks, Progress& progress) 
   for (const std::string& remark : remarks) progress.remark("note: " + remark);
 }
 
-Exit print_total(const referee::Total& total, bool json, Progress& progress) {
+Exit print_total(const referee::TotalGain& total, bool json, Progress& progress) {
   nlohmann::json out = json_head(this_machine());
   out["start"] = total.start, out["best"] = total.best, out["results"] = nlohmann::json::array();
   std::string text;
   for (const Verdict& v : total.verdicts) {
     out["results"].push_back(json_of(v));
-    if (const auto change = referee::share_of(v.change, v)) {
-      const ShareChange estimate{*change, referee::share_of(v.lo, v), referee::share_of(v.hi, v)};
+    if (const auto change = referee::relative_change(v.change, v)) {
+      const RelativeChange estimate{*change, referee::relative_change(v.lo, v), referee::relative_change(v.hi, v)};
       text += fmt::format("total    {} {}\n", changed_name(v.series), change_in_words(estimate, v, "at the start"));
     }
   }
@@ -98,27 +98,27 @@ Exit try_verb(const TryOptions& options) {
     throw Error(Exit::usage,
                 "no bench.toml was found here or in a parent folder, so there's nothing to measure; create one: "
                 "swarmperf init");
-  const referee::Asked try_request = build_try_request(options, project);
+  const referee::IdeaOptions try_request = build_try_request(options, project);
   if (try_request.apply) refuse_new_config(project);
   const std::string path = journal_path(options.common);
   const auto store = open_sqlite(path, Access::write);
   const auto journal = open_journal(path);
   // Linked work trees share the journal in the main one, but other commands keep their results in each work tree.
   const bool is_shared_one = path == referee::shared_folder(project) + "/swarmperf.db";
-  referee::Versions versions(project, is_shared_one ? project + "/swarmperf.db" : path);
+  referee::LoopRepository versions(project, is_shared_one ? project + "/swarmperf.db" : path);
   Progress progress(options.common.quiet);
   Engine engine(*store, progress);
   referee::Referee referee(
-      [&](const Request& request, const PairRule* rule) {
+      [&](const Request& request, const StoppingRule* rule) {
         return rule == nullptr ? engine.compare(request) : engine.compare(request, *rule);
       },
       versions, *journal, progress);
   if (options.total) {
-    const referee::Total total = referee.total(try_request);
+    const referee::TotalGain total = referee.total(try_request);
     progress.clear();
     return print_total(total, options.common.json, progress);
   }
-  const referee::Answered result = referee.answer(try_request);
+  const referee::TryResult result = referee.answer(try_request);
   progress.clear();
   const bool is_first = result.tried == 1 && result.idea.answer != Answer::none;
   if (is_first && !result.has_checks)
@@ -136,15 +136,15 @@ Exit try_verb(const TryOptions& options) {
   out["exit"] = int(exit);
   out["tried"] = result.tried, out["kept"] = result.kept;
   out["also"] = nlohmann::json::array();
-  std::vector<Verdict> others = result.also;  // if one of them became slower, the verdict is about that one
+  std::vector<Verdict> others = result.other_changes;  // if one of them became slower, the verdict is about that one
   others.insert(others.begin(), result.verdict);
   for (const Verdict& v : others) {
     if (v.series.benchmark == result.idea.benchmark) continue;
-    const std::optional<double> change = referee::share_of(v.change, v);
+    const std::optional<double> change = referee::relative_change(v.change, v);
     out["also"].push_back(
         {{"benchmark", v.series.benchmark}, {"change", change ? nlohmann::json(*change) : nlohmann::json(nullptr)}});
   }
-  out["moved"] = result.moved.empty() ? nlohmann::json(nullptr) : nlohmann::json(result.moved);
+  out["moved"] = result.newer_best.empty() ? nlohmann::json(nullptr) : nlohmann::json(result.newer_best);
   out["merge"] = result.merge, out["pick"] = result.pick;
   out["remarks"] = result.remarks;
   fmt::print("{}", json_text(out));
@@ -157,7 +157,7 @@ VERB("try", "Say whether a change is worth keeping", [](App app) {
   app.add_flag("--apply", options->apply, "commit what is kept to your branch; otherwise restore the best version");
   app.add_option("--least", options->least, "the smallest gain worth keeping (default: 0.5%)");
   app.add_flag("--total", options->total, "try nothing, but measure the best version against the start");
-  app.add_flag("--new", options->anew, "begin a new loop: the last commit is the best version so far");
+  app.add_flag("--new", options->start_new_loop, "begin a new loop: the last commit is the best version so far");
   app.add_flag("--allow-edits", options->allow_edits, "let the idea change bench.toml, benchmarks and checks");
   app.add_flag("--trust-gain", options->trust_gain, "keep a gain that seems too good to be true");
   options->common.add_selection(app);

@@ -17,7 +17,7 @@ using namespace harness;
 
 constexpr const char* best_so_far = "in the best version so far";
 
-std::string kept_text(const referee::Answered& result) {
+std::string kept_text(const referee::TryResult& result) {
   const Idea& idea = result.idea;
   const Verdict& v = result.verdict;
   const std::string name = changed_name(v.series);
@@ -27,10 +27,10 @@ std::string kept_text(const referee::Answered& result) {
   return text;
 }
 
-std::string dropped_text(const referee::Answered& result) {
+std::string dropped_text(const referee::TryResult& result) {
   const Idea& idea = result.idea;
   const Verdict& v = result.verdict;  // for the benchmark that became slower, if that's the reason
-  const std::optional<double> change = referee::share_of(v.change, v);
+  const std::optional<double> change = referee::relative_change(v.change, v);
   const std::string name = changed_name(v.series) + " ";
   if (!change && idea.reason.empty()) return fmt::format("{}is worse than {}", name, best_so_far);
   if (!change || v.runs_unchanged_code) return idea.reason;
@@ -42,7 +42,7 @@ std::string dropped_text(const referee::Answered& result) {
   return "no difference: " + text;
 }
 
-std::string undecided_text(const referee::Answered& result) {
+std::string undecided_text(const referee::TryResult& result) {
   const Idea& idea = result.idea;
   const Verdict& v = result.verdict;
   if (!idea.change) return idea.reason;
@@ -50,12 +50,12 @@ std::string undecided_text(const referee::Answered& result) {
                      number_of(std::size_t(idea.pairs), "pair"), idea.reason);
 }
 
-std::string also_text(const std::vector<Verdict>& also) {
-  const Verdict& v = also[0];
-  const double change = referee::share_of(v.change, v).value_or(0);
+std::string also_text(const std::vector<Verdict>& other_changes) {
+  const Verdict& v = other_changes[0];
+  const double change = referee::relative_change(v.change, v).value_or(0);
   std::string text = changed_name(v.series) + " " + change_in_words({change}, v);
   if (change > 0) text += v.accepted.empty() ? ", which is within its tolerance" : ", as accepted";
-  return also.size() == 1 ? text : fmt::format("{}; {} more changed", text, also.size() - 1);
+  return other_changes.size() == 1 ? text : fmt::format("{}; {} more changed", text, other_changes.size() - 1);
 }
 
 // Keeps the first line, which names the failure, and the first with "error:". The JSON and the journal have it all.
@@ -73,7 +73,7 @@ std::string nothing_to_try_reason(const Idea& idea) {
   return idea.reason.empty() ? "your files are the best version so far; change something first" : idea.reason;
 }
 
-std::string text_of_answer(const referee::Answered& result) {
+std::string text_of_answer(const referee::TryResult& result) {
   switch (result.idea.answer) {
     case Answer::kept:
       return kept_text(result);
@@ -88,17 +88,16 @@ std::string text_of_answer(const referee::Answered& result) {
 
 }  // namespace
 
-std::string answer_text(const referee::Answered& result) {
+std::string answer_text(const referee::TryResult& result) {
   const Idea& idea = result.idea;
-  std::string text = idea.answer == Answer::none
-                         ? "nothing to try: " + nothing_to_try_reason(idea)
-                         : fmt::format("{:<8} {}", idea.answer.text(), text_of_answer(result));
+  std::string text = idea.answer == Answer::none ? "nothing to try: " + nothing_to_try_reason(idea)
+                                                 : fmt::format("{:<8} {}", idea.answer.text(), text_of_answer(result));
   const bool has_room = idea.answer != Answer::broken && result.pick.empty();  // keep the answer to three lines
-  if (has_room && !result.also.empty()) text += "\nalso     " + also_text(result.also);
-  if (!result.moved.empty()) {
-    text +=
-        fmt::format("\nmoved    the best version is now {}{}; to go on from there: {}", short_commit(result.moved),
-                    result.moved_words.empty() ? "" : " (" + short_words(result.moved_words) + ")", result.merge);
+  if (has_room && !result.other_changes.empty()) text += "\nalso     " + also_text(result.other_changes);
+  if (!result.newer_best.empty()) {
+    text += fmt::format(
+        "\nmoved    the best version is now {}{}; to go on from there: {}", short_commit(result.newer_best),
+        result.newer_best_words.empty() ? "" : " (" + short_words(result.newer_best_words) + ")", result.merge);
     if (!result.pick.empty()) text += "\n         then, to try this idea again on top of it: " + result.pick;
   }
   return visible_lines(text) + "\n";

@@ -10,7 +10,7 @@
 
 namespace cli {
 
-std::string answer_text(const referee::Answered& result);
+std::string answer_text(const referee::TryResult& result);
 nlohmann::json json_of(const harness::Idea& idea);
 // Shortens the description of an idea to its first line, or to the beginning of that line.
 std::string short_words(const std::string& words);

@@ -52,7 +52,7 @@ struct Common {
   void add_measuring(App app);
   void add_kind(App app);
   // Parses the options of a measurement. Throws Error(usage) if one is wrong, before anything is built.
-  harness::Measuring measuring() const;
+  harness::MeasurementOptions measuring() const;
 };
 
 // Returns the path of the database: --db, $SWARMPERF_DB, or swarmperf.db next to bench.toml (without one, in this

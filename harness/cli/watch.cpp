@@ -76,11 +76,11 @@ struct Seen {
   Session session;
   std::string state;  // of the session, or "interrupted"
   double elapsed_s = 0;
-  std::vector<Launch> launches;       // of the new side, where there are two
-  std::vector<SoFar> compared = {};   // where there are two
-  std::vector<SoFar> confirmed = {};  // what is measured again, because it looked slower or faster
-  double waited_s = 0;                // for the machine, before the first launch
-  std::optional<double> left_s = {};  // as the session expects it
+  std::vector<Launch> launches;               // of the new side, where there are two
+  std::vector<InterimResult> compared = {};   // where there are two
+  std::vector<InterimResult> confirmed = {};  // what is measured again, because it looked slower or faster
+  double waited_s = 0;                        // for the machine, before the first launch
+  std::optional<double> left_s = {};          // as the session expects it
 };
 
 double tolerance_of(const Session& session) {
@@ -100,10 +100,10 @@ std::optional<double> left_of(const Session& session) {
 Seen look(Store& store, const Session& session) {
   Seen seen = {session, session.state.text(), 0, store.launches(session.id)};
   if (is_comparison(session)) {
-    seen.compared = so_far(seen.launches, tolerance_of(session));
+    seen.compared = interim_results(seen.launches, tolerance_of(session));
     for (const Session& s : store.sessions()) {
       if (s.parent == session.id && s.kind == SessionKind::confirm)
-        seen.confirmed = so_far(store.launches(s.id), tolerance_of(session));
+        seen.confirmed = interim_results(store.launches(s.id), tolerance_of(session));
     }
   }
   if (!seen.launches.empty()) seen.waited_s = double(seen.launches.front().started_ns - session.started_ns) / 1e9;
@@ -165,12 +165,12 @@ std::string text_of(const Seen& seen) {
   std::string text = title_of(seen) + "\n" + queue_text() + "\n";
   if (!is_comparison(seen.session)) return text + summary_table(summarise(seen.launches));
   text += fmt::format("base   {}\nhead   {}\n\n", visible(seen.session.base->label), visible(seen.session.head->label));
-  text += seen.compared.empty() ? "nothing is compared yet\n" : so_far_table(seen.compared);
-  if (!seen.confirmed.empty()) text += "\nmeasured again, to confirm it:\n" + so_far_table(seen.confirmed);
+  text += seen.compared.empty() ? "nothing is compared yet\n" : interim_table(seen.compared);
+  if (!seen.confirmed.empty()) text += "\nmeasured again, to confirm it:\n" + interim_table(seen.confirmed);
   return text;
 }
 
-nlohmann::json rows_json(const std::vector<SoFar>& rows) {
+nlohmann::json rows_json(const std::vector<InterimResult>& rows) {
   nlohmann::json out = nlohmann::json::array();
   for (const auto& [v, is_open] : rows) out.push_back(json_of(v));
   return out;
@@ -249,10 +249,10 @@ nlohmann::json progress_of(const Seen& seen, bool has_agents) {
           {"every_s", runs ? 1 : 5}, {"queue", queue}, {"agents", has_agents}};
 }
 
-std::vector<Verdict> verdicts_of(const std::vector<SoFar>& rows) {
+std::vector<Verdict> verdicts_of(const std::vector<InterimResult>& rows) {
   std::vector<Verdict> out;
   out.reserve(rows.size());
-  for (const SoFar& row : rows) out.push_back(row.seen);
+  for (const InterimResult& row : rows) out.push_back(row.seen);
   return out;
 }
 
@@ -262,7 +262,7 @@ class NewestPage {
   explicit NewestPage(const WatchOptions& options) : options_(options) {}
 
   live::Resource page() {
-    const bool has_agents = !live::agents_of(options_.agents).contains("missing");
+    const bool has_agents = !live::read_agent_status(options_.agents).contains("missing");
     try {
       const std::string db = path_to_show(options_.common);
       const auto store = open_sqlite(db, Access::read);
@@ -321,8 +321,8 @@ Exit serve_page(const WatchOptions& options) {
     if (path == "/agents") return {"text/html", live::page};
     if (path != "/state.json") return {};
     return {"application/json", json_text({{"measurement", measurement(options.common)},
-                                           {"agents", live::agents_of(options.agents)},
-                                           {"others", live::others_beside(options.agents)}})};
+                                           {"agents", live::read_agent_status(options.agents)},
+                                           {"others", live::read_sibling_statuses(options.agents)}})};
   });
   return Exit::ok;
 }
@@ -373,7 +373,7 @@ VERB("watch", "Follow a running measurement", [](App app) {
       if (options->http && app.is_given(other))
         throw Error(Exit::usage, fmt::format("{} can't be used with --http", other));
     }
-    if (options->http) page::write_for_pages();
+    if (options->http) page::force_utf8_locale();
     return watch_verb(*options);
   };
 });

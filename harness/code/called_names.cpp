@@ -2,7 +2,7 @@
 
 namespace harness {
 
-CalledNames::CalledNames(const std::string& file) : bytes_(bytes_of(file)) {
+CallTargets::CallTargets(const std::string& file) : bytes_(bytes_of(file)) {
   const ElfBytes bytes(bytes_);
   const auto head = bytes.head();
   if (!head || head->e_machine != EM_X86_64) return;
@@ -21,12 +21,12 @@ CalledNames::CalledNames(const std::string& file) : bytes_(bytes_of(file)) {
   }
 }
 
-std::string CalledNames::by_slot(std::uint64_t address) const {
+std::string CallTargets::by_slot(std::uint64_t address) const {
   const auto found = slots_.find(address);
   return found == slots_.end() ? "" : found->second;
 }
 
-std::string CalledNames::before(std::uint64_t offset) const {
+std::string CallTargets::before(std::uint64_t offset) const {
   const ElfBytes bytes(bytes_);
   constexpr std::uint64_t operand_size = 4;  // size of the call's 32-bit displacement, in bytes
   if (offset < operand_size + 2) return "";

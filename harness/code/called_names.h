@@ -10,10 +10,10 @@
 
 namespace harness {
 
-class CalledNames {
+class CallTargets {
  public:
   // A missing or damaged file, or one that isn't 64-bit ELF, is treated as having no calls.
-  explicit CalledNames(const std::string& file);
+  explicit CallTargets(const std::string& file);
 
   // Returns the symbol called by the instruction that ends at this file offset, or "" if it's local or unknown.
   std::string before(std::uint64_t offset) const;
@@ -27,3 +27,5 @@ class CalledNames {
 };
 
 }  // namespace harness
+
+#include "compat/names/call_targets.h"

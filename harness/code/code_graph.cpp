@@ -195,7 +195,7 @@ std::string CodeGraph::add(const std::string& name, std::string_view bytes) {
     const std::string_view member = bytes.substr(at + 60, size), member_name = bytes.substr(at, 16);
     // Skip the archive's index and rustc's metadata.
     const bool is_metadata = member_name.starts_with("/ ") || member_name.starts_with("//") ||
-                         member_name.starts_with("/SYM64/") || member_name.starts_with("lib.rmeta/");
+                             member_name.starts_with("/SYM64/") || member_name.starts_with("lib.rmeta/");
     if (!is_metadata) {
       if (const std::string problem = add_object(member); !problem.empty()) return fmt::format("{} {}", name, problem);
     }
@@ -282,7 +282,8 @@ std::string CodeGraph::add_object(std::string_view bytes) {
     return is_code ? code_without_lines(part, paths, lines_, calls) : data_without_lines(part, paths, lines_);
   };
   // Hashes the bytes from `begin` to `end` of a section, and adds their relocation targets to a part.
-  const auto hash_range = [&](Hasher& hasher, std::uint32_t into, std::size_t at, std::uint64_t begin, std::uint64_t end) {
+  const auto hash_range = [&](Hasher& hasher, std::uint32_t into, std::size_t at, std::uint64_t begin,
+                              std::uint64_t end) {
     const Elf64_Shdr& section = object.sections()[at];
     if (section.sh_type == SHT_NOBITS) hasher.add(section.sh_size);
     hasher.add(normalised_bytes(at, begin, end));

@@ -23,13 +23,13 @@ struct CodeHash {
 };
 
 struct CodePart {
-  CodeHash own;  // hash of its bytes and relocations; local symbol names aren't included
+  CodeHash own;      // hash of its bytes and relocations; local symbol names aren't included
   std::string name;  // mangled; "" if it has none or several; a joint only has one if it's undefined
   bool is_function = false;
   bool is_writable = false;
   bool runs_before_main = false;  // a table of constructors
-  bool is_called_back = false;  // Shared libraries may call it by name.
-  bool is_joint = false;  // This part is a global symbol, and its targets are all of its definitions.
+  bool is_called_back = false;    // Shared libraries may call it by name.
+  bool is_joint = false;          // This part is a global symbol, and its targets are all of its definitions.
   std::vector<std::uint32_t> targets = {};
 };
 
@@ -72,7 +72,7 @@ class CodeGraph {
   std::vector<CodePart> parts_;
   std::vector<std::uint32_t> inlined_later_;  // functions that an optimiser can still inline after linking
   std::map<std::string, std::vector<Defined>, std::less<>> defined_;  // global symbols
-  std::vector<std::pair<std::uint32_t, std::string>> wanted_;  // unresolved references: part and symbol
+  std::vector<std::pair<std::uint32_t, std::string>> wanted_;         // unresolved references: part and symbol
 };
 
 }  // namespace harness

@@ -11,8 +11,8 @@
 namespace harness {
 
 struct CodeRecord {
-  std::string obstacle = {};  // why the code couldn't be analysed, or ""
-  std::string link_flags = {};  // the link command, without its inputs
+  std::string obstacle = {};                          // why the code couldn't be analysed, or ""
+  std::string link_flags = {};                        // the link command, without its inputs
   std::map<std::string, std::string> libraries = {};  // hashes of the project's shared libraries, by path
   CodeGraph graph = {};
 };

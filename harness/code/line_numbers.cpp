@@ -15,8 +15,8 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t max_setup_bytes = 48;  // bytes of argument setup before a call: a few instructions
-constexpr std::size_t max_macro_lines = 4;  // A macro call that spans more lines counts as changed.
+constexpr std::size_t max_setup_bytes = 48;    // bytes of argument setup before a call: a few instructions
+constexpr std::size_t max_macro_lines = 4;     // A macro call that spans more lines counts as changed.
 constexpr std::size_t line_field_offset = 16;  // in a C++ or Rust source location; the column follows the line
 constexpr std::size_t source_location_size = 24;
 
@@ -28,8 +28,8 @@ bool calls_macro(std::string_view text) {
       word += c;
     } else if (c == '(') {
       const bool is_upper_case = word.size() >= 3 && std::none_of(word.begin(), word.end(), [](char each) {
-                             return std::islower(static_cast<unsigned char>(each));
-                           });
+                                   return std::islower(static_cast<unsigned char>(each));
+                                 });
       if (is_upper_case || word == "assert") return true;
       word.clear();
     } else if (c != ' ') {
@@ -86,19 +86,22 @@ const std::vector<std::string>& SourceLines::lines_of(const std::string& path) {
   if (is_new) {
     std::error_code ignored;
     std::filesystem::path folder = folder_;
-    while (!std::filesystem::exists(folder / path, ignored) && folder.has_relative_path()) folder = folder.parent_path();
+    while (!std::filesystem::exists(folder / path, ignored) && folder.has_relative_path())
+      folder = folder.parent_path();
     std::istringstream text(whole_file(folder / path).value_or(""));
     for (std::string line; std::getline(text, line);) file->second.push_back(line);
   }
   return file->second;
 }
 
-std::string_view SourceLines::asking(const std::string& path, std::uint32_t line, bool (*needs_line_number)(std::string_view)) {
+std::string_view SourceLines::asking(const std::string& path, std::uint32_t line,
+                                     bool (*needs_line_number)(std::string_view)) {
   const std::vector<std::string>& all = lines_of(path);
   if (line == 0 || line > all.size()) return {};
   const std::size_t first = line > max_macro_lines ? line - max_macro_lines : 0;
-  return std::any_of(all.begin() + std::ptrdiff_t(first), all.begin() + line, needs_line_number) ? std::string_view(all[line - 1])
-                                                                                    : std::string_view();
+  return std::any_of(all.begin() + std::ptrdiff_t(first), all.begin() + line, needs_line_number)
+             ? std::string_view(all[line - 1])
+             : std::string_view();
 }
 
 std::string_view SourceLines::asking_by_macro(const std::string& path, std::uint32_t line) {
@@ -116,8 +119,9 @@ bool SourceLines::has_place(const std::string& path, std::uint32_t line, std::ui
 
 bool takes_line_number(std::string_view symbol) {
   const bool is_logger = symbol.starts_with("_ZN6google") || symbol.starts_with("_ZN4absl");
-  const bool is_message_constructor = symbol.find("LogMessage") != std::string_view::npos &&
-                             (symbol.find("C1EPKci") != std::string_view::npos);  // (const char* file, int line, ...)
+  const bool is_message_constructor =
+      symbol.find("LogMessage") != std::string_view::npos &&
+      (symbol.find("C1EPKci") != std::string_view::npos);  // (const char* file, int line, ...)
   return symbol == "__assert_fail" || (is_logger && is_message_constructor);
 }
 
@@ -144,7 +148,8 @@ std::string data_without_lines(std::string_view data, const std::vector<PathRefe
     if (reference.offset + source_location_size > data.size()) continue;
     if (reference.path.ends_with(rust_ending)) {
       const bool is_location = lines.has_place(reference.path, number_at(data, at), number_at(data, at + 4));
-      if (is_location) std::fill_n(normalised.begin() + std::ptrdiff_t(at), source_location_size - line_field_offset, '\0');
+      if (is_location)
+        std::fill_n(normalised.begin() + std::ptrdiff_t(at), source_location_size - line_field_offset, '\0');
       continue;
     }
     const std::string_view text = lines.asking_by_call(reference.path, number_at(data, at));

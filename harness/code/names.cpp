@@ -98,20 +98,20 @@ bool runs_first_in_go(std::string_view symbol) {
   return name == "init" || name == "TestMain";
 }
 
-Takes taken_by(std::string_view symbol) {
-  if (is_initialiser(symbol)) return Takes::nothing;  // It's named after its file's first function.
-  if (is_work_factory(symbol)) return Takes::params;
-  if (symbol.find(const_state) != std::string_view::npos) return Takes::const_state;
+BenchmarkSignature benchmark_signature(std::string_view symbol) {
+  if (is_initialiser(symbol)) return BenchmarkSignature::nothing;  // It's named after its file's first function.
+  if (is_work_factory(symbol)) return BenchmarkSignature::params;
+  if (symbol.find(const_state) != std::string_view::npos) return BenchmarkSignature::const_state;
   const std::size_t at = symbol.find(state);
   // Inside that namespace, the mangled name abbreviates it, as in benchmark::internal::LambdaBenchmark<...>::Run.
   const bool is_inside = starts_with_any(symbol, {"_ZN9benchmark", "_ZNK9benchmark"});
-  if (is_inside && symbol.find("RKNS_5StateE") != std::string_view::npos) return Takes::const_state;
+  if (is_inside && symbol.find("RKNS_5StateE") != std::string_view::npos) return BenchmarkSignature::const_state;
   if (at == std::string_view::npos && is_inside && symbol.find("RNS_5StateE") != std::string_view::npos)
-    return Takes::state_and_more;
-  if (at == std::string_view::npos) return Takes::nothing;
+    return BenchmarkSignature::state_and_more;
+  if (at == std::string_view::npos) return BenchmarkSignature::nothing;
   // The symbol of "BM_x(benchmark::State&)" ends with that type, unless the compiler adds a suffix such as ".cold".
   const std::size_t end = at + state.size();
-  return end == symbol.size() || symbol[end] == '.' ? Takes::state : Takes::state_and_more;
+  return end == symbol.size() || symbol[end] == '.' ? BenchmarkSignature::state : BenchmarkSignature::state_and_more;
 }
 
 std::string plain_name(std::string name) {
@@ -123,7 +123,7 @@ std::string plain_name(std::string name) {
 }
 
 // The public functions are listed individually, because some projects put their own benchmarks into this namespace.
-bool is_of_google_benchmark(std::string_view symbol) {
+bool is_google_benchmark_symbol(std::string_view symbol) {
   std::string_view name = symbol;
   for (const std::string_view start : {"_ZN9benchmark", "_ZNK9benchmark"}) {
     if (symbol.starts_with(start)) name.remove_prefix(start.size());

@@ -10,8 +10,8 @@ namespace harness {
 
 // Classifies a function by its parameters: whether it takes a benchmark::State&, and whether it takes anything else.
 // `params` is a factory for the work that harness/bench times.
-enum class Takes { nothing, state, state_and_more, const_state, params };
-Takes taken_by(std::string_view symbol);
+enum class BenchmarkSignature { nothing, state, state_and_more, const_state, params };
+BenchmarkSignature benchmark_signature(std::string_view symbol);
 
 // Whether a function initialises the static variables of a file.
 bool is_initialiser(std::string_view symbol);
@@ -27,7 +27,7 @@ inline constexpr std::string_view go_starter = "syscall.forkExec";
 std::string plain_name(std::string name);
 
 // Whether a function belongs to Google Benchmark itself. Its internal state isn't an input of the measured code.
-bool is_of_google_benchmark(std::string_view symbol);
+bool is_google_benchmark_symbol(std::string_view symbol);
 
 // Whether a variable is a benchmark registry, which every registration writes and no benchmark reads.
 bool is_registry(std::string_view symbol);
@@ -38,9 +38,11 @@ bool has_hidden_effect(std::string_view symbol);
 
 // The parts of a Google Benchmark name: the name from the source, followed by arguments.
 struct BenchmarkName {
-  std::string function;  // "BM_sort" in "BM_sort<int>/100/threads:2"
+  std::string function;             // "BM_sort" in "BM_sort<int>/100/threads:2"
   std::vector<std::string> others;  // the parts that aren't arguments: {"find"} in "Fixture/find/8"
 };
 BenchmarkName parsed_name(const std::string& benchmark);
 
 }  // namespace harness
+
+#include "compat/names/symbol_roles.h"

@@ -10,12 +10,14 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 
 TEST(SymbolRoles, ClassifiesBenchmarkSignatures) {
-  EXPECT_EQ(taken_by("_ZL8BM_parseRN9benchmark5StateE"), Takes::state);
-  EXPECT_EQ(taken_by("_ZL8BM_parseRN9benchmark5StateE.cold"), Takes::state);
-  EXPECT_EQ(taken_by("_ZL8BM_parseRN9benchmark5StateEi"), Takes::state_and_more);
-  EXPECT_EQ(taken_by("_ZN3Fix5SetUpERKN9benchmark5StateE"), Takes::const_state);
-  EXPECT_EQ(taken_by("_ZN9benchmark8internal15LambdaBenchmarkIZ4mainEUlRNS_5StateEE_E3RunES3_"), Takes::state_and_more);
-  EXPECT_EQ(taken_by("_GLOBAL__sub_I__Z8BM_parseRN9benchmark5StateE"), Takes::nothing) << "a constructor of its file";
+  EXPECT_EQ(benchmark_signature("_ZL8BM_parseRN9benchmark5StateE"), BenchmarkSignature::state);
+  EXPECT_EQ(benchmark_signature("_ZL8BM_parseRN9benchmark5StateE.cold"), BenchmarkSignature::state);
+  EXPECT_EQ(benchmark_signature("_ZL8BM_parseRN9benchmark5StateEi"), BenchmarkSignature::state_and_more);
+  EXPECT_EQ(benchmark_signature("_ZN3Fix5SetUpERKN9benchmark5StateE"), BenchmarkSignature::const_state);
+  EXPECT_EQ(benchmark_signature("_ZN9benchmark8internal15LambdaBenchmarkIZ4mainEUlRNS_5StateEE_E3RunES3_"),
+            BenchmarkSignature::state_and_more);
+  EXPECT_EQ(benchmark_signature("_GLOBAL__sub_I__Z8BM_parseRN9benchmark5StateE"), BenchmarkSignature::nothing)
+      << "a constructor of its file";
 }
 
 TEST(SymbolRoles, RecognisesGoInitialisers) {
@@ -42,8 +44,8 @@ TEST(SymbolRoles, RecognisesWorkFactories) {
         "Any_dataS7_",
         "_ZNSt3__210__function6__funcIPFNS_10unique_ptrIN5bench4WorkENS_14default_deleteIS4_EEEERKNS3_6ParamsEENS_"
         "9allocatorISC_EESB_EclESA_"})
-    EXPECT_EQ(taken_by(symbol), Takes::params) << symbol;
-  EXPECT_EQ(taken_by("_ZNK5bench6Params4withERKS0_"), Takes::nothing);
+    EXPECT_EQ(benchmark_signature(symbol), BenchmarkSignature::params) << symbol;
+  EXPECT_EQ(benchmark_signature("_ZNK5bench6Params4withERKS0_"), BenchmarkSignature::nothing);
 }
 
 TEST(SymbolRoles, DistinguishesRegistrationsFromUserData) {
@@ -55,9 +57,9 @@ TEST(SymbolRoles, DistinguishesRegistrationsFromUserData) {
 }
 
 TEST(SymbolRoles, DistinguishesGoogleBenchmarkFromUserCodeInItsNamespace) {
-  EXPECT_TRUE(is_of_google_benchmark("_ZN9benchmark8internal25RegisterBenchmarkInternalEPNS0_9BenchmarkE"));
-  EXPECT_TRUE(is_of_google_benchmark("_ZNK9benchmark5State5rangeEm"));
-  EXPECT_FALSE(is_of_google_benchmark("_ZN9benchmark10make_tableEv"));
+  EXPECT_TRUE(is_google_benchmark_symbol("_ZN9benchmark8internal25RegisterBenchmarkInternalEPNS0_9BenchmarkE"));
+  EXPECT_TRUE(is_google_benchmark_symbol("_ZNK9benchmark5State5rangeEm"));
+  EXPECT_FALSE(is_google_benchmark_symbol("_ZN9benchmark10make_tableEv"));
 }
 
 TEST(SymbolRoles, SplitsArgumentsFromBenchmarkNames) {

@@ -46,8 +46,8 @@ std::string decode_rust_escapes(std::string_view word) {
   if (word.starts_with("_$")) word.remove_prefix(1);
   std::string text;
   while (!word.empty()) {
-    const auto* const escape =
-        std::find_if(std::begin(escapes), std::end(escapes), [&](const auto& entry) { return word.starts_with(entry.first); });
+    const auto* const escape = std::find_if(std::begin(escapes), std::end(escapes),
+                                            [&](const auto& entry) { return word.starts_with(entry.first); });
     const bool is_escape = escape != std::end(escapes);
     text += is_escape ? escape->second : word.substr(0, 1);
     word.remove_prefix(is_escape ? escape->first.size() : 1);
@@ -59,7 +59,8 @@ std::string decode_rust_escapes(std::string_view word) {
 
 std::string rust_name(std::string_view symbol) {
   std::string name;
-  for (const std::string_view word : legacy_path_parts(symbol)) name += (name.empty() ? "" : "::") + decode_rust_escapes(word);
+  for (const std::string_view word : legacy_path_parts(symbol))
+    name += (name.empty() ? "" : "::") + decode_rust_escapes(word);
   return name;
 }
 

@@ -16,6 +16,6 @@ std::string_view crate_of(std::string_view symbol);
 
 // Strips the ".llvm.NUMBER" suffix that the compiler adds if codegen units share a function. Any edit of the unit
 // changes that number.
-inline std::string_view without_part_number(std::string_view symbol) { return symbol.substr(0, symbol.find(".llvm.")); }
+inline std::string_view without_llvm_suffix(std::string_view symbol) { return symbol.substr(0, symbol.find(".llvm.")); }
 
 }  // namespace harness

@@ -175,7 +175,8 @@ class ObjectReader {
           object.constructors.push_back(std::uint32_t(part.number()));
         }
       } else if (kind == symbol_table) {
-        for (std::uint64_t remaining = part.number(); remaining > 0; --remaining) object.symbols.push_back(read_symbol(part));
+        for (std::uint64_t remaining = part.number(); remaining > 0; --remaining)
+          object.symbols.push_back(read_symbol(part));
       }
     }
     for (const std::uint32_t symbol : object.constructors) {

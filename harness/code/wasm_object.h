@@ -13,15 +13,15 @@ namespace harness {
 inline constexpr std::string_view wasm_start{"\0asm", 4};
 
 struct WasmReference {
-  std::uint64_t place = 0;  // offset within its piece
-  std::uint8_t type = 0;  // relocation type
+  std::uint64_t place = 0;   // offset within its piece
+  std::uint8_t type = 0;     // relocation type
   std::uint32_t symbol = 0;  // index into WasmObject::symbols, or into `types` for a function type
   std::int64_t addend = 0;
 };
 
-struct WasmPiece {  // a function or a data segment
+struct WasmPiece {    // a function or a data segment
   std::string bytes;  // Relocated fields are zeroed.
-  std::string name;  // Only segments have one.
+  std::string name;   // Only segments have one.
   bool is_function = false;
   std::vector<WasmReference> references = {};
 };
@@ -30,15 +30,15 @@ struct WasmSymbol {
   std::string name;
   bool is_local = false;
   bool is_exported = false;
-  std::int64_t piece = -1;  // index of its definition; -1 if that's in another object, or if `is_code` is false
-  bool is_code = false;  // a function or data, as opposed to a global, table or section
+  std::int64_t piece = -1;   // index of its definition; -1 if that's in another object, or if `is_code` is false
+  bool is_code = false;      // a function or data, as opposed to a global, table or section
   std::uint64_t offset = 0;  // within the piece
 };
 
 struct WasmObject {
   std::vector<WasmPiece> pieces;
   std::vector<WasmSymbol> symbols;
-  std::vector<std::string> types;  // function signatures
+  std::vector<std::string> types;           // function signatures
   std::vector<std::uint32_t> constructors;  // symbol indices
 };
 

@@ -43,7 +43,8 @@ void add_env_tables(const std::vector<fs::path>& folders, std::map<std::string, 
   std::set<std::string> seen;
   for (const fs::path& config_folder : config_folders) {
     std::error_code ignored;
-    const toml::table settings = cargo_file(config_folder / (fs::exists(config_folder / "config", ignored) ? "config" : "config.toml"));
+    const toml::table settings =
+        cargo_file(config_folder / (fs::exists(config_folder / "config", ignored) ? "config" : "config.toml"));
     const toml::table* const table = settings["env"].as_table();
     if (table == nullptr) continue;
     for (const auto& [key, node] : *table) {
@@ -52,7 +53,8 @@ void add_env_tables(const std::vector<fs::path>& folders, std::map<std::string, 
       if (!seen.insert(name).second || (std::getenv(name.c_str()) != nullptr && !entry["force"].value_or(false)))
         continue;
       const std::string value = (entry.is_table() ? entry["value"] : entry).value_or(std::string());
-      variables.try_emplace(name, entry["relative"].value_or(false) ? (config_folder.parent_path() / value).string() : value);
+      variables.try_emplace(name,
+                            entry["relative"].value_or(false) ? (config_folder.parent_path() / value).string() : value);
     }
   }
 }

@@ -17,9 +17,9 @@ struct SuiteCommand {
 };
 
 struct LoopRules {
-  std::vector<std::string> checks = {};  // must succeed; the shell runs them in bench.toml's folder
+  std::vector<std::string> checks = {};      // must succeed; the shell runs them in bench.toml's folder
   std::vector<std::string> benchmarks = {};  // Filter patterns for the ones to speed up; empty: all
-  double least = 0.005;  // the smallest gain worth keeping, as a fraction
+  double least = 0.005;                      // the smallest gain worth keeping, as a fraction
   // Git pathspecs, relative to bench.toml. They correct the guess of which files an idea must leave alone.
   std::vector<std::string> protected_paths = {}, editable_paths = {};
   std::vector<SuiteCommand> suites = {};

@@ -43,7 +43,8 @@ PrintedNumbers read_printed_numbers(TomlReader& reader) {
   if (!numbers.pattern.empty()) reader.fail(better->source(), "a pattern finds one number, so better is one word");
   if (per_number->empty()) reader.fail(better->source(), invalid_better_message);
   numbers.all.clear();
-  for (const auto& [name, word] : *per_number) numbers.all.push_back({std::string(name.str()), better_of(reader, word)});
+  for (const auto& [name, word] : *per_number)
+    numbers.all.push_back({std::string(name.str()), better_of(reader, word)});
   return numbers;
 }
 

@@ -37,7 +37,7 @@ std::string slug_of(std::string measure) {
 
 // One benchmark, with the metric that a measure of Bencher's is here. The first measure is primary, or latency.
 std::vector<Sample> read_benchmark(const std::string& name, const json& measures_of, const std::string& where,
-                                   std::size_t& bounded, LeftOut& left_out) {
+                                   std::size_t& bounded, SkippedRecords& left_out) {
   if (name.empty() || !measures_of.is_object())
     throw BadFormat(where + "expected a benchmark name with an object of measures");
   std::vector<Sample> samples;
@@ -75,7 +75,7 @@ std::vector<Record> read(const Input& input) {
   Record record = import_record(input.path, "unknown machine (Bencher Metric Format)");
   Launch launch = foreign_launch(0, lane);
   std::size_t number = 0, bounded = 0;
-  LeftOut left_out;
+  SkippedRecords left_out;
   for (const auto& one : document.items()) {
     const std::string where = at_record(++number, one.key());
     left_out.attempt(where, [&] {

@@ -32,7 +32,7 @@ void read_benchmark(const std::string& name, const XmlElement& from, Launch& lau
 
 struct Reader {
   Launch launch = foreign_launch(0, lane);
-  LeftOut left_out = {};
+  SkippedRecords left_out = {};
   RepeatedNames names = {};
 
   // Benchmarks are nested in a test case or in its sections. `parent_path` is the path to `element`.

@@ -130,7 +130,7 @@ std::string age_text(double seconds) {
 // criterion never deletes a result. Those of `cargo bench` are minutes apart, and rarely hours.
 constexpr std::chrono::hours of_one_run(2), of_another_run(24);
 
-void read_folder(const std::string& folder, FolderOptions options, Processes& processes, LeftOut& left_out,
+void read_folder(const std::string& folder, FolderOptions options, Processes& processes, SkippedRecords& left_out,
                  std::vector<Finding>& findings) {
   std::vector<fs::path> samples;
   std::error_code failed;
@@ -183,7 +183,7 @@ void read_line(std::string_view line, const std::string& where, Processes& proce
       throughput_in(message), where);
 }
 
-void read_lines(const std::string& text, Processes& processes, LeftOut& left_out) {
+void read_lines(const std::string& text, Processes& processes, SkippedRecords& left_out) {
   std::size_t number = 0;
   for (std::size_t at = 0; at < text.size();) {
     const std::size_t end = std::min(text.find('\n', at), text.size());
@@ -198,7 +198,7 @@ void read_lines(const std::string& text, Processes& processes, LeftOut& left_out
 std::vector<Record> read_results(const Input& input, FolderOptions options) {
   Record record = import_record(input.path, "unknown machine (criterion)");
   Processes processes;
-  LeftOut left_out;
+  SkippedRecords left_out;
   if (input.text.empty()) {
     read_folder(input.path, options, processes, left_out, record.findings);
   } else {

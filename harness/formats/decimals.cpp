@@ -18,10 +18,10 @@ enum class Form { none, whole, decimal, ambiguous };
 
 struct ParsedNumber {
   Form form = Form::none;
-  std::size_t sign = 0;  // the index in `signs` of its actual or possible decimal separator
-  bool has_thousands = false;  // separated by the other sign, or by `sign` in a whole number
+  std::size_t sign = 0;          // the index in `signs` of its actual or possible decimal separator
+  bool has_thousands = false;    // separated by the other sign, or by `sign` in a whole number
   bool has_other_marks = false;  // spaces or apostrophes between thousands
-  std::string text;  // without unambiguous thousands separators, and with the original sign
+  std::string text;              // without unambiguous thousands separators, and with the original sign
 };
 
 // Returns whether the marks are at valid group boundaries: "1.170", "12.345.678", or "12,34,567" as in India.
@@ -88,8 +88,10 @@ void Decimals::see(const std::string& text, const std::string& group) {
   has_other_marks_ = has_other_marks_ || parsed.has_other_marks;
   if (parsed.form == Form::decimal) are_decimal_[parsed.sign] = true;
   if (parsed.form == Form::ambiguous && doubtful_.empty()) doubtful_ = text;
-  if (parsed.has_thousands && !parsed.has_other_marks) part_thousands_[parsed.form == Form::whole ? parsed.sign : 1 - parsed.sign] = true;
-  if (parsed.form == Form::whole && !parsed.has_thousands) (parsed.text.size() > 3 ? has_long_ : has_short_[group]) = true;
+  if (parsed.has_thousands && !parsed.has_other_marks)
+    part_thousands_[parsed.form == Form::whole ? parsed.sign : 1 - parsed.sign] = true;
+  if (parsed.form == Form::whole && !parsed.has_thousands)
+    (parsed.text.size() > 3 ? has_long_ : has_short_[group]) = true;
 }
 
 std::string Decimals::with_point(const std::string& text, const std::string& group) const {

@@ -26,9 +26,9 @@ class Decimals {
  private:
   char separator_;
   std::array<bool, 2> part_thousands_ = {}, are_decimal_ = {};  // the evidence for point and for comma
-  bool has_other_marks_ = false, has_long_ = false;  // numbers like 1'170 and 1170 were seen
+  bool has_other_marks_ = false, has_long_ = false;             // numbers like 1'170 and 1170 were seen
   std::map<std::string, bool> has_short_;                       // whole numbers below 1000, by group
-  std::string doubtful_;  // the first ambiguous number
+  std::string doubtful_;                                        // the first ambiguous number
 };
 
 // Appends a zero if the number is ambiguous: "1.171" becomes "1.1710", which can't be mistaken for 1171.

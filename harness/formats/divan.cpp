@@ -100,7 +100,7 @@ std::vector<Record> read_column(const Input& input, std::size_t wanted) {
   Record record = import_record(input.path, "unknown machine (divan)");
   Tree tree;
   tree.wanted_column = wanted;
-  LeftOut left_out;
+  SkippedRecords left_out;
   std::istringstream lines(final_text(input.text));
   std::size_t number = 0;
   for (std::string line; std::getline(lines, line);) {

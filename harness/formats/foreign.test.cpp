@@ -113,7 +113,7 @@ TEST_F(FormatsForeign, GoogleBenchmarkOfAnyVersionIsRead) {
     return read(fmt::format(R"({{"context":{{}},"benchmarks":[{}]}})", fmt::join(entries, ",")));
   };
   EXPECT_THAT(import_rows({entry("a", 1), entry("a", 3), entry("a_mean", 2), entry("a_stddev", 1), entry("x_mean", 7),
-                  R"({"name":"a_BigO","big_o":"N"})", R"({"name":"a_RMS","rms":1})"}),
+                           R"({"name":"a_BigO","big_o":"N"})", R"({"name":"a_RMS","rms":1})"}),
               ElementsAre("a time s less: 1e-09 3e-09", "x_mean time s less: 7e-09"));
   EXPECT_THAT(import_rows({entry("a", 1, R"(,"family_index":0)"), entry("a", 9, R"(,"family_index":1)")}),
               ElementsAre("a time s less: 1e-09", "a #2 time s less: 9e-09"));
@@ -135,9 +135,10 @@ TEST_F(FormatsForeign, DataJsKeepsDirectionsUnitsAndZeroes) {
               ElementsAre("a B/s B/s more: 5e+06", "b B B less: 0"));
   EXPECT_THAT(import_rows("customSmallerIsBetter", R"({"name":"a","value":5,"unit":"errors/s"})"),
               ElementsAre("a errors/s errors/s less: 5"));
-  EXPECT_THAT(import_rows("go", R"({"name":"A","value":9,"unit":"ns/op\t 4 B/op"},{"name":"A - ns/op","value":9,"unit":"ns/op"},
+  EXPECT_THAT(
+      import_rows("go", R"({"name":"A","value":9,"unit":"ns/op\t 4 B/op"},{"name":"A - ns/op","value":9,"unit":"ns/op"},
                           {"name":"A - B/op","value":4,"unit":"B/op"})"),
-              ElementsAre("A time s less: 9e-09", "A - B/op B B less: 4"));
+      ElementsAre("A time s less: 9e-09", "A - B/op B B less: 4"));
   EXPECT_THAT(import_rows("go", R"({"name":"A","value":9,"unit":"ns/op\t 4 B/op"})"),
               ElementsAre("A time s less: 9e-09", "A - B/op B B less: 4"))
       << "an older action has one row";
@@ -358,8 +359,10 @@ TEST_F(FormatsForeign, ATableIsReadAsASpreadsheetSavesIt) {
       << "a benchmark may be called so";
   EXPECT_THAT(read("benchmark,round,value\nx,0,1\nx,1,2\nAverage,,1.5\n"), ElementsAre("x time s less: 1 2"));
   EXPECT_THAT(import_error("benchmark\tvalue\nx\t1,234\n"), HasSubstr("line 2: value '1,234' may be 1234 or 1.234"));
-  EXPECT_THAT(import_error("benchmark;value\nx;1.234\ny;1,5\n"), HasSubstr("line 2: value '1.234' may be 1234 or 1.234"));
-  EXPECT_THAT(import_error("benchmark;value\nx;1,5\ny;1.234\n"), HasSubstr("line 3: value '1.234' may be 1234 or 1.234"));
+  EXPECT_THAT(import_error("benchmark;value\nx;1.234\ny;1,5\n"),
+              HasSubstr("line 2: value '1.234' may be 1234 or 1.234"));
+  EXPECT_THAT(import_error("benchmark;value\nx;1,5\ny;1.234\n"),
+              HasSubstr("line 3: value '1.234' may be 1234 or 1.234"));
 }
 
 TEST_F(FormatsForeign, NumbersOfTheSameUnitDisambiguateAPoint) {

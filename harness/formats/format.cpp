@@ -82,7 +82,7 @@ const ImportFormat& chosen(const Input& input, const std::string& name) {
   const std::string known = names(import_formats());
   if (fitting.empty() && !name.empty())
     throw BadFormat(fmt::format("'{}' is not a known format; choose one of {}", name, known));
-  const std::string advice = fitting.empty() ? better_form(input.text) : "";
+  const std::string advice = fitting.empty() ? export_format_advice(input.text) : "";
   if (!advice.empty()) throw BadFormat(advice);
   if (fitting.empty())
     throw BadFormat("the format was not recognised; name it with swarmperf import --format: " + known);

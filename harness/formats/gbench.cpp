@@ -155,7 +155,7 @@ std::vector<Record> read(const Input& input) {
   const bool bare = input.text.find("NaN") != std::string::npos || input.text.find("nan") != std::string::npos ||
                     input.text.find("inf") != std::string::npos || input.text.find("Inf") != std::string::npos;
   Benchmarks benchmarks;
-  LeftOut left_out;
+  SkippedRecords left_out;
   const auto on_entry = [&](std::size_t number, json& from) {
     const std::string name = from.is_object() && from.contains("name") && from["name"].is_string() ? from["name"] : "";
     left_out.attempt(at_record(number, name), [&] {

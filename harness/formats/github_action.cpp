@@ -139,7 +139,7 @@ Record read_entry(const json& entry, const std::function<std::string(const std::
   const json& benches = member(entry, "benches", where);
   if (!benches.is_array()) throw BadFormat(where + "\"benches\" must be an array");
   Launch launch = foreign_launch(0, lane);
-  LeftOut left_out;
+  SkippedRecords left_out;
   const Rows rows(benches);
   for (const json& bench : benches) {
     left_out.attempt(where, [&] {
@@ -192,7 +192,7 @@ std::vector<Record> read(const Input& input) {
   if (!suites.is_object()) throw BadFormat("\"entries\" must be an object");
   const std::map<std::string, std::string> owners = owners_of(suites);
   std::vector<Record> records;
-  LeftOut left_out;
+  SkippedRecords left_out;
   for (const auto& one : suites.items()) {
     const std::string& suite = one.key();
     if (!one.value().is_array()) throw BadFormat(at_record(1, suite) + "expected an array");

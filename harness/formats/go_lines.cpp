@@ -165,7 +165,8 @@ std::string unwrapped_go_output(const std::string& text) {
     }
     if (event.value("Action", std::string()) != "output") continue;
     const std::string package = event.value("Package", std::string());
-    auto known = std::find_if(packages.begin(), packages.end(), [&](const auto& entry) { return entry.first == package; });
+    auto known =
+        std::find_if(packages.begin(), packages.end(), [&](const auto& entry) { return entry.first == package; });
     if (known == packages.end()) known = packages.emplace(packages.end(), package, "pkg: " + package + "\n");
     known->second += event.value("Output", std::string());
   }

@@ -19,7 +19,7 @@ struct GoLine {
   std::size_t number = 0;
   std::int64_t iterations = 0;
   std::vector<std::pair<double, std::string>> values;  // with their units
-  Settings settings = {};  // from earlier lines such as "commit: aaaaaaa"
+  Settings settings = {};                              // from earlier lines such as "commit: aaaaaaa"
 };
 
 // The properties of a metric from a line such as "Unit hits/op better=higher", as benchstat reads it.
@@ -32,7 +32,7 @@ struct GoOutput {
   std::vector<GoLine> lines;
   std::map<std::string, GoUnit> units;
   Settings settings = {};  // the last value of each
-  int processors = 0;  // GOMAXPROCS, if there is a line such as "gomaxprocs: 8"
+  int processors = 0;      // GOMAXPROCS, if there is a line such as "gomaxprocs: 8"
   std::vector<Finding> findings;
 };
 

@@ -83,14 +83,14 @@ std::vector<Record> read(const Input& input) {
   const Packages packages = qualify_names(output);
   const std::string processor = output.settings["cpu"];
   Record record = import_record(input.path, processor.empty() ? "unknown machine (go test)" : processor);
-  keep_packages(*record.session.head, packages);
+  store_packages(*record.session.head, packages);
   json conditions = output.settings;
   if (processors > 0) conditions["gomaxprocs"] = processors;
   record.session.machine.details = conditions.dump(-1, ' ', false, json::error_handler_t::replace);
   record.findings = std::move(output.findings);
   Launch launch = foreign_launch(0, lane);
   std::map<std::pair<std::string, std::string>, std::size_t> position;  // by benchmark and metric
-  LeftOut left_out;
+  SkippedRecords left_out;
   for (const GoLine& line : output.lines) {
     const std::string& name = line.name;
     const std::string where = fmt::format("line {} ('{}'): ", line.number, name.substr(0, 60));

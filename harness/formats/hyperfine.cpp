@@ -112,7 +112,7 @@ void read_result(std::size_t number, const json& result, Record& record) {
 
 std::vector<Record> read(const Input& input) {
   Record record = import_record(input.path, "unknown machine (hyperfine)");
-  LeftOut left_out;
+  SkippedRecords left_out;
   parse_records(input.text, "results", [&](std::size_t number, json& result) {
     left_out.attempt(fmt::format("record {}: ", number), [&] { read_result(number, result, record); });
   });

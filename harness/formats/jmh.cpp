@@ -83,7 +83,7 @@ struct Result {
   std::vector<Finding> findings;
 };
 
-void read_primary(const json& metric, Result& result, LeftOut& left_out) {
+void read_primary(const json& metric, Result& result, SkippedRecords& left_out) {
   const ForeignUnit unit = foreign_unit(text_of(metric, "scoreUnit", result.where));
   const Series series = foreign_series(result.name, metric_of(unit, result.mode), unit, lane);
   bool only_score = false;
@@ -123,7 +123,7 @@ Settings settings_of(const json& from) {
   return settings;
 }
 
-Result read_result(std::size_t number, const json& from, LeftOut& left_out) {
+Result read_result(std::size_t number, const json& from, SkippedRecords& left_out) {
   Result result;
   result.name = name_of(from, "benchmark", fmt::format("record {}: ", number));
   result.mode = from.value("mode", std::string());
@@ -145,7 +145,7 @@ Result read_result(std::size_t number, const json& from, LeftOut& left_out) {
 
 std::vector<Record> read(const Input& input) {
   Record record = import_record(input.path, "unknown machine (JMH)");
-  LeftOut left_out;
+  SkippedRecords left_out;
   std::vector<Settings> settings;  // of each launch
   SettingsOfNames names;
   parse_records(input.text, "", [&](std::size_t number, json& from) {

@@ -36,7 +36,7 @@ std::string xml(std::string_view text) {
       out += "&quot;";
     } else if (c.code == '\n' || c.code == '\t') {
       out += fmt::format("&#{};", unsigned(c.code));
-    } else if (c.code < 32 || c.code == 0xFFFD || c.code == 0xFFFE || c.code == 0xFFFF || turns_direction(c.code)) {
+    } else if (c.code < 32 || c.code == 0xFFFD || c.code == 0xFFFE || c.code == 0xFFFF || is_bidi_control(c.code)) {
       out += "\uFFFD";
     } else {
       out += text.substr(0, c.bytes);

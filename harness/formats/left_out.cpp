@@ -13,7 +13,7 @@ constexpr std::size_t max_listed_records = 20;
 
 }  // namespace
 
-void LeftOut::attempt(const std::string& where, const std::function<void()>& read) {
+void SkippedRecords::attempt(const std::string& where, const std::function<void()>& read) {
   try {
     read();
   } catch (const BadFormat& error) {
@@ -23,7 +23,7 @@ void LeftOut::attempt(const std::string& where, const std::function<void()>& rea
   }
 }
 
-void LeftOut::tell(Record& record, bool has_results) const {
+void SkippedRecords::tell(Record& record, bool has_results) const {
   if (reasons_.empty()) return;
   if (!has_results) throw BadFormat(reasons_[0]);
   for (std::size_t i = 0; i < std::min(reasons_.size(), max_listed_records); ++i)

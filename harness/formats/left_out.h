@@ -10,7 +10,7 @@
 
 namespace harness {
 
-class LeftOut {
+class SkippedRecords {
  public:
   // Calls `read`, which either reads a whole record or throws BadFormat. `where` is the prefix of the message about a
   // member of the wrong type.
@@ -26,3 +26,5 @@ class LeftOut {
 };
 
 }  // namespace harness
+
+#include "compat/names/skipped_records.h"

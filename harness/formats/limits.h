@@ -9,8 +9,8 @@
 
 namespace harness {
 
-inline constexpr std::size_t most_file_mib = 256;  // 2 million launches as JSON; also applies after unpacking
-inline constexpr std::size_t most_columns = 1000;  // for CSV; our own has 14
+inline constexpr std::size_t most_file_mib = 256;   // 2 million launches as JSON; also applies after unpacking
+inline constexpr std::size_t most_columns = 1000;   // for CSV; our own has 14
 inline constexpr int deepest_nesting = 256;         // as in bench.toml
 inline constexpr std::size_t longest_name = 10000;  // in bytes; the same as for a suite's benchmarks
 

@@ -149,7 +149,7 @@ class Table {
 std::vector<Record> read_results(const Input& input, bool as_means) {
   Record record = import_record(input.path, "unknown machine (nanobench)");
   Launch launch = foreign_launch(0, lane);
-  LeftOut left_out;
+  SkippedRecords left_out;
   RepeatedNames names;
   if (looks_like(input.text, '{', {})) {
     parse_records(input.text, "results", [&](std::size_t number, json& result) {

@@ -17,7 +17,7 @@ constexpr UnsupportedExport unsupported_exports[] = {
 
 }  // namespace
 
-std::string better_form(const std::string& text) {
+std::string export_format_advice(const std::string& text) {
   for (const UnsupportedExport& form : unsupported_exports) {
     if (const std::size_t at = text.find(form.begin); at == 0 || (at < 4096 && text[at - 1] == '\n'))
       return form.advice;

@@ -6,6 +6,8 @@
 namespace harness {
 
 // Returns advice on which format to export instead, or "" if the file isn't recognised.
-std::string better_form(const std::string& text);
+std::string export_format_advice(const std::string& text);
 
 }  // namespace harness
+
+#include "compat/names/unsupported_exports.h"

@@ -15,11 +15,12 @@ namespace {
 std::string unpacked(std::string_view packed) {
   std::string text;
   while (packed.starts_with("\x1f\x8b")) {
-    const Inflated result = inflate_onto(text, packed, Deflated::gzip, most_file_mib << 20);
-    if (result == Inflated::too_large)
+    const InflateStatus result = inflate_onto(text, packed, DeflateFormat::gzip, most_file_mib << 20);
+    if (result == InflateStatus::too_large)
       throw BadFormat("the unpacked file has more than " + std::to_string(most_file_mib) + " MiB; split it");
-    if (result == Inflated::cut_short) throw BadFormat("the gzip data is cut short; copy or download the file again");
-    if (result == Inflated::damaged) throw BadFormat("the gzip data is damaged; copy or download the file again");
+    if (result == InflateStatus::cut_short)
+      throw BadFormat("the gzip data is cut short; copy or download the file again");
+    if (result == InflateStatus::damaged) throw BadFormat("the gzip data is damaged; copy or download the file again");
   }
   return text;
 }

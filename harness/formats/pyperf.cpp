@@ -21,7 +21,8 @@ ForeignUnit unit_of(const std::string& word) {
   return {"1", "count", "less", 1};  // "integer"
 }
 
-void read_benchmark(std::size_t number, const json& benchmark, const json& shared, Record& record, LeftOut& left_out) {
+void read_benchmark(std::size_t number, const json& benchmark, const json& shared, Record& record,
+                    SkippedRecords& left_out) {
   const json own = benchmark.is_object() ? benchmark.value("metadata", json::object()) : json::object();
   const std::string name = text_or(own, "name", text_or(shared, "name", ""));
   const std::string where = at_record(number, name);
@@ -58,7 +59,7 @@ std::vector<Record> read(const Input& input) {
       import_record(input.path, text_or(shared, "cpu_model_name", text_or(shared, "hostname", "unknown machine")));
   record.session.machine.details = shared.dump(-1, ' ', false, json::error_handler_t::replace);
   std::size_t number = 0;
-  LeftOut left_out;
+  SkippedRecords left_out;
   for (const json& benchmark : benchmarks) {
     left_out.attempt(fmt::format("record {}: ", ++number),
                      [&] { read_benchmark(number, benchmark, shared, record, left_out); });

@@ -27,7 +27,7 @@ void read_benchmark(std::size_t number, const json& from, Launch& launch) {
 
 std::vector<Record> read(const Input& input) {
   Launch launch = foreign_launch(0, lane);
-  LeftOut left_out;
+  SkippedRecords left_out;
   const json rest = parse_records(input.text, "benchmarks", [&](std::size_t number, json& benchmark) {
     left_out.attempt(fmt::format("record {}: ", number), [&] { read_benchmark(number, benchmark, launch); });
   });

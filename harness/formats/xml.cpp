@@ -37,8 +37,8 @@ std::string XmlElement::attribute(const std::string& wanted_name) const {
 }
 
 const XmlElement* XmlElement::child(const std::string& wanted_name) const {
-  const auto found =
-      std::find_if(children.begin(), children.end(), [&](const XmlElement& element) { return element.name == wanted_name; });
+  const auto found = std::find_if(children.begin(), children.end(),
+                                  [&](const XmlElement& element) { return element.name == wanted_name; });
   return found == children.end() ? nullptr : &*found;
 }
 

@@ -12,7 +12,7 @@
 namespace gate {
 namespace {
 
-constexpr double size_tolerance = 0.01;  // for exact sizes and instruction counts
+constexpr double size_tolerance = 0.01;                    // for exact sizes and instruction counts
 constexpr std::string_view instructions = "instructions";  // a whole program's count varies slightly
 
 // Matches our instruction counter, but not a suite's own metric of the same name.

@@ -90,7 +90,7 @@ std::string close_note(const Judgement& j, const Measure& m) {
 
 }  // namespace
 
-std::size_t pairs_to_decide(const Seen& seen, std::size_t have, double tolerance) {
+std::size_t pairs_to_decide(const ObservedInterval& seen, std::size_t have, double tolerance) {
   // The interval of 8 pairs reaches from the least to the greatest, so one of them that went wrong makes it wide. More
   // pairs leave it out, and the others' spread decides. It's doubled, since 8 pairs may show only half of it.
   const double of_spread = 2 * seen.spread * stats::normal_quantile_above(seen.error) / std::sqrt(double(have));

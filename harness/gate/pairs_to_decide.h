@@ -5,15 +5,17 @@
 
 namespace gate {
 
-struct Seen {
+struct ObservedInterval {
   double lo, estimate, hi;
-  double error;  // the interval's one-sided error rate
+  double error;   // the interval's one-sided error rate
   double spread;  // robust standard deviation of the pairs
 };
 
 // Returns how many pairs would decide a benchmark that `have` pairs leave undecided. A bound of the interval has to
 // pass the tolerance, or zero if the estimate already exceeds the tolerance. Returns 0 if even the last look has too
 // few.
-std::size_t pairs_to_decide(const Seen& interval, std::size_t have, double tolerance);
+std::size_t pairs_to_decide(const ObservedInterval& interval, std::size_t have, double tolerance);
 
 }  // namespace gate
+
+#include "compat/names/pairs_to_decide.h"

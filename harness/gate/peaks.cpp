@@ -71,9 +71,9 @@ std::vector<Evidence> judge_peaks(std::vector<Contrast> peaks, const harness::Po
     const Judgement& j = evidence[i].judged.judgement;
     if (j.call != Call::suspect && j.call != Call::faster) continue;
     evidence[i].recheck = {.confirmation = {j.lo, j.estimate, j.hi, p[i]},
-                        .adjusted_p = adjusted[i],
-                        .pairs = evidence[i].contrast.base.size(),
-                        .is_first_look = true};
+                           .adjusted_p = adjusted[i],
+                           .pairs = evidence[i].contrast.base.size(),
+                           .is_first_look = true};
   }
   return evidence;
 }

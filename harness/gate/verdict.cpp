@@ -105,7 +105,7 @@ void acknowledge(const Policy& policy, Date today, Verdict& v) {
 }
 
 // Imported pairs can't be measured again, so later rounds of the same file serve as the confirmation.
-std::string recorded_note(const Verdict& v, const Recheck& recheck, const char* direction) {
+std::string recorded_note(const Verdict& v, const ConfirmationResult& recheck, const char* direction) {
   if (v.confirmed.value_or(false)) return fmt::format("confirmed by the last {} rounds", recheck.pairs);
   return fmt::format("looks {}, but the last {} rounds do not confirm it", direction, recheck.pairs);
 }

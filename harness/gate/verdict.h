@@ -22,15 +22,15 @@ struct Obstacle {
 };
 
 // The result of the new pairs, for a benchmark that looked slower or faster.
-struct Recheck {
+struct ConfirmationResult {
   Confirmation confirmation;
   double adjusted_p = 1;  // corrected for all benchmarks that the session measured again
   std::size_t pairs = 0;
   double base_median = 0, head_median = 0;
-  std::string failure = {};  // the error message, or ""
+  std::string failure = {};       // the error message, or ""
   std::string base_failure = {};  // the same, if the old version failed
   bool recorded = false;          // uses rounds of a file that weren't judged before, instead of new pairs
-  bool is_first_look = false;  // these values weren't judged before, so no new pairs were needed
+  bool is_first_look = false;     // these values weren't judged before, so no new pairs were needed
 };
 
 // Everything that a finished session knows about a benchmark.
@@ -40,8 +40,8 @@ struct Evidence {
   Judged judged = {};
   double tolerance = 0;  // as a fraction
   harness::Pairing pairing = harness::Pairing::none;
-  std::optional<Recheck> recheck = {};  // the confirmation, if one was needed
-  std::string remark = {};  // a note for the user, such as the source of noise
+  std::optional<ConfirmationResult> recheck = {};   // the confirmation, if one was needed
+  std::string remark = {};                          // a note for the user, such as the source of noise
   std::optional<double> layout_spread = {};         // the part of the spread that code layout causes
   std::string source = {};                          // file:line where head declares it
   bool runs_unchanged_code = false;                 // the same machine code on the same data: nothing was measured
@@ -72,3 +72,5 @@ void apply(const Confirmation& confirmation, double adjusted_p, std::size_t pair
 void apply_policy(const harness::Policy& policy, harness::Date today, harness::Verdict& verdict);
 
 }  // namespace gate
+
+#include "compat/names/verdict.h"

@@ -14,7 +14,7 @@ using harness::MetricKind;
 using harness::Sample;
 using harness::Series;
 
-constexpr double float_error = 1e-9;  // allows for floating-point error
+constexpr double float_error = 1e-9;                    // allows for floating-point error
 constexpr std::string_view go_rate_suffix = " - MB/s";  // github-action-benchmark appends it to Go's rate
 
 struct Rate {
@@ -91,7 +91,8 @@ ChangedWork changed_work(const Work& base, const Work& head) {
     std::optional<ChangedAmount> first;
     bool has_same = false;
     for (const bool is_bytes : {true, false}) {
-      const auto &old = is_bytes ? base_amounts.bytes : base_amounts.items, &now = is_bytes ? head_amounts.bytes : head_amounts.items;
+      const auto &old = is_bytes ? base_amounts.bytes : base_amounts.items,
+                 &now = is_bytes ? head_amounts.bytes : head_amounts.items;
       if (old.empty() || now.empty()) continue;
       if (base_amounts.rounding == 0 && !are_constant_integers(old, base_amounts.is_timed)) continue;
       if (head_amounts.rounding == 0 && !are_constant_integers(now, head_amounts.is_timed)) continue;

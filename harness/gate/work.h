@@ -16,7 +16,7 @@ using WorkKey = std::tuple<std::string, std::string, std::string>;  // benchmark
 
 struct Amounts {
   std::vector<double> bytes, items;
-  double rounding = 0;  // relative rounding error; 0 if the file has every digit
+  double rounding = 0;    // relative rounding error; 0 if the file has every digit
   bool is_timed = false;  // the time was measured over several operations
 };
 

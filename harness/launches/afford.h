@@ -15,8 +15,8 @@ std::vector<bool> affordable(std::span<const double> costs_s, double left_s, std
 
 // How long it takes to decide a benchmark, if its processes can measure others, too.
 struct Cost {
-  double own_s = 0;  // infinity if it can't be decided
-  double start_s = 0;  // process start-up; the first benchmark of a launch pays for all
+  double own_s = 0;        // infinity if it can't be decided
+  double start_s = 0;      // process start-up; the first benchmark of a launch pays for all
   std::size_t launch = 0;  // the same number for benchmarks that share processes
   double urgent = 0;
 };

@@ -10,18 +10,18 @@
 namespace harness {
 
 // A suite's `prepare` counts, too, because it may reset something that all its processes use.
-inline bool runs_all_alone(const Task& task) {
+inline bool needs_exclusive_run(const Task& task) {
   const auto prepares = [](const Arm* arm) { return arm != nullptr && !arm->suite.prepare.empty(); };
-  return task.turns_for == TurnsFor::collision || prepares(task.base_arm) || prepares(task.head_arm);
+  return task.turns_for == NoSharingReason::collision || prepares(task.base_arm) || prepares(task.head_arm);
 }
 
-inline bool has_collided(const Launch& launch) { return !collision_in(launch.failure).empty(); }
+inline bool has_collided(const Launch& launch) { return !find_collision_error(launch.failure).empty(); }
 
 // Call this with launches that ran concurrently with other processes. If one of them collided, it returns true, and the
 // task runs exclusively from now on.
 inline bool separate_if_collided(Task& task, std::span<const Launch> launches) {
   if (std::ranges::none_of(launches, has_collided)) return false;
-  task.turns_for = TurnsFor::collision;
+  task.turns_for = NoSharingReason::collision;
   if (task.head_arm != nullptr) task.pairing = Pairing::alternate;
   return true;
 }

@@ -160,7 +160,7 @@ std::vector<CountedLaunch> launch_counted(const Task& task, std::int64_t round, 
                                           double limit_s) {
   const auto sides = sides_of(task);
   std::vector<CountedLaunch> launches;
-  if (!runs_all_alone(task)) launches = count_at_once(sides, operations, misses, limit_s);
+  if (!needs_exclusive_run(task)) launches = count_at_once(sides, operations, misses, limit_s);
   if (launches.empty() || std::ranges::any_of(launches, has_collided, &CountedLaunch::launch)) {
     launches.clear();
     for (const auto& side : sides) launches.push_back(std::move(count_at_once({side}, operations, misses, limit_s)[0]));

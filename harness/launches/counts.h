@@ -10,11 +10,11 @@ namespace harness {
 
 struct Counts {
   double instructions = 0;
-  double stalls = 0;  // cycles lost to misses, if caches are simulated
-  double allocations = 0;  // outside calls of malloc and similar, such as operator new
+  double stalls = 0;                          // cycles lost to misses, if caches are simulated
+  double allocations = 0;                     // outside calls of malloc and similar, such as operator new
   std::map<std::string, double> by_function;  // each function's own instructions
-  std::map<std::string, double> inclusive;  // the same, including its callees
-  std::map<std::string, double> calls;  // how often each function was called by another
+  std::map<std::string, double> inclusive;    // the same, including its callees
+  std::map<std::string, double> calls;        // how often each function was called by another
 };
 
 // Whether misses of caches and of branch prediction are simulated. That takes about twice as long.

@@ -5,8 +5,8 @@
 namespace harness {
 namespace {
 
-constexpr double limit_share = 0.3;  // the fraction of the timeout to fill; the estimate is rough
-constexpr double assumed_s = 0.1;  // for a benchmark that wasn't calibrated
+constexpr double limit_share = 0.3;         // the fraction of the timeout to fill; the estimate is rough
+constexpr double assumed_s = 0.1;           // for a benchmark that wasn't calibrated
 constexpr std::size_t max_group_size = 50;  // keeps twins from drifting apart
 
 double measured_s(const Task& task) {
@@ -63,7 +63,8 @@ std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tas
       for (group = 0; group < groups.size(); ++group) {
         const Task& first = *tasks[groups[group][0]];
         const bool has_time = is_indivisible(task) || lengths_s[group] + measured_s(task) <= most_s;
-        if (can_join(first) && can_share_launch(first, task) && groups[group].size() < max_group_size && has_time) break;
+        if (can_join(first) && can_share_launch(first, task) && groups[group].size() < max_group_size && has_time)
+          break;
       }
     }
     if (group == groups.size()) {

@@ -28,7 +28,7 @@ namespace {
 constexpr double calibration_time_s = 0.01;
 constexpr std::int64_t fewest_batches = 3;
 constexpr std::int64_t third_party_batches = 3;  // for a suite that chooses its own iterations
-constexpr double slow_preparation_s = 0.3;  // three times as long as a launch measures
+constexpr double slow_preparation_s = 0.3;       // three times as long as a launch measures
 
 // Threaded work needs all cores. Single-threaded work on the wall clock is pinned, or it would migrate between them.
 bool has_own_core(const Task& task, bool is_head) {
@@ -112,12 +112,13 @@ Meanwhile notifying_taps(std::vector<Tap*> taps, const Meanwhile& meanwhile) {
 }  // namespace
 
 bool fits_one_core(const Task& task) {
-  return !runs_all_alone(task) && has_own_core(task, false) && (task.head_arm == nullptr || has_own_core(task, true));
+  return !needs_exclusive_run(task) && has_own_core(task, false) &&
+         (task.head_arm == nullptr || has_own_core(task, true));
 }
 
 bool can_pair(const Task& task, Pairing pairing) {
-  if (runs_all_alone(task)) return pairing == Pairing::alternate;
-  if (pairing == Pairing::twin) return task.base.twin && task.head.twin && task.turns_for == TurnsFor::nothing;
+  if (needs_exclusive_run(task)) return pairing == Pairing::alternate;
+  if (pairing == Pairing::twin) return task.base.twin && task.head.twin && task.turns_for == NoSharingReason::nothing;
   if (pairing == Pairing::lockstep) return task.base_arm->listing.lockstep && task.head_arm->listing.lockstep;
   return pairing == Pairing::alternate;
 }
@@ -185,7 +186,7 @@ void call_rarely(Task& task, Launch& launch, double per_op_s, Launcher& launcher
   task.prepared_s = other_s;
   task.batches = 1;
   const bool accepts_iterations = launcher.takes_iterations(*task.base_arm) &&
-                           (task.head_arm == nullptr || launcher.takes_iterations(*task.head_arm));
+                                  (task.head_arm == nullptr || launcher.takes_iterations(*task.head_arm));
   if (!accepts_iterations) {
     lengthen_last_call(task, per_op_s);
     task.measured_s = std::max(task.min_time_s, per_op_s);
@@ -229,8 +230,8 @@ std::vector<Launch> decide_core_sharing(std::span<Task* const> tasks, Launcher& 
   if (first.compares_clocks) return choose_clocks(tasks, launcher, random);
   if (first.pairing != Pairing::twin || first.base.clock != wall_clock) return {};
   const std::vector<const Task*> const_tasks(tasks.begin(), tasks.end());
-  Sharing sharing = launcher.try_sharing(const_tasks, random);
-  if (sharing.why != TurnsFor::nothing) {
+  CoreSharingCheck sharing = launcher.try_sharing(const_tasks, random);
+  if (sharing.why != NoSharingReason::nothing) {
     for (Task* task : tasks) {
       task->turns_for = sharing.why;
       task->pairing = best_pairing(*task);
@@ -244,7 +245,7 @@ std::vector<Launch> decide_core_sharing(std::span<Task* const> tasks, Launcher& 
 
 }  // namespace
 
-Launch pilot(Task& task, const Effort& effort, Launcher& launcher, Random& random) {
+Launch calibrate(Task& task, const Effort& effort, Launcher& launcher, Random& random) {
   prepare_calibration(task);
   Task* const only[] = {&task};
   std::vector<Launch> earlier = decide_core_sharing(only, launcher, random);
@@ -257,16 +258,16 @@ Launch pilot(Task& task, const Effort& effort, Launcher& launcher, Random& rando
 namespace {
 
 // One benchmark with threads would make all of its group take turns, so the group is halved up to `splits` times.
-std::vector<Launch> calibrate_or_split_group(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher, Random& random,
-                                int splits) {
-  if (tasks.size() == 1) return {pilot(*tasks[0], effort, launcher, random)};
+std::vector<Launch> calibrate_or_split_group(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
+                                             Random& random, int splits) {
+  if (tasks.size() == 1) return {calibrate(*tasks[0], effort, launcher, random)};
   for (Task* task : tasks) prepare_calibration(*task);
   const bool could_share = tasks[0]->pairing == Pairing::twin && tasks[0]->base.clock == wall_clock;
   std::vector<Launch> launches = decide_core_sharing(tasks, launcher, random);
-  const bool has_threads = could_share && tasks[0]->turns_for == TurnsFor::several_threads;
+  const bool has_threads = could_share && tasks[0]->turns_for == NoSharingReason::several_threads;
   if (has_threads && splits > 0 && !tasks[0]->base_arm->listing.measures_all) {
     for (Task* task : tasks) {
-      task->turns_for = TurnsFor::nothing;
+      task->turns_for = NoSharingReason::nothing;
       task->pairing = Pairing::twin;
     }
     const std::size_t half = tasks.size() / 2;
@@ -283,7 +284,7 @@ std::vector<Launch> calibrate_or_split_group(std::span<Task* const> tasks, const
       apply_calibration(*tasks[i], launches[i], effort, launcher, random);
       split(*tasks[i], launches[i]);
     } else {
-      launches[i] = pilot(*tasks[i], effort, launcher, random);
+      launches[i] = calibrate(*tasks[i], effort, launcher, random);
     }
   }
   return launches;
@@ -291,13 +292,13 @@ std::vector<Launch> calibrate_or_split_group(std::span<Task* const> tasks, const
 
 }  // namespace
 
-std::vector<Launch> pilot_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
-                                   Random& random) {
+std::vector<Launch> calibrate_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
+                                       Random& random) {
   constexpr int most_splits = 3;
   return calibrate_or_split_group(tasks, effort, launcher, random, most_splits);
 }
 
-double longer_than_pilot_s(const Task& task, double measured_s) {
+double longer_than_calibration_s(const Task& task, double measured_s) {
   const Arm& arm = *task.base_arm;
   const bool has_set_iterations = task.iterations > 0 && !arm.listing.fixed_iterations;  // by call_rarely()
   if (has_set_iterations || is_whole_program(arm.suite.kind)) return 0;
@@ -306,7 +307,7 @@ double longer_than_pilot_s(const Task& task, double measured_s) {
   return std::min(measured_s, task.min_time_s * double(task.batches));
 }
 
-Task briefly(Task task) {
+Task with_brief_launches(Task task) {
   task.measured_s /= double(std::exchange(task.parts, 1));
   if (task.base_arm->suite.kind != SuiteKind::benchmark || task.prepared_s > 0) return task;
   const std::int64_t fewest = task.base_arm->listing.fixed_iterations ? fewest_batches : 1;
@@ -316,10 +317,10 @@ Task briefly(Task task) {
   return task;
 }
 
-Launch pilot_head(Task task, const Effort& effort, Launcher& launcher, Random& random) {
+Launch calibrate_head(Task task, const Effort& effort, Launcher& launcher, Random& random) {
   task.base = task.head;
   task.base_arm = task.head_arm;
-  return pilot(task, effort, launcher, random);
+  return calibrate(task, effort, launcher, random);
 }
 
 Launch launch_alone(const Task& task, std::int64_t round, int core, Random& random, const Meanwhile& meanwhile,
@@ -334,8 +335,9 @@ std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, in
                                           const Meanwhile& meanwhile, Tap* tap) {
   const Arm& arm = *tasks[0]->base_arm;
   const PreparedLaunch prepared(arm.suite, arm.listing, request_for(tasks, false, core, random));
-  const CoresTaken taken(has_own_core(*tasks[0], false) ? std::vector{core} : allowed_cores());
-  const Outcome outcome = run(tapped_command(tap, prepared.command()), prepared.limits(), notifying_taps({tap}, meanwhile));
+  const CoreContention taken(has_own_core(*tasks[0], false) ? std::vector{core} : allowed_cores());
+  const Outcome outcome =
+      run(tapped_command(tap, prepared.command()), prepared.limits(), notifying_taps({tap}, meanwhile));
   const std::optional<double> by_others = taken.share(1e-9 * double(outcome.user_ns + outcome.system_ns));
   std::vector<Launch> launches = prepared.finish_each(outcome);
   // A browser doesn't wait for all processes that it starts, and their time would count as that of others.
@@ -347,8 +349,8 @@ std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, in
 namespace {
 
 // Returns why this version can't share a core. `launches` gets its results, unless it failed.
-TurnsFor check_core_sharing(std::span<const Task* const> tasks, bool is_head, int core, Random& random,
-                          std::vector<Launch>& launches) {
+NoSharingReason check_core_sharing(std::span<const Task* const> tasks, bool is_head, int core, Random& random,
+                                   std::vector<Launch>& launches) {
   const Arm& arm = is_head ? *tasks[0]->head_arm : *tasks[0]->base_arm;
   LaunchRequest request = request_for(tasks, is_head, core, random);
   request.compares_clocks = tasks[0]->compares_clocks;
@@ -359,32 +361,33 @@ TurnsFor check_core_sharing(std::span<const Task* const> tasks, bool is_head, in
   let_spread(arm.suite.kind, command);
   const Outcome outcome = run(command, prepared.limits());
   if (!outcome.failure.empty() || outcome.exit != 0)
-    return TurnsFor::not_loaded;  // the preloaded clock may have made it fail
+    return NoSharingReason::not_loaded;  // the preloaded clock may have made it fail
   launches = prepared.finish_each(outcome);
   // Without the clock, a script that starts the program would look like a program with helpers.
   const bool is_unknown = tasks[0]->compares_clocks && !loads_shared_core_clock(command);
-  return is_unknown ? TurnsFor::other_clock : turns_for(prepared.command());
+  return is_unknown ? NoSharingReason::other_clock : turns_for(prepared.command());
 }
 
 }  // namespace
 
-Sharing launch_each_alone(std::span<const Task* const> tasks, int core, Random& random) {
-  Sharing sharing;
+CoreSharingCheck launch_each_alone(std::span<const Task* const> tasks, int core, Random& random) {
+  CoreSharingCheck sharing;
   const auto check = [&](bool is_head) {
     std::vector<Launch>& launches = is_head ? sharing.head : sharing.base;
-    const TurnsFor why = check_core_sharing(tasks, is_head, core, random, launches);
+    const NoSharingReason why = check_core_sharing(tasks, is_head, core, random, launches);
     // The check lasts only milliseconds. On a busy machine, a single thread may look like several, so check twice.
-    return why == TurnsFor::several_threads ? check_core_sharing(tasks, is_head, core, random, launches) : why;
+    return why == NoSharingReason::several_threads ? check_core_sharing(tasks, is_head, core, random, launches) : why;
   };
   sharing.why = check(false);
   const bool has_another = tasks[0]->head_arm != nullptr && tasks[0]->head_arm != tasks[0]->base_arm;
   if (tasks[0]->compares_clocks) {
-    const TurnsFor head_reason = has_another && !sharing.base.empty() ? check(true) : TurnsFor::nothing;
-    if (sharing.why == TurnsFor::nothing || head_reason == TurnsFor::several_threads) sharing.why = head_reason;
+    const NoSharingReason head_reason = has_another && !sharing.base.empty() ? check(true) : NoSharingReason::nothing;
+    if (sharing.why == NoSharingReason::nothing || head_reason == NoSharingReason::several_threads)
+      sharing.why = head_reason;
     return sharing;
   }
-  if (sharing.why == TurnsFor::nothing && has_another) sharing.why = check(true);
-  return sharing.why == TurnsFor::nothing ? sharing : Sharing{sharing.why};
+  if (sharing.why == NoSharingReason::nothing && has_another) sharing.why = check(true);
+  return sharing.why == NoSharingReason::nothing ? sharing : CoreSharingCheck{sharing.why};
 }
 
 namespace {
@@ -394,7 +397,7 @@ class PairOfProcesses {
  public:
   PairOfProcesses(std::span<const Task* const> tasks, int core, Random& random)
       : pairing_(tasks[0]->pairing),
-        head_first_(random() >> 63),  // a fair coin makes the test exact
+        head_first_(random() >> 63),                           // a fair coin makes the test exact
         same_seed_(std::uint32_t(1 + random() % 0x7ffffffe)),  // V8 requires a positive int
         arms_{tasks[0]->base_arm, tasks[0]->head_arm},
         requests_{request_for(tasks, false, core, random, same_seed_),

@@ -50,11 +50,11 @@ struct Task {
   std::int64_t batches = 1;
   std::int64_t parts = 1;  // processes per version in a pair (alignment_parts.h)
   double min_time_s = 0.06;
-  double measured_s = 0;  // about how long a launch measures; 0 before calibration
+  double measured_s = 0;            // about how long a launch measures; 0 before calibration
   double prepared_s = 0;            // about how long it prepares data, if that takes long
   std::optional<double> seen = {};  // an exact metric's value during calibration
   Word<Pairing> pairing;
-  TurnsFor turns_for = TurnsFor::nothing;  // why the versions can't share a core, if known
+  NoSharingReason turns_for = NoSharingReason::nothing;  // why the versions can't share a core, if known
   // The layouts of base and head. Without them, each launch gets random ones.
   std::optional<std::array<std::size_t, 2>> held_layouts;
   // The time of head divided by that of base, if calibration launched both. It's too rough for a verdict.
@@ -92,8 +92,8 @@ class Tap {
 using Meanwhile = std::function<void()>;
 
 // The result of launching each version alone, to see whether they can share a core.
-struct Sharing {
-  TurnsFor why = TurnsFor::nothing;
+struct CoreSharingCheck {
+  NoSharingReason why = NoSharingReason::nothing;
   std::vector<Launch> base = {}, head = {};  // one for each task; none if the version wasn't launched, or can't share
 };
 
@@ -147,9 +147,13 @@ class Launcher {
   }
   // Returns why the versions of these tasks, which belong to one group, can't share a core, although their programs
   // load the clock for that. Called before the first pair if a suite measures by the wall clock.
-  virtual TurnsFor turns_for(std::span<const Task* const> /*tasks*/, Random& /*random*/) { return TurnsFor::nothing; }
+  virtual NoSharingReason turns_for(std::span<const Task* const> /*tasks*/, Random& /*random*/) {
+    return NoSharingReason::nothing;
+  }
   // Like turns_for(), but it also returns the launches, so that calibration can reuse them.
-  virtual Sharing try_sharing(std::span<const Task* const> tasks, Random& random) { return {turns_for(tasks, random)}; }
+  virtual CoreSharingCheck try_sharing(std::span<const Task* const> tasks, Random& random) {
+    return {turns_for(tasks, random)};
+  }
   // Whether a suite without a declaration accepts a number of iterations.
   virtual bool takes_iterations(const Arm& /*arm*/) { return false; }
   // The core that measures single-threaded work.
@@ -165,29 +169,29 @@ double seconds_since(const Launcher& launcher, Deadline start);
 // benchmark takes long to prepare its data, later launches may call it less often; a second launch then shows how long
 // that takes. Returns the last launch; if it failed, the task has failed. If turns_for() gives a reason, the versions
 // take turns from now on instead of sharing a core.
-Launch pilot(Task& task, const Effort& effort, Launcher& launcher, Random& random);
+Launch calibrate(Task& task, const Effort& effort, Launcher& launcher, Random& random);
 
 // The same for several tasks of one group (groups.h), in one launch. Each benchmark that fails there is tried again
 // alone.
-std::vector<Launch> pilot_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
-                                   Random& random);
+std::vector<Launch> calibrate_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
+                                       Random& random);
 
 // Returns by how many seconds later launches, which measure for `measured_s`, exceed the last calibration launch.
-double longer_than_pilot_s(const Task& task, double measured_s);
+double longer_than_calibration_s(const Task& task, double measured_s);
 
 // Returns the task with shorter launches. They suffice to detect a change that is many times the noise.
-Task briefly(Task task);
+Task with_brief_launches(Task task);
 
 // Like calibrate(), but launches the head arm, for a benchmark that fails in base.
-Launch pilot_head(Task task, const Effort& effort, Launcher& launcher, Random& random);
+Launch calibrate_head(Task task, const Effort& effort, Launcher& launcher, Random& random);
 
 // Launches the base arm alone on the core.
 Launch launch_alone(const Task& task, std::int64_t round, int core, Random& random, const Meanwhile& meanwhile = {},
                     Tap* tap = nullptr);
 
 // Launches each arm alone, to see whether its times would be right if it shared the core with the other one.
-Sharing launch_each_alone(std::span<const Task* const> tasks, int core, Random& random);
-inline TurnsFor launch_for_sharing(std::span<const Task* const> tasks, int core, Random& random) {
+CoreSharingCheck launch_each_alone(std::span<const Task* const> tasks, int core, Random& random);
+inline NoSharingReason launch_for_sharing(std::span<const Task* const> tasks, int core, Random& random) {
   return launch_each_alone(tasks, core, random).why;
 }
 
@@ -203,3 +207,5 @@ std::vector<std::array<Launch, 2>> launch_pair_together(std::span<const Task* co
                                                         const Meanwhile& meanwhile = {}, std::array<Tap*, 2> taps = {});
 
 }  // namespace harness
+
+#include "compat/names/launcher.h"

@@ -30,7 +30,7 @@ std::set<std::pair<std::string, std::size_t>> listed_names(const Listing& listin
 std::string problem_of_first_copy(const Arm& arm) {
   link_first_batch(arm);
   SuiteSpec copy = arm.suite;
-  copy.command[program_word(copy.command)] = copy.layouts[0];
+  copy.command[program_index(copy.command)] = copy.layouts[0];
   const std::string program = std::filesystem::path(copy.folder) / program_path(copy.command);
   const std::string checked = layouts_checked_file(executable_of(arm));
   if (!std::filesystem::exists(program) || std::filesystem::exists(checked)) return "";

@@ -116,7 +116,8 @@ void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) 
   if (task.failure.empty() && !discard_if_disturbed(task, pair)) task.pairs.push_back(pair);
 }
 
-void record_group_pairs(const Group& group, GroupPairs measured, std::size_t cores, const OnPair& on_pair, Deferred& pending_report) {
+void record_group_pairs(const Group& group, GroupPairs measured, std::size_t cores, const OnPair& on_pair,
+                        Deferred& pending_report) {
   const double cost_s = measured.pair_s / double(cores);
   for (std::size_t i = 0; i < group.size(); ++i) {
     PairedTask& task = *group[i];
@@ -176,11 +177,12 @@ bool take_on_cores(const std::vector<Group>& groups, std::span<Launcher* const> 
                    const std::function<bool()>& in_time, const OnPair& on_pair, Deferred& pending_report) {
   std::vector<Random> seeded;
   for (std::size_t i = 0; i < groups.size(); ++i) seeded.emplace_back(random());
-  return side_by_side<GroupPairs>(
+  return parallel_for_each<GroupPairs>(
       groups.size(), std::min(cores.size(), groups.size()), in_time,
       [&](std::size_t i, std::size_t core) { return measure_group_pairs(groups[i], *cores[core], seeded[i], {}); },
       [&](std::size_t i, GroupPairs measured) {
-        record_group_pairs(groups[i], std::move(measured), std::min(cores.size(), groups.size()), on_pair, pending_report);
+        record_group_pairs(groups[i], std::move(measured), std::min(cores.size(), groups.size()), on_pair,
+                           pending_report);
         pending_report.now();
       });
 }
@@ -201,7 +203,8 @@ bool take_round(const Group& round, Launcher& launcher, Random& random, Deadline
   if (!concurrent.empty() && !take_on_cores(concurrent, cores, random, in_time, on_pair, pending_report)) return false;
   for (const Group& group : alone) {
     if (!in_time()) return false;
-    record_group_pairs(group, measure_group_pairs(group, launcher, random, [&] { pending_report.now(); }), 1, on_pair, pending_report);
+    record_group_pairs(group, measure_group_pairs(group, launcher, random, [&] { pending_report.now(); }), 1, on_pair,
+                       pending_report);
   }
   return true;
 }
@@ -244,11 +247,11 @@ double pair_cost_s(const PairedTask& task, std::size_t together) {
   return task.pair_s + start_cost_s(task) * (1 / double(together) - 1 / double(task.together));
 }
 
-ToCome to_come(const PairedTask& task, double pairs) {
+RemainingWork remaining_work(const PairedTask& task, double pairs) {
   return {&task.task, pairs, task.pair_s * double(task.cores), task.together, task.cores};
 }
 
-void expect_by_pace(std::span<PairedTask* const> tasks) {
+void rescale_planned_costs(std::span<PairedTask* const> tasks) {
   std::vector<double> paces;
   for (const PairedTask* task : tasks) {
     if (!task->pairs.empty()) paces.push_back(task->pace);
@@ -260,16 +263,18 @@ void expect_by_pace(std::span<PairedTask* const> tasks) {
   }
 }
 
-OnPair telling(std::span<PairedTask* const> tasks, const PairEvent& event, const Launcher* launcher, Deadline end) {
+OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& event, const Launcher* launcher,
+                         Deadline end) {
   if (!event) return {};
   return [tasks, &event, launcher, end](PairedTask& current, std::span<const Launch> pair) {
-    expect_by_pace(tasks);
+    rescale_planned_costs(tasks);
     double done_s = 0;
-    std::vector<ToCome> rest;
+    std::vector<RemainingWork> rest;
     for (const PairedTask* task : tasks) {
       const std::size_t done_pairs = task->pairs.size(), total = std::max(task->wanted, task->expected);
       done_s += task->pair_s * double(done_pairs);
-      if (task->failure.empty() && done_pairs < total) rest.push_back(to_come(*task, double(total - done_pairs)));
+      if (task->failure.empty() && done_pairs < total)
+        rest.push_back(remaining_work(*task, double(total - done_pairs)));
     }
     double left_s = time_left(rest, true);
     if (launcher != nullptr) {

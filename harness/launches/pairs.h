@@ -14,24 +14,24 @@
 
 namespace harness {
 
-struct ToCome;  // time_left.h
+struct RemainingWork;  // time_left.h
 
 struct PairedTask {
   Task task;
   std::vector<std::array<Launch, 2>> pairs = {};  // base, head
-  std::size_t wanted = 0;  // how many pairs to take
-  std::size_t expected = 0;  // the likely total, if more will be wanted later
+  std::size_t wanted = 0;                         // how many pairs to take
+  std::size_t expected = 0;                       // the likely total, if more will be wanted later
   std::string failure = {};                       // "" or which side failed, and how
   std::string base_failure = {};                  // how it failed, if that was base
   std::string common_failure = {};                // how both fail, if each does so alone and alike
-  double pair_s = 0;  // the last pair's cost to the session
+  double pair_s = 0;                              // the last pair's cost to the session
   std::size_t together = 1;                       // benchmarks that shared the last pair's processes
   std::size_t repeated = 0;                       // pairs that were taken again because something disturbed them
-  std::size_t disturbed = 0;  // pairs that were kept despite a disturbance
-  std::string disturbance = {};  // describes the last disturbance
+  std::size_t disturbed = 0;                      // pairs that were kept despite a disturbance
+  std::string disturbance = {};                   // describes the last disturbance
   bool fills_time = false;                        // a version has measured for as long as it should
-  std::size_t cores = 1;  // how many such pairs run at once
-  double pace = 1;  // actual duration divided by planned duration
+  std::size_t cores = 1;                          // how many such pairs run at once
+  double pace = 1;                                // actual duration divided by planned duration
   bool may_have_collided = false;                 // a version that worked before failed while other processes ran
 };
 
@@ -44,17 +44,17 @@ double pair_cost_s(const PairedTask& task, std::size_t together);
 double start_cost_s(const PairedTask& task);  // the whole start-up, not one benchmark's share
 double own_cost_s(const PairedTask& task);
 // Describes `pairs` more pairs of this task for time_left().
-ToCome to_come(const PairedTask& task, double pairs);
+RemainingWork remaining_work(const PairedTask& task, double pairs);
 
 // Expects benchmarks without a pair to exceed their plans by as much as the others did, as on a busy machine.
-void expect_by_pace(std::span<PairedTask* const> tasks);
+void rescale_planned_costs(std::span<PairedTask* const> tasks);
 
 // Like OnPair, but it also gets the fraction of all pairs that is done, and the remaining seconds, estimated from the
 // last pair of each benchmark. Expected pairs count, too.
 using PairEvent = std::function<void(const PairedTask&, std::span<const Launch> pair, double done, double left_s)>;
 // Wraps `event` for take_pairs(). The arguments must outlive the result. No pair begins after `end`.
-OnPair telling(std::span<PairedTask* const> tasks, const PairEvent& event, const Launcher* launcher = nullptr,
-               Deadline end = {});
+OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& event, const Launcher* launcher = nullptr,
+                         Deadline end = {});
 
 // Takes pairs until every task has as many as it wants or has failed. Returns false if the deadline came first. A
 // disturbed pair (overlap.h) is reported with the disturbance as its failure, and measured again. Once a quarter of
@@ -73,3 +73,5 @@ using stats::comparable;
 const Sample& primary_sample(const Launch& launch);
 
 }  // namespace harness
+
+#include "compat/names/pairs.h"

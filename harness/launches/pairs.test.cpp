@@ -92,9 +92,9 @@ TEST(Pairs, ShareACoreOnlyIfBothVersionsCan) {
     return ProcessLauncher().turns_for(only, random);
   };
   const Arm same = alone;
-  EXPECT_EQ(why(alone, same), TurnsFor::nothing);
-  EXPECT_EQ(why(with_another, alone), TurnsFor::several_threads);
-  EXPECT_EQ(why(alone, with_another), TurnsFor::several_threads);
+  EXPECT_EQ(why(alone, same), NoSharingReason::nothing);
+  EXPECT_EQ(why(with_another, alone), NoSharingReason::several_threads);
+  EXPECT_EQ(why(alone, with_another), NoSharingReason::several_threads);
 }
 
 TEST(Pairs, CalibrationLaunchesEachVersionOnlyOnce) {
@@ -109,7 +109,7 @@ TEST(Pairs, CalibrationLaunchesEachVersionOnlyOnce) {
   task.pairing = Pairing::twin;
   Random random(7);
   ProcessLauncher launcher;
-  EXPECT_EQ(pilot(task, {}, launcher, random).failure, "");
+  EXPECT_EQ(calibrate(task, {}, launcher, random).failure, "");
   EXPECT_EQ(whole_file(folder.path + "/log"), "base\nhead\n");
 }
 

@@ -32,7 +32,8 @@ bool starts_quickly(const Task& task, const Launch& calibration) {
   // Other tools take a fixed number of samples in each process, however slow an operation is.
   constexpr double calibration_operations = 2;
   const bool can_divide = measures_as_long_as_asked(task.base_arm->suite.kind);
-  const double own_s = double(calibration.elapsed_ns) * 1e-9 - (can_divide ? calibration_operations * task.operation_s : 0);
+  const double own_s =
+      double(calibration.elapsed_ns) * 1e-9 - (can_divide ? calibration_operations * task.operation_s : 0);
   return std::max(start_s(task), own_s) < slow_start_s && task.prepared_s == 0;
 }
 

@@ -9,7 +9,7 @@ namespace {
 // A suite of one benchmark.
 class OneBenchmarkLauncher final : public Launcher {
  public:
-  TurnsFor reason = TurnsFor::nothing;
+  NoSharingReason reason = NoSharingReason::nothing;
   std::size_t asked = 0;
 
   Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
@@ -20,7 +20,7 @@ class OneBenchmarkLauncher final : public Launcher {
     return launch;
   }
   std::array<Launch, 2> pair(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
-  TurnsFor turns_for(std::span<const Task* const>, Random&) override {
+  NoSharingReason turns_for(std::span<const Task* const>, Random&) override {
     ++asked;
     return reason;
   }
@@ -38,8 +38,8 @@ class CalibrationTest : public testing::Test {
     task.base.twin = task.head.twin = true;
     task.base_arm = task.head_arm = &arm_;
     task.pairing = best_pairing(task);
-    pilot(task, {}, launcher_, random_);
-    EXPECT_EQ(task.turns_for, clock == wall_clock ? launcher_.reason : TurnsFor::nothing);
+    calibrate(task, {}, launcher_, random_);
+    EXPECT_EQ(task.turns_for, clock == wall_clock ? launcher_.reason : NoSharingReason::nothing);
     EXPECT_EQ(can_pair(task, Pairing::twin), task.pairing == Pairing::twin);
     return task.pairing;
   }
@@ -57,7 +57,7 @@ TEST_F(CalibrationTest, VersionsShareACore) {
 }
 
 TEST_F(CalibrationTest, IfTheirTimeWouldBeWrongTheyTakeTurns) {
-  launcher_.reason = TurnsFor::several_threads;
+  launcher_.reason = NoSharingReason::several_threads;
   EXPECT_EQ(pairing_for(cpu_clock), Pairing::twin);
   EXPECT_EQ(pairing_for(wall_clock), Pairing::alternate);
   arm_.listing.lockstep = true;
@@ -67,10 +67,10 @@ TEST_F(CalibrationTest, IfTheirTimeWouldBeWrongTheyTakeTurns) {
 TEST_F(CalibrationTest, CallsABenchmarkWithSlowPreparationOnce) {
   Task task;
   task.base_arm = task.head_arm = &arm_;
-  pilot(task, {}, launcher_, random_);
+  calibrate(task, {}, launcher_, random_);
   EXPECT_EQ(task.iterations, 0) << "the suite finds the number by itself";
   launcher_.took_s = 10;
-  const Launch launch = pilot(task, {}, launcher_, random_);
+  const Launch launch = calibrate(task, {}, launcher_, random_);
   EXPECT_EQ(task.batches, 1);
   EXPECT_NEAR(double(task.iterations) * 1e-6, task.measured_s, 1e-6);
   EXPECT_EQ(launch.elapsed_ns, 2'000'000'000) << "as long as a later launch takes";
@@ -84,7 +84,7 @@ TEST_F(CalibrationTest, MinimisesCallsWithAnOldLibrary) {
     launcher_.per_op_s = per_op_s;
     Task task;
     task.base_arm = task.head_arm = &arm_;
-    pilot(task, {}, launcher_, random_);
+    calibrate(task, {}, launcher_, random_);
     EXPECT_EQ(task.iterations, 0);
     EXPECT_EQ(task.batches, 1) << "each further one would prepare the data again";
     EXPECT_GT(task.prepared_s, 9) << "which is worth telling";
@@ -102,8 +102,8 @@ TEST_F(CalibrationTest, KnowsHowMuchLongerLaterLaunchesTake) {
     launcher_.per_op_s = per_op_s;
     Task task;
     task.base_arm = task.head_arm = &arm_;
-    pilot(task, {}, launcher_, random_);
-    return longer_than_pilot_s(task, task.measured_s);
+    calibrate(task, {}, launcher_, random_);
+    return longer_than_calibration_s(task, task.measured_s);
   };
   EXPECT_NEAR(longer_s(SuiteKind::benchmark, 0.02, 1e-6), 0.06, 1e-9);
   EXPECT_EQ(longer_s(SuiteKind::benchmark, 10, 1e-6), 0) << "it was launched again, with the final iterations";
@@ -117,7 +117,7 @@ TEST_F(CalibrationTest, ASuiteWithADeclarationKeepsItsBatches) {
   launcher_.took_s = 10;
   Task task;
   task.base_arm = task.head_arm = &arm_;
-  pilot(task, {}, launcher_, random_);
+  calibrate(task, {}, launcher_, random_);
   EXPECT_EQ(task.iterations, 0);
   EXPECT_EQ(task.batches, 3) << "nobody knows what it does in each";
 }
@@ -127,12 +127,13 @@ TEST(BriefLaunches, UseFewBatchesIfTheSuiteAllowsIt) {
   Task task;
   task.base_arm = &arm;
   task.batches = 12, task.measured_s = 0.06;
-  EXPECT_EQ(briefly(task).batches, 1);
-  EXPECT_NEAR(briefly(task).measured_s, 0.005, 1e-9);
+  EXPECT_EQ(with_brief_launches(task).batches, 1);
+  EXPECT_NEAR(with_brief_launches(task).measured_s, 0.005, 1e-9);
   arm.listing.fixed_iterations = true;
-  EXPECT_EQ(briefly(task).batches, 3) << "twins that fix their iterations need a few turns of the scheduler";
+  EXPECT_EQ(with_brief_launches(task).batches, 3)
+      << "twins that fix their iterations need a few turns of the scheduler";
   arm.suite.kind = SuiteKind::go;
-  EXPECT_EQ(briefly(task).batches, 12);
+  EXPECT_EQ(with_brief_launches(task).batches, 12);
 }
 
 }  // namespace

@@ -86,7 +86,7 @@ std::vector<CountedLaunch> ProcessLauncher::counted(const Task& task, std::int64
   return launch_counted(task, round, operations, misses, limit_s);
 }
 
-Sharing ProcessLauncher::try_sharing(std::span<const Task* const> tasks, Random& random) {
+CoreSharingCheck ProcessLauncher::try_sharing(std::span<const Task* const> tasks, Random& random) {
   const Task& first = *tasks[0];
   // Whole programs are timed from outside, by the kernel's clock, and so are those that can't load ours.
   const bool loads_clock = first.compares_clocks ? first.base_arm->listing.loads_libraries
@@ -96,9 +96,9 @@ Sharing ProcessLauncher::try_sharing(std::span<const Task* const> tasks, Random&
     if (!has_right_clock_) has_right_clock_ = has_right_clock(core_);
     return !*has_right_clock_;
   }();
-  if (is_clock_wrong && !first.compares_clocks) return {TurnsFor::wrong_clock};
-  Sharing sharing = launch_each_alone(tasks, core_, random);
-  if (is_clock_wrong) sharing.why = TurnsFor::wrong_clock;
+  if (is_clock_wrong && !first.compares_clocks) return {NoSharingReason::wrong_clock};
+  CoreSharingCheck sharing = launch_each_alone(tasks, core_, random);
+  if (is_clock_wrong) sharing.why = NoSharingReason::wrong_clock;
   return sharing;
 }
 

@@ -41,22 +41,22 @@ class ProcessLauncher final : public Launcher {
   std::unique_ptr<const FileLock> claim_cores(std::size_t most_cores,
                                               const std::function<void(const std::string&)>& say) override;
   std::unique_ptr<const FileLock> claim_machine(const std::function<void(const std::string&)>& say) override;
-  TurnsFor turns_for(std::span<const Task* const> tasks, Random& random) override {
+  NoSharingReason turns_for(std::span<const Task* const> tasks, Random& random) override {
     return try_sharing(tasks, random).why;
   }
-  Sharing try_sharing(std::span<const Task* const> tasks, Random& random) override;
+  CoreSharingCheck try_sharing(std::span<const Task* const> tasks, Random& random) override;
   bool takes_iterations(const Arm& arm) override;
   int core() const override { return core_; }
 
  private:
   using SuiteKey = std::tuple<std::string, std::string, std::vector<std::string>,
-                           std::vector<std::string>>;  // name, folder, command, lane
+                              std::vector<std::string>>;  // name, folder, command, lane
   void measure_on(const std::vector<int>& cores);
 
   int core_;
   bool gives_way_;
   ProcessLauncher* all_;
-  std::optional<bool> has_right_clock_;  // checked on first use
+  std::optional<bool> has_right_clock_;                   // checked on first use
   std::vector<std::unique_ptr<ProcessLauncher>> places_;  // one per core, if there are several
   std::vector<std::unique_ptr<ProcessLauncher>> untimed_places_;
   std::weak_ptr<MachineClaim> claim_;

@@ -13,11 +13,13 @@ constexpr double least_calibration_cpu_share = 0.85;
 // The host of a virtual machine may take the core away for as long, but hardly so often in a row.
 constexpr int clock_tries = 3;
 
-std::array<double, 2> cpu_shares_in(const Sharing& sharing, std::size_t i) {
+std::array<double, 2> cpu_shares_in(const CoreSharingCheck& sharing, std::size_t i) {
   return {cpu_share(sharing.base[i]), sharing.head.empty() ? 1 : cpu_share(sharing.head[i])};
 }
 
-bool shows_waiting(std::array<double, 2> shares) { return std::min(shares[0], shares[1]) < least_calibration_cpu_share; }
+bool shows_waiting(std::array<double, 2> shares) {
+  return std::min(shares[0], shares[1]) < least_calibration_cpu_share;
+}
 
 }  // namespace
 
@@ -40,31 +42,33 @@ double ratio_of_times(const Launch& base, const Launch& head) {
   return base_sample.series.kind == MetricKind::time && base_s > 0 && head_s > 0 ? head_s / base_s : 1;
 }
 
-void judge_by_real_time(Task& task, std::array<double, 2> shares, TurnsFor reason) {
+void judge_by_real_time(Task& task, std::array<double, 2> shares, NoSharingReason reason) {
   task.base.clock = task.head.clock = wall_clock;
   task.cpu_shares = shares;
   task.compares_clocks = false;
-  if (reason == TurnsFor::nothing && !task.base_arm->listing.loads_libraries) reason = TurnsFor::not_loaded;
-  if (task.turns_for == TurnsFor::nothing) task.turns_for = reason;
-  if (task.turns_for == TurnsFor::several_threads) task.base.single_threaded = task.head.single_threaded = false;
+  if (reason == NoSharingReason::nothing && !task.base_arm->listing.loads_libraries)
+    reason = NoSharingReason::not_loaded;
+  if (task.turns_for == NoSharingReason::nothing) task.turns_for = reason;
+  if (task.turns_for == NoSharingReason::several_threads) task.base.single_threaded = task.head.single_threaded = false;
   if (task.pairing == Pairing::twin) task.pairing = best_pairing(task);
 }
 
 std::vector<Launch> choose_clocks(std::span<Task* const> tasks, Launcher& launcher, Random& random) {
   const std::vector<const Task*> const_tasks(tasks.begin(), tasks.end());
   std::vector<bool> waits(tasks.size(), true);
-  Sharing sharing;
+  CoreSharingCheck sharing;
   for (int i = 0; i < clock_tries && std::ranges::count(waits, true) > 0; ++i) {
     sharing = launcher.try_sharing(const_tasks, random);
     for (std::size_t j = 0; j < tasks.size(); ++j)
       waits[j] = waits[j] && !sharing.base.empty() && shows_waiting(cpu_shares_in(sharing, j));
   }
   // Threads are detected per process. If no benchmark waits for them, they may belong to any of the benchmarks.
-  const bool all_may_use_threads = sharing.why == TurnsFor::several_threads && std::ranges::count(waits, true) == 0;
+  const bool all_may_use_threads =
+      sharing.why == NoSharingReason::several_threads && std::ranges::count(waits, true) == 0;
   for (std::size_t i = 0; i < tasks.size(); ++i) {
     Task& task = *tasks[i];
     // Twins without a working clock would count each other's time.
-    task.compares_clocks = sharing.why != TurnsFor::wrong_clock && !sharing.base.empty();
+    task.compares_clocks = sharing.why != NoSharingReason::wrong_clock && !sharing.base.empty();
     if (sharing.base.empty()) continue;
     const std::array<double, 2> shares = cpu_shares_in(sharing, i);
     if (!sharing.head.empty())

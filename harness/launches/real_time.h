@@ -19,7 +19,7 @@ double cpu_share(const Launch& launch);
 double ratio_of_times(const Launch& base, const Launch& head);
 
 // `shares` are the cpu_share() of base and head. With a `reason`, the versions no longer share a core.
-void judge_by_real_time(Task& task, std::array<double, 2> shares, TurnsFor reason);
+void judge_by_real_time(Task& task, std::array<double, 2> shares, NoSharingReason reason);
 
 // The calibration step for a group of tasks that have `compares_clocks`: launches each version alone, and switches to
 // real time if necessary. Returns the launches of base, or none if they can't serve as the calibration.

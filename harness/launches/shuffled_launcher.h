@@ -50,10 +50,10 @@ class ShuffledLauncher final : public Launcher {
     deck_ = {};  // for the arms of a new session
     return processes_.claim_machine(say);
   }
-  TurnsFor turns_for(std::span<const Task* const> tasks, Random& random) override {
+  NoSharingReason turns_for(std::span<const Task* const> tasks, Random& random) override {
     return processes_.turns_for(tasks, random);
   }
-  Sharing try_sharing(std::span<const Task* const> tasks, Random& random) override {
+  CoreSharingCheck try_sharing(std::span<const Task* const> tasks, Random& random) override {
     return processes_.try_sharing(tasks, random);
   }
   bool takes_iterations(const Arm& arm) override { return processes_.takes_iterations(arm); }

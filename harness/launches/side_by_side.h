@@ -19,9 +19,9 @@ namespace harness {
 // pieces once `may_begin` is false, and returns whether all were started. Rethrows the first exception after all have
 // ended.
 template <class Result>
-bool side_by_side(std::size_t pieces, std::size_t cores, const std::function<bool()>& may_begin,
-                  const std::function<Result(std::size_t piece, std::size_t core)>& work,
-                  const std::function<void(std::size_t piece, Result)>& take) {
+bool parallel_for_each(std::size_t pieces, std::size_t cores, const std::function<bool()>& may_begin,
+                       const std::function<Result(std::size_t piece, std::size_t core)>& work,
+                       const std::function<void(std::size_t piece, Result)>& take) {
   std::mutex mutex;
   std::condition_variable changed;
   std::deque<std::pair<std::size_t, Result>> results;
@@ -72,3 +72,5 @@ bool side_by_side(std::size_t pieces, std::size_t cores, const std::function<boo
 }
 
 }  // namespace harness
+
+#include "compat/names/parallel_for_each.h"

@@ -17,7 +17,7 @@ TEST(ParallelForEach, RunsEachPieceOnceAndHandlesResultsInTheCaller) {
   std::set<std::size_t> taken;
   std::set<std::thread::id> threads;
   std::mutex mutex;
-  EXPECT_TRUE(side_by_side<int>(
+  EXPECT_TRUE(parallel_for_each<int>(
       50, 3, always,
       [&](std::size_t piece, std::size_t core) {
         EXPECT_LT(core, 3u);
@@ -37,7 +37,7 @@ TEST(ParallelForEach, RunsEachPieceOnceAndHandlesResultsInTheCaller) {
 TEST(ParallelForEach, BeginsNothingAfterTheDeadlineAndLosesNothing) {
   std::atomic<int> begun = 0;
   int taken = 0;
-  EXPECT_FALSE(side_by_side<int>(
+  EXPECT_FALSE(parallel_for_each<int>(
       50, 2, [&] { return begun < 10; }, [&](std::size_t, std::size_t) { return ++begun; },
       [&](std::size_t, int) { ++taken; }));
   EXPECT_EQ(taken, begun);
@@ -49,11 +49,11 @@ TEST(ParallelForEach, RethrowsAWorkersException) {
     if (piece == 3) throw std::runtime_error("interrupted");
     return 0;
   };
-  EXPECT_THROW(side_by_side<int>(50, 2, always, fails, [](std::size_t, int) {}), std::runtime_error);
+  EXPECT_THROW(parallel_for_each<int>(50, 2, always, fails, [](std::size_t, int) {}), std::runtime_error);
 }
 
 TEST(ParallelForEach, RethrowsTheHandlersException) {
-  EXPECT_THROW(side_by_side<int>(
+  EXPECT_THROW(parallel_for_each<int>(
                    5, 2, always, [](std::size_t, std::size_t) { return 0; },
                    [](std::size_t, int) { throw std::runtime_error("disk full"); }),
                std::runtime_error);

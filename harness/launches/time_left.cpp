@@ -12,13 +12,13 @@ double shared_start_s(const Task& task, double launch_s, std::size_t together) {
   return task.base_arm->listing.measures_all ? most_s : std::min(processes * start_s(task), most_s);
 }
 
-double time_left(std::span<const ToCome> all, bool fills_cores) {
+double time_left(std::span<const RemainingWork> all, bool fills_cores) {
   double alone_s = 0, concurrent_s = 0, longest_s = 0, launches = 0, cores = 1;
   for (const std::vector<std::size_t>& group :
-       groups_of(all, [](const ToCome& each) -> const Task& { return *each.task; })) {
+       groups_of(all, [](const RemainingWork& each) -> const Task& { return *each.task; })) {
     double own_s = 0, start_s = 0, starts = 0;
     for (const std::size_t i : group) {
-      const ToCome& each = all[i];
+      const RemainingWork& each = all[i];
       const double shared_s = shared_start_s(*each.task, each.launch_s, each.together);
       own_s += (each.launch_s - shared_s / double(each.together)) * each.launches;
       start_s += shared_s / double(group.size());

@@ -20,7 +20,7 @@ class TimeLeft : public testing::Test {
   }
   Arm arm_;
   std::vector<Task> tasks_ = std::vector<Task>(30);
-  std::vector<ToCome> all_;
+  std::vector<RemainingWork> all_;
 };
 
 TEST_F(TimeLeft, AFewBenchmarksNeedAsManyStartsAsAll) {
@@ -36,7 +36,7 @@ TEST_F(TimeLeft, ASuiteThatMeasuresEverythingTakesAsLongForOne) {
 }
 
 TEST_F(TimeLeft, OneLaunchIsNotDividedAmongCores) {
-  for (ToCome& each : all_) each.cores = 4;
+  for (RemainingWork& each : all_) each.cores = 4;
   EXPECT_NEAR(time_left(all_, false), 8 * 12, 1e-9);
   EXPECT_NEAR(time_left(all_, true), 2 * 12, 1e-9) << "but four of its pairs run at once";
   std::vector<Task> quick(10);

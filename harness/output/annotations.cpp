@@ -23,7 +23,7 @@ std::string escaped(std::string_view text, std::size_t characters, bool property
     if (c.code < 32 || c.code == '%' || (property && (c.code == ':' || c.code == ','))) {
       out += fmt::format("%{:02X}", unsigned(c.code));
     } else {
-      out += c.code == 0xFFFD || turns_direction(c.code) ? std::string_view("\uFFFD") : text.substr(0, c.bytes);
+      out += c.code == 0xFFFD || is_bidi_control(c.code) ? std::string_view("\uFFFD") : text.substr(0, c.bytes);
     }
     text.remove_prefix(c.bytes);
   }

@@ -63,7 +63,8 @@ std::string command_line(const std::vector<std::string>& words) {
 
 std::string command_line(const std::string& command, const std::vector<std::string>& names,
                          const std::string& options) {
-  const bool looks_like_option = std::any_of(names.begin(), names.end(), [](const auto& n) { return n.starts_with('-'); });
+  const bool looks_like_option =
+      std::any_of(names.begin(), names.end(), [](const auto& n) { return n.starts_with('-'); });
   const std::string suffix = options.empty() ? "" : " " + options, words = command_line(names);
   return command + (looks_like_option ? suffix + " -- " + words : " " + words + suffix);
 }

@@ -7,7 +7,7 @@
 
 namespace harness {
 
-std::string composed(std::string_view text) {
+std::string to_nfc(std::string_view text) {
   utf8proc_uint8_t* buffer = nullptr;
   const auto size = utf8proc_map(reinterpret_cast<const utf8proc_uint8_t*>(text.data()), utf8proc_ssize_t(text.size()),
                                  &buffer, utf8proc_option_t(UTF8PROC_STABLE | UTF8PROC_COMPOSE));

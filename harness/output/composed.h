@@ -8,6 +8,6 @@
 namespace harness {
 
 // Returns the text in Normalization Form C, with precomposed letters. Invalid UTF-8 is returned unchanged.
-std::string composed(std::string_view text);
+std::string to_nfc(std::string_view text);
 
 }  // namespace harness

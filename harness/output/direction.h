@@ -4,9 +4,11 @@
 
 namespace harness {
 
-constexpr bool turns_direction(char32_t code) {
+constexpr bool is_bidi_control(char32_t code) {
   return code == 0x061C || code == 0x200E || code == 0x200F || (code >= 0x202A && code <= 0x202E) ||
          (code >= 0x2066 && code <= 0x2069);
 }
 
 }  // namespace harness
+
+#include "compat/names/bidi_control.h"

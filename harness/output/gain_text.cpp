@@ -30,7 +30,9 @@ double relative_increase(double change, const Verdict& v) {
 GainUnit gain_unit(double change, const Verdict& v) {
   constexpr double min_factor = 2;
   const double ratio = new_to_old_ratio(change, v).value_or(1);
-  return ratio >= min_factor ? GainUnit::times_more : ratio <= 1 / min_factor ? GainUnit::times_less : GainUnit::percent;
+  return ratio >= min_factor       ? GainUnit::times_more
+         : ratio <= 1 / min_factor ? GainUnit::times_less
+                                   : GainUnit::percent;
 }
 
 std::string factor_text(double factor) { return fmt::format("{:.{}f}", factor, factor < 9.95 ? 1 : 0); }
@@ -58,7 +60,7 @@ std::string percent_text(double change, const Verdict& v) {
 }
 
 // Returns "[1.6, 2.6]", or "[0.5 less, 0.4 more]" if the direction is uncertain, or "" if nothing changed at all.
-std::string interval_in_percent(const ShareChange& gain, const Verdict& v) {
+std::string interval_in_percent(const RelativeChange& gain, const Verdict& v) {
   if (*gain.lo == 0 && *gain.hi == 0) return "";
   const auto [least, most] = std::minmax({100 * relative_increase(*gain.lo, v), 100 * relative_increase(*gain.hi, v)});
   if (least < 0 && most > 0)
@@ -81,7 +83,7 @@ std::string times_text(double change, const Verdict& v) {
   return factor_text(1 / ratio) + (is_time ? " times as fast" : " times lower");
 }
 
-std::string interval_in_times(const ShareChange& gain, const Verdict& v) {
+std::string interval_in_times(const RelativeChange& gain, const Verdict& v) {
   constexpr double none = std::numeric_limits<double>::quiet_NaN();
   const auto factor = [&](double change) {
     const double ratio = new_to_old_ratio(change, v).value_or(none);
@@ -109,7 +111,7 @@ GainWording wording_of(double change, const Verdict& v) {
   return {(is_more ? verb : "is ") + times_text(change, v), is_time || is_more};
 }
 
-std::string interval_in_words(const ShareChange& gain, const Verdict& v) {
+std::string interval_in_words(const RelativeChange& gain, const Verdict& v) {
   if (!gain.lo || !gain.hi || std::isinf(relative_increase(gain.change, v))) return "";
   return gain_unit(gain.change, v) == GainUnit::percent ? interval_in_percent(gain, v) : interval_in_times(gain, v);
 }
@@ -121,20 +123,21 @@ std::string changed_name(const Series& series) {
   return metric.empty() ? series.benchmark : series.benchmark + "'s " + metric;
 }
 
-std::string change_in_words(const ShareChange& gain, const Verdict& v, const std::string& than) {
+std::string change_in_words(const RelativeChange& gain, const Verdict& v, const std::string& than) {
   const GainWording wording = wording_of(gain.change, v);
   const std::string interval = interval_in_words(gain, v);
   return wording.text + (than.empty() ? "" : (wording.uses_as ? " as " : " than ") + than) +
          (interval.empty() ? "" : " " + interval);
 }
 
-std::string gain_text(const ShareChange& gain, const Verdict& v) {
+std::string gain_text(const RelativeChange& gain, const Verdict& v) {
   if (gain_unit(gain.change, v) != GainUnit::percent) return times_text(gain.change, v);
-  if (const double increase = relative_increase(gain.change, v); std::isinf(increase)) return rise_word(increase, v.series);
+  if (const double increase = relative_increase(gain.change, v); std::isinf(increase))
+    return rise_word(increase, v.series);
   return fmt::format("{:.1f} %", gained_percent(gain.change, v));
 }
 
-std::string gain_interval(const ShareChange& gain, const Verdict& v) {
+std::string gain_interval(const RelativeChange& gain, const Verdict& v) {
   if (!gain.lo || !gain.hi || std::isinf(relative_increase(gain.change, v))) return "";
   if (gain_unit(gain.change, v) != GainUnit::percent) return interval_in_times(gain, v);
   return fmt::format("[{:.1f}, {:.1f}]", gained_percent(*gain.hi, v), gained_percent(*gain.lo, v));

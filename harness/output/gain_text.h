@@ -11,7 +11,7 @@ namespace harness {
 
 // The journal stores changes as fractions of the old value; positive is worse. If the old value was 0, they're
 // infinite, and the text only gives the direction.
-struct ShareChange {
+struct RelativeChange {
   double change = 0;
   std::optional<double> lo = {}, hi = {};
 };
@@ -22,10 +22,10 @@ std::string changed_name(const Series& series);
 // Returns the phrase that follows that name: "takes 2.1 % less [1.6, 2.6]" or "takes the same time". With `than`, such
 // as "at the start", it's "is 43 times as fast as at the start [41, 45]". `v` is any verdict on the same benchmark; it
 // supplies the series and the old value.
-std::string change_in_words(const ShareChange& gain, const Verdict& v, const std::string& than = "");
+std::string change_in_words(const RelativeChange& gain, const Verdict& v, const std::string& than = "");
 
 // The short form for lists: "2.1 %", "-2.1 %" for a loss, or "43 times as fast". The interval has the same unit.
-std::string gain_text(const ShareChange& gain, const Verdict& v);
-std::string gain_interval(const ShareChange& gain, const Verdict& v);
+std::string gain_text(const RelativeChange& gain, const Verdict& v);
+std::string gain_interval(const RelativeChange& gain, const Verdict& v);
 
 }  // namespace harness

@@ -41,7 +41,8 @@ TEST(GainText, LabelsBothEndsOfAnIntervalAroundZero) {
 }
 
 TEST(GainText, NamesTheNumberThatAScriptPrints) {
-  const Verdict speed = printed_number_verdict("tables_per_second", Better::more), loss = printed_number_verdict("loss", Better::less);
+  const Verdict speed = printed_number_verdict("tables_per_second", Better::more),
+                loss = printed_number_verdict("loss", Better::less);
   EXPECT_EQ(changed_name(parse_verdict().series), "parse");
   EXPECT_EQ(changed_name(speed.series), "parse's tables_per_second");
   EXPECT_EQ(change_in_words({-0.82, -0.84, -0.8}, speed), "is 82 % higher [80.0, 84.0]");

@@ -59,7 +59,8 @@ std::string name_of(const Verdict& v) {
 std::string largest(std::span<const Verdict> verdicts, Shown word) {
   const Verdict* largest_change = nullptr;
   for (const Verdict& v : verdicts) {
-    if (shown_as(v) == word && (largest_change == nullptr || size_of_effect(v) > size_of_effect(*largest_change))) largest_change = &v;
+    if (shown_as(v) == word && (largest_change == nullptr || size_of_effect(v) > size_of_effect(*largest_change)))
+      largest_change = &v;
   }
   if (largest_change == nullptr) return "";
   const std::size_t others = count(verdicts, word) - 1;
@@ -76,16 +77,19 @@ bool seems_changed(const Verdict& v) {
   const bool is_refuted = v.confirmed == false && !v.lacks_pairs;
   if (shown_as(v) != Shown::unsure || !v.change || is_refuted) return false;
   const bool has_interval = v.lo && v.hi, is_one_sided = has_interval && *v.lo * *v.hi > 0;
-  return has_interval ? is_one_sided && size_of_effect(v) >= 1 + 2 * v.tolerance : size_of_effect(v) >= min_ratio_without_interval;
+  return has_interval ? is_one_sided && size_of_effect(v) >= 1 + 2 * v.tolerance
+                      : size_of_effect(v) >= min_ratio_without_interval;
 }
 
 // Describes the largest such change: "BM_Parse takes 4.0 times as long (not confirmed)".
 std::string largest_unconfirmed(std::span<const Verdict> verdicts) {
   const Verdict* largest_change = nullptr;
   for (const Verdict& v : verdicts) {
-    if (seems_changed(v) && (largest_change == nullptr || size_of_effect(v) > size_of_effect(*largest_change))) largest_change = &v;
+    if (seems_changed(v) && (largest_change == nullptr || size_of_effect(v) > size_of_effect(*largest_change)))
+      largest_change = &v;
   }
-  return largest_change == nullptr ? "" : name_of(*largest_change) + " " + effect_text(*largest_change) + " (not confirmed)";
+  return largest_change == nullptr ? ""
+                                   : name_of(*largest_change) + " " + effect_text(*largest_change) + " (not confirmed)";
 }
 
 // Counts the benchmarks with each verdict: "1 slower", "2 faster", "2 same".
@@ -136,7 +140,9 @@ Answer answer_of(Result result, std::span<const Verdict> verdicts, std::span<con
   const std::size_t all = names_of(verdicts, [](const Verdict&) { return true; }).size();
   const auto some = [&](auto... words) { return some_are(count(verdicts, words...), all); };
   const std::string unconfirmed = largest_unconfirmed(verdicts);
-  const auto with_unconfirmed = [&](std::string text) { return text + (unconfirmed.empty() ? "" : "; " + unconfirmed); };
+  const auto with_unconfirmed = [&](std::string text) {
+    return text + (unconfirmed.empty() ? "" : "; " + unconfirmed);
+  };
   switch (result) {
     case Result::passed:
       if (is_only_faster(verdicts)) return {passed, with_unconfirmed(faster_text(verdicts))};
@@ -252,8 +258,9 @@ std::string grounds(std::span<const Verdict> verdicts) {
   if (is_exact && is_timed) {
     text += judged.size() == 1 ? "; the number is exact." : "; the numbers are exact.";
   } else if (is_confirmed && is_timed) {
-    text += confirmation_pairs.empty() ? ", then confirmed in a second session."
-                          : fmt::format(", then confirmed with {} new pairs.", range(confirmation_pairs, "{:.0f}"));
+    text += confirmation_pairs.empty()
+                ? ", then confirmed in a second session."
+                : fmt::format(", then confirmed with {} new pairs.", range(confirmation_pairs, "{:.0f}"));
   } else {
     text +=
         is_timed ? fmt::format(", in {} {}.", range(pairs, "{:.0f}"), pairs == std::set{1.0} ? "pair" : "pairs") : ".";

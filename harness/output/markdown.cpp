@@ -148,7 +148,7 @@ std::string markdown_text(std::string_view text, std::size_t characters) {
     is_after_letter = letter;
     if (c.code < 32 || c.code == 127 || c.code == 0x2028 || c.code == 0x2029) {
       out += ' ';
-    } else if (c.code == 0xFFFD || turns_direction(c.code)) {
+    } else if (c.code == 0xFFFD || is_bidi_control(c.code)) {
       out += "\uFFFD";
     } else if (c.code == '@') {
       out += "&#64;&#8203;";  // an @ alone would still call somebody

@@ -14,7 +14,7 @@ nlohmann::json details_of(const Build& build) {
 
 }  // namespace
 
-void keep_packages(Build& build, const Packages& packages) {
+void store_packages(Build& build, const Packages& packages) {
   nlohmann::json details = details_of(build);
   details.erase(key);
   for (const auto& [benchmark, package] : packages) {

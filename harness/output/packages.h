@@ -11,10 +11,12 @@ namespace harness {
 
 using Packages = std::map<std::string, std::string>;  // maps a benchmark's name, as in its series, to its package
 
-void keep_packages(Build& build, const Packages& packages);
+void store_packages(Build& build, const Packages& packages);
 Packages packages_of(const Build& build);  // empty if none were stored
 
 // Returns the name without its package prefix.
 std::string name_in_package(const std::string& benchmark, const std::string& package);
 
 }  // namespace harness
+
+#include "compat/names/benchmark_packages.h"

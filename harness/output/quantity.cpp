@@ -36,8 +36,8 @@ Quantity ratio_quantity(double ratio, MetricKind kind) {
   const double times = is_more ? ratio : 1 / ratio;
   if (std::isfinite(times) && times >= max_ratio_as_percent) {
     const char* const suffix = kind == MetricKind::time ? (is_more ? "x slower" : "x faster")
-                            : is_more                ? "x more"
-                                                     : "x less";
+                               : is_more                ? "x more"
+                                                        : "x less";
     return {times < 1e9 ? fmt::format("{:.0f}", times) : fmt::format("{:.1e}", times), suffix};
   }
   const double percent = 100 * (ratio - 1);
@@ -125,7 +125,8 @@ std::optional<ChangeRange> change_range(const Verdict& v) {
     const Quantity both = end(v.lo, "");
     return ChangeRange{true, true, both, both};
   }
-  return ChangeRange{false, v.lo || v.hi, end(is_inverted ? v.hi : v.lo, "-inf"), end(is_inverted ? v.lo : v.hi, "inf")};
+  return ChangeRange{false, v.lo || v.hi, end(is_inverted ? v.hi : v.lo, "-inf"),
+                     end(is_inverted ? v.lo : v.hi, "inf")};
 }
 
 std::string range_text(const Verdict& v) {

@@ -38,7 +38,8 @@ bool is_informative(const Column& column, const std::vector<Row>& rows, std::siz
 // Computes the width of each column, and whether the last one needs lines of its own.
 class TableLayout {
  public:
-  TableLayout(const std::vector<Column>& columns, const std::vector<Row>& rows, std::size_t max_width) : max_width_(max_width) {
+  TableLayout(const std::vector<Column>& columns, const std::vector<Row>& rows, std::size_t max_width)
+      : max_width_(max_width) {
     for (const bool is_tight : {false, true}) {
       select_columns(columns, rows, is_tight);
       if (total_width() > max_width_) place_prose(rows);
@@ -106,7 +107,8 @@ class TableLayout {
     has_prose_ = true;
     std::size_t min_width = min_prose_width;  // a name in the text is never broken
     for (const Row& row : rows) {
-      for (const std::string& word : wrapped(one_line(row[source_columns_.back()]), 1)) min_width = std::max(min_width, width(word));
+      for (const std::string& word : wrapped(one_line(row[source_columns_.back()]), 1))
+        min_width = std::max(min_width, width(word));
     }
     const std::size_t others = total_width() - widths_.back();
     widths_.back() = others + min_width <= max_width_ ? max_width_ - others : 0;
@@ -144,7 +146,9 @@ class TableLayout {
     }
   }
 
-  static std::string finish_line(const std::string& line) { return line.substr(0, line.find_last_not_of(' ') + 1) + "\n"; }
+  static std::string finish_line(const std::string& line) {
+    return line.substr(0, line.find_last_not_of(' ') + 1) + "\n";
+  }
 
   std::size_t max_width_;
   std::vector<std::size_t> source_columns_;  // the caller's index of each visible column
@@ -161,7 +165,8 @@ std::size_t screen_width() {
   const long given = columns == nullptr ? 0 : std::strtol(columns, nullptr, 10);
   if (given <= 0 && is_output_a_log()) return log_width;
   winsize size = {};
-  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) return std::max<std::size_t>(size.ws_col, min_width);
+  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
+    return std::max<std::size_t>(size.ws_col, min_width);
   return given > 0 ? std::max(std::size_t(given), min_width) : default_width;
 }
 

@@ -12,7 +12,7 @@ namespace {
 
 // Matches C0, DEL and C1, the line and paragraph separators, and bidirectional controls.
 bool needs_escaping(char32_t code) {
-  return code < 0x20 || (code >= 0x7F && code < 0xA0) || code == 0x2028 || code == 0x2029 || turns_direction(code);
+  return code < 0x20 || (code >= 0x7F && code < 0xA0) || code == 0x2028 || code == 0x2029 || is_bidi_control(code);
 }
 
 // CI runners obey these anywhere in a line: GitHub's "##[error]", Azure's "##vso[task.complete]", "##teamcity[...]".

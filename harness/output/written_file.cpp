@@ -52,7 +52,7 @@ bool is_stream(const fs::path& path) {
   return fs::exists(status) && !fs::is_directory(status) && (!fs::is_regular_file(status) || is_standard_output(path));
 }
 
-WrittenFile::WrittenFile(fs::path path) : path_(std::move(path)) {
+FileWriter::FileWriter(fs::path path) : path_(std::move(path)) {
   if (!is_stream(path_)) path_ = symlink_target(path_);
   std::error_code ignored;
   const fs::file_status before = fs::status(path_, ignored);
@@ -67,18 +67,18 @@ WrittenFile::WrittenFile(fs::path path) : path_(std::move(path)) {
   if (unfinished_ != path_ && fs::exists(before)) fs::permissions(unfinished_, before.permissions(), ignored);
 }
 
-WrittenFile::~WrittenFile() {
+FileWriter::~FileWriter() {
   std::error_code ignored;
   if (file_ != nullptr) close_output(file_);
   if (unfinished_ != path_) fs::remove(unfinished_, ignored);  // it no longer exists after done()
 }
 
-void WrittenFile::add(const std::string& text) {
+void FileWriter::add(const std::string& text) {
   errno = 0;
   if (std::fwrite(text.data(), 1, text.size(), file_) != text.size()) throw_write_error(path_, last_write_error());
 }
 
-void WrittenFile::done() {
+void FileWriter::done() {
   errno = 0;
   if (!close_output(std::exchange(file_, nullptr))) throw_write_error(path_, last_write_error());
   if (unfinished_ == path_) return;
@@ -90,7 +90,7 @@ void WrittenFile::done() {
 }
 
 void write_file(const fs::path& path, const std::string& text) {
-  WrittenFile file(path);
+  FileWriter file(path);
   file.add(text);
   file.done();
 }

@@ -16,12 +16,12 @@ void append_to_file(const std::filesystem::path& path, const std::string& text);
 bool is_stream(const std::filesystem::path& path);
 
 // Writes a file piece by piece. The file is complete when done() returns.
-class WrittenFile {
+class FileWriter {
  public:
-  explicit WrittenFile(std::filesystem::path path);
-  WrittenFile(const WrittenFile&) = delete;
-  WrittenFile& operator=(const WrittenFile&) = delete;
-  ~WrittenFile();  // drops the new file unless done() was called
+  explicit FileWriter(std::filesystem::path path);
+  FileWriter(const FileWriter&) = delete;
+  FileWriter& operator=(const FileWriter&) = delete;
+  ~FileWriter();  // drops the new file unless done() was called
 
   void add(const std::string& text);
   void done();
@@ -32,3 +32,5 @@ class WrittenFile {
 };
 
 }  // namespace harness
+
+#include "compat/names/file_writer.h"

@@ -69,16 +69,16 @@ void add_peers(const ReportData& report, json& page) {
       const char* const pattern = times < 0.95 ? "{:.2g} times" : times < 9.95 ? "{:.1f} times" : "{:.0f} times";
       const stats::Interval shift = stats::shift_interval(logs(own->per_launch), logs(other.per_launch), error);
       worst_case = {{"name", visible(family_of(own->series.benchmark))},
-               {"case", visible(own->series.benchmark)},
-               {"platform", visible(own->series.lane)},
-               {"against", visible(other.series.impl)},
-               {"times", times},
-               {"text", fmt::format(fmt::runtime(pattern), times)},
-               {"low", rounded(std::exp(shift.lo))},
-               {"high", rounded(std::exp(shift.hi))},
-               {"own", value_text(own->median, "s")},
-               {"other", value_text(other.median, "s")},
-               {"id", address_of(own->series)}};
+                    {"case", visible(own->series.benchmark)},
+                    {"platform", visible(own->series.lane)},
+                    {"against", visible(other.series.impl)},
+                    {"times", times},
+                    {"text", fmt::format(fmt::runtime(pattern), times)},
+                    {"low", rounded(std::exp(shift.lo))},
+                    {"high", rounded(std::exp(shift.hi))},
+                    {"own", value_text(own->median, "s")},
+                    {"other", value_text(other.median, "s")},
+                    {"id", address_of(own->series)}};
     }
   }
   json peers = json::array();
@@ -115,9 +115,9 @@ void add_platforms(const ReportData& report, json& page) {
     std::stable_sort(values.begin(), values.end(),
                      [](const json& a, const json& b) { return (a[0] == "native") > (b[0] == "native"); });
     entry = {{"name", visible(family_of(reference.series.benchmark))},
-           {"case", visible(reference.series.benchmark)},
-           {"id", address_of(reference.series)},
-           {"values", std::move(values)}};
+             {"case", visible(reference.series.benchmark)},
+             {"id", address_of(reference.series)},
+             {"values", std::move(values)}};
   }
   std::vector<std::pair<double, json>> sorted;
   for (auto& [family, entry] : worst) sorted.push_back(std::move(entry));

@@ -28,7 +28,7 @@ std::string address_of(const Series& series) {
     }
   }
   if (!readable.ends_with('-')) readable += '-';
-  return readable + hash_text(name_everywhere(series)).substr(0, digits);
+  return readable + hash_text(machine_independent_key(series)).substr(0, digits);
 }
 
 std::string about(const Series& s, const ReportData& report) {

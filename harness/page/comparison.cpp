@@ -110,11 +110,13 @@ json side_of(const std::optional<Build>& build, const ReportData& report) {
 
 json sides_of(const std::optional<Build>& base, const std::optional<Build>& head, const ReportData& report) {
   const std::string& repository = report.options.repository;
-  const bool has_two_commits = base && head && !base->commit.empty() && !head->commit.empty() && base->commit != head->commit;
+  const bool has_two_commits =
+      base && head && !base->commit.empty() && !head->commit.empty() && base->commit != head->commit;
   return {
       {"before", side_of(base, report)},
       {"after", side_of(head, report)},
-      {"url", has_two_commits && !repository.empty() ? repository + "/compare/" + base->commit + "..." + head->commit : ""}};
+      {"url",
+       has_two_commits && !repository.empty() ? repository + "/compare/" + base->commit + "..." + head->commit : ""}};
 }
 
 // Returns "98 % interval" if all verdicts have that confidence level, and otherwise "interval".
@@ -128,14 +130,14 @@ std::string interval_title(const std::vector<Verdict>& verdicts) {
   return error ? fmt::format("{:.3g} % interval", 100 - 200 * *error) : "interval";
 }
 
-json steps_of(const Compared& compared, const std::vector<Verdict>& verdicts) {
+json steps_of(const ComparisonResult& compared, const std::vector<Verdict>& verdicts) {
   json out = json::array();
   for (const screens::NextStep& s : screens::next_steps(compared, verdicts, true))
     out.push_back(pair(s.title, s.command));
   return out;
 }
 
-Compared compared_of(const Session& session, std::vector<Verdict> verdicts) {
+ComparisonResult compared_of(const Session& session, std::vector<Verdict> verdicts) {
   return {.session = session,
           .base = session.base.value_or(Build{}),
           .head = session.head.value_or(Build{}),
@@ -158,7 +160,7 @@ std::string rerun_command(const Session& session, const Verdict& v) {
 void add_comparison(const ReportData& report, json& page) {
   const Session& session = report.measured.session;
   const StoredPairs pairs(report);
-  Compared compared = compared_of(session, report.verdicts);
+  ComparisonResult compared = compared_of(session, report.verdicts);
   json results = json::array();
   for (const Verdict& v : report.verdicts) {
     if (is_control(v.series.benchmark)) continue;
@@ -176,7 +178,7 @@ void add_comparison(const ReportData& report, json& page) {
       if (shown_as(v) != Shown::slower) continue;  // the others add nothing to the comparison with base
       json result = result_of(v, report);
       result["about"] = result["about"].get<std::string>() + (result["about"] == "" ? "" : ", ") + "since " +
-                     visible(s.base ? s.base->label : "the last release");
+                        visible(s.base ? s.base->label : "the last release");
       results.insert(std::find_if(results.begin(), results.end(), [](const json& r) { return r["tone"] != worse; }),
                      std::move(result));
     }

@@ -114,10 +114,10 @@ void add_comparison_headline(const ReportData& report, json& page) {
   page["kicker"] = {visible(judged_text(s)), trend::day_text(s.started_ns)};
   const bool is_over = s.state == SessionState::done;
   append_headline(page,
-      !c.headline.empty() ? visible(c.headline)
-      : is_over           ? summary(report.verdicts)
-                          : "No verdict: this session did not finish",
-      tone_of(c.result, report.verdicts));
+                  !c.headline.empty() ? visible(c.headline)
+                  : is_over           ? summary(report.verdicts)
+                                      : "No verdict: this session did not finish",
+                  tone_of(c.result, report.verdicts));
   add_grounds(page, state_text(s));
   add_grounds(page, c.grounds.empty() ? grounds(report.verdicts) : visible(c.grounds));
 }
@@ -137,7 +137,7 @@ void add_history_headline(const ReportData& report, json& page) {
   std::set<std::string> names;
   std::size_t longest = 0;
   for (const SeriesHistory& h : report.trends.histories) {
-    names.insert(name_everywhere(h.stored.series));
+    names.insert(machine_independent_key(h.stored.series));
     longest = std::max(longest, h.points.size());
   }
   if (!report.options.project.empty())
@@ -233,9 +233,9 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
                   const std::vector<Verdict>& confirmations) {
   const std::vector<Verdict> verdicts = provisional_verdicts(interim);
   ReportData report{.store = &store,
-                  .sessions = store.sessions(),
-                  .measured = {session, store.launches(session.id)},
-                  .verdicts = verdicts};
+                    .sessions = store.sessions(),
+                    .measured = {session, store.launches(session.id)},
+                    .verdicts = verdicts};
   report.find_platforms();
   json page = common_facts(report.is_comparison() ? "comparison" : "run", {.is_served = true});
   page["kicker"] = {visible(judged_text(session)), trend::day_text(session.started_ns)};
@@ -255,10 +255,10 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
       return v.verdict == VerdictKind::slower || v.verdict == VerdictKind::faster;
     });
     append_headline(page,
-        verdicts.empty() ? "Nothing is compared yet"
-        : is_changed ? "So far: " + summary(verdicts)
-                     : "Nothing looks slower so far",
-        tone_of(Result::none, verdicts));
+                    verdicts.empty() ? "Nothing is compared yet"
+                    : is_changed     ? "So far: " + summary(verdicts)
+                                     : "Nothing looks slower so far",
+                    tone_of(Result::none, verdicts));
     if (!confirmations.empty()) append_headline(page, "; checking again");
     add_grounds(page, edits_text(session));
     if (is_changed && confirmations.empty()) add_grounds(page, "Next, what changed is measured again, to confirm it.");
@@ -267,7 +267,8 @@ json facts_so_far(Store& store, const Session& session, const std::vector<Verdic
     add_values(report, page);
     std::set<std::string> names;
     for (const Launch& l : report.measured.launches) names.insert(l.benchmarks.begin(), l.benchmarks.end());
-    append_headline(page, names.empty() ? "Nothing is measured yet" : number_of(names.size(), "benchmark") + " measured so far");
+    append_headline(
+        page, names.empty() ? "Nothing is measured yet" : number_of(names.size(), "benchmark") + " measured so far");
   }
   add_method(report, page);
   return page;
@@ -299,7 +300,9 @@ json facts(Store& store, const ReportOptions& options) {
   for (const auto add : {add_peers, add_platforms, add_growth, add_profiles, add_processes, add_earlier, add_values,
                          add_slowdowns, add_machines, add_memory, add_ideas, add_method, add_environment})
     add(report, page);
-  is_comparison ? add_comparison_headline(report, page) : has_history ? add_history_headline(report, page) : add_run_headline(report, page);
+  is_comparison ? add_comparison_headline(report, page)
+  : has_history ? add_history_headline(report, page)
+                : add_run_headline(report, page);
   return page;
 }
 
@@ -311,13 +314,13 @@ std::optional<json> facts_of_two(Store& store, const std::string& before, const 
   for (auto s = sessions.rbegin(); s != sessions.rend(); ++s) {
     const bool is_comparison = s->kind != SessionKind::confirm && s->kind != SessionKind::profile;
     const bool is_match = is_comparison && s->state == SessionState::done && s->base && s->head && !s->base->dirty &&
-                       !s->head->dirty && s->base->commit == commits->base && s->head->commit == commits->head;
+                          !s->head->dirty && s->base->commit == commits->base && s->head->commit == commits->head;
     if (!is_match) continue;  // a direct comparison is better evidence than two runs
     ReportOptions session_options = options;
     session_options.session = std::to_string(s->id);
     return facts(store, session_options);
   }
-  auto runs = runs_on_one(store, *commits);
+  auto runs = runs_on_same_machine(store, *commits);
   if (!runs) return std::nullopt;
   ReportData report{.store = &store, .options = options};
   json page = common_facts("comparison", options);

@@ -50,7 +50,7 @@ double cores_of(const Session& session) {
 }
 
 struct ScalingCurve {
-  double parallelism = 1;  // the number of agents that can run at once
+  double parallelism = 1;         // the number of agents that can run at once
   std::map<double, double> rate;  // by number of agents
 };
 
@@ -85,10 +85,10 @@ void add_growth(const ReportData& report, json& page) {
     if (const std::string more = about(s.series, report); !more.empty()) label += (label.empty() ? "" : ", ") + more;
     ScalingCurve& line = charts[{family, has_items}][label];
     line.parallelism = s.series.clock == cpu_clock                   ? 1
-                : parameter(name, "delay_ms").value_or(0) > 0 ? std::numeric_limits<double>::infinity()
-                : workers                                     ? *workers
-                : threads                                     ? *threads
-                                                              : cores_of(report.run->session);
+                       : parameter(name, "delay_ms").value_or(0) > 0 ? std::numeric_limits<double>::infinity()
+                       : workers                                     ? *workers
+                       : threads                                     ? *threads
+                                                                     : cores_of(report.run->session);
     line.rate[*agents] = has_items ? *s.items_per_s : 1 / s.median;
   }
   for (const auto& [scaled, curves] : charts) {

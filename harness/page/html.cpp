@@ -101,7 +101,7 @@ std::string escaped(std::string_view text) {
   return out;
 }
 
-void write_for_pages() { setenv("LC_ALL", "C.UTF-8", 1); }
+void force_utf8_locale() { setenv("LC_ALL", "C.UTF-8", 1); }
 
 std::string as_html(json facts) {
   const std::string entry = facts["entry"].dump(-1, ' ', false, json::error_handler_t::replace);

@@ -17,7 +17,7 @@ extern const Assets assets;
 std::string as_html(json facts);
 
 // Call this first, so that texts use µ and arrows regardless of the terminal's locale.
-void write_for_pages();
+void force_utf8_locale();
 
 // Escapes text for HTML, including quoted attributes.
 std::string escaped(std::string_view text);

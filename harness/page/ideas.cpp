@@ -39,7 +39,7 @@ void add_ideas(const ReportData& report, json& page) {
   const auto store = open_sqlite(path, Access::read);
   for (const Idea& idea : ideas) {
     if (idea.answer != Answer::kept) continue;
-    const Verdict v = decided_by(idea, *store);
+    const Verdict v = deciding_verdict(idea, *store);
     table.rows.push_back({visible(idea.words), visible(idea.benchmark), gain_cell(idea.change, v),
                           gain_cell(idea.total, v),
                           cell(short_commit(idea.commit), {}, "", commit_address(report, idea.commit))});

@@ -93,8 +93,9 @@ json noise_of(const std::vector<double>& values, const Series& series) {
   constexpr std::size_t min_steps = 10;
   std::vector<double> steps;
   for (std::size_t i = 1; i < values.size(); ++i) {
-    const double step = std::abs(has_relative_changes(series) ? 100 * (values[i] / values[i - 1] - 1)
-                                                            : displayed_difference(values[i] - values[i - 1], series));
+    const double step =
+        std::abs(has_relative_changes(series) ? 100 * (values[i] / values[i - 1] - 1)
+                                              : displayed_difference(values[i] - values[i - 1], series));
     if (std::isfinite(step)) steps.push_back(step);
   }
   return steps.size() < min_steps ? json(nullptr) : rounded(4.5 * stats::median(steps));

@@ -90,7 +90,9 @@ void flatten(const json& value, const std::string& path, json& rows) {
     if (element.is_string()) return element.get<std::string>();
     if (element.is_boolean()) return std::string(element.get<bool>() ? "yes" : "no");
     if (element.is_number() && path.ends_with("bytes")) return value_text(element.get<double>(), "B");
-    return element.is_null() ? "" : element.is_number_float() ? fmt::format("{:.6g}", element.get<double>()) : element.dump();
+    return element.is_null()           ? ""
+           : element.is_number_float() ? fmt::format("{:.6g}", element.get<double>())
+                                       : element.dump();
   };
   std::string all;
   if (value.is_array()) {

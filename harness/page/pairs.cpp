@@ -53,7 +53,8 @@ StoredPairs::StoredPairs(const ReportData& report) {
 }
 
 const StoredPairs::Rounds* StoredPairs::rounds_of(const Verdict& v) const {
-  const ByArm& source = v.confirmed.value_or(false) && !confirmation_pairs_.empty() ? confirmation_pairs_ : initial_pairs_;
+  const ByArm& source =
+      v.confirmed.value_or(false) && !confirmation_pairs_.empty() ? confirmation_pairs_ : initial_pairs_;
   const auto found = source.find(arm_of(v.series.benchmark, v.series.impl, v.series.lane));
   return found == source.end() || found->second.empty() ? nullptr : &found->second;
 }

@@ -5,21 +5,21 @@
 
 namespace page {
 
-void add_targets(ReportData& report, json& page);  // the project's targets, with their results
-void add_peers(const ReportData& report, json& page);  // own code against the plain loop and other libraries
+void add_targets(ReportData& report, json& page);          // the project's targets, with their results
+void add_peers(const ReportData& report, json& page);      // own code against the plain loop and other libraries
 void add_platforms(const ReportData& report, json& page);  // native, Node and browsers side by side
-void add_growth(const ReportData& report, json& page);  // scaling with the number of agents
-void add_profiles(const ReportData& report, json& page);  // the time spent in each function
+void add_growth(const ReportData& report, json& page);     // scaling with the number of agents
+void add_profiles(const ReportData& report, json& page);   // the time spent in each function
 
 void add_processes(const ReportData& report, json& page);  // each process of the newest run
-void add_earlier(const ReportData& report, json& page);  // table: changes since the previous run
+void add_earlier(const ReportData& report, json& page);    // table: changes since the previous run
 void add_values(const ReportData& report, json& page);     // table: every value of the newest run
 void add_slowdowns(const ReportData& report, json& page);  // table: every slowdown since the beginning
-void add_machines(const ReportData& report, json& page);  // table: results by kind of machine
-void add_memory(const ReportData& report, json& page);  // table: byte metrics and peak memory
-void add_ideas(const ReportData& report, json& page);  // table: the ideas that an optimisation loop kept
+void add_machines(const ReportData& report, json& page);   // table: results by kind of machine
+void add_memory(const ReportData& report, json& page);     // table: byte metrics and peak memory
+void add_ideas(const ReportData& report, json& page);      // table: the ideas that an optimisation loop kept
 
-void add_method(const ReportData& report, json& page);  // the measuring method, failures and findings
+void add_method(const ReportData& report, json& page);       // the measuring method, failures and findings
 void add_environment(const ReportData& report, json& page);  // machine, builds, arguments
 
 }  // namespace page

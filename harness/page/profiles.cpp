@@ -21,7 +21,7 @@ namespace {
 
 using namespace harness;
 
-constexpr double min_box_width = 0.004;  // a fraction of the total; narrower boxes are invisible
+constexpr double min_box_width = 0.004;          // a fraction of the total; narrower boxes are invisible
 constexpr double min_highlighted_change = 0.02;  // a fraction of the total; smaller changes aren't highlighted
 constexpr std::size_t max_profiles = 20, max_profile_functions = 15, max_call_depth = 40;
 
@@ -108,7 +108,9 @@ class Profile {
     for (const auto* f : std::span(rows).first(std::min(max_profile_functions, rows.size()))) {
       const auto& [name, t] = *f;
       const double change = t.change();
-      const char* tone = !is_paired() || std::abs(change) < min_highlighted_change * total_.size() ? "" : change > 0 ? worse : better;
+      const char* tone = !is_paired() || std::abs(change) < min_highlighted_change * total_.size() ? ""
+                         : change > 0                                                              ? worse
+                                                                                                   : better;
       out.push_back({visible(name), longest > 0 ? rounded(t.size() / longest) : json(0),
                      is_paired() ? value_text(stats::median(t.base), "s") : "", value_text(stats::median(t.head), "s"),
                      is_paired() ? signed_time(change) : "", tone});
@@ -170,8 +172,8 @@ class Profile {
             {"text", box.all.text()},
             {"change", std::abs(change) > min_highlighted_change * size ? signed_time(change) : ""},
             {"shade", std::abs(own) <= min_highlighted_change * size ? 0
-                      : own > 0                       ? strength
-                                                      : -strength},
+                      : own > 0                                      ? strength
+                                                                     : -strength},
             {"inner", std::move(inner)}};
   }
 
@@ -192,10 +194,10 @@ void add_profiles(const ReportData& report, json& page) {
     if (!shown_ids.insert(address_of(profile.series())).second) continue;
     json entry = named(profile.series(), report);
     entry.update({{"paired", profile.is_paired()},
-                {"answer", visible(s->conclusion.headline)},
-                {"versions", versions_of(*s)},
-                {"functions", profile.functions()},
-                {"calls", profile.calls()}});
+                  {"answer", visible(s->conclusion.headline)},
+                  {"versions", versions_of(*s)},
+                  {"functions", profile.functions()},
+                  {"calls", profile.calls()}});
     page["profiles"].push_back(std::move(entry));
   }
 }

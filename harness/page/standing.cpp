@@ -23,18 +23,18 @@ namespace {
 
 using namespace harness;
 using trend::Block;
-using trend::Standing;
+using trend::CurrentChange;
 
 constexpr std::size_t max_charted_benchmarks = 2000, max_blocks = 40;
 constexpr std::size_t max_searched_blocks = 3;  // git looks up the changed functions for this many blocks
 
-std::string size_text(const Standing& s, double size) {
+std::string size_text(const CurrentChange& s, double size) {
   const double base = s.history->reference.empty() ? s.before.value_or(0) : 0;
   return change_text(size, s.history->stored.series, base);
 }
 
 // Returns a phrase such as "is 47 % slower", in the wording of a comparison.
-std::string effect_of(const Standing& s) {
+std::string effect_of(const CurrentChange& s) {
   Verdict v;
   v.series = s.history->stored.series;
   if (!direction_of(v.series)) return "changed by " + size_text(s, s.size);
@@ -45,7 +45,7 @@ std::string effect_of(const Standing& s) {
 }
 
 // Suggests commands. `bisect` is omitted if the commit is already known.
-json steps_of(const Block& block, const trend::BlockName& name, const Standing& s) {
+json steps_of(const Block& block, const trend::BlockName& name, const CurrentChange& s) {
   json steps = json::array();
   const Series& series = s.history->stored.series;
   const std::string before = short_commit(block.commit_before), after = short_commit(block.commit_after);
@@ -67,18 +67,20 @@ class BenchmarkCharts {
  public:
   BenchmarkCharts(const ReportData& report, const TimeAxis& axis) : report_(report) {
     std::map<std::string, std::vector<const SeriesHistory*>> found;
-    for (const SeriesHistory& h : report.trends.histories) found[name_everywhere(h.stored.series)].push_back(&h);
+    for (const SeriesHistory& h : report.trends.histories)
+      found[machine_independent_key(h.stored.series)].push_back(&h);
     for (auto& [name, histories] : found) {
       json benchmark = named(histories[0]->stored.series, report);
       benchmark.update(chart_of(histories, report, axis));
-      benchmark.update({{"change", ""}, {"tone", ""}, {"since", ""}, {"steps", json::array()}, {"events", json::array()}});
+      benchmark.update(
+          {{"change", ""}, {"tone", ""}, {"since", ""}, {"steps", json::array()}, {"events", json::array()}});
       benchmarks_.emplace(name, std::move(benchmark));
     }
   }
 
   // Records a change that still persists. The first call for a benchmark wins, and the largest change comes first.
-  void record_change(const Standing& s, const Block& block, const std::string& tone, const json& steps) {
-    json& benchmark = benchmarks_.at(name_everywhere(s.history->stored.series));
+  void record_change(const CurrentChange& s, const Block& block, const std::string& tone, const json& steps) {
+    json& benchmark = benchmarks_.at(machine_independent_key(s.history->stored.series));
     if (benchmark["change"] != "") return;
     benchmark["change"] = size_text(s, s.size);
     benchmark["tone"] = tone;
@@ -94,7 +96,9 @@ class BenchmarkCharts {
     std::vector<std::pair<const std::string*, json*>> order;
     for (auto& [name, benchmark] : benchmarks_) order.emplace_back(&name, &benchmark);
     std::stable_sort(order.begin(), order.end(), [](const auto& a, const auto& b) {
-      const auto rank = [](const json& benchmark) { return benchmark["tone"] == worse ? 0 : benchmark["change"] != "" ? 1 : 2; };
+      const auto rank = [](const json& benchmark) {
+        return benchmark["tone"] == worse ? 0 : benchmark["change"] != "" ? 1 : 2;
+      };
       if (rank(*a.second) != rank(*b.second)) return rank(*a.second) < rank(*b.second);
       return strverscmp(a.first->c_str(), b.first->c_str()) < 0;  // natural order: 5 before 10
     });
@@ -112,13 +116,13 @@ class BenchmarkCharts {
   std::map<std::string, json> benchmarks_;
 };
 
-std::string end_text(const Standing& s, const std::optional<double>& level) {
+std::string end_text(const CurrentChange& s, const std::optional<double>& level) {
   return level ? level_text(*level, s.history->reference, shown_unit(s.history->stored.series)) : "";
 }
 
 trend::BlockName name_of(const Block& block, const ReportData& report) {
   trend::BlockName name = trend::name_of(block, report.commits);
-  for (const Standing& s : block.entries) {
+  for (const CurrentChange& s : block.entries) {
     const std::string cause = s.regression == 0 || block.is_drift ? "" : cause_of(*report.store, s.regression);
     if (cause.empty()) continue;  // a cause is known if bisect has found it
     const auto known = report.commits.names.find(cause);
@@ -141,7 +145,7 @@ std::vector<Block> slower_before(const ReportData& report) {
   std::vector<Block> blocks = trend::slower(report.trends);
   if (!report.is_comparison()) return blocks;
   for (Block& block : blocks)
-    std::erase_if(block.entries, [&](const Standing& s) { return s.session == report.measured.session.id; });
+    std::erase_if(block.entries, [&](const CurrentChange& s) { return s.session == report.measured.session.id; });
   std::erase_if(blocks, [](const Block& block) { return block.entries.empty(); });
   return blocks;
 }
@@ -165,7 +169,7 @@ void add_history(const ReportData& report, json& page) {
        {std::tuple{"slower", &slower, worse}, {"faster", &faster, better}, {"changed", &changed, ""}}) {
     for (const Block& block : std::span(*blocks).first(std::min(max_blocks, blocks->size()))) {
       Section& section = sections.emplace_back(Section{key, &block, name_of(block, report), {}});
-      for (const Standing& s : block.entries) {
+      for (const CurrentChange& s : block.entries) {
         section.steps.push_back(steps_of(block, section.name, s));
         histories.record_change(s, block, tone, section.steps.back());
       }
@@ -179,8 +183,8 @@ void add_history(const ReportData& report, json& page) {
     json entries = json::array();
     std::string owner;
     for (std::size_t i = 0; i < block.entries.size(); ++i) {
-      const Standing& s = block.entries[i];
-      const auto position = positions.find(name_everywhere(s.history->stored.series));
+      const CurrentChange& s = block.entries[i];
+      const auto position = positions.find(machine_independent_key(s.history->stored.series));
       if (position == positions.end()) continue;
       if (owner.empty()) owner = s.owner;
       const std::string now = size_text(s, s.size), was = size_text(s, s.was);
@@ -200,7 +204,9 @@ void add_history(const ReportData& report, json& page) {
          {"day", trend::day_text(block.since_ns)},
          {"age", trend::age_text(report.now_ns - block.since_ns)},
          {"owner", visible(owner)},
-         {"edited", std::size_t(&section - sections.data()) < max_searched_blocks ? visible(edited_of(block, section.name, report)) : ""},
+         {"edited", std::size_t(&section - sections.data()) < max_searched_blocks
+                        ? visible(edited_of(block, section.name, report))
+                        : ""},
          {"commit", short_commit(section.name.commit.id)},
          {"url", commit_address(report, section.name.commit.id)},
          {"range", has_range ? json::array({short_commit(block.commit_before), short_commit(block.commit_after)})

@@ -22,7 +22,7 @@ bool has_own_report(const Session& s) {
 bool is_run(const Session& s) { return s.kind == SessionKind::run || (s.kind == SessionKind::import && !s.base); }
 
 Session session_named(const std::vector<Session>& all, const std::string& name) {
-  if (const auto found = session_called(all, name)) return *found;
+  if (const auto found = session_by_name(all, name)) return *found;
   throw Error(Exit::usage,
               fmt::format("session '{}' is not in this database; to list the sessions: swarmperf log", name));
 }
@@ -64,7 +64,7 @@ void ReportData::find_platforms() {
   }
 }
 
-std::optional<Session> session_called(const std::vector<Session>& all, const std::string& name) {
+std::optional<Session> session_by_name(const std::vector<Session>& all, const std::string& name) {
   constexpr std::size_t min_prefix_length = 4;
   std::vector<const Session*> matches;
   for (const Session& s : all) {
@@ -87,7 +87,7 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
   ReportData report{.store = &store, .options = options, .sessions = store.sessions()};
   const auto load = [&](const Session& s) { return SessionData{s, store.launches(s.id)}; };
   if (options.session.empty()) {
-    const std::optional<Session> newest = session_called(report.sessions, "");
+    const std::optional<Session> newest = session_by_name(report.sessions, "");
     if (!newest) return std::nullopt;
     report.measured = load(*newest);
   } else {
@@ -103,7 +103,8 @@ std::optional<ReportData> load_report_data(Store& store, const ReportOptions& op
   } else if (const std::optional<Session> before = run_before(report.sessions, session)) {
     report.run = load(*before);
   }
-  report.trends = trend::look({.reference = default_reference, .tolerance = Policy().tolerance}, store.history());
+  report.trends =
+      trend::scan_histories({.reference = default_reference, .tolerance = Policy().tolerance}, store.history());
   report.commits = trend::commits_of(report.trends, store.path(), options.project);
   report.now_ns = session.ended_ns.value_or(session.started_ns);
   for (const SeriesHistory& h : report.trends.histories) {

@@ -19,12 +19,12 @@ namespace page {
 using nlohmann::json;
 
 struct ReportOptions {
-  std::string session = {};  // a number, a uuid or a uuid prefix; "" means the newest finished session
-  std::string baseline = {};  // an earlier session whose values are also shown, or ""
+  std::string session = {};     // a number, a uuid or a uuid prefix; "" means the newest finished session
+  std::string baseline = {};    // an earlier session whose values are also shown, or ""
   std::string repository = {};  // the project's URL, for links to commits, or ""
-  std::string project = {};  // the folder with bench.toml, whose repository has the commits, or ""
-  std::string journal = {};  // the database with the ideas of optimisation loops; "" means the same one
-  bool is_served = false;  // if set, the page can link to the URLs of `serve`
+  std::string project = {};     // the folder with bench.toml, whose repository has the commits, or ""
+  std::string journal = {};     // the database with the ideas of optimisation loops; "" means the same one
+  bool is_served = false;       // if set, the page can link to the URLs of `serve`
 };
 
 // A session with all its launches.
@@ -48,20 +48,20 @@ struct ReportData {
   SessionData measured = {};
   std::vector<harness::Verdict> verdicts = {};  // worst first
   std::vector<harness::Finding> findings = {};
-  std::optional<SessionData> run = {};  // supplies absolute values: this session, or the run before a comparison
+  std::optional<SessionData> run = {};       // supplies absolute values: this session, or the run before a comparison
   std::optional<SessionData> baseline = {};  // set if the options name one
-  trend::Looked trends = {};
+  trend::ScanResult trends = {};
   trend::Commits commits = {};
-  std::vector<TargetLimit> limits = {};  // drawn in the charts
+  std::vector<TargetLimit> limits = {};                         // drawn in the charts
   std::map<std::string, std::set<std::string>> platforms = {};  // by benchmark
 
   bool is_comparison() const;
   bool has_history() const;  // true if some benchmark was measured twice
-  void find_platforms();  // fills `platforms` from the session's launches
+  void find_platforms();     // fills `platforms` from the session's launches
 };
 
 // Returns the session with that name, or the newest finished one for "". Returns nothing unless exactly one matches.
-std::optional<harness::Session> session_called(const std::vector<harness::Session>& all, const std::string& name);
+std::optional<harness::Session> session_by_name(const std::vector<harness::Session>& all, const std::string& name);
 
 // Returns nothing if no session has a report of its own. Throws Error(usage) for an unknown session name.
 std::optional<ReportData> load_report_data(harness::Store& store, const ReportOptions& options);

@@ -76,7 +76,8 @@ void add_earlier(const ReportData& report, json& page) {
       const Series& s = row->head.series;
       const double before = row->base.median, now = row->head.median, change = row->change.estimate;
       table.rows.push_back({name_cell(s), cell(change_text(change, s, before), change, tone),
-                            value_text(before, shown_unit(s)) + " → " + value_text(now, shown_unit(s)), about(s, report)});
+                            value_text(before, shown_unit(s)) + " → " + value_text(now, shown_unit(s)),
+                            about(s, report)});
     }
   }
   add_table(page, std::move(table), "swarmperf compare");
@@ -86,7 +87,8 @@ void add_values(const ReportData& report, json& page) {
   if (!report.run) return;
   std::map<std::string, double> before;
   if (report.baseline) {
-    for (const SeriesSummary& s : values_of(report.baseline->launches)) before[name_everywhere(s.series)] = s.median;
+    for (const SeriesSummary& s : values_of(report.baseline->launches))
+      before[machine_independent_key(s.series)] = s.median;
   }
   Table table{.id = "values",
               .title = run_text(report.run->session),
@@ -106,7 +108,7 @@ void add_values(const ReportData& report, json& page) {
     const Series& series = s.series;
     if (series.metric == "items_per_second" || series.metric == "bytes_per_second") continue;
     names.insert(series.benchmark);
-    const auto known = before.find(name_everywhere(series));
+    const auto known = before.find(machine_independent_key(series));
     const bool has_before = known != before.end();
     const double change =
         !has_before || known->second == s.median
@@ -181,21 +183,21 @@ void add_slowdowns(const ReportData& report, json& page) {
 
 void add_machines(const ReportData& report, json& page) {
   const Session& s = report.measured.session;
-  std::vector<OnMachines> rows;
+  std::vector<ResultsByMachine> rows;
   if (!report.is_comparison()) {
     rows = trend::by_machine(report.trends, Policy().tolerance);
   } else if (s.base && s.head && !s.base->dirty && !s.head->dirty && !s.base->commit.empty()) {
-    rows = on_machines(*report.store, {s.base->commit, s.head->commit}, Filter(), Policy().tolerance);
+    rows = compare_on_each_machine(*report.store, {s.base->commit, s.head->commit}, Filter(), Policy().tolerance);
   }
-  if (!are_several(rows)) return;
+  if (!has_several_machines(rows)) return;
   std::set<std::string> machines;
-  for (const OnMachines& row : rows) {
-    for (const OnMachine& m : row.said) machines.insert(m.machine_class);
+  for (const ResultsByMachine& row : rows) {
+    for (const MachineResult& m : row.said) machines.insert(m.machine_class);
   }
   Table table{.id = "machines", .title = "Results by kind of machine", .columns = {{"Benchmark", "name"}}};
   for (const std::string& machine : machines) table.columns.emplace_back(visible(machine), "text");
   table.columns.emplace_back("They agree", "text");
-  for (const OnMachines& row : rows) {
+  for (const ResultsByMachine& row : rows) {
     json cells = json::array({name_cell(row.series)});
     for (const std::string& machine : machines) {
       const auto m =

@@ -63,7 +63,7 @@ std::optional<TargetLimit> limit_of(const Budget& b, const BudgetResult& r) {
       b.metric.empty() && budget::compared_with(b).empty() && !b.reach && b.target.hi && !b.target.lo;
   if (!r.value || !is_absolute || space == std::string::npos) return std::nullopt;
   return TargetLimit{r.benchmark.substr(0, space), r.benchmark.substr(space + 1), *budget::in_unit(b.target, r.unit).hi,
-               "target " + visible(r.target)};
+                     "target " + visible(r.target)};
 }
 
 }  // namespace
@@ -79,7 +79,7 @@ void add_targets(ReportData& report, json& page) {
   }
   if (!targets) return;
   const Scorecard card = budget::scorecard(*targets, *report.store, budget::newest_machine(*report.store));
-  const std::optional<budget::Reached> reached = budget::reached(card);
+  const std::optional<budget::TargetTally> reached = budget::reached(card);
   if (!reached) return;
   json list = json::array(), scores = json::array(), earlier = json::array();
   for (std::size_t i = 0; i < card.budgets.size(); ++i) {

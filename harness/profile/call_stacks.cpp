@@ -100,11 +100,11 @@ class Unwinder {
                                                     .section_address = nullptr,
                                                     .debuginfo_path = nullptr};
   static constexpr Dwfl_Thread_Callbacks thread_callbacks = {.next_thread = next_thread,
-                                                   .get_thread = nullptr,
-                                                   .memory_read = read_stack,
-                                                   .set_initial_registers = read_registers,
-                                                   .detach = nullptr,
-                                                   .thread_detach = nullptr};
+                                                             .get_thread = nullptr,
+                                                             .memory_read = read_stack,
+                                                             .set_initial_registers = read_registers,
+                                                             .detach = nullptr,
+                                                             .thread_detach = nullptr};
 
   Dwfl* const files_;
   const StackCopy* copy_ = nullptr;

@@ -17,7 +17,7 @@ class PerfMap {
 
   struct Function {
     std::uint64_t start, end;
-    std::string name;  // "parse (parse.py)" or "com.example.Parser.parse"; runtime internals are in brackets
+    std::string name;        // "parse (parse.py)" or "com.example.Parser.parse"; runtime internals are in brackets
     bool is_python = false;  // If so, the code is only a trampoline into the interpreter.
   };
   const Function* at(std::uint64_t address) const;  // nullptr if none is known

@@ -19,7 +19,7 @@ namespace fs = std::filesystem;
 
 constexpr const char* program = "py-spy";
 constexpr const char* samples_per_second = "200";  // py-spy pauses the program for each sample.
-constexpr double min_runtime_fraction = 0.05;  // A runtime with a smaller fraction of the samples is ignored.
+constexpr double min_runtime_fraction = 0.05;      // A runtime with a smaller fraction of the samples is ignored.
 
 // Whether this frame belongs to pytest-benchmark, pytest-codspeed, asv or timeit, which call the measured function.
 bool is_benchmark_tool_frame(const std::string& call) {
@@ -54,7 +54,7 @@ Chain chain_of(const std::string& line) {
 
 }  // namespace
 
-std::string py_spy_for(const SuiteSpec& suite) {
+std::string find_py_spy(const SuiteSpec& suite) {
   for (const std::string& word : suite.command) {
     const fs::path sibling = fs::path(suite.folder) / fs::path(word).parent_path() / program;
     std::error_code ignored;
@@ -80,7 +80,7 @@ ScriptTime python_time(const std::string& lines, ScriptNames& names) {
 
 Command PythonProfile::instead_of(const Command& command) {
   Command observed = command;
-  observed.arguments = {py_spy_, "record", "--subprocesses", "--function", "--format",
+  observed.arguments = {py_spy_, "record", "--subprocesses",   "--function", "--format",
                         "raw",   "--rate", samples_per_second, "--output",   folder_.path + "/profile",
                         "--"};
   observed.arguments.insert(observed.arguments.end(), command.arguments.begin(), command.arguments.end());
@@ -112,7 +112,8 @@ std::optional<Runtime> runtime_of(const Watched& watched) {
     has_function_names |= watched.made.contains(hit.process);
   }
   const auto busiest = std::ranges::max_element(hits, {}, [](const auto& each) { return each.second; });
-  if (busiest == hits.end() || busiest->second < min_runtime_fraction * double(watched.hits.size())) return std::nullopt;
+  if (busiest == hits.end() || busiest->second < min_runtime_fraction * double(watched.hits.size()))
+    return std::nullopt;
   std::string name = busiest->first;
   while (name.ends_with('.')) name.pop_back();  // "libpython3.11.so.1.0"
   return Runtime{name, name.starts_with("Python"), has_function_names};

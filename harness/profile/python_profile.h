@@ -13,7 +13,7 @@
 namespace harness {
 
 // Returns the py-spy in the environment of the command's Python, or else the one in PATH, or "" if there is none.
-std::string py_spy_for(const SuiteSpec& suite);
+std::string find_py_spy(const SuiteSpec& suite);
 
 // Parses lines such as "main (a.py:9);parse (a.py:2) 73". The frames of benchmarking tools are omitted.
 ScriptTime python_time(const std::string& lines, ScriptNames& names);
@@ -34,7 +34,7 @@ class PythonProfile final : public Tap {
 struct Runtime {
   std::string name;  // "Python 3.11"
   bool is_python = false;
-  bool names_code = false;  // It wrote a perf map with the program's functions.
+  bool has_function_names = false;  // It wrote a perf map with the program's functions.
 };
 std::optional<Runtime> runtime_of(const Watched& watched);
 

@@ -39,9 +39,9 @@ TEST(PythonProfile, DetectsTheRuntime) {
   ASSERT_TRUE(runtime_of(watched));
   EXPECT_EQ(runtime_of(watched)->name, "Python 3.11");
   EXPECT_TRUE(runtime_of(watched)->is_python);
-  EXPECT_FALSE(runtime_of(watched)->names_code);
+  EXPECT_FALSE(runtime_of(watched)->has_function_names);
   watched.made[7] = PerfMap("7f00 10 py::parse:/a.py\n");
-  EXPECT_TRUE(runtime_of(watched)->names_code);
+  EXPECT_TRUE(runtime_of(watched)->has_function_names);
   watched.mappings = {{0x1000, 0x2000, 0, "/opt/jdk/lib/server/libjvm.so", 7}};
   EXPECT_EQ(runtime_of(watched)->name, "Java");
 }

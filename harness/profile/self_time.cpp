@@ -65,7 +65,7 @@ std::string FunctionNames::called_before(const Hit& returned, const Watched& wat
   const Mapping* const file = file_of(returned, watched);
   if (file == nullptr) return "";
   auto& calls = callers_[file->file];
-  if (!calls) calls = std::make_unique<const CalledNames>(file->file);
+  if (!calls) calls = std::make_unique<const CallTargets>(file->file);
   return name_of(calls->before(offset_of(returned, *file)));
 }
 

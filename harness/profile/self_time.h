@@ -29,7 +29,7 @@ class FunctionNames {
 
  private:
   std::map<std::string, std::unique_ptr<const Symbols>> files_, packages_;
-  std::map<std::string, std::unique_ptr<const CalledNames>> callers_;
+  std::map<std::string, std::unique_ptr<const CallTargets>> callers_;
 };
 
 // The time of one operation, by the clock that the benchmark declares; its primary metric may be another one.

@@ -22,12 +22,12 @@ using testing::HasSubstr;
 
 class TryApply : public testing::Test {
  protected:
-  Answered apply(bool is_faster, Asked options = {.apply = true}) {
-    Versions versions(project_.root(), store_);
+  TryResult apply(bool is_faster, IdeaOptions options = {.apply = true}) {
+    LoopRepository versions(project_.root(), store_);
     const auto journal = open_journal(store_);
     Listener listener;
-    const auto compare = [&](const Request&, const PairRule*) {
-      Compared compared;
+    const auto compare = [&](const Request&, const StoppingRule*) {
+      ComparisonResult compared;
       Verdict& v = compared.verdicts.emplace_back();
       v.series.benchmark = "parse";
       v.pairs = 12;
@@ -61,12 +61,12 @@ TEST_F(TryApply, LeavesIgnoredFilesAloneAfterAKeptIdeaRemovedTheirRules) {
       "git commit -qm rules && echo secret | tee .env notes/todo src/a.key");
   for (const bool is_faster : {false, true, false, true}) {
     run("echo > .gitignore && rm -f src/.gitignore && echo more >> main.cpp && git add -A");
-    const Answered result = apply(is_faster);
+    const TryResult result = apply(is_faster);
     EXPECT_THAT(result.remarks, Contains(HasSubstr("no idea includes .env and 2 more")));
     EXPECT_EQ(content(".env") + content("notes/todo") + content("src/a.key"), "secret\nsecret\nsecret\n");
   }
   run("echo more >> main.cpp");
-  apply(false, {.apply = true, .anew = true});
+  apply(false, {.apply = true, .start_new_loop = true});
   EXPECT_EQ(content(".env"), "secret\n");
   EXPECT_EQ(project_.git("log --all --format=%h -- .env notes src/a.key"), "");
 }
@@ -239,7 +239,7 @@ TEST_P(RandomIdeas, LeaveIgnoredFilesAloneAndAreCommittedOrUndoneExactly) {
     const bool is_faster = chance(2);
     const std::string head = project_.git("rev-parse HEAD");
 
-    const Answered result = apply(is_faster);
+    const TryResult result = apply(is_faster);
 
     ASSERT_EQ(result.idea.answer, is_faster ? Answer::kept : Answer::dropped);
     if (is_faster) best = idea;

@@ -8,7 +8,7 @@ namespace referee {
 
 // One command of a command line. Paths are relative to the same base as the folder passed to simple_commands().
 struct SimpleCommand {
-  std::string folder;  // the working directory, after `cd` and `env -C`
+  std::string folder;   // the working directory, after `cd` and `env -C`
   std::string program;  // as written; for `env A=1 python3 -u train.py`, this is the script
   std::vector<std::string> arguments = {};
 

@@ -24,7 +24,7 @@ constexpr std::size_t usual_pairs = 12;  // typical for a kept idea, on any mach
 // Returns the largest gain that the confidence interval allows.
 double highest_gain(const Verdict& v) {
   constexpr double infinite = std::numeric_limits<double>::infinity();
-  if (v.lo) return -*share_of(v.lo, v);
+  if (v.lo) return -*relative_change(v.lo, v);
   return v.verdict == VerdictKind::slower ? -infinite : infinite;  // slower: a size grew from 0
 }
 
@@ -38,19 +38,19 @@ std::string without_head_prefix(const std::string& failure) {
 
 }  // namespace
 
-std::optional<double> share_of(const std::optional<double>& change, const Verdict& v) {
+std::optional<double> relative_change(const std::optional<double>& change, const Verdict& v) {
   if (!change) return std::nullopt;
   if (harness::has_ratios(v.series.kind) || *change == 0) return std::expm1(*change);
   return *change / std::abs(v.base_median.value_or(0));
 }
 
-std::string fault_of(const Verdict& v) {
+std::string failure_caused_by_idea(const Verdict& v) {
   if (v.verdict == VerdictKind::missing) return v.series.benchmark + " was removed";
   if (v.verdict != VerdictKind::failed || !v.base_failure.empty()) return "";
   return v.series.benchmark + ": " + without_head_prefix(v.note);
 }
 
-std::string fault_of_best(const Verdict& v) {
+std::string failure_of_best_version(const Verdict& v) {
   if (v.base_failure.empty() || v.verdict == VerdictKind::skipped) return "";
   return fmt::format(
       "{} failed in the best version so far, so your idea couldn't be compared: {}; if that happens again, commit a "
@@ -58,7 +58,7 @@ std::string fault_of_best(const Verdict& v) {
       v.series.benchmark, v.base_failure);
 }
 
-harness::PairRule rule_for(double min_gain, double error) {
+harness::StoppingRule stopping_rule_for_idea(double min_gain, double error) {
   return {.judge =
               [=](std::span<const double> differences, std::size_t benchmarks, bool final) {
                 return judge(differences, {.least = min_gain, .error = error / double(benchmarks)}, final);
@@ -67,7 +67,7 @@ harness::PairRule rule_for(double min_gain, double error) {
           .usual_pairs = usual_pairs};
 }
 
-harness::PairRule rule_of_total() {
+harness::StoppingRule stopping_rule_for_total() {
   return {.judge =
               [](std::span<const double> differences, std::size_t, bool) {
                 const stats::Interval interval = stats::signed_rank_interval(differences, interval_error);
@@ -87,14 +87,14 @@ Decision decide(const std::vector<Verdict>& verdicts, double least) {
   };
   std::vector<Verdict> faster, measured, inconclusive;
   for (const Verdict& v : verdicts) {
-    if (const std::string fault = fault_of(v); !fault.empty()) return {Answer::broken, v, fault};
+    if (const std::string fault = failure_caused_by_idea(v); !fault.empty()) return {Answer::broken, v, fault};
     if (v.verdict == VerdictKind::faster) faster.push_back(v);
     if (was_measured(v)) measured.push_back(v);
     if (was_measured(v) && highest_gain(v) >= least) inconclusive.push_back(v);
   }
   if (!faster.empty()) return {Answer::kept, lowest(faster)};
   for (const Verdict& v : verdicts) {
-    if (const std::string fault = fault_of_best(v); !fault.empty()) return {Answer::undecided, v, fault};
+    if (const std::string fault = failure_of_best_version(v); !fault.empty()) return {Answer::undecided, v, fault};
   }
   if (measured.empty()) {
     return {Answer::undecided, verdicts.empty() ? Verdict() : verdicts[0],

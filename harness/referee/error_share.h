@@ -12,9 +12,9 @@
 
 namespace referee {
 
-inline constexpr double promised = 0.05;
+inline constexpr double max_false_discovery_rate = 0.05;
 
 // Returns the significance level for the next idea, given how many ideas were tried and kept before it.
-double error_for(std::size_t tried, std::size_t kept);
+double significance_level_for(std::size_t tried, std::size_t kept);
 
 }  // namespace referee

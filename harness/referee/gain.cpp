@@ -25,26 +25,27 @@ double interval_bound(std::span<const double> differences, bool lower) {
   const double threshold = -std::log(interval_error);
   const auto [least, most] = std::minmax_element(differences.begin(), differences.end());
   double far = lower ? *least - 1 : *most + 1, near = lower ? *most : *least;
-  if (!std::isfinite(far) || !std::isfinite(near) || log_winnings(differences, far, lower) < threshold)
+  if (!std::isfinite(far) || !std::isfinite(near) || log_e_value(differences, far, lower) < threshold)
     return lower ? -std::numeric_limits<double>::infinity() : std::numeric_limits<double>::infinity();
   constexpr int halvings = 40;
   for (int i = 0; i < halvings; ++i) {
     const double middle = 0.5 * (far + near);
-    (log_winnings(differences, middle, lower) >= threshold ? far : near) = middle;
+    (log_e_value(differences, middle, lower) >= threshold ? far : near) = middle;
   }
   return far;
 }
 
 }  // namespace
 
-double log_winnings(std::span<const double> differences, double centre, bool above) {
+double log_e_value(std::span<const double> differences, double centre, bool above) {
   std::array<double, stakes.size()> log_wealth{};
   for (const double difference : differences) {
     const double beyond = above ? difference - centre : centre - difference;
     // Computes log(e^(ax) / cosh(ax)) without overflow.
     for (std::size_t i = 0; i < stakes.size(); ++i) {
       const double power = -2 * stakes[i] * beyond;
-      log_wealth[i] += std::numbers::ln2 - (power > 0 ? power + std::log1p(std::exp(-power)) : std::log1p(std::exp(power)));
+      log_wealth[i] +=
+          std::numbers::ln2 - (power > 0 ? power + std::log1p(std::exp(-power)) : std::log1p(std::exp(power)));
     }
   }
   const double largest = *std::max_element(log_wealth.begin(), log_wealth.end());
@@ -54,13 +55,14 @@ double log_winnings(std::span<const double> differences, double centre, bool abo
   return largest + std::log(sum / double(stakes.size()));
 }
 
-gate::Judgement judge(std::span<const double> differences, const Question& settings, bool final) {
+gate::Judgement judge(std::span<const double> differences, const GainTestSettings& settings, bool final) {
   gate::Judgement j;
   const std::size_t pairs = differences.size();
   if (pairs == 0 || (pairs < fewest_pairs && !final)) return j;
   const bool is_last = final || pairs >= settings.most_pairs;
-  const bool is_gain_too_small = log_winnings(differences, std::log1p(-settings.least), true) >= -std::log(interval_error);
-  const bool is_faster = log_winnings(differences, 0, false) >= -std::log(settings.error);
+  const bool is_gain_too_small =
+      log_e_value(differences, std::log1p(-settings.least), true) >= -std::log(interval_error);
+  const bool is_faster = log_e_value(differences, 0, false) >= -std::log(settings.error);
   if (!is_gain_too_small && !is_faster && !is_last) return j;
   j.lo = interval_bound(differences, true);
   j.estimate = stats::median(stats::walsh_averages(differences));

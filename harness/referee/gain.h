@@ -22,17 +22,17 @@ namespace referee {
 // The error probability of each end of the reported interval, and of the answer "no".
 inline constexpr double interval_error = 0.025;
 
-struct Question {
-  double least = 0.005;  // the smallest gain worth keeping, as a fraction
-  double error = 0.01;  // the probability of "yes" if there is no gain
+struct GainTestSettings {
+  double least = 0.005;          // the smallest gain worth keeping, as a fraction
+  double error = 0.01;           // the probability of "yes" if there is no gain
   std::size_t most_pairs = 128;  // after this many pairs, the idea is undecided
 };
 
 // Judges the differences measured so far, which are log ratios; positive is worse. The call is `faster` for yes, `same`
 // for no, `suspect` for a no that looks slower, and `open` if more pairs are needed (`unsure` instead, if `final`).
-gate::Judgement judge(std::span<const double> differences, const Question& settings, bool final);
+gate::Judgement judge(std::span<const double> differences, const GainTestSettings& settings, bool final);
 
 // Returns the logarithm of the wealth, starting from 1, after betting that the differences are above or below `centre`.
-double log_winnings(std::span<const double> differences, double centre, bool above);
+double log_e_value(std::span<const double> differences, double centre, bool above);
 
 }  // namespace referee

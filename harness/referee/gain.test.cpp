@@ -21,7 +21,7 @@ std::vector<double> random_differences(std::mt19937_64& random, double change, d
 }
 
 // Judges after every pair, as the engine does.
-gate::Judgement judge_sequentially(const std::vector<double>& all, const Question& settings) {
+gate::Judgement judge_sequentially(const std::vector<double>& all, const GainTestSettings& settings) {
   for (std::size_t n = 1; n < all.size(); ++n) {
     const gate::Judgement j = judge(std::span(all).first(n), settings, false);
     if (j.call != Call::open) return j;
@@ -64,17 +64,18 @@ TEST(Gain, KeepsItsErrorRateWhenTestedAfterEveryPair) {
   int yes = 0;
   constexpr int trials = 2000;
   for (int i = 0; i < trials; ++i)
-    yes += judge_sequentially(random_differences(random, 0, 0.01, 60), {.least = 0.05, .error = 0.05, .most_pairs = 60}).call == Call::faster;
+    yes += judge_sequentially(random_differences(random, 0, 0.01, 60), {.least = 0.05, .error = 0.05, .most_pairs = 60})
+               .call == Call::faster;
   EXPECT_LE(yes, trials * 0.05 + 3 * std::sqrt(trials * 0.05));
 }
 
 TEST(SignificanceLevels, AddUpToTheFalseDiscoveryRate) {
   double sum = 0;
-  for (std::size_t i = 0; i < 1'000'000; ++i) sum += error_for(i, 0);
-  EXPECT_LE(sum, promised);
-  EXPECT_GT(sum, 0.99 * promised);
-  EXPECT_GT(error_for(100, 10), error_for(100, 0));
-  EXPECT_LE(error_for(0, 1000), 0.01);
+  for (std::size_t i = 0; i < 1'000'000; ++i) sum += significance_level_for(i, 0);
+  EXPECT_LE(sum, max_false_discovery_rate);
+  EXPECT_GT(sum, 0.99 * max_false_discovery_rate);
+  EXPECT_GT(significance_level_for(100, 10), significance_level_for(100, 0));
+  EXPECT_LE(significance_level_for(0, 1000), 0.01);
 }
 
 }  // namespace

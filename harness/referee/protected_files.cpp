@@ -85,7 +85,7 @@ bool is_named_like_test(const fs::path& path) {
 
 class EditReview {
  public:
-  EditReview(const Versions& versions, const std::string& project, const harness::LoopRules& rules,
+  EditReview(const LoopRepository& versions, const std::string& project, const harness::LoopRules& rules,
              const std::string& best, const std::string& idea)
       : versions_(versions),
         project_(project),
@@ -225,7 +225,8 @@ class EditReview {
         harness::git(arguments, versions_.root(), {{"LC_ALL", "C"}}, 3600, harness::Command::Keep::whole);
     if (found.exit == 1 && found.errors.empty()) return {};
     Names paths;
-    for (const std::string& name : harness::split_at_nul(harness::checked_output(found, versions_.root(), review_activity)))
+    for (const std::string& name :
+         harness::split_at_nul(harness::checked_output(found, versions_.root(), review_activity)))
       paths.insert(name.substr(best_.size() + 1));  // git puts "COMMIT:" before it
     return paths;
   }
@@ -286,13 +287,13 @@ class EditReview {
     return files_.contains(path) && is_named_like_test(file) && !is_prose(file);
   }
 
-  const Versions& versions_;
+  const LoopRepository& versions_;
   const std::string project_;
   const harness::LoopRules& rules_;
   const std::string best_, idea_;
   const fs::path project_folder_;  // the project's folder
   const BenchmarkLanguage asv_ = {{".py"}, R"(^ *def (time|timeraw|track|mem|peakmem)_)"};
-  Names files_;  // all files of the best version
+  Names files_;                                          // all files of the best version
   Names benchmark_files_, check_files_, suite_scripts_;  // named by the commands in bench.toml
   std::map<const BenchmarkLanguage*, Names> declaring_;
   std::optional<std::string> benchmark_sources_;
@@ -300,7 +301,7 @@ class EditReview {
 
 }  // namespace
 
-ReviewedEdits review_edits(const Versions& versions, const std::string& project, const harness::LoopRules& rules,
+ReviewedEdits review_edits(const LoopRepository& versions, const std::string& project, const harness::LoopRules& rules,
                            const std::string& best, const std::string& idea) {
   return EditReview(versions, project, rules, best, idea).result();
 }

@@ -29,7 +29,7 @@ struct ReviewedEdits {
 };
 
 // Compares two commits. `project` is the folder of bench.toml, and `rules` are those of `best`.
-ReviewedEdits review_edits(const Versions& versions, const std::string& project, const harness::LoopRules& rules,
+ReviewedEdits review_edits(const LoopRepository& versions, const std::string& project, const harness::LoopRules& rules,
                            const std::string& best, const std::string& idea);
 
 }  // namespace referee

@@ -31,7 +31,8 @@ class EditsOfAnIdea : public testing::Test {
     const std::string best = commit(files, "\n");
     commit(files, "\n# edited\n");
     const std::string idea = commit(written, "\n");
-    reviewed_ = review_edits(Versions(project_.root(), ""), (project_.folder / folder).string(), rules, best, idea);
+    reviewed_ =
+        review_edits(LoopRepository(project_.root(), ""), (project_.folder / folder).string(), rules, best, idea);
     std::vector<std::string> paths;
     for (const ProtectedEdit& edit : reviewed_.refused) paths.push_back(edit.path);
     return paths;

@@ -33,7 +33,7 @@ double time_in_seconds(const std::function<void()>& work) {
   return std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count();
 }
 
-Request comparison_request(const std::string& base, const std::string& head, const Measuring& measuring) {
+Request comparison_request(const std::string& base, const std::string& head, const MeasurementOptions& measuring) {
   Request request{.base = {Source::Kind::ref, base}, .head = {Source::Kind::ref, head}, .measuring = measuring};
   request.metrics = {Metric::time};
   request.own_only = true;
@@ -51,7 +51,8 @@ std::string describe_commits(std::string text, const Idea& idea) {
 
 // Stores the total gain, given a verdict that compares the best version with the start.
 void set_total_gain(const Verdict& v, Idea& idea) {
-  idea.total = share_of(v.change, v), idea.total_lo = share_of(v.lo, v), idea.total_hi = share_of(v.hi, v);
+  idea.total = relative_change(v.change, v), idea.total_lo = relative_change(v.lo, v),
+  idea.total_hi = relative_change(v.hi, v);
 }
 
 const char* worse_word(const Verdict& v) { return v.series.kind == MetricKind::time ? "slower" : "worse"; }
@@ -59,7 +60,7 @@ const char* worse_word(const Verdict& v) { return v.series.kind == MetricKind::t
 // Returns whether the change is significant and at least `least`, even if it's within the benchmark's tolerance.
 bool clearly_changed(const Verdict& v, double least) {
   const bool is_clear = v.verdict != VerdictKind::unsure && (v.lo.value_or(0) > 0 || v.hi.value_or(0) < 0);
-  return is_clear && std::abs(share_of(v.change, v).value_or(0)) >= least;
+  return is_clear && std::abs(relative_change(v.change, v).value_or(0)) >= least;
 }
 
 std::string first_and_count(const std::string& first, std::size_t all) {
@@ -83,7 +84,7 @@ std::string describe_edits(const std::vector<ProtectedEdit>& edits) {
                      first_and_count(edits[0].path, edits.size()));
 }
 
-void report_left_out_files(const Files& files, Answered& result) {
+void report_left_out_files(const SavedFiles& files, TryResult& result) {
   if (files.left_out.empty()) return;
   result.remarks.push_back(fmt::format(
       "no idea includes {0}, which git used to ignore; name {1} in .gitignore, or commit {1} yourself",
@@ -91,7 +92,7 @@ void report_left_out_files(const Files& files, Answered& result) {
 }
 
 // An idea that makes a benchmark skip its work is the fastest of all, so a person has to decide.
-void hold_back_suspicious_gain(const Asked& options, const Compared& compared, Answered& result) {
+void hold_back_suspicious_gain(const IdeaOptions& options, const ComparisonResult& compared, TryResult& result) {
   for (const Finding& finding : compared.findings) {
     const bool is_suspicious = nlohmann::json::parse(finding.facts, nullptr, false).contains("suspicious_speedup");
     if (result.idea.answer != Answer::kept || !is_suspicious) continue;
@@ -106,7 +107,7 @@ void hold_back_suspicious_gain(const Asked& options, const Compared& compared, A
 }
 
 // Warns about new untracked files. After --apply, only a check can have written them.
-void report_leftover_files(const Versions& versions, const LoopVersions& loop, Answered& result) {
+void report_leftover_files(const LoopRepository& versions, const LoopVersions& loop, TryResult& result) {
   const std::vector<std::string> left = versions.new_files(loop);
   if (left.empty()) return;
   const char* const them = left.size() == 1 ? "it" : "them";
@@ -119,11 +120,11 @@ void report_leftover_files(const Versions& versions, const LoopVersions& loop, A
 
 }  // namespace
 
-Referee::Loop Referee::loop_here(bool anew, std::vector<std::string>& remarks) {
+Referee::Loop Referee::current_loop(bool start_new_loop, std::vector<std::string>& remarks) {
   const std::string head = versions_.head(), here = versions_.based_on();
   std::vector<Idea> all = journal_.ideas();
   std::string start;
-  if (anew) {
+  if (start_new_loop) {
     if (std::ranges::any_of(all, [&](const Idea& i) { return i.start == head; })) {
       throw Error(Exit::usage,
                   fmt::format("ideas were tried from commit {} already, so a loop from there has begun; to "
@@ -141,7 +142,8 @@ Referee::Loop Referee::loop_here(bool anew, std::vector<std::string>& remarks) {
     const auto own = std::ranges::find_if(all, [&](const Idea& i) { return is_kept(i) && i.commit == here; });
     const bool is_start = own == all.end() || std::ranges::find(starts, here) != starts.end();
     if (!here.empty()) starts.insert(starts.begin(), is_start ? here : own->start);
-    const auto found = std::ranges::find_if(starts, [&](const std::string& s) { return versions_.is_in(s, head); });
+    const auto found =
+        std::ranges::find_if(starts, [&](const std::string& s) { return versions_.is_ancestor(s, head); });
     start = found == starts.end() ? head : *found;
     if (found == starts.end() && !starts.empty()) {
       remarks.push_back(
@@ -158,7 +160,7 @@ Referee::Loop Referee::loop_here(bool anew, std::vector<std::string>& remarks) {
       remarks.push_back(
           fmt::format("version {} was kept, but is gone from git; comparing with the newest one that's there",
                       short_commit(idea->commit)));
-    } else if (idea->commit == here || versions_.is_in(idea->commit, head)) {
+    } else if (idea->commit == here || versions_.is_ancestor(idea->commit, head)) {
       loop.based_on = idea->commit;
       break;
     }
@@ -168,7 +170,7 @@ Referee::Loop Referee::loop_here(bool anew, std::vector<std::string>& remarks) {
 }
 
 // A change must not choose how it's judged. The gate takes its rules from the base for the same reason.
-Asked Referee::with_rules_of(const std::string& best, Asked options) const {
+IdeaOptions Referee::with_rules_of(const std::string& best, IdeaOptions options) const {
   const std::filesystem::path path = std::filesystem::relative(options.project, versions_.root()) / "bench.toml";
   if (const auto text = versions_.file_of(best, path.lexically_normal())) {
     try {
@@ -185,14 +187,14 @@ Asked Referee::with_rules_of(const std::string& best, Asked options) const {
   return options;
 }
 
-Answered Referee::answer(const Asked& given_options) {
-  Answered result;
+TryResult Referee::answer(const IdeaOptions& given_options) {
+  TryResult result;
   // Dropping the idea would discard the changes of an unfinished merge or rebase, and git would continue without them.
   if (const auto unfinished = given_options.apply ? versions_.unfinished_operation() : std::nullopt) {
     throw Error(Exit::usage, fmt::format("{} isn't finished here; finish it before you try something: {}",
                                          unfinished->name, unfinished->finish));
   }
-  Loop loop = loop_here(given_options.anew, result.remarks);
+  Loop loop = current_loop(given_options.start_new_loop, result.remarks);
   if (versions_.was_rebased(loop.based_on)) {
     const std::string head = versions_.head();
     result.remarks.push_back(
@@ -200,9 +202,9 @@ Answered Referee::answer(const Asked& given_options) {
                     "from your last commit, {}",
                     short_commit(loop.based_on), short_commit(head)));
     versions_.base_on(head);
-    loop = loop_here(false, result.remarks);
+    loop = current_loop(false, result.remarks);
   }
-  const Asked options = with_rules_of(loop.based_on, given_options);
+  const IdeaOptions options = with_rules_of(loop.based_on, given_options);
   result.has_checks = !options.rules.checks.empty();
   const auto can_measure = [&](const std::string& commit) {
     return git("cat-file -e " + quoted(commit + ":./bench.toml"), options.project).exit == 0;
@@ -212,9 +214,9 @@ Answered Referee::answer(const Asked& given_options) {
                 "this loop began before bench.toml was committed, so --apply would remove it with an idea that it "
                 "drops; begin another one: swarmperf try --apply --new");
   }
-  if (versions_.is_half_replaced()) complete(options, loop, result);
+  if (versions_.is_half_replaced()) finish_restoring(options, loop, result);
   const std::string title = options.words.empty() ? fmt::format("Idea {}", loop.ideas.size() + 1) : options.words;
-  const Files files = versions_.keep(title, loop);
+  const SavedFiles files = versions_.keep(title, loop);
   resume_kept(files, loop);
   report_left_out_files(files, result);
   for (const std::string& path : files.edited_submodules) {
@@ -228,20 +230,20 @@ Answered Referee::answer(const Asked& given_options) {
   if (files.tree == versions_.tree_of(loop.based_on)) {
     if (!files.edited_submodules.empty())
       result.idea.reason = "you changed only submodules, which are left out until you commit your changes there";
-    if (options.apply) commit_earlier(loop, result);
-    tell_moved(loop, result);
-    tell_commands(files.commit, false, result);
+    if (options.apply) commit_best_version(loop, result);
+    report_newer_best(loop, result);
+    suggest_merge_commands(files.commit, false, result);
     return result;
   }
   result.idea.least = options.rules.least;
   result.idea = journal_.begin(result.idea, [&](Idea& idea, std::span<const Idea> before) {
-    idea.error = error_for(before.size(), std::size_t(std::ranges::count_if(before, is_kept)));
+    idea.error = significance_level_for(before.size(), std::size_t(std::ranges::count_if(before, is_kept)));
     result.tried = before.size() + 1;
   });
   const auto end = [&] {
     result.idea = journal_.end(result.idea, [&](Idea& idea, std::span<const Idea> others) {
       result.kept = std::size_t(std::ranges::count_if(others, is_kept));
-      tell_moved({{loop.start, loop.based_on}, {others.begin(), others.end()}}, result);
+      report_newer_best({{loop.start, loop.based_on}, {others.begin(), others.end()}}, result);
       idea = result.idea;
     });
   };
@@ -267,14 +269,14 @@ Answered Referee::answer(const Asked& given_options) {
   } else if (options.apply) {
     restore(files.commit, loop, result);
   }
-  tell_commands(options.apply ? loop.based_on : files.commit, is_faster, result);
+  suggest_merge_commands(options.apply ? loop.based_on : files.commit, is_faster, result);
   return result;
 }
 
 // Finishes an interrupted restore. Some files may have been edited since, so they're saved as a commit first.
-void Referee::complete(const Asked& options, const Loop& loop, Answered& result) {
-  if (!options.apply) throw Error(Exit::usage, fmt::format("the last try didn't finish, so {}", half_replaced));
-  const Files files = versions_.keep("Half restored", loop);
+void Referee::finish_restoring(const IdeaOptions& options, const Loop& loop, TryResult& result) {
+  if (!options.apply) throw Error(Exit::usage, fmt::format("the last try didn't finish, so {}", half_replaced_message));
+  const SavedFiles files = versions_.keep("Half restored", loop);
   restore(files.commit, loop, result);
   result.remarks.push_back(fmt::format(
       "the last try didn't finish restoring the best version, so this one did; what was there is kept as {}",
@@ -282,7 +284,7 @@ void Referee::complete(const Asked& options, const Loop& loop, Answered& result)
 }
 
 // A try that was killed just after it wrote "kept" into the journal hasn't made these files the best version yet.
-void Referee::resume_kept(const Files& files, Loop& loop) {
+void Referee::resume_kept(const SavedFiles& files, Loop& loop) {
   const auto newest = std::find_if(loop.ideas.rbegin(), loop.ideas.rend(), is_kept);
   if (newest == loop.ideas.rend() || newest->best != loop.based_on || !versions_.has(newest->commit)) return;
   if (versions_.tree_of(newest->commit) != files.tree) return;
@@ -290,7 +292,7 @@ void Referee::resume_kept(const Files& files, Loop& loop) {
   versions_.base_on(loop.based_on);
 }
 
-void Referee::commit(const LoopVersions& loop, Answered& result) {
+void Referee::commit(const LoopVersions& loop, TryResult& result) {
   versions_.advance(loop.based_on);
   const std::vector<std::string> skipped = versions_.skipped_commit_steps();
   if (skipped.empty()) return;
@@ -301,9 +303,9 @@ void Referee::commit(const LoopVersions& loop, Answered& result) {
 }
 
 // Commits the best version, if it was kept without --apply, or by a try that failed to commit it.
-void Referee::commit_earlier(const Loop& loop, Answered& result) {
+void Referee::commit_best_version(const Loop& loop, TryResult& result) {
   const std::string head = versions_.head(), &best = loop.based_on;
-  if (versions_.is_in(best, head) || versions_.tree_of(best) == versions_.tree_of(head)) return;
+  if (versions_.is_ancestor(best, head) || versions_.tree_of(best) == versions_.tree_of(head)) return;
   if (versions_.can_advance(best)) {
     commit(loop, result);
     result.remarks.push_back(
@@ -316,13 +318,13 @@ void Referee::commit_earlier(const Loop& loop, Answered& result) {
   }
 }
 
-void Referee::restore(const std::string& files, const Loop& loop, Answered& result) {
+void Referee::restore(const std::string& files, const Loop& loop, TryResult& result) {
   versions_.replace(files, loop);
-  commit_earlier(loop, result);
+  commit_best_version(loop, result);
   const std::string& best = loop.based_on;
   const std::string head = versions_.head();
   // This also covers a best version that is no longer on the branch because it was amended.
-  if (!versions_.is_in(head, best) && versions_.tree_of(head) != versions_.tree_of(best)) {
+  if (!versions_.is_ancestor(head, best) && versions_.tree_of(head) != versions_.tree_of(best)) {
     result.remarks.emplace_back(
         "your files no longer have what was committed to your branch since the best version; if that has to stay: git "
         "restore :/ && swarmperf try --new");
@@ -336,7 +338,7 @@ void Referee::restore(const std::string& files, const Loop& loop, Answered& resu
   report_leftover_files(versions_, loop, result);
 }
 
-void Referee::review(const Asked& options, Answered& result) {
+void Referee::review(const IdeaOptions& options, TryResult& result) {
   Idea& idea = result.idea;
   const ReviewedEdits edits = review_edits(versions_, options.project, options.rules, idea.best, idea.commit);
   for (const std::string& pattern : edits.unmatched) {
@@ -358,14 +360,14 @@ void Referee::review(const Asked& options, Answered& result) {
   idea.answer = Answer::broken;
   result.broken_by = Exit::benchmark;
   const char* const permanent_fix = edits.refused[0].protection == Protection::rules
-                                  ? "commit the new rules"
-                                  : "list the file in [try] editable of bench.toml, commit that,";
+                                        ? "commit the new rules"
+                                        : "list the file in [try] editable of bench.toml, commit that,";
   idea.reason = fmt::format(
       "{}, so it wasn't measured; if that's intended, add --allow-edits, or {} and begin anew: swarmperf try --new",
       description, permanent_fix);
 }
 
-void Referee::judge(const Asked& options, const Loop& loop, Answered& result) {
+void Referee::judge(const IdeaOptions& options, const Loop& loop, TryResult& result) {
   review(options, result);
   if (result.idea.answer == Answer::broken) return;
   const auto last = std::find_if(loop.ideas.rbegin(), loop.ideas.rend(), [](const Idea& i) { return i.checks_s; });
@@ -388,7 +390,7 @@ void Referee::judge(const Asked& options, const Loop& loop, Answered& result) {
   }
 }
 
-void Referee::check(const Asked& options, Answered& result) {
+void Referee::check(const IdeaOptions& options, TryResult& result) {
   if (options.rules.checks.empty()) return;
   double total_s = 0;
   for (const std::string& command : options.rules.checks) {
@@ -401,17 +403,17 @@ void Referee::check(const Asked& options, Answered& result) {
     throw_if_disk_is_full(fmt::format("the check '{}' failed", command), options.project);  // the idea isn't to blame
     const std::string last_output = last_words(check_run.errors.empty() ? check_run.output : check_run.errors);
     result.idea.answer = Answer::broken;
-    result.idea.reason =
-        fmt::format("the check '{}' failed with exit code {}{}", command, check_run.exit, last_output.empty() ? "" : ": " + last_output);
+    result.idea.reason = fmt::format("the check '{}' failed with exit code {}{}", command, check_run.exit,
+                                     last_output.empty() ? "" : ": " + last_output);
     result.broken_by = Exit::benchmark;
     return;
   }
 }
 
-void Referee::compare(const Asked& options, Answered& result) {
+void Referee::compare(const IdeaOptions& options, TryResult& result) {
   Idea& idea = result.idea;
-  const PairRule rule = rule_for(idea.least, idea.error);
-  const Compared compared = compare_(comparison_request(idea.best, idea.commit, options.measuring), &rule);
+  const StoppingRule rule = stopping_rule_for_idea(idea.least, idea.error);
+  const ComparisonResult compared = compare_(comparison_request(idea.best, idea.commit, options.measuring), &rule);
   const Decision decision = decide(compared.verdicts, idea.least);
   result.verdict = decision.verdict;
   result.broken_by = Exit::benchmark;
@@ -420,14 +422,14 @@ void Referee::compare(const Asked& options, Answered& result) {
   idea.benchmark = decision.verdict.series.benchmark;
   idea.pairs = decision.verdict.pairs;
   const Verdict& v = decision.verdict;
-  idea.change = share_of(v.change, v), idea.lo = share_of(v.lo, v), idea.hi = share_of(v.hi, v);
+  idea.change = relative_change(v.change, v), idea.lo = relative_change(v.lo, v), idea.hi = relative_change(v.hi, v);
   if (compared.session.id != 0) idea.session = compared.session.id;
   hold_back_suspicious_gain(options, compared, result);
-  if (idea.answer == Answer::kept) look_at_others(options, compared, result);
+  if (idea.answer == Answer::kept) check_other_benchmarks(options, compared, result);
 }
 
 // Applies the gate's rule to the other benchmarks: none may slow down by more than its tolerance.
-void Referee::look_at_others(const Asked& options, const Compared& compared, Answered& result) {
+void Referee::check_other_benchmarks(const IdeaOptions& options, const ComparisonResult& compared, TryResult& result) {
   const bool has_others = options.measuring.filter.includes() || compared.verdicts.size() > 1;
   if (!has_others) return;
   Request request = comparison_request(result.idea.best, result.idea.commit, options.measuring);
@@ -438,7 +440,7 @@ void Referee::look_at_others(const Asked& options, const Compared& compared, Ans
   std::vector<Verdict> others;
   listener_.say("others  checking that no other benchmark became slower");
   try {
-    const Compared other_results = compare_(request, nullptr);
+    const ComparisonResult other_results = compare_(request, nullptr);
     hold_back_suspicious_gain(options, other_results, result);
     others = other_results.verdicts;
   } catch (const Error& error) {
@@ -448,7 +450,7 @@ void Referee::look_at_others(const Asked& options, const Compared& compared, Ans
   }
   for (const Verdict& v : others) {
     const std::string& name = v.series.benchmark;
-    if (const std::string fault = fault_of(v); !fault.empty()) {
+    if (const std::string fault = failure_caused_by_idea(v); !fault.empty()) {
       result.idea.answer = Answer::broken;
       result.idea.reason = fault;
       return;
@@ -456,64 +458,67 @@ void Referee::look_at_others(const Asked& options, const Compared& compared, Ans
     if (v.verdict == VerdictKind::slower && v.accepted.empty()) {
       result.idea.answer = Answer::dropped;
       result.idea.reason = fmt::format("it makes {} {}", name, worse_word(v));
-      result.also.clear();
-      if (result.verdict.change) result.also.push_back(result.verdict);
+      result.other_changes.clear();
+      if (result.verdict.change) result.other_changes.push_back(result.verdict);
       result.verdict = v;
       return;
     }
-    if (clearly_changed(v, result.idea.least)) result.also.push_back(v);
+    if (clearly_changed(v, result.idea.least)) result.other_changes.push_back(v);
     // If a benchmark fails in the same way with and without the idea, the idea isn't the cause.
     const bool is_fault_of_best = v.verdict == VerdictKind::failed && v.unmeasured != Unmeasured::failed_in_both;
     if (!v.withholds && !is_fault_of_best) continue;
     result.idea.answer = Answer::undecided;
-    result.idea.reason = is_fault_of_best ? fault_of_best(v) : fmt::format("it may make {} {}", name, worse_word(v));
+    result.idea.reason =
+        is_fault_of_best ? failure_of_best_version(v) : fmt::format("it may make {} {}", name, worse_word(v));
   }
-  std::ranges::sort(result.also, std::ranges::greater(), [](const Verdict& v) {
-    const double change = share_of(v.change, v).value_or(0);
+  std::ranges::sort(result.other_changes, std::ranges::greater(), [](const Verdict& v) {
+    const double change = relative_change(v.change, v).value_or(0);
     return std::pair(change > 0, std::abs(change));
   });
 }
 
-void Referee::tell_moved(const Loop& loop, Answered& result) const {
+void Referee::report_newer_best(const Loop& loop, TryResult& result) const {
   const auto newest = std::find_if(loop.ideas.rbegin(), loop.ideas.rend(), [&](const Idea& idea) {
     return is_kept(idea) && idea.commit != loop.based_on && versions_.has(idea.commit);
   });
-  if (newest == loop.ideas.rend() || versions_.is_in(newest->commit, loop.based_on)) return;
-  result.moved = newest->commit;
-  result.moved_words = newest->words;
+  if (newest == loop.ideas.rend() || versions_.is_ancestor(newest->commit, loop.based_on)) return;
+  result.newer_best = newest->commit;
+  result.newer_best_words = newest->words;
   if (result.idea.answer != Answer::kept) return;
   result.idea.answer = Answer::undecided;
   result.idea.reason = "it's faster than what it's based on, but not yet compared with the best version";
 }
 
 // Suggests the commands that bring in the newer best version. `files` is a commit with the current files.
-void Referee::tell_commands(const std::string& files, bool is_faster, Answered& result) const {
-  if (result.moved.empty()) return;
+void Referee::suggest_merge_commands(const std::string& files, bool is_faster, TryResult& result) const {
+  if (result.newer_best.empty()) return;
   const std::string head = versions_.head(), committed = versions_.tree_of(head), &idea = result.idea.commit;
   // git stash takes a new file only if it's in the index, and git merge doesn't overwrite one that isn't.
   if (versions_.tree_of(files) != committed)
     result.merge = fmt::format("git reset -q {} :/ && git stash && ", short_commit(files));
-  result.merge += "git merge --no-edit " + short_commit(result.moved);
+  result.merge += "git merge --no-edit " + short_commit(result.newer_best);
   if (!is_faster || versions_.tree_of(idea) == committed) return;
-  const char* const parent = versions_.is_in(result.idea.best, head) ? "" : "-m 2 ";  // see Versions::keep()
+  const char* const parent =
+      versions_.is_ancestor(result.idea.best, head) ? "" : "-m 2 ";  // see LoopRepository::keep()
   result.pick = fmt::format("git cherry-pick -n {}{}", parent, short_commit(idea));
 }
 
-Compared Referee::since(const std::string& start, const std::string& best, const Measuring& measuring) {
-  const PairRule rule = rule_of_total();
+ComparisonResult Referee::compare_with_start(const std::string& start, const std::string& best,
+                                             const MeasurementOptions& measuring) {
+  const StoppingRule rule = stopping_rule_for_total();
   return compare_(comparison_request(start, best, measuring), &rule);
 }
 
-void Referee::measure_total(const Asked& options, Answered& result) {
+void Referee::measure_total(const IdeaOptions& options, TryResult& result) {
   Idea& idea = result.idea;
   if (idea.best == idea.start) {
     idea.total = idea.change, idea.total_lo = idea.lo, idea.total_hi = idea.hi;
   } else {
-    Measuring measuring = options.measuring;
+    MeasurementOptions measuring = options.measuring;
     measuring.filter = Filter({"is:" + idea.benchmark});
     listener_.say("total  measuring what was gained since the start");
     try {
-      const std::vector<Verdict> verdicts = since(idea.start, idea.commit, measuring).verdicts;
+      const std::vector<Verdict> verdicts = compare_with_start(idea.start, idea.commit, measuring).verdicts;
       if (verdicts.empty()) return;
       set_total_gain(verdicts[0], idea);
     } catch (const Error& error) {
@@ -527,15 +532,16 @@ void Referee::measure_total(const Asked& options, Answered& result) {
   journal_.write(idea);
 }
 
-Total Referee::total(const Asked& given_options) {
+TotalGain Referee::total(const IdeaOptions& given_options) {
   std::vector<std::string> remarks;
-  const Loop loop = loop_here(false, remarks);
+  const Loop loop = current_loop(false, remarks);
   if (loop.based_on == loop.start) {
     remarks.emplace_back("nothing was kept yet, so there is no total; try an idea: swarmperf try");
     throw Error(Exit::usage, fmt::format("{}", fmt::join(remarks, "; ")));
   }
-  const Measuring measuring = with_rules_of(loop.based_on, given_options).measuring;
-  Total total{loop.start, loop.based_on, since(loop.start, loop.based_on, measuring).verdicts, remarks};
+  const MeasurementOptions measuring = with_rules_of(loop.based_on, given_options).measuring;
+  TotalGain total{loop.start, loop.based_on, compare_with_start(loop.start, loop.based_on, measuring).verdicts,
+                  remarks};
   for (Idea idea : loop.ideas) {
     if (idea.commit != loop.based_on) continue;
     for (const Verdict& v : total.verdicts) {

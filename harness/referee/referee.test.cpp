@@ -20,7 +20,7 @@ using testing::Not;
 class OptimisationLoop : public testing::Test {
  protected:
   // Simulates a comparison. Keywords in "main.cpp" determine the time and any failures.
-  Compared compare(const Request& request, const PairRule* rule) {
+  ComparisonResult compare(const Request& request, const StoppingRule* rule) {
     const std::string before = text_of(request.base.text), after = text_of(request.head.text);
     if (after.find("broken") != std::string::npos)
       throw Error(Exit::build, "building " + request.head.text + " failed at: make\nmain.cpp:1: error: no");
@@ -48,7 +48,7 @@ class OptimisationLoop : public testing::Test {
       v.base_failure = "it was ended by signal 11";
       if (after.find(v.series.benchmark + " crashes") != std::string::npos) v.unmeasured = Unmeasured::failed_in_both;
     }
-    Compared compared;
+    ComparisonResult compared;
     compared.verdicts = {v};
     if (after.find(v.series.benchmark + " skips") != std::string::npos)
       compared.findings = {
@@ -62,19 +62,19 @@ class OptimisationLoop : public testing::Test {
   }
 
   auto with_referee(const std::string& project, const auto& action) {
-    Versions versions(project, store_);
+    LoopRepository versions(project, store_);
     const auto journal = open_journal(store_);
-    Referee referee([this](const Request& request, const PairRule* rule) { return compare(request, rule); }, versions,
-                    *journal, listener_);
+    Referee referee([this](const Request& request, const StoppingRule* rule) { return compare(request, rule); },
+                    versions, *journal, listener_);
     return action(referee);
   }
-  Answered try_idea(const std::string& text, Asked options = {}, const std::string& folder = "tree") {
+  TryResult try_idea(const std::string& text, IdeaOptions options = {}, const std::string& folder = "tree") {
     project_.write(folder + "/main.cpp", text);
     options.project = (project_.folder / folder).string();
     return with_referee(options.project, [&](Referee& referee) { return referee.answer(options); });
   }
   // Returns the error message with which the try is refused.
-  std::string refusal(const std::string& text, const Asked& options) {
+  std::string refusal(const std::string& text, const IdeaOptions& options) {
     try {
       try_idea(text, options);
     } catch (const Error& error) {
@@ -97,11 +97,11 @@ class OptimisationLoop : public testing::Test {
 };
 
 TEST_F(OptimisationLoop, KeepsIdeasThatBeatTheBestVersion) {
-  const Answered first = try_idea("takes 90", {.words = "use a table"});
+  const TryResult first = try_idea("takes 90", {.words = "use a table"});
   EXPECT_EQ(first.idea.answer, Answer::kept);
   EXPECT_NEAR(*first.idea.change, -0.1, 1e-9);
   EXPECT_EQ(try_idea("takes 95").idea.answer, Answer::dropped) << "it's slower than the version that was kept";
-  const Answered third = try_idea("takes 81");
+  const TryResult third = try_idea("takes 81");
   EXPECT_EQ(third.idea.answer, Answer::kept);
   EXPECT_EQ(third.idea.best, first.idea.commit);
   EXPECT_NEAR(*third.idea.total, -0.19, 1e-9) << "measured against the start";
@@ -111,7 +111,7 @@ TEST_F(OptimisationLoop, KeepsIdeasThatBeatTheBestVersion) {
 }
 
 TEST_F(OptimisationLoop, KeepsASuspiciousGainOnlyWithTrustGain) {
-  const Answered held = try_idea("takes 10, parse skips");
+  const TryResult held = try_idea("takes 10, parse skips");
   EXPECT_EQ(held.idea.answer, Answer::undecided);
   EXPECT_THAT(held.idea.reason, HasSubstr("parse: it no longer enters check"));
   EXPECT_EQ(try_idea("takes 10, parse skips", {.trust_gain = true}).idea.answer, Answer::kept);
@@ -130,7 +130,7 @@ TEST_F(OptimisationLoop, RecordsTheLatestTotal) {
 TEST_F(OptimisationLoop, SavesAllFilesAndChangesNothingWithoutApply) {
   project_.write("tree/new.cpp", "more");
   const std::string before = project_.git("rev-parse HEAD"), status = project_.git("status --porcelain");
-  const Answered result = try_idea("takes 200");
+  const TryResult result = try_idea("takes 200");
   EXPECT_EQ(project_.git("show " + result.idea.commit + ":new.cpp"), "more");
   EXPECT_EQ(project_.git("rev-parse HEAD"), before);
   EXPECT_EQ(file("main.cpp"), "takes 200");
@@ -139,7 +139,7 @@ TEST_F(OptimisationLoop, SavesAllFilesAndChangesNothingWithoutApply) {
 }
 
 TEST_F(OptimisationLoop, CommitsKeptIdeasAndRevertsDroppedOnes) {
-  const Answered kept = try_idea("takes 90", {.words = "use a table", .apply = true});
+  const TryResult kept = try_idea("takes 90", {.words = "use a table", .apply = true});
   EXPECT_EQ(project_.git("rev-parse HEAD"), kept.idea.commit);
   EXPECT_EQ(project_.git("log -1 --format=%s"), "use a table");
   EXPECT_EQ(project_.git("status --porcelain"), "");
@@ -181,7 +181,7 @@ TEST_F(OptimisationLoop, FinishesAnInterruptedRestore) {
   EXPECT_EQ(file("main.cpp"), "takes 200");
   project_.git("config filter.odd.smudge cat");
   EXPECT_THAT(refusal("takes 200", {}), HasSubstr("to restore them: swarmperf try --apply"));
-  const Answered completed = try_idea("takes 200, and was edited", {.apply = true});
+  const TryResult completed = try_idea("takes 200, and was edited", {.apply = true});
   EXPECT_EQ(completed.idea.answer, Answer::none);
   EXPECT_EQ(project_.git("status --porcelain"), "");
   EXPECT_EQ(file("main.cpp") + file("first.txt"), "int main() {}best");
@@ -201,7 +201,7 @@ TEST_F(OptimisationLoop, RespectsASparseCheckout) {
   ASSERT_FALSE(fs::exists(project_.folder / "tree/out/b.txt"));
   project_.write("tree/out/new.txt", "new");
   for (const auto& [text, answer] : {std::pair{"takes 90", Answer::kept}, {"takes 95", Answer::dropped}}) {
-    const Answered result = try_idea(text, {.apply = true});
+    const TryResult result = try_idea(text, {.apply = true});
     EXPECT_EQ(result.idea.answer, answer);
     EXPECT_EQ(project_.git("ls-tree -r --name-only " + result.idea.commit + " out"), "out/b.txt\nout/new.txt");
     EXPECT_EQ(project_.git("status --porcelain"), "") << text;
@@ -215,7 +215,7 @@ TEST_F(OptimisationLoop, KeepsABenchTomlAddedAfterTheStart) {
   project_.git("add bench.toml");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -m 'Measure with swarmperf'");
   EXPECT_THAT(refusal("takes 200", {.apply = true}), HasSubstr("swarmperf try --apply --new"));
-  EXPECT_EQ(try_idea("takes 200", {.apply = true, .anew = true}).idea.answer, Answer::dropped);
+  EXPECT_EQ(try_idea("takes 200", {.apply = true, .start_new_loop = true}).idea.answer, Answer::dropped);
   EXPECT_EQ(file("main.cpp") + file("bench.toml"), "int main() {}schema = 1");
 }
 
@@ -224,12 +224,12 @@ TEST_F(OptimisationLoop, WarnsWhenItRevertsLaterCommits) {
   project_.write("tree/readme.txt", "mine");
   project_.git("add readme.txt");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -m readme");
-  const Answered result = try_idea("takes 95", {.apply = true});
+  const TryResult result = try_idea("takes 95", {.apply = true});
   EXPECT_FALSE(fs::exists(project_.folder / "tree/readme.txt"));
   ASSERT_EQ(result.remarks.size(), 1u);
   EXPECT_THAT(result.remarks[0], HasSubstr("git restore :/ && swarmperf try --new"));
   project_.git("restore :/");
-  EXPECT_TRUE(try_idea("takes 95", {.apply = true, .anew = true}).remarks.empty());
+  EXPECT_TRUE(try_idea("takes 95", {.apply = true, .start_new_loop = true}).remarks.empty());
   EXPECT_EQ(file("main.cpp") + file("readme.txt"), "takes 90mine");
 }
 
@@ -242,13 +242,13 @@ TEST_F(OptimisationLoop, StartsFromTheNewBaseAfterARebase) {
   const std::string best = try_idea("takes 90", {.apply = true}).idea.commit;
   project_.git("-c user.name=t -c user.email=t@x rebase --quiet others");
   const std::string base = project_.git("rev-parse HEAD");
-  const Answered result = try_idea("takes 95", {.apply = true});
+  const TryResult result = try_idea("takes 95", {.apply = true});
   EXPECT_EQ(result.idea.answer, Answer::dropped);
   EXPECT_EQ(result.idea.best, base);
   EXPECT_EQ(file("main.cpp") + file("theirs.txt"), "takes 90theirs");
   ASSERT_EQ(result.remarks.size(), 1u);
   EXPECT_THAT(result.remarks[0], HasSubstr("no longer has the best version so far, " + short_commit(best)));
-  const Answered next = try_idea("takes 80", {.apply = true});
+  const TryResult next = try_idea("takes 80", {.apply = true});
   EXPECT_EQ(next.idea.answer, Answer::kept);
   EXPECT_EQ(next.idea.start, base);
   EXPECT_TRUE(next.remarks.empty());
@@ -264,12 +264,12 @@ TEST_F(OptimisationLoop, ContinuesAfterACommitWasAmended) {
   const std::string best = try_idea("takes 90").idea.commit;
   project_.write("tree/main.cpp", "takes 80");
   commit("--amend -m 'another idea'");
-  const Answered amended = try_idea("takes 80", {.apply = true});
+  const TryResult amended = try_idea("takes 80", {.apply = true});
   EXPECT_EQ(amended.idea.answer, Answer::kept);
   EXPECT_EQ(amended.idea.best, best);
   commit("--amend --allow-empty -m 'a better name'");
   commit("--allow-empty -m 'another commit'");
-  const Answered named = try_idea("takes 70");
+  const TryResult named = try_idea("takes 70");
   EXPECT_EQ(named.idea.best, amended.idea.commit);
   EXPECT_EQ(named.idea.start, start);
   EXPECT_TRUE(named.remarks.empty());
@@ -279,7 +279,7 @@ TEST_F(OptimisationLoop, WarnsWhenItRevertsBenchToml) {
   project_.write("tree/bench.toml", "schema = 1\n");
   try_idea("takes 90", {.apply = true});
   project_.write("tree/bench.toml", "schema = 1\n[try]\nchecks = [\"true\"]\n");
-  const Answered result = try_idea("takes 95", {.apply = true});
+  const TryResult result = try_idea("takes 95", {.apply = true});
   EXPECT_EQ(file("bench.toml"), "schema = 1");
   ASSERT_EQ(result.remarks.size(), 1u);
   EXPECT_THAT(result.remarks[0], HasSubstr("git restore -s " + short_commit(result.idea.commit)));
@@ -289,18 +289,18 @@ TEST_F(OptimisationLoop, LeavesFilesThatOnlyADroppedIdeaIgnored) {
   project_.write("tree/.gitignore", "*.o\n");
   project_.write("tree/x.o", "built");
   EXPECT_TRUE(try_idea("takes 200", {.apply = true}).remarks.empty());
-  const Answered next = try_idea("takes 200", {.apply = true});
+  const TryResult next = try_idea("takes 200", {.apply = true});
   ASSERT_EQ(next.remarks.size(), 1u);
   EXPECT_THAT(next.remarks[0], HasSubstr("no idea includes x.o, which git used to ignore"));
   project_.write("tree/.gitignore", "*.o\n");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -a -m objects");
-  EXPECT_TRUE(try_idea("takes 200", {.apply = true, .anew = true}).remarks.empty());
+  EXPECT_TRUE(try_idea("takes 200", {.apply = true, .start_new_loop = true}).remarks.empty());
   EXPECT_EQ(file("x.o"), "built");
 }
 
 TEST_F(OptimisationLoop, ReportsFilesThatACheckWrote) {
-  const Asked options{.rules = {.checks = {"touch test.log other.log"}}, .apply = true};
-  const Answered result = try_idea("takes 90", options);
+  const IdeaOptions options{.rules = {.checks = {"touch test.log other.log"}}, .apply = true};
+  const TryResult result = try_idea("takes 90", options);
   EXPECT_EQ(result.idea.answer, Answer::kept);
   ASSERT_EQ(result.remarks.size(), 1u);
   EXPECT_THAT(result.remarks[0], HasSubstr("other.log and 1 more are neither committed nor ignored"));
@@ -339,7 +339,7 @@ TEST_F(OptimisationLoop, RestoresSubmodules) {
   in(lib, git_as_user + "commit --quiet -a -m idea");
   const std::string idea = in(lib, "git rev-parse HEAD");
   project_.write("tree/my lib/main.cpp", "edited");
-  const Answered result = try_idea("takes 200", {.apply = true});
+  const TryResult result = try_idea("takes 200", {.apply = true});
   EXPECT_EQ(result.idea.answer, Answer::dropped);
   ASSERT_EQ(result.remarks.size(), 1u);
   EXPECT_THAT(result.remarks[0], HasSubstr("my lib isn't measured until you commit it there"));
@@ -358,7 +358,7 @@ TEST_F(OptimisationLoop, WarnsAboutUncommittedChangesInSubmodules) {
                " lib");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -m 'with library'");
   project_.write("tree/lib/main.cpp", "edited");
-  const Answered result = try_idea("int main() {}\n");
+  const TryResult result = try_idea("int main() {}\n");
   EXPECT_EQ(result.idea.answer, Answer::none);
   EXPECT_THAT(result.idea.reason, HasSubstr("you changed only submodules"));
   ASSERT_EQ(result.remarks.size(), 1u);
@@ -373,7 +373,7 @@ TEST_F(OptimisationLoop, PreservesAConcurrentCommit) {
 
 TEST_F(OptimisationLoop, ContinuesANewLoopThatBeganAtAKeptVersion) {
   const std::string kept = try_idea("takes 90", {.apply = true}).idea.commit;
-  EXPECT_EQ(try_idea("takes 95", {.anew = true}).idea.start, kept);
+  EXPECT_EQ(try_idea("takes 95", {.start_new_loop = true}).idea.start, kept);
   EXPECT_EQ(try_idea("takes 80").idea.start, kept);
 }
 
@@ -384,11 +384,11 @@ TEST_F(OptimisationLoop, MeasuresNothingIfNothingChanged) {
 }
 
 TEST_F(OptimisationLoop, MarksAnIdeaBrokenIfTheBuildOrACheckFails) {
-  const Answered unbuilt = try_idea("broken");
+  const TryResult unbuilt = try_idea("broken");
   EXPECT_EQ(unbuilt.idea.answer, Answer::broken);
   EXPECT_EQ(unbuilt.broken_by, Exit::build);
   EXPECT_THAT(unbuilt.idea.reason, HasSubstr("building your files failed at: make"));
-  const Answered failed = try_idea("takes 90", {.rules = {.checks = {"true", "echo no such word >&2; exit 3"}}});
+  const TryResult failed = try_idea("takes 90", {.rules = {.checks = {"true", "echo no such word >&2; exit 3"}}});
   EXPECT_EQ(failed.idea.answer, Answer::broken);
   EXPECT_EQ(failed.broken_by, Exit::benchmark);
   EXPECT_THAT(failed.idea.reason, HasSubstr("exit code 3: no such word"));
@@ -411,19 +411,19 @@ TEST_F(OptimisationLoop, BlamesNoIdeaIfTheBestVersionDoesNotBuild) {
 }
 
 TEST_F(OptimisationLoop, BlamesNoIdeaIfTheBestVersionCrashes) {
-  Asked options{.anew = true};
+  IdeaOptions options{.start_new_loop = true};
   options.measuring.filter = Filter({"parse"});
   for (const std::string benchmark : {"parse", "write"}) {
     project_.write("tree/main.cpp", benchmark + " crashes");
     project_.git("-c user.name=t -c user.email=t@x commit --quiet -a -m " + benchmark);
-    const Answered result = try_idea("takes 90", options);
+    const TryResult result = try_idea("takes 90", options);
     EXPECT_EQ(result.idea.answer, Answer::undecided) << benchmark;
     EXPECT_THAT(result.idea.reason, HasSubstr(benchmark + " failed in the best version so far"));
   }
 }
 
 TEST_F(OptimisationLoop, IgnoresBenchmarksThatCrashInBothVersions) {
-  Asked options{.anew = true};
+  IdeaOptions options{.start_new_loop = true};
   options.measuring.filter = Filter({"parse"});
   project_.write("tree/main.cpp", "write crashes");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -a -m crashes");
@@ -440,33 +440,33 @@ TEST_F(OptimisationLoop, IgnoresBenchmarksThatCrashInBothVersions) {
 }
 
 TEST_F(OptimisationLoop, DropsAnIdeaThatSlowsDownAnotherBenchmark) {
-  Asked options;
+  IdeaOptions options;
   options.measuring.filter = Filter({"parse"});
-  const Answered result = try_idea("takes 90, but worse", options);
+  const TryResult result = try_idea("takes 90, but worse", options);
   EXPECT_EQ(result.idea.answer, Answer::dropped);
   EXPECT_EQ(result.idea.reason, "it makes write slower");
-  const Answered without = try_idea("takes 90, and write is gone", options);
+  const TryResult without = try_idea("takes 90, and write is gone", options);
   EXPECT_EQ(without.idea.answer, Answer::broken);
   EXPECT_EQ(without.idea.reason, "write was removed");
   EXPECT_EQ(try_idea("takes 90, alone", options).idea.answer, Answer::kept) << "there is no other benchmark";
 }
 
 TEST_F(OptimisationLoop, ListsOtherBenchmarksThatChanged) {
-  Asked options;
+  IdeaOptions options;
   options.measuring.filter = Filter({"parse"});
-  const Answered kept = try_idea("takes 90, but write is dearer", options);
+  const TryResult kept = try_idea("takes 90, but write is dearer", options);
   EXPECT_EQ(kept.idea.answer, Answer::kept) << "it's within its tolerance";
-  ASSERT_EQ(kept.also.size(), 1u);
-  EXPECT_EQ(kept.also[0].series.benchmark, "write");
-  EXPECT_TRUE(try_idea("takes 80", options).also.empty());
-  const Answered dropped = try_idea("takes 70, but worse", options);
+  ASSERT_EQ(kept.other_changes.size(), 1u);
+  EXPECT_EQ(kept.other_changes[0].series.benchmark, "write");
+  EXPECT_TRUE(try_idea("takes 80", options).other_changes.empty());
+  const TryResult dropped = try_idea("takes 70, but worse", options);
   EXPECT_EQ(dropped.verdict.series.benchmark, "write");
-  ASSERT_EQ(dropped.also.size(), 1u);
-  EXPECT_EQ(dropped.also[0].series.benchmark, "parse");
+  ASSERT_EQ(dropped.other_changes.size(), 1u);
+  EXPECT_EQ(dropped.other_changes[0].series.benchmark, "parse");
 }
 
 TEST_F(OptimisationLoop, LogsThePurposeOfEachMeasurement) {
-  Asked options;
+  IdeaOptions options;
   options.measuring.filter = Filter({"parse"});
   try_idea("takes 90", options);
   EXPECT_THAT(listener_.lines, HasSubstr("others  checking"));
@@ -476,7 +476,7 @@ TEST_F(OptimisationLoop, LogsThePurposeOfEachMeasurement) {
 }
 
 TEST_F(OptimisationLoop, ChecksTheOtherGoalsForSlowdowns) {
-  Asked options;
+  IdeaOptions options;
   options.measuring.filter = Filter({"parse", "words"});
   try_idea("takes 90", options);
   EXPECT_TRUE(others_.matches("words"));
@@ -485,7 +485,7 @@ TEST_F(OptimisationLoop, ChecksTheOtherGoalsForSlowdowns) {
 }
 
 TEST_F(OptimisationLoop, NeverMeasuresExcludedBenchmarks) {
-  Asked options;
+  IdeaOptions options;
   options.measuring.filter = Filter({"parse", "!takes an hour"});
   try_idea("takes 90", options);
   EXPECT_TRUE(others_.matches("write"));
@@ -506,13 +506,13 @@ TEST_F(OptimisationLoop, RecordsAnInterruptionInTheJournal) {
 
 TEST_F(OptimisationLoop, SharesTheBestVersionAmongWorkTrees) {
   project_.git("worktree add --quiet -b other ../other");
-  const Answered here = try_idea("takes 90", {.words = "use a table"});
-  const Answered there = try_idea("takes 80", {}, "other");
+  const TryResult here = try_idea("takes 90", {.words = "use a table"});
+  const TryResult there = try_idea("takes 80", {}, "other");
   EXPECT_EQ(there.idea.answer, Answer::undecided) << "it was compared with the start, not with the best version";
-  EXPECT_EQ(there.moved, here.idea.commit);
-  EXPECT_EQ(there.moved_words, "use a table");
+  EXPECT_EQ(there.newer_best, here.idea.commit);
+  EXPECT_EQ(there.newer_best_words, "use a table");
   ASSERT_EQ(shell(there.merge, (project_.folder / "other").string()).exit, 0);
-  const Answered merged = try_idea("takes 72", {}, "other");
+  const TryResult merged = try_idea("takes 72", {}, "other");
   EXPECT_EQ(merged.idea.answer, Answer::kept);
   EXPECT_EQ(merged.idea.best, here.idea.commit);
 }
@@ -521,7 +521,7 @@ TEST_F(OptimisationLoop, SuggestsAMergeCommandThatWorksInAnyState) {
   project_.git("config user.name t");
   project_.git("config user.email t@x");
   project_.write("tree/table.h", "table");
-  const Answered best = try_idea("takes 90\nint main() {}\n");
+  const TryResult best = try_idea("takes 90\nint main() {}\n");
   for (const bool has_commit : {false, true}) {
     for (const bool apply : {false, true}) {
       const std::string folder = fmt::format("commit-{}-apply-{}", has_commit, apply);
@@ -530,8 +530,8 @@ TEST_F(OptimisationLoop, SuggestsAMergeCommandThatWorksInAnyState) {
       project_.write(folder + "/own.txt", "own");
       if (has_commit) shell("git add own.txt && git commit --quiet -m own", path);
       project_.write(folder + "/table.h", "another table");
-      const Answered result = try_idea("takes 200", {.apply = apply}, folder);
-      EXPECT_EQ(result.moved, best.idea.commit);
+      const TryResult result = try_idea("takes 200", {.apply = apply}, folder);
+      EXPECT_EQ(result.newer_best, best.idea.commit);
       EXPECT_EQ(result.pick, "");
       const ShellResult merged = shell(result.merge, path);
       EXPECT_EQ(merged.exit, 0) << result.merge << ": " << merged.errors;
@@ -553,7 +553,7 @@ TEST_F(OptimisationLoop, SuggestsACherryPickForAFasterIdea) {
   for (const char* folder : {"tree", "committed"}) in(folder, "git merge --quiet " + kept);
   try_idea("takes 90\nint main() {}\ntakes 95\n");
   for (const std::string folder : {"loose", "committed"}) {
-    const Answered result = try_idea("int main() {}\ntakes 80\n", {.apply = folder == "committed"}, folder);
+    const TryResult result = try_idea("int main() {}\ntakes 80\n", {.apply = folder == "committed"}, folder);
     EXPECT_EQ(result.idea.answer, Answer::undecided);
     in(folder, result.merge);
     in(folder, result.pick);
@@ -566,7 +566,7 @@ TEST_F(OptimisationLoop, RestartsIfTheBranchLostItsStart) {
   project_.git("-c user.name=t -c user.email=t@x commit --quiet --amend --allow-empty -m other");
   project_.git("checkout --quiet --orphan fresh");
   project_.git("-c user.name=t -c user.email=t@x commit --quiet -m fresh");
-  const Answered result = try_idea("takes 80");
+  const TryResult result = try_idea("takes 80");
   EXPECT_EQ(result.idea.answer, Answer::kept);
   EXPECT_EQ(result.idea.start, project_.git("rev-parse HEAD"));
   ASSERT_EQ(result.remarks.size(), 1u);
@@ -579,7 +579,7 @@ TEST_F(OptimisationLoop, ContinuesIfAKeptVersionIsGone) {
   project_.git("update-ref -d refs/swarmperf/ideas/" + commit);
   project_.git("reflog expire --expire=now --all");
   project_.git("gc --quiet --prune=now");
-  const Answered result = try_idea("takes 95");
+  const TryResult result = try_idea("takes 95");
   EXPECT_EQ(result.idea.answer, Answer::kept) << "compared with the start";
   ASSERT_EQ(result.remarks.size(), 1u);
   EXPECT_THAT(result.remarks[0], HasSubstr("gone from git"));

@@ -83,7 +83,8 @@ void replace_submodules(const std::string& root, const std::string& from, const 
 void restore_missing_submodules(const std::string& root, const std::string& from, const std::string& to) {
   for (const Difference& difference : differences(root, 'A', from, to)) {
     if (difference.is_submodule && !fs::exists(root + "/" + difference.path + "/.git")) {
-      harness::git("-c protocol.allow=never submodule --quiet update --init --recursive -- " + quoted(difference.path), root);
+      harness::git("-c protocol.allow=never submodule --quiet update --init --recursive -- " + quoted(difference.path),
+                   root);
     }
   }
 }
@@ -133,7 +134,7 @@ bool is_present(const fs::path& root, const Difference& needed) {
 
 }  // namespace
 
-Versions::Versions(const std::string& folder, std::string store) : store_(std::move(store)) {
+LoopRepository::LoopRepository(const std::string& folder, std::string store) : store_(std::move(store)) {
   const ShellResult top = harness::git("rev-parse --show-toplevel", folder);
   if (top.exit != 0) {
     throw Error(Exit::usage, fmt::format("no git repository is here: {}; try keeps every idea in one: git init",
@@ -146,40 +147,41 @@ Versions::Versions(const std::string& folder, std::string store) : store_(std::m
     throw Error(Exit::usage, fmt::format("repository {} has no commit yet; commit the program as it is first", root_));
 }
 
-std::string Versions::git(const std::string& arguments, const std::string& activity, const std::string& index) const {
+std::string LoopRepository::git(const std::string& arguments, const std::string& activity,
+                                const std::string& index) const {
   Environment environment = author_;
   if (!index.empty()) environment["GIT_INDEX_FILE"] = index;
   return harness::checked_git(arguments, root_, activity, environment);
 }
 
-std::string Versions::head() const { return git("rev-parse HEAD", "looking for your commit"); }
+std::string LoopRepository::head() const { return git("rev-parse HEAD", "looking for your commit"); }
 
-std::string Versions::branch() const { return harness::git("symbolic-ref --quiet --short HEAD", root_).output; }
+std::string LoopRepository::branch() const { return harness::git("symbolic-ref --quiet --short HEAD", root_).output; }
 
-std::string Versions::tree_of(const std::string& commit) const {
+std::string LoopRepository::tree_of(const std::string& commit) const {
   return git("rev-parse " + quoted(commit + "^{tree}"), "reading " + commit);
 }
 
-bool Versions::has(const std::string& commit) const {
+bool LoopRepository::has(const std::string& commit) const {
   return harness::git("cat-file -e " + quoted(commit + "^{commit}"), root_).exit == 0;
 }
 
-bool Versions::is_in(const std::string& commit, const std::string& later) const {
+bool LoopRepository::is_ancestor(const std::string& commit, const std::string& later) const {
   return commit == later ||
          harness::git("merge-base --is-ancestor " + quoted(commit) + " " + quoted(later), root_).exit == 0;
 }
 
-std::optional<std::string> Versions::file_of(const std::string& commit, const std::string& path) const {
+std::optional<std::string> LoopRepository::file_of(const std::string& commit, const std::string& path) const {
   const std::string name = quoted(commit + ":" + path);
   if (harness::git("cat-file -t " + name, root_).output != "blob") return std::nullopt;
   return git("cat-file blob " + name, "reading " + path);
 }
 
-harness::IgnoredFiles Versions::ignored_files(const LoopVersions& loop) const {
+harness::IgnoredFiles LoopRepository::ignored_files(const LoopVersions& loop) const {
   return {root_, folder_, {loop.start, loop.based_on, head()}};
 }
 
-std::vector<std::string> Versions::add_new_files(const LoopVersions& loop, const Environment& environment) {
+std::vector<std::string> LoopRepository::add_new_files(const LoopVersions& loop, const Environment& environment) {
   const auto git_paths = [&](const std::string& arguments) {
     return harness::split_at_nul(harness::checked_git(arguments, root_, saving_activity, environment));
   };
@@ -208,7 +210,7 @@ std::vector<std::string> Versions::add_new_files(const LoopVersions& loop, const
   return left_out;
 }
 
-Files Versions::keep(const std::string& message, const LoopVersions& loop) {
+SavedFiles LoopRepository::keep(const std::string& message, const LoopVersions& loop) {
   const std::string activity = saving_activity, head = this->head(), &based_on = loop.based_on;
   const struct Index {
     std::string path;
@@ -219,30 +221,30 @@ Files Versions::keep(const std::string& message, const LoopVersions& loop) {
   } index{fmt::format("{}/swarmperf-index-{}", folder_, getpid())};
   const Environment environment = {{"GIT_INDEX_FILE", index.path}};
   harness::checked_output(harness::add_tracked_sources(root_, store_, based_on, environment), root_, activity);
-  Files files;
+  SavedFiles files;
   files.left_out = add_new_files(loop, environment);
   files.edited_submodules = harness::edited_submodules(root_, environment);
   files.tree = git("write-tree", activity, index.path);
   std::string parents = "-p " + head;
-  if (!is_in(based_on, head)) parents += " -p " + based_on;
+  if (!is_ancestor(based_on, head)) parents += " -p " + based_on;
   files.commit = git(fmt::format("commit-tree {} {} -m {}", files.tree, parents, quoted(message)), activity);
   git(fmt::format("update-ref refs/swarmperf/ideas/{0} {0}", files.commit), activity);
   git(fmt::format("update-ref {} {}", last_head_ref, head), activity);
   return files;
 }
 
-std::string Versions::based_on() const {
+std::string LoopRepository::based_on() const {
   return harness::git(fmt::format("rev-parse --verify --quiet {}", best_ref), root_).output;
 }
 
-void Versions::base_on(const std::string& commit) {
+void LoopRepository::base_on(const std::string& commit) {
   git(fmt::format("update-ref {} {}", best_ref, commit), "noting the best version");
 }
 
-bool Versions::was_rebased(const std::string& best) const {
+bool LoopRepository::was_rebased(const std::string& best) const {
   const std::string head = this->head();
   const std::string last = harness::git(fmt::format("rev-parse --verify --quiet {}", last_head_ref), root_).output;
-  if (last.empty() || is_in(last, head) || is_in(best, head)) return false;
+  if (last.empty() || is_ancestor(last, head) || is_ancestor(best, head)) return false;
   // An amended commit has the same parents as before. A new message or a squash changes no files.
   const auto parents = [&](const std::string& commit) {
     return git("show --no-patch --format=%P " + commit, "looking at your branch");
@@ -253,17 +255,17 @@ bool Versions::was_rebased(const std::string& best) const {
   return trees.output.find(tree_of(best)) == std::string::npos;
 }
 
-void Versions::take_index(const std::string& commit, const std::string& activity) {
+void LoopRepository::reset_index(const std::string& commit, const std::string& activity) {
   // Without --reset, the index would forget which files a sparse checkout omits, and they'd count as deleted.
   git("read-tree --reset " + commit, activity);
   harness::git("update-index -q --refresh", root_);
 }
 
-bool Versions::can_advance(const std::string& commit) const {
+bool LoopRepository::can_advance(const std::string& commit) const {
   return harness::git("rev-parse --verify --quiet " + quoted(commit + "^1"), root_).output == head();
 }
 
-void Versions::advance(const std::string& commit) {
+void LoopRepository::advance(const std::string& commit) {
   const std::string activity = "committing what was kept";
   if (!can_advance(commit)) {
     throw Error(Exit::usage,
@@ -271,7 +273,7 @@ void Versions::advance(const std::string& commit) {
   }
   try {
     // Update the index first. An interruption in between then leaves the idea staged, rather than its reversal.
-    take_index(commit, activity);
+    reset_index(commit, activity);
     git(fmt::format("update-ref -m 'swarmperf try' HEAD {0} {0}^1", commit), activity);
   } catch (const Error& error) {
     throw Error(error.exit, fmt::format("{}; the idea is kept, but not committed; to commit it: swarmperf try --apply",
@@ -280,7 +282,7 @@ void Versions::advance(const std::string& commit) {
   git(fmt::format("update-ref {} {}", last_head_ref, commit), activity);
 }
 
-std::vector<std::string> Versions::skipped_commit_steps() const {
+std::vector<std::string> LoopRepository::skipped_commit_steps() const {
   std::vector<std::string> steps;
   // harness::git() overrides core.hooksPath, so it can't be used to find the user's hooks.
   const fs::path hooks = fs::path(root_) / harness::shell("git rev-parse --git-path hooks", root_).output;
@@ -291,7 +293,7 @@ std::vector<std::string> Versions::skipped_commit_steps() const {
   return steps;
 }
 
-void Versions::replace(const std::string& from, const LoopVersions& loop) {
+void LoopRepository::replace(const std::string& from, const LoopVersions& loop) {
   const std::string activity = "restoring the best version", &to = loop.based_on;
   // An idea contains ignored files only if they were committed or added by force. They stay in the work tree.
   std::vector<std::string> added;
@@ -301,11 +303,12 @@ void Versions::replace(const std::string& from, const LoopVersions& loop) {
   for (const std::string& path : ignored) removed.erase(path);
   const std::vector<Difference> missing = differences(root_, 'A', from, to);
   for (const Difference& difference : missing) check_nothing_in_the_way(root_, difference, removed);
-  for (const Difference& difference : differences(root_, 'T', from, to)) check_nothing_in_the_way(root_, difference, removed);
+  for (const Difference& difference : differences(root_, 'T', from, to))
+    check_nothing_in_the_way(root_, difference, removed);
   ShellResult dry_run;
   try {
     // Pretend that `from` is checked out, so that git changes only the files that differ, and none edited since.
-    take_index(from, activity);
+    reset_index(from, activity);
     update_index("--force-remove", {ignored.begin(), ignored.end()}, root_, activity);
     // Don't overwrite files that exist but aren't in `from`. They were ignored, so no idea's commit has a copy.
     for (const Difference& difference : missing) {
@@ -320,10 +323,10 @@ void Versions::replace(const std::string& from, const LoopVersions& loop) {
       git("read-tree " + change, activity);
       restore_missing_submodules(root_, from, to);
     }
-    take_index("HEAD", activity);
+    reset_index("HEAD", activity);
     git(fmt::format("update-ref -d {}", replacement_ref), activity);
   } catch (const Error& error) {
-    throw Error(error.exit, fmt::format("{}; {}", error.what(), half_replaced));
+    throw Error(error.exit, fmt::format("{}; {}", error.what(), half_replaced_message));
   }
   if (dry_run.exit != 0) {
     throw Error(Exit::usage, fmt::format("your files changed meanwhile, so they stay as they are: {}",
@@ -331,21 +334,21 @@ void Versions::replace(const std::string& from, const LoopVersions& loop) {
   }
 }
 
-std::vector<std::string> Versions::new_files(const LoopVersions& loop) const {
+std::vector<std::string> LoopRepository::new_files(const LoopVersions& loop) const {
   std::vector<std::string> paths = harness::only_new_files(root_, store_);
   const std::set<std::string> ignored = ignored_files(loop).among(paths);
   std::erase_if(paths, [&](const std::string& path) { return ignored.contains(path); });
   return paths;
 }
 
-bool Versions::is_half_replaced() const {
+bool LoopRepository::is_half_replaced() const {
   const ShellResult from =
       harness::git("rev-parse --verify --quiet " + quoted(fmt::format("{}^{{tree}}", replacement_ref)), root_);
   // The index holds the old files until replace() finishes. If the user has changed it since, they've dealt with them.
   return from.exit == 0 && harness::git("write-tree", root_).output == from.output;
 }
 
-std::optional<UnfinishedOperation> Versions::unfinished_operation() const {
+std::optional<UnfinishedOperation> LoopRepository::unfinished_operation() const {
   const auto has_file = [&](const char* name) { return fs::exists(fs::path(folder_) / name); };
   const auto has_ref = [&](const std::string& name) {
     return harness::git("rev-parse --verify --quiet " + name, root_).exit == 0;

@@ -13,10 +13,10 @@
 
 namespace referee {
 
-struct Files {
+struct SavedFiles {
   std::string commit, tree;
   std::vector<std::string> edited_submodules;  // submodules with uncommitted changes, which the commit lacks
-  std::vector<std::string> left_out;  // files that git used to ignore, although it no longer does
+  std::vector<std::string> left_out;           // files that git used to ignore, although it no longer does
 };
 
 // The start of a loop, and the version that a work tree is based on. An idea can't un-ignore a file that either
@@ -31,26 +31,26 @@ struct UnfinishedOperation {
 };
 
 // The error message for a replacement of files that didn't finish.
-inline constexpr const char* half_replaced =
+inline constexpr const char* half_replaced_message =
     "some of your files aren't those of the best version yet; to restore them: swarmperf try --apply";
 
-class Versions {
+class LoopRepository {
  public:
   // `folder` is any folder of the work tree. The files of the database `store` are never committed. Throws Error(usage)
   // if there is no repository or no commit.
-  Versions(const std::string& folder, std::string store);
+  LoopRepository(const std::string& folder, std::string store);
 
   const std::string& root() const { return root_; }
   std::string head() const;    // the commit that is checked out
   std::string branch() const;  // "" if HEAD is detached
   std::string tree_of(const std::string& commit) const;
   bool has(const std::string& commit) const;
-  bool is_in(const std::string& commit, const std::string& later) const;  // also true if they're equal
+  bool is_ancestor(const std::string& commit, const std::string& later) const;  // also true if they're equal
   // Returns the text of a file, or nothing if the commit lacks it. `path` is relative to the root.
   std::optional<std::string> file_of(const std::string& commit, const std::string& path) const;
 
   // Saves the current files as a commit on top of HEAD and `loop.based_on`. The index and the files are unchanged.
-  Files keep(const std::string& message, const LoopVersions& loop);
+  SavedFiles keep(const std::string& message, const LoopVersions& loop);
 
   std::string based_on() const;  // "" if no loop has run in this work tree
   void base_on(const std::string& commit);
@@ -75,7 +75,7 @@ class Versions {
 
  private:
   std::string git(const std::string& arguments, const std::string& activity, const std::string& index = "") const;
-  void take_index(const std::string& commit, const std::string& activity);  // leaves the work tree alone
+  void reset_index(const std::string& commit, const std::string& activity);  // leaves the work tree alone
   harness::IgnoredFiles ignored_files(const LoopVersions& loop) const;
   // Adds all new files except ignored ones to the index that `environment` selects. Returns SavedFiles::left_out.
   std::vector<std::string> add_new_files(const LoopVersions& loop, const harness::Environment& environment);

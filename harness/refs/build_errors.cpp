@@ -32,7 +32,8 @@ bool is_maven_advice(const std::string& line) {
 }
 
 // Returns the first messages that match the pattern, each with its continuation lines.
-std::vector<std::string> matching_messages(std::istringstream& lines, const std::regex& pattern, std::size_t max_messages) {
+std::vector<std::string> matching_messages(std::istringstream& lines, const std::regex& pattern,
+                                           std::size_t max_messages) {
   std::vector<std::string> found;
   std::size_t count = 0;  // lines in the current message; 0 once it has ended
   for (std::string line; std::getline(lines, line);) {

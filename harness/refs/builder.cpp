@@ -93,9 +93,9 @@ struct Job {
   const std::string variant;
   const Place source;
   std::function<void(const std::string&)> say = {};
-  std::optional<LinkWatch> links = {};  // once the build begins, where watches_links()
-  Manifest previous = {};               // lists the source folder after the last build, if that one succeeded
-  std::string go_macro = {};            // It's known once the commit is checked out.
+  std::optional<LinkRecorder> links = {};  // once the build begins, where watches_links()
+  Manifest previous = {};                  // lists the source folder after the last build, if that one succeeded
+  std::string go_macro = {};               // It's known once the commit is checked out.
 
   // The files that the build has to make.
   std::vector<std::string> wanted() const {
@@ -259,7 +259,7 @@ struct Job {
   std::pair<fs::path, fs::path> copied(const std::set<std::string>& tracked) const {
     for (const fs::path& built : named_by(wanted(), source)) {
       if (!is_started(built)) continue;
-      if (const fs::path twin = committed_twin(tracked, built, source); !twin.empty()) return {built, twin};
+      if (const fs::path twin = committed_duplicate(tracked, built, source); !twin.empty()) return {built, twin};
     }
     return {};
   }
@@ -295,7 +295,7 @@ struct Job {
   std::string hash_of_rules(const std::set<std::string>& tracked, const std::vector<fs::path>& committed) const {
     std::string commands;
     for (const std::string& command : config.build.commands) commands += command + '\n';
-    return hash_text((links ? watched_links : "") + commands + rules_of_make({}, committed, source.root) +
+    return hash_text((links ? watched_links : "") + commands + hash_make_rules({}, committed, source.root) +
                      targets_of_links(tracked));
   }
 
@@ -422,7 +422,7 @@ struct Job {
 };
 
 bool watches_links(Layout layout, const BuildRecipe& recipe) {
-  return layout == Layout::shuffled && LinkWatch::serves(recipe.commands);
+  return layout == Layout::shuffled && LinkRecorder::serves(recipe.commands);
 }
 
 // Who waits for a build that another process makes finds it finished.

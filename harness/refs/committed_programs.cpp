@@ -55,7 +55,7 @@ std::vector<fs::path> committed_programs(const std::set<std::string>& tracked, c
   return found;
 }
 
-fs::path committed_twin(const std::set<std::string>& tracked, const fs::path& program, const Place& place) {
+fs::path committed_duplicate(const std::set<std::string>& tracked, const fs::path& program, const Place& place) {
   std::error_code error;
   const std::uintmax_t size = fs::file_size(program, error);
   if (error || !is_machine_code(program)) return {};

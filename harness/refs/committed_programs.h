@@ -21,7 +21,7 @@ std::vector<std::filesystem::path> committed_programs(const std::set<std::string
                                                       const std::vector<std::string>& patterns, const Place& place);
 
 // Returns another committed file with the same content as this program, or "" if there is none.
-std::filesystem::path committed_twin(const std::set<std::string>& tracked, const std::filesystem::path& program,
-                                     const Place& place);
+std::filesystem::path committed_duplicate(const std::set<std::string>& tracked, const std::filesystem::path& program,
+                                          const Place& place);
 
 }  // namespace harness

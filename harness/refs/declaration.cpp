@@ -75,7 +75,8 @@ std::vector<std::string> patterns(std::string_view name) {
 }  // namespace
 
 std::string declaration_of(const std::string& benchmark, const std::string& folder, const std::string& commit) {
-  if (benchmark.empty() || benchmark.size() > max_benchmark_name_length || benchmark.find('\n') != benchmark.npos) return "";
+  if (benchmark.empty() || benchmark.size() > max_benchmark_name_length || benchmark.find('\n') != benchmark.npos)
+    return "";
   // With LC_ALL=C, git compares bytes, which is several times faster than comparing characters.
   const auto search = [&](const std::string& wanted) {
     return git("grep --full-name --line-number -I --extended-regexp" + wanted + " " + commit + " -- ':/'", folder,

@@ -118,15 +118,15 @@ std::vector<std::string> named_by_ci() {
 
 struct ForkPoint {
   std::string branch, commit;  // `commit` is the merge base with HEAD.
-  std::int64_t ahead = 0;  // commits on HEAD since then; 0 if HEAD is part of the branch
-  std::int64_t behind = 0;  // commits on the branch since then
+  std::int64_t ahead = 0;      // commits on HEAD since then; 0 if HEAD is part of the branch
+  std::int64_t behind = 0;     // commits on the branch since then
 };
 
 // Finds the commit where HEAD left these branches. If there are several, it takes the one after which HEAD has the
 // fewest commits. If HEAD left several copies there, it takes the newest, since only that one may have what was
 // squashed since then.
 std::optional<ForkPoint> newest_fork_point(const std::string& root, const std::vector<std::string>& branches,
-                                  const std::string& head) {
+                                           const std::string& head) {
   std::optional<ForkPoint> newest, here;
   for (const std::string& branch : branches) {
     if (git("rev-parse --verify --quiet " + quoted(branch), root).exit != 0) continue;
@@ -158,8 +158,8 @@ std::string last_merged_commit(const std::string& root, const ForkPoint& start) 
   for (std::string commit; std::getline(commits, commit);) {
     if (git("diff --quiet --no-ext-diff " + start.commit + " " + commit, root).exit == 0)
       continue;  // There are no changes up to this commit.
-    const ShellResult merged =
-        git("merge-tree --write-tree " + quoted(start.branch) + " " + commit, root, borrowing({"", object_folder}, objects.path));
+    const ShellResult merged = git("merge-tree --write-tree " + quoted(start.branch) + " " + commit, root,
+                                   borrowing({"", object_folder}, objects.path));
     if (merged.exit == 0 && merged.output == target) return commit;
   }
   return "";
@@ -198,7 +198,8 @@ DefaultBase default_base(const std::string& root, bool is_changed) {
       return only_after(nearer->commit, "this branch tracks " + short_name(nearer->branch));
   }
   if (start) {
-    const std::string name = short_name(start->branch), merged = start->ahead > 0 ? last_merged_commit(root, *start) : head;
+    const std::string name = short_name(start->branch),
+                      merged = start->ahead > 0 ? last_merged_commit(root, *start) : head;
     if (merged.empty()) return {short_commit(start->commit), ""};
     if (merged != head) return only_after(merged, name + " has its changes already");
     is_merged = true;
@@ -215,7 +216,7 @@ DefaultBase default_base(const std::string& root, bool is_changed) {
       return is_copy ? only_after(base.output, why) : DefaultBase{short_commit(base.output), ""};
     if (is_copy) break;  // HEAD has been pushed, and has no further commits.
     is_merged = base.exit == 0;
-    why = is_merged     ? fmt::format("HEAD is already part of {}", short_name(branch))
+    why = is_merged    ? fmt::format("HEAD is already part of {}", short_name(branch))
           : is_shallow ? clone_is_shallow
                        : fmt::format("HEAD has no commit in common with {}", short_name(branch));
     if (is_merged) break;

@@ -66,7 +66,8 @@ class DetachedCopier {
   bool may_change(const fs::path& target) const {
     const auto contains_target = [&](const char* folder) { return lies_in(folder, target); };
     return lies_in(checkout_, target) ||
-           (is_made_outside_ && std::none_of(std::begin(system_package_folders), std::end(system_package_folders), contains_target));
+           (is_made_outside_ &&
+            std::none_of(std::begin(system_package_folders), std::end(system_package_folders), contains_target));
   }
 
   const fs::path checkout_;

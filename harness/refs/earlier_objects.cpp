@@ -38,8 +38,8 @@ void remove_untraced_objects(const fs::path& root) {
   std::error_code ignored;
   if (tracks_own_dependencies(root)) return;
   std::set<fs::path> found;
-  for (fs::recursive_directory_iterator at(root, fs::directory_options::skip_permission_denied, ignored), end; at != end;
-       at.increment(ignored)) {
+  for (fs::recursive_directory_iterator at(root, fs::directory_options::skip_permission_denied, ignored), end;
+       at != end; at.increment(ignored)) {
     if (at->is_symlink(ignored)) continue;
     if (at->is_directory(ignored)) {
       if (tracks_own_dependencies(at->path())) at.disable_recursion_pending();
@@ -50,8 +50,8 @@ void remove_untraced_objects(const fs::path& root) {
   for (const fs::path& object : found) fs::remove(object, ignored);
 }
 
-std::string rules_of_make(const std::set<std::string>& tracked, const std::vector<fs::path>& committed,
-                          const fs::path& root) {
+std::string hash_make_rules(const std::set<std::string>& tracked, const std::vector<fs::path>& committed,
+                            const fs::path& root) {
   static const std::set<std::string> endings = {".ac", ".am", ".mak", ".make", ".mk"};
   std::string all;
   for (const std::string& file : tracked) {

@@ -16,7 +16,7 @@ void remove_untraced_objects(const std::filesystem::path& root);
 
 // Hashes a commit's Makefiles, their configure scripts, and the `committed` libraries. `tracked` has the paths of the
 // commit's files, relative to the root. If the hash changes, everything has to be recompiled.
-std::string rules_of_make(const std::set<std::string>& tracked, const std::vector<std::filesystem::path>& committed,
-                          const std::filesystem::path& root);
+std::string hash_make_rules(const std::set<std::string>& tracked, const std::vector<std::filesystem::path>& committed,
+                            const std::filesystem::path& root);
 
 }  // namespace harness

@@ -8,7 +8,7 @@
 namespace harness {
 namespace {
 
-constexpr int rounds = 3;  // how many levels of callers are followed, to allow for inlining
+constexpr int rounds = 3;                      // how many levels of callers are followed, to allow for inlining
 constexpr std::size_t max_search_words = 200;  // With more callers, a name is too common to be useful.
 
 // The new version of a file in a diff. A line counts as edited if it was added, or follows a deleted line.

@@ -72,7 +72,8 @@ class GraphText {
     for (const std::string& name : joints_) {
       const CodeHash own = hash_of(name);
       const auto definitions = indices_.find(name);
-      out += fmt::format("{:x} {:x} 00001 {}", own.high, own.low, definitions == indices_.end() ? name_in_record(name) : "-");
+      out += fmt::format("{:x} {:x} 00001 {}", own.high, own.low,
+                         definitions == indices_.end() ? name_in_record(name) : "-");
       if (definitions != indices_.end()) {
         for (const std::size_t index : definitions->second) out += fmt::format(" {:x}", index);
       }

@@ -12,7 +12,7 @@
 namespace harness {
 
 struct GoListing {
-  std::string text = {};  // the compiler's output; "" if it's unavailable
+  std::string text = {};      // the compiler's output; "" if it's unavailable
   std::string the_rest = {};  // hash of the inputs that it omits: other modules, assembly, C, embedded files
 };
 

@@ -89,7 +89,8 @@ std::size_t references_before_methods(const std::vector<Reference>& all) {
     const Reference* const method = &all[i];
     bool is_method = method[0].kind != method[1].kind;
     for (std::size_t part = 1; part < 4; ++part)
-      is_method = is_method && method[part].offset == method[0].offset + 4 * part && method[part].kind == method[1].kind;
+      is_method =
+          is_method && method[part].offset == method[0].offset + 4 * part && method[part].kind == method[1].kind;
     if (is_method) return i;
   }
   return all.size();
@@ -137,7 +138,8 @@ std::vector<GoSymbol> go_symbols(const std::string& listing, const std::set<std:
       const std::size_t before_methods =
           is_type(current.name) ? references_before_methods(current.references) : current.references.size();
       symbols.push_back(interface_view_of(current, before_methods, linked));
-      symbols.push_back(is_type(current.name) ? layout_of_type(std::move(current), before_methods) : as_listed(current));
+      symbols.push_back(is_type(current.name) ? layout_of_type(std::move(current), before_methods)
+                                              : as_listed(current));
     } else {
       symbols.push_back(as_listed(current));
     }

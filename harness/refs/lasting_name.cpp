@@ -7,7 +7,7 @@
 
 namespace harness {
 
-std::string lasting_name(const std::string& label, const std::string& commit) {
+std::string stable_commit_name(const std::string& label, const std::string& commit) {
   static std::map<std::pair<std::string, std::string>, bool> is_tag;  // A report calls this for every benchmark.
   const auto [found, is_new] = is_tag.try_emplace({label, commit});
   if (is_new) found->second = !commit.empty() && named_commit("", "refs/tags/" + label).id == commit;

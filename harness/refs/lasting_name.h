@@ -6,6 +6,6 @@
 namespace harness {
 
 // Returns `label` if it's a tag for this commit in the current repository, or else the abbreviated hash.
-std::string lasting_name(const std::string& label, const std::string& commit);
+std::string stable_commit_name(const std::string& label, const std::string& commit);
 
 }  // namespace harness

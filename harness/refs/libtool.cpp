@@ -15,7 +15,8 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view wrapper_marker = " - temporary wrapper script for ", library_path_marker = "LD_LIBRARY_PATH=\"";
+constexpr std::string_view wrapper_marker = " - temporary wrapper script for ",
+                           library_path_marker = "LD_LIBRARY_PATH=\"";
 
 std::vector<fs::path> scripts_in(const std::string& folder) {
   std::vector<fs::path> found;

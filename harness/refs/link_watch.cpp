@@ -174,7 +174,8 @@ void align_unless_relinked(std::map<std::string, std::string>& variables, const 
   const auto generator = variables.find("CMAKE_GENERATOR");
   // `init` builds before it knows the suites.
   const bool starts_programs = config.suites.empty() || !std::ranges::all_of(config.suites, starts_interpreter);
-  if (starts_programs && exposes_link_commands(config.build.commands, generator == variables.end() ? "" : generator->second))
+  if (starts_programs &&
+      exposes_link_commands(config.build.commands, generator == variables.end() ? "" : generator->second))
     return;
   for (auto& [name, flags] : variables) {
     if ((name == "CFLAGS" || name == "CXXFLAGS") && flags.ends_with(section_flags))
@@ -182,11 +183,11 @@ void align_unless_relinked(std::map<std::string, std::string>& variables, const 
   }
 }
 
-bool LinkWatch::serves(const std::vector<std::string>& commands) {
+bool LinkRecorder::serves(const std::vector<std::string>& commands) {
   return std::ranges::any_of(commands, calls_go) || std::ranges::any_of(commands, calls_compilers);
 }
 
-LinkWatch::LinkWatch(const fs::path& source, const std::vector<std::string>& commands)
+LinkRecorder::LinkRecorder(const fs::path& source, const std::vector<std::string>& commands)
     : folder_(source.string() + ".links"), begun_(fs::file_time_type::clock::now()) {
   // Before 1.23, Go's linker could only use one function order.
   has_go_ = std::ranges::any_of(commands, calls_go) && folder_.string().find(' ') == std::string::npos &&
@@ -201,7 +202,7 @@ LinkWatch::LinkWatch(const fs::path& source, const std::vector<std::string>& com
   for (const std::string& name : installed_compilers()) write_script(folder_ / "bin" / name, script);
 }
 
-void LinkWatch::add_to(std::map<std::string, std::string>& variables, const std::string& command) const {
+void LinkRecorder::add_to(std::map<std::string, std::string>& variables, const std::string& command) const {
   if (has_go_) {
     std::string& flags = variables["GOFLAGS"];
     if (flags.find("-toolexec") == std::string::npos)
@@ -211,12 +212,13 @@ void LinkWatch::add_to(std::map<std::string, std::string>& variables, const std:
   variables["PATH"] = (folder_ / "bin").string() + ":" + std::getenv("PATH");
   variables["SWARMPERF_CFLAGS"] =
       variables["CFLAGS"].ends_with(fixed_alignment_flags) ? fixed_alignment_flags : section_flags;
-  if (const char* const user_wrapper = std::getenv("RUSTC_WRAPPER")) variables["SWARMPERF_RUSTC_WRAPPER"] = user_wrapper;
+  if (const char* const user_wrapper = std::getenv("RUSTC_WRAPPER"))
+    variables["SWARMPERF_RUSTC_WRAPPER"] = user_wrapper;
   variables["RUSTC_WRAPPER"] = folder_ / "rustc";
   for (const char* name : {"CFLAGS", "CXXFLAGS"}) variables.erase(name);
 }
 
-bool LinkWatch::keep(const std::string& program, const std::string& kept) const {
+bool LinkRecorder::keep(const std::string& program, const std::string& kept) const {
   for (const Linker linker : {Linker::go, Linker::lld}) {
     if (linker == Linker::go ? !has_go_ : !has_compilers_) continue;
     const auto inputs_of = [&](const std::string& file) {
@@ -243,7 +245,7 @@ bool LinkWatch::keep(const std::string& program, const std::string& kept) const 
   return false;
 }
 
-void LinkWatch::forget_unused() const {
+void LinkRecorder::forget_unused() const {
   if (!has_go_ && !has_compilers_) return;
   for (const fs::directory_entry& entry : fs::directory_iterator(folder_ / "programs")) {
     if (entry.last_write_time() < begun_) fs::remove_all(entry.path());

@@ -19,14 +19,14 @@ struct Config;
 // won't if an interpreter loads it, or if its link commands can't be recorded.
 void align_unless_relinked(std::map<std::string, std::string>& variables, const Config& config);
 
-class LinkWatch {
+class LinkRecorder {
  public:
   // Whether a build with these commands needs the wrappers.
   static bool serves(const std::vector<std::string>& commands);
 
   // Prepares for a build with these commands in the checkout `source`. The link inputs are stored next to the checkout,
   // because cargo doesn't relink programs that are up to date.
-  LinkWatch(const std::filesystem::path& source, const std::vector<std::string>& commands);
+  LinkRecorder(const std::filesystem::path& source, const std::vector<std::string>& commands);
 
   // Changes a command's environment so that it calls the wrappers, and sees the user's own CFLAGS and CXXFLAGS.
   // Commands that start CMake or Meson are left alone.
@@ -46,3 +46,5 @@ class LinkWatch {
 };
 
 }  // namespace harness
+
+#include "compat/names/link_recorder.h"

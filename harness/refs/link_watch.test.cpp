@@ -15,8 +15,9 @@ bool has_go() { return shell("go tool link -help 2>&1 | grep -q -e -randlayout")
 bool has_cargo() { return shell("command -v cargo && command -v ld.lld").exit == 0; }
 
 // Builds the program with `command`, relinks it in two other orders, and returns the output of each.
-std::vector<std::string> outputs_of_layouts(const Project& project, const std::string& command, const std::string& program) {
-  const LinkWatch watch(project.root(), {command});
+std::vector<std::string> outputs_of_layouts(const Project& project, const std::string& command,
+                                            const std::string& program) {
+  const LinkRecorder watch(project.root(), {command});
   std::map<std::string, std::string> variables = {{"GOFLAGS", "-mod=mod"}, {"GOTOOLCHAIN", "local"}};
   watch.add_to(variables);
   const ShellResult built = shell(command, project.root(), variables);
@@ -31,7 +32,7 @@ std::vector<std::string> outputs_of_layouts(const Project& project, const std::s
   return outputs;
 }
 
-TEST(LinkWatch, RelinksGoPrograms) {
+TEST(LinkRecorder, RelinksGoPrograms) {
   if (!has_go()) GTEST_SKIP() << "a Go that can shuffle functions, as 1.23, is not installed";
   const Project project;
   project.write("tree/go.mod", "module example.org/program\n\ngo 1.21\n");
@@ -42,7 +43,7 @@ TEST(LinkWatch, RelinksGoPrograms) {
   EXPECT_NE(whole_file(layout_names(kept)[0]), whole_file(layout_names(kept)[1]));
 }
 
-TEST(LinkWatch, GoFunctionsKeepTheirAlignmentInLayouts) {
+TEST(LinkRecorder, GoFunctionsKeepTheirAlignmentInLayouts) {
   if (shell("go tool link -help 2>&1 | grep -q -e -funcalign").exit != 0) GTEST_SKIP() << "Go 1.25 is not installed";
   const Project project;
   project.write("tree/go.mod", "module example.org/program\n\ngo 1.21\n");
@@ -62,7 +63,7 @@ func main() {
   EXPECT_EQ(shell("./program", project.root()).output, "0") << "a program without layouts is aligned";
 }
 
-TEST(LinkWatch, RelinksCargoPrograms) {
+TEST(LinkRecorder, RelinksCargoPrograms) {
   if (!has_cargo()) GTEST_SKIP() << "cargo or lld is not installed";
   const Project project;
   project.write("tree/Cargo.toml", "[package]\nname = \"program\"\nversion = \"1.0.0\"\nedition = \"2021\"\n");
@@ -73,7 +74,7 @@ TEST(LinkWatch, RelinksCargoPrograms) {
   EXPECT_NE(whole_file(layout_names(kept)[0]), whole_file(layout_names(kept)[1]));
 }
 
-TEST(LinkWatch, MovesRustFunctionsAndKeepsTheUsersFlagsAndWrapper) {
+TEST(LinkRecorder, MovesRustFunctionsAndKeepsTheUsersFlagsAndWrapper) {
   if (!has_cargo()) GTEST_SKIP() << "cargo or lld is not installed";
   const Project project;
   project.write("tree/Cargo.toml", "[package]\nname = \"program\"\nversion = \"1.0.0\"\nedition = \"2021\"\n");
@@ -85,12 +86,13 @@ TEST(LinkWatch, MovesRustFunctionsAndKeepsTheUsersFlagsAndWrapper) {
   project.write("their wrapper", "#!/bin/sh\nWRAPPED=wrapped exec \"$@\"\n");
   fs::permissions(project.folder / "their wrapper", fs::perms::owner_all);
   setenv("RUSTC_WRAPPER", (project.folder / "their wrapper").c_str(), 1);
-  const std::vector<std::string> outputs = outputs_of_layouts(project, "cargo build --release --offline", "target/release/program");
+  const std::vector<std::string> outputs =
+      outputs_of_layouts(project, "cargo build --release --offline", "target/release/program");
   unsetenv("RUSTC_WRAPPER");
   EXPECT_EQ(outputs, (std::vector<std::string>{"0 true wrapped", "16 true wrapped"}));
 }
 
-TEST(LinkWatch, RelinksMakePrograms) {
+TEST(LinkRecorder, RelinksMakePrograms) {
   if (shell("command -v make && command -v ld.lld").exit != 0) GTEST_SKIP() << "make or lld is not installed";
   const Project project;
   project.write("tree/main.cpp", "#include <cstdio>\nint main() { std::puts(NAME); }\n");
@@ -98,7 +100,7 @@ TEST(LinkWatch, RelinksMakePrograms) {
   EXPECT_EQ(outputs_of_layouts(project, "make", "program"), (std::vector<std::string>{"hello", "hello"}));
 }
 
-TEST(LinkWatch, RelinksSharedLibrariesBuiltByMake) {
+TEST(LinkRecorder, RelinksSharedLibrariesBuiltByMake) {
   if (shell("command -v make && command -v ld.lld").exit != 0) GTEST_SKIP() << "make or lld is not installed";
   const Project project;
   project.write("tree/place.c", "static int one(void) { return 1; }\nlong place(void) { return (long)one % 64; }\n");
@@ -109,7 +111,7 @@ TEST(LinkWatch, RelinksSharedLibrariesBuiltByMake) {
   EXPECT_EQ(outputs_of_layouts(project, "make", "program"), (std::vector<std::string>{"0", "16"}));
 }
 
-TEST(LinkWatch, AlignsCodeThatGetsNoLayouts) {
+TEST(LinkRecorder, AlignsCodeThatGetsNoLayouts) {
   const auto is_aligned = [](const std::string& build, const std::string& program, SuiteKind kind) {
     Config config;
     config.build.commands = {build};
@@ -127,7 +129,7 @@ TEST(LinkWatch, AlignsCodeThatGetsNoLayouts) {
 }
 
 // cargo doesn't relink a program that is up to date.
-TEST(LinkWatch, ReusesTheLinkInputsOfAnEarlierBuild) {
+TEST(LinkRecorder, ReusesTheLinkInputsOfAnEarlierBuild) {
   if (!has_cargo()) GTEST_SKIP() << "cargo or lld is not installed";
   const Project project;
   project.write("tree/Cargo.toml", "[package]\nname = \"program\"\nversion = \"1.0.0\"\nedition = \"2021\"\n");
@@ -140,20 +142,20 @@ TEST(LinkWatch, ReusesTheLinkInputsOfAnEarlierBuild) {
 }
 
 // A configure script takes the first one that it finds.
-TEST(LinkWatch, WritesNoWrapperForAMissingCompiler) {
+TEST(LinkRecorder, WritesNoWrapperForAMissingCompiler) {
   const Project project;
   project.write("programs/g++-12", "");
   const std::string path = std::getenv("PATH");
   setenv("PATH", (project.folder / "programs").c_str(), 1);
-  const LinkWatch watch(project.root(), {"make"});
+  const LinkRecorder watch(project.root(), {"make"});
   setenv("PATH", path.c_str(), 1);
   EXPECT_TRUE(fs::exists(project.folder / "tree.links/bin/g++-12"));
   EXPECT_FALSE(fs::exists(project.folder / "tree.links/bin/gcc"));
 }
 
-TEST(LinkWatch, LeavesCMakesCommandsAloneInABuildThatAlsoHasOthers) {
+TEST(LinkRecorder, LeavesCMakesCommandsAloneInABuildThatAlsoHasOthers) {
   const Project project;
-  const LinkWatch watch(project.root(), {"cmake -B build", "(cd lib; make)"});
+  const LinkRecorder watch(project.root(), {"cmake -B build", "(cd lib; make)"});
   const std::map<std::string, std::string> before = {{"CFLAGS", "-O1"}};
   std::map<std::string, std::string> variables = before;
   watch.add_to(variables, "cmake -B build");
@@ -162,11 +164,12 @@ TEST(LinkWatch, LeavesCMakesCommandsAloneInABuildThatAlsoHasOthers) {
   EXPECT_FALSE(variables.contains("CFLAGS")) << "the scripts add to the user's own";
 }
 
-TEST(LinkWatch, LeavesOtherBuildsAlone) {
+TEST(LinkRecorder, LeavesOtherBuildsAlone) {
   const Project project;
-  EXPECT_FALSE(LinkWatch::serves({"cmake --build build", "meson compile", "./go build"}));
-  EXPECT_TRUE(LinkWatch::serves({"cd x && go test -c"}) && LinkWatch::serves({"cp \"$(cargo bench --no-run)\" x"}));
-  const LinkWatch watch(project.root(), {"ninja"});
+  EXPECT_FALSE(LinkRecorder::serves({"cmake --build build", "meson compile", "./go build"}));
+  EXPECT_TRUE(LinkRecorder::serves({"cd x && go test -c"}) &&
+              LinkRecorder::serves({"cp \"$(cargo bench --no-run)\" x"}));
+  const LinkRecorder watch(project.root(), {"ninja"});
   std::map<std::string, std::string> variables;
   watch.add_to(variables);
   EXPECT_TRUE(variables.empty());

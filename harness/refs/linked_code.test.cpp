@@ -21,7 +21,7 @@ TEST(LinkedCode, ComesFromTheLinkInputsOfAMakeBuild) {
                 "int twice(int n) { return 2 * n; }\nint main(int n, char**) { return twice(n) - 2; }\n");
   project.write("tree/Makefile", "program: main.cpp\n\t$(CXX) -o $@ $<\n");
   const auto built = [&] {
-    const LinkWatch watch(project.root(), {"make"});
+    const LinkRecorder watch(project.root(), {"make"});
     std::map<std::string, std::string> variables;
     watch.add_to(variables);
     EXPECT_EQ(shell("make --always-make", project.root(), variables).exit, 0);

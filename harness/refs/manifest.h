@@ -15,7 +15,7 @@ struct ManifestEntry {
   enum class Type : char { file = 'f', folder = 'd', link = 'l' };
   Type type = Type::file;
   bool is_tracked = false;  // Otherwise, the build made it.
-  std::string hash = {};  // It covers the content and the executable bit, or a symlink's target.
+  std::string hash = {};    // It covers the content and the executable bit, or a symlink's target.
   std::uint64_t bytes = 0;
   std::int64_t modified_ns = 0, changed_ns = 0;
 };

@@ -23,7 +23,7 @@ bool is_install(const std::string& command) {
 
 // npm compares these fields of package.json with the lock file.
 constexpr const char* locked_fields[] = {"dependencies",     "devDependencies", "optionalDependencies",
-                                    "peerDependencies", "overrides",       "engines"};
+                                         "peerDependencies", "overrides",       "engines"};
 constexpr const char* dependency_fields[] = {"dependencies", "devDependencies", "optionalDependencies"};
 // These scripts run during the installation, and may modify the packages.
 constexpr const char* install_scripts[] = {"preinstall", "install", "postinstall", "prepublish"};
@@ -49,10 +49,12 @@ NpmInstall::NpmInstall(const std::string& command, const std::string& folder, co
   const std::string lock = text_of("npm-shrinkwrap.json") + text_of("package-lock.json");
   const json package = json::parse(text_of("package.json"), nullptr, false);
   // Links lead to the project's own packages, which npm also prepares, and a local archive may be a build output.
-  const bool has_local_packages = lock.find("\"link\": true") != std::string::npos || lock.find("\"file:") != std::string::npos;
+  const bool has_local_packages =
+      lock.find("\"link\": true") != std::string::npos || lock.find("\"file:") != std::string::npos;
   if (lock.empty() || !package.is_object() || has_local_packages) return;
   const json scripts = package.value("scripts", json::object());
-  if (!scripts.is_object() || has_any_key(scripts, install_scripts) || fs::exists(fs::path(folder) / "binding.gyp")) return;
+  if (!scripts.is_object() || has_any_key(scripts, install_scripts) || fs::exists(fs::path(folder) / "binding.gyp"))
+    return;
   std::string all = lock + text_of(".npmrc") + shell("node --version", folder).output;
   for (const char* part : locked_fields) all += package.value(part, json()).dump() + '\n';
   for (const std::string& build_command : commands) all += build_command + '\n';
@@ -69,8 +71,8 @@ void NpmInstall::note() const {
 
 void remove_packed(const std::string& folder) {
   std::error_code ignored;
-  for (fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, ignored), end; at != end;
-       at.increment(ignored)) {
+  for (fs::recursive_directory_iterator at(folder, fs::directory_options::skip_permission_denied, ignored), end;
+       at != end; at.increment(ignored)) {
     const fs::path& path = at->path();
     if (path.filename() == "node_modules" || path.filename() == ".git") at.disable_recursion_pending();
     if (path.filename() != "package.json") continue;

@@ -78,7 +78,7 @@ std::string declared_function(std::string_view before) {
   if (identifiers(before).contains("operator")) return "operator";
   // The parentheses after these words aren't a parameter list.
   static constexpr std::array non_functions = {"__attribute__", "__declspec", "alignas",
-                                           "decltype",      "explicit",   "requires"};
+                                               "decltype",      "explicit",   "requires"};
   const std::string head = without(before, '<', '>');
   int depth = 0;
   for (std::size_t i = 0; i < std::min(head.find('='), head.size()); ++i) {

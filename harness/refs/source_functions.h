@@ -11,9 +11,9 @@
 namespace harness {
 
 struct SourceFunction {
-  std::string name;  // the last component: "bar" for "Foo<T>::bar"
+  std::string name;                 // the last component: "bar" for "Foo<T>::bar"
   std::size_t first = 0, last = 0;  // lines, from 1, of the declaration's start and the body's end
-  std::set<std::string> words;  // all identifiers in its body, including its callees
+  std::set<std::string> words;      // all identifiers in its body, including its callees
 };
 
 std::vector<SourceFunction> functions_in(std::string_view source);

@@ -33,7 +33,7 @@ std::string sources_with(const std::string& folder, const std::string& tree, con
   const ShellResult listed =
       git(command + " " + tree + native_sources, folder, environment, limit_s, Command::Keep::whole);
   const std::vector<std::string> found = split_at_nul(listed.output);  // TREE:PATH
-  if (found.empty() || found.size() > max_sources) return "";  // The name is too common.
+  if (found.empty() || found.size() > max_sources) return "";          // The name is too common.
   std::string blobs;
   for (const std::string& blob : found) blobs += " " + quoted(blob);
   return git("show --no-textconv" + blobs, folder, environment, limit_s, Command::Keep::whole).output;

@@ -53,7 +53,8 @@ std::vector<CompilationUnit> units_of_ninja(const std::string& folder, const fs:
     } else if (const std::size_t at = line.find(mark); at != std::string::npos) {
       is_linked = contains_text(commands.output, " -o " + line.substr(0, at) + " ");
       const std::size_t time = line.find(time_mark);
-      const std::int64_t compiled_ns = time == std::string::npos ? 0 : std::atoll(line.c_str() + time + time_mark.size());
+      const std::int64_t compiled_ns =
+          time == std::string::npos ? 0 : std::atoll(line.c_str() + time + time_mark.size());
       if (is_linked) units.push_back({" ", compiled_ns});
     }
   }
@@ -97,7 +98,8 @@ std::vector<CompilationUnit> units_of_depfiles(const fs::path& program, const st
     std::string source;
     while (words >> source && source == "\\") continue;
     using namespace std::string_literals;
-    const bool is_part = source.ends_with(".rs") || contains_text(bytes, "\0"s + fs::path(source).filename().string() + "\0"s);
+    const bool is_part =
+        source.ends_with(".rs") || contains_text(bytes, "\0"s + fs::path(source).filename().string() + "\0"s);
     if (is_part) units.push_back({std::move(text), changed_ns(path)});
   }
   return units;
@@ -124,7 +126,8 @@ class StalenessCheck {
     const std::string full_path = root_ + "/" + path, extension = fs::path(path).extension();
     if (extension == ".go") {
       const bool may_be_new = !path.ends_with("_test.go");  // or has no function, so its name is absent
-      return contains_text(bytes(), full_path) || (may_be_new && names_file_in(fs::path(full_path).parent_path().string() + "/"));
+      return contains_text(bytes(), full_path) ||
+             (may_be_new && names_file_in(fs::path(full_path).parent_path().string() + "/"));
     }
     if (extension == ".java") return contains_text(bytes(), "/" + fs::path(path).stem().string() + ".class");
     return was_compiled_before(path, changed);

@@ -161,7 +161,7 @@ std::string benchmark_and_lane(const Series& s) { return s.benchmark + "\n" + s.
 // Names the series that only one side has. If the other side has the same benchmark, the name includes the part that
 // differs: metric, clock or implementation.
 std::vector<std::string> unmatched_names(const std::vector<Series>& only, const std::vector<Series>& other_side,
-                               const std::vector<ComparedSeries>& rows) {
+                                         const std::vector<ComparedSeries>& rows) {
   std::unordered_multimap<std::string, const Series*> others;
   for (const Series& s : other_side) others.emplace(benchmark_and_lane(s), &s);
   std::unordered_set<std::string> compared;
@@ -193,16 +193,18 @@ ComparedRuns compare_runs(StoredRun base, StoredRun head, const Filter& filter, 
   const std::vector<Finding> base_failures = failed_runs(base.launches), head_failures = failed_runs(head.launches);
   gate::Work work;
   for (const Launch& launch : base.launches) gate::add_work(launch, work);
-  const std::vector<Finding> converted = to_old_work(work, head.launches);
+  const std::vector<Finding> converted = normalise_to_base_work(work, head.launches);
   std::size_t split = split_single_process_series(base.launches, metrics);
   add_peaks(base.launches);
   std::map<std::string, SeriesSummary> base_by_key;
   std::vector<Series> only_base, only_head;
-  for (SeriesSummary& s : summarise_matching(std::move(base.launches), filter, metrics)) base_by_key.emplace(key_of(s.series), s);
-  const bool is_other_machine = are_two_machines(base.machine_class, head.machine_class);
-  const std::vector<OtherCondition> others = other_conditions(base.conditions, head.conditions);
+  for (SeriesSummary& s : summarise_matching(std::move(base.launches), filter, metrics))
+    base_by_key.emplace(key_of(s.series), s);
+  const bool is_other_machine = are_different_machines(base.machine_class, head.machine_class);
+  const std::vector<ConditionDifference> others = other_conditions(base.conditions, head.conditions);
   const bool are_times_incomparable =
-      is_other_machine || std::any_of(others.begin(), others.end(), [](const OtherCondition& condition) { return condition.withholds; });
+      is_other_machine || std::any_of(others.begin(), others.end(),
+                                      [](const ConditionDifference& condition) { return condition.withholds; });
   base.launches = {};  // frees memory, so that only one large file is expanded at a time
   split += split_single_process_series(head.launches, metrics);
   add_peaks(head.launches);
@@ -248,9 +250,10 @@ ComparedRuns compare_runs(StoredRun base, StoredRun head, const Filter& filter, 
     c.findings.push_back(notices::measured_anywhere("", are_machines_known ? "when" : "when and where"));
   }
   if (is_other_machine) c.findings.push_back(notices::two_machines("", base.machine_class, head.machine_class));
-  for (const OtherCondition& condition : others)
-    c.findings.push_back(condition.withholds ? notices::other_conditions("", condition.what, condition.base, condition.head)
-                                       : notices::other_runtime("", condition.what, condition.base, condition.head));
+  for (const ConditionDifference& condition : others)
+    c.findings.push_back(condition.withholds
+                             ? notices::other_conditions("", condition.what, condition.base, condition.head)
+                             : notices::other_runtime("", condition.what, condition.base, condition.head));
   std::copy_if(converted.begin(), converted.end(), std::back_inserter(c.findings),
                [&](const Finding& finding) { return filter.matches(finding.subject); });
   if (split > 0) c.findings.push_back(notices::one_process(""));

@@ -123,7 +123,7 @@ TEST_F(ComparedFiles, ASecondPackageRenamesNothing) {
 
 TEST_F(ComparedFiles, FilesOfOneSideMayBeOfSeveralPackages) {
   const auto side = [&](double cache, double queue) {
-    return joined(
+    return merge_runs(
         {run("a", "pkg: cache\n" + go("BenchmarkF", cache)), run("b", "pkg: queue\n" + go("BenchmarkF", queue))});
   };
   EXPECT_THAT(compare(side(100, 900), side(200, 900)),
@@ -166,7 +166,7 @@ TEST_F(ComparedFiles, DifferentConditionsAreReported) {
   EXPECT_THAT(compare(pytest("3.11.2", 2, 1), pytest("3.11.2", 4, 1.3)), ElementsAre("t [time]: unsure +30.0 %"));
   EXPECT_THAT(findings, HasSubstr("processors: 2 for base, 4 for head"));
   EXPECT_THAT(compare(go("BenchmarkF-2", 100), go("BenchmarkF-4", 50)), ElementsAre(HasSubstr("unsure")));
-  const StoredRun both = joined({run("a", pytest("3.11.2", 4, 1)), run("b", pytest("3.12.1", 4, 1.3))});
+  const StoredRun both = merge_runs({run("a", pytest("3.11.2", 4, 1)), run("b", pytest("3.12.1", 4, 1.3))});
   EXPECT_EQ(both.findings.at(0).text, "the files of one version differ in Python: 3.11.2 and 3.12.1");
 }
 
@@ -178,7 +178,7 @@ TEST_F(ComparedFiles, TwoBenchmarksOfTwoFilesAreCompared) {
   auto [base, head] = two_benchmarks(old, newer, "./1.2/app,./1.3/app");
   EXPECT_THAT(compare(base, head), ElementsAre("./1.2/app -> ./1.3/app [time]: slower +30.0 %"));
   EXPECT_THAT(compare(old, newer), IsEmpty());
-  pair_only_ones(old, newer);
+  match_single_benchmarks(old, newer);
   EXPECT_THAT(compare(old, newer), ElementsAre("./1.2/app [time]: slower +30.0 %"));
   EXPECT_THAT(findings, HasSubstr("W212 : each side has one benchmark"));
 }
@@ -195,7 +195,7 @@ TEST_F(ComparedFiles, AnotherContextOfNanobenchIsAnotherBenchmark) {
         "| relative | threads | ns/op | op/s | err% | benchmark\n| 100.0% | {} | 9.00 | 1 | 0.4% | `sum`\n", threads);
   };
   StoredRun old = run("old", table(1)), newer = run("new", table(4));
-  pair_only_ones(old, newer);
+  match_single_benchmarks(old, newer);
   EXPECT_THAT(compare(old, newer), IsEmpty());
   EXPECT_THAT(compared.only_base, ElementsAre(HasSubstr("sum/threads=1")));
   EXPECT_THAT(compared.only_head, ElementsAre(HasSubstr("sum/threads=4")));

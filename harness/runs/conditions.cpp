@@ -37,12 +37,14 @@ std::string text_at(const nlohmann::json& details, const char* path) {
 
 }  // namespace
 
-std::vector<OtherCondition> other_conditions(const std::string& base, const std::string& head) {
-  std::vector<OtherCondition> differences;
-  const auto base_details = nlohmann::json::parse(base, nullptr, false), head_details = nlohmann::json::parse(head, nullptr, false);
+std::vector<ConditionDifference> other_conditions(const std::string& base, const std::string& head) {
+  std::vector<ConditionDifference> differences;
+  const auto base_details = nlohmann::json::parse(base, nullptr, false),
+             head_details = nlohmann::json::parse(head, nullptr, false);
   for (const Condition& condition : conditions) {
     const std::string old = text_at(base_details, condition.path), now = text_at(head_details, condition.path);
-    if (!old.empty() && !now.empty() && old != now) differences.push_back({condition.what, old, now, condition.withholds});
+    if (!old.empty() && !now.empty() && old != now)
+      differences.push_back({condition.what, old, now, condition.withholds});
   }
   return differences;
 }

@@ -7,13 +7,13 @@
 
 namespace harness {
 
-struct OtherCondition {
+struct ConditionDifference {
   std::string what, base, head;
   bool withholds = false;  // the difference makes times incomparable
 };
 
 // Returns the conditions that differ. `base` and `head` are the machine details, as JSON written by the benchmark tool.
 // A condition that only one of them records isn't a difference.
-std::vector<OtherCondition> other_conditions(const std::string& base, const std::string& head);
+std::vector<ConditionDifference> other_conditions(const std::string& base, const std::string& head);
 
 }  // namespace harness

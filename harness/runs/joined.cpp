@@ -14,7 +14,8 @@ namespace harness {
 namespace {
 
 // Keeps only the launches of one benchmark or family, and gives them the name that both sides share.
-StoredRun select_benchmark(StoredRun run, const std::string& name, const std::string& base_name, const std::string& head_name) {
+StoredRun select_benchmark(StoredRun run, const std::string& name, const std::string& base_name,
+                           const std::string& head_name) {
   const auto is_selected = [&](const std::string& benchmark) {
     return benchmark == name || benchmark.starts_with(name + "/") || benchmark.starts_with(name + "<");
   };
@@ -70,7 +71,7 @@ void add_launches(std::vector<Launch>& to, std::vector<Launch> more) {
   }
 }
 
-StoredRun joined(std::vector<StoredRun> runs) {
+StoredRun merge_runs(std::vector<StoredRun> runs) {
   StoredRun all = std::move(runs.front());
   for (std::size_t i = 1; i < runs.size(); ++i) {
     all.label += " + " + runs[i].label;
@@ -79,7 +80,7 @@ StoredRun joined(std::vector<StoredRun> runs) {
     known.add(all.packages);
     known.rename(runs[i].launches, runs[i].packages);
     all.packages.merge(runs[i].packages);
-    for (const OtherCondition& condition : other_conditions(all.conditions, runs[i].conditions))
+    for (const ConditionDifference& condition : other_conditions(all.conditions, runs[i].conditions))
       runs[i].findings.push_back(notices::mixed_conditions("", condition.what, condition.base, condition.head));
     add_launches(all.launches, std::move(runs[i].launches));
     for (Finding& finding : runs[i].findings) {
@@ -95,19 +96,21 @@ std::pair<StoredRun, StoredRun> two_benchmarks(const StoredRun& base, const Stor
   for (std::size_t comma = names.find(','); comma != std::string::npos; comma = names.find(',', comma + 1)) {
     const std::string base_name = names.substr(0, comma), head_name = names.substr(comma + 1);
     if (base_name.empty() || head_name.empty()) continue;
-    std::pair<StoredRun, StoredRun> sides{select_benchmark(base, base_name, base_name, head_name), select_benchmark(head, head_name, base_name, head_name)};
+    std::pair<StoredRun, StoredRun> sides{select_benchmark(base, base_name, base_name, head_name),
+                                          select_benchmark(head, head_name, base_name, head_name)};
     if (&base == &head) sides.second.findings.clear();
     if (!sides.first.launches.empty() && !sides.second.launches.empty()) return sides;
   }
   if (&base == &head)
     throw Error(Exit::usage, fmt::format("'{}': expected two benchmarks of {}, as old,new; it has {}", names,
                                          base.label, benchmark_list_text(base)));
-  throw Error(Exit::usage, fmt::format("'{}': expected a benchmark of {} and one of {}, as old,new; the first has {}, "
-                                       "the second {}",
-                                       names, base.label, head.label, benchmark_list_text(base), benchmark_list_text(head)));
+  throw Error(Exit::usage,
+              fmt::format("'{}': expected a benchmark of {} and one of {}, as old,new; the first has {}, "
+                          "the second {}",
+                          names, base.label, head.label, benchmark_list_text(base), benchmark_list_text(head)));
 }
 
-void pair_only_ones(const StoredRun& base, StoredRun& head) {
+void match_single_benchmarks(const StoredRun& base, StoredRun& head) {
   const std::set<std::string> base_names = names_in(base);
   if (base_names.size() != 1 || names_in(head).size() != 1) return;
   KnownNames known;

@@ -35,14 +35,14 @@ std::string KnownNames::known_as(const std::string& benchmark, const std::string
     if (same != names_.end() && !same->second.empty() && same->second != package) return package + "." + plain;
   }
   if (names_.contains(benchmark) || is_ascii(benchmark)) return benchmark;
-  const auto found = by_normal_form.find(composed(benchmark));
+  const auto found = by_normal_form.find(to_nfc(benchmark));
   return found == by_normal_form.end() ? benchmark : found->second;
 }
 
 void KnownNames::rename(std::vector<Launch>& launches, Packages& packages) const {
   std::map<std::string, std::string> by_normal_form;
   for (const auto& [name, package] : names_) {
-    if (!is_ascii(name)) by_normal_form.emplace(composed(name), name);
+    if (!is_ascii(name)) by_normal_form.emplace(to_nfc(name), name);
   }
   std::map<std::string, std::string> renamed;
   const auto rename_one = [&](std::string& benchmark) {

@@ -27,7 +27,7 @@ class KnownNames {
   std::string known_as(const std::string& benchmark, const std::string& package,
                        const std::map<std::string, std::string>& by_form) const;
 
-  std::map<std::string, std::string> names_;  // maps a name to its package
+  std::map<std::string, std::string> names_;                               // maps a name to its package
   std::map<std::pair<std::string, std::string>, std::string> by_package_;  // maps package and local name to a name
 };
 

@@ -36,7 +36,7 @@ std::vector<Finding> findings_of(const gate::ChangedWork& changed) {
   return findings;
 }
 
-std::vector<Finding> to_old_work(const gate::Work& base, std::vector<Launch>& head) {
+std::vector<Finding> normalise_to_base_work(const gate::Work& base, std::vector<Launch>& head) {
   gate::Work work;
   for (const Launch& launch : head) gate::add_work(launch, work);
   const gate::ChangedWork changed = gate::changed_work(base, work);
@@ -44,7 +44,7 @@ std::vector<Finding> to_old_work(const gate::Work& base, std::vector<Launch>& he
   return findings_of(changed);
 }
 
-std::vector<Finding> to_old_work(std::vector<Launch>& launches) {
+std::vector<Finding> normalise_to_base_work(std::vector<Launch>& launches) {
   gate::Work base, head;
   for (const Launch& launch : launches) gate::add_work(launch, launch.side == Side::head ? head : base);
   const gate::ChangedWork changed = gate::changed_work(base, head);

@@ -12,8 +12,8 @@ namespace harness {
 // Returns one finding for each change in the amount of work.
 std::vector<Finding> findings_of(const gate::ChangedWork& changed);
 
-std::vector<Finding> to_old_work(const gate::Work& base, std::vector<Launch>& head);
+std::vector<Finding> normalise_to_base_work(const gate::Work& base, std::vector<Launch>& head);
 // This overload takes the launches of both sides in one list.
-std::vector<Finding> to_old_work(std::vector<Launch>& launches);
+std::vector<Finding> normalise_to_base_work(std::vector<Launch>& launches);
 
 }  // namespace harness

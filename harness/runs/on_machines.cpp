@@ -19,11 +19,11 @@ bool is_clean_build_of(const std::optional<Build>& build, const std::string& com
 // Collects results by benchmark, then by kind of machine.
 class MachineResultTable {
  public:
-  void add(const Series& series, const OnMachine& result) {
-    OnMachines& row = rows_[{series.benchmark, name_everywhere(series)}];
+  void add(const Series& series, const MachineResult& result) {
+    ResultsByMachine& row = rows_[{series.benchmark, machine_independent_key(series)}];
     if (row.said.empty()) row.series = series;
     const auto known = std::find_if(row.said.begin(), row.said.end(),
-                                    [&](const OnMachine& m) { return m.machine_class == result.machine_class; });
+                                    [&](const MachineResult& m) { return m.machine_class == result.machine_class; });
     if (known == row.said.end()) {
       row.said.push_back(result);
     } else {
@@ -31,26 +31,27 @@ class MachineResultTable {
     }
   }
   bool has(const Series& series, const std::string& machine_class) const {
-    const auto row = rows_.find({series.benchmark, name_everywhere(series)});
+    const auto row = rows_.find({series.benchmark, machine_independent_key(series)});
     return row != rows_.end() && std::any_of(row->second.said.begin(), row->second.said.end(),
-                                             [&](const OnMachine& m) { return m.machine_class == machine_class; });
+                                             [&](const MachineResult& m) { return m.machine_class == machine_class; });
   }
-  std::vector<OnMachines> rows() {
-    std::vector<OnMachines> out;
+  std::vector<ResultsByMachine> rows() {
+    std::vector<ResultsByMachine> out;
     for (auto& [name, row] : rows_) {
       std::sort(row.said.begin(), row.said.end(),
-                [](const OnMachine& l, const OnMachine& r) { return l.machine_class < r.machine_class; });
+                [](const MachineResult& l, const MachineResult& r) { return l.machine_class < r.machine_class; });
       out.push_back(std::move(row));
     }
     return out;
   }
 
  private:
-  std::map<std::pair<std::string, std::string>, OnMachines> rows_;
+  std::map<std::pair<std::string, std::string>, ResultsByMachine> rows_;
 };
 
 // Returns the newest run of the commit on each kind of machine.
-std::map<std::string, const Session*> newest_runs_by_machine(const std::vector<Session>& sessions, const std::string& commit) {
+std::map<std::string, const Session*> newest_runs_by_machine(const std::vector<Session>& sessions,
+                                                             const std::string& commit) {
   std::map<std::string, const Session*> out;
   for (const Session& s : sessions) {
     const bool is_run = s.kind == SessionKind::run || s.kind == SessionKind::import;
@@ -86,10 +87,10 @@ std::string resolve_measured_commit(const std::vector<Session>& sessions, const 
 
 }  // namespace
 
-Agreement agreement(const OnMachines& row) {
+Agreement agreement(const ResultsByMachine& row) {
   std::optional<Shown> first;
   Agreement found = Agreement::unknown;
-  for (const OnMachine& m : row.said) {
+  for (const MachineResult& m : row.said) {
     const Shown word = m.word == Shown::acknowledged ? Shown::slower : Shown(m.word);
     if (word != Shown::slower && word != Shown::faster && word != Shown::same) continue;
     if (!first) {
@@ -103,15 +104,15 @@ Agreement agreement(const OnMachines& row) {
   return found;
 }
 
-bool are_several(const std::vector<OnMachines>& rows) {
+bool has_several_machines(const std::vector<ResultsByMachine>& rows) {
   std::set<std::string> machines;
-  for (const OnMachines& row : rows) {
-    for (const OnMachine& m : row.said) machines.insert(m.machine_class);
+  for (const ResultsByMachine& row : rows) {
+    for (const MachineResult& m : row.said) machines.insert(m.machine_class);
   }
   return machines.size() > 1;
 }
 
-std::string name_everywhere(const Series& s) {
+std::string machine_independent_key(const Series& s) {
   return s.benchmark + "\n" + std::to_string(s.version) + "\n" + s.metric + "\n" + s.impl + "\n" + s.lane + "\n" +
          s.clock + "\n" + s.mode.text();
 }
@@ -124,8 +125,8 @@ std::optional<TwoCommits> two_commits(const std::vector<Session>& sessions, cons
   return found;
 }
 
-std::vector<OnMachines> on_machines(Store& store, const TwoCommits& commits, const Filter& filter,
-                                    const gate::Tolerance& tolerance) {
+std::vector<ResultsByMachine> compare_on_each_machine(Store& store, const TwoCommits& commits, const Filter& filter,
+                                                      const gate::Tolerance& tolerance) {
   const std::vector<Session> sessions = store.sessions();
   MachineResultTable table;
   // Use each verdict's own machine class, because the shards of a gate may run on different kinds of machines.
@@ -138,7 +139,8 @@ std::vector<OnMachines> on_machines(Store& store, const TwoCommits& commits, con
       table.add(v.series, {v.series.machine_class, shown_as(v), v.change, v.base_median});
     }
   }
-  const auto base_runs = newest_runs_by_machine(sessions, commits.base), head_runs = newest_runs_by_machine(sessions, commits.head);
+  const auto base_runs = newest_runs_by_machine(sessions, commits.base),
+             head_runs = newest_runs_by_machine(sessions, commits.head);
   for (const auto& [machine_class, base] : base_runs) {
     const auto head = head_runs.find(machine_class);
     if (head == head_runs.end()) continue;
@@ -152,9 +154,10 @@ std::vector<OnMachines> on_machines(Store& store, const TwoCommits& commits, con
   return table.rows();
 }
 
-std::optional<std::pair<StoredRun, StoredRun>> runs_on_one(Store& store, const TwoCommits& commits) {
+std::optional<std::pair<StoredRun, StoredRun>> runs_on_same_machine(Store& store, const TwoCommits& commits) {
   const std::vector<Session> sessions = store.sessions();
-  const auto base_runs = newest_runs_by_machine(sessions, commits.base), head_runs = newest_runs_by_machine(sessions, commits.head);
+  const auto base_runs = newest_runs_by_machine(sessions, commits.base),
+             head_runs = newest_runs_by_machine(sessions, commits.head);
   const std::string here = this_machine().machine_class;
   const Session *base = nullptr, *head = nullptr;
   for (const auto& [machine_class, run] : base_runs) {

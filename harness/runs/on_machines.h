@@ -15,27 +15,27 @@
 
 namespace harness {
 
-struct OnMachine {
+struct MachineResult {
   std::string machine_class;
-  Word<Shown> word;  // the verdict
+  Word<Shown> word;                    // the verdict
   std::optional<double> change, base;  // as in a Verdict
 };
 
-struct OnMachines {
-  Series series;  // the series on the first machine
-  std::vector<OnMachine> said;  // one result for each kind of machine
+struct ResultsByMachine {
+  Series series;                    // the series on the first machine
+  std::vector<MachineResult> said;  // one result for each kind of machine
 };
 
 // Whether the machines with a clear verdict agree. It's `unknown` if fewer than two have one.
 enum class Agreement { unknown, agree, differ };
 constexpr std::array<std::string_view, 3> words_of(Agreement) { return {"unknown", "yes", "no"}; }
-Agreement agreement(const OnMachines& row);
+Agreement agreement(const ResultsByMachine& row);
 
 // Returns whether the rows cover more than one kind of machine.
-bool are_several(const std::vector<OnMachines>& rows);
+bool has_several_machines(const std::vector<ResultsByMachine>& rows);
 
 // Returns a key that identifies a benchmark's metric regardless of the machine.
-std::string name_everywhere(const Series& series);
+std::string machine_independent_key(const Series& series);
 
 // Two commits that were compared or measured, by their full hashes.
 struct TwoCommits {
@@ -47,10 +47,12 @@ std::optional<TwoCommits> two_commits(const std::vector<Session>& sessions, cons
 
 // Returns every benchmark that was measured at both commits, with a result for each kind of machine: the verdict of its
 // newest paired comparison of the two commits, or else a comparison of its newest runs of them.
-std::vector<OnMachines> on_machines(Store& store, const TwoCommits& commits, const Filter& filter,
-                                    const gate::Tolerance& tolerance);
+std::vector<ResultsByMachine> compare_on_each_machine(Store& store, const TwoCommits& commits, const Filter& filter,
+                                                      const gate::Tolerance& tolerance);
 
 // Returns the newest runs of both commits on one kind of machine, preferably this one.
-std::optional<std::pair<StoredRun, StoredRun>> runs_on_one(Store& store, const TwoCommits& commits);
+std::optional<std::pair<StoredRun, StoredRun>> runs_on_same_machine(Store& store, const TwoCommits& commits);
 
 }  // namespace harness
+
+#include "compat/names/across_machines.h"

@@ -57,7 +57,8 @@ std::vector<SeriesHistory> merge_by_machine_name(std::vector<SeriesHistory> hist
   std::vector<SeriesHistory> out;
   for (SeriesHistory& h : histories) {
     const std::string machine = name_of(h);
-    const auto [found, is_new] = index_by_key.try_emplace({name_everywhere(h.stored.series), h.reference, machine}, out.size());
+    const auto [found, is_new] =
+        index_by_key.try_emplace({machine_independent_key(h.stored.series), h.reference, machine}, out.size());
     if (is_new) {
       out.push_back(std::move(h));
       continue;
@@ -89,7 +90,7 @@ std::string without_clock_rate(const std::string& machine_class) {
   return machine_class.substr(0, position) + " cpus";
 }
 
-bool are_two_machines(const std::string& a, const std::string& b) {
+bool are_different_machines(const std::string& a, const std::string& b) {
   const std::string one = without_clock_rate(a), other = without_clock_rate(b);
   return !one.empty() && !other.empty() && !one.starts_with(other) &&
          !other.starts_with(one);  // one of them may add its core count
@@ -97,8 +98,8 @@ bool are_two_machines(const std::string& a, const std::string& b) {
 
 std::vector<SeriesHistory> join_machines(std::vector<SeriesHistory> histories) {
   for (SeriesHistory& h : histories) h.parts = {h.stored.id};
-  histories = merge_by_machine_name(std::move(histories),
-                        [](const SeriesHistory& h) { return without_clock_rate(h.stored.series.machine_class); });
+  histories = merge_by_machine_name(
+      std::move(histories), [](const SeriesHistory& h) { return without_clock_rate(h.stored.series.machine_class); });
   return merge_by_machine_name(std::move(histories), [](SeriesHistory& h) {
     const std::string machine = without_clock_rate(h.stored.series.machine_class);
     const std::size_t end = end_of_host(machine);

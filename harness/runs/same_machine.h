@@ -13,7 +13,7 @@ namespace harness {
 std::string without_clock_rate(const std::string& machine_class);
 
 // Returns whether the names refer to different machines. Returns false if either name is empty.
-bool are_two_machines(const std::string& a, const std::string& b);
+bool are_different_machines(const std::string& a, const std::string& b);
 
 // Merges each benchmark's histories that come from the same machine. A host that measured only one commit may be
 // short-lived, so all such hosts with the same number of processors count as one machine.

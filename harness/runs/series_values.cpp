@@ -19,16 +19,16 @@ std::string identity(const Series& s, const std::string& impl) {
 
 }  // namespace
 
-Twins::Twins(const std::vector<StoredSeries>& all) {
+ImplementationIndex::ImplementationIndex(const std::vector<StoredSeries>& all) {
   for (const StoredSeries& s : all) by_identity_.emplace(identity(s.series, s.series.impl), &s);
 }
 
-const StoredSeries* Twins::find(const Series& series, const std::string& impl) const {
+const StoredSeries* ImplementationIndex::find(const Series& series, const std::string& impl) const {
   const auto found = by_identity_.find(identity(series, impl));
   return found == by_identity_.end() ? nullptr : found->second;
 }
 
-SeriesHistory history_of(History& history, const StoredSeries& wanted, const Twins& twins,
+SeriesHistory history_of(History& history, const StoredSeries& wanted, const ImplementationIndex& twins,
                          const std::string& reference) {
   SeriesHistory h{wanted, "", history.points(wanted.id), {}};
   for (const Point& p : h.points) h.values.push_back(stats::median(p.launches));

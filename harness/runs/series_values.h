@@ -12,18 +12,18 @@ namespace harness {
 
 struct SeriesHistory {
   StoredSeries stored;
-  std::string reference;  // the implementation that the values are divided by, or ""
+  std::string reference;       // the implementation that the values are divided by, or ""
   std::vector<Point> points;   // oldest commit first
   std::vector<double> values;  // the median of each point's launches, or its ratio to the reference
   // These are set if histories of one machine were merged (same_machine.h):
   std::vector<std::int64_t> parts = {};  // the ids of the merged series
-  std::size_t hosts = 0;  // the number of unknown machines among them
+  std::size_t hosts = 0;                 // the number of unknown machines among them
 };
 
 // An index that finds, in constant time, the series that differs from a given one only in its implementation.
-class Twins {
+class ImplementationIndex {
  public:
-  explicit Twins(const std::vector<StoredSeries>& all);  // `all` must outlive the index
+  explicit ImplementationIndex(const std::vector<StoredSeries>& all);  // `all` must outlive the index
   // Returns the counterpart of `series` for the implementation `impl`, or null.
   const StoredSeries* find(const Series& series, const std::string& impl) const;
 
@@ -33,7 +33,9 @@ class Twins {
 
 // Returns the history of `wanted`. `reference` is a frozen implementation, such as naive; dividing by it cancels the
 // machine's own drift. It's used if at least 9 in 10 points have it, and points without it are then dropped.
-SeriesHistory history_of(History& history, const StoredSeries& wanted, const Twins& index,
+SeriesHistory history_of(History& history, const StoredSeries& wanted, const ImplementationIndex& index,
                          const std::string& reference);
 
 }  // namespace harness
+
+#include "compat/names/series_values.h"

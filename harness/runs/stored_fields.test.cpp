@@ -72,9 +72,10 @@ std::string dump_fields(const Record& r) {
   const Launch& l = r.launches.at(0);
   const Sample& sample = l.samples.at(0);
   const Verdict& v = r.verdicts.at(0);
-  return dump_fields(s) + dump_fields(s.conclusion) + dump_fields(s.machine) + dump_fields(s.base.value()) + dump_fields(s.head.value()) + dump_fields(l) +
-         l.impl + l.lane + dump_fields(sample.series) + testing::PrintToString(sample.values) +
-         std::to_string(sample.iterations) + dump_fields(v) + dump_fields(v.accepted) + dump_fields(v.series) + dump_fields(r.findings.at(0));
+  return dump_fields(s) + dump_fields(s.conclusion) + dump_fields(s.machine) + dump_fields(s.base.value()) +
+         dump_fields(s.head.value()) + dump_fields(l) + l.impl + l.lane + dump_fields(sample.series) +
+         testing::PrintToString(sample.values) + std::to_string(sample.iterations) + dump_fields(v) +
+         dump_fields(v.accepted) + dump_fields(v.series) + dump_fields(r.findings.at(0));
 }
 
 class StoredFields : public testing::Test {

@@ -52,7 +52,8 @@ std::string next_command_text(const Bisected& result) {
   const Verdict& ends = *result.ends.verdict;
   const std::string& name = ends.series.benchmark;
   const bool is_counted = ends.series.mode == Mode::insn;
-  const std::string good = lasting_name(result.good, result.good_commit), bad = lasting_name(result.bad, result.line.back().id);
+  const std::string good = stable_commit_name(result.good, result.good_commit),
+                    bad = stable_commit_name(result.bad, result.line.back().id);
   const auto bisect = [&](const std::string& from, const std::string& to, std::vector<std::string> options = {}) {
     if (is_counted) options.insert(options.begin(), {"--metric", ends.series.metric});
     return command_line("swarmperf bisect", {name, from, to}, command_line(options));
@@ -74,8 +75,8 @@ std::string next_command_text(const Bisected& result) {
            older;
   }
   if (result.first != result.last)
-    return fmt::format("to read these commits: git log --patch {}..{}\n", short_commit(result.line[result.first].parent),
-                       short_commit(result.line[result.last].id));
+    return fmt::format("to read these commits: git log --patch {}..{}\n",
+                       short_commit(result.line[result.first].parent), short_commit(result.line[result.last].id));
   if (!is_native || is_counted) return "";
   return fmt::format("to find the functions that changed: {}\n",
                      command_line("swarmperf profile", {name}, command_line({"--base", good, "--head", bad})));
@@ -85,9 +86,9 @@ std::string outcome_text(const Bisected& result) {
   const Verdict& ends = *result.ends.verdict;
   if (!ends_differ(result.ends)) {
     return fmt::format("{}  {} compared with {}: {}, {}, tolerance {:.3g} %\n",
-                       result.ends.why.empty() ? "NOTHING TO FIND" : "NO VERDICT", visible(result.bad), visible(result.good),
-                       result.ends.why.empty() ? ends.verdict.text() : visible(result.ends.why), change_of(ends),
-                       100 * ends.tolerance);
+                       result.ends.why.empty() ? "NOTHING TO FIND" : "NO VERDICT", visible(result.bad),
+                       visible(result.good), result.ends.why.empty() ? ends.verdict.text() : visible(result.ends.why),
+                       change_of(ends), 100 * ends.tolerance);
   }
   const LineCommit& last = result.line[result.last];
   const Verdict& v = result.against_parent && result.against_parent->verdict ? *result.against_parent->verdict : ends;
@@ -104,8 +105,8 @@ std::string outcome_text(const Bisected& result) {
         short_commit(last.id), visible(last.subject), v.verdict, v.change ? ", " + change_of(v) : "");
   } else {
     out = fmt::format("NARROWED  the change is in one of {} commits, {}..{}; together they are {} {}\n",
-                      result.last - result.first + 1, short_commit(result.line[result.first].parent), short_commit(last.id), v.verdict,
-                      change_of(v));
+                      result.last - result.first + 1, short_commit(result.line[result.first].parent),
+                      short_commit(last.id), v.verdict, change_of(v));
   }
   if (result.first == result.last && !last.merged.empty()) {
     out += fmt::format("       this is a merge; to search inside it: {} $(git merge-base {} {}) {}\n",
@@ -158,7 +159,8 @@ std::string as_json(const Bisected& result) {
   if (ends_differ(result.ends)) {
     for (std::size_t i = result.first; i <= result.last; ++i) out["range"].push_back(json_of(result.line[i]));
   }
-  out["against_parent"] = result.against_parent ? json_of(*result.against_parent, result.line[result.last]) : json(nullptr);
+  out["against_parent"] =
+      result.against_parent ? json_of(*result.against_parent, result.line[result.last]) : json(nullptr);
   out["found"] = result.exit == Exit::ok ? json_of(result.line[result.last]) : json(nullptr);
   out["exit"] = int(result.exit);
   return json_text(out);

@@ -18,9 +18,9 @@ namespace {
 
 using namespace harness;
 
-bool has_finite_change(const OnMachine& m) { return m.change && std::isfinite(*m.change); }
+bool has_finite_change(const MachineResult& m) { return m.change && std::isfinite(*m.change); }
 
-std::string cell(const OnMachine& m, const Series& series) {
+std::string cell(const MachineResult& m, const Series& series) {
   const Direction direction = m.word == Shown::slower || m.word == Shown::failed ? Direction::worse
                               : m.word == Shown::faster                          ? Direction::better
                                                                                  : Direction::none;
@@ -35,11 +35,11 @@ std::string short_name(std::size_t number) {
 
 }  // namespace
 
-std::string machines_as_text(std::span<const OnMachines> rows) {
+std::string machines_as_text(std::span<const ResultsByMachine> rows) {
   std::set<std::string> machines;
   std::map<std::string, std::set<std::string>> metrics;  // by benchmark
-  for (const OnMachines& row : rows) {
-    for (const OnMachine& m : row.said) machines.insert(m.machine_class);
+  for (const ResultsByMachine& row : rows) {
+    for (const MachineResult& m : row.said) machines.insert(m.machine_class);
     metrics[row.series.benchmark].insert(row.series.metric);
   }
   std::string out = "On each kind of machine:\n";
@@ -52,7 +52,7 @@ std::string machines_as_text(std::span<const OnMachines> rows) {
   const bool are_compared = machines.size() > 1;
   if (are_compared) columns.push_back({"they agree"});
   std::vector<std::vector<std::string>> cells;
-  for (const OnMachines& row : rows) {
+  for (const ResultsByMachine& row : rows) {
     const Series& s = row.series;
     std::string title = name_with_metric(s);
     if (s.primary && metrics[s.benchmark].size() > 1) title += " [" + s.metric + "]";
@@ -60,7 +60,7 @@ std::string machines_as_text(std::span<const OnMachines> rows) {
     std::vector<std::string>& line = cells.emplace_back(std::vector<std::string>{title, s.lane});
     for (const std::string& machine : machines) {
       const auto result = std::find_if(row.said.begin(), row.said.end(),
-                                     [&](const OnMachine& m) { return m.machine_class == machine; });
+                                       [&](const MachineResult& m) { return m.machine_class == machine; });
       line.push_back(result == row.said.end() ? "" : cell(*result, s));
     }
     if (are_compared) line.push_back(text_of(agreement(row)));
@@ -68,27 +68,28 @@ std::string machines_as_text(std::span<const OnMachines> rows) {
   return out + "\n" + table(columns, cells);
 }
 
-nlohmann::json machines_as_json(std::span<const OnMachines> rows) {
+nlohmann::json machines_as_json(std::span<const ResultsByMachine> rows) {
   nlohmann::json out = nlohmann::json::array();
-  for (const OnMachines& row : rows) {
+  for (const ResultsByMachine& row : rows) {
     const Series& s = row.series;
     nlohmann::json results = nlohmann::json::array();
-    for (const OnMachine& m : row.said) {
-      const std::optional<double> ratio = has_finite_change(m) ? ratio_of_rate(*m.change, s, m.base.value_or(0)) : std::nullopt;
+    for (const MachineResult& m : row.said) {
+      const std::optional<double> ratio =
+          has_finite_change(m) ? ratio_of_rate(*m.change, s, m.base.value_or(0)) : std::nullopt;
       results.push_back({{"machine_class", m.machine_class},
-                      {"verdict", text_of(Shown(m.word))},
-                      {"change", !has_finite_change(m) ? nlohmann::json(nullptr)
-                                 : ratio      ? nlohmann::json(*ratio - 1)
-                                              : nlohmann::json(change_value(*m.change, s))}});
+                         {"verdict", text_of(Shown(m.word))},
+                         {"change", !has_finite_change(m) ? nlohmann::json(nullptr)
+                                    : ratio               ? nlohmann::json(*ratio - 1)
+                                                          : nlohmann::json(change_value(*m.change, s))}});
     }
     const Agreement consensus = agreement(row);
-    out.push_back(
-        {{"benchmark", s.benchmark},
-         {"impl", s.impl},
-         {"lane", s.lane},
-         {"metric", s.metric},
-         {"agree", consensus == Agreement::unknown ? nlohmann::json(nullptr) : nlohmann::json(consensus == Agreement::agree)},
-         {"machines", results}});
+    out.push_back({{"benchmark", s.benchmark},
+                   {"impl", s.impl},
+                   {"lane", s.lane},
+                   {"metric", s.metric},
+                   {"agree", consensus == Agreement::unknown ? nlohmann::json(nullptr)
+                                                             : nlohmann::json(consensus == Agreement::agree)},
+                   {"machines", results}});
   }
   return out;
 }

@@ -10,8 +10,8 @@
 namespace screens {
 
 // The machines have long names, so they're listed in a legend above the table.
-std::string machines_as_text(std::span<const harness::OnMachines> rows);
+std::string machines_as_text(std::span<const harness::ResultsByMachine> rows);
 // Returns an array with one object per row.
-nlohmann::json machines_as_json(std::span<const harness::OnMachines> rows);
+nlohmann::json machines_as_json(std::span<const harness::ResultsByMachine> rows);
 
 }  // namespace screens

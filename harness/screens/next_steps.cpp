@@ -20,21 +20,23 @@ constexpr std::size_t max_listed_names = 5;  // more benchmarks in one command a
 std::vector<const Verdict*> confirmed_slowdowns(const std::vector<Verdict>& verdicts) {
   std::vector<const Verdict*> slowdowns;
   for (const Verdict& v : verdicts) {
-    if (shown_as(v) == Shown::slower && v.confirmed.value_or(false) && v.series.impl == own_impl) slowdowns.push_back(&v);
+    if (shown_as(v) == Shown::slower && v.confirmed.value_or(false) && v.series.impl == own_impl)
+      slowdowns.push_back(&v);
   }
   return slowdowns;
 }
 
 // Suggests `profile` and `bisect`. Both need refs, so that the versions can be built again.
-void add_search_steps(const Compared& compared, const Verdict& worst, bool for_pull_request, std::vector<NextStep>& steps) {
+void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bool for_pull_request,
+                      std::vector<NextStep>& steps) {
   const Build &base = compared.base, &head = compared.head;
   const bool is_one_build = base.key == head.key;  // two of its benchmarks were compared
   // A base that includes files from head isn't a commit that another command could build.
   if (!are_refs(compared) || base.dirty || is_one_build) return;
-  const std::string &name = worst.series.benchmark, from = lasting_name(base.label, base.commit);
+  const std::string &name = worst.series.benchmark, from = stable_commit_name(base.label, base.commit);
   // CI builds a pull request as a merge commit that nobody else has. The author has the change in the work tree.
   const bool is_merged_here = for_pull_request && head.label == "HEAD" && std::getenv("CI") != nullptr;
-  const std::string to = head.dirty || is_merged_here ? "" : lasting_name(head.label, head.commit);
+  const std::string to = head.dirty || is_merged_here ? "" : stable_commit_name(head.label, head.commit);
   const bool is_counted = worst.series.mode == Mode::insn;
   if (worst.series.lane.starts_with("native") && !is_counted) {
     std::vector<std::string> options = {"--base", from};
@@ -77,7 +79,7 @@ std::size_t commits_judged(const Session& session) {
   return details.is_object() ? details.value(nlohmann::json::json_pointer("/judged/commits"), std::size_t{0}) : 0;
 }
 
-bool are_refs(const Compared& compared) {
+bool are_refs(const ComparisonResult& compared) {
   return !compared.base.commit.empty() && !compared.base.key.starts_with("in-place");
 }
 
@@ -93,16 +95,18 @@ std::optional<double> limit_to_accept(const Verdict& v) {
   return std::isfinite(limit) && limit > 0 ? std::optional(std::ceil(100 * limit) / 100) : std::nullopt;
 }
 
-std::vector<NextStep> next_steps(const Compared& compared, const std::vector<Verdict>& worst_first, bool for_pull_request) {
+std::vector<NextStep> next_steps(const ComparisonResult& compared, const std::vector<Verdict>& worst_first,
+                                 bool for_pull_request) {
   std::vector<NextStep> steps;
   const std::vector<const Verdict*> against_base = confirmed_slowdowns(worst_first);
-  const auto worst = std::find_if(against_base.begin(), against_base.end(), [](const Verdict* v) { return v->change.has_value(); });
+  const auto worst =
+      std::find_if(against_base.begin(), against_base.end(), [](const Verdict* v) { return v->change.has_value(); });
   if (worst != against_base.end()) add_search_steps(compared, **worst, for_pull_request, steps);
   // Results of a session whose self-check failed shouldn't be accepted.
   const bool is_trusted = compared.session.conclusion.self_check != SelfCheck::failed;
   if (compared.session.kind != SessionKind::gate || !is_trusted) return steps;
   std::vector<const Verdict*> all = against_base;
-  for (const Compared& since : compared.since_release) {
+  for (const ComparisonResult& since : compared.since_release) {
     for (const Verdict* v : confirmed_slowdowns(since.verdicts)) all.push_back(v);
   }
   if (!all.empty()) steps.push_back(accept_step(all));

@@ -52,7 +52,7 @@ double time_of(const Launch& launch, const std::string& metric) {
   return found == launch.samples.end() ? 0 : found->values.at(0);
 }
 
-Row row_of(const Profiled& screen, const std::string& function, const std::string& metric) {
+Row row_of(const ProfileResult& screen, const std::string& function, const std::string& metric) {
   Row row;
   row.function = function;
   for (const Launch& launch : screen.launches) {
@@ -68,7 +68,7 @@ struct Table {
   std::size_t left_out = 0;  // functions with too little to be told apart
 };
 
-Table table_of(const Profiled& screen) {
+Table table_of(const ProfileResult& screen) {
   std::set<std::string> metrics;
   for (const Launch& launch : screen.launches) {
     for (const Sample& s : launch.samples) {
@@ -119,7 +119,7 @@ std::vector<std::string> cells(const Row& row, const Row& all) {
 }
 
 // Where to look first: what the benchmark reaches and the change touched.
-std::string changes(const Profiled& s) {
+std::string changes(const ProfileResult& s) {
   if (s.runs_unchanged_code) return "changed  nothing that it runs\n";
   if (!s.doubt.empty()) return fmt::format("changed  not known: {}\n", s.doubt);
   if (s.changed_functions.empty()) return "";
@@ -130,7 +130,7 @@ std::string changes(const Profiled& s) {
                      others == 0 ? "" : fmt::format(" and {} more", others));
 }
 
-std::string heading(const Profiled& s) {
+std::string heading(const ProfileResult& s) {
   std::string out = fmt::format("{}  {}\n", s.benchmark, s.lane);
   const auto named = [](const char* side, const Build& b) { return fmt::format("{:<6} {}\n", side, build_text(b)); };
   if (s.session.base) out += named("base", *s.session.base);
@@ -164,7 +164,7 @@ json numbers(const Row& row, const Row& all) {
 
 }  // namespace
 
-std::string as_text(const Profiled& s) {
+std::string as_text(const ProfileResult& s) {
   const Table found = table_of(s);
   std::vector<std::vector<std::string>> rows;
   for (const Row& row : found.rows) rows.push_back(cells(row, found.all));
@@ -184,13 +184,13 @@ std::string as_text(const Profiled& s) {
     out += fmt::format("{} below {:.0f} % left out\n", number_of(found.left_out, "function"), 100 * least_share);
   for (const Finding& f : s.findings) out += fmt::format("{}  {}\n", f.code, visible(f.text));
   // The answer stands alone at the end, where the terminal stands still.
-  if (const std::string answer = profile_answer(s, utf8_locale()); !answer.empty())
+  if (const std::string answer = profile_summary(s, utf8_locale()); !answer.empty())
     out += "\n" + visible(answer) + "\n";
   return out + fmt::format("stored session #{}: {}, {}\n", s.session.id, number_of(s.launches.size(), "process"),
                            number_of(s.samples, "sample"));
 }
 
-std::string as_json(const Profiled& s) {
+std::string as_json(const ProfileResult& s) {
   const Table found = table_of(s);
   json out = json_head(s.session.machine);
   out["session"] = {{"id", s.session.id}, {"uuid", s.session.uuid}, {"seed", s.session.seed}};
@@ -201,7 +201,7 @@ std::string as_json(const Profiled& s) {
   for (const Row& row : found.rows) out["results"].push_back(numbers(row, found.all));
   out["all"] = numbers(found.all, found.all);
   out["left_out"] = found.left_out;
-  out["answer"] = profile_answer(s, true);
+  out["answer"] = profile_summary(s, true);
   out["changed_functions"] = s.changed_functions;
   out["findings"] = json_of(s.findings);
   return json_text(out);

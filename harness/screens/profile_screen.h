@@ -7,7 +7,7 @@
 
 namespace screens {
 
-std::string as_text(const harness::Profiled& result);
-std::string as_json(const harness::Profiled& result);
+std::string as_text(const harness::ProfileResult& result);
+std::string as_json(const harness::ProfileResult& result);
 
 }  // namespace screens

@@ -36,10 +36,10 @@ std::string more_text(std::size_t count, std::size_t shown) {
   return count > shown ? fmt::format("    and {} more\n", count - shown) : "";
 }
 
-std::string failures_text(const std::vector<Failed>& failures, const ScreenLimits& limits) {
+std::string failures_text(const std::vector<BenchmarkFailure>& failures, const ScreenLimits& limits) {
   std::string out;
   for (std::size_t i = 0; i < std::min(limits.rows, failures.size()); ++i) {
-    const Failed& f = failures[i];
+    const BenchmarkFailure& f = failures[i];
     out += fmt::format("{}  {}  {}: {}\n", verdict_word(f.skipped ? Shown::skipped : Shown::failed), f.suite_name,
                        f.lane, f.why);
   }
@@ -116,9 +116,9 @@ std::string ab_hint_text(const RunContext& context) {
 }
 
 // Returns a text such as "stored session #4: 212 benchmarks, 3 to 6 processes each, 1 failed".
-std::string session_text(const Ran& result, const ScreenLimits& limits) {
-  const auto failed =
-      std::count_if(result.failures.begin(), result.failures.end(), [](const Failed& f) { return !f.skipped; });
+std::string session_text(const RunResult& result, const ScreenLimits& limits) {
+  const auto failed = std::count_if(result.failures.begin(), result.failures.end(),
+                                    [](const BenchmarkFailure& f) { return !f.skipped; });
   std::set<std::string> benchmarks;
   std::set<std::size_t> processes;
   bool has_intervals = true;  // only the project's own code counts
@@ -131,22 +131,22 @@ std::string session_text(const Ran& result, const ScreenLimits& limits) {
   std::string process_count;
   if (!processes.empty()) {
     process_count = ", " + (processes.size() == 1 ? "" : fmt::format("{} to ", *processes.begin())) +
-           number_of(*processes.rbegin(), "process") + " each";
+                    number_of(*processes.rbegin(), "process") + " each";
   }
   std::string out =
-      fmt::format("stored session #{}: {}{}{}\n", result.session.id, number_of(benchmarks.size(), "benchmark"), process_count,
-                  failed == 0 ? "" : fmt::format(", {} failed", failed));
+      fmt::format("stored session #{}: {}{}{}\n", result.session.id, number_of(benchmarks.size(), "benchmark"),
+                  process_count, failed == 0 ? "" : fmt::format(", {} failed", failed));
   if (!has_intervals) out += "too few processes for a 95 % interval; raise --launches\n";
   if (!limits.has_values) out += "See every value: swarmperf report\n";
   return out;
 }
 
-std::string text_of(const Ran& result, const RunContext& context, const ScreenLimits& limits) {
+std::string text_of(const RunResult& result, const RunContext& context, const ScreenLimits& limits) {
   std::string out;
   if (limits.has_values && !result.summaries.empty()) out = summary_table(result.summaries) + "\n";
   out += failures_text(result.failures, limits) + findings_text(result.findings, limits);
   out += missed_text(context, limits) + changes_text(context, limits);
-  const std::optional<budget::Reached> reached = context.card ? budget::reached(*context.card) : std::nullopt;
+  const std::optional<budget::TargetTally> reached = context.card ? budget::reached(*context.card) : std::nullopt;
   if (reached) out += reached->text() + coloured(reached->rest(), Direction::worse) + "\n";
   if (context.earlier) {
     const bool is_slower = !rows_with(VerdictKind::slower, *context.earlier).empty();
@@ -180,7 +180,7 @@ RunContext context_of(const Session& run, Store& store, const std::string& proje
   return context;
 }
 
-std::string run_text(const Ran& result, const RunContext& context, bool all) {
+std::string run_text(const RunResult& result, const RunContext& context, bool all) {
   if (all) return text_of(result, context, {std::string::npos, true});
   std::string text;
   for (const bool has_values : {true, false}) {

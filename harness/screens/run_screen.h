@@ -14,7 +14,7 @@ namespace screens {
 
 // The targets and the earlier run that a run is compared with.
 struct RunContext {
-  std::optional<harness::Scorecard> card;  // set if the project has targets
+  std::optional<harness::Scorecard> card;        // set if the project has targets
   std::optional<harness::ComparedRuns> earlier;  // this machine's latest earlier run that shares a benchmark
 };
 
@@ -23,7 +23,7 @@ RunContext context_of(const harness::Session& run, harness::Store& store, const 
 
 // Returns at most 20 lines, if names have a usual length. Values that don't fit are left to the report, unless `all` is
 // set.
-std::string run_text(const harness::Ran& result, const RunContext& context, bool all);
+std::string run_text(const harness::RunResult& result, const RunContext& context, bool all);
 
 // Returns {"targets", "earlier"}. Each is null if it doesn't exist.
 nlohmann::json json_of(const RunContext& context);

@@ -20,7 +20,7 @@ using ::testing::Not;
 // Provides a store for synthetic runs, in which each benchmark takes a given number of seconds.
 class RunScreen : public ::testing::Test {
  protected:
-  Ran run(const std::map<std::string, double>& benchmarks, int processes = 6) {
+  RunResult run(const std::map<std::string, double>& benchmarks, int processes = 6) {
     ++number_;
     Session session{.uuid = fmt::format("{:08x}", number_),
                     .kind = SessionKind::run,
@@ -52,7 +52,7 @@ class RunScreen : public ::testing::Test {
     store_->end(session.id, SessionState::done);
     return {session, summarise(launches), {}, {}};
   }
-  std::string shown(const Ran& result, bool all = false) {
+  std::string shown(const RunResult& result, bool all = false) {
     return run_text(result, context_of(result.session, *store_, folder_.path), all);
   }
 
@@ -93,7 +93,7 @@ TEST_F(RunScreen, FitsIn20LinesWithManyBenchmarks) {
         i, i < 20 ? 0.5 : 500);
   write_file(folder_.path + "/baselines/targets.toml", targets);
   run(many_benchmarks(1e-6));
-  const Ran result = run(many_benchmarks(2e-6));
+  const RunResult result = run(many_benchmarks(2e-6));
   const std::string text = shown(result);
   EXPECT_LT(lines(text), 20) << text;
   EXPECT_THAT(text, HasSubstr("10 of 30 targets are reached, 20 must-haves are not\n"));

@@ -39,9 +39,9 @@ Verdict failed_gate(const std::string& why) {
 }
 
 // Returns the failures that aren't verdicts against base: slowdowns since the last release, and blocking findings.
-std::vector<Verdict> other_gate_failures(const Compared& result) {
+std::vector<Verdict> other_gate_failures(const ComparisonResult& result) {
   std::vector<Verdict> failures;
-  for (const Compared& since : result.since_release) {
+  for (const ComparisonResult& since : result.since_release) {
     for (Verdict v : since.verdicts) {
       if (v.verdict != VerdictKind::slower) continue;
       v.series.lane += " since " + since.base.label;
@@ -79,7 +79,7 @@ void ScreenFiles::put_verdicts(std::vector<Verdict> verdicts) const {
   if (!sarif.empty()) write_for_option("--sarif", sarif, export_format("sarif").write({record}));
 }
 
-void ScreenFiles::write(const Compared& result) const {
+void ScreenFiles::write(const ComparisonResult& result) const {
   const GatePage page = as_page(result);
   write_for_option("--markdown", markdown, harness::markdown(page, comment_limit_bytes));
   write_for_option("--annotations", annotations, harness::annotations(page));

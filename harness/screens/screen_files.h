@@ -15,7 +15,7 @@ struct ScreenFiles {
 
   // Before anything is measured. Throws Error(usage) for a file that cannot be written.
   void prepare() const;
-  void write(const harness::Compared& compared) const;
+  void write(const harness::ComparisonResult& compared) const;
   void write(const harness::Error& error) const;
 
  private:

@@ -42,7 +42,7 @@ Shown word_of(gate::Call call) {
 
 bool is_self_check(const Launch& launch) { return !launch.benchmarks.empty() && is_control(launch.benchmarks[0]); }
 
-std::vector<SoFar> so_far(std::span<const Launch> launches, double tolerance) {
+std::vector<InterimResult> interim_results(std::span<const Launch> launches, double tolerance) {
   std::map<std::tuple<std::string, std::string, std::string>, Rounds> by_series;
   for (const Launch& launch : launches) {
     if (!is_usable_launch(launch)) continue;
@@ -54,7 +54,7 @@ std::vector<SoFar> so_far(std::span<const Launch> launches, double tolerance) {
       (launch.side == Side::base ? rounds.base : rounds.head)[launch.round] = stats::median(sample.values);
     }
   }
-  std::vector<SoFar> rows;
+  std::vector<InterimResult> rows;
   for (const auto& [key, rounds] : by_series) {
     gate::Contrast contrast{rounds.series, {}, {}};
     for (const auto& [round, base] : rounds.base) {
@@ -65,23 +65,23 @@ std::vector<SoFar> so_far(std::span<const Launch> launches, double tolerance) {
     }
     if (contrast.base.empty()) continue;
     const gate::Judged judged = gate::judge(contrast, tolerance, false);
-    SoFar row{gate::verdict_of(contrast, judged, tolerance), judged.judgement.call == gate::Call::open};
+    InterimResult row{gate::verdict_of(contrast, judged, tolerance), judged.judgement.call == gate::Call::open};
     row.seen.verdict = text_of(word_of(judged.judgement.call));
     rows.push_back(std::move(row));
   }
-  std::stable_sort(rows.begin(), rows.end(), [](const SoFar& a, const SoFar& b) {
+  std::stable_sort(rows.begin(), rows.end(), [](const InterimResult& a, const InterimResult& b) {
     return a.seen.change.value_or(0) > b.seen.change.value_or(0);
   });
   return rows;
 }
 
-std::string so_far_table(const std::vector<SoFar>& rows) {
+std::string interim_table(const std::vector<InterimResult>& rows) {
   std::vector<std::vector<std::string>> cells;
-  for (const SoFar& row : rows) {
+  for (const InterimResult& row : rows) {
     const Verdict& v = row.seen;
     const auto direction = v.verdict == VerdictKind::slower   ? Direction::worse
-                     : v.verdict == VerdictKind::faster ? Direction::better
-                                                        : Direction::none;
+                           : v.verdict == VerdictKind::faster ? Direction::better
+                                                              : Direction::none;
     const auto value = [&](const std::optional<double>& x) {
       return x ? with_unit(*x, shown_unit(v.series)) : std::string("-");
     };

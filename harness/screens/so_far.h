@@ -11,18 +11,20 @@
 
 namespace screens {
 
-struct SoFar {
+struct InterimResult {
   harness::Verdict seen;  // has the verdict of the first interim analysis that decides; "unsure" until then
-  bool is_open = true;  // more pairs will be measured
+  bool is_open = true;    // more pairs will be measured
 };
 
 // Returns whether the launch belongs to a session's self-check.
 bool is_self_check(const harness::Launch& launch);
 
 // Evaluates the launches of base and head, except for self-checks. The largest change comes first.
-std::vector<SoFar> so_far(std::span<const harness::Launch> launches, double tolerance);
+std::vector<InterimResult> interim_results(std::span<const harness::Launch> launches, double tolerance);
 
 // Formats a heading and one line per result.
-std::string so_far_table(const std::vector<SoFar>& rows);
+std::string interim_table(const std::vector<InterimResult>& rows);
 
 }  // namespace screens
+
+#include "compat/names/interim_results.h"

@@ -102,13 +102,13 @@ const char* conclusion(const std::vector<Exit>& exits) {
 
 // Formats the line that people read first. It's printed at the end, where the terminal stops scrolling. `ab` only
 // answers a question, so it neither passes nor fails.
-std::string answer_text(const Compared& result) {
+std::string answer_text(const ComparisonResult& result) {
   const Conclusion ended = conclusion_of(result);
   const bool is_worse = result.exits.front() == Exit::regression || result.exits.front() == Exit::benchmark;
   if (result.session.kind != SessionKind::gate)
     return coloured(ended.headline, is_worse ? Direction::worse : Direction::none) + "\n";
   std::vector<Verdict> since_release;
-  for (const Compared& since : result.since_release)
+  for (const ComparisonResult& since : result.since_release)
     since_release.insert(since_release.end(), since.verdicts.begin(), since.verdicts.end());
   const std::string word = result.exits.front() == Exit::benchmark ? "FAIL" : conclusion(result.exits);
   return coloured(fmt::format("{}  {}", word, reason(ended.result, result.verdicts, since_release)),
@@ -117,7 +117,7 @@ std::string answer_text(const Compared& result) {
 }
 
 // Returns a text such as "1 slower, 3 same; tolerance 5 %; session #12; exit 1".
-std::string totals_text(const Compared& result) {
+std::string totals_text(const ComparisonResult& result) {
   std::string text = gate::counts(result.verdicts) + tolerance_text(result.verdicts);
   // Results that were measured elsewhere have no session.
   if (result.session.id != 0) text += fmt::format("; session #{}", result.session.id);
@@ -163,10 +163,10 @@ std::string unchanged_names(const std::vector<Verdict>& verdicts) {
 }
 
 // The notes on coverage are shown right below the answer instead.
-std::vector<Finding> other_findings(const Compared& result) {
+std::vector<Finding> other_findings(const ComparisonResult& result) {
   std::vector<Finding> findings = result.findings;
   for (const Finding& note : result.coverage_notes) std::erase(findings, note);
-  return told_once(findings);
+  return merge_similar_findings(findings);
 }
 
 // Dozens of measured benchmarks that show no change, or nothing yet, would bury the others, so they share a line. Those
@@ -219,7 +219,7 @@ std::string hints_for_unsure(const std::vector<Verdict>& verdicts) {
 
 }  // namespace
 
-std::vector<Finding> told_once(const std::vector<Finding>& findings) {
+std::vector<Finding> merge_similar_findings(const std::vector<Finding>& findings) {
   constexpr std::size_t max_ungrouped = 3;
   const auto key_of = [](const Finding& f) {
     std::string key = f.code;
@@ -244,9 +244,9 @@ std::vector<Finding> told_once(const std::vector<Finding>& findings) {
   return merged;
 }
 
-std::vector<Exit> exits_of(const Compared& result) { return command_exits(result); }
+std::vector<Exit> exits_of(const ComparisonResult& result) { return command_exits(result); }
 
-std::string as_text(const Compared& result) {
+std::string as_text(const ComparisonResult& result) {
   std::string out = side_text("base", build_text(result.base)) +
                     side_text("head", build_text(result.head) + commits_text(result.session)) + "\n";
   const std::vector<Verdict> verdicts = worst_first(result.verdicts);
@@ -292,12 +292,13 @@ std::string as_text(const Compared& result) {
       std::any_of(verdicts.begin(), verdicts.end(), [](const Verdict& v) { return v.verdict == VerdictKind::added; });
   if (has_new && are_refs(result)) out += "to run new benchmarks on the old version, too: --head-files FOLDER\n";
   // Results that were recorded elsewhere can't be measured longer.
-  const bool has_no_verdict = std::find(result.exits.begin(), result.exits.end(), Exit::no_verdict) != result.exits.end();
+  const bool has_no_verdict =
+      std::find(result.exits.begin(), result.exits.end(), Exit::no_verdict) != result.exits.end();
   if (has_no_verdict && result.session.id != 0) out += hints_for_unsure(verdicts);
   return out;
 }
 
-nlohmann::json json_of(const Compared& result) {
+nlohmann::json json_of(const ComparisonResult& result) {
   nlohmann::json out = json_head(result.session.machine);
   out["session"] = {{"id", result.session.id},
                     {"uuid", result.session.uuid},
@@ -326,9 +327,9 @@ nlohmann::json json_of(const Compared& result) {
   return out;
 }
 
-std::string as_json(const Compared& result) { return json_text(json_of(result)); }
+std::string as_json(const ComparisonResult& result) { return json_text(json_of(result)); }
 
-GatePage as_page(const Compared& result) {
+GatePage as_page(const ComparisonResult& result) {
   GatePage page;
   page.verdicts = worst_first(result.verdicts);
   page.findings = other_findings(result);
@@ -340,7 +341,7 @@ GatePage as_page(const Compared& result) {
   for (const NextStep& step : next_steps(result, page.verdicts, true)) page.next.push_back({step.title, step.command});
   const bool can_accept = result.session.conclusion.self_check != SelfCheck::failed;  // as in next_steps()
   if (!page.next.empty())
-    page.next_title = !can_accept               ? page.next.back().first
+    page.next_title = !can_accept            ? page.next.back().first
                       : page.next.size() > 2 ? "Find the commit, or accept the slowdown"
                                              : "Accept the slowdown";
   page.summary =

@@ -12,14 +12,16 @@
 namespace screens {
 
 // Returns the command's exit codes, worst first. For `ab`, a slower or unsure benchmark isn't a failure.
-std::vector<harness::Exit> exits_of(const harness::Compared& compared);
+std::vector<harness::Exit> exits_of(const harness::ComparisonResult& compared);
 
 // Merges findings about many benchmarks that differ only in their numbers: keeps the first, and adds their count.
-std::vector<harness::Finding> told_once(const std::vector<harness::Finding>& findings);
+std::vector<harness::Finding> merge_similar_findings(const std::vector<harness::Finding>& findings);
 
-std::string as_text(const harness::Compared& compared);
-nlohmann::json json_of(const harness::Compared& compared);
-std::string as_json(const harness::Compared& compared);
-harness::GatePage as_page(const harness::Compared& compared);
+std::string as_text(const harness::ComparisonResult& compared);
+nlohmann::json json_of(const harness::ComparisonResult& compared);
+std::string as_json(const harness::ComparisonResult& compared);
+harness::GatePage as_page(const harness::ComparisonResult& compared);
 
 }  // namespace screens
+
+#include "compat/names/verdict_screen.h"

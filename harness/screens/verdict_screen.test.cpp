@@ -19,15 +19,15 @@ using namespace harness;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-Compared passed_gate() {
-  Compared compared;
+ComparisonResult passed_gate() {
+  ComparisonResult compared;
   compared.session.kind = SessionKind::gate;
   compared.exits = {Exit::ok};
   return compared;
 }
 
 std::string text_with(VerdictKind verdict, const std::string& note, int benchmarks) {
-  Compared compared = passed_gate();
+  ComparisonResult compared = passed_gate();
   for (int i = 0; i < benchmarks; ++i) {
     Verdict& v = compared.verdicts.emplace_back();
     v.series.benchmark = fmt::format("BM_Wide/{:02}", i);
@@ -49,7 +49,7 @@ TEST(VerdictScreen, GroupsRowsWithTheSameReason) {
 
 TEST(VerdictScreen, FoldsDozensOfUnremarkableRows) {
   for (const int count : {5, 40}) {
-    Compared compared = passed_gate();
+    ComparisonResult compared = passed_gate();
     compared.session.id = 1;
     const auto add = [&](const std::string& name, VerdictKind verdict, double lo, double hi) -> Verdict& {
       Verdict& v = compared.verdicts.emplace_back();
@@ -79,7 +79,7 @@ TEST(VerdictScreen, FoldsDozensOfUnremarkableRows) {
 }
 
 TEST(VerdictScreen, NamesAFewOfManyThatRunUnchangedCode) {
-  Compared compared = passed_gate();
+  ComparisonResult compared = passed_gate();
   for (int i = 0; i < 40; ++i) {
     Verdict& v = compared.verdicts.emplace_back();
     v.series.benchmark = fmt::format("b{:02}", i);
@@ -98,7 +98,7 @@ TEST(VerdictScreen, NamesAFewOfManyThatRunUnchangedCode) {
 }
 
 TEST(VerdictScreen, MergesNotesThatApplyToManyBenchmarks) {
-  Compared compared = passed_gate();
+  ComparisonResult compared = passed_gate();
   for (std::size_t i = 0; i < 9; ++i) {
     const std::string name = fmt::format("b{}", i), why = fmt::format("the host took {} % of the core's time", 20 + i);
     compared.findings.push_back(notices::disturbed(name, i, 8, why, 2));
@@ -115,7 +115,7 @@ TEST(VerdictScreen, MergesNotesThatApplyToManyBenchmarks) {
 }
 
 TEST(VerdictScreen, HasOneEntryForFailuresThatDifferOnlyInNamesAndNumbers) {
-  Compared compared = passed_gate();
+  ComparisonResult compared = passed_gate();
   compared.exits = {Exit::benchmark, Exit::incomparable};
   for (int i = 0; i < 43; ++i) {
     Verdict& v = compared.verdicts.emplace_back();
@@ -134,7 +134,7 @@ TEST(VerdictScreen, HasOneEntryForFailuresThatDifferOnlyInNamesAndNumbers) {
 
 TEST(VerdictScreen, FoldsSameRowsAndKeepsTheOthersWholeInALog) {
   if (!is_output_a_log() || std::getenv("COLUMNS") != nullptr) GTEST_SKIP() << "the output has a width";
-  Compared compared = passed_gate();
+  ComparisonResult compared = passed_gate();
   const std::string long_name(70, 'x');
   for (int i = 0; i < 7; ++i) {
     Verdict& v = compared.verdicts.emplace_back();

@@ -16,13 +16,13 @@ namespace screens {
 
 using namespace harness;
 
-std::string versions_as_text(std::span<const Compared> compared, const std::vector<std::string>& names) {
+std::string versions_as_text(std::span<const ComparisonResult> compared, const std::vector<std::string>& names) {
   VersionsTable table(names);
   std::set<std::string> printed_lines;
   std::string findings, sessions;
   for (std::size_t i = 0; i < compared.size(); ++i) {
     for (const Verdict& v : compared[i].verdicts) table.add(i, v.series, v.base_median, shown_as(v), v.change);
-    for (const Finding& f : told_once(compared[i].findings)) {
+    for (const Finding& f : merge_similar_findings(compared[i].findings)) {
       const std::string line = finding_line(f);
       if (printed_lines.insert(line).second) findings += visible(names[i]) + ": " + line;
     }
@@ -32,7 +32,7 @@ std::string versions_as_text(std::span<const Compared> compared, const std::vect
                      visible(compared[0].base.label), table.text(), findings, compared.size(), sessions);
 }
 
-std::string versions_as_json(std::span<const Compared> compared, const std::vector<std::string>& names) {
+std::string versions_as_json(std::span<const ComparisonResult> compared, const std::vector<std::string>& names) {
   nlohmann::json out = json_head(compared[0].session.machine);
   out["base"] = {{"label", compared[0].base.label}, {"commit", compared[0].base.commit}};
   out["versions"] = nlohmann::json::array();
@@ -45,9 +45,9 @@ std::string versions_as_json(std::span<const Compared> compared, const std::vect
   return json_text(out);
 }
 
-Exit exit_of_versions(std::span<const Compared> compared) {
+Exit exit_of_versions(std::span<const ComparisonResult> compared) {
   for (const Exit exit : {Exit::benchmark, Exit::regression, Exit::incomparable, Exit::no_verdict}) {
-    const auto has_this_exit = [exit](const Compared& version) { return exits_of(version).front() == exit; };
+    const auto has_this_exit = [exit](const ComparisonResult& version) { return exits_of(version).front() == exit; };
     if (std::any_of(compared.begin(), compared.end(), has_this_exit)) return exit;
   }
   return Exit::ok;

@@ -47,12 +47,11 @@ double spread_of_alignments(const PairedTask& task, bool is_head) {
 
 }  // namespace
 
-std::optional<Finding> alignment_note(const Subject& state, const std::vector<std::string>& changed_functions) {
+std::optional<Finding> alignment_note(const BenchmarkState& state, const std::vector<std::string>& changed_functions) {
   const Task& task = state.measured.task;
   // Go's layout numbers are unrelated to alignment.
   if (task.base_arm->suite.kind == SuiteKind::go) return std::nullopt;
-  const PairedTask& pairs =
-      state.fresh.pairs.size() > state.measured.pairs.size() ? state.fresh : state.measured;
+  const PairedTask& pairs = state.fresh.pairs.size() > state.measured.pairs.size() ? state.fresh : state.measured;
   const double spread = std::max(spread_of_alignments(pairs, false), spread_of_alignments(pairs, true));
   if (spread == 0) return std::nullopt;
   const std::string function =

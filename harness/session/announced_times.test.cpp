@@ -15,12 +15,12 @@ class AnnouncedTimes : public Sessions {
   // From the plan on, each remaining time that's shown has to be right within a factor of two, give or take `spare_s`.
   void expect_right_times(const Request& request = {}, double spare_s = 0.01) {
     struct Announced : Listener {
-      explicit Announced(const Scripted& launcher) : clock(launcher) {}
+      explicit Announced(const ScriptedLauncher& launcher) : clock(launcher) {}
       void say(const std::string& line) override { is_planned = is_planned || line.starts_with("plan"); }
       void show(double, double left_s, const std::string&) override {
         if (is_planned) all.emplace_back(clock.now(), left_s);
       }
-      const Scripted& clock;
+      const ScriptedLauncher& clock;
       bool is_planned = false;
       std::vector<std::pair<Deadline, double>> all;
     } announced(launcher_);
@@ -60,8 +60,8 @@ TEST_F(AnnouncedTimes, IncludeTheConfirmation) {
 TEST_F(AnnouncedTimes, EndWithTheTimeLimit) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   Request request;
-  request.measuring.time_limit_s = 100 * Scripted::pair_s;
-  expect_right_times(request, 7 * Scripted::pair_s);  // it ends as soon as the rest would decide nothing
+  request.measuring.time_limit_s = 100 * ScriptedLauncher::pair_s;
+  expect_right_times(request, 7 * ScriptedLauncher::pair_s);  // it ends as soon as the rest would decide nothing
 }
 
 TEST_F(AnnouncedTimes, AreLeftOutWhileInstructionsAreCountedBeforeAnythingElse) {
@@ -76,7 +76,7 @@ TEST_F(AnnouncedTimes, AreLeftOutWhileInstructionsAreCountedBeforeAnythingElse) 
     std::vector<double> left_s;
   } listener;
   Tools tools{*store_, launcher_, listener};
-  Sides sides = sides_of("suite", "");
+  VersionPair sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::time, Metric::instructions};
   harness::compare({}, sides, tools);
   for (Version* version : {&sides.base, &sides.head}) version->suites[0].kind = SuiteKind::command;

@@ -36,7 +36,7 @@ std::pair<std::string, std::string> split_commit_range(const std::string& range)
 }
 
 std::string backfill_key(const BackfillRequest& r) {
-  const Measuring& m = r.measuring;
+  const MeasurementOptions& m = r.measuring;
   return nlohmann::json{{"filter", m.filter.patterns()}, {"lanes", m.lanes}, {"metrics", r.metrics}}.dump();
 }
 
@@ -46,7 +46,7 @@ struct PreparedCommit {
   Checkout checkout = {};
   Version side = {};
   std::vector<std::unique_ptr<Arm>> arms = {};
-  std::vector<Unlisted> unlisted = {};  // suites that couldn't be listed
+  std::vector<UnlistedSuite> unlisted = {};  // suites that couldn't be listed
   std::vector<Task> tasks = {};
   std::map<std::pair<const Arm*, std::string>, std::string> code = {};  // by arm and name in its suite
   std::unique_ptr<OpenSession> session = nullptr;
@@ -80,7 +80,7 @@ class Backfill {
     say_(fmt::format("backfill  {}: {}, {} already measured, {} to build and measure", request_.range,
                      number_of(commits_.size(), "commit"), result_.known, chosen.size()));
     if (chosen.empty()) return result_;
-    doubt_by_build_here(request_.measuring, "", tools_);
+    warn_if_filter_matches_nothing(request_.measuring, "", tools_);
     build_all(chosen);
     if (!ready_.empty()) measure();
     const auto is_measured = [](const BackfilledCommit& c) { return c.session != 0; };
@@ -104,10 +104,11 @@ class Backfill {
     }
     // Targets and reports use the latest measurement, which shouldn't be a commit from the middle of the range. A
     // resumed session keeps its position.
-    const bool has_new_session = std::any_of(ready_.begin(), ready_.end(),
-                                        [&](const PreparedCommit& ready) { return !stored_.left_of(ready.side.build); });
+    const bool has_new_session = std::any_of(
+        ready_.begin(), ready_.end(), [&](const PreparedCommit& ready) { return !stored_.left_of(ready.side.build); });
     if (has_new_session && chosen.back() != newest) build(newest);
-    std::sort(ready_.begin(), ready_.end(), [](const PreparedCommit& a, const PreparedCommit& b) { return a.position < b.position; });
+    std::sort(ready_.begin(), ready_.end(),
+              [](const PreparedCommit& a, const PreparedCommit& b) { return a.position < b.position; });
     std::vector<PreparedCommit> isolated;
     for (PreparedCommit& ready : ready_) {
       if (isolate_files(ready)) isolated.push_back(std::move(ready));
@@ -125,13 +126,13 @@ class Backfill {
   bool isolate_files(PreparedCommit& ready) {
     try {
       const BuiltCommit commit{&ready.side, &ready.checkout};
-      keep_to_own_files({&commit, 1}, repository_, selection_, request_.measuring, tools_.launcher, tools_.listener);
+      ensure_isolation({&commit, 1}, repository_, selection_, request_.measuring, tools_.launcher, tools_.listener);
       list(ready);
       return true;
     } catch (const Error& error) {
-      if (!is_of_the_commit(error)) throw;
-      say_(fmt::format("skipped  {} {}: {}", short_commit(commits_[ready.position].id), commits_[ready.position].subject,
-                       error.what()));
+      if (!is_commit_specific(error)) throw;
+      say_(fmt::format("skipped  {} {}: {}", short_commit(commits_[ready.position].id),
+                       commits_[ready.position].subject, error.what()));
       leave_out(ready.position, error, error.what());
       return false;
     }
@@ -159,9 +160,9 @@ class Backfill {
       ready_.push_back(std::move(ready));
     } catch (const Error& error) {
       // A problem with one commit only skips that commit. Any other error ends the backfill.
-      if (!is_of_the_commit(error)) throw;
+      if (!is_commit_specific(error)) throw;
       const bool lacks_benchmark = !ready.arms.empty() && !any_matches(ready.arms, selection_.filter);
-      const std::string why = lacks_benchmark ? "the commit has no such benchmark" : why_not(error);
+      const std::string why = lacks_benchmark ? "the commit has no such benchmark" : commit_failure_reason(error);
       say_(fmt::format("skipped  {} {}: {}", short_commit(commits_[position].id), commits_[position].subject, why));
       leave_out(position, error, why);
     }
@@ -181,7 +182,7 @@ class Backfill {
       record_code_identities(ready);
     }
     const Deadline start = tools_.launcher.now();
-    std::vector<Failed> failures;
+    std::vector<BenchmarkFailure> failures;
     if (is_timed_) {
       std::vector<TimedTask> tasks;
       for (const PreparedCommit& ready : ready_) {
@@ -201,7 +202,7 @@ class Backfill {
       const double left_s = (limit_s_ - seconds_since(tools_.launcher, start)) / double(ready_.size() - i);
       std::string why = is_counted_ ? count(ready_[i], limit_s_ > 0 ? std::max(1.0, left_s) : 0) : "";
       const auto failed = std::find_if(failures.begin(), failures.end(),
-                                       [&](const Failed& f) { return f.session == ready_[i].session->id(); });
+                                       [&](const BenchmarkFailure& f) { return f.session == ready_[i].session->id(); });
       if (failed != failures.end()) why = failed->benchmark + ": " + failed->why;
       const std::vector<Finding> left_out = findings_of(ready_[i].unlisted, "");
       for (const Finding& f : left_out) tools_.store.add(ready_[i].session->id(), f);
@@ -231,8 +232,8 @@ class Backfill {
   std::string count(const PreparedCommit& ready, double limit_s) {
     const std::int64_t session = ready.session->id();
     try {
-      const CountedAlone counted = count_alone({tools_, session, effort_, random_, limit_s}, ready.side.suites,
-                                               request_.measuring.lanes, selection_);
+      const SoloCountResults counted = count_alone({tools_, session, effort_, random_, limit_s}, ready.side.suites,
+                                                   request_.measuring.lanes, selection_);
       for (const Finding& f : counted.findings) tools_.store.add(session, f);
       if (!is_timed_) {
         for (const auto& [task, launch] : counted.failed) tools_.store.add(session, std::span(&launch, 1));
@@ -251,7 +252,8 @@ class Backfill {
     if (summaries.empty() && !why.empty()) return leave_out(ready.position, Error(Exit::benchmark, why), why);
     ready.session->done();
     const std::string note = summaries.empty() ? "not measured itself: it runs the same code as other commits" : why;
-    result_.commits.push_back({ready.position, commits_[ready.position], ready.session->id(), note, std::move(summaries)});
+    result_.commits.push_back(
+        {ready.position, commits_[ready.position], ready.session->id(), note, std::move(summaries)});
   }
 
   const BackfillRequest& request_;
@@ -263,7 +265,7 @@ class Backfill {
   const std::uint64_t seed_;
   Random random_;
   const Effort effort_;
-  double limit_s_;  // 0: no limit
+  double limit_s_;         // 0: no limit
   double building_s_ = 0;  // total so far, excluding waits for other builds
   Selection selection_;
   std::optional<Config> current_config_;  // for commits without a bench.toml

@@ -16,7 +16,7 @@
 namespace harness {
 
 struct BackfillRequest {
-  Measuring measuring = {};
+  MeasurementOptions measuring = {};
   std::string range;       // v1.2..HEAD
   std::size_t points = 0;  // of the range that are to have a run; 0: all
   std::int64_t launches = 0;

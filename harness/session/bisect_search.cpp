@@ -50,7 +50,9 @@ class DeduplicatingListener final : public Listener {
 class BisectSearch {
  public:
   BisectSearch(const BisectRequest& request, Tools& tools)
-      : request_(request), listener_without_repeats_(tools.listener), tools_{tools.store, tools.launcher, listener_without_repeats_} {}
+      : request_(request),
+        listener_without_repeats_(tools.listener),
+        tools_{tools.store, tools.launcher, listener_without_repeats_} {}
 
   Bisected run() {
     result_.machine = this_machine();
@@ -60,7 +62,7 @@ class BisectSearch {
     result_.good_commit = repository.resolve(request_.good).commit;
     result_.line = line_between(repository.root(), result_.good_commit, repository.resolve(request_.bad).commit);
     gate::Bisection search(result_.line.size());
-    doubt_by_build_here(request_.measuring, request_.benchmark, tools_);
+    warn_if_filter_matches_nothing(request_.measuring, request_.benchmark, tools_);
     const std::size_t between = search.looks_left();
     tools_.listener.say(fmt::format(
         "bisect  {} to {}: {}{}", request_.good, request_.bad, number_of(result_.line.size(), "commit"),
@@ -138,7 +140,7 @@ class BisectSearch {
     step.position = position;
     bool is_built = false;
     try {
-      Sides sides = sides_of(paired, tools_);
+      VersionPair sides = prepare_versions(paired, tools_);
       is_built = true;
       const auto [base_arms, head_arms] =
           arms_for(request_.benchmark, tools_, sides.base.suites, sides.head.suites, request_.measuring.lanes);
@@ -159,9 +161,9 @@ class BisectSearch {
       if (step.why.empty()) cached_verdicts_.push_back({base_code, head_code, step.session, *step.verdict});
     } catch (const Error& error) {
       // A problem with a commit between the ends only skips that commit. Any other error ends the search.
-      if (!is_of_the_commit(error) || position + 1 == result_.line.size() || base != request_.good) throw;
+      if (!is_commit_specific(error) || position + 1 == result_.line.size() || base != request_.good) throw;
       const bool is_uncounted = is_built && !is_time() && error.exit == Exit::usage;
-      step.why = is_uncounted ? "it cannot be counted there" : why_not(error);
+      step.why = is_uncounted ? "it cannot be counted there" : commit_failure_reason(error);
     }
     return step;
   }
@@ -188,8 +190,8 @@ class BisectSearch {
     return {lanes.begin(), lanes.end()};
   }
 
-  bool reuse_stored_answer(BisectStep& step, const Request& paired, const Sides& sides,
-                   const std::vector<std::unique_ptr<Arm>>& arms) {
+  bool reuse_stored_answer(BisectStep& step, const Request& paired, const VersionPair& sides,
+                           const std::vector<std::unique_ptr<Arm>>& arms) {
     auto answer = stored_answer(tools_.store, paired, sides, request_.benchmark, lanes_of(arms));
     if (!answer) return false;
     tools_.listener.say(fmt::format("resume  {} against {} was already measured in session #{}", paired.head.text,
@@ -200,8 +202,8 @@ class BisectSearch {
     return true;
   }
 
-  void measure(BisectStep& step, const Request& paired, const Sides& sides) {
-    const Compared comparison = harness::compare(paired, sides, tools_);
+  void measure(BisectStep& step, const Request& paired, const VersionPair& sides) {
+    const ComparisonResult comparison = harness::compare(paired, sides, tools_);
     step.session = comparison.session.id;
     step.verdict = comparison.verdicts[0];
     if (!changed(*step.verdict) && step.verdict->verdict != VerdictKind::same) {

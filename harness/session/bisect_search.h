@@ -13,7 +13,7 @@
 namespace harness {
 
 struct BisectRequest {
-  Measuring measuring = {};  // without a filter
+  MeasurementOptions measuring = {};  // without a filter
   std::string benchmark = {}, good = {}, bad = "HEAD";
   std::optional<double> tolerance = {};  // of the two ends; else the policy's
   Metric metric = Metric::time;

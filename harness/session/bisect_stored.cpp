@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-bool compares_same_builds(const Session& s, const Sides& sides, const std::string& fingerprint) {
+bool compares_same_builds(const Session& s, const VersionPair& sides, const std::string& fingerprint) {
   return s.kind == SessionKind::ab && s.base && s.head && s.base->key == sides.base.build.key &&
          s.head->key == sides.head.build.key && s.machine.fingerprint == fingerprint;
 }
@@ -32,13 +32,14 @@ bool answers_request(const Verdict& v, const Policy& policy, Metric metric) {
 
 }  // namespace
 
-std::optional<StoredAnswer> stored_answer(Store& store, const Request& request, const Sides& sides,
+std::optional<StoredAnswer> stored_answer(Store& store, const Request& request, const VersionPair& sides,
                                           const std::string& benchmark, const std::vector<std::string>& lanes) {
   const std::string fingerprint = this_machine().fingerprint;
   const Policy policy = in_force(sides.policy, request);
   const std::vector<Session> all = store.sessions();
   for (auto s = all.rbegin(); s != all.rend(); ++s) {
-    if (s->state != SessionState::done || !compares_same_builds(*s, sides, fingerprint) || !is_checked(s->conclusion)) continue;
+    if (s->state != SessionState::done || !compares_same_builds(*s, sides, fingerprint) || !is_checked(s->conclusion))
+      continue;
     for (Verdict& v : store.verdicts(s->id)) {
       const bool is_in_lanes = std::find(lanes.begin(), lanes.end(), v.series.lane) != lanes.end();
       if (is_in_lanes && v.series.benchmark == benchmark && answers_request(v, policy, request.metrics.at(0)))
@@ -48,11 +49,12 @@ std::optional<StoredAnswer> stored_answer(Store& store, const Request& request, 
   return std::nullopt;
 }
 
-bool is_unfinished(Store& store, const Sides& sides) {
+bool is_unfinished(Store& store, const VersionPair& sides) {
   const std::string fingerprint = this_machine().fingerprint;
   const std::vector<Session> all = store.sessions();
-  return std::any_of(all.begin(), all.end(),
-                     [&](const Session& s) { return s.state != SessionState::done && compares_same_builds(s, sides, fingerprint); });
+  return std::any_of(all.begin(), all.end(), [&](const Session& s) {
+    return s.state != SessionState::done && compares_same_builds(s, sides, fingerprint);
+  });
 }
 
 }  // namespace harness

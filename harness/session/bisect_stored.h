@@ -19,10 +19,10 @@ struct StoredAnswer {
 
 // The newest verdict of a finished ab of these two builds, on this machine, whose controls came out as they must:
 // slower, faster or same, of `benchmark` and `metric` in one of `lanes`, by the tolerance that is in force now.
-std::optional<StoredAnswer> stored_answer(Store& store, const Request& asked, const Sides& sides,
+std::optional<StoredAnswer> stored_answer(Store& store, const Request& asked, const VersionPair& sides,
                                           const std::string& benchmark, const std::vector<std::string>& lanes);
 
 // Whether an ab of the two builds was begun on this machine and did not come to its end.
-bool is_unfinished(Store& store, const Sides& sides);
+bool is_unfinished(Store& store, const VersionPair& sides);
 
 }  // namespace harness

@@ -18,13 +18,12 @@ Launch launch(double time_s, double items) {
 }
 
 TEST(SessionWithChangedWork, ScalesTimesToTheOldAmount) {
-  Subject state;
+  BenchmarkState state;
   for (int i = 0; i < 8; ++i) state.measured.pairs.push_back({launch(1e-6, 10), launch(1.9e-6, 20)});
   const gate::Contrast contrast = contrast_of(state.measured);
   EXPECT_NEAR(contrast.head[0] / contrast.base[0], 0.95, 1e-9);
   EXPECT_NEAR(contrast.compared[0][1] / contrast.compared[0][0], 0.95, 1e-9);
-  EXPECT_THAT(evidence_of(state).remark,
-              testing::HasSubstr("each operation now handles 20 items instead of 10 items"));
+  EXPECT_THAT(evidence_of(state).remark, testing::HasSubstr("each operation now handles 20 items instead of 10 items"));
 }
 
 }  // namespace

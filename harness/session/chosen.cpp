@@ -48,7 +48,8 @@ std::vector<Finding> rename_findings(const std::vector<gate::Evidence>& unmatche
   std::vector<Finding> findings;
   std::string all;
   for (std::size_t i = 0; i < renames.size(); ++i) {
-    if (renames.size() <= most_separate) findings.push_back(notices::may_be_renamed("", renames[i].from, renames[i].to));
+    if (renames.size() <= most_separate)
+      findings.push_back(notices::may_be_renamed("", renames[i].from, renames[i].to));
     if (i < most_named) all += fmt::format("{}{} is now {}", i == 0 ? "" : ", ", renames[i].from, renames[i].to);
   }
   if (renames.size() <= most_separate) return findings;
@@ -58,12 +59,14 @@ std::vector<Finding> rename_findings(const std::vector<gate::Evidence>& unmatche
 
 }  // namespace
 
-Chosen choose(const Request& request, const Sides& sides, const Policy& policy, Launcher& launcher) {
-  std::vector<Unlisted> not_in_base, not_in_head;
-  Chosen benchmarks{selection_of(request, sides)};
+SelectedBenchmarks select_benchmarks(const Request& request, const VersionPair& sides, const Policy& policy,
+                                     Launcher& launcher) {
+  std::vector<UnlistedSuite> not_in_base, not_in_head;
+  SelectedBenchmarks benchmarks{selection_of(request, sides)};
   benchmarks.base_arms = arms_of(launcher, sides.base.suites, request.measuring.lanes, &not_in_base);
   benchmarks.head_arms = arms_of(launcher, sides.head.suites, request.measuring.lanes, &not_in_head);
-  benchmarks.matched = match_listed(benchmarks.base_arms, not_in_base, benchmarks.head_arms, not_in_head, benchmarks.selection);
+  benchmarks.matched =
+      match_listed(benchmarks.base_arms, not_in_base, benchmarks.head_arms, not_in_head, benchmarks.selection);
   const std::vector<Task>& tasks = benchmarks.matched.tasks;
   if (request.pairing) override_pairing(benchmarks.matched.tasks, *request.pairing);
 
@@ -74,13 +77,14 @@ Chosen choose(const Request& request, const Sides& sides, const Policy& policy, 
     add({notices::layouts_differ("", sides.unlike_layouts)});
   add(sides.findings);
   add(benchmarks.matched.findings);
-  if (not_in_head.empty()) add(unrun(sides.added_benchmarks, benchmarks.head_arms));
-  add(competitors(benchmarks.base_arms));
-  add(competitors(benchmarks.head_arms));
-  add(doubled(tasks));
+  if (not_in_head.empty()) add(find_unregistered_benchmarks(sides.added_benchmarks, benchmarks.head_arms));
+  add(competitor_findings(benchmarks.base_arms));
+  add(competitor_findings(benchmarks.head_arms));
+  add(duplicate_name_findings(tasks));
   if (measures_memory(policy.metrics) && std::ranges::none_of(tasks, is_program)) {
     const Finding finding = notices::no_program_to_weigh("");
-    const bool is_only_metric = std::ranges::all_of(policy.metrics, [](Metric metric) { return metric == Metric::memory; });
+    const bool is_only_metric =
+        std::ranges::all_of(policy.metrics, [](Metric metric) { return metric == Metric::memory; });
     if (is_only_metric) throw Error(Exit::usage, finding.text, Setting::metrics);
     add({finding});
   }

@@ -9,15 +9,16 @@
 
 namespace harness {
 
-struct Chosen {
+struct SelectedBenchmarks {
   Selection selection;
   std::vector<std::unique_ptr<Arm>> base_arms = {}, head_arms = {};
-  Matched matched = {};  // points into these arms
+  MatchedBenchmarks matched = {};      // points into these arms
   std::vector<Finding> findings = {};  // about both sides, and about the matching
 };
 
 // Lists the benchmarks of both sides, and selects those that the request asks for. `policy` is the effective one.
 // Throws Error(usage) if none matches, if one doesn't support the requested pairing, or if there is nothing to measure.
-Chosen choose(const Request& request, const Sides& sides, const Policy& policy, Launcher& launcher);
+SelectedBenchmarks select_benchmarks(const Request& request, const VersionPair& sides, const Policy& policy,
+                                     Launcher& launcher);
 
 }  // namespace harness

@@ -9,16 +9,18 @@
 
 namespace harness {
 
-struct Compared {
+struct ComparisonResult {
   Session session;
   Build base, head;
   std::vector<Verdict> verdicts;
   std::vector<Finding> findings;
   std::vector<Finding> doubts;  // the findings that make the session untrustworthy, or leave it without a verdict
   std::vector<Exit> exits;      // exit codes of a gate, worst first
-  std::vector<Compared> since_release = {};     // head compared with the last release, if requested
-  std::vector<ChangedFile> changed_files = {};  // if two commits were compared; not stored
-  std::vector<Finding> coverage_notes = {};  // the findings about what the verdict doesn't cover
+  std::vector<ComparisonResult> since_release = {};  // head compared with the last release, if requested
+  std::vector<ChangedFile> changed_files = {};       // if two commits were compared; not stored
+  std::vector<Finding> coverage_notes = {};          // the findings about what the verdict doesn't cover
 };
 
 }  // namespace harness
+
+#include "compat/names/comparison_result.h"

@@ -38,8 +38,8 @@ namespace {
 constexpr double busy_share = 0.25;
 
 // Returns the JSON details that every session of the comparison stores.
-std::string details_of(const Request& request, const Sides& sides, const Policy& policy, const Within& options,
-                       int core) {
+std::string details_of(const Request& request, const VersionPair& sides, const Policy& policy,
+                       const ComparisonOptions& options, int core) {
   nlohmann::json details = {{"tolerance", policy.tolerance},
                             {"layout", sides.layout},
                             {"budget_s", policy.budget_s.value_or(TimeLimit::default_s)},
@@ -58,8 +58,9 @@ std::string details_of(const Request& request, const Sides& sides, const Policy&
 }
 
 // Records in the store why the comparison failed.
-void record_comparison_error(const Error& error, const NewSession& wanted, std::unique_ptr<OpenSession> session, Store& store) {
-  if (!session) return keep_failure(store, wanted, error);
+void record_comparison_error(const Error& error, const NewSession& wanted, std::unique_ptr<OpenSession> session,
+                             Store& store) {
+  if (!session) return store_failed_gate(store, wanted, error);
   const std::int64_t id = session->id();
   session.reset();
   try {
@@ -70,7 +71,8 @@ void record_comparison_error(const Error& error, const NewSession& wanted, std::
 }
 
 // Stores the code identities of both builds, and drops the benchmarks that can't reach any change.
-std::vector<Finding> skip_unaffected_benchmarks(const Comparing& context, std::vector<Task>& tasks, Untouched& untouched) {
+std::vector<Finding> skip_unaffected_benchmarks(const ComparisonContext& context, std::vector<Task>& tasks,
+                                                ImpactAnalysis& untouched) {
   const Version &base_side = context.sides.base, &head_side = context.sides.head;
   const bool are_refs = context.request.base.kind == Source::Kind::ref;
   BuildCode base = are_refs ? BuildCode(base_side) : code_in_place(base_side);
@@ -91,7 +93,7 @@ std::size_t cores_for(std::span<const Task> tasks) {
 }
 
 // Links the first layouts of what will be measured. A program whose copies behave differently is measured as built.
-std::vector<Finding> check_layouts(std::span<const Task> tasks, Chosen& benchmarks) {
+std::vector<Finding> check_layouts(std::span<const Task> tasks, SelectedBenchmarks& benchmarks) {
   std::vector<Finding> findings;
   for (const auto* arms : {&benchmarks.base_arms, &benchmarks.head_arms}) {
     for (const std::unique_ptr<Arm>& arm : *arms) {
@@ -109,14 +111,15 @@ std::vector<Finding> check_layouts(std::span<const Task> tasks, Chosen& benchmar
 // Everything that the verdicts of a comparison are based on.
 struct ComparisonEvidence {
   std::vector<gate::Evidence> evidence = {};
-  Told diagnostics = {};
+  Diagnostics diagnostics = {};
   SelfCheck self_check = SelfCheck::none;
   double others_share = 0;
   std::vector<ChangedFile> changed_files = {};
   std::vector<Finding> coverage_notes = {};
 };
 
-ComparisonEvidence measure(const Comparing& context, const Shard& shard, bool counts, Chosen benchmarks, const PairRule* rule) {
+ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard, bool counts,
+                           SelectedBenchmarks benchmarks, const StoppingRule* rule) {
   const auto& [request, sides, policy, tools, random, wanted, session] = context;
   const bool timed = measures_time(policy.metrics), compares_memory = measures_memory(policy.metrics);
   std::vector<Task> tasks = std::move(benchmarks.matched.tasks);
@@ -125,15 +128,16 @@ ComparisonEvidence measure(const Comparing& context, const Shard& shard, bool co
     std::ranges::move(more, std::back_inserter(collected.evidence));
   };
   collected.diagnostics.add(benchmarks.findings);
-  Untouched untouched(policy.tolerance);
+  ImpactAnalysis untouched(policy.tolerance);
   const std::vector<Task> selected = tasks;
   if (request.pair.empty()) collected.diagnostics.add(skip_unaffected_benchmarks(context, tasks, untouched));
   // If time isn't a metric, only whole programs need pairs, for their peak memory.
-  if (rule == nullptr && !timed) std::erase_if(tasks, [&](const Task& task) { return !compares_memory || !is_program(task); });
+  if (rule == nullptr && !timed)
+    std::erase_if(tasks, [&](const Task& task) { return !compares_memory || !is_program(task); });
   // Shards are assigned before anything runs: a benchmark may run other functions on another machine, and all machines
   // have to reach the same assignment.
   if (shard.of > 1) {
-    for (const Task& task : leave_to_others(tasks, shard, tools.store, sides.head.build))
+    for (const Task& task : remove_other_shards(tasks, shard, tools.store, sides.head.build))
       collected.evidence.push_back(unmeasured(task, {VerdictKind::missing, "the part that has it did not report"}));
   }
   const std::size_t most_cores = request.measuring.cores.value_or(std::numeric_limits<std::size_t>::max());
@@ -145,7 +149,8 @@ ComparisonEvidence measure(const Comparing& context, const Shard& shard, bool co
     collected.changed_files = account_for_changes(sides.base, sides.head, selected, tasks);
     // A benchmark that is new, or that a filter leaves out, may well run the other functions.
     const bool has_all = collected.evidence.empty() && request.measuring.filter.patterns().empty();
-    if (timed && has_all && !selected.empty()) collected.coverage_notes = unrun_functions(sides.edited, untouched, tasks);
+    if (timed && has_all && !selected.empty())
+      collected.coverage_notes = find_uncovered_functions(sides.edited, untouched, tasks);
     collected.diagnostics.add(collected.coverage_notes);
   }
   // If no benchmark runs changed code, there's no need to wait for other measurements.
@@ -156,20 +161,20 @@ ComparisonEvidence measure(const Comparing& context, const Shard& shard, bool co
 
   collected.diagnostics.add(check_layouts(tasks, benchmarks));  // like the builds, this comes before the time limit
   const TimeLimit limit(budget_s, tools.launcher);
-  Counted counted;
+  CountResults counted;
   if (counts) {
     const Effort effort;
     const double limit_s = (timed ? counting_share : 1) * budget_s.value_or(0);
     counted = count_both({tools, session.id(), effort, random, limit_s, !tasks.empty()}, policy, sides,
                          request.measuring.lanes, benchmarks.selection);
   }
-  Measured paired;
+  PairedResults paired;
   if (rule != nullptr) {
     paired = compare_by_rule(std::move(tasks), context, *rule, limit);
   } else if (timed && !tasks.empty()) {  // without tasks, there's no need for a self-check
     paired = compare_times(std::move(tasks), context, limit);
   } else if (compares_memory) {
-    paired = launch_programs(std::move(tasks), context, limit);
+    paired = measure_peak_memory(std::move(tasks), context, limit);
   }
   collected.self_check = paired.self_check;
   collected.others_share = paired.others_share;
@@ -177,16 +182,17 @@ ComparisonEvidence measure(const Comparing& context, const Shard& shard, bool co
   collected.diagnostics.add(counted.findings);
 
   add(std::move(paired.uncalibrated));
-  for (const Subject& state : paired.states) {
+  for (const BenchmarkState& state : paired.states) {
     // If only memory is requested, it's judged below, unless the benchmark has no pairs.
     const bool has_pairs = state.measured.failure.empty() && !state.measured.pairs.empty();
     if (state.is_control || (!timed && has_pairs)) continue;
     collected.evidence.push_back(evidence_of(state));
     collected.evidence.back().changed_functions =
         sides.edited.likeliest_first(untouched.changed_functions(state.measured.task));
-    collected.diagnostics.add(take_second_look(collected.evidence.back(), state.measured.task, state.measured.pairs, sides, policy,
-                                    tools.launcher));
-    if (const auto note = alignment_note(state, collected.evidence.back().changed_functions)) collected.diagnostics.add(*note);
+    collected.diagnostics.add(check_suspicious_speedup(collected.evidence.back(), state.measured.task,
+                                                       state.measured.pairs, sides, policy, tools.launcher));
+    if (const auto note = alignment_note(state, collected.evidence.back().changed_functions))
+      collected.diagnostics.add(*note);
   }
   if (compares_memory) add(judge_memory(paired.states, policy));
   add(untouched.evidence());
@@ -210,11 +216,12 @@ void find_declarations(std::vector<Verdict>& verdicts, const Build& head, const 
 }
 
 // Applies the policy, and derives the overall result. A shard is only judged later, together with the others.
-Compared judge(const Comparing& context, bool is_shard, ComparisonEvidence collected) {
+ComparisonResult judge(const ComparisonContext& context, bool is_shard, ComparisonEvidence collected) {
   const Policy& policy = context.policy;
   Store& store = context.tools.store;
   const std::int64_t session = context.session.id();
-  const bool is_gate = context.request.kind == SessionKind::gate, is_trustworthy = collected.self_check != SelfCheck::failed;
+  const bool is_gate = context.request.kind == SessionKind::gate,
+             is_trustworthy = collected.self_check != SelfCheck::failed;
   std::vector<Verdict> verdicts;
   for (const gate::Evidence& evidence : collected.evidence) verdicts.push_back(gate::decide(evidence, policy, today()));
   if (!is_shard) gate::fail_if_nothing_was_measured(verdicts);
@@ -234,7 +241,7 @@ Compared judge(const Comparing& context, bool is_shard, ComparisonEvidence colle
   std::vector<Finding> fresh = collected.diagnostics.findings;
   std::erase_if(fresh, [&](const Finding& f) { return std::ranges::find(known, f) != known.end(); });
   store.add(session, fresh);
-  if (is_gate && is_trustworthy) turn_regressions(store, context.session.record(), verdicts);
+  if (is_gate && is_trustworthy) update_regressions(store, context.session.record(), verdicts);
   std::vector<Exit> exits = gate::exits(verdicts, policy.strict, is_trustworthy);
   Session record = context.session.record();
   record.conclusion.self_check = collected.self_check;
@@ -250,7 +257,8 @@ Compared judge(const Comparing& context, bool is_shard, ComparisonEvidence colle
 }
 
 // Uses the gate's rule if `rule` is null.
-Compared compare(const Request& request, const Sides& sides, Tools& tools, const Within& options, const PairRule* rule) {
+ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools,
+                         const ComparisonOptions& options, const StoppingRule* rule) {
   const Policy policy = in_force(sides.policy, request);
   const Shard& shard = options.shard;
   NewSession wanted{request.kind, options.parent, sides.base.build, sides.head.build,
@@ -259,13 +267,14 @@ Compared compare(const Request& request, const Sides& sides, Tools& tools, const
   std::unique_ptr<OpenSession> session;
   try {
     const bool counts = counts_something(tools.launcher, policy.metrics);
-    Chosen benchmarks = choose(request, sides, policy, tools.launcher);
+    SelectedBenchmarks benchmarks = select_benchmarks(request, sides, policy, tools.launcher);
     wanted.details = details_of(request, sides, policy, options, tools.launcher.core());
     session = request.resume ? std::make_unique<OpenSession>(
                                    tools.store, reopen_newest(tools.store, request.kind, *wanted.base, *wanted.head))
                              : std::make_unique<OpenSession>(tools.store, wanted);
-    const Comparing context{request, sides, policy, tools, random, wanted, *session};
-    Compared result = judge(context, shard.of > 1, measure(context, shard, counts, std::move(benchmarks), rule));
+    const ComparisonContext context{request, sides, policy, tools, random, wanted, *session};
+    ComparisonResult result =
+        judge(context, shard.of > 1, measure(context, shard, counts, std::move(benchmarks), rule));
     const std::size_t stored = result.findings.size();
     if (options.then) options.then(result);
     tools.store.add(session->id(), std::span<const Finding>(result.findings).subspan(stored));
@@ -285,11 +294,12 @@ Compared compare(const Request& request, const Sides& sides, Tools& tools, const
 
 }  // namespace
 
-Compared compare(const Request& request, const Sides& sides, Tools& tools, const Within& options) {
+ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools,
+                         const ComparisonOptions& options) {
   return compare(request, sides, tools, options, nullptr);
 }
 
-Compared compare(const Request& request, const Sides& sides, Tools& tools, const PairRule& rule) {
+ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools, const StoppingRule& rule) {
   return compare(request, sides, tools, {}, &rule);
 }
 

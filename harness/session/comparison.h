@@ -12,14 +12,17 @@
 
 namespace harness {
 
-struct Within {
+struct ComparisonOptions {
   std::optional<std::int64_t> parent = {};  // the gate that this comparison is a part of
-  std::string release = {};  // the name of base, if that is the last release
+  std::string release = {};                 // the name of base, if that is the last release
   // May add to the result before the session is concluded.
-  std::function<void(Compared&)> then = {};
+  std::function<void(ComparisonResult&)> then = {};
   Shard shard = {};
 };
 
-Compared compare(const Request& request, const Sides& sides, Tools& tools, const Within& options = {});
+ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools,
+                         const ComparisonOptions& options = {});
 
 }  // namespace harness
+
+#include "compat/names/comparison.h"

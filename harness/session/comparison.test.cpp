@@ -30,7 +30,7 @@ class EditedCode : public testing::Test {
     sides_.policy.tags.clear();
   }
 
-  Compared compare(double time_limit_s = 300) {
+  ComparisonResult compare(double time_limit_s = 300) {
     Request request{.kind = SessionKind::gate};
     request.measuring.time_limit_s = time_limit_s;
     Tools tools{*store_, launcher_, listener_};
@@ -39,14 +39,14 @@ class EditedCode : public testing::Test {
 
   const TemporaryFolder folder_;
   const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/x.db", Access::write);
-  Scripted launcher_;
+  ScriptedLauncher launcher_;
   struct : Listener {
     void say(const std::string& line) override { lines.push_back(line); }
     void show(double, double left, const std::string&) override { left_s.push_back(left); }
     std::vector<std::string> lines;
     std::vector<double> left_s;
   } listener_;
-  Sides sides_;
+  VersionPair sides_;
 };
 
 TEST_F(EditedCode, ClaimsNoCoresIfNoBenchmarkRunsIt) {
@@ -72,7 +72,7 @@ TEST_F(EditedCode, GetsItsFullTimeAfterProbingAndWaiting) {
 
 TEST_F(EditedCode, IsMeasuredAndNamedIfTheTrialsTakeTooLong) {
   launcher_.probes_s = 130;
-  const Compared result = compare(100);
+  const ComparisonResult result = compare(100);
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.pairs, 5u * 8);
   EXPECT_EQ(result.findings.at(0).text,

@@ -15,13 +15,16 @@ bool any_shown_as(const std::vector<Verdict>& verdicts, Shown word) {
 
 bool was_compared(const Verdict& v) { return v.verdict != VerdictKind::added && v.verdict != VerdictKind::skipped; }
 
-bool is_unchecked(const Compared& comparison) { return comparison.session.conclusion.self_check == SelfCheck::failed; }
-bool is_withheld(const Compared& comparison) {
-  return std::any_of(comparison.verdicts.begin(), comparison.verdicts.end(), [](const Verdict& v) { return v.withholds; });
+bool is_unchecked(const ComparisonResult& comparison) {
+  return comparison.session.conclusion.self_check == SelfCheck::failed;
+}
+bool is_withheld(const ComparisonResult& comparison) {
+  return std::any_of(comparison.verdicts.begin(), comparison.verdicts.end(),
+                     [](const Verdict& v) { return v.withholds; });
 }
 
 // Returns why there is no verdict. The comparison with the release counts as much as that with base.
-Result why_no_verdict(const Compared& comparison) {
+Result why_no_verdict(const ComparisonResult& comparison) {
   const auto holds_for_either = [&](auto holds) {
     return holds(comparison) || std::any_of(comparison.since_release.begin(), comparison.since_release.end(), holds);
   };
@@ -29,7 +32,7 @@ Result why_no_verdict(const Compared& comparison) {
   return holds_for_either(is_withheld) ? Result::unsure : Result::unmeasured;
 }
 
-Result result_of(const Compared& comparison) {
+Result result_of(const ComparisonResult& comparison) {
   const std::vector<Verdict>& verdicts = comparison.verdicts;
   switch (comparison.exits.front()) {
     case Exit::ok:
@@ -42,8 +45,9 @@ Result result_of(const Compared& comparison) {
     case Exit::benchmark:
       return Result::not_run;
     case Exit::incomparable:
-      return any_shown_as(verdicts, Shown::missing) || any_shown_as(verdicts, Shown::incomparable) ? Result::incomparable
-                                                                                 : Result::release_lost;
+      return any_shown_as(verdicts, Shown::missing) || any_shown_as(verdicts, Shown::incomparable)
+                 ? Result::incomparable
+                 : Result::release_lost;
     case Exit::no_verdict:
       return why_no_verdict(comparison);
     case Exit::interrupted:
@@ -56,7 +60,7 @@ Result result_of(const Compared& comparison) {
 
 }  // namespace
 
-std::vector<Exit> command_exits(const Compared& comparison) {
+std::vector<Exit> command_exits(const ComparisonResult& comparison) {
   if (comparison.session.kind != SessionKind::ab) return comparison.exits;
   std::vector<Exit> exits;
   for (const Exit exit : comparison.exits) {
@@ -66,16 +70,17 @@ std::vector<Exit> command_exits(const Compared& comparison) {
   return exits;
 }
 
-Conclusion conclusion_of(const Compared& comparison) {
+Conclusion conclusion_of(const ComparisonResult& comparison) {
   const Result result = result_of(comparison);
   std::vector<Verdict> since_release;
-  for (const Compared& since : comparison.since_release)
+  for (const ComparisonResult& since : comparison.since_release)
     since_release.insert(since_release.end(), since.verdicts.begin(), since.verdicts.end());
   return {.result = result,
           .exit = int(command_exits(comparison).front()),
           .self_check = comparison.session.conclusion.self_check,
-          .headline = comparison.session.kind == SessionKind::gate ? headline(result, comparison.verdicts, since_release)
-                                                                 : summary(comparison.verdicts),
+          .headline = comparison.session.kind == SessionKind::gate
+                          ? headline(result, comparison.verdicts, since_release)
+                          : summary(comparison.verdicts),
           .grounds = grounds(comparison.verdicts)};
 }
 
@@ -106,7 +111,7 @@ Conclusion conclusion_of(const Error& error) {
           .grounds = why.size() <= max_grounds_bytes ? why : why.substr(0, why.rfind(' ', max_grounds_bytes)) + " ..."};
 }
 
-void keep_failure(Store& store, const NewSession& gate, const Error& error) {
+void store_failed_gate(Store& store, const NewSession& gate, const Error& error) {
   if (gate.kind != SessionKind::gate || error.exit == Exit::usage || error.exit == Exit::store) return;
   try {
     OpenSession session(store, gate);

@@ -7,16 +7,18 @@
 namespace harness {
 
 // Returns the command's exit codes, worst first. For `ab`, neither a slower nor an unsure benchmark is a failure.
-std::vector<Exit> command_exits(const Compared& comparison);
+std::vector<Exit> command_exits(const ComparisonResult& comparison);
 
 // The self-check is taken from the session. The rest follows from the verdicts against base and the last release.
-Conclusion conclusion_of(const Compared& comparison);
+Conclusion conclusion_of(const ComparisonResult& comparison);
 // For a comparison that ended with an error.
 Conclusion conclusion_of(const Error& error);
 Result result_of(Exit error);
 
 // Stores a session for a gate that failed before it had one, so that `log` and the report agree with its exit code.
 // Usage errors aren't stored.
-void keep_failure(Store& store, const NewSession& gate, const Error& error);
+void store_failed_gate(Store& store, const NewSession& gate, const Error& error);
 
 }  // namespace harness
+
+#include "compat/names/conclusion.h"

@@ -18,7 +18,7 @@ namespace {
 constexpr std::size_t fewest_unused_pairs = 8;
 
 // Returns the recorded pairs that follow the first look at which a session would have stopped to confirm a change.
-std::vector<std::array<Launch, 2>> unused_recorded_pairs(const Subject& state) {
+std::vector<std::array<Launch, 2>> unused_recorded_pairs(const BenchmarkState& state) {
   const gate::Judged& whole = state.judged;
   const double slack = gate::slack(contrast_of(state.measured));
   const auto& pairs = state.measured.pairs;
@@ -35,16 +35,16 @@ std::vector<std::array<Launch, 2>> unused_recorded_pairs(const Subject& state) {
 
 // Another benchmark in the same process may leave state behind, so new pairs run nothing else. Processes are only
 // shared if starting them would take too long.
-Grouping grouping_of_new_pairs(std::span<Subject* const> suspects, std::size_t pairs, double left_s) {
+Grouping grouping_of_new_pairs(std::span<BenchmarkState* const> suspects, std::size_t pairs, double left_s) {
   constexpr double longest_s = 60;
   double alone_s = 0;
-  for (const Subject* suspect : suspects) alone_s += pair_cost_s(suspect->measured, 1) * double(pairs);
+  for (const BenchmarkState* suspect : suspects) alone_s += pair_cost_s(suspect->measured, 1) * double(pairs);
   return alone_s <= std::min(left_s / 2, longest_s) ? Grouping::never : Grouping::if_start_is_slow;
 }
 
 // A change of many times the noise shows in short launches, too. That matters, because new pairs are most of the work
 // if a change affects many benchmarks.
-void choose_length_of_new_pairs(Subject& suspect) {
+void choose_length_of_new_pairs(BenchmarkState& suspect) {
   constexpr double obvious = 8;
   const gate::Judgement& j = suspect.judged.judgement;
   const bool is_obvious = std::abs(j.estimate) >= obvious * j.spread;
@@ -52,13 +52,13 @@ void choose_length_of_new_pairs(Subject& suspect) {
   if (const std::optional<Task>& usual = suspect.usual_task) {
     set_length(suspect.fresh, is_obvious ? shortened(*usual, first_share(task.base_arm->suite.kind)) : *usual);
   } else if (is_obvious && !task.is_plain && task.parts == 1) {
-    set_length(suspect.fresh, briefly(task));
+    set_length(suspect.fresh, with_brief_launches(task));
   }
 }
 
-std::vector<gate::Settled> settled_by_new_pairs(std::span<Subject* const> suspects) {
+std::vector<gate::Settled> settled_by_new_pairs(std::span<BenchmarkState* const> suspects) {
   std::vector<gate::Suspect> known;
-  for (const Subject* suspect : suspects) {
+  for (const BenchmarkState* suspect : suspects) {
     known.push_back({suspect->judged, {}, 0});
     const gate::Contrast contrast = contrast_of(suspect->fresh);
     if (contrast.base.empty()) continue;
@@ -68,15 +68,16 @@ std::vector<gate::Settled> settled_by_new_pairs(std::span<Subject* const> suspec
   return gate::settle(known);
 }
 
-void store_confirmation(Subject& suspect, const gate::Settled& settled, const SessionRule& rule, bool is_recorded) {
+void store_confirmation(BenchmarkState& suspect, const gate::Settled& settled, const SessionRule& rule,
+                        bool is_recorded) {
   const PairedTask& fresh = suspect.fresh;
-  gate::Recheck& recheck =
-      suspect.recheck.emplace(gate::Recheck{.confirmation = settled.confirmation,
-                                            .adjusted_p = std::min(1.0, double(rule.versions) * settled.adjusted_p),
-                                            .pairs = fresh.pairs.size(),
-                                            .failure = fresh.failure,
-                                            .base_failure = fresh.base_failure,
-                                            .recorded = is_recorded});
+  gate::ConfirmationResult& recheck = suspect.recheck.emplace(
+      gate::ConfirmationResult{.confirmation = settled.confirmation,
+                               .adjusted_p = std::min(1.0, double(rule.versions) * settled.adjusted_p),
+                               .pairs = fresh.pairs.size(),
+                               .failure = fresh.failure,
+                               .base_failure = fresh.base_failure,
+                               .recorded = is_recorded});
   if (fresh.pairs.empty()) return;
   const gate::Contrast contrast = contrast_of(fresh);
   recheck.base_median = stats::median(contrast.base);
@@ -85,26 +86,28 @@ void store_confirmation(Subject& suspect, const gate::Settled& settled, const Se
 
 }  // namespace
 
-std::vector<Subject*> suspects_among(std::span<Subject> states) {
-  std::vector<Subject*> found;
-  for (Subject& state : states) {
+std::vector<BenchmarkState*> suspects_among(std::span<BenchmarkState> states) {
+  std::vector<BenchmarkState*> found;
+  for (BenchmarkState& state : states) {
     const bool is_measured = state.measured.failure.empty() && !state.measured.pairs.empty();
     if (!state.is_control && is_measured && gate::needs_confirmation(state.judged)) found.push_back(&state);
   }
   return found;
 }
 
-std::vector<std::size_t> plan_confirmation(std::span<Subject* const> suspects, const SessionRule& rule, double left_s) {
+std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> suspects, const SessionRule& rule,
+                                           double left_s) {
   const Grouping grouping = grouping_of_new_pairs(suspects, gate::clear_pairs(rule.versions * suspects.size()), left_s);
   std::vector<gate::Judged> judged;
-  for (Subject* suspect : suspects) {
+  for (BenchmarkState* suspect : suspects) {
     const PairedTask& measured = suspect->measured;
     judged.push_back(suspect->judged);
     suspect->fresh = {.task = measured.task, .cores = measured.cores, .pace = measured.pace};
     suspect->fresh.task.grouping = grouping;
   }
   std::vector<double> pair_s(suspects.size());
-  for (const auto& group : groups_of(suspects, [](const Subject* each) -> const Task& { return each->fresh.task; })) {
+  for (const auto& group :
+       groups_of(suspects, [](const BenchmarkState* each) -> const Task& { return each->fresh.task; })) {
     for (const std::size_t i : group) {
       PairedTask& fresh = suspects[i]->fresh;
       fresh.together = group.size();
@@ -116,12 +119,12 @@ std::vector<std::size_t> plan_confirmation(std::span<Subject* const> suspects, c
   return gate::fresh_pairs(judged, pair_s, left_s, rule.versions);
 }
 
-bool is_clearly_confirmed(const Subject& suspect) {
+bool is_clearly_confirmed(const BenchmarkState& suspect) {
   const gate::Judged now = gate::judge(contrast_of(suspect.fresh), suspect.tolerance, true);
   return gate::is_clear(suspect.judged, now.differences);
 }
 
-void settle_suspects(std::span<Subject* const> suspects, const SessionRule& rule) {
+void settle_suspects(std::span<BenchmarkState* const> suspects, const SessionRule& rule) {
   const std::vector<gate::Settled> settled = settled_by_new_pairs(suspects);
   for (std::size_t i = 0; i < suspects.size(); ++i) store_confirmation(*suspects[i], settled[i], rule, false);
 }
@@ -129,14 +132,14 @@ void settle_suspects(std::span<Subject* const> suspects, const SessionRule& rule
 // A file's rounds don't grow with its number of benchmarks. But it wasn't stopped early based on its data, so all
 // rounds can be used for the multiple-comparison correction, and the later ones only have to repeat the result. Eight
 // of them suffice, however many benchmarks there are.
-void settle_recorded_suspects(std::span<Subject> states, const SessionRule& rule) {
-  std::vector<Subject*> suspects = suspects_among(states);
-  for (Subject* suspect : suspects) suspect->fresh.pairs = unused_recorded_pairs(*suspect);
-  std::erase_if(suspects, [](const Subject* suspect) { return suspect->fresh.pairs.empty(); });
+void settle_recorded_suspects(std::span<BenchmarkState> states, const SessionRule& rule) {
+  std::vector<BenchmarkState*> suspects = suspects_among(states);
+  for (BenchmarkState* suspect : suspects) suspect->fresh.pairs = unused_recorded_pairs(*suspect);
+  std::erase_if(suspects, [](const BenchmarkState* suspect) { return suspect->fresh.pairs.empty(); });
   if (suspects.empty()) return;
   std::vector<double> p;
-  std::map<const Subject*, std::size_t> position;
-  for (const Subject& state : states) {
+  std::map<const BenchmarkState*, std::size_t> position;
+  for (const BenchmarkState& state : states) {
     if (state.is_control || state.judged.differences.empty()) continue;
     position[&state] = p.size();
     p.push_back(gate::confirm(state.judged.differences, state.judged.judgement.estimate > 0).p);

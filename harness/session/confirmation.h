@@ -9,18 +9,19 @@
 
 namespace harness {
 
-std::vector<Subject*> suspects_among(std::span<Subject> states);
+std::vector<BenchmarkState*> suspects_among(std::span<BenchmarkState> states);
 
 // Prepares each suspect's new pairs. Returns how many each may get within `left_s`; fewer suffice if all of them agree.
-std::vector<std::size_t> plan_confirmation(std::span<Subject* const> suspects, const SessionRule& rule, double left_s);
+std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> suspects, const SessionRule& rule,
+                                           double left_s);
 
 // Whether all of the suspect's new pairs so far agree with its first ones.
-bool is_clearly_confirmed(const Subject& suspect);
+bool is_clearly_confirmed(const BenchmarkState& suspect);
 
 // Judges the suspects by their new pairs, corrected for multiple comparisons.
-void settle_suspects(std::span<Subject* const> suspects, const SessionRule& rule);
+void settle_suspects(std::span<BenchmarkState* const> suspects, const SessionRule& rule);
 
 // The same for pairs from a file, whose later rounds serve as the new pairs.
-void settle_recorded_suspects(std::span<Subject> states, const SessionRule& rule);
+void settle_recorded_suspects(std::span<BenchmarkState> states, const SessionRule& rule);
 
 }  // namespace harness

@@ -13,7 +13,7 @@ namespace {
 // The injected slowdown is twice the tolerance. The control suite takes whole per cents, up to 1000.
 int injected_percent_for(double tolerance) { return int(std::ceil(std::clamp(200 * tolerance - 1e-9, 1.0, 1000.0))); }
 
-std::string name_of(const Subject& state) { return state.measured.task.base.name; }
+std::string name_of(const BenchmarkState& state) { return state.measured.task.base.name; }
 
 }  // namespace
 
@@ -29,9 +29,9 @@ std::vector<Task> control_tasks(double tolerance, Launcher& launcher, std::vecto
   return tasks;
 }
 
-std::vector<Finding> judge_controls(std::span<const Subject> states) {
+std::vector<Finding> judge_controls(std::span<const BenchmarkState> states) {
   std::vector<Finding> failed;
-  for (const Subject& state : states) {
+  for (const BenchmarkState& state : states) {
     if (!state.is_control) continue;
     const PairedTask& task = state.measured;
     const bool injected = task.task.base_arm->suite.command != task.task.head_arm->suite.command;
@@ -42,16 +42,16 @@ std::vector<Finding> judge_controls(std::span<const Subject> states) {
     } else if (!injected && (j.call == gate::Call::suspect || j.call == gate::Call::faster)) {
       failed.push_back(notices::saw_identical_code_change("control", seen_percent, task.pairs.size()));
     } else if (injected && j.call == gate::Call::same) {
-      failed.push_back(notices::missed_injected_slowdown("control", injected_percent_for(state.tolerance.share), seen_percent,
-                                                         task.pairs.size()));
+      failed.push_back(notices::missed_injected_slowdown("control", injected_percent_for(state.tolerance.share),
+                                                         seen_percent, task.pairs.size()));
     }
   }
   return failed;
 }
 
-std::vector<Finding> unfinished_controls(std::span<const Subject> states) {
+std::vector<Finding> unfinished_controls(std::span<const BenchmarkState> states) {
   std::vector<Finding> found;
-  for (const Subject& state : states) {
+  for (const BenchmarkState& state : states) {
     const std::size_t pairs = state.measured.pairs.size(), wanted = gate::looks.front().pairs;
     if (!state.is_control || !state.measured.failure.empty() || pairs >= wanted) continue;
     found.push_back(notices::self_check_unfinished("control", name_of(state), pairs, wanted));

@@ -26,8 +26,8 @@ inline constexpr Effort control_effort{.batches = 4};
 std::vector<Task> control_tasks(double tolerance, Launcher& launcher, std::vector<std::unique_ptr<Arm>>& arms);
 
 // One finding per control that failed: then no verdict of the session can be believed.
-std::vector<Finding> judge_controls(std::span<const Subject> subjects);
+std::vector<Finding> judge_controls(std::span<const BenchmarkState> subjects);
 // One per control that the budget left without a first look: it neither held nor failed.
-std::vector<Finding> unfinished_controls(std::span<const Subject> subjects);
+std::vector<Finding> unfinished_controls(std::span<const BenchmarkState> subjects);
 
 }  // namespace harness

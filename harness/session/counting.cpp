@@ -29,7 +29,7 @@ bool is_counted(Metric metric) { return metric == Metric::instructions || metric
 // Whoever has the session counted tells which suites cannot be listed.
 std::vector<std::unique_ptr<Arm>> listed(Launcher& launcher, const std::vector<SuiteSpec>& suites,
                                          const std::vector<std::string>& lanes) {
-  std::vector<Unlisted> told;
+  std::vector<UnlistedSuite> told;
   return arms_of(launcher, suites, lanes, &told);
 }
 
@@ -124,7 +124,7 @@ struct Rounds {
 
 Rounds counted_rounds(const CountingContext& with, Task& task) {
   Rounds rounds;
-  rounds.tried = pilot(task, with.effort, with.tools.launcher, with.random);
+  rounds.tried = calibrate(task, with.effort, with.tools.launcher, with.random);
   rounds.why = rounds.tried.failure;
   while (rounds.why.empty() && rounds.launches.size() < repeats) {
     const auto round = std::int64_t(rounds.launches.size());
@@ -160,7 +160,7 @@ void count_each(const CountingContext& with, std::vector<Task>& tasks, std::vect
       return;
     }
     const double left_s =
-        with.more_follows ? std::numeric_limits<double>::infinity() : left_by_pace(spent_s, i, tasks.size());
+        with.more_follows ? std::numeric_limits<double>::infinity() : extrapolate_left_s(spent_s, i, tasks.size());
     with.tools.listener.show(double(i) / double(tasks.size()), left_s, "counting " + tasks[i].base.name);
     const Rounds rounds = counted_rounds(with, tasks[i]);
     if (!rounds.why.empty()) findings.push_back(not_counted(tasks[i].base.name, 1, rounds.why));
@@ -177,7 +177,7 @@ Series instructions_of(const Task& task) {
 }
 
 // Where no time is measured beside it, what cannot be judged is unsure.
-void judge(const Policy& policy, const Rounds& rounds, Metric metric, Counted& found) {
+void judge(const Policy& policy, const Rounds& rounds, Metric metric, CountResults& found) {
   const gate::Contrast c = contrast_of(rounds.launches, text_of(metric));
   const gate::Tolerance tolerance = gate::tolerance_of(policy, c.series, c.base);
   const gate::Judged judged = gate::judge(c, tolerance, true);
@@ -206,14 +206,14 @@ bool counts_something(const Launcher& launcher, std::span<const Word<Metric>> me
   throw Error(Exit::no_verdict, fmt::format("cannot count {}: {}", fmt::join(metrics, ", "), obstacle));
 }
 
-Counted count_both(const CountingContext& with, const Policy& policy, const Sides& sides,
-                   const std::vector<std::string>& lanes, const Selection& selection) {
+CountResults count_both(const CountingContext& with, const Policy& policy, const VersionPair& sides,
+                        const std::vector<std::string>& lanes, const Selection& selection) {
   Launcher& launcher = with.tools.launcher;
   const std::vector<std::string> countable = countable_lanes(launcher, sides.head.suites, lanes);
   const auto base_arms = listed(launcher, sides.base.suites, countable);
   const auto head_arms = listed(launcher, sides.head.suites, countable);
   std::vector<Task> tasks = match(base_arms, head_arms, selection).tasks;
-  Counted found;
+  CountResults found;
   const std::string why = leave_out_uncountable(tasks, found.findings);
   if (tasks.empty() && !measures_time(policy.metrics)) nothing_to_count(why);
   count_each(with, tasks, found.findings, [&](const Task& task, const Rounds& rounds) {
@@ -232,11 +232,11 @@ Counted count_both(const CountingContext& with, const Policy& policy, const Side
   return found;
 }
 
-CountedAlone count_alone(const CountingContext& with, const std::vector<SuiteSpec>& suites,
-                         const std::vector<std::string>& lanes, const Selection& selection) {
+SoloCountResults count_alone(const CountingContext& with, const std::vector<SuiteSpec>& suites,
+                             const std::vector<std::string>& lanes, const Selection& selection) {
   const auto arms = listed(with.tools.launcher, suites, countable_lanes(with.tools.launcher, suites, lanes));
   std::vector<Task> tasks = tasks_of(arms, selection);
-  CountedAlone found;
+  SoloCountResults found;
   const std::string why = leave_out_uncountable(tasks, found.findings);
   if (tasks.empty()) nothing_to_count(why);
   count_each(with, tasks, found.findings, [&](const Task& task, const Rounds& rounds) {

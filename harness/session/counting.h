@@ -19,28 +19,30 @@ struct CountingContext {
   std::int64_t session;
   const Effort& effort;
   Random& random;
-  double limit_s;  // 0: no limit
+  double limit_s;             // 0: no limit
   bool more_follows = false;  // other steps follow, so the total time is unknown
 };
 
 // Whether any of the metrics is a counted one. Throws Error(no_verdict) if so, and the launcher can't count.
 bool counts_something(const Launcher& launcher, std::span<const Word<Metric>> metrics);
 
-struct Counted {
+struct CountResults {
   std::vector<gate::Evidence> evidence;
   std::vector<Finding> findings;  // about benchmarks that couldn't be counted or judged
 };
 // Counts the selected benchmarks on both sides, in the requested lanes, with native/avx2 instead of native/avx512.
 // Throws Error(usage) if nothing can be counted and no time is measured either.
-Counted count_both(const CountingContext& context, const Policy& policy, const Sides& sides,
-                   const std::vector<std::string>& lanes, const Selection& selection);
+CountResults count_both(const CountingContext& context, const Policy& policy, const VersionPair& sides,
+                        const std::vector<std::string>& lanes, const Selection& selection);
 
-struct CountedAlone {
+struct SoloCountResults {
   std::vector<Finding> findings;
   std::vector<std::pair<Task, Launch>> failed;  // the launch that failed without the counter
 };
 // The same for a single build. It stores two launches of each benchmark.
-CountedAlone count_alone(const CountingContext& context, const std::vector<SuiteSpec>& suites,
-                         const std::vector<std::string>& lanes, const Selection& selection);
+SoloCountResults count_alone(const CountingContext& context, const std::vector<SuiteSpec>& suites,
+                             const std::vector<std::string>& lanes, const Selection& selection);
 
 }  // namespace harness
+
+#include "compat/names/counting.h"

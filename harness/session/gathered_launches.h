@@ -11,9 +11,9 @@
 
 namespace harness {
 
-class GatheredLaunches {
+class LaunchBuffer {
  public:
-  explicit GatheredLaunches(Store& store) : store_(store) {}
+  explicit LaunchBuffer(Store& store) : store_(store) {}
 
   void add(std::int64_t session, std::span<const Launch> launches) {
     if (session != session_) store();
@@ -41,3 +41,5 @@ class GatheredLaunches {
 };
 
 }  // namespace harness
+
+#include "compat/names/launch_buffer.h"

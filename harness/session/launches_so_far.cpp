@@ -17,7 +17,7 @@ bool are_near(double a, double b, const Precision& wanted = {}) {
 
 }  // namespace
 
-void LaunchesSoFar::add(const Launch& launch) {
+void LaunchHistory::add(const Launch& launch) {
   const Sample& primary = primary_sample(launch);
   primary_ = primary.series.metric;
   const bool has_one = primary.series.kind == MetricKind::time && primary.values.size() == 1 && !primary.series.exact;
@@ -29,7 +29,7 @@ void LaunchesSoFar::add(const Launch& launch) {
   }
 }
 
-bool LaunchesSoFar::suffice(const Precision& wanted) const {
+bool LaunchHistory::suffice(const Precision& wanted) const {
   if (primary_.empty()) return false;
   const auto primary = medians_.find(primary_);
   if (expected_ && primary != medians_.end() && are_near(primary->second[0], *expected_)) return true;
@@ -42,14 +42,14 @@ bool LaunchesSoFar::suffice(const Precision& wanted) const {
   });
 }
 
-bool LaunchesSoFar::confirm(const Launch& launch, const Precision& wanted) const {
+bool LaunchHistory::confirm(const Launch& launch, const Precision& wanted) const {
   const double median = stats::median(primary_sample(launch).values);
   const auto primary = medians_.find(primary_);
   if (primary == medians_.end()) return expected_ && are_near(median, *expected_);
   return are_near(median, stats::median(primary->second), wanted);
 }
 
-bool LaunchesSoFar::differ_from(const Launch& launch, const Precision& wanted) const {
+bool LaunchHistory::differ_from(const Launch& launch, const Precision& wanted) const {
   return medians_.contains(primary_) && !confirm(launch, wanted);
 }
 

@@ -11,7 +11,7 @@
 
 namespace harness {
 
-class LaunchesSoFar {
+class LaunchHistory {
  public:
   // Sets the value from an earlier run on this machine, for a reference implementation that doesn't change.
   void expect(double median) { expected_ = median; }

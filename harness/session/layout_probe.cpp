@@ -16,11 +16,11 @@ namespace {
 
 constexpr std::size_t probe_pairs = 8;
 
-bool could_be_layout(const Subject& state) {
+bool could_be_layout(const BenchmarkState& state) {
   const Task& task = state.measured.task;
   const bool drawn = !task.base_arm->suite.layouts.empty() || !task.head_arm->suite.layouts.empty();
-  return drawn && !state.is_control && state.measured.failure.empty() &&
-         state.measured.pairs.size() >= probe_pairs && gate::may_be_layout(state.judged);
+  return drawn && !state.is_control && state.measured.failure.empty() && state.measured.pairs.size() >= probe_pairs &&
+         gate::may_be_layout(state.judged);
 }
 
 // Returns a random layout among those that are already linked.
@@ -30,9 +30,9 @@ std::size_t any_layout(const Arm& arm, Random& random) {
 
 // Returns two tasks per benchmark: one with random layouts, and one with fixed ones. Earlier pairs can't serve as the
 // baseline, because other noise, such as the pages that a process gets, changes within minutes.
-std::vector<PairedTask> layout_probe_tasks(std::span<Subject* const> probed, Random& random) {
+std::vector<PairedTask> layout_probe_tasks(std::span<BenchmarkState* const> probed, Random& random) {
   std::vector<PairedTask> tasks;
-  for (const Subject* state : probed) {
+  for (const BenchmarkState* state : probed) {
     Task task = state->measured.task;
     tasks.push_back({.task = task, .wanted = probe_pairs, .pair_s = state->measured.pair_s});
     task.held_layouts = {any_layout(*task.base_arm, random), any_layout(*task.head_arm, random)};
@@ -43,10 +43,10 @@ std::vector<PairedTask> layout_probe_tasks(std::span<Subject* const> probed, Ran
 
 }  // namespace
 
-std::vector<Finding> probe_layouts(std::span<Subject> states, Launcher& launcher, Random& random, double limit_s,
+std::vector<Finding> probe_layouts(std::span<BenchmarkState> states, Launcher& launcher, Random& random, double limit_s,
                                    Listener& listener, const std::function<void(std::span<const Launch>)>& keep) {
-  std::vector<Subject*> probed;
-  for (Subject& state : states) {
+  std::vector<BenchmarkState*> probed;
+  for (BenchmarkState& state : states) {
     if (could_be_layout(state)) probed.push_back(&state);
   }
   std::vector<Finding> findings;
@@ -66,7 +66,7 @@ std::vector<Finding> probe_layouts(std::span<Subject> states, Launcher& launcher
     listener.show(done, left_s, task.task.base.name);
   };
   const Deadline end = after(launcher, limit_s);
-  take_pairs(all, launcher, random, end, telling(all, on_pair, &launcher, end));
+  take_pairs(all, launcher, random, end, progress_callback(all, on_pair, &launcher, end));
   for (std::size_t i = 0; i < probed.size(); ++i) {
     const PairedTask &drawn = tasks[2 * i], &held = tasks[2 * i + 1];
     if (std::min(drawn.pairs.size(), held.pairs.size()) < probe_pairs) continue;

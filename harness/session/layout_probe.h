@@ -13,7 +13,7 @@ namespace harness {
 
 // Probes the benchmarks whose noise could come from layout, for at most `limit_s` seconds. Records the layout's part in
 // each, and returns findings for those that depend on it. The extra pairs go to `keep`, and affect no verdict.
-std::vector<Finding> probe_layouts(std::span<Subject> states, Launcher& launcher, Random& random, double limit_s,
+std::vector<Finding> probe_layouts(std::span<BenchmarkState> states, Launcher& launcher, Random& random, double limit_s,
                                    Listener& listener, const std::function<void(std::span<const Launch>)>& keep);
 
 }  // namespace harness

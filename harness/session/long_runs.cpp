@@ -30,7 +30,7 @@ constexpr double replacing_length = 1.4;
 using LongPair = std::array<Launch, 2>;
 
 // A process has to end within the suite's limit, on half a core, even if it spends most of its time untimed.
-double long_run_seconds(const Subject& state) {
+double long_run_seconds(const BenchmarkState& state) {
   constexpr double runs_in_limit = 6;
   const PairedTask& measured = state.measured;
   const SuiteSpec& suite = measured.task.base_arm->suite;
@@ -46,7 +46,7 @@ double long_run_seconds(const Subject& state) {
   return std::min(suite.long_run_s, suite.limit_s / runs_in_limit / slowdown);
 }
 
-PairedTask plain_pairs(const Subject& state, double seconds) {
+PairedTask plain_pairs(const BenchmarkState& state, double seconds) {
   const PairedTask& measured = state.measured;
   Task task = measured.task;
   if (state.usual_task) {
@@ -91,7 +91,7 @@ double margin_of(const gate::Judged& judged) {
 
 std::string percent_text(double difference) { return fmt::format("{:+.1f} %", 100 * std::expm1(difference)); }
 
-void replace_short_pairs(Subject& state) {
+void replace_short_pairs(BenchmarkState& state) {
   const PairedTask& long_task = state.long_pairs;
   PairedTask plain = plain_pairs(state, replacing_length * long_run_seconds(state));
   plain.pair_s = replacing_length * long_task.pair_s;
@@ -109,9 +109,9 @@ void replace_short_pairs(Subject& state) {
       for (const std::size_t side : {0u, 1u}) shares[side].push_back(cpu_share(pair[side]));
     }
     judge_by_real_time(plain.task, {stats::median(shares[0]), stats::median(shares[1])},
-                       uses_threads ? TurnsFor::several_threads : TurnsFor::nothing);
+                       uses_threads ? NoSharingReason::several_threads : NoSharingReason::nothing);
   } else if (uses_threads && plain.task.base.clock == wall_clock && plain.task.pairing == Pairing::twin) {
-    plain.task.turns_for = TurnsFor::several_threads;
+    plain.task.turns_for = NoSharingReason::several_threads;
     plain.task.pairing = best_pairing(plain.task);
   }
   state.long_run_note = fmt::format(
@@ -127,13 +127,13 @@ void replace_short_pairs(Subject& state) {
 
 }  // namespace
 
-void plan_long_run(Subject& state) {
+void plan_long_run(BenchmarkState& state) {
   const Task& task = state.measured.task;
   state.needs_long_run = has_plain_run(task) && task.base_arm->suite.long_run_s > 0;
   if (state.needs_long_run) state.long_pairs = plain_pairs(state, long_run_seconds(state));
 }
 
-std::size_t check_long_runs(Subject& state) {
+std::size_t check_long_runs(BenchmarkState& state) {
   PairedTask &measured = state.measured, &long_task = state.long_pairs;
   if (!state.needs_long_run || !measured.failure.empty() || measured.pairs.empty()) return 0;
   if (!long_task.failure.empty()) {
@@ -145,7 +145,7 @@ std::size_t check_long_runs(Subject& state) {
   if (long_task.pairs.empty()) {
     // By now, more is known about how long each version takes.
     const double seconds = long_run_seconds(state), asked_s = measured.task.base_arm->suite.long_run_s;
-    if (long_task.task.turns_for != TurnsFor::collision) long_task = plain_pairs(state, seconds);
+    if (long_task.task.turns_for != NoSharingReason::collision) long_task = plain_pairs(state, seconds);
     if (seconds < 0.8 * asked_s)
       state.long_run_note =
           fmt::format("its long run was cut to {:.2g} s to fit into the suite's limit; raise that", seconds);
@@ -180,7 +180,7 @@ std::array<Launch, 2> stored_long_pair(std::span<const Launch> pair) {
   return stored;
 }
 
-std::string method_note(const Subject& state) {
+std::string method_note(const BenchmarkState& state) {
   const auto& shares = state.measured.task.cpu_shares;
   if (!shares) return state.long_run_note;
   const auto waits = [](double share) { return share < least_long_run_cpu_share; };

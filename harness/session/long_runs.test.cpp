@@ -18,17 +18,17 @@ class LongRuns : public Sessions {
     launcher_.takes_s = 0.2;
     for (Version* version : {&sides_.base, &sides_.head}) version->suites[0].long_run_s = SuiteSpec().long_run_s;
   }
-  Compared gate(std::optional<double> limit_s = {}) {
+  ComparisonResult gate(std::optional<double> limit_s = {}) {
     Request request{.kind = SessionKind::gate};
     request.measuring.time_limit_s = limit_s;
     return compare(request, sides_);
   }
-  Sides sides_ = sides_of("suite", "");
+  VersionPair sides_ = sides_of("suite", "");
 };
 
 TEST_F(LongRuns, OneSufficesIfItAgrees) {
   launcher_.benchmarks = {{"same", scattered(1e-3, 1)}, {"slow", scattered(1e-3, 1.3)}};
-  const Compared result = gate();
+  const ComparisonResult result = gate();
   EXPECT_EQ(verdict(result, "same").verdict, "same");
   EXPECT_EQ(verdict(result, "slow").note, "confirmed by 12 more pairs");
   EXPECT_THAT(launcher_.plain_pairs, testing::ElementsAre(testing::Pair("same", 1), testing::Pair("slow", 1)));
@@ -43,7 +43,7 @@ TEST_F(LongRuns, DecideIfTheyKeepDisagreeing) {
                      {"removed", scattered(1.3e-3, 1 / 1.3)},
                      {"put off", scattered(1e-3, 2)},
                      {"cold", scattered(1e-3, 1)}};
-  const Compared result = gate();
+  const ComparisonResult result = gate();
   EXPECT_EQ(verdict(result, "added").verdict, "slower");
   EXPECT_NEAR(*verdict(result, "added").change, std::log(1.3), 0.01);
   EXPECT_THAT(verdict(result, "added").note, HasSubstr("judged by the means of long runs"));
@@ -66,7 +66,7 @@ TEST_F(LongRuns, ASingleOutlierIsOnlyMentioned) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
   launcher_.plain = {{"a", [](std::size_t pair) { return std::pair(1e-3, pair == 0 ? 3e-3 : 1e-3); }},
                      {"b", [](std::size_t pair) { return std::pair(1e-3, pair == 0 ? 1.07e-3 : 1e-3); }}};
-  const Compared result = gate();
+  const ComparisonResult result = gate();
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_THAT(verdict(result, "a").note, HasSubstr("1 of 4 long runs showed up to +200.0 %"));
   EXPECT_EQ(launcher_.plain_pairs["b"], 2u);
@@ -74,7 +74,7 @@ TEST_F(LongRuns, ASingleOutlierIsOnlyMentioned) {
 
 TEST_F(LongRuns, AreRequiredForTheVerdictSame) {
   for (int i = 0; i < 10; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
-  const Compared result = gate(28);
+  const ComparisonResult result = gate(28);
   EXPECT_EQ(result.exits, std::vector{Exit::no_verdict});
   for (const Verdict& v : result.verdicts) {
     EXPECT_EQ(v.pairs, 8) << "first looks come before long runs";
@@ -88,12 +88,12 @@ TEST_F(LongRuns, AreRequiredForTheVerdictSame) {
 TEST_F(LongRuns, AlsoCheckTheAnswerOfAnotherRule) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 0.4)}};
   launcher_.plain = {{"a", scattered(1e-3, 2)}};
-  const PairRule rule{.judge = [](std::span<const double> differences, std::size_t, bool) {
+  const StoppingRule rule{.judge = [](std::span<const double> differences, std::size_t, bool) {
     const double d = differences.back();
     return gate::Judgement{d < 0 ? gate::Call::faster : gate::Call::suspect, d, d, d, 0.01, 0, 0, ""};
   }};
   Tools tools{*store_, launcher_, listener_};
-  const Compared result = harness::compare({}, sides_, tools, rule);
+  const ComparisonResult result = harness::compare({}, sides_, tools, rule);
   EXPECT_NE(result.verdicts[0].verdict, "faster");
   EXPECT_NEAR(*result.verdicts[0].change, std::log(2), 0.01);
 }

@@ -65,7 +65,7 @@ bool has_targets() {
 
 // Returns the arms of suites that exist only for targets. It's no failure if one can't be listed, for instance because
 // this machine has no browser.
-std::vector<std::unique_ptr<Arm>> arms_for_targets(Tools& tools, std::vector<Unlisted>& unlisted) {
+std::vector<std::unique_ptr<Arm>> arms_for_targets(Tools& tools, std::vector<UnlistedSuite>& unlisted) {
   std::vector<std::unique_ptr<Arm>> arms;
   for (const SuiteSpec& suite : suites_for_targets()) {
     try {
@@ -120,13 +120,13 @@ void warn_about_untracked_files(const Build& build, Tools& tools) {
 
 }  // namespace
 
-Ran run_alone(const RunRequest& request, Tools& tools) {
-  const Measuring& measuring = request.measuring;
+RunResult run_alone(const RunRequest& request, Tools& tools) {
+  const MeasurementOptions& measuring = request.measuring;
   const bool timed = measures_time(request.metrics) || measures_memory(request.metrics),
              counts = counts_something(tools.launcher, request.metrics);
   const std::uint64_t seed = measuring.seed.value_or(drawn_seed());
   Random random(seed);
-  const Effort effort{.batches = 6};  // more batches wouldn't help: processes differ more
+  const Effort effort{.batches = 6};                    // more batches wouldn't help: processes differ more
   double limit_s = measuring.time_limit_s.value_or(0);  // 0: no limit
   Selection selection;
   selection.filter = measuring.filter;
@@ -136,7 +136,7 @@ Ran run_alone(const RunRequest& request, Tools& tools) {
   const bool is_for_all =
       timed && request.suite.empty() && lanes.empty() && !selection.filter.includes() && has_targets();
   if (lanes.empty() && (request.gaps || is_for_all)) lanes = {"*"};
-  std::vector<Unlisted> unlisted, unlisted_for_targets;
+  std::vector<UnlistedSuite> unlisted, unlisted_for_targets;
   auto arms = arms_of(tools.launcher, suites, lanes, &unlisted);
   if (is_for_all) std::ranges::move(arms_for_targets(tools, unlisted_for_targets), std::back_inserter(arms));
   std::vector<Task> tasks, first;
@@ -145,15 +145,15 @@ Ran run_alone(const RunRequest& request, Tools& tools) {
     targets = budget::read_targets("");
     Selection every = selection;
     every.on_demand = true;
-    PlanForTargets plan = plan_for(targets.budgets, tasks_of(arms, every), selection);
+    PlanForTargets plan = plan_for_targets(targets.budgets, tasks_of(arms, every), selection);
     first = std::move(plan.first);
     tasks = std::move(plan.then);
   } else {
     tasks = tasks_of(arms, selection);
   }
   if (request.gaps) keep_gaps(tasks, tools);
-  std::vector<Finding> duplicates = doubled(first);
-  std::ranges::move(doubled(tasks), std::back_inserter(duplicates));
+  std::vector<Finding> duplicates = duplicate_name_findings(first);
+  std::ranges::move(duplicate_name_findings(tasks), std::back_inserter(duplicates));
   const auto claim = tools.launcher.claim_machine([&](const std::string& line) { tools.listener.say(line); });
   Build build = build_here(suites, tools.store.path());
   const std::optional<Finding> commit_warning = leave_out_doubtful_commit(suites, tools.store, build);
@@ -161,8 +161,8 @@ Ran run_alone(const RunRequest& request, Tools& tools) {
   OpenSession session(tools.store, {SessionKind::run, std::nullopt, std::nullopt, build, seed, "{}"});
   BuildCode code = code_in_place({build, suites});
   for (const std::vector<Task>* batch : {&first, &tasks}) keep_code(tools.store, build, code, *batch, Side::solo);
-  Ran result;
-  CountedAlone counted;
+  RunResult result;
+  SoloCountResults counted;
   if (counts) {
     const Deadline start = tools.launcher.now();
     counted = count_alone({tools, session.id(), effort, random, timed ? 0.5 * limit_s : limit_s, timed}, suites,
@@ -176,8 +176,9 @@ Ran run_alone(const RunRequest& request, Tools& tools) {
   }
   // A suite that can't be listed is a failure, unless the user filtered for benchmarks and those were found.
   const bool are_failures = !selection.filter.includes();
-  for (const auto& more : {competitors(arms), duplicates, are_failures ? std::vector<Finding>() : findings_of(unlisted, ""),
-                           findings_of(unlisted_for_targets, "")})
+  for (const auto& more :
+       {competitor_findings(arms), duplicates, are_failures ? std::vector<Finding>() : findings_of(unlisted, ""),
+        findings_of(unlisted_for_targets, "")})
     counted.findings.insert(counted.findings.end(), more.begin(), more.end());
   if (commit_warning) counted.findings.insert(counted.findings.begin(), *commit_warning);
   for (const Finding& f : counted.findings) tools.store.add(session.id(), f);
@@ -211,18 +212,18 @@ Ran run_alone(const RunRequest& request, Tools& tools) {
     const Deadline start = tools.launcher.now();
     TimingContext context{tools, effort, random, seed, most_s, request.launches};
     if (!targets.budgets.empty()) context.still_unclear = still_unclear;
-    Timed timing = time_alone(context, std::move(timed_tasks));
+    TimingResult timing = time_alone(context, std::move(timed_tasks));
     if (limit_s > 0) limit_s = std::max(1.0, limit_s - seconds_since(tools.launcher, start));
     std::ranges::move(timing.failures, std::back_inserter(result.failures));
     if (!timing.left_out.empty()) tools.store.add(session.id(), no_time_for(timing.left_out));
   };
   if (timed && !first.empty()) {
     time(first, limit_s * double(first.size()) / double(first.size() + tasks.size()));
-    tools.listener.say(answer_of(targets.budgets, scorecard()));
+    tools.listener.say(must_haves_summary(targets.budgets, scorecard()));
     are_must_haves_done = true;
   }
   if (timed && !tasks.empty()) time(tasks, limit_s);
-  for (const Unlisted& each : unlisted) {
+  for (const UnlistedSuite& each : unlisted) {
     if (are_failures)
       result.failures.push_back(
           {session.id(), each.suite, each.suite, std::string(own_impl), Listing().lane, each.error.what()});

@@ -13,20 +13,22 @@
 namespace harness {
 
 struct RunRequest {
-  Measuring measuring = {};
+  MeasurementOptions measuring = {};
   std::string suite = {};     // a command, or one suite of bench.toml, instead of all of them
   std::int64_t launches = 0;  // per benchmark; 0: the default, or what the time limit allows
   std::vector<Word<Metric>> metrics = {Metric::time};
   bool gaps = false;  // only what the scorecard lacks, in every lane that it needs
 };
 
-struct Ran {
+struct RunResult {
   Session session;
   std::vector<SeriesSummary> summaries;
-  std::vector<Failed> failures;
+  std::vector<BenchmarkFailure> failures;
   std::vector<Finding> findings;
 };
 
-Ran run_alone(const RunRequest& request, Tools& tools);
+RunResult run_alone(const RunRequest& request, Tools& tools);
 
 }  // namespace harness
+
+#include "compat/names/single_run.h"

@@ -101,7 +101,7 @@ class Runs : public testing::Test {
     fs::current_path(folder_.path);
   }
   ~Runs() override { fs::current_path(before_); }
-  Ran run(const RunRequest& request = {}) {
+  RunResult run(const RunRequest& request = {}) {
     Tools tools{*store_, suites_, listener_};
     return run_alone(request, tools);
   }
@@ -114,7 +114,7 @@ class Runs : public testing::Test {
 };
 
 TEST_F(Runs, AnswerTheMustHavesFirstAndMeasureWhatTargetsCompare) {
-  const Ran result = run();
+  const RunResult result = run();
   EXPECT_THAT(listener_.lines, testing::Contains("must-haves  1 of 1 are reached"));
   EXPECT_EQ(listener_.launched_before_answer, 2u) << "of dot alone, whose trial counts";
   const std::set<std::string> measured(suites_.launched.begin(), suites_.launched.end());
@@ -148,7 +148,7 @@ TEST_F(Runs, LeaveTimeForWhatComesAfterTheMustHaves) {
 
 TEST_F(Runs, ContinueWithoutABrowser) {
   suites_.has_browser = false;
-  const Ran result = run();
+  const RunResult result = run();
   EXPECT_TRUE(result.failures.empty());
   ASSERT_EQ(result.findings.size(), 1u);
   EXPECT_EQ(result.findings[0].code, "W123");

@@ -26,7 +26,7 @@ gate::Obstacle not_in_time(const Task& task) {
 
 gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Effort& effort, Launcher& launcher,
                            Random& random) {
-  const Launch head_launch = pilot_head(task, effort, launcher, random);
+  const Launch head_launch = calibrate_head(task, effort, launcher, random);
   const std::string base_failure = base_launch.skipped ? "" : base_launch.failure;
   // A benchmark that the change repaired is reported like a new one, and doesn't fail the gate.
   if (head_launch.failure.empty())
@@ -34,7 +34,8 @@ gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Ef
             base_failure};
   const std::string common = common_failure(task, base_launch, head_launch);
   if (!base_launch.skipped && !common.empty()) return fails_in_both(common, base_failure);
-  if (!base_launch.skipped) return {VerdictKind::failed, "base: " + base_launch.failure, Unmeasured::none, base_failure};
+  if (!base_launch.skipped)
+    return {VerdictKind::failed, "base: " + base_launch.failure, Unmeasured::none, base_failure};
   if (!head_launch.skipped) return {VerdictKind::failed, "head: " + head_launch.failure};
   return {VerdictKind::skipped, head_launch.failure};
 }

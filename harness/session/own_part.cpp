@@ -52,7 +52,7 @@ Shard parse_shard(const std::string& text) {
   return shard;
 }
 
-std::vector<Task> leave_to_others(std::vector<Task>& tasks, const Shard& shard, Store& store, const Build& head) {
+std::vector<Task> remove_other_shards(std::vector<Task>& tasks, const Shard& shard, Store& store, const Build& head) {
   const std::int64_t before_ns = head.commit_time_s ? *head.commit_time_s * 1'000'000'000 : INT64_MAX;
   const std::map<SeriesKey, double> costs = earlier_costs(store, before_ns);
   const double sum =

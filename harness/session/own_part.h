@@ -20,6 +20,8 @@ Shard parse_shard(const std::string& text);
 // Removes the tasks of other shards, and returns them. Shards are balanced by the durations in earlier comparisons.
 // Those that began after `head` was committed are ignored, so that all machines agree, whichever stores its results
 // first.
-std::vector<Task> leave_to_others(std::vector<Task>& tasks, const Shard& shard, Store& store, const Build& head);
+std::vector<Task> remove_other_shards(std::vector<Task>& tasks, const Shard& shard, Store& store, const Build& head);
 
 }  // namespace harness
+
+#include "compat/names/shard_assignment.h"

@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::size_t exact_pairs = 2;  // enough to see whether a size or count repeats
 
-void judge(Subject& state, const PairRule& rule, std::size_t benchmarks, bool final) {
+void judge(BenchmarkState& state, const StoppingRule& rule, std::size_t benchmarks, bool final) {
   if (state.measured.pairs.empty()) return;
   const gate::Contrast contrast = contrast_of(state.measured);
   state.tolerance = gate::Tolerance(rule.tolerance, true);
@@ -37,10 +37,10 @@ void judge(Subject& state, const PairRule& rule, std::size_t benchmarks, bool fi
   for (double* value : {&judgement.lo, &judgement.estimate, &judgement.hi, &judgement.spread}) *value *= unit;
   judged.judgement = judgement;
   if (judgement.call != gate::Call::faster) return;
-  state.recheck = gate::Recheck{.confirmation = {judgement.lo, judgement.estimate, judgement.hi, 0},
-                                  .adjusted_p = 0,
-                                  .pairs = shares.size(),
-                                  .is_first_look = true};
+  state.recheck = gate::ConfirmationResult{.confirmation = {judgement.lo, judgement.estimate, judgement.hi, 0},
+                                           .adjusted_p = 0,
+                                           .pairs = shares.size(),
+                                           .is_first_look = true};
 }
 
 // Adds one pair per core, or an eighth if that's more, because a single pair then changes little.
@@ -49,27 +49,27 @@ std::size_t next_pairs(std::size_t have, std::size_t fewest, std::size_t cores) 
 }
 
 // The next look may not be the last one, so the displayed estimate allows for more pairs.
-std::size_t expected_pairs(std::size_t wanted, const PairRule& rule) {
+std::size_t expected_pairs(std::size_t wanted, const StoppingRule& rule) {
   return rule.usual_pairs == 0 ? rule.fewest_pairs : std::max(rule.usual_pairs, wanted + wanted / 2);
 }
 
 // Returns false if the deadline came first.
-bool take_until_answered(std::span<Subject* const> open, std::size_t benchmarks, Launcher& launcher, Random& random,
-                         const PairRule& rule, Deadline deadline, const PairEvent& on_progress) {
+bool take_until_answered(std::span<BenchmarkState* const> open, std::size_t benchmarks, Launcher& launcher,
+                         Random& random, const StoppingRule& rule, Deadline deadline, const PairEvent& on_progress) {
   std::vector<PairedTask*> tasks;
-  for (Subject* state : open) {
+  for (BenchmarkState* state : open) {
     PairedTask& task = state->measured;
     task.wanted = task.task.seen ? 1 : exact_pairs;
     task.expected = task.task.seen ? 1 : expected_pairs(task.wanted, rule);
     tasks.push_back(&task);
   }
-  const OnPair on_pair = telling(tasks, on_progress, &launcher, deadline);
+  const OnPair on_pair = progress_callback(tasks, on_progress, &launcher, deadline);
   const std::size_t cores = launcher.places().size();
   bool in_time = true;
   for (bool is_open = true; is_open;) {
     in_time = take_pairs(tasks, launcher, random, deadline, on_pair);
     is_open = false;
-    for (Subject* state : open) {
+    for (BenchmarkState* state : open) {
       PairedTask& task = state->measured;
       const bool was_settled = task.wanted == 0;
       if (was_settled || !task.failure.empty()) continue;
@@ -83,41 +83,43 @@ bool take_until_answered(std::span<Subject* const> open, std::size_t benchmarks,
   return in_time;
 }
 
-void take_long_pairs(std::span<Subject* const> states, Launcher& launcher, Random& random, Deadline deadline,
+void take_long_pairs(std::span<BenchmarkState* const> states, Launcher& launcher, Random& random, Deadline deadline,
                      const PairEvent& on_progress) {
   const PairEvent stored = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     if (on_progress) on_progress(task, stored_long_pair(pair), done, left_s);
   };
   while (true) {
     std::vector<PairedTask*> tasks;
-    for (Subject* state : states) {
+    for (BenchmarkState* state : states) {
       const std::size_t more = check_long_runs(*state);
       state->long_pairs.wanted = state->long_pairs.pairs.size() + more;
       if (more > 0) tasks.push_back(&state->long_pairs);
     }
     if (tasks.empty() || launcher.now() >= deadline) return;
-    take_pairs(tasks, launcher, random, deadline, telling(tasks, stored, &launcher, deadline));
+    take_pairs(tasks, launcher, random, deadline, progress_callback(tasks, stored, &launcher, deadline));
   }
 }
 
 }  // namespace
 
-void run_by_rule(std::span<Subject> states, Launcher& launcher, Random& random, const PairRule& rule,
+void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const StoppingRule& rule,
                  Deadline deadline, const PairEvent& on_progress) {
-  std::vector<Subject*> open;
-  for (Subject& state : states) open.push_back(&state);
+  std::vector<BenchmarkState*> open;
+  for (BenchmarkState& state : states) open.push_back(&state);
   while (!open.empty() && take_until_answered(open, states.size(), launcher, random, rule, deadline, on_progress)) {
     take_long_pairs(open, launcher, random, deadline, on_progress);
     // Benchmarks whose pairs were replaced by long runs have to be measured again.
-    std::erase_if(open, [](const Subject* s) { return !s->measured.pairs.empty() || !s->measured.failure.empty(); });
+    std::erase_if(open,
+                  [](const BenchmarkState* s) { return !s->measured.pairs.empty() || !s->measured.failure.empty(); });
   }
 }
 
-Measured compare_by_rule(std::vector<Task> tasks, const Comparing& context, const PairRule& rule, const TimeLimit& limit) {
+PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& context, const StoppingRule& rule,
+                              const TimeLimit& limit) {
   Tools& tools = context.tools;
-  Measured results = try_benchmarks(std::move(tasks), limit.for_trials_s(), tools, context.random);
-  for (Subject& state : results.states) plan_long_run(state);
-  GatheredLaunches buffer(tools.store);
+  PairedResults results = calibrate_benchmarks(std::move(tasks), limit.for_trials_s(), tools, context.random);
+  for (BenchmarkState& state : results.states) plan_long_run(state);
+  LaunchBuffer buffer(tools.store);
   const PairEvent on_progress = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     buffer.add(context.session.id(), pair);
     tools.launcher.will_take(left_s);
@@ -126,9 +128,10 @@ Measured compare_by_rule(std::vector<Task> tasks, const Comparing& context, cons
   Deferred storing;
   storing.set([&] { buffer.store(); });
   finishing(storing, [&] {
-    run_by_rule(results.states, tools.launcher, context.random, rule, after(tools.launcher, limit.left_s()), on_progress);
+    run_by_rule(results.states, tools.launcher, context.random, rule, after(tools.launcher, limit.left_s()),
+                on_progress);
   });
-  results.diagnostics.add(turns_taken(results.states));
+  results.diagnostics.add(core_sharing_notes(results.states));
   return results;
 }
 

@@ -12,22 +12,23 @@
 
 namespace harness {
 
-struct PairRule {
+struct StoppingRule {
   // Judges one of `benchmarks` by its differences: log ratios, or fractions of base; positive is worse. Call::open asks
   // for more pairs; with `final`, there won't be any. Call::faster needs no confirmation.
   std::function<gate::Judgement(std::span<const double> differences, std::size_t benchmarks, bool final)> judge;
   std::size_t fewest_pairs = 6;  // before `judge` is first called
-  double tolerance = 0;  // a fraction; only for exact metrics
-  std::size_t usual_pairs = 0;  // for the time estimate; 0: always fewest_pairs
+  double tolerance = 0;          // a fraction; only for exact metrics
+  std::size_t usual_pairs = 0;   // for the time estimate; 0: always fewest_pairs
 };
 
 // Takes pairs until the rule has decided every benchmark, or until the deadline.
-void run_by_rule(std::span<Subject> states, Launcher& launcher, Random& random, const PairRule& rule,
+void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const StoppingRule& rule,
                  Deadline deadline, const PairEvent& on_progress = {});
 
-Measured compare_by_rule(std::vector<Task> tasks, const Comparing& context, const PairRule& rule, const TimeLimit& limit);
+PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& context, const StoppingRule& rule,
+                              const TimeLimit& limit);
 
 // Like compare() of comparison.h, but with the custom rule.
-Compared compare(const Request& request, const Sides& sides, Tools& tools, const PairRule& rule);
+ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools, const StoppingRule& rule);
 
 }  // namespace harness

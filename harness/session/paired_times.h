@@ -11,9 +11,9 @@
 namespace harness {
 
 // The inputs that all steps of a comparison share.
-struct Comparing {
+struct ComparisonContext {
   const Request& request;
-  const Sides& sides;
+  const VersionPair& sides;
   const Policy& policy;  // base's policy, with the request's overrides
   Tools& tools;
   Random& random;
@@ -22,9 +22,9 @@ struct Comparing {
 };
 
 // Measures the times of both versions, along with self-checks. The judgements are in the result's `states`.
-Measured compare_times(std::vector<Task> tasks, const Comparing& context, const TimeLimit& limit);
+PairedResults compare_times(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit);
 
 // Launches whole programs only for their peak memory. The pairs of a first look suffice for that.
-Measured launch_programs(std::vector<Task> tasks, const Comparing& context, const TimeLimit& limit);
+PairedResults measure_peak_memory(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit);
 
 }  // namespace harness

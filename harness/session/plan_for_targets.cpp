@@ -13,7 +13,9 @@
 namespace harness {
 namespace {
 
-budget::Place planned_place_of(const Task& task) { return {task.base.name, task.base.impl, task.base_arm->listing.lane}; }
+budget::Place planned_place_of(const Task& task) {
+  return {task.base.name, task.base.impl, task.base_arm->listing.lane};
+}
 
 // Whether the task runs on its suite's default platform.
 bool is_best(const Task& task) { return task.base_arm->lane_arguments.empty(); }
@@ -28,8 +30,8 @@ budget::Gaps needed_by(const std::vector<budget::Budget>& targets, const std::ve
 
 }  // namespace
 
-PlanForTargets plan_for(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
-                        const Selection& selection) {
+PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
+                                const Selection& selection) {
   std::vector<budget::Place> places, quick;  // a browser takes seconds to start, so must-haves that need one come later
   std::set<std::string> best;
   for (const Task& task : offered) {
@@ -56,7 +58,7 @@ PlanForTargets plan_for(const std::vector<budget::Budget>& targets, std::vector<
   return plan;
 }
 
-std::string answer_of(const std::vector<budget::Budget>& targets, const Scorecard& card) {
+std::string must_haves_summary(const std::vector<budget::Budget>& targets, const Scorecard& card) {
   std::size_t reached = 0, all = 0;
   std::vector<std::string> missed, unsure;
   for (std::size_t i = 0; i < targets.size(); ++i) {

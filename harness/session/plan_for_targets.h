@@ -19,10 +19,10 @@ struct PlanForTargets {
 };
 
 // Picks from `offered` the tasks that `selection` includes anyway, and those that the targets need.
-PlanForTargets plan_for(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
-                        const Selection& selection);
+PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
+                                const Selection& selection);
 
 // Returns one line on the must-haves: how many are reached, and which are missed or unsure, with their values.
-std::string answer_of(const std::vector<budget::Budget>& targets, const Scorecard& card);
+std::string must_haves_summary(const std::vector<budget::Budget>& targets, const Scorecard& card);
 
 }  // namespace harness

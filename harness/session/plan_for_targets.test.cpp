@@ -46,7 +46,7 @@ TEST(PlanForTargets, PutsMustHavesFirstAndAddsOnlyComparedPlatforms) {
   const Platforms platforms;
   std::vector<budget::Budget> targets = {target("quick", "relu", 1), target("vectors", "dot", 2)};
   targets[1].versus = "lane=native/scalar";
-  const PlanForTargets plan = plan_for(targets, platforms.offered, {});
+  const PlanForTargets plan = plan_for_targets(targets, platforms.offered, {});
   EXPECT_THAT(names(plan.first), ElementsAre("relu native/avx2"));
   EXPECT_THAT(names(plan.then), UnorderedElementsAre("dot native/avx2", "agents native/avx2", "dot native/scalar"));
 }
@@ -56,7 +56,7 @@ TEST(PlanForTargets, StartsABrowserOnlyForWhatIsComparedWithIt) {
   std::vector<budget::Budget> targets = {target("alike", "d*", 1)};
   targets[0].differs_from = "lane=chromium/simd";
   targets[0].lane = "native/avx2";
-  const PlanForTargets plan = plan_for(targets, platforms.offered, {});
+  const PlanForTargets plan = plan_for_targets(targets, platforms.offered, {});
   EXPECT_TRUE(plan.first.empty()) << "it takes too long for the first answer";
   EXPECT_THAT(names(plan.then),
               UnorderedElementsAre("dot native/avx2", "relu native/avx2", "agents native/avx2", "dot chromium/simd"));
@@ -64,11 +64,11 @@ TEST(PlanForTargets, StartsABrowserOnlyForWhatIsComparedWithIt) {
 
 TEST(PlanForTargets, IncludesOnDemandBenchmarksByNameButNotByPattern) {
   const Platforms platforms;
-  const PlanForTargets by_name = plan_for({target("size", "huge", 3)}, platforms.offered, {});
+  const PlanForTargets by_name = plan_for_targets({target("size", "huge", 3)}, platforms.offered, {});
   EXPECT_THAT(names(by_name.then),
               UnorderedElementsAre("huge native/avx2", "dot native/avx2", "relu native/avx2", "agents native/avx2"));
-  EXPECT_EQ(names(plan_for({target("all", "*", 3)}, platforms.offered, {}).then).size(), 3u);
-  EXPECT_THAT(plan_for({target("gone", "none", 1)}, platforms.offered, {}).beyond, ElementsAre("gone"));
+  EXPECT_EQ(names(plan_for_targets({target("all", "*", 3)}, platforms.offered, {}).then).size(), 3u);
+  EXPECT_THAT(plan_for_targets({target("gone", "none", 1)}, platforms.offered, {}).beyond, ElementsAre("gone"));
 }
 
 }  // namespace

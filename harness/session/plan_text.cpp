@@ -14,9 +14,9 @@ namespace harness {
 namespace {
 
 // "both versions share a core, 4 pairs at once (7 of them), or run one after the other (2 of them)"
-std::string pairings_text(std::span<const Subject> states, Launcher& launcher) {
+std::string pairings_text(std::span<const BenchmarkState> states, Launcher& launcher) {
   std::map<Pairing, std::size_t> by_pairing;
-  for (const Subject& state : states) ++by_pairing[state.measured.task.pairing];
+  for (const BenchmarkState& state : states) ++by_pairing[state.measured.task.pairing];
   const std::size_t cores = launcher.places().size();
   std::string ways;
   for (const auto& [pairing, way] :
@@ -41,19 +41,19 @@ std::string limit_text(double estimate_s, const TimeForPairs& time) {
 
 }  // namespace
 
-std::string plan_text(std::span<const Subject> states, const TimeForPairs& time, std::uint64_t seed,
+std::string plan_text(std::span<const BenchmarkState> states, const TimeForPairs& time, std::uint64_t seed,
                       Launcher& launcher) {
-  std::vector<ToCome> pairs;
+  std::vector<RemainingWork> pairs;
   std::size_t known = 0, controls = 0;
   double all_s = 0, preparing_s = 0;
-  for (const Subject& state : states) {
+  for (const BenchmarkState& state : states) {
     const PairedTask& measured = state.measured;
     known += state.usual_pairs > 0;
     controls += state.is_control;
     const double total_pairs = std::max(state.usual_pairs, double(first_look_of(measured.task)));
     const double more = std::max(0.0, total_pairs - double(measured.pairs.size()));
-    pairs.push_back(to_come(measured, more));
-    if (state.needs_long_run) pairs.push_back(to_come(state.long_pairs, 1));
+    pairs.push_back(remaining_work(measured, more));
+    if (state.needs_long_run) pairs.push_back(remaining_work(state.long_pairs, 1));
     all_s += more * measured.pair_s;
     preparing_s += more * 2 * measured.task.prepared_s / double(measured.cores);
   }

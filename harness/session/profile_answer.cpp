@@ -17,9 +17,9 @@
 namespace harness {
 namespace {
 
-constexpr double error = 0.025;         // at either end of the interval
-constexpr std::size_t fewest = 6;  // launches that such an interval needs
-constexpr double least_change = 0.01;  // a smaller relative change is ignored
+constexpr double error = 0.025;          // at either end of the interval
+constexpr std::size_t fewest = 6;        // launches that such an interval needs
+constexpr double least_change = 0.01;    // a smaller relative change is ignored
 constexpr double dominant_share = 0.75;  // a cause must explain this much of the change
 constexpr double majority_share = 0.5;
 
@@ -46,7 +46,7 @@ struct Functions {
   Times all;
   std::map<std::string, Times> self, inclusive;
   std::map<std::string, std::map<std::string, Times>> self_within;  // by enclosing function
-  std::map<std::string, std::size_t> depth;  // the deepest level at which it's called
+  std::map<std::string, std::size_t> depth;                         // the deepest level at which it's called
 };
 
 std::vector<std::string> split(std::string_view chain) {
@@ -60,7 +60,7 @@ std::vector<std::string> split(std::string_view chain) {
 }
 
 // A profile of a single build is treated as head.
-Functions functions_of(const Profiled& result) {
+Functions functions_of(const ProfileResult& result) {
   const auto rounds = std::size_t(std::count_if(result.launches.begin(), result.launches.end(),
                                                 [](const Launch& l) { return l.side != Side::base; }));
   Functions found{Times(rounds), {}, {}, {}, {}};
@@ -124,7 +124,7 @@ const std::pair<const std::string, Times>* largest_by(const std::map<std::string
   return found == times.end() ? nullptr : &*found;
 }
 
-std::string difference(const Profiled& result, const Functions& functions, bool utf8) {
+std::string difference(const ProfileResult& result, const Functions& functions, bool utf8) {
   const double change = functions.all.change();
   if (!functions.all.is_changed()) return "No clear difference was seen.";
   const char* const direction = change > 0 ? "longer" : "less";
@@ -149,10 +149,10 @@ std::string difference(const Profiled& result, const Functions& functions, bool 
 
 }  // namespace
 
-std::string profile_answer(const Profiled& result, bool utf8) {
+std::string profile_summary(const ProfileResult& result, bool utf8) {
   const Functions functions = functions_of(result);
-  const bool is_pair = std::any_of(result.launches.begin(), result.launches.end(),
-                                   [](const Launch& l) { return l.side == Side::base; });
+  const bool is_pair =
+      std::any_of(result.launches.begin(), result.launches.end(), [](const Launch& l) { return l.side == Side::base; });
   if (is_pair) return difference(result, functions, utf8);
   const auto* const largest = largest_by(functions.self, [](const Times& times) { return stats::median(times.head); });
   if (largest == nullptr) return "";

@@ -9,6 +9,8 @@ namespace harness {
 
 // Returns text such as "count_vowels and what it calls take 10.12 µs longer, 11.20 µs of it in [libc.so.6]". Without
 // `utf8`, it avoids the µ.
-std::string profile_answer(const Profiled& result, bool utf8);
+std::string profile_summary(const ProfileResult& result, bool utf8);
 
 }  // namespace harness
+
+#include "compat/names/profile_summary.h"

@@ -30,13 +30,13 @@ Launch watched(Side side, const Calls& calls) {
 }
 
 std::string answer(const Calls& base, const Calls& head, std::vector<std::string> changed = {}) {
-  Profiled profiled;
+  ProfileResult profiled;
   profiled.changed_functions = std::move(changed);
   for (int i = 0; i < 6; ++i) {
     if (!base.empty()) profiled.launches.push_back(watched(Side::base, base));
     profiled.launches.push_back(watched(base.empty() ? Side::solo : Side::head, head));
   }
-  return profile_answer(profiled, true);
+  return profile_summary(profiled, true);
 }
 
 TEST(ProfileSummary, NamesTheFunctionWithWhatItCalls) {

@@ -9,11 +9,11 @@
 
 namespace harness {
 
-struct Profiled {
+struct ProfileResult {
   Session session;
   std::string benchmark, lane;
   std::vector<Launch> launches;  // side solo, or pairs of base and head
-  std::size_t samples = 0;  // samples of the instruction pointer
+  std::size_t samples = 0;       // samples of the instruction pointer
   std::vector<Finding> findings;
   // If two refs were compared: the changed functions that the benchmark reaches, the likeliest cause first.
   std::vector<std::string> changed_functions = {};
@@ -27,3 +27,5 @@ inline constexpr std::string_view own_time = "time in ";
 inline constexpr std::string_view call_time = "calls ";
 
 }  // namespace harness
+
+#include "compat/names/profile_result.h"

@@ -28,7 +28,7 @@ namespace harness {
 namespace {
 
 constexpr double least_chain = 0.002;  // two samples per second; rarer stacks aren't worth a row
-constexpr double most_lost = 0.05;  // losing a larger fraction of the samples is reported
+constexpr double most_lost = 0.05;     // losing a larger fraction of the samples is reported
 constexpr Effort long_launches{.batch_s = 0.005, .batches = 200};  // one second, or 1000 samples
 
 // Script code is compiled at run time, and only the JavaScript engine knows its names.
@@ -49,7 +49,7 @@ class Profiling {
         seed_(request.measuring.seed.value_or(drawn_seed())),
         random_(seed_) {}
 
-  Profiled run() {
+  ProfileResult run() {
     // Check this before any suite is started, because Node's suite may not be built.
     const std::vector<std::string>& lanes = request_.measuring.lanes;
     if (!lanes.empty() && std::all_of(lanes.begin(), lanes.end(), is_webassembly)) refuse_webassembly(lanes.front());
@@ -57,13 +57,13 @@ class Profiling {
     Task task = request_.sides ? two_builds(wanted) : one_build(wanted);
     const auto claim = tools_.launcher.claim_machine([this](const std::string& line) { tools_.listener.say(line); });
     OpenSession session(tools_.store, wanted);
-    refuse_failed(pilot(task, long_launches, tools_.launcher, random_));
+    refuse_failed(calibrate(task, long_launches, tools_.launcher, random_));
     result_.benchmark = task.base.name;
     result_.lane = task.base_arm->listing.lane;
     take_rounds(task, session.id());
     report_limitations(session.id());
     tools_.store.conclude(session.id(), {.result = Result::none,
-                                         .headline = profile_answer(result_, true)});  // for the page of the report
+                                         .headline = profile_summary(result_, true)});  // for the page of the report
     session.done();
     result_.session = session.record();
     return std::move(result_);
@@ -81,7 +81,7 @@ class Profiling {
     suites_ = suites_here(request_.suite, request_.measuring);
     limit_launches(request_.measuring, suites_);
     base_arms_ = arms_for(benchmark_, tools_, suites_, request_.measuring.lanes);
-    benchmark_ = whole_name(benchmark_, base_arms_);
+    benchmark_ = resolve_benchmark_name(benchmark_, base_arms_);
     wanted.head = build_here(suites_, tools_.store.path());
     return single_task(tasks_of(base_arms_, selection()));
   }
@@ -91,12 +91,12 @@ class Profiling {
     sides.kind = SessionKind::profile;
     sides.measuring = request_.measuring;
     sides.measuring.filter = Filter({benchmark_});
-    sides_ = sides_of(sides, tools_);
+    sides_ = prepare_versions(sides, tools_);
     auto [base_arms, head_arms] =
         arms_for(benchmark_, tools_, sides_.base.suites, sides_.head.suites, request_.measuring.lanes);
     base_arms_ = std::move(base_arms);
     head_arms_ = std::move(head_arms);
-    benchmark_ = whole_name(benchmark_, base_arms_, head_arms_);
+    benchmark_ = resolve_benchmark_name(benchmark_, base_arms_, head_arms_);
     // Lockstep is off, because the time spent waiting for a turn would be sampled, too. That also holds if calibration
     // finds that the versions can't share a core.
     for (const auto* arms : {&base_arms_, &head_arms_}) {
@@ -106,7 +106,7 @@ class Profiling {
     wanted.head = sides_.head.build;
     Selection both = selection();
     both.renames = sides_.renames;
-    Matched matched = match(base_arms_, head_arms_, both);
+    MatchedBenchmarks matched = match(base_arms_, head_arms_, both);
     if (matched.tasks.empty()) refuse_incomparable(*matched.unmatched.at(0).obstacle, sides);
     Task task = single_task(std::move(matched.tasks));
     if (sides.base.kind == Source::Kind::ref) find_changed_functions(task);
@@ -122,7 +122,7 @@ class Profiling {
   }
 
   void find_changed_functions(const Task& task) {
-    CodeOf code = UnchangedCode(sides_.base, sides_.head).of(task);
+    CodeImpact code = CodeComparison(sides_.base, sides_.head).of(task);
     result_.runs_unchanged_code = code.is_unchanged;
     result_.doubt = std::move(code.doubt);
     result_.changed_functions = sides_.edited.likeliest_first(code.changed);
@@ -164,7 +164,8 @@ class Profiling {
       const double spent_s = seconds_since(tools_.launcher, start);
       if (round > 0 && spent_s / double(round) * double(round + 1) > limit_s) break;
       tools_.listener.show(double(round) / double(request_.launches),
-                           left_by_pace(spent_s, std::size_t(round), std::size_t(request_.launches)), task.base.name);
+                           extrapolate_left_s(spent_s, std::size_t(round), std::size_t(request_.launches)),
+                           task.base.name);
       const std::vector<Launch> taken = take_round(task, round);
       tools_.store.add(session, taken);
       result_.launches.insert(result_.launches.end(), taken.begin(), taken.end());
@@ -181,7 +182,7 @@ class Profiling {
       Watched& watched = both[side];
       if (round == 0 && side == 0) {
         runtime_ = runtime_of(watched);
-        if (runtime_ && runtime_->is_python && !has_py_spy_failed_) py_spy_ = py_spy_for(task.base_arm->suite);
+        if (runtime_ && runtime_->is_python && !has_py_spy_failed_) py_spy_ = find_py_spy(task.base_arm->suite);
         if (!py_spy_.empty()) return sample_python(task, round);
       }
       stacks_.name_by_calls(watched);
@@ -254,11 +255,11 @@ class Profiling {
   const char* remedy() const {
     if (!runtime_->is_python) return "use Java 17 or newer";
     return has_py_spy_failed_ ? "let py-spy read other processes; in Docker: --cap-add SYS_PTRACE"
-                       : "install py-spy (pip install py-spy), or use Python 3.12 or newer";
+                              : "install py-spy (pip install py-spy), or use Python 3.12 or newer";
   }
 
   void report_limitations(std::int64_t session) {
-    if (runtime_ && !runtime_->names_code && py_spy_.empty())
+    if (runtime_ && !runtime_->has_function_names && py_spy_.empty())
       result_.findings.push_back(notices::functions_of_runtime(benchmark_, runtime_->name, remedy()));
     if (whole_process_) result_.findings.push_back(notices::whole_process(benchmark_));
     const double lost = double(lost_) / double(lost_ + result_.samples);
@@ -272,7 +273,7 @@ class Profiling {
   const std::uint64_t seed_;
   Random random_;
   std::vector<SuiteSpec> suites_;
-  Sides sides_;
+  VersionPair sides_;
   std::vector<std::unique_ptr<Arm>> base_arms_, head_arms_;
   FunctionNames names_;
   CallStacks stacks_{names_};
@@ -282,11 +283,11 @@ class Profiling {
   bool has_py_spy_failed_ = false;
   std::size_t lost_ = 0;
   bool whole_process_ = false;
-  Profiled result_;
+  ProfileResult result_;
 };
 
 }  // namespace
 
-Profiled profile(const ProfileRequest& request, Tools& tools) { return Profiling(request, tools).run(); }
+ProfileResult profile(const ProfileRequest& request, Tools& tools) { return Profiling(request, tools).run(); }
 
 }  // namespace harness

@@ -16,11 +16,11 @@ namespace harness {
 struct ProfileRequest {
   std::string benchmark = {};         // its name, or a filter that only one matches
   std::optional<Request> sides = {};  // two builds to compare; nothing: this build alone
-  Measuring measuring = {};
-  std::string suite = {};  // for a single build: a command, or one suite of bench.toml
+  MeasurementOptions measuring = {};
+  std::string suite = {};     // for a single build: a command, or one suite of bench.toml
   std::int64_t launches = 8;  // per build
 };
 
-Profiled profile(const ProfileRequest& request, Tools& tools);
+ProfileResult profile(const ProfileRequest& request, Tools& tools);
 
 }  // namespace harness

@@ -12,7 +12,7 @@
 namespace harness {
 namespace {
 
-std::size_t likely_pairs_of_looks(const Subject& state, const gate::Judged& judged, const SessionRule& rule) {
+std::size_t likely_pairs_of_looks(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
   constexpr std::size_t few = 4;  // enough for a rough estimate of the noise
   const std::size_t have = state.measured.pairs.size(), first = gate::looks.front().pairs;
   std::size_t next = have + pairs_until_next_look(state, judged, rule);
@@ -31,7 +31,7 @@ std::size_t likely_pairs_of_looks(const Subject& state, const gate::Judged& judg
 }
 
 // Returns the extra seconds that later looks take because their batches are longer than the latest pair's.
-double seconds_of_growth(const Subject& state, std::size_t total_pairs) {
+double seconds_of_growth(const BenchmarkState& state, std::size_t total_pairs) {
   const PairedTask& task = state.measured;
   const std::size_t from = std::max(gate::looks[1].pairs, task.pairs.size());
   if (!state.usual_task || total_pairs <= from) return 0;
@@ -40,14 +40,14 @@ double seconds_of_growth(const Subject& state, std::size_t total_pairs) {
 
 }  // namespace
 
-void ProgressForecast::expect_confirmation(std::span<Subject* const> suspects, std::span<const std::size_t> most,
+void ProgressForecast::expect_confirmation(std::span<BenchmarkState* const> suspects, std::span<const std::size_t> most,
                                            Deadline end) {
   for (std::size_t i = 0; i < suspects.size(); ++i) new_pairs_[suspects[i]].most = most[i];
   end_ = end;
   estimated_at_.reset();
 }
 
-const ProgressForecast::ExpectedPairs& ProgressForecast::expected_pairs(const Subject& state) {
+const ProgressForecast::ExpectedPairs& ProgressForecast::expected_pairs(const BenchmarkState& state) {
   const std::size_t have = state.measured.pairs.size();
   const auto [found, is_new] = expected_.try_emplace(&state);
   ExpectedPairs& expected = found->second;
@@ -65,14 +65,14 @@ const ProgressForecast::ExpectedPairs& ProgressForecast::expected_pairs(const Su
 }
 
 double ProgressForecast::seconds_of_looks() {
-  std::vector<ToCome> all, requested;
+  std::vector<RemainingWork> all, requested;
   double growth_s = 0;
   const auto add = [&](const PairedTask& task, std::size_t total_pairs) {
     const std::size_t have = task.pairs.size();
-    if (total_pairs > have) all.push_back(to_come(task, double(total_pairs - have)));
-    if (task.wanted > have) requested.push_back(to_come(task, double(task.wanted - have)));
+    if (total_pairs > have) all.push_back(remaining_work(task, double(total_pairs - have)));
+    if (task.wanted > have) requested.push_back(remaining_work(task, double(task.wanted - have)));
   };
-  for (const Subject& state : states_) {
+  for (const BenchmarkState& state : states_) {
     if (!state.measured.failure.empty()) continue;
     const ExpectedPairs& expected = expected_pairs(state);
     const std::size_t of_looks = std::max(expected.of_looks, state.measured.wanted);
@@ -85,13 +85,13 @@ double ProgressForecast::seconds_of_looks() {
 }
 
 double ProgressForecast::seconds_of_confirmation() {
-  std::vector<ToCome> all;
+  std::vector<RemainingWork> all;
   for (auto& [suspect, known] : new_pairs_) {
     const PairedTask& fresh = suspect->fresh;
     const std::size_t have = fresh.pairs.size();
     if (std::exchange(known.judged, have) != have) known.are_clear = is_clearly_confirmed(*suspect);
     const std::size_t total_pairs = known.are_clear ? fresh.wanted : known.most;
-    if (fresh.failure.empty() && total_pairs > have) all.push_back(to_come(fresh, double(total_pairs - have)));
+    if (fresh.failure.empty() && total_pairs > have) all.push_back(remaining_work(fresh, double(total_pairs - have)));
   }
   return time_left(all, true);
 }
@@ -101,8 +101,7 @@ ProgressForecast::Estimate ProgressForecast::after_pair_of(const PairedTask& tas
   constexpr double least_interval_s = 0.05;
   if (estimated_at_ && seconds_since(launcher_, *estimated_at_) < least_interval_s) return estimate_;
   const double needed_s = new_pairs_.empty() ? seconds_of_looks() : seconds_of_confirmation();
-  const double launch_s =
-      task.pair_s * double(task.together * task.cores);  // A running launch always finishes.
+  const double launch_s = task.pair_s * double(task.together * task.cores);  // A running launch always finishes.
   estimate_.left_s = std::min(needed_s, std::max(seconds_until(launcher_, end_), launch_s));
   const double spent_s = seconds_since(launcher_, start_);
   estimate_.done = std::max(estimate_.done, spent_s / (spent_s + estimate_.left_s + 1e-9));

@@ -21,12 +21,12 @@ class ProgressForecast {
   };
 
   // The arguments must outlive the forecast.
-  ProgressForecast(std::span<const Subject> states, const Launcher& launcher, const SessionRule& rule,
+  ProgressForecast(std::span<const BenchmarkState> states, const Launcher& launcher, const SessionRule& rule,
                    const TimeBudget& budget)
       : states_(states), launcher_(launcher), rule_(rule), budget_(budget) {}
 
   // From now on, only the suspects get pairs: `most` of them each, until `end`.
-  void expect_confirmation(std::span<Subject* const> suspects, std::span<const std::size_t> most, Deadline end);
+  void expect_confirmation(std::span<BenchmarkState* const> suspects, std::span<const std::size_t> most, Deadline end);
 
   Estimate after_pair_of(const PairedTask& task);
 
@@ -40,17 +40,17 @@ class ProgressForecast {
     std::size_t most = 0, judged = 0;
     bool are_clear = true;  // the first `judged` pairs all agree
   };
-  const ExpectedPairs& expected_pairs(const Subject& state);
+  const ExpectedPairs& expected_pairs(const BenchmarkState& state);
   double seconds_of_looks();
   double seconds_of_confirmation();
 
-  const std::span<const Subject> states_;
+  const std::span<const BenchmarkState> states_;
   const Launcher& launcher_;
   const SessionRule& rule_;
   const TimeBudget& budget_;
   const Deadline start_ = launcher_.now();
-  std::map<const Subject*, ExpectedPairs> expected_;
-  std::map<const Subject*, NewPairs> new_pairs_;
+  std::map<const BenchmarkState*, ExpectedPairs> expected_;
+  std::map<const BenchmarkState*, NewPairs> new_pairs_;
   Deadline end_ = {};
   std::optional<Deadline> estimated_at_;
   Estimate estimate_;

@@ -17,7 +17,7 @@
 namespace harness {
 namespace {
 
-constexpr double outlier_ratio = 20;  // relative to the median of its side
+constexpr double outlier_ratio = 20;   // relative to the median of its side
 constexpr std::size_t most_named = 3;  // rounds listed in one finding
 
 struct Rounds {
@@ -117,17 +117,17 @@ class RecordedDataLauncher final : public Launcher {
 
 }  // namespace
 
-Compared judge_recorded(const std::vector<Launch>& launches, const std::string& label, const Filter& filter,
-                        gate::Tolerance tolerance) {
+ComparisonResult judge_recorded(const std::vector<Launch>& launches, const std::string& label, const Filter& filter,
+                                gate::Tolerance tolerance) {
   const auto series = rounds_of(launches, filter);
   if (series.empty()) throw Error(Exit::usage, "nothing to compare: no benchmark of " + label + " matches");
   Policy policy{.tolerance = tolerance.share};
   if (tolerance.named) policy.overrides.push_back({.benchmarks = "*", .lane = "", .tolerance = tolerance.share});
-  Compared result;
+  ComparisonResult result;
   result.session.machine = this_machine();
   result.base.label = "base of " + label;
   result.head.label = "head of " + label;
-  std::vector<Subject> states;
+  std::vector<BenchmarkState> states;
   std::vector<std::pair<const Rounds*, std::size_t>> found;  // with the index into `states`
   for (const auto& [key, rounds] : series) {
     found.emplace_back(&rounds, states.size());

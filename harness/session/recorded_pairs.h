@@ -13,7 +13,7 @@ namespace harness {
 
 // Judges every primary series whose rounds pair base and head. `label` names the data. Problems with the samples become
 // findings. Throws Error(usage) if no benchmark matches.
-Compared judge_recorded(const std::vector<Launch>& launches, const std::string& label, const Filter& filter,
-                        gate::Tolerance tolerance);
+ComparisonResult judge_recorded(const std::vector<Launch>& launches, const std::string& label, const Filter& filter,
+                                gate::Tolerance tolerance);
 
 }  // namespace harness

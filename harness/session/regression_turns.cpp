@@ -34,8 +34,8 @@ std::string cause_of(Store& store, std::int64_t regression) {
   return cause;
 }
 
-std::vector<std::int64_t> keep_cause(Store& store, const Series& series, const LineCommit& culprit, std::int64_t session,
-                                     const std::string& project) {
+std::vector<std::int64_t> record_cause(Store& store, const Series& series, const LineCommit& culprit,
+                                       std::int64_t session, const std::string& project) {
   std::set<std::int64_t> series_ids;  // this series on every kind of machine
   for (const StoredSeries& s : store.history().series()) {
     if (s.series.benchmark == series.benchmark && s.series.lane == series.lane && s.series.metric == series.metric &&
@@ -44,7 +44,8 @@ std::vector<std::int64_t> keep_cause(Store& store, const Series& series, const L
   }
   std::vector<std::int64_t> updated;
   for (Regression r : store.history().regressions()) {
-    if (r.state == RegressionState::fixed || !series_ids.contains(r.series) || cause_of(store, r.id) == culprit.id) continue;
+    if (r.state == RegressionState::fixed || !series_ids.contains(r.series) || cause_of(store, r.id) == culprit.id)
+      continue;
     if (!is_between(project, r.commit_before, culprit.id, r.commit_after)) continue;
     // The commit range stays unchanged, because a gate recognises its regression by it.
     r.note += fmt::format("{}caused by {} {}", r.note.empty() ? "" : "; ", short_commit(culprit.id), culprit.subject);
@@ -55,7 +56,7 @@ std::vector<std::int64_t> keep_cause(Store& store, const Series& series, const L
   return updated;
 }
 
-void turn_regressions(Store& store, const Session& session, std::span<const Verdict> verdicts) {
+void update_regressions(Store& store, const Session& session, std::span<const Verdict> verdicts) {
   const std::vector<Regression> known = store.history().regressions();
   for (const Verdict& v : verdicts) {
     if (v.verdict != VerdictKind::slower && v.verdict != VerdictKind::same && v.verdict != VerdictKind::faster)

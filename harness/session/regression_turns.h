@@ -16,9 +16,11 @@ Regression regression_of(Store& store, std::int64_t id);
 // Returns the full hash of the commit that bisect found, or "". The note of its event holds only that hash.
 std::string cause_of(Store& store, std::int64_t regression);
 // Records `culprit` in each unfixed regression of the series whose range contains it. Returns their numbers.
-std::vector<std::int64_t> keep_cause(Store& store, const Series& series, const LineCommit& culprit, std::int64_t session,
-                                     const std::string& project);
+std::vector<std::int64_t> record_cause(Store& store, const Series& series, const LineCommit& culprit,
+                                       std::int64_t session, const std::string& project);
 
-void turn_regressions(Store& store, const Session& session, std::span<const Verdict> verdicts);
+void update_regressions(Store& store, const Session& session, std::span<const Verdict> verdicts);
 
 }  // namespace harness
+
+#include "compat/names/regression_tracker.h"

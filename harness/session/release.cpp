@@ -33,7 +33,7 @@ bool is_in_both(const Verdict& v) {
   return v.verdict != VerdictKind::added && v.verdict != VerdictKind::missing && v.verdict != VerdictKind::incomparable;
 }
 
-void add_findings(const Compared& against_release, const std::string& ref, Compared& result) {
+void add_findings(const ComparisonResult& against_release, const std::string& ref, ComparisonResult& result) {
   for (const Verdict& v : against_release.verdicts) {
     if (v.verdict == VerdictKind::failed)
       result.findings.push_back(notices::not_run_in_release(ref, v.series.benchmark, v.series.lane, v.note));
@@ -69,7 +69,7 @@ void add_exit(std::vector<Exit>& exits, Exit exit) {
   std::stable_sort(exits.begin(), exits.end(), [&](Exit a, Exit b) { return rank(a) > rank(b); });
 }
 
-std::optional<Release> release_of(const Request& request, Sides& sides, Tools& tools) {
+std::optional<Release> release_of(const Request& request, VersionPair& sides, Tools& tools) {
   const std::string wanted = request.release.empty() ? sides.policy.release : request.release;
   if (request.kind != SessionKind::gate || wanted.empty()) return std::nullopt;
   if (request.base.kind != Source::Kind::ref) {
@@ -88,7 +88,7 @@ std::optional<Release> release_of(const Request& request, Sides& sides, Tools& t
   release.request.resume = false;
   release.request.measuring.seed.reset();
   try {
-    release.sides = sides_of(release.request, tools);
+    release.sides = prepare_versions(release.request, tools);
   } catch (const Error& error) {
     if (error.is_interrupt()) throw;
     release.problem = error;
@@ -100,33 +100,33 @@ std::optional<Release> release_of(const Request& request, Sides& sides, Tools& t
   return release;
 }
 
-void add_lost(const std::string& release, const Error& error, Compared& result) {
+void add_release_error(const std::string& release, const Error& error, ComparisonResult& result) {
   result.findings.push_back(notices::release_lost(release, error.what()));
   add_exit(result.exits, error.exit);
 }
 
-void add_since(Compared against_release, const std::string& release, Compared& result) {
+void add_release_result(ComparisonResult against_release, const std::string& release, ComparisonResult& result) {
   try {
     add_findings(against_release, release, result);
     result.since_release.push_back(std::move(against_release));
   } catch (const Error& error) {
-    add_lost(release, error, result);
+    add_release_error(release, error, result);
   }
 }
 
-void judge_since(const Release& release, Tools& tools, Compared& result) {
+void compare_with_release(const Release& release, Tools& tools, ComparisonResult& result) {
   const std::string& ref = release.request.base.text;
   try {
     if (release.problem) throw Error(*release.problem);
     tools.listener.say("release  " + ref);
-    add_since(compare(release.request, release.sides, tools, {.parent = result.session.id, .release = ref}), ref,
-              result);
+    add_release_result(compare(release.request, release.sides, tools, {.parent = result.session.id, .release = ref}),
+                       ref, result);
   } catch (const Error& error) {
-    add_lost(ref, error, result);
+    add_release_error(ref, error, result);
   }
 }
 
-void measure_since(const Release& release, const Shard& shard, Tools& tools, Compared& result) {
+void measure_shard_against_release(const Release& release, const Shard& shard, Tools& tools, ComparisonResult& result) {
   const std::string& ref = release.request.base.text;
   try {
     if (release.problem) throw Error(*release.problem);
@@ -134,7 +134,7 @@ void measure_since(const Release& release, const Shard& shard, Tools& tools, Com
     compare(release.request, release.sides, tools, {.parent = result.session.id, .release = ref, .shard = shard});
   } catch (const Error& error) {
     if (error.is_interrupt()) throw;
-    add_lost(ref, error, result);
+    add_release_error(ref, error, result);
   }
 }
 

@@ -12,26 +12,28 @@ namespace harness {
 
 struct Release {
   Request request;  // the gate's, with the release as base
-  Sides sides;
+  VersionPair sides;
   std::optional<Error> problem;  // set if it can't be built
 };
 
 // Builds the release that the request or base's policy names. Returns nothing if base is the release, or if there is
 // none to compare with, which is noted in the findings of `sides`. Throws Error(usage) for an unknown ref.
-std::optional<Release> release_of(const Request& request, Sides& sides, Tools& tools);
+std::optional<Release> release_of(const Request& request, VersionPair& sides, Tools& tools);
 
 // Compares head with the release by the same rule. Adds to `result` the exit codes, and a finding for each benchmark
 // that is slower or withholds a verdict, and for any error (P408). Benchmarks that only one version has aren't
 // reported, unless that holds for all of them, because releases lack new benchmarks.
-void judge_since(const Release& release, Tools& tools, Compared& result);
+void compare_with_release(const Release& release, Tools& tools, ComparisonResult& result);
 
 // The same in two steps, for shards: each machine measures its part against the release without judging it, and then
 // the joined parts are added to the result.
-void measure_since(const Release& release, const Shard& shard, Tools& tools, Compared& result);
-void add_since(Compared against_release, const std::string& release, Compared& result);
+void measure_shard_against_release(const Release& release, const Shard& shard, Tools& tools, ComparisonResult& result);
+void add_release_result(ComparisonResult against_release, const std::string& release, ComparisonResult& result);
 // Adds an exit code, and keeps the worst one first.
 void add_exit(std::vector<Exit>& exits, Exit exit);
 // Records an error that prevented the comparison with the release.
-void add_lost(const std::string& release, const Error& error, Compared& result);
+void add_release_error(const std::string& release, const Error& error, ComparisonResult& result);
 
 }  // namespace harness
+
+#include "compat/names/release_comparison.h"

@@ -59,11 +59,11 @@ std::vector<Finding> findings_of(const PairedTask& task) {
 
 }  // namespace
 
-std::vector<Finding> add_noise_notes(std::span<Subject> states, bool is_one_build) {
+std::vector<Finding> add_noise_notes(std::span<BenchmarkState> states, bool is_one_build) {
   std::vector<Finding> findings;
-  std::vector<Subject*> judged;
+  std::vector<BenchmarkState*> judged;
   std::vector<gate::Judged> all;
-  for (Subject& state : states) {
+  for (BenchmarkState& state : states) {
     if (state.is_control || state.measured.pairs.empty() || !state.measured.failure.empty()) continue;
     std::ranges::copy(findings_of(state.measured), std::back_inserter(findings));
     judged.push_back(&state);

@@ -27,7 +27,7 @@ Session reopen_newest(Store& store, SessionKind kind, const Build& base, const B
   return store.reopen(found->id, this_machine().fingerprint);
 }
 
-void take_back_pairs(Store& store, std::int64_t session, std::span<Subject> states) {
+void restore_pairs(Store& store, std::int64_t session, std::span<BenchmarkState> states) {
   using Key = std::tuple<std::string, std::string, std::string>;  // lane, impl, benchmark
   std::map<Key, std::map<std::int64_t, std::array<std::optional<Launch>, 2>>> rounds;
   // Plain runs that replaced short batches can't be mixed with new short ones, so these benchmarks begin again.
@@ -43,7 +43,7 @@ void take_back_pairs(Store& store, std::int64_t session, std::span<Subject> stat
     rounds[key][launch.round][is_head] = std::move(launch);
   }
   for (const Key& key : restarted) rounds.erase(key);
-  for (Subject& state : states) {
+  for (BenchmarkState& state : states) {
     Task& task = state.measured.task;
     for (auto& [round, pair] : rounds[{task.base_arm->listing.lane, task.base.impl, task.base.name}]) {
       if (!pair[0] || !pair[1] || pair[0]->pairing != task.pairing) continue;

@@ -13,6 +13,8 @@ namespace harness {
 Session reopen_newest(Store& store, SessionKind kind, const Build& base, const Build& head);
 
 // Restores each benchmark's stored pairs, and the iterations that they were measured with.
-void take_back_pairs(Store& store, std::int64_t session, std::span<Subject> states);
+void restore_pairs(Store& store, std::int64_t session, std::span<BenchmarkState> states);
 
 }  // namespace harness
+
+#include "compat/names/resume.h"

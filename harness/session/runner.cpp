@@ -21,15 +21,15 @@ namespace {
 // Measures the pairs that the sequential test requests and the time budget grants, and reports the progress.
 class Runner {
  public:
-  Runner(std::span<Subject> states, Launcher& launcher, Random& random, const SessionRule& rule,
+  Runner(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const SessionRule& rule,
          const SessionEvents& events)
       : states_(states), launcher_(launcher), random_(random), rule_(rule), events_(events) {
-    for (Subject& state : states_) short_pairs_.push_back(&state.measured);
+    for (BenchmarkState& state : states_) short_pairs_.push_back(&state.measured);
   }
 
   void run() {
     if (launcher_.measures()) take_looks();
-    for (Subject& state : states_) judge_pairs(state, rule_, true);
+    for (BenchmarkState& state : states_) judge_pairs(state, rule_, true);
     if (launcher_.measures()) {
       confirm();
     } else {
@@ -40,7 +40,7 @@ class Runner {
  private:
   void take_looks() {
     while (true) {
-      expect_by_pace(short_pairs_);
+      rescale_planned_costs(short_pairs_);
       const std::vector<PairRequest> requests = next_requests();
       const std::optional<TimeGrant> grant = budget_.grant(requests, !suspects_among(states_).empty());
       if (!grant) return;
@@ -50,7 +50,7 @@ class Runner {
 
   std::vector<PairRequest> next_requests() {
     std::vector<PairRequest> requests;
-    for (Subject& state : states_) {
+    for (BenchmarkState& state : states_) {
       judge_pairs(state, rule_, false);
       const auto next_pairs = [&] { return pairs_until_next_look(state, state.judged, rule_); };
       if (const std::size_t pairs = next_pairs() == 0 ? check_long_runs(state) : 0; pairs > 0) {
@@ -64,7 +64,7 @@ class Runner {
   }
 
   void confirm() {
-    const std::vector<Subject*> suspects = suspects_among(states_);
+    const std::vector<BenchmarkState*> suspects = suspects_among(states_);
     if (suspects.empty()) return;
     const Deadline end = budget_.likely_end(0);
     const std::vector<std::size_t> most = plan_confirmation(suspects, rule_, seconds_until(launcher_, end));
@@ -95,7 +95,7 @@ class Runner {
       if (request.task == &request.state->long_pairs) long_pairs.insert(request.task);
     }
     const OnPair report = [&](PairedTask& current, std::span<const Launch> pair) {
-      expect_by_pace(short_pairs_);
+      rescale_planned_costs(short_pairs_);
       const auto [done, left_s] = forecast_.after_pair_of(current);
       if (!long_pairs.contains(&current)) return event(current, pair, done, left_s);
       event(current, stored_long_pair(pair), done, left_s);
@@ -105,7 +105,7 @@ class Runner {
     return is_in_time;
   }
 
-  const std::span<Subject> states_;
+  const std::span<BenchmarkState> states_;
   std::vector<PairedTask*> short_pairs_;
   Launcher& launcher_;
   Random& random_;
@@ -126,12 +126,12 @@ gate::ChangedWork changed_work_of(const PairedTask& task) {
 
 }  // namespace
 
-void run_session(std::span<Subject> states, Launcher& launcher, Random& random, const SessionRule& rule,
+void run_session(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const SessionRule& rule,
                  const SessionEvents& events) {
   Runner(states, launcher, random, rule, events).run();
 }
 
-gate::Evidence evidence_of(const Subject& state) {
+gate::Evidence evidence_of(const BenchmarkState& state) {
   const PairedTask& task = state.measured;
   if (!task.failure.empty() || task.pairs.empty()) return unmeasured(task.task, why_no_pairs(task));
   std::string remark = method_note(state);

@@ -19,14 +19,14 @@
 namespace harness {
 
 // A benchmark and its results so far. The caller fills in `measured`.
-struct Subject {
+struct BenchmarkState {
   PairedTask measured;
   bool is_control = false;  // a self-check of the session: judged, never confirmed
   gate::Judged judged = {};
   gate::Tolerance tolerance = 0.0;
-  PairedTask fresh = {};  // the confirmation's new pairs
-  std::optional<gate::Recheck> recheck = {};  // their result
-  std::string remark = {};  // a note for the user
+  PairedTask fresh = {};                                 // the confirmation's new pairs
+  std::optional<gate::ConfirmationResult> recheck = {};  // their result
+  std::string remark = {};                               // a note for the user
   std::optional<double> layout_spread = {};
   bool does_same_work = false;          // according to counted instructions
   double usual_pairs = 0;               // how many pairs decided it in earlier sessions; 0 if there were none
@@ -44,7 +44,7 @@ struct SessionRule {
   double planned_s = 0;
   double longest_s = 0;      // replaces the time limit if a busy machine makes the first look slow
   std::size_t versions = 1;  // compared with the same base, so that they share the error of a confirmation
-  double precision = 0;  // keep measuring until intervals are this narrow (relative); 0: off
+  double precision = 0;      // keep measuring until intervals are this narrow (relative); 0: off
 };
 
 // Callbacks while a session runs. Each may be empty.
@@ -52,14 +52,14 @@ struct SessionEvents {
   // Called for every pair of the looks or of the confirmation, with the fraction that's done and the seconds left.
   PairEvent looked = {}, rechecked = {};
   // Called before the confirmation's first pair.
-  std::function<void(std::span<Subject* const>)> will_recheck = {};
+  std::function<void(std::span<BenchmarkState* const>)> will_recheck = {};
 };
 
-void run_session(std::span<Subject> states, Launcher& launcher, Random& random, const SessionRule& rule,
+void run_session(std::span<BenchmarkState> states, Launcher& launcher, Random& random, const SessionRule& rule,
                  const SessionEvents& events = {});
 
 // Returns the session's results for a benchmark, for gate::decide().
-gate::Evidence evidence_of(const Subject& state);
+gate::Evidence evidence_of(const BenchmarkState& state);
 
 // How many pairs the first look needs: only one if all launches of a version have the same value.
 std::size_t first_look_of(const Task& task);
@@ -68,3 +68,5 @@ std::size_t first_look_of(const Task& task);
 gate::Contrast contrast_of(const PairedTask& task);
 
 }  // namespace harness
+
+#include "compat/names/runner.h"

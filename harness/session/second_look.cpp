@@ -67,9 +67,9 @@ std::vector<std::string> new_warnings(const Task& task, std::span<const std::arr
 
 }  // namespace
 
-std::vector<Finding> take_second_look(gate::Evidence& evidence, const Task& task,
-                                      std::span<const std::array<Launch, 2>> pairs, const Sides& sides,
-                                      const Policy& policy, Launcher& launcher) {
+std::vector<Finding> check_suspicious_speedup(gate::Evidence& evidence, const Task& task,
+                                              std::span<const std::array<Launch, 2>> pairs, const VersionPair& sides,
+                                              const Policy& policy, Launcher& launcher) {
   constexpr std::size_t most_named = 3;
   const Verdict verdict = gate::decide(evidence, policy, today());
   if (verdict.verdict != VerdictKind::faster || verdict.series.kind != MetricKind::time || !verdict.change) return {};

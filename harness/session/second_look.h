@@ -15,8 +15,8 @@ namespace harness {
 
 // If the new version is faster and leaves coroutines that never run, the evidence becomes `incomparable`. `pairs` are
 // those that were measured.
-std::vector<Finding> take_second_look(gate::Evidence& evidence, const Task& task,
-                                      std::span<const std::array<Launch, 2>> pairs, const Sides& sides,
-                                      const Policy& policy, Launcher& launcher);
+std::vector<Finding> check_suspicious_speedup(gate::Evidence& evidence, const Task& task,
+                                              std::span<const std::array<Launch, 2>> pairs, const VersionPair& sides,
+                                              const Policy& policy, Launcher& launcher);
 
 }  // namespace harness

@@ -16,7 +16,7 @@ namespace {
 constexpr std::size_t pairs_before_giving_up = 24;
 
 // Whether the judgement is up to date. One made at a look is also final, unless it asked for more pairs.
-bool is_judged(const Subject& state, bool final) {
+bool is_judged(const BenchmarkState& state, bool final) {
   const std::size_t pairs = state.measured.pairs.size();
   if (state.judged.differences.size() != pairs) return false;
   const bool is_look = std::ranges::any_of(gate::looks, [&](const gate::Look& look) { return look.pairs == pairs; });
@@ -25,11 +25,11 @@ bool is_judged(const Subject& state, bool final) {
 
 }  // namespace
 
-void judge_pairs(Subject& state, const SessionRule& rule, bool final) {
+void judge_pairs(BenchmarkState& state, const SessionRule& rule, bool final) {
   if (state.measured.pairs.empty() || is_judged(state, final)) return;
   const gate::Contrast contrast = contrast_of(state.measured);
   state.tolerance = state.is_control ? gate::Tolerance(rule.policy.tolerance)
-                                         : gate::tolerance_of(rule.policy, contrast.series, contrast.base);
+                                     : gate::tolerance_of(rule.policy, contrast.series, contrast.base);
   state.judged = gate::judge(contrast, state.tolerance, final);
 }
 
@@ -40,7 +40,7 @@ std::size_t next_look(std::size_t pairs) {
   return gate::looks.back().pairs;
 }
 
-double excess_width(const Subject& state, const gate::Judged& judged, const SessionRule& rule) {
+double excess_width(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
   const gate::Judgement& j = judged.judgement;
   if (rule.precision <= 0 || state.is_control || j.error <= 0) return 0;
   const gate::Contrast contrast = contrast_of(state.measured);
@@ -48,7 +48,7 @@ double excess_width(const Subject& state, const gate::Judged& judged, const Sess
          stats::tolerance_on_scale(rule.precision, contrast.series.kind, stats::median(contrast.base));
 }
 
-std::size_t pairs_until_next_look(const Subject& state, const gate::Judged& judged, const SessionRule& rule) {
+std::size_t pairs_until_next_look(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule) {
   const PairedTask& task = state.measured;
   const std::size_t have = task.pairs.size(), first = first_look_of(task.task);
   if (!task.failure.empty() || have >= gate::looks.back().pairs) return 0;
@@ -59,7 +59,7 @@ std::size_t pairs_until_next_look(const Subject& state, const gate::Judged& judg
   return is_open ? next_look(have) - have : 0;
 }
 
-void grow_batches(Subject& state) {
+void grow_batches(BenchmarkState& state) {
   if (!state.usual_task) return;
   const std::size_t have = state.measured.pairs.size();
   const double first = first_share(state.usual_task->base_arm->suite.kind);

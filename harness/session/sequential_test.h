@@ -9,18 +9,18 @@
 namespace harness {
 
 // Updates the benchmark's judgement from its pairs. With `final`, there won't be any more.
-void judge_pairs(Subject& state, const SessionRule& rule, bool final);
+void judge_pairs(BenchmarkState& state, const SessionRule& rule, bool final);
 
 // How many more pairs the next look needs; 0 if the test is over. `judged` has to be up to date.
-std::size_t pairs_until_next_look(const Subject& state, const gate::Judged& judged, const SessionRule& rule);
+std::size_t pairs_until_next_look(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule);
 
 // Returns the number of pairs at the first look after `pairs`.
 std::size_t next_look(std::size_t pairs);
 
 // The width of a decided benchmark's interval, divided by the width that the rule's precision allows; 0 without one.
-double excess_width(const Subject& state, const gate::Judged& judged, const SessionRule& rule);
+double excess_width(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule);
 
 // Lengthens short batches for the next look. Only the number of pairs decides that, never which version is ahead.
-void grow_batches(Subject& state);
+void grow_batches(BenchmarkState& state);
 
 }  // namespace harness

@@ -17,7 +17,7 @@ using testing::HasSubstr;
 
 TEST_F(Sessions, StopAtTheFirstLookIfNothingChanged) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(2e-3, 1.01)}};
-  const Compared result = compare();
+  const ComparisonResult result = compare();
   for (const char* name : {"a", "b"}) {
     EXPECT_EQ(verdict(result, name).verdict, "same");
     EXPECT_EQ(verdict(result, name).pairs, 8);
@@ -30,7 +30,7 @@ TEST_F(Sessions, StopAtTheFirstLookIfNothingChanged) {
 
 TEST_F(Sessions, ConfirmASuspectByNewPairsInASessionOfTheirOwn) {
   launcher_.benchmarks = {{"slow", scattered(1e-3, 1.2)}, {"fast", scattered(1e-3, 0.8)}, {"same", scattered(1e-3, 1)}};
-  const Compared result = compare();
+  const ComparisonResult result = compare();
   EXPECT_EQ(verdict(result, "slow").verdict, "slower");
   EXPECT_EQ(verdict(result, "slow").note, "confirmed by 13 more pairs");
   EXPECT_NEAR(*verdict(result, "slow").change, std::log(1.2), 0.01);
@@ -46,7 +46,7 @@ TEST_F(Sessions, ConfirmASuspectByNewPairsInASessionOfTheirOwn) {
 TEST_F(Sessions, RefuseASuspectThatNewPairsDoNotShow) {
   // It's slower until the first look, but not in later pairs.
   launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 1.2 : 1)(pair); }}};
-  const Compared result = compare();
+  const ComparisonResult result = compare();
   EXPECT_EQ(verdict(result, "a").verdict, "unsure");
   EXPECT_FALSE(verdict(result, "a").confirmed.value_or(true));
   EXPECT_THAT(verdict(result, "a").note, HasSubstr("20 more pairs did not confirm it"));
@@ -58,7 +58,7 @@ TEST_F(Sessions, PassWithAnUnconfirmedSpeedup) {
   for (const bool strict : {false, true}) {
     launcher_ = {};
     launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.88 : 1)(pair); }}};
-    const Compared result = compare({.kind = SessionKind::gate, .strict = strict});
+    const ComparisonResult result = compare({.kind = SessionKind::gate, .strict = strict});
     EXPECT_EQ(verdict(result, "a").verdict, "unsure");
     EXPECT_THAT(verdict(result, "a").note, HasSubstr("looked faster (-12.0 %)"));
     EXPECT_EQ(result.exits, std::vector{strict ? Exit::no_verdict : Exit::ok});
@@ -79,14 +79,14 @@ TEST_F(Sessions, NeverShowZeroTimeLeftWhileARuleIsUndecided) {
   } plans;
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   Tools tools{*store_, launcher_, plans};
-  PairRule rule{.judge =
-                    [](std::span<const double> differences, std::size_t, bool) {
-                      gate::Judgement judgement;
-                      judgement.error = 0.01;
-                      if (differences.size() >= 30) judgement.call = gate::Call::same;
-                      return judgement;
-                    },
-                .usual_pairs = 12};
+  StoppingRule rule{.judge =
+                        [](std::span<const double> differences, std::size_t, bool) {
+                          gate::Judgement judgement;
+                          judgement.error = 0.01;
+                          if (differences.size() >= 30) judgement.call = gate::Call::same;
+                          return judgement;
+                        },
+                    .usual_pairs = 12};
   harness::compare({}, sides_of("suite", ""), tools, rule);
   EXPECT_GE(plans.left.size(), 30u);
   EXPECT_THAT(plans.left, testing::Each(testing::Gt(0)));
@@ -95,7 +95,7 @@ TEST_F(Sessions, NeverShowZeroTimeLeftWhileARuleIsUndecided) {
   rule.fewest_pairs = 30, rule.usual_pairs = 0;  // so it's known beforehand
   harness::compare({}, sides_of("suite", ""), tools, rule);
   ASSERT_EQ(plans.left.size(), 30u);
-  EXPECT_DOUBLE_EQ(plans.left.front() - plans.left.back(), 29 * Scripted::pair_s);
+  EXPECT_DOUBLE_EQ(plans.left.front() - plans.left.back(), 29 * ScriptedLauncher::pair_s);
 }
 
 TEST_F(Sessions, AnnounceNoTimeBeforeAnythingIsDone) {
@@ -128,7 +128,7 @@ TEST_F(Sessions, ReportLikelyRenamesInOneFinding) {
     launcher_.absent.insert({name + " new", name + "All old"});
   }
   launcher_.benchmarks["work"] = scattered(1e-3, 1);
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(result.exits, std::vector{Exit::incomparable});
   std::string texts;
   for (const Finding& f : result.findings) texts += f.code == "P409" ? f.text + "\n" : "";
@@ -140,7 +140,7 @@ TEST_F(Sessions, ReportLikelyRenamesInOneFinding) {
 TEST_F(Sessions, PassWhatBothSidesSkip) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"special", scattered(1e-3, 1)}};
   launcher_.skipped = {"special old", "special new"};
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(verdict(result, "special").verdict, "skipped");
   EXPECT_EQ(verdict(result, "special").note, "no GPU");
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
@@ -150,7 +150,7 @@ TEST_F(Sessions, PassWhatBothSidesSkip) {
 TEST_F(Sessions, FailWhatHeadAloneSkips) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"special", scattered(1e-3, 1)}};
   launcher_.skipped = {"special new"};
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(verdict(result, "special").verdict, "failed");
   EXPECT_EQ(verdict(result, "special").note, "head: no GPU");
   EXPECT_EQ(result.exits, std::vector{Exit::benchmark});
@@ -161,12 +161,12 @@ TEST_F(Sessions, FailWhatHeadAloneSkips) {
 TEST_F(Sessions, SkipWhatFailsInBothVersionsAlike) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"rival", scattered(1e-3, 1)}};
   launcher_.broken = {{"rival old", "rival: no arrays"}, {"rival new", "rival: no arrays"}};
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(verdict(result, "rival").verdict, "skipped");
   EXPECT_EQ(verdict(result, "rival").note, "fails in both versions: no arrays");
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   launcher_.broken["rival new"] = "rival: no objects";
-  const Compared otherwise = compare({.kind = SessionKind::gate});
+  const ComparisonResult otherwise = compare({.kind = SessionKind::gate});
   EXPECT_EQ(verdict(otherwise, "rival").note, "base: rival: no arrays");
   EXPECT_EQ(otherwise.exits, std::vector{Exit::benchmark});
 }
@@ -176,7 +176,7 @@ TEST_F(Sessions, FailOnACommonFailureIfNothingElseIsMeasured) {
   launcher_.broken = {{"a old", "no"}, {"a new", "no"}};
   launcher_.skipped = {"b old", "b new"};
   launcher_.absent = {"c old"};
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(verdict(result, "a").verdict, "failed");
   EXPECT_EQ(result.exits, std::vector{Exit::benchmark});
 }
@@ -184,7 +184,7 @@ TEST_F(Sessions, FailOnACommonFailureIfNothingElseIsMeasured) {
 TEST_F(Sessions, HaveNoVerdictWhereEverythingIsSkipped) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   launcher_.skipped = {"a old", "a new"};
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(result.exits, std::vector{Exit::no_verdict});
   EXPECT_THAT(result.doubts.at(0).text, HasSubstr("both versions skip every benchmark"));
 }
@@ -192,10 +192,10 @@ TEST_F(Sessions, HaveNoVerdictWhereEverythingIsSkipped) {
 TEST_F(Sessions, MeasureTheOthersWhereASuiteCannotBeListed) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"tool/b", scattered(1e-3, 1)}};
   const Request gate{.kind = SessionKind::gate};
-  const Sides both = sides_of("suite", "tool");
+  const VersionPair both = sides_of("suite", "tool");
   for (const std::set<std::string>& unlisted : {std::set<std::string>{"tool new"}, {"tool old", "tool new"}}) {
     launcher_.unlisted = unlisted;
-    const Compared result = compare(gate, both);
+    const ComparisonResult result = compare(gate, both);
     EXPECT_EQ(result.verdicts.size(), 2u) << "what the suite has in base is not missing";
     EXPECT_EQ(verdict(result, "a").verdict, "same");
     EXPECT_EQ(verdict(result, "suite tool").verdict, "failed");
@@ -203,7 +203,7 @@ TEST_F(Sessions, MeasureTheOthersWhereASuiteCannotBeListed) {
     EXPECT_EQ(result.exits, std::vector{Exit::benchmark});
   }
   launcher_.unlisted = {"tool old"};
-  const Compared repaired = compare(gate, both);
+  const ComparisonResult repaired = compare(gate, both);
   EXPECT_EQ(verdict(repaired, "tool/b").verdict, "new");
   EXPECT_EQ(repaired.exits, std::vector{Exit::ok});
   EXPECT_EQ(repaired.findings.at(0).code, "W123");
@@ -212,7 +212,7 @@ TEST_F(Sessions, MeasureTheOthersWhereASuiteCannotBeListed) {
 TEST_F(Sessions, AskASuiteThatCannotBeListedOnlyForWhatItMayHave) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"tool/b", scattered(1e-3, 1)}};
   launcher_.unlisted = {"tool new"};
-  const Sides both = sides_of("suite", "tool");
+  const VersionPair both = sides_of("suite", "tool");
   Request request{.kind = SessionKind::gate};
   request.measuring.filter = Filter({"a"});
   EXPECT_EQ(compare(request, both).exits, std::vector{Exit::ok});
@@ -225,7 +225,7 @@ TEST_F(Sessions, AskASuiteThatCannotBeListedOnlyForWhatItMayHave) {
 
 TEST_F(Sessions, TakeMorePairsOfNoisyBenchmarks) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1, 0.05)}};
-  const Compared result = compare();
+  const ComparisonResult result = compare();
   EXPECT_EQ(verdict(result, "a").verdict, "same");
   EXPECT_GT(verdict(result, "a").pairs, 8);
 }
@@ -233,7 +233,7 @@ TEST_F(Sessions, TakeMorePairsOfNoisyBenchmarks) {
 TEST_F(Sessions, SettleSomeOfAPlanThatIsTooLargeForAnyDefault) {
   for (int i = 0; i < 300; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.predicted_fraction = 0.3;
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   const auto settled = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                      [](const Verdict& v) { return v.verdict == VerdictKind::same; });
   EXPECT_GE(settled, 80) << "900 pairs are 110 first looks";
@@ -244,7 +244,7 @@ TEST_F(Sessions, GiveALargePlanTheTimeThatItNeeds) {
   for (int i = 0; i < 70; ++i)
     launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1, i % 3 == 0 ? 0.05 : 0.002);
   launcher_.takes_s = 0.4;  // the first look then fills the looks' share of the default five minutes
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_GT(launcher_.pairs, 70u * 8 + 16);
 }
@@ -252,7 +252,7 @@ TEST_F(Sessions, GiveALargePlanTheTimeThatItNeeds) {
 TEST_F(Sessions, ConfirmManyChangesWithTheDefaultLimit) {
   for (int i = 0; i < 100; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1.2);
   launcher_.takes_s = 0.25;  // 100 x 15 new pairs take 375 s, and the first look leaves 350 s of its limit
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(result.exits, std::vector{Exit::regression});
   for (const Verdict& v : result.verdicts) EXPECT_EQ(v.verdict, "slower") << v.series.benchmark;
 }
@@ -260,7 +260,7 @@ TEST_F(Sessions, ConfirmManyChangesWithTheDefaultLimit) {
 TEST_F(Sessions, StartASlowSuiteAFewTimesForAllOfItsBenchmarks) {
   for (int i = 0; i < 40; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.start_s = 5;
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.pairs, 42u * 8);
   EXPECT_EQ(launcher_.starts, 8u + 2 * 8) << "once a round, and the self-checks";
@@ -276,7 +276,7 @@ TEST_F(Sessions, KeepSharingProcessesIfTheSuiteStartsSlowly) {
     };
   }
   launcher_.start_s = 3;
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   for (const Verdict& v : result.verdicts) EXPECT_EQ(v.verdict, "same") << v.series.benchmark << ": " << v.note;
 }
 
@@ -294,12 +294,13 @@ TEST_F(Sessions, ForecastAConfirmationThatSharesNoProcess) {
   harness::compare({.kind = SessionKind::gate}, sides_of("suite", ""), tools);
   ASSERT_GT(listener.left_s.size(), 4u);
   for (std::size_t i = 0; i < listener.left_s.size(); ++i)
-    EXPECT_NEAR(listener.left_s[i], double(listener.left_s.size() - 1 - i) * (10 + Scripted::pair_s), 0.01) << i;
+    EXPECT_NEAR(listener.left_s[i], double(listener.left_s.size() - 1 - i) * (10 + ScriptedLauncher::pair_s), 0.01)
+        << i;
 }
 
 TEST_F(Sessions, CompareTwoBenchmarksOfOneBuild) {
   launcher_.benchmarks = {{"old", scattered(1e-3, 1)}, {"new", scattered(1e-3, 0.8)}, {"other", scattered(1e-3, 1)}};
-  const Compared result = compare({.pair = "old,new"});
+  const ComparisonResult result = compare({.pair = "old,new"});
   ASSERT_EQ(result.verdicts.size(), 1u);
   EXPECT_EQ(result.verdicts[0].series.benchmark, "old -> new");
   EXPECT_EQ(result.verdicts[0].verdict, "faster");
@@ -310,8 +311,8 @@ TEST_F(Sessions, CompareTwoBenchmarksOfOneBuild) {
 TEST_F(Sessions, GiveTheLimitToTheFirstSuspectWhereItIsShort) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1.1)}, {"b", scattered(1e-3, 1.5)}};
   Request request;
-  request.measuring.time_limit_s = 48 * Scripted::pair_s;  // 32 first pairs, controls included, and 15 more
-  const Compared result = compare(request);
+  request.measuring.time_limit_s = 48 * ScriptedLauncher::pair_s;  // 32 first pairs, controls included, and 15 more
+  const ComparisonResult result = compare(request);
   EXPECT_EQ(verdict(result, "b").verdict, "slower") << "the greater change comes first";
   EXPECT_EQ(verdict(result, "a").note,
             "looked slower (+10.0 %), but time ran out before it was confirmed; allow more time");
@@ -320,7 +321,7 @@ TEST_F(Sessions, GiveTheLimitToTheFirstSuspectWhereItIsShort) {
 TEST_F(Sessions, HaveNoVerdictIfASelfCheckFails) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1.2)}};
   launcher_.unchanged = scattered(1e-6, 1.2);  // identical work reads as slower
-  const Compared result = compare({.kind = SessionKind::gate});
+  const ComparisonResult result = compare({.kind = SessionKind::gate});
   EXPECT_EQ(result.exits, std::vector{Exit::no_verdict});
   ASSERT_FALSE(result.doubts.empty());
   EXPECT_EQ(result.doubts[0].code, "C501");
@@ -333,7 +334,7 @@ TEST_F(Sessions, HaveNoVerdictIfASelfCheckFails) {
 TEST_F(Sessions, CheckNothingWhereNothingIsMeasured) {
   launcher_.benchmarks = {{"tool/b", scattered(1e-3, 1)}};
   launcher_.unlisted = {"tool old"};
-  const Compared result = compare({.kind = SessionKind::gate}, sides_of("suite", "tool"));
+  const ComparisonResult result = compare({.kind = SessionKind::gate}, sides_of("suite", "tool"));
   EXPECT_EQ(verdict(result, "tool/b").verdict, "new");
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.pairs, 0u);
@@ -345,7 +346,7 @@ TEST_F(Sessions, AreCheckedByThePartsThatMeasureSomething) {
   for (const std::size_t part : {1, 2})
     harness::compare({.kind = SessionKind::gate}, sides_of("suite", ""), tools, {.shard = {part, 2}});
   EXPECT_EQ(launcher_.pairs, 3u * 8) << "one benchmark, and two self-checks";
-  const Compared joined = join_shards(*store_, "", false);
+  const ComparisonResult joined = join_shards(*store_, "", false);
   EXPECT_EQ(joined.exits, std::vector{Exit::ok});
   EXPECT_EQ(joined.session.conclusion.self_check, SelfCheck::passed);
 }
@@ -353,7 +354,7 @@ TEST_F(Sessions, AreCheckedByThePartsThatMeasureSomething) {
 TEST_F(Sessions, SkipWhatFailsInBothVersionsIfAnotherPartMeasuresSomething) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
   launcher_.broken = {{"a old", "no"}, {"a new", "no"}};
-  Sides sides = sides_of("suite", "");
+  VersionPair sides = sides_of("suite", "");
   sides.head.build.commit_time_s = 1;  // so that no shard uses the times of another
   Tools tools{*store_, launcher_, listener_};
   const auto joined = [&] {
@@ -369,7 +370,7 @@ TEST_F(Sessions, SkipWhatFailsInBothVersionsIfAnotherPartMeasuresSomething) {
 TEST_F(Sessions, AreJoinedUnderTheirStrictPolicy) {
   // It looks faster, and new pairs don't confirm it.
   launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.88 : 1)(pair); }}};
-  Sides sides = sides_of("suite", "");
+  VersionPair sides = sides_of("suite", "");
   sides.policy.strict = true;
   Tools tools{*store_, launcher_, listener_};
   harness::compare({.kind = SessionKind::gate}, sides, tools, {.shard = {1, 2}});
@@ -379,9 +380,9 @@ TEST_F(Sessions, AreJoinedUnderTheirStrictPolicy) {
 TEST_F(Sessions, CountByTheLauncherThatTheyAreGiven) {
   launcher_.benchmarks = {{"more", scattered(1e-3, 1)}, {"equal", scattered(1e-3, 1)}};
   launcher_.instructions = {{"more", {1000, 1200}}, {"equal", {500, 500}}};
-  Sides sides = sides_of("suite", "");
+  VersionPair sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::instructions};
-  const Compared result = compare({}, sides);
+  const ComparisonResult result = compare({}, sides);
   EXPECT_EQ(verdict(result, "more").verdict, "slower");
   EXPECT_EQ(verdict(result, "equal").verdict, "same");
   EXPECT_EQ(launcher_.pairs, 0u) << "nobody asked for times";
@@ -390,23 +391,23 @@ TEST_F(Sessions, CountByTheLauncherThatTheyAreGiven) {
 TEST_F(Sessions, CountAllBenchmarksInEachPart) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
   launcher_.instructions = {{"a", {500, 500}}, {"b", {500, 500}}};
-  Sides sides = sides_of("suite", "");
+  VersionPair sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::instructions};
   Tools tools{*store_, launcher_, listener_};
-  const Compared part = harness::compare({.kind = SessionKind::gate}, sides, tools, {.shard = {1, 2}});
+  const ComparisonResult part = harness::compare({.kind = SessionKind::gate}, sides, tools, {.shard = {1, 2}});
   EXPECT_EQ(part.verdicts.size(), 2u) << "no other part has to report one";
 }
 
 TEST_F(Sessions, RefuseToCountWhereTheLauncherCannot) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
-  Sides sides = sides_of("suite", "");
+  VersionPair sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::instructions};
   EXPECT_THAT([&] { compare({}, sides); }, testing::ThrowsMessage<Error>(HasSubstr("cannot count instructions")));
 }
 
 TEST_F(Sessions, StoreNothingIfNoBenchmarkHasAPeakMemory) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
-  Sides sides = sides_of("suite", "");
+  VersionPair sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::memory};
   EXPECT_THAT([&] { compare({.kind = SessionKind::gate}, sides); },
               testing::ThrowsMessage<Error>(HasSubstr("no benchmark is a whole program")));
@@ -416,10 +417,10 @@ TEST_F(Sessions, StoreNothingIfNoBenchmarkHasAPeakMemory) {
 TEST_F(Sessions, FailABrokenProgramEvenIfOnlyMemoryIsCompared) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   launcher_.skipped = {"a new"};
-  Sides sides = sides_of("suite", "");
+  VersionPair sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::memory};
   for (Version* version : {&sides.base, &sides.head}) version->suites[0].kind = SuiteKind::command;
-  const Compared result = compare({.kind = SessionKind::gate}, sides);
+  const ComparisonResult result = compare({.kind = SessionKind::gate}, sides);
   ASSERT_EQ(result.verdicts.size(), 1u);
   EXPECT_EQ(result.verdicts[0].verdict, "failed");
   EXPECT_EQ(result.verdicts[0].note, "head: no GPU");
@@ -436,7 +437,7 @@ TEST_F(Sessions, ResumeAfterAnInterruption) {
   EXPECT_EQ(kept, 19u) << "every pair that came to its end";
   launcher_.interrupt_at = 0;
   launcher_.pairs = 0;
-  const Compared result = compare({.resume = true});
+  const ComparisonResult result = compare({.resume = true});
   EXPECT_EQ(result.session.id, 1);
   EXPECT_EQ(launcher_.pairs, 4 * 8 - kept);
   EXPECT_EQ(verdict(result, "a").verdict, "same");
@@ -447,7 +448,7 @@ TEST_F(Sessions, GoOnWithAllPairsWhereInstructionsAreCounted) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
   launcher_.instructions = {{"a", {500, 500}}, {"b", {500, 500}}};
   launcher_.interrupt_at = 20;
-  Sides sides = sides_of("suite", "");
+  VersionPair sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::time, Metric::instructions};
   EXPECT_THROW(compare({}, sides), Error);
   launcher_.interrupt_at = launcher_.pairs = 0;
@@ -459,7 +460,7 @@ TEST_F(Sessions, BlameASuiteOnlyForBenchmarksThatItHas) {
   launcher_.benchmarks = {{"old", scattered(1e-3, 1)}, {"fresh", scattered(1e-3, 1)}, {"tool/b", scattered(1e-3, 1)}};
   launcher_.absent = {"fresh old"};
   launcher_.unlisted = {"tool old"};
-  const Sides sides = sides_of("suite", "tool");
+  const VersionPair sides = sides_of("suite", "tool");
   Tools tools{*store_, launcher_, listener_};
   const auto arms = [&](const std::string& benchmark) {
     return arms_for(benchmark, tools, sides.base.suites, sides.head.suites, {});

@@ -18,9 +18,10 @@ bool prepares_within(const Task& task, double limit_s) {
   return counter_slowdown * task.prepared_s < std::min(limit_s, task.base_arm->suite.limit_s);
 }
 
-std::vector<Subject*> countable_undecided(std::span<Subject> states, double limit_s, const Policy& policy, Date today) {
-  std::vector<Subject*> undecided;
-  for (Subject& state : states) {
+std::vector<BenchmarkState*> countable_undecided(std::span<BenchmarkState> states, double limit_s, const Policy& policy,
+                                                 Date today) {
+  std::vector<BenchmarkState*> undecided;
+  for (BenchmarkState& state : states) {
     // A few operations under the counter show neither waiting nor rare costs.
     if (state.measured.task.is_plain || state.measured.task.cpu_shares) continue;
     if (!state.is_control && gate::is_open_to_counts(evidence_of(state), policy, today) &&
@@ -28,13 +29,14 @@ std::vector<Subject*> countable_undecided(std::span<Subject> states, double limi
       undecided.push_back(&state);
     }
   }
-  std::stable_sort(undecided.begin(), undecided.end(),
-                   [](const Subject* a, const Subject* b) { return a->judged.judgement.hi > b->judged.judgement.hi; });
+  std::stable_sort(undecided.begin(), undecided.end(), [](const BenchmarkState* a, const BenchmarkState* b) {
+    return a->judged.judgement.hi > b->judged.judgement.hi;
+  });
   return undecided;
 }
 
 // Returns false if the benchmark can't be counted, so that it stays undecided.
-bool does_same_work(const Subject& state, const CountingContext& context, double limit_s) {
+bool does_same_work(const BenchmarkState& state, const CountingContext& context, double limit_s) {
   const Task& task = state.measured.task;
   const std::vector<CountedLaunch> both =
       context.tools.launcher.counted(task, 0, counted_operations(task, context.effort), Misses::simulated, limit_s);
@@ -49,20 +51,21 @@ bool does_same_work(const Subject& state, const CountingContext& context, double
 
 }  // namespace
 
-void settle_by_counts(std::span<Subject> states, const CountingContext& context, const Policy& policy, Date today) {
+void settle_by_counts(std::span<BenchmarkState> states, const CountingContext& context, const Policy& policy,
+                      Date today) {
   if (context.limit_s <= 0 || !context.tools.launcher.counting_obstacle().empty()) return;
-  const std::vector<Subject*> undecided = countable_undecided(states, context.limit_s, policy, today);
+  const std::vector<BenchmarkState*> undecided = countable_undecided(states, context.limit_s, policy, today);
   if (undecided.empty()) return;
-  context.tools.listener.say(
-      fmt::format("count  the instructions of {}, because times alone don't settle {}",
-                  undecided.size() == 1 ? undecided[0]->measured.task.base.name : fmt::format("{} benchmarks", undecided.size()),
-                  undecided.size() == 1 ? "it" : "them"));
+  context.tools.listener.say(fmt::format(
+      "count  the instructions of {}, because times alone don't settle {}",
+      undecided.size() == 1 ? undecided[0]->measured.task.base.name : fmt::format("{} benchmarks", undecided.size()),
+      undecided.size() == 1 ? "it" : "them"));
   const Deadline start = context.tools.launcher.now();
   for (std::size_t i = 0; i < undecided.size(); ++i) {
     const double spent_s = seconds_since(context.tools.launcher, start);
     if (spent_s >= context.limit_s) return;
-    context.tools.listener.show(double(i) / double(undecided.size()), left_by_pace(spent_s, i, undecided.size()),
-                             "counting " + undecided[i]->measured.task.base.name);
+    context.tools.listener.show(double(i) / double(undecided.size()), extrapolate_left_s(spent_s, i, undecided.size()),
+                                "counting " + undecided[i]->measured.task.base.name);
     undecided[i]->does_same_work = does_same_work(*undecided[i], context, context.limit_s - spent_s);
   }
 }

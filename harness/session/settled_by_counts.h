@@ -10,6 +10,7 @@ namespace harness {
 
 // Counts the undecided benchmarks, the likeliest slowdown first, until `context.limit_s` is used up, and sets their
 // `does_same_work`. Does nothing if this machine can't count.
-void settle_by_counts(std::span<Subject> states, const CountingContext& context, const Policy& policy, Date today);
+void settle_by_counts(std::span<BenchmarkState> states, const CountingContext& context, const Policy& policy,
+                      Date today);
 
 }  // namespace harness

@@ -93,7 +93,7 @@ SelfCheck worst_check(const std::vector<Session>& parts) {
 class ShardJoiner {
  public:
   ShardJoiner(Store& store, const std::vector<Session>& parts, std::optional<std::int64_t> parent,
-          const nlohmann::json& details, bool strict)
+              const nlohmann::json& details, bool strict)
       : store_(store),
         session_(store, NewSession{.kind = SessionKind::gate,
                                    .parent = parent,
@@ -127,10 +127,10 @@ class ShardJoiner {
     result_.exits = gate::exits(result_.verdicts, strict, is_trustworthy);
   }
 
-  Compared& result() { return result_; }
+  ComparisonResult& result() { return result_; }
 
   // Stores the result. Nothing can be added afterwards.
-  Compared conclude_session() {
+  ComparisonResult conclude_session() {
     result_.session.conclusion = conclusion_of(result_);
     store_.add(session_.id(), result_.verdicts);
     store_.add(session_.id(), result_.findings);
@@ -142,14 +142,14 @@ class ShardJoiner {
  private:
   Store& store_;
   OpenSession session_;
-  Compared result_;
+  ComparisonResult result_;
 };
 
 // The shards' comparisons with the last release.
 struct ReleaseShards {
-  std::string release;  // its name
+  std::string release;         // its name
   std::vector<Session> parts;  // the sessions that compare with it
-  bool is_lost = false;  // a shard failed to compare with it, and reported why
+  bool is_lost = false;        // a shard failed to compare with it, and reported why
 };
 ReleaseShards release_shards_of(Store& store, const std::vector<Session>& parts) {
   ReleaseShards out;
@@ -171,20 +171,21 @@ ReleaseShards release_shards_of(Store& store, const std::vector<Session>& parts)
 
 }  // namespace
 
-Compared measure_shard(const Request& request, const Shard& shard, Store& store, Listener& listener) {
+ComparisonResult measure_shard(const Request& request, const Shard& shard, Store& store, Listener& listener) {
   ShuffledLauncher launcher;
   Tools tools{store, launcher, listener};
-  if (request.base.kind == Source::Kind::ref) doubt_by_build_here(request.measuring, "", tools);
+  if (request.base.kind == Source::Kind::ref) warn_if_filter_matches_nothing(request.measuring, "", tools);
   Request part = request;
   part.versions = shard.of;
-  Sides sides = sides_of(part, tools);
+  VersionPair sides = prepare_versions(part, tools);
   const std::optional<Release> release = release_of(part, sides, tools);
-  Within options{.shard = shard};
-  if (release) options.then = [&](Compared& result) { measure_since(*release, shard, tools, result); };
+  ComparisonOptions options{.shard = shard};
+  if (release)
+    options.then = [&](ComparisonResult& result) { measure_shard_against_release(*release, shard, tools, result); };
   return compare(part, sides, tools, options);
 }
 
-Compared join_shards(Store& store, const std::string& commit, bool strict) {
+ComparisonResult join_shards(Store& store, const std::string& commit, bool strict) {
   const std::map<std::size_t, Session> found = newest_parts(store, commit);
   if (found.empty()) {
     throw Error(Exit::incomparable,
@@ -199,13 +200,13 @@ Compared join_shards(Store& store, const std::string& commit, bool strict) {
   const ReleaseShards against_release = release_shards_of(store, parts);
   if (!against_release.parts.empty()) {
     ShardJoiner release(store, against_release.parts, whole.result().session.id,
-                    {{"joined", of}, {"strict", strict}, {"release", against_release.release}}, strict);
-    add_since(release.conclude_session(), against_release.release, whole.result());
+                        {{"joined", of}, {"strict", strict}, {"release", against_release.release}}, strict);
+    add_release_result(release.conclude_session(), against_release.release, whole.result());
     if (against_release.parts.size() < parts.size() && !against_release.is_lost) {
-      add_lost(against_release.release,
-               Error(Exit::incomparable, number_of(parts.size() - against_release.parts.size(), "part") +
-                                             " found no such release; fetch all tags on every machine"),
-               whole.result());
+      add_release_error(against_release.release,
+                        Error(Exit::incomparable, number_of(parts.size() - against_release.parts.size(), "part") +
+                                                      " found no such release; fetch all tags on every machine"),
+                        whole.result());
     }
   }
   // The shard's own explanation is already among the findings.

@@ -12,11 +12,11 @@
 namespace harness {
 
 // Measures one shard. Its verdicts are only input for join_shards(), which needs those of all shards.
-Compared measure_shard(const Request& request, const Shard& shard, Store& store, Listener& listener);
+ComparisonResult measure_shard(const Request& request, const Shard& shard, Store& store, Listener& listener);
 
 // Judges the newest results of all shards for `commit`; "" means the newest commit that was measured in shards.
 // `strict` forces a strict policy. Benchmarks that no shard reported are missing. Throws Error(incomparable) if there
 // is no shard.
-Compared join_shards(Store& store, const std::string& commit, bool strict);
+ComparisonResult join_shards(Store& store, const std::string& commit, bool strict);
 
 }  // namespace harness

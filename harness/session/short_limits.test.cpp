@@ -14,9 +14,9 @@ using testing::HasSubstr;
 TEST_F(Sessions, ReportWhatWasNotMeasuredInTime) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   Request request;
-  request.measuring.time_limit_s = 10 * Scripted::pair_s;
+  request.measuring.time_limit_s = 10 * ScriptedLauncher::pair_s;
   request.measuring.seed = 1;  // with other seeds, one benchmark may get enough pairs to rule out a slowdown
-  const Compared result = compare(request);
+  const ComparisonResult result = compare(request);
   EXPECT_EQ(launcher_.pairs, 7u) << "looks have 70 % of the limit";
   EXPECT_THAT(result.doubts.at(result.doubts.size() - 1).text, HasSubstr("20 benchmarks are unsure"));
   const auto unmeasured = std::count_if(result.verdicts.begin(), result.verdicts.end(), [](const Verdict& v) {
@@ -30,9 +30,9 @@ TEST_F(Sessions, KeepTheLimitIfCalibrationIsSlow) {
   for (int i = 0; i < 100; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.calibration_s = 2;  // as on a busy machine
   Request request;
-  request.measuring.time_limit_s = 100 * Scripted::pair_s;
+  request.measuring.time_limit_s = 100 * ScriptedLauncher::pair_s;
   const Deadline start = launcher_.now();
-  const Compared result = compare(request);
+  const ComparisonResult result = compare(request);
   EXPECT_EQ(result.verdicts.size(), 100u);
   EXPECT_LE(seconds_since(launcher_, start), 110);
 }
@@ -41,8 +41,8 @@ TEST_F(Sessions, DecideSomeIfTheLimitIsTooShortForAll) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   Request request;
   // 70 for looks: 16 pairs of self-checks, and 54. Nothing has to be confirmed, so another 12, 6 and 3 follow.
-  request.measuring.time_limit_s = 100 * Scripted::pair_s;
-  const Compared result = compare(request);
+  request.measuring.time_limit_s = 100 * ScriptedLauncher::pair_s;
+  const ComparisonResult result = compare(request);
   const auto settled = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                      [](const Verdict& v) { return v.verdict == VerdictKind::same; });
   EXPECT_GE(settled, 7);
@@ -55,8 +55,8 @@ TEST_F(Sessions, DecideTheLargestChangeFirst) {
   for (int i = 0; i < 11; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 5 ? 4 : 1);
   launcher_.longer = {{"b5", 2}};
   Request request;
-  request.measuring.time_limit_s = 120 * Scripted::pair_s;
-  const Compared result = compare(request);
+  request.measuring.time_limit_s = 120 * ScriptedLauncher::pair_s;
+  const ComparisonResult result = compare(request);
   EXPECT_EQ(verdict(result, "b5").verdict, "slower");
   EXPECT_THAT(result.session.conclusion.headline, HasSubstr("b5 takes 4.0 times as long"));
   const auto unsure = std::count_if(result.verdicts.begin(), result.verdicts.end(),
@@ -87,7 +87,7 @@ TEST_F(Sessions, FindALargeChangeAmongManyInLittleTime) {
     launcher_.longer = {{"b9", 2.5}};
     Request request;
     request.measuring.time_limit_s = 20;
-    const Compared result = compare(request);
+    const ComparisonResult result = compare(request);
     EXPECT_EQ(verdict(result, "b9").verdict, "slower") << benchmarks;
     EXPECT_THAT(result.session.conclusion.headline, HasSubstr("b9 takes 4.0 times as long"));
   }
@@ -103,7 +103,7 @@ TEST_F(Sessions, FindALargeChangeAmongManyByCalibration) {
     launcher_.takes_s = 0.2;
     Request request;
     request.measuring.time_limit_s = 20;
-    const Compared result = compare(request);
+    const ComparisonResult result = compare(request);
     EXPECT_EQ(verdict(result, "b9").verdict, factor > 1 ? "slower" : "faster");
   }
 }
@@ -121,7 +121,7 @@ TEST_F(Sessions, NameALargeChangeThatThereIsNoTimeToDecide) {
     return compare(request);
   };
   EXPECT_THAT(compare_in(30).session.conclusion.headline, HasSubstr("b9 takes 4.0 times as long (not confirmed)"));
-  const Compared too_short = compare_in(3);
+  const ComparisonResult too_short = compare_in(3);
   EXPECT_THAT(verdict(too_short, "b9").note, HasSubstr("took 4.0 times as long in a single trial"));
   EXPECT_FALSE(verdict(too_short, "b9").change.has_value()) << "a trial is no measurement";
   EXPECT_EQ(verdict(too_short, "b1").note, "not measured, because time ran out; allow more time");
@@ -131,8 +131,8 @@ TEST_F(Sessions, DecideSomeIfCalibrationUnderestimatesTheCost) {
   for (int i = 0; i < 40; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.predicted_fraction = 0.3;  // as on a busy machine
   Request request;
-  request.measuring.time_limit_s = 100 * Scripted::pair_s;
-  const Compared result = compare(request);
+  request.measuring.time_limit_s = 100 * ScriptedLauncher::pair_s;
+  const ComparisonResult result = compare(request);
   const auto settled = std::count_if(result.verdicts.begin(), result.verdicts.end(),
                                      [](const Verdict& v) { return v.verdict == VerdictKind::same; });
   EXPECT_GE(settled, 4) << "of the 6 that there is time for";

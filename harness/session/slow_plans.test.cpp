@@ -14,7 +14,7 @@ using testing::HasSubstr;
 
 class SlowPlans : public Sessions {
  protected:
-  Compared run_gate() {
+  ComparisonResult run_gate() {
     Tools tools{*store_, launcher_, log_};
     return harness::compare({.kind = SessionKind::gate}, sides_of("suite", ""), tools);
   }
@@ -66,7 +66,7 @@ TEST_F(SlowPlans, DoNotCountCalibrationTimeTwice) {
 TEST_F(SlowPlans, ReserveTheExtraTimeForASlowFirstLook) {
   for (int i = 0; i < 55; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1.2);
   const Deadline start = launcher_.now();  // the first look takes 456 s, and new pairs of all would take 990 s
-  const Compared result = run_gate();
+  const ComparisonResult result = run_gate();
   EXPECT_THAT(log_.line("plan"), HasSubstr(", at most 15 m 00 s, or 19 m "));
   EXPECT_LE(seconds_since(launcher_, start), 900);
   const auto slower = std::count_if(result.verdicts.begin(), result.verdicts.end(),

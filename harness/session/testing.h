@@ -21,7 +21,7 @@
 
 namespace harness {
 
-class Scripted final : public Launcher {
+class ScriptedLauncher final : public Launcher {
  public:
   static constexpr double pair_s = 1;
 
@@ -30,31 +30,31 @@ class Scripted final : public Launcher {
 
   // The benchmarks of both versions, "old" and "new". A name such as "tool/a" belongs to the suite "tool".
   std::map<std::string, Times> benchmarks;
-  std::map<std::string, Times> plain;  // for long runs that have other times
+  std::map<std::string, Times> plain;              // for long runs that have other times
   std::map<std::string, std::size_t> plain_pairs;  // counts each benchmark's long pairs
-  std::set<std::string> skipped, unlisted;  // keys such as "a old": a benchmark or suite, and a version
-  std::map<std::string, std::string> broken;  // the same keys, with failure messages
-  std::set<std::string> absent;  // the same keys, for missing benchmarks
+  std::set<std::string> skipped, unlisted;         // keys such as "a old": a benchmark or suite, and a version
+  std::map<std::string, std::string> broken;       // the same keys, with failure messages
+  std::set<std::string> absent;                    // the same keys, for missing benchmarks
   // The times of the self-check, "compute". In one of its two tasks, head is slowed on purpose.
   Times unchanged = [](std::size_t) { return std::pair(1e-6, 1e-6); };
   // Instructions per operation of base and head. If it's empty, the launcher can't count.
   std::map<std::string, std::array<double, 2>> instructions;
-  double planted = 1.1;  // the self-check's slowdown factor
+  double planted = 1.1;          // the self-check's slowdown factor
   std::size_t interrupt_at = 0;  // the pair that a signal interrupts; 0: none
   std::size_t pairs = 0, listed = 0;
   double takes_s = pair_s;
   std::map<std::string, double> longer;  // a factor on a benchmark's pairs that calibration misses
-  double predicted_fraction = 1;  // the fraction of a pair's time that calibration predicts
-  double calibration_s = 0;  // the duration of a calibration
-  double usual_s = 0;  // a usual launch's measuring time; shorter ones save time
-  bool accepts_iterations = false;  // the suite accepts a number of iterations
-  double start_s = 0;  // process start-up; if set, benchmarks can share a process
-  std::size_t starts = 0;  // counts pairs of processes, without calibration
-  double announced_s = 0;  // the last value passed to will_take()
-  bool has_threads = false;       // each benchmark needs several cores
-  bool reads_wall_clock = false;  // as most tools do
-  std::size_t claimed = 0;  // the last claim's maximum number of cores
-  double waits_s = 0;  // how long a claim waits for its cores
+  double predicted_fraction = 1;         // the fraction of a pair's time that calibration predicts
+  double calibration_s = 0;              // the duration of a calibration
+  double usual_s = 0;                    // a usual launch's measuring time; shorter ones save time
+  bool accepts_iterations = false;       // the suite accepts a number of iterations
+  double start_s = 0;                    // process start-up; if set, benchmarks can share a process
+  std::size_t starts = 0;                // counts pairs of processes, without calibration
+  double announced_s = 0;                // the last value passed to will_take()
+  bool has_threads = false;              // each benchmark needs several cores
+  bool reads_wall_clock = false;         // as most tools do
+  std::size_t claimed = 0;               // the last claim's maximum number of cores
+  double waits_s = 0;                    // how long a claim waits for its cores
   // The benchmarks that the coverage probe finds to run changed code, and the total seconds of all probes.
   std::set<std::string> run_changes;
   double probes_s = 0;
@@ -124,9 +124,9 @@ class Scripted final : public Launcher {
     return launches;
   }
 
-  Sharing try_sharing(std::span<const Task* const> tasks, Random& random) override {
+  CoreSharingCheck try_sharing(std::span<const Task* const> tasks, Random& random) override {
     if (tasks[0]->compares_clocks) return {};  // its launches have only one clock
-    Sharing sharing;
+    CoreSharingCheck sharing;
     for (const Task* task : tasks) {
       sharing.base.push_back(alone(*task, 0, random, {}));
       pass(calibration_s);
@@ -234,7 +234,7 @@ class Scripted final : public Launcher {
 };
 
 // A time that scatters by `spread` around `seconds`, by the number of the pair; head is `factor` times as slow.
-inline Scripted::Times scattered(double seconds, double factor, double spread = 0.002) {
+inline ScriptedLauncher::Times scattered(double seconds, double factor, double spread = 0.002) {
   return [=](std::size_t pair) {
     const double noise = spread * (double((pair * 37) % 11) - 5) / 5;
     return std::pair(seconds, seconds * factor * (1 + noise));
@@ -244,13 +244,13 @@ inline Scripted::Times scattered(double seconds, double factor, double spread = 
 // Runs whole sessions with such a launcher.
 class Sessions : public testing::Test {
  protected:
-  Compared compare(const Request& request = {}, const Sides& sides = sides_of("suite", "")) {
+  ComparisonResult compare(const Request& request = {}, const VersionPair& sides = sides_of("suite", "")) {
     Tools tools{*store_, launcher_, listener_};
     return harness::compare(request, sides, tools);
   }
   // Its suites have no long runs, so that tests can count pairs and seconds.
-  static Sides sides_of(const std::string& suite, const std::string& another) {
-    Sides sides;
+  static VersionPair sides_of(const std::string& suite, const std::string& another) {
+    VersionPair sides;
     for (Version* version : {&sides.base, &sides.head}) {
       version->build.key = version == &sides.base ? "old" : "new";
       version->suites = {{.name = suite, .command = {version->build.key}, .long_run_s = 0}};
@@ -260,7 +260,7 @@ class Sessions : public testing::Test {
     sides.policy.tags.clear();
     return sides;
   }
-  static const Verdict& verdict(const Compared& result, const std::string& name) {
+  static const Verdict& verdict(const ComparisonResult& result, const std::string& name) {
     return *std::find_if(result.verdicts.begin(), result.verdicts.end(),
                          [&](const Verdict& v) { return v.series.benchmark == name; });
   }
@@ -271,7 +271,7 @@ class Sessions : public testing::Test {
 
   const TemporaryFolder folder_;
   const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/x.db", Access::write);
-  Scripted launcher_;
+  ScriptedLauncher launcher_;
   Listener listener_;
 };
 

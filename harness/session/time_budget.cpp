@@ -35,8 +35,8 @@ PairRequests requests_where(const PairRequests& requests, const Condition& holds
 }
 
 double cost_of_requests_s(const PairRequests& requests) {
-  std::vector<ToCome> all;
-  for (const PairRequest& request : requests) all.push_back(to_come(*request.task, double(request.pairs)));
+  std::vector<RemainingWork> all;
+  for (const PairRequest& request : requests) all.push_back(remaining_work(*request.task, double(request.pairs)));
   return time_left(all, true);
 }
 
@@ -114,7 +114,7 @@ PairRequests affordable_requests(const PairRequests& requests, double left_s, bo
 
 }  // namespace
 
-double urgency_of(const Subject& state, const gate::Judged& judged) {
+double urgency_of(const BenchmarkState& state, const gate::Judged& judged) {
   if (state.measured.pairs.empty()) {
     constexpr double least_ratio = 1.5;  // between launches at different times, less is often noise
     const double size = std::abs(std::log(state.measured.task.pilot_ratio));
@@ -137,9 +137,7 @@ TimeBudget::TimeBudget(const Launcher& launcher, const SessionRule& rule)
 // lot, and what pairs really cost. Only those with a large change in calibration go first, and may use half the time.
 PairRequests TimeBudget::first_pairs(const PairRequests& requests, double left_s) const {
   constexpr double busy = 3;  // On a busy machine, pairs take this many times as long as calibration predicted.
-  const auto is_unseen = [](const PairRequest& r) {
-    return !r.state->is_control && r.state->measured.pairs.empty();
-  };
+  const auto is_unseen = [](const PairRequest& r) { return !r.state->is_control && r.state->measured.pairs.empty(); };
   PairRequests unseen = requests_where(requests, is_unseen);
   if (unseen.empty() || busy * cost_of_requests_s(requests) <= left_s) return {};
   const PairRequests urgent = requests_where(unseen, [](const PairRequest& r) { return urgency_of_request(r) > 0; });

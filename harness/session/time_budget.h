@@ -12,7 +12,7 @@ namespace harness {
 
 // The pairs that a benchmark needs before it can be judged again.
 struct PairRequest {
-  Subject* state;
+  BenchmarkState* state;
   PairedTask* task;  // its short pairs, or its long ones
   std::size_t pairs;
 };
@@ -24,7 +24,7 @@ struct TimeGrant {
 
 // Returns the size of a benchmark's apparent change if that's at least twice the tolerance; else 0. Such a benchmark
 // goes first, because users most want to know about large changes. Until it has a pair, its calibration is used.
-double urgency_of(const Subject& state, const gate::Judged& judged);
+double urgency_of(const BenchmarkState& state, const gate::Judged& judged);
 
 class TimeBudget {
  public:

@@ -13,7 +13,7 @@ namespace {
 std::tuple<double, double> both(const TimeForPairs& time) { return {time.usual_s, time.longest_s}; }
 
 TEST(TimeLimit, GivesAPlanWhatItNeeds) {
-  const Scripted launcher;
+  const ScriptedLauncher launcher;
   const TimeLimit limit({}, launcher);
   EXPECT_EQ(limit.left_s(), 300);
   EXPECT_EQ(both(limit.for_pairs(35, 60)), std::tuple(300, 300)) << "a small plan has five minutes";
@@ -41,7 +41,7 @@ TEST(TimeLimit, IncludesTheTrialsButKeepsHalfForMeasuring) {
 }
 
 TEST(TimeLimit, KeepsAnExplicitLimit) {
-  Scripted launcher;
+  ScriptedLauncher launcher;
   launcher.benchmarks = {{"a", [](std::size_t) { return std::pair(1.0, 1.0); }}};
   const TimeLimit limit(100, launcher);
   EXPECT_EQ(limit.for_trials_s(), 40);

@@ -9,13 +9,13 @@
 namespace harness {
 
 inline constexpr std::int64_t default_launches = 2;  // the fewest that give a 95 % interval
-inline constexpr std::int64_t usual_launches = 6;  // per benchmark, unless fewer suffice
+inline constexpr std::int64_t usual_launches = 6;    // per benchmark, unless fewer suffice
 
 // How precisely the time of a benchmark has to be known.
 struct Precision {
   std::int64_t fewest = 3;  // launches; a comparison with an earlier run needs as many
-  double share = 0.05;  // relative half-width of the typical launch's 95 % interval
-  double same = 0.05;  // launches within this fraction of each other count as equal
+  double share = 0.05;      // relative half-width of the typical launch's 95 % interval
+  double same = 0.05;       // launches within this fraction of each other count as equal
   // Whether launches with a single value each can suffice, although the scatter within them is unknown.
   bool from_single_values = false;
 };
@@ -24,10 +24,10 @@ inline constexpr Precision rough{.fewest = 2, .share = 0.25, .same = 0.1, .from_
 
 struct TimedTask {
   Task task;
-  std::int64_t session;  // the session of its build
+  std::int64_t session;    // the session of its build
   std::int64_t taken = 0;  // launches that the session already has
-  double launch_s = 0;  // the expected duration of a launch
-  std::string code = {};  // a hash of the code that it runs; "" if unknown
+  double launch_s = 0;     // the expected duration of a launch
+  std::string code = {};   // a hash of the code that it runs; "" if unknown
   // It's launched once every `turns` rounds, starting in round `turn` (shared_code.h).
   std::int64_t turns = 1, turn = 0;
   Precision wanted = {};

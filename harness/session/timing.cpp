@@ -33,16 +33,16 @@ namespace harness {
 namespace {
 
 constexpr std::int64_t most_launches = 30;
-constexpr double long_batch_s = 0.5;  // two such batches per process suffice
+constexpr double long_batch_s = 0.5;   // two such batches per process suffice
 constexpr double longest_batch_s = 5;  // one such batch suffices for a rough answer
-constexpr double long_launch_s = 20;  // other cores don't wait for such a launch if it's only for a target
+constexpr double long_launch_s = 20;   // other cores don't wait for such a launch if it's only for a target
 
 using Key = std::tuple<std::string, std::string, std::string>;
 
 // The results so far for one benchmark of one build.
 struct SoloProgress {
-  LaunchesSoFar history = {};
-  bool wants_quiet = false;  // a benchmark on another core changes its time
+  LaunchHistory history = {};
+  bool wants_quiet = false;   // a benchmark on another core changes its time
   std::int64_t repeated = 0;  // launches that were repeated after a disturbance
   std::optional<Launch> calibration = {};
 };
@@ -71,7 +71,7 @@ class SoloTiming {
     is_adaptive_ = builds_.size() == 1 && context.launches == 0;
   }
 
-  Timed run() {
+  TimingResult run() {
     if (is_adaptive_) expect_earlier_times();
     calibrate_all();
     if (tasks_.empty()) return {failures_, left_out_};
@@ -144,7 +144,9 @@ class SoloTiming {
     const bool is_long = t.launch_s >= long_launch_s && t.wanted.from_single_values;
     return (t.taken > 0 || is_long) && may_run_concurrently(t);
   }
-  bool may_run_concurrently(const TimedTask& t) { return cores_.size() > 1 && !progress_of(t).wants_quiet && fits_one_core(t.task); }
+  bool may_run_concurrently(const TimedTask& t) {
+    return cores_.size() > 1 && !progress_of(t).wants_quiet && fits_one_core(t.task);
+  }
 
   bool has_enough(const TimedTask& t) { return is_adaptive_ && progress_of(t).history.suffice(t.wanted); }
 
@@ -172,11 +174,12 @@ class SoloTiming {
 
   // Estimates the remaining time from each benchmark's last launch.
   double left_s() {
-    std::vector<ToCome> first, then;  // there's always time for the first launch of each
+    std::vector<RemainingWork> first, then;  // there's always time for the first launch of each
     for (const TimedTask& t : tasks_) {
       const std::int64_t launches = has_enough(t) ? 0 : launches_left(t);
       const auto work_of = [&](std::int64_t some, bool are_concurrent) {
-        return ToCome{&t.task, double(some), t.launch_s, std::size_t(t.together), are_concurrent ? cores_.size() : 1};
+        return RemainingWork{&t.task, double(some), t.launch_s, std::size_t(t.together),
+                             are_concurrent ? cores_.size() : 1};
       };
       const std::int64_t alone = launches > 0 && t.taken == 0 ? 1 : 0;
       if (alone > 0) first.push_back(work_of(alone, runs_concurrently(t)));
@@ -211,7 +214,9 @@ class SoloTiming {
     return t.wanted.fewest + 1 - (progress_of(t).calibration ? 1 : 0) - t.taken;
   }
 
-  bool is_in_time() const { return context_.limit_s == 0 || seconds_since(context_.tools.launcher, start_) <= context_.limit_s; }
+  bool is_in_time() const {
+    return context_.limit_s == 0 || seconds_since(context_.tools.launcher, start_) <= context_.limit_s;
+  }
 
   // Reports the next group, and the latest estimate of the remaining time.
   void show(const Group& next) {
@@ -243,7 +248,7 @@ class SoloTiming {
     if (!together.empty()) {
       std::vector<Random> seeded;  // drawn first, so that they don't depend on which core is faster
       for (std::size_t i = 0; i < together.size(); ++i) seeded.emplace_back(context_.random());
-      const bool are_done = side_by_side<Result>(
+      const bool are_done = parallel_for_each<Result>(
           together.size(), std::min(cores_.size(), together.size()), may_begin,
           [&](std::size_t i, std::size_t core) { return work(*together[i], *cores_[core], seeded[i]); },
           [&](std::size_t i, Result result) { take(*together[i], std::move(result)); });
@@ -269,7 +274,7 @@ class SoloTiming {
         duplicates.emplace_back(&t, found->second);
       }
     }
-    TrialPace pace;
+    CalibrationForecast pace;
     for (const TimedTask* t : to_calibrate) pace.expect(t->task);
     std::map<const TimedTask*, Launch> launches;
     std::atomic<double> round_s = 0;
@@ -287,7 +292,7 @@ class SoloTiming {
           [&](const Group& group, Launcher& launcher, Random& random) {
             std::vector<Task*> tasks;
             for (TimedTask* t : group) tasks.push_back(&t->task);
-            return pilot_together(tasks, context_.effort, launcher, random);
+            return calibrate_together(tasks, context_.effort, launcher, random);
           },
           [&](const Group& group, std::vector<Launch> calibrations) {
             for (std::size_t i = 0; i < group.size(); ++i) {
@@ -300,7 +305,8 @@ class SoloTiming {
               apply_calibration_launch(t, calibrations[i]);
               const double cores = may_run_concurrently(t) ? double(cores_.size()) : 1;
               const double later_s = t.launch_s * double(launches_planned(t));
-              pace.tried(t.task, double(calibrations[i].elapsed_ns) * 1e-9 / cores, later_s / (t.together > 1 ? 1 : cores));
+              pace.tried(t.task, double(calibrations[i].elapsed_ns) * 1e-9 / cores,
+                         later_s / (t.together > 1 ? 1 : cores));
               round_s = round_s + t.launch_s;
               launches[group[i]] = std::move(calibrations[i]);
             }
@@ -347,10 +353,11 @@ class SoloTiming {
       measured_s *= double(enough) / double(t.task.batches);
       t.task.batches = enough;
     }
-    t.launch_s = double(launch.elapsed_ns) * 1e-9 + longer_than_pilot_s(t.task, measured_s);
+    t.launch_s = double(launch.elapsed_ns) * 1e-9 + longer_than_calibration_s(t.task, measured_s);
     if (!is_adaptive_ || !can_count_as_launch(launch)) return;
     progress_of(t).calibration = launch;
-    if (const std::optional<Launch> calibration = confirmed_calibration(t)) context_.tools.store.add(t.session, std::span(&*calibration, 1));
+    if (const std::optional<Launch> calibration = confirmed_calibration(t))
+      context_.tools.store.add(t.session, std::span(&*calibration, 1));
   }
 
   // Calibration is shorter than a launch. That only matters for per-process metrics, such as a 99th percentile.
@@ -443,13 +450,15 @@ class SoloTiming {
               take(*group[i], launches[i], are_concurrent);
             }
             for (TimedTask* t : group) {
-              if (std::optional<Launch> calibration = confirmed_calibration(*t)) launches.push_back(std::move(*calibration));
+              if (std::optional<Launch> calibration = confirmed_calibration(*t))
+                launches.push_back(std::move(*calibration));
             }
             update_forecast(left_s());
             show(group);
             storing.now();
             const std::int64_t session = group[0]->session;  // a group has one arm, and so one build
-            storing.set([this, session, launches = std::move(launches)] { context_.tools.store.add(session, launches); });
+            storing.set(
+                [this, session, launches = std::move(launches)] { context_.tools.store.add(session, launches); });
           });
     };
     const bool are_done = take_all(Group(wanted.begin(), split), true) && take_all(Group(split, wanted.end()), false);
@@ -469,7 +478,7 @@ class SoloTiming {
 
   void drop_failed() {
     std::erase_if(tasks_, [&](const TimedTask& t) {
-      return std::any_of(failures_.begin(), failures_.end(), [&](const Failed& f) {
+      return std::any_of(failures_.begin(), failures_.end(), [&](const BenchmarkFailure& f) {
         return f.session == t.session && f.lane == t.task.base_arm->listing.lane &&
                f.suite_name == t.task.base.suite_name;
       });
@@ -481,12 +490,12 @@ class SoloTiming {
   std::vector<TimedTask> tasks_;
   std::vector<Launcher*> cores_;
   std::set<std::int64_t> builds_;  // their sessions
-  bool is_adaptive_ = false;  // stop once a benchmark is precise enough; calibration counts
-  std::int64_t rounds_ = 0;  // launches per benchmark, at most; 0 during calibration
-  double share_ = 0;  // the fraction that is done, for the listener
+  bool is_adaptive_ = false;       // stop once a benchmark is precise enough; calibration counts
+  std::int64_t rounds_ = 0;        // launches per benchmark, at most; 0 during calibration
+  double share_ = 0;               // the fraction that is done, for the listener
   double rest_s_ = std::numeric_limits<double>::infinity();  // unknown at first
   std::size_t repeated_ = 0, most_repeated_ = 0;
-  std::vector<Failed> failures_;
+  std::vector<BenchmarkFailure> failures_;
   std::vector<std::string> left_out_;
   std::set<std::pair<std::int64_t, std::string>> disturbed_;  // still disturbed after all repeats
   std::map<std::pair<std::int64_t, Key>, SoloProgress> progress_;
@@ -494,12 +503,12 @@ class SoloTiming {
 
 }  // namespace
 
-Failed failed(std::int64_t session, const Task& task, const Launch& launch) {
+BenchmarkFailure failed(std::int64_t session, const Task& task, const Launch& launch) {
   return {session,        task.base.suite_name, task.base.name, task.base.impl, task.base_arm->listing.lane,
           launch.failure, launch.skipped};
 }
 
-Timed time_alone(const TimingContext& context, std::vector<TimedTask> tasks) {
+TimingResult time_alone(const TimingContext& context, std::vector<TimedTask> tasks) {
   return SoloTiming(context, std::move(tasks)).run();
 }
 

@@ -17,27 +17,29 @@ struct TimingContext {
   Tools& tools;
   const Effort& effort;
   Random& random;
-  std::uint64_t seed;  // the seed of `random`, for display
-  double limit_s;  // 0: no limit
+  std::uint64_t seed;     // the seed of `random`, for display
+  double limit_s;         // 0: no limit
   std::int64_t launches;  // per benchmark; 0: the default, or what the time limit allows
   // Called whenever all benchmarks have their wanted precision. Returns a predicate for those that need more.
   std::function<std::function<bool(const Task&)>()> still_unclear = {};
 };
 
 // A benchmark that failed, and wasn't launched again.
-struct Failed {
+struct BenchmarkFailure {
   std::int64_t session;
   std::string suite_name, benchmark, impl, lane, why;
   bool skipped = false;  // by the suite itself, which gives its reason
 };
-Failed failed(std::int64_t session, const Task& task, const Launch& launch);
+BenchmarkFailure failed(std::int64_t session, const Task& task, const Launch& launch);
 
-struct Timed {
-  std::vector<Failed> failures;
+struct TimingResult {
+  std::vector<BenchmarkFailure> failures;
   std::vector<std::string> left_out;  // benchmarks that the time limit left no time for
 };
 
 // Stores every launch in the session of its task.
-Timed time_alone(const TimingContext& context, std::vector<TimedTask> tasks);
+TimingResult time_alone(const TimingContext& context, std::vector<TimedTask> tasks);
 
 }  // namespace harness
+
+#include "compat/names/solo_timing.h"

@@ -25,7 +25,7 @@ struct Script {
   std::map<std::string, Times> benchmarks;
   std::map<std::string, std::size_t> launches, beside;  // without calibration
   std::map<std::string, std::int64_t> batches;          // of the newest launch
-  double calibration_factor = 1;  // calibration's time, relative to a launch's
+  double calibration_factor = 1;                        // calibration's time, relative to a launch's
   std::mutex mutex;
 };
 
@@ -77,7 +77,7 @@ class TwoCores final : public Core {
 
 class TimedAlone : public testing::Test {
  protected:
-  Timed time(std::int64_t launches = 0, const std::string& impl = "own", const Precision& wanted = {}) {
+  TimingResult time(std::int64_t launches = 0, const std::string& impl = "own", const Precision& wanted = {}) {
     std::vector<TimedTask> tasks;
     for (const auto& [name, times] : script_.benchmarks) {
       TimedTask& t = tasks.emplace_back(TimedTask{.task = {}, .session = into_});

@@ -9,7 +9,7 @@
 
 namespace harness {
 
-struct Told {
+struct Diagnostics {
   std::vector<Finding> findings = {};
   std::vector<Finding> doubts = {};  // the findings that make it untrustworthy, or withhold a verdict
 
@@ -20,7 +20,7 @@ struct Told {
   void add(std::span<const Finding> more) {
     for (const Finding& finding : more) add(finding);
   }
-  void add(const Told& more) {
+  void add(const Diagnostics& more) {
     add(more.findings);
     doubts.insert(doubts.end(), more.doubts.begin(), more.doubts.end());
   }

@@ -4,7 +4,7 @@
 
 namespace harness {
 
-void TrialPace::tried(const Task& task, double calibration_s, double later_s) {
+void CalibrationForecast::tried(const Task& task, double calibration_s, double later_s) {
   Suite& suite = suites_[task.base_arm];
   suite.left -= 1;
   suite.tried += 1;
@@ -12,7 +12,7 @@ void TrialPace::tried(const Task& task, double calibration_s, double later_s) {
   suite.later_s += later_s;
 }
 
-double TrialPace::left_s() const {
+double CalibrationForecast::left_s() const {
   Suite all;
   for (const auto& [arm, suite] : suites_) {
     all.tried += suite.tried;

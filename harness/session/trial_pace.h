@@ -10,7 +10,7 @@
 
 namespace harness {
 
-class TrialPace {
+class CalibrationForecast {
  public:
   // Registers a benchmark that will be calibrated.
   void expect(const Task& task) { ++suites_[task.base_arm].left; }

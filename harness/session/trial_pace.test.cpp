@@ -7,12 +7,12 @@
 namespace harness {
 namespace {
 
-TEST(TrialPace, EstimatesEachSuiteSeparately) {
+TEST(CalibrationForecast, EstimatesEachSuiteSeparately) {
   Arm quick, slow;
   Task quick_task, slow_task;
   quick_task.base_arm = &quick;
   slow_task.base_arm = &slow;
-  TrialPace pace;
+  CalibrationForecast pace;
   for (int i = 0; i < 50; ++i) pace.expect(quick_task);
   for (int i = 0; i < 10; ++i) pace.expect(slow_task);
   EXPECT_TRUE(std::isinf(pace.left_s()));

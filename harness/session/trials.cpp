@@ -35,14 +35,14 @@ struct GroupCalibration {
   double seconds = 0;
 };
 
-GroupCalibration calibrate_task_group(const std::vector<Task>& all, const std::vector<std::size_t>& group, const Effort& effort,
-                     Launcher& launcher, Random& random) {
+GroupCalibration calibrate_task_group(const std::vector<Task>& all, const std::vector<std::size_t>& group,
+                                      const Effort& effort, Launcher& launcher, Random& random) {
   const Deadline start = launcher.now();
   GroupCalibration calibration;
   for (const std::size_t i : group) calibration.tasks.push_back(all[i]);
   std::vector<Task*> members;
   for (Task& task : calibration.tasks) members.push_back(&task);
-  calibration.launches = pilot_together(members, effort, launcher, random);
+  calibration.launches = calibrate_together(members, effort, launcher, random);
   calibration.seconds = seconds_since(launcher, start);
   return calibration;
 }
@@ -52,21 +52,24 @@ bool may_have_collided(const GroupCalibration& calibration) {
   const auto has_failed = [](const Launch& launch) { return !launch.failure.empty() && !launch.skipped; };
   const Task& first = calibration.tasks[0];
   return calibration.seconds < first.base_arm->suite.limit_s / 2 &&
-         (first.turns_for == TurnsFor::not_loaded || std::ranges::any_of(calibration.launches, has_failed));
+         (first.turns_for == NoSharingReason::not_loaded || std::ranges::any_of(calibration.launches, has_failed));
 }
 
-Measured calibrate_tasks(std::vector<Task> tasks, bool are_controls, double limit_s, Tools& tools, Random& random) {
+PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double limit_s, Tools& tools,
+                              Random& random) {
   const Effort effort = are_controls ? control_effort : Effort();
   const std::size_t cores = tools.launcher.places().size();
   const Deadline start = tools.launcher.now();
-  Measured results;
+  PairedResults results;
   const auto cores_of = [&](const Task& task) { return fits_one_core(task) ? cores : 1; };
   const auto pair_s = [&](const Task& task, const Launch& calibration) {
-    return 2 * (double(calibration.elapsed_ns) * 1e-9 + longer_than_pilot_s(task, task.measured_s)) / double(cores_of(task));
+    return 2 * (double(calibration.elapsed_ns) * 1e-9 + longer_than_calibration_s(task, task.measured_s)) /
+           double(cores_of(task));
   };
   const auto add_result = [&](const Task& task, const Launch& calibration, std::size_t together) {
     if (!calibration.failure.empty() && !are_controls)
-      return results.uncalibrated.push_back(unmeasured(task, why_not_run(task, calibration, effort, tools.launcher, random)));
+      return results.uncalibrated.push_back(
+          unmeasured(task, why_not_run(task, calibration, effort, tools.launcher, random)));
     if (task.prepared_s > notable_preparation_s) {
       const auto& notice = task.iterations == 0 ? notices::prepares_each_time : notices::prepares_for_long;
       const double launch_s = pair_s(task, calibration) * double(cores_of(task)) / 2;
@@ -80,7 +83,7 @@ Measured calibrate_tasks(std::vector<Task> tasks, bool are_controls, double limi
                               .is_control = are_controls});
   };
   for (Task& task : tasks) task.compares_clocks = !are_controls && may_need_real_time(task);
-  TrialPace pace;
+  CalibrationForecast pace;
   for (const Task& task : tasks) pace.expect(task);
   const std::vector<std::vector<std::size_t>> groups = groups_of(tasks, std::identity());
   std::vector<std::optional<GroupCalibration>> calibrations(groups.size());
@@ -95,8 +98,9 @@ Measured calibrate_tasks(std::vector<Task> tasks, bool are_controls, double limi
   const auto keep = [&](std::size_t group, GroupCalibration calibration) {
     for (std::size_t i = 0; i < calibration.tasks.size(); ++i) {
       const Task& task = calibration.tasks[i];
-      const double later_s =
-          calibration.launches[i].failure.empty() ? double(first_look_of(task)) * pair_s(task, calibration.launches[i]) : 0;
+      const double later_s = calibration.launches[i].failure.empty()
+                                 ? double(first_look_of(task)) * pair_s(task, calibration.launches[i])
+                                 : 0;
       pace.tried(task, calibration.seconds / double(calibration.tasks.size()), later_s);
     }
     calibrations[group] = std::move(calibration);
@@ -111,7 +115,7 @@ Measured calibrate_tasks(std::vector<Task> tasks, bool are_controls, double limi
   }
   if (at_once.size() > 1) {
     show(at_once[0]);
-    side_by_side<GroupCalibration>(
+    parallel_for_each<GroupCalibration>(
         at_once.size(), std::min(cores, at_once.size()), is_in_time,
         [&](std::size_t i, std::size_t) {
           return calibrate_task_group(tasks, groups[at_once[i]], effort, tools.launcher, seeded[i]);
@@ -141,11 +145,11 @@ Measured calibrate_tasks(std::vector<Task> tasks, bool are_controls, double limi
 
 }  // namespace
 
-Measured try_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random) {
+PairedResults calibrate_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random) {
   return calibrate_tasks(std::move(tasks), false, limit_s, tools, random);
 }
 
-Measured try_controls(std::vector<Task> tasks, Tools& tools, Random& random) {
+PairedResults calibrate_self_checks(std::vector<Task> tasks, Tools& tools, Random& random) {
   return calibrate_tasks(std::move(tasks), true, std::numeric_limits<double>::infinity(), tools, random);
 }
 

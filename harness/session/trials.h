@@ -11,18 +11,18 @@
 namespace harness {
 
 // The results of a comparison so far.
-struct Measured {
-  std::vector<Subject> states = {};
+struct PairedResults {
+  std::vector<BenchmarkState> states = {};
   std::vector<gate::Evidence> uncalibrated = {};  // base failed, or time ran out
-  Told diagnostics = {};
+  Diagnostics diagnostics = {};
   SelfCheck self_check = SelfCheck::none;
   std::vector<std::unique_ptr<Arm>> control_arms = {};  // owns the arms of the self-checks
   double others_share = 0;  // the fraction of CPU time that other programs used during the pairs
 };
 
 // Benchmarks that can't start within `limit_s` stay uncalibrated.
-Measured try_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random);
+PairedResults calibrate_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random);
 // The same for self-checks, which have no time limit. If one fails, its pairs will report that.
-Measured try_controls(std::vector<Task> tasks, Tools& tools, Random& random);
+PairedResults calibrate_self_checks(std::vector<Task> tasks, Tools& tools, Random& random);
 
 }  // namespace harness

@@ -9,6 +9,8 @@
 
 namespace harness {
 
-std::vector<Finding> turns_taken(std::span<const Subject> states);
+std::vector<Finding> core_sharing_notes(std::span<const BenchmarkState> states);
 
 }  // namespace harness
+
+#include "compat/names/core_sharing_notes.h"

@@ -7,12 +7,12 @@ namespace harness {
 namespace {
 
 TEST(CoreSharingNotes, ReportEachReasonOnce) {
-  std::vector<Subject> states(5);
+  std::vector<BenchmarkState> states(5);
   for (std::size_t i = 0; i < states.size(); ++i) states[i].measured.task.base.name = std::string(1, char('a' + i));
   states[1].measured.task.turns_for = states[2].measured.task.turns_for = states[4].measured.task.turns_for =
-      TurnsFor::several_threads;
-  states[3].measured.task.turns_for = TurnsFor::wrong_clock;
-  const std::vector<Finding> found = turns_taken(states);
+      NoSharingReason::several_threads;
+  states[3].measured.task.turns_for = NoSharingReason::wrong_clock;
+  const std::vector<Finding> found = core_sharing_notes(states);
   ASSERT_EQ(found.size(), 2u);
   EXPECT_EQ(found[0].code, "N060");
   EXPECT_EQ(found[0].subject, "b");

@@ -10,9 +10,9 @@ bool is_program(const Task& task) {
   return task.base_arm->suite.kind == SuiteKind::command && task.head_arm->suite.kind == SuiteKind::command;
 }
 
-std::vector<gate::Evidence> judge_memory(std::span<const Subject> states, const Policy& policy) {
+std::vector<gate::Evidence> judge_memory(std::span<const BenchmarkState> states, const Policy& policy) {
   std::vector<gate::Contrast> all;
-  for (const Subject& state : states) {
+  for (const BenchmarkState& state : states) {
     if (state.is_control || !state.measured.failure.empty()) continue;
     gate::Contrast peaks;
     for (const auto& [base, head] : state.measured.pairs) {

@@ -10,6 +10,6 @@ namespace harness {
 
 bool is_program(const Task& task);
 
-std::vector<gate::Evidence> judge_memory(std::span<const Subject> states, const Policy& policy);
+std::vector<gate::Evidence> judge_memory(std::span<const BenchmarkState> states, const Policy& policy);
 
 }  // namespace harness

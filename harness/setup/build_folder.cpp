@@ -15,7 +15,8 @@ constexpr const char* marker_file = ".swarmperf";
 
 std::string free_build_folder() {
   std::error_code ignored_error;
-  const bool is_free = !fs::exists("build", ignored_error) || fs::exists("build/.cmake/api/v1/query/client-swarmperf", ignored_error) ||
+  const bool is_free = !fs::exists("build", ignored_error) ||
+                       fs::exists("build/.cmake/api/v1/query/client-swarmperf", ignored_error) ||
                        fs::exists(fs::path("build") / marker_file, ignored_error);
   return is_free ? "build" : own_build_folder;
 }

@@ -63,8 +63,8 @@ std::string concatenate_values(const json& from, const char* list, const char* k
 std::string options_of(const json& source, const json& target) {
   if (!source.contains("compileGroupIndex")) return "";
   const json& group = target.at("compileGroups").at(source.at("compileGroupIndex").get<std::size_t>());
-  return concatenate_values(group, "compileCommandFragments", "fragment") + concatenate_values(group, "defines", "define") +
-         concatenate_values(group, "includes", "path");
+  return concatenate_values(group, "compileCommandFragments", "fragment") +
+         concatenate_values(group, "defines", "define") + concatenate_values(group, "includes", "path");
 }
 
 // Returns whether a source folder belongs to a dependency: it's downloaded into the build folder, is inside a nested
@@ -112,7 +112,8 @@ std::vector<CMakeExecutable> executables_in(const json& model, const fs::path& r
       executable.sources.push_back((root / path_in_project).string());
       executable.inputs.insert(executable.sources.back() + options_of(source, target));
     }
-    if (target.contains("link")) executable.link_options = concatenate_values(target.at("link"), "commandFragments", "fragment");
+    if (target.contains("link"))
+      executable.link_options = concatenate_values(target.at("link"), "commandFragments", "fragment");
     found.push_back(std::move(executable));
   }
   return found;
@@ -167,7 +168,7 @@ bool uses_ninja(const CMakeRequest& request) {
   return generator.starts_with("Ninja");
 }
 
-CMakeProject ask_cmake(const CMakeRequest& request) {
+CMakeProject query_cmake(const CMakeRequest& request) {
   const fs::path build = request.build, api = build / ".cmake/api/v1";
   std::error_code ignored_error;
   fs::remove(build / "CMakeCache.txt", ignored_error);
@@ -177,7 +178,7 @@ CMakeProject ask_cmake(const CMakeRequest& request) {
   for (const char* kind : {"codemodel-v2", "cache-v2"}) write_file(api / "query" / client / kind, "");
 
   CMakeProject project;
-  const ShellResult result = try_line(configure_command(request), configure_limit_s);
+  const ShellResult result = run_build_command(configure_command(request), configure_limit_s);
   if (result.exit != 0) {
     project.error = error_in(result.output);
     project.cache = switches_in(whole_file((build / "CMakeCache.txt").string()).value_or(""));

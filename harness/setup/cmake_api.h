@@ -12,9 +12,9 @@ struct CMakeExecutable {
   std::string path;  // relative to the build folder
   bool links_google_benchmark = false;
   std::vector<std::string> sources = {};
-  std::string folder = {};  // the folder of the first source, relative to the project
+  std::string folder = {};            // the folder of the first source, relative to the project
   std::set<std::string> inputs = {};  // each source with the options that it's compiled with
-  std::string link_options = {};  // including the libraries
+  std::string link_options = {};      // including the libraries
 };
 
 // One entry of the cache that can be set by -D.
@@ -43,6 +43,8 @@ std::string build_command(const CMakeRequest& request, const std::vector<std::st
 bool uses_ninja(const CMakeRequest& request);
 
 // Configures the build folder from scratch, keeping only earlier downloads, and returns CMake's view of the project.
-CMakeProject ask_cmake(const CMakeRequest& request);
+CMakeProject query_cmake(const CMakeRequest& request);
 
 }  // namespace setup
+
+#include "compat/names/cmake_api.h"

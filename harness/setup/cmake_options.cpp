@@ -62,7 +62,7 @@ std::string missing_package(const std::string& error) {
 // Returns whether a word of the option refers to the package, as X_WITH_SSL does to OpenSSL, and BUILD_TESTS to GTest.
 bool mentions_package(const std::string& option, const std::string& package) {
   static const std::set<std::string> generic_words = {"BUILD", "ENABLE", "ENABLED", "WITH", "USE",
-                                               "LIB",   "OPEN",   "FOR",     "CMAKE"};
+                                                      "LIB",   "OPEN",   "FOR",     "CMAKE"};
   std::istringstream words(std::regex_replace(upper(option), std::regex("_"), " "));
   for (std::string word; words >> word;) {
     if (word.size() > 3 && word.ends_with('S')) word.pop_back();
@@ -81,7 +81,8 @@ bool is_download_error(const std::string& error) {
 
 }  // namespace
 
-std::vector<CMakeEntry> free_entries(std::vector<CMakeEntry> cache, const std::vector<std::string>& arguments) {
+std::vector<CMakeEntry> entries_not_set_by_user(std::vector<CMakeEntry> cache,
+                                                const std::vector<std::string>& arguments) {
   std::set<std::string> given;
   for (std::size_t i = 0; i < arguments.size(); ++i) {
     // A definition is either one argument or two: -DNAME=VALUE, -D NAME:BOOL=VALUE.
@@ -96,7 +97,7 @@ std::vector<CMakeEntry> free_entries(std::vector<CMakeEntry> cache, const std::v
   return cache;
 }
 
-std::vector<std::string> options_against(const std::string& error, const std::vector<CMakeEntry>& cache) {
+std::vector<std::string> workaround_options(const std::string& error, const std::vector<CMakeEntry>& cache) {
   constexpr std::size_t max_options = 3;
   const std::string package = missing_package(error);
   const bool is_download = is_download_error(error);

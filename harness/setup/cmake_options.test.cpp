@@ -19,17 +19,17 @@ TEST(CMakeOptions, OptionsThatDisableBenchmarksAreFlipped) {
 }
 
 TEST(CMakeOptions, AFeatureWithAMissingPackageIsDisabled) {
-  EXPECT_EQ(options_against("CMake Error at x.cmake:1: Could NOT find OpenSSL, try to set", cache),
+  EXPECT_EQ(workaround_options("CMake Error at x.cmake:1: Could NOT find OpenSSL, try to set", cache),
             Options{"-DX_WITH_SSL=OFF"});
-  EXPECT_EQ(options_against("By not providing \"FindGTest.cmake\" in CMAKE_MODULE_PATH", cache),
+  EXPECT_EQ(workaround_options("By not providing \"FindGTest.cmake\" in CMAKE_MODULE_PATH", cache),
             Options{"-DX_BUILD_TESTS=OFF"});
-  EXPECT_EQ(options_against("Could not find a package configuration file provided by \"GTest\"", cache),
+  EXPECT_EQ(workaround_options("Could not find a package configuration file provided by \"GTest\"", cache),
             Options{"-DX_BUILD_TESTS=OFF"});
-  EXPECT_TRUE(options_against("Could NOT find Boost", cache).empty());
+  EXPECT_TRUE(workaround_options("Could NOT find Boost", cache).empty());
 }
 
 TEST(CMakeOptions, AnInstalledPackageReplacesAFailedDownload) {
-  const Options found = options_against("Error: Failed to clone repository: 'https://example.org/fmt.git'", cache);
+  const Options found = workaround_options("Error: Failed to clone repository: 'https://example.org/fmt.git'", cache);
   EXPECT_EQ(found, (Options{"-DX_BUILD_TESTS=OFF", "-DX_USE_SYSTEM_FMT=ON", "-DX_FETCH_FMT=OFF"}));
 }
 
@@ -37,19 +37,19 @@ TEST(CMakeOptions, TheUsersOptionsAreNotOverridden) {
   const Options given = {
       "-DX_BUILD_TESTS=OFF", "-DBUILD_TESTING=OFF", "-D", "X_USE_SYSTEM_FMT:BOOL=OFF", "-G", "Ninja"};
   const std::string error = "Error: Failed to clone repository: 'https://example.org/fmt.git'";
-  EXPECT_EQ(options_against(error, free_entries(cache, given)), Options{"-DX_FETCH_FMT=OFF"});
-  EXPECT_TRUE(benchmark_options(free_entries({{"X_BUILD_TESTS", "OFF"}}, given)).empty());
+  EXPECT_EQ(workaround_options(error, entries_not_set_by_user(cache, given)), Options{"-DX_FETCH_FMT=OFF"});
+  EXPECT_TRUE(benchmark_options(entries_not_set_by_user({{"X_BUILD_TESTS", "OFF"}}, given)).empty());
 }
 
 TEST(CMakeOptions, BuildTestingIsTriedEvenIfUndeclared) {
   const std::vector<Options> tried = {{"-DBUILD_TESTING=ON"}};
-  EXPECT_EQ(benchmark_options(free_entries({}, {})), tried);
-  EXPECT_EQ(benchmark_options(free_entries({{"BUILD_TESTING", "OFF"}}, {})), tried);
-  EXPECT_TRUE(benchmark_options(free_entries({{"BUILD_TESTING", "ON"}}, {})).empty());
+  EXPECT_EQ(benchmark_options(entries_not_set_by_user({}, {})), tried);
+  EXPECT_EQ(benchmark_options(entries_not_set_by_user({{"BUILD_TESTING", "OFF"}}, {})), tried);
+  EXPECT_TRUE(benchmark_options(entries_not_set_by_user({{"BUILD_TESTING", "ON"}}, {})).empty());
 }
 
 TEST(CMakeOptions, OtherErrorsHaveNoWorkaround) {
-  EXPECT_TRUE(options_against("CMake Error: The source directory does not exist", cache).empty());
+  EXPECT_TRUE(workaround_options("CMake Error: The source directory does not exist", cache).empty());
 }
 
 }  // namespace

@@ -41,7 +41,8 @@ void for_cmake_files(const fs::path& root, const std::function<void(const fs::pa
     if (!at->is_directory(ignored_error)) {
       if (is_cmake_file(at->path())) visit(at->path());
     } else if (name.starts_with('.') || name == "node_modules" || at.depth() >= deepest_project ||
-               fs::exists(at->path() / "CMakeCache.txt", ignored_error) || fs::exists(at->path() / ".git", ignored_error)) {
+               fs::exists(at->path() / "CMakeCache.txt", ignored_error) ||
+               fs::exists(at->path() / ".git", ignored_error)) {
       at.disable_recursion_pending();
     }
   }
@@ -87,7 +88,7 @@ struct Candidate {
 
 bool is_in_benchmark_folder(const CMakeExecutable& program) {
   const fs::path folder = program.folder;
-  return std::any_of(folder.begin(), folder.end(), [](const fs::path& part) { return is_called_benchmark(part); });
+  return std::any_of(folder.begin(), folder.end(), [](const fs::path& part) { return has_benchmark_name(part); });
 }
 
 // Returns a project's benchmark programs: those with a framework, or else those named like benchmarks, or else those in
@@ -97,7 +98,7 @@ std::vector<Candidate> candidates_in(const CMakeProject& project) {
   for (const CMakeExecutable& entry : project.executables) {
     if (const auto kind = framework_in(entry)) {
       found.push_back({entry.target, entry.path, *kind});
-    } else if (is_called_benchmark(entry.target)) {
+    } else if (has_benchmark_name(entry.target)) {
       by_name.push_back({entry.target, entry.path, SuiteKind::command});
     } else if (is_in_benchmark_folder(entry)) {
       by_folder.push_back({entry.target, entry.path, SuiteKind::command});
@@ -122,7 +123,8 @@ constexpr const char* not_installed = "Google Benchmark is not installed: apt-ge
 
 // Returns a hint with the command line that may fix the configuration, or "" if no workaround is known.
 std::string workaround_hint(const CMakeProject& failed, const std::vector<std::string>& given) {
-  const std::vector<std::string> options = options_against(failed.error, free_entries(failed.cache, given));
+  const std::vector<std::string> options =
+      workaround_options(failed.error, entries_not_set_by_user(failed.cache, given));
   if (options.empty()) return "";
   std::string command_line = "swarmperf init";
   for (const std::string& option : options) command_line += " --cmake=" + harness::quoted(option);
@@ -137,11 +139,11 @@ struct CMakeConfiguration {
 
 // Configures the project, and retries with the argument that CMake 4 needs if the project is old.
 CMakeProject query_with_policy_fallback(CMakeRequest& request) {
-  CMakeProject project = ask_cmake(request);
+  CMakeProject project = query_cmake(request);
   const std::string option = option_for_old_project(project.error);
   if (option.empty()) return project;
   request.arguments.push_back(option);
-  return ask_cmake(request);
+  return query_cmake(request);
 }
 
 // Configures the project with more and more options until a program uses a benchmark framework. The options that
@@ -156,7 +158,7 @@ CMakeConfiguration configure_with_benchmarks(CMakeRequest first, const LogFuncti
     return plain;
   std::string error = lacks_google_benchmark(plain.project) ? not_installed : "";
   const auto options_of = [&](const CMakeProject& project) {
-    return benchmark_options(free_entries(project.cache, first.arguments));
+    return benchmark_options(entries_not_set_by_user(project.cache, first.arguments));
   };
   std::vector<std::vector<std::string>> options = options_of(plain.project);
   std::set<std::vector<std::string>> tried;
@@ -184,7 +186,7 @@ CMakeConfiguration configure_with_benchmarks(CMakeRequest first, const LogFuncti
   if (plain.candidates.empty()) {
     plain.project.error = error;
   } else if (!tried.empty()) {
-    ask_cmake(plain.request);  // the build folder still has the options of the last try
+    query_cmake(plain.request);  // the build folder still has the options of the last try
   }
   return plain;
 }
@@ -216,13 +218,13 @@ void build_once(const CMakeRequest& request, std::vector<FoundSuite>& suites, co
   for (const FoundSuite& suite : suites) targets.push_back(suite.name);
   std::error_code ignored_error;
   for (const std::string& path : paths) fs::remove(path, ignored_error);  // an old file would hide a failure
-  try_line(build_command(request, targets) + (uses_ninja(request) ? " -- -k 0" : " -- -k"));
+  run_build_command(build_command(request, targets) + (uses_ninja(request) ? " -- -k 0" : " -- -k"));
   std::size_t explained = 0;
   for (std::size_t i = 0; i < suites.size(); ++i) {
     if (fs::exists(paths[i])) continue;
     suites[i].problem = "it does not build";
     if (++explained > most_explained) continue;
-    suites[i].problem += ": " + error_in(try_line(build_command(request, {suites[i].name})).output);
+    suites[i].problem += ": " + error_in(run_build_command(build_command(request, {suites[i].name})).output);
   }
 }
 
@@ -234,7 +236,7 @@ void list_cmake_benchmarks(std::vector<FoundSuite>& suites, const std::vector<st
     if (suites[i].kind != SuiteKind::benchmark) search.say("running " + suites[i].name + ", to see what it measures");
     if (suites[i].kind == SuiteKind::command) suites[i].problem = problem_of_program(suites[i]);
     std::vector<FoundSuite> one = {suites[i]};
-    list_each(one);
+    list_benchmarks_of(one);
     suites[i] = one[0];
   }
 }
@@ -245,7 +247,7 @@ void remove_included(std::vector<FoundSuite>& suites, const std::vector<CMakeExe
   const auto program_of = [&](const FoundSuite& suite) -> const CMakeExecutable& {
     return *std::ranges::find(executables, suite.name, &CMakeExecutable::target);
   };
-  remove_parts(suites, [&](const FoundSuite& whole, const FoundSuite& part) {
+  remove_redundant_suites(suites, [&](const FoundSuite& whole, const FoundSuite& part) {
     const CMakeExecutable &one = program_of(whole), &other = program_of(part);
     const bool has_more_benchmarks = whole.benchmarks != part.benchmarks;
     return one.link_options == other.link_options &&
@@ -273,7 +275,7 @@ CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search) {
     build_once(request, found.suites, paths);
   list_cmake_benchmarks(found.suites, paths, search);
   remove_included(found.suites, project.executables);
-  take_names(found.suites, search.taken);
+  reserve_names(found.suites, search.taken);
   // A target that does not build now would prevent all the others from being built.
   std::erase_if(targets, [&](const std::string& target) {
     return std::none_of(found.suites.begin(), found.suites.end(),

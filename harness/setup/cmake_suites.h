@@ -15,7 +15,7 @@ struct CMakeSuites {
   std::vector<FoundSuite> suites;
   std::vector<std::string> packages;  // the Debian packages that the configuration uses
   std::vector<std::string> data;      // unused
-  std::string error;  // why CMake failed, with a hint; or ""
+  std::string error;                  // why CMake failed, with a hint; or ""
 };
 
 // Configures the project as `first` requests, and adds options if that's needed to get benchmarks. It prefers programs

@@ -20,7 +20,7 @@ namespace fs = std::filesystem;
 // A wrapper program or shell builtin that may precede the actual command.
 struct CommandWrapper {
   std::set<std::string> with_value = {};  // options whose value is the next word
-  std::size_t own_words = 0;  // its positional arguments: the cores for taskset, "run" for uv
+  std::size_t own_words = 0;              // its positional arguments: the cores for taskset, "run" for uv
 };
 
 // Returns whether an option's value is the next word, as after -o and -euo, but not after -oL.
@@ -39,7 +39,7 @@ std::vector<std::string> command_in(std::string text) {
       text, [](char c) { return std::string_view(";&|()<>`").find(c) != std::string_view::npos; }, ' ');
   try {
     // The command may begin by setting variables.
-    std::vector<std::string> words = without_starters(harness::split_arguments("env " + text)).arguments;
+    std::vector<std::string> words = strip_wrappers(harness::split_arguments("env " + text)).arguments;
     const bool is_name =
         std::ranges::any_of(words[0], [](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0; });
     if (is_name && !keywords.contains(words[0])) return words;
@@ -51,7 +51,7 @@ std::vector<std::string> command_in(std::string text) {
 
 }  // namespace
 
-harness::StartedCommand without_starters(std::vector<std::string> words) {
+harness::StartedCommand strip_wrappers(std::vector<std::string> words) {
   static const std::map<std::string, CommandWrapper> wrappers = {
       {"cd", {{}, 1}},
       {"chrt", {{"-D", "-P", "-T"}, 1}},
@@ -76,7 +76,7 @@ harness::StartedCommand without_starters(std::vector<std::string> words) {
   };
   harness::StartedCommand command = {.arguments = std::move(words)};
   for (;;) {
-    if (harness::StartedCommand started = harness::behind_env(command.arguments); !started.arguments.empty()) {
+    if (harness::StartedCommand started = harness::without_env_prefix(command.arguments); !started.arguments.empty()) {
       command.arguments = std::move(started.arguments);
       if (!started.entered.empty()) command.entered /= started.entered;
       command.is_split = command.is_split || started.is_split;
@@ -99,13 +99,13 @@ harness::StartedCommand without_starters(std::vector<std::string> words) {
   }
 }
 
-std::string name_by_command(const std::vector<std::string>& words) {
+std::string suite_name_from_command(const std::vector<std::string>& words) {
   static const std::regex interpreter(
       "(Rscript|bash|bun|dash|deno|java|julia|lua|node|nodejs|perl|php|pypy|python|ruby|sh|tsx|zsh)[0-9.]*");
   // Scripts are recognised by their extension, because after `env -C` or `cd`, the path doesn't exist from here.
   static const std::regex script(R"([^-=][^=]*\.(R|[cm]?[jt]s|jl|lua|php|pl|py|rb|sh))");
   static const std::regex command_option("-[a-z]*c");
-  const std::vector<std::string> command = without_starters(words).arguments;
+  const std::vector<std::string> command = strip_wrappers(words).arguments;
   const fs::path program = fs::path(command[0]).filename();
   if (!std::regex_match(program.string(), interpreter))
     return std::regex_match(program.string(), script) ? program.stem() : program;
@@ -113,7 +113,7 @@ std::string name_by_command(const std::vector<std::string>& words) {
     if (command[i - 1] == "-m") return command[i];
     if (program.string().ends_with("sh") && std::regex_match(command[i - 1], command_option)) {
       const std::vector<std::string> inner = command_in(command[i]);
-      return inner.empty() ? program.string() : name_by_command(inner);
+      return inner.empty() ? program.string() : suite_name_from_command(inner);
     }
     std::error_code ignored_error;
     if (fs::is_regular_file(command[i], ignored_error) || std::regex_match(command[i], script))

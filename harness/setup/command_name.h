@@ -10,10 +10,10 @@ namespace setup {
 
 // Strips wrappers from a command: it returns `./speed 3` for `env A=1 nice -n 5 ./speed 3`. Neither `words` nor the
 // result is empty.
-harness::StartedCommand without_starters(std::vector<std::string> words);
+harness::StartedCommand strip_wrappers(std::vector<std::string> words);
 
 // Returns the name of the program, script or module that has the benchmarks, ignoring wrappers: "speed" for
 // `env A=1 nice -n 5 python3 speed.py` and for `sh -c 'cd bench && ./speed'`. `words` must not be empty.
-std::string name_by_command(const std::vector<std::string>& words);
+std::string suite_name_from_command(const std::vector<std::string>& words);
 
 }  // namespace setup

@@ -12,11 +12,11 @@ namespace setup {
 
 // The settings and state of one search for suites.
 struct Search {
-  bool may_build = true;  // if false, files are only read
-  bool has_native = true;  // if false, C and C++ are skipped
+  bool may_build = true;                          // if false, files are only read
+  bool has_native = true;                         // if false, C and C++ are skipped
   std::vector<std::string> cmake_arguments = {};  // extra arguments that the project needs
   std::function<void(const std::string&)> say = [](const std::string&) {};
-  TakenNames taken = {};  // the names of the benchmarks found so far
+  TakenNames taken = {};     // the names of the benchmarks found so far
   std::string program = {};  // the program that the user named as a suite, if the project has to build it
   // Tries to run the build commands in the cache, so that the gate can reuse the result. Returns whether the project's
   // folder now has the products. If not, the caller builds them there.

@@ -19,7 +19,7 @@ SuiteSpec spec_of(const FoundSuite& suite) {
   return spec;
 }
 
-void list_each(std::vector<FoundSuite>& suites) {
+void list_benchmarks_of(std::vector<FoundSuite>& suites) {
   for (FoundSuite& suite : suites) {
     if (!suite.problem.empty()) continue;
     try {
@@ -33,7 +33,7 @@ void list_each(std::vector<FoundSuite>& suites) {
   }
 }
 
-void take_names(std::vector<FoundSuite>& suites, TakenNames& taken) {
+void reserve_names(std::vector<FoundSuite>& suites, TakenNames& taken) {
   for (FoundSuite& suite : suites) {
     const auto is_taken = [&](const auto& benchmark) {
       return taken.contains({benchmark.first, suite.prefix + benchmark.second});
@@ -45,23 +45,25 @@ void take_names(std::vector<FoundSuite>& suites, TakenNames& taken) {
   }
 }
 
-void list_each(std::vector<FoundSuite>& suites, TakenNames& taken) {
-  list_each(suites);
-  take_names(suites, taken);
+void list_benchmarks_of(std::vector<FoundSuite>& suites, TakenNames& taken) {
+  list_benchmarks_of(suites);
+  reserve_names(suites, taken);
 }
 
-void remove_parts(std::vector<FoundSuite>& suites,
-                  const std::function<bool(const FoundSuite& whole, const FoundSuite& part)>& runs) {
+void remove_redundant_suites(std::vector<FoundSuite>& suites,
+                             const std::function<bool(const FoundSuite& whole, const FoundSuite& part)>& runs) {
   for (std::size_t i = suites.size(); i-- > 0;) {
     const FoundSuite& part = suites[i];
     const auto contains_part = [&](const FoundSuite& whole) {
       return &whole != &part && std::ranges::includes(whole.benchmarks, part.benchmarks) && runs(whole, part);
     };
-    if (part.problem.empty() && std::ranges::any_of(suites, contains_part)) suites.erase(suites.begin() + std::ptrdiff_t(i));
+    if (part.problem.empty() && std::ranges::any_of(suites, contains_part))
+      suites.erase(suites.begin() + std::ptrdiff_t(i));
   }
 }
 
-void name_apart(std::vector<FoundSuite>& suites, const std::vector<FoundSuite>& others, const std::string& folder) {
+void make_names_unique(std::vector<FoundSuite>& suites, const std::vector<FoundSuite>& others,
+                       const std::string& folder) {
   for (FoundSuite& suite : suites) {
     const std::string name = suite.name;
     if (std::none_of(others.begin(), others.end(), [&](const FoundSuite& other) { return other.name == name; }))

@@ -16,33 +16,36 @@ using TakenNames = std::set<std::pair<std::string, std::string>>;
 
 struct FoundSuite {
   std::string name;
-  std::string command;  // relative to the folder of bench.toml
+  std::string command;       // relative to the folder of bench.toml
   std::string problem = {};  // why it cannot be measured as it is, or ""
   harness::Word<harness::SuiteKind> kind = harness::SuiteKind::benchmark;
   std::vector<harness::PrintedNumbers::Number> numbers = {};  // the metrics that it prints, if any
   // The commands of the recipe that only this suite needs. `artefacts` is unused.
   std::vector<std::string> build = {}, artefacts = {};
-  std::string prefix = {};  // added to its benchmarks' names if they collide with another suite's
+  std::string prefix = {};     // added to its benchmarks' names if they collide with another suite's
   TakenNames benchmarks = {};  // the benchmarks that it listed, without the prefix
 };
 
 harness::SuiteSpec spec_of(const FoundSuite& suite);
 
 // Lists the benchmarks of each suite, and records a problem for each suite that fails or has none.
-void list_each(std::vector<FoundSuite>& suites);
+void list_benchmarks_of(std::vector<FoundSuite>& suites);
 
 // Reserves the benchmarks' names in `taken`. If one is already taken, the suite's name becomes their prefix.
-void take_names(std::vector<FoundSuite>& suites, TakenNames& taken);
+void reserve_names(std::vector<FoundSuite>& suites, TakenNames& taken);
 
 // Lists the benchmarks of each suite, and then reserves their names.
-void list_each(std::vector<FoundSuite>& suites, TakenNames& taken);
+void list_benchmarks_of(std::vector<FoundSuite>& suites, TakenNames& taken);
 
 // Removes each suite whose benchmarks all appear in another one, so that none is measured twice. The names must match,
 // and `runs` must confirm that the other suite runs the same code. Call this before reserve_names().
-void remove_parts(std::vector<FoundSuite>& suites,
-                  const std::function<bool(const FoundSuite& whole, const FoundSuite& part)>& runs);
+void remove_redundant_suites(std::vector<FoundSuite>& suites,
+                             const std::function<bool(const FoundSuite& whole, const FoundSuite& part)>& runs);
 
 // Prefixes a suite's name with `folder` if one of `others` has the same name.
-void name_apart(std::vector<FoundSuite>& suites, const std::vector<FoundSuite>& others, const std::string& folder);
+void make_names_unique(std::vector<FoundSuite>& suites, const std::vector<FoundSuite>& others,
+                       const std::string& folder);
 
 }  // namespace setup
+
+#include "compat/names/found_suite.h"

@@ -33,7 +33,8 @@ std::vector<YamlSection> yaml_sections(const std::string& text) {
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
     const bool begins = !trimmed(line).empty() && std::string_view(" \t-").find(line[0]) == std::string_view::npos;
-    if (begins || sections.empty()) sections.push_back({line[0] == '#' ? "" : trimmed(line.substr(0, line.find(':'))), ""});
+    if (begins || sections.empty())
+      sections.push_back({line[0] == '#' ? "" : trimmed(line.substr(0, line.find(':'))), ""});
     sections.back().text += line + "\n";
   }
   return sections;
@@ -81,12 +82,13 @@ std::string without_performance_job(const std::string& text) {
   return rest;
 }
 
-bool has_more(const std::string& text) {
+bool has_other_content(const std::string& text) {
   const std::vector<YamlSection> sections = yaml_sections(text);
-  return std::any_of(sections.begin(), sections.end(), [](const YamlSection& section) { return !section.key.empty() && !section.is_ours(); });
+  return std::any_of(sections.begin(), sections.end(),
+                     [](const YamlSection& section) { return !section.key.empty() && !section.is_ours(); });
 }
 
-std::string with_included(const std::string& root) {
+std::string gitlab_config_with_includes(const std::string& root) {
   static const std::regex local(R"re((?:^|[\s"'\[,])/?([\w./-]+\.ya?ml)["']?\s*(?:$|[\n,\]}]))re");
   std::string text = harness::whole_file(root + "/" + gitlab_ci_file).value_or("");
   const std::string include = yaml_section(text, "include");
@@ -95,7 +97,7 @@ std::string with_included(const std::string& root) {
   return text;
 }
 
-std::string stage_of_one_more(const std::string& text) {
+std::string stage_for_new_job(const std::string& text) {
   std::vector<std::string> stages = stages_in(text);
   if (stages.empty() || std::count(stages.begin(), stages.end(), "test") > 0) return "";
   // Use the last stage, so that no other job waits for this one. A pipeline doesn't start if all its jobs are in .pre
@@ -104,13 +106,13 @@ std::string stage_of_one_more(const std::string& text) {
   return stages.empty() ? "" : stages.back();
 }
 
-bool parts_pipelines(const std::string& text) {
+bool would_split_pipeline(const std::string& text) {
   const std::vector<YamlSection> sections = yaml_sections(text);
   const bool has_jobs = std::any_of(sections.begin(), sections.end(), is_job);
   return has_jobs && yaml_section(text, "workflow").empty();
 }
 
-const char* const one_pipeline =
+const char* const single_pipeline_rules =
     "workflow:\n"
     "  rules:\n"
     "    - if: $CI_PIPELINE_SOURCE == \"merge_request_event\"\n"

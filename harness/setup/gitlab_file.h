@@ -12,20 +12,20 @@ std::string performance_job_in(const std::string& text);
 std::string without_performance_job(const std::string& text);
 
 // Returns whether the text has anything other than those two jobs and comments.
-bool has_more(const std::string& text);
+bool has_other_content(const std::string& text);
 
 // Returns the text of the repository's .gitlab-ci.yml, followed by the local files that it includes.
-std::string with_included(const std::string& root);
+std::string gitlab_config_with_includes(const std::string& root);
 
 // Returns the stage for a new job, or "" if the default stage `test` will do. A job in an unlisted stage makes the
 // whole file invalid, and then nothing runs.
-std::string stage_of_one_more(const std::string& text);
+std::string stage_for_new_job(const std::string& text);
 
 // Returns whether a merge request job would get a separate pipeline. GitLab then checks only that pipeline before it
 // merges, so the project's tests could fail unnoticed.
-bool parts_pipelines(const std::string& text);
+bool would_split_pipeline(const std::string& text);
 
 // The workflow rules that put all jobs into one pipeline, from GitLab's manual.
-extern const char* const one_pipeline;
+extern const char* const single_pipeline_rules;
 
 }  // namespace setup

@@ -13,17 +13,18 @@ namespace {
 const std::string tests = "tests:\n  script: make test\n";
 
 TEST(GitlabFile, AJobGetsAStageThatTheProjectHas) {
-  EXPECT_EQ(stage_of_one_more(tests), "");
-  EXPECT_EQ(stage_of_one_more("stages: [build, test, deploy]\n" + tests), "");
-  EXPECT_EQ(stage_of_one_more("stages: [build, 'check it']\n" + tests), "check it");
-  EXPECT_EQ(stage_of_one_more("stages:\n- build # first\n\n- \"check it\"\n- .post\nimage: debian\n"), "check it");
-  EXPECT_EQ(stage_of_one_more("stages:\n  - build\n  - deploy\n"), "deploy");
+  EXPECT_EQ(stage_for_new_job(tests), "");
+  EXPECT_EQ(stage_for_new_job("stages: [build, test, deploy]\n" + tests), "");
+  EXPECT_EQ(stage_for_new_job("stages: [build, 'check it']\n" + tests), "check it");
+  EXPECT_EQ(stage_for_new_job("stages:\n- build # first\n\n- \"check it\"\n- .post\nimage: debian\n"), "check it");
+  EXPECT_EQ(stage_for_new_job("stages:\n  - build\n  - deploy\n"), "deploy");
 }
 
 TEST(GitlabFile, AMergeRequestJobSplitsThePipelineWithoutWorkflowRules) {
-  EXPECT_TRUE(parts_pipelines(tests));
-  EXPECT_FALSE(parts_pipelines(tests + one_pipeline));
-  EXPECT_FALSE(parts_pipelines("stages: [test]\n.hidden:\n  script: x\nperformance:\n  script: y\n")) << "no other job";
+  EXPECT_TRUE(would_split_pipeline(tests));
+  EXPECT_FALSE(would_split_pipeline(tests + single_pipeline_rules));
+  EXPECT_FALSE(would_split_pipeline("stages: [test]\n.hidden:\n  script: x\nperformance:\n  script: y\n"))
+      << "no other job";
 }
 
 TEST(GitlabFile, TheJobIsReplacedAndAllElseStays) {
@@ -32,8 +33,8 @@ TEST(GitlabFile, TheJobIsReplacedAndAllElseStays) {
   const std::string text = "image: x\n" + job + builds + comment + tests;
   EXPECT_EQ(performance_job_in(text), job);
   EXPECT_EQ(without_performance_job(text), "image: x\n" + comment + tests);
-  EXPECT_TRUE(has_more(text));
-  EXPECT_FALSE(has_more(comment + job + builds));
+  EXPECT_TRUE(has_other_content(text));
+  EXPECT_FALSE(has_other_content(comment + job + builds));
 }
 
 TEST(GitlabFile, IncludedFilesAreRead) {
@@ -44,9 +45,9 @@ TEST(GitlabFile, IncludedFilesAreRead) {
   for (const char* list :
        {"include:\n  - local: /ci/stages.yml\n  - 'ci/jobs.yaml'\n", "include: [ci/stages.yml, ci/jobs.yaml]\n"}) {
     std::ofstream(folder.path + "/.gitlab-ci.yml") << list << tests;
-    const std::string all = with_included(folder.path);
-    EXPECT_EQ(stage_of_one_more(all), "build") << list;
-    EXPECT_FALSE(parts_pipelines(all)) << list;
+    const std::string all = gitlab_config_with_includes(folder.path);
+    EXPECT_EQ(stage_for_new_job(all), "build") << list;
+    EXPECT_FALSE(would_split_pipeline(all)) << list;
   }
 }
 

@@ -23,7 +23,7 @@ harness::ShellResult ask_make(const std::string& arguments, const std::string& f
   return make_in_english("'.SHELLFLAGS=-c$(if $@, pwd)' " + arguments, folder);
 }
 
-MakePlan plan_of_make(const std::string& target, const std::string& folder) {
+MakePlan dry_run_make(const std::string& target, const std::string& folder) {
   const harness::ShellResult own =
       ask_make("--dry-run --always-make --keep-going --trace" + target_argument(target), folder);
   const ShellEffects effects = effects_of(own.output, folder);

@@ -14,13 +14,13 @@ harness::ShellResult ask_make(const std::string& arguments, const std::string& f
 struct MakePlan {
   bool builds = false;
   std::string outside_change = {};  // as in ShellEffects
-  std::string error = {};  // why the dry run was incomplete, or ""
+  std::string error = {};           // why the dry run was incomplete, or ""
 
   bool is_build() const { return builds && outside_change.empty(); }
 };
 
 // Returns what make would do for the target. Pass "" for the default target.
-MakePlan plan_of_make(const std::string& target, const std::string& folder = ".");
+MakePlan dry_run_make(const std::string& target, const std::string& folder = ".");
 
 // Explains why init doesn't run a target whose plan isn't a build.
 std::string why_not_run(const std::string& target, const MakePlan& plan);

@@ -37,10 +37,10 @@ std::vector<std::string> benchmark_targets_in(const std::string& database) {
     std::istringstream needed(line.substr(std::min(line.size(), line.find_first_not_of(':', colon))));
     if (name == ".PHONY") {
       for (std::string word; needed >> word;) phony.insert(word);
-    } else if (is_target && is_called_benchmark(name)) {
+    } else if (is_target && has_benchmark_name(name)) {
       targets.insert(name);
       for (std::string word; needed >> word;) {
-        if (!is_called_benchmark(word)) continue;
+        if (!has_benchmark_name(word)) continue;
         targets.insert(word);
         if (is_program(word)) users.insert(name);
       }

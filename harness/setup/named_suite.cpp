@@ -114,10 +114,10 @@ Recipe recipe_for_tool(const std::string& command, SuiteKind kind, Search& searc
   } else {
     env_prefix = variables_of(recipe.suites[0].command);
   }
-  recipe.suites = {{is_loaded ? name_by_command(words) : std::string(text_of(kind)),
+  recipe.suites = {{is_loaded ? suite_name_from_command(words) : std::string(text_of(kind)),
                     (words[0] == "env" ? "" : env_prefix) + command, "", kind}};
   search.say("running it once, to see what it measures");
-  list_each(recipe.suites);
+  list_benchmarks_of(recipe.suites);
   if (!recipe.suites[0].problem.empty()) throw Error(Exit::usage, "--suite: " + recipe.suites[0].problem);
   for (const std::string& word : words) {
     if (kind != SuiteKind::jmh || !word.ends_with(".jar") || !fs::is_regular_file(word)) continue;
@@ -183,7 +183,7 @@ void detect_kind_by_running(FoundSuite& suite, const std::string& program) {
 // Returns the relative path of a command's program: the project's program that nice or env starts, or else the first
 // word.
 std::string program_in(const std::vector<std::string>& words) {
-  const StartedCommand started = without_starters(words);
+  const StartedCommand started = strip_wrappers(words);
   const std::string& name = started.arguments[0];
   const fs::path path = started.entered / name;
   const bool is_in_project = path.is_relative() && name.find('/') != std::string::npos;
@@ -205,9 +205,9 @@ bool runs_python(const std::vector<std::string>& words) {
 std::string with_python_extensions(const std::string& command, const Search& search, Recipe& recipe) {
   const std::vector<std::string> files = project_files();
   if (!has_extensions(files)) return command;
-  const PythonWay way = python_ways(files).front();
+  const PythonSetup way = candidate_python_setups(files).front();
   search.say("compiling the Python package");
-  if (const std::string error = error_of(way.commands); !error.empty())
+  if (const std::string error = run_and_get_error(way.commands); !error.empty())
     throw Error(Exit::build, fmt::format("the Python package cannot be installed: {}\nif it's built in another way: "
                                          "swarmperf init --build COMMAND --suite {}",
                                          error, harness::quoted(command)));
@@ -252,7 +252,7 @@ std::optional<SuiteKind> tool_in(const std::vector<std::string>& words) {
   return scripts.empty() ? std::nullopt : std::optional(scripts[0].kind);
 }
 
-Recipe recipe_with(const std::string& given, const std::vector<std::string>& build, Search search) {
+Recipe recipe_for_command(const std::string& given, const std::vector<std::string>& build, Search search) {
   const std::string run = command_run_by(split_arguments(given)), command = run.empty() ? given : run;
   const std::vector<std::string> words = split_arguments(command);
   if (words.empty()) throw Error(Exit::usage, "--suite: give a command, such as './my_bench'");
@@ -282,7 +282,7 @@ Recipe recipe_with(const std::string& given, const std::vector<std::string>& bui
   } else if (!recipe.has_build && is_built) {
     recipe.remarks.push_back(unknown_build_message(program, command));
   }
-  recipe.suites = {{name_by_command(words), command, "", kind_of(program)}};
+  recipe.suites = {{suite_name_from_command(words), command, "", kind_of(program)}};
   if (build.empty() && !is_built && runs_python(words))
     recipe.suites[0].command = with_python_extensions(command, search, recipe);
   recipe.sure = true;
@@ -292,7 +292,7 @@ Recipe recipe_with(const std::string& given, const std::vector<std::string>& bui
   std::string why = program + " isn't there yet";
   if (!is_system_program && !fs::exists(program) && !recipe.commands.empty() && is_free) {
     search.say("building " + program + ", to try it");
-    const std::string error = error_of(recipe.commands);
+    const std::string error = run_and_get_error(recipe.commands);
     why = error.empty() ? "the build makes no " + program : fmt::format("{} doesn't build: {}", program, error);
   }
   if (!is_system_program && !fs::exists(program)) {

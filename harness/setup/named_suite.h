@@ -12,7 +12,7 @@ namespace setup {
 
 // Returns a recipe with only this suite. It's built by `build`, or else by the project's build system. Throws
 // Error(usage) if the command is invalid or fails.
-Recipe recipe_with(const std::string& given, const std::vector<std::string>& build, Search search);
+Recipe recipe_for_command(const std::string& given, const std::vector<std::string>& build, Search search);
 
 // Infers the better direction from a metric's name, if it's unambiguous: less for parse_ms, more for words_per_second.
 std::optional<harness::Better> better_by_name(const std::string& number);

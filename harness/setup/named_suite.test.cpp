@@ -33,7 +33,7 @@ class UserSuites : public testing::Test {
     fs::copy("tool", program, fs::copy_options::overwrite_existing);
     const std::string path = std::getenv("PATH");
     setenv("PATH", (fs::current_path().string() + ":" + path).c_str(), 1);
-    const Recipe recipe = recipe_with(command, {}, {});
+    const Recipe recipe = recipe_for_command(command, {}, {});
     setenv("PATH", path.c_str(), 1);
     return recipe;
   }
@@ -71,14 +71,14 @@ TEST_F(UserSuites, AnNpmScriptIsStartedDirectly) {
                             "npm run absent 3", "npm", "npm run", "node speed.js"})
     EXPECT_EQ(command(other), "") << other;
   std::ofstream("speed.txt") << "METRIC words_per_second=9\n";
-  const Recipe recipe = recipe_with("pnpm run speed", {"make"}, {});
+  const Recipe recipe = recipe_for_command("pnpm run speed", {"make"}, {});
   EXPECT_EQ(recipe.suites.at(0).command, "cat speed.txt");
 }
 
 TEST_F(UserSuites, OtherKindsAreDetectedFromTheOutput) {
   const auto kind = [](const std::string& lines) {
     write_script(lines);
-    const Recipe recipe = recipe_with("./tool 3000", {}, {});
+    const Recipe recipe = recipe_for_command("./tool 3000", {}, {});
     return SuiteKind(recipe.suites.at(0).kind);
   };
   EXPECT_EQ(kind("echo $(($1 * 2))"), SuiteKind::command);
@@ -103,7 +103,7 @@ TEST_F(UserSuites, AJmhJarIsOnlyListed) {
 }
 
 TEST_F(UserSuites, AreNamedAfterTheirScript) {
-  const auto name = [](const std::string& command) { return recipe_with(command, {}, {}).suites.at(0).name; };
+  const auto name = [](const std::string& command) { return recipe_for_command(command, {}, {}).suites.at(0).name; };
   std::ofstream("speed.sh") << "echo METRIC parse_ms=2\n";
   for (const char* command : {"sh speed.sh", "bash -e ./speed.sh 3", "env A=1 sh speed.sh"})
     EXPECT_EQ(name(command), "speed") << command;
@@ -136,12 +136,14 @@ TEST_F(UserSuites, AreNotNamedAfterWrappers) {
       {"python3 -c 'print(1)'", "python3"},
       {"java -cp build pkg.Speed", "java"},
   };
-  for (const auto& [command, name] : names) EXPECT_EQ(name_by_command(harness::split_arguments(command)), name);
+  for (const auto& [command, name] : names) EXPECT_EQ(suite_name_from_command(harness::split_arguments(command)), name);
 }
 
 TEST_F(UserSuites, FindTheBuiltProgramBehindWrappers) {
   const auto lacks_build_of = [](const std::string& command, const std::string& program) {
-    return recipe_with(command, {}, {}).remarks.at(0).starts_with("nothing here says how " + program + " is built");
+    return recipe_for_command(command, {}, {})
+        .remarks.at(0)
+        .starts_with("nothing here says how " + program + " is built");
   };
   fs::create_directory("part");
   for (const char* program : {"tool", "part/tool"}) fs::copy("/bin/true", program);
@@ -163,7 +165,7 @@ TEST(BetterByName, IsOnlyKnownIfTheNameLeavesNoDoubt) {
 TEST_F(UserSuites, ReportTheDirectionsInferredFromMetricNames) {
   std::ofstream("both.sh") << "echo METRIC parse_ms=2; echo METRIC words_per_s=9\n";
   EXPECT_EQ(
-      recipe_with("sh both.sh", {}, {}).remarks,
+      recipe_for_command("sh both.sh", {}, {}).remarks,
       std::vector<std::string>{"going by the names, less parse_ms and more words_per_s are better; if that's wrong, "
                                "change `better` in bench.toml"});
 }
@@ -173,18 +175,18 @@ TEST_F(UserSuites, ACMakeProgramIsBuiltInItsExistingFolder) {
   std::ofstream("CMakeLists.txt") << "project(tool)\n";
   std::ofstream("build/CMakeCache.txt").flush();
   fs::copy("/bin/true", "build/bin/tool");
-  const std::vector<std::string> commands = recipe_with("build/bin/tool", {}, {}).commands;
+  const std::vector<std::string> commands = recipe_for_command("build/bin/tool", {}, {}).commands;
   ASSERT_EQ(commands.size(), 2U);
   EXPECT_NE(commands[0].find(" -B build "), std::string::npos) << commands[0];
   EXPECT_EQ(commands[1], "cmake --build build --parallel --target tool");
   Search with_make;
   with_make.cmake_arguments = {"-GUnix Makefiles"};
-  EXPECT_EQ(recipe_with("build/bin/tool", {}, with_make).commands.at(1),
+  EXPECT_EQ(recipe_for_command("build/bin/tool", {}, with_make).commands.at(1),
             "cmake --build build --parallel \"$(nproc)\" --target tool")
       << "make would start all compilers at once";
   std::ofstream("CMakeLists.txt") << "target_link_libraries(speed benchmark::benchmark)\n";
-  EXPECT_EQ(recipe_with("build/bin/tool", {}, {}).commands.at(1), "cmake --build build --parallel");
-  EXPECT_EQ(recipe_with("build/speed", {}, {}).commands.at(1), "cmake --build build --parallel --target speed");
+  EXPECT_EQ(recipe_for_command("build/bin/tool", {}, {}).commands.at(1), "cmake --build build --parallel");
+  EXPECT_EQ(recipe_for_command("build/speed", {}, {}).commands.at(1), "cmake --build build --parallel --target speed");
 }
 
 TEST_F(UserSuites, AGoOrRustProgramIsBuiltByItsTool) {
@@ -199,8 +201,8 @@ TEST_F(UserSuites, AGoOrRustProgramIsBuiltByItsTool) {
   write_script("printf 'speed: go1.26\\n\\tpath\\texample.org/x/words.test\\n'");
   EXPECT_EQ(recipe_with_fake_tool("./speed 3", "go").commands, Commands{"go test -c -o speed example.org/x/words"});
   fs::remove("go.mod");
-  EXPECT_EQ(recipe_with("target/release/speed", {}, {}).commands, Commands{"cargo build --release --bin speed"});
-  EXPECT_EQ(recipe_with("target/release/examples/speed", {}, {}).commands,
+  EXPECT_EQ(recipe_for_command("target/release/speed", {}, {}).commands, Commands{"cargo build --release --bin speed"});
+  EXPECT_EQ(recipe_for_command("target/release/examples/speed", {}, {}).commands,
             Commands{"cargo build --release --example speed"});
 }
 
@@ -209,14 +211,14 @@ TEST_F(UserSuites, ACommittedMakefileStaysAsItIsUnlessItNeedsConfigure) {
   fs::copy("tool", "configure");
   std::ofstream("tool.c").flush();
   std::ofstream("Makefile") << "tool: tool.c\n";
-  const auto commands = [] { return recipe_with("./tool", {}, {}).commands; };
+  const auto commands = [] { return recipe_for_command("./tool", {}, {}).commands; };
   EXPECT_EQ(commands(), (std::vector<std::string>{"./configure", "make"}));
   ASSERT_EQ(harness::shell("git init --quiet && git add Makefile").exit, 0);
   EXPECT_EQ(commands(), std::vector<std::string>{"make"});
   std::ofstream("Makefile") << "all: words\n\tcp words ../words\nwords: tool.c\n\tcc -o $@ $<\n";
   EXPECT_TRUE(commands().empty());
   fs::copy("/bin/true", "words");
-  EXPECT_EQ(recipe_with("./words", {}, {}).commands, std::vector<std::string>{"make words"});
+  EXPECT_EQ(recipe_for_command("./words", {}, {}).commands, std::vector<std::string>{"make words"});
   std::ofstream("Makefile") << "all:\n\t@echo Please use ./configure first.\n";
   EXPECT_EQ(commands(), (std::vector<std::string>{"./configure", "make"}));
 }
@@ -315,7 +317,7 @@ TEST_F(UserSuites, AFailingCommandIsRejected) {
   write_script("echo 'usage: tool COUNT' >&2; exit 2");
   const auto expect_refusal = [](const std::string& command, const std::string& text) {
     try {
-      recipe_with(command, {}, {});
+      recipe_for_command(command, {}, {});
       ADD_FAILURE() << command << " was accepted";
     } catch (const harness::Error& error) {
       EXPECT_NE(std::string(error.what()).find(text), std::string::npos) << error.what();
@@ -328,7 +330,7 @@ TEST_F(UserSuites, AFailingCommandIsRejected) {
 
 TEST_F(UserSuites, ExplainWhyTheirProgramIsMissing) {
   const auto remark = [](const std::vector<std::string>& build) {
-    return recipe_with("./tool", build, {}).remarks.at(0);
+    return recipe_for_command("./tool", build, {}).remarks.at(0);
   };
   EXPECT_EQ(remark({"echo 'tool.c:1:1: error: no'; false"}).find("tool doesn't build: tool.c:1:1: error: no; "), 0U);
   EXPECT_EQ(remark({"true"}).find("the build makes no tool; "), 0U);

@@ -126,7 +126,7 @@ FoundSuite suite_of(const Script& script, bool has_tsx) {
   // The project's own script may add flags or variables, such as --env-file.
   for (const char* name : {"bench", "benchmark"}) {
     const std::string command = command_run_by({"npm", "run", name});
-    const std::vector<std::string> words = harness::behind_env(harness::split_arguments(command)).arguments;
+    const std::vector<std::string> words = harness::without_env_prefix(harness::split_arguments(command)).arguments;
     if (words.size() > 1 && words[0] == "node" && fs::path(words.back()).lexically_normal() == script.file) {
       suite.command = command;
       return suite;

@@ -28,7 +28,9 @@ using ProjectFileList = std::vector<std::string>;
 // Tests get a separate folder with no build type, because a release build removes the assertions that they rely on.
 constexpr const char* test_build = "build-swarmperf-tests";
 
-bool has_file(const ProjectFileList& files, const char* name) { return std::binary_search(files.begin(), files.end(), name); }
+bool has_file(const ProjectFileList& files, const char* name) {
+  return std::binary_search(files.begin(), files.end(), name);
+}
 
 // Returns whether any file matches `name` with its path and `text` with its contents.
 bool any_file_matches(const ProjectFileList& files, const std::regex& name, const std::regex& text) {
@@ -51,7 +53,7 @@ OwnTests run_by_make() {
   for (const char* target : {"check", "test"}) {
     if (!has_target(*makefile, target)) continue;
     OwnTests tests = run_by("make", target);
-    if (const std::string change = plan_of_make(target).outside_change; !change.empty())
+    if (const std::string change = dry_run_make(target).outside_change; !change.empty())
       tests.problem = fmt::format("check first that you want `{}`, which `make {}` runs", change, target);
     return tests;
   }
@@ -59,11 +61,11 @@ OwnTests run_by_make() {
 }
 
 OwnTests run_by_ctest(std::vector<std::string> cmake_arguments) {
-  std::string configure = configure_command({".", test_build, cmake_arguments}), error = error_of({configure});
+  std::string configure = configure_command({".", test_build, cmake_arguments}), error = run_and_get_error({configure});
   if (const std::string option = option_for_old_project(error); !option.empty()) {
     cmake_arguments.push_back(option);
     configure = configure_command({".", test_build, cmake_arguments});
-    error = error_of({configure});
+    error = run_and_get_error({configure});
   }
   OwnTests tests = {{configure, fmt::format("cmake --build {} --parallel \"$(nproc)\"", test_build),
                      fmt::format("cd {} && ctest --output-on-failure", test_build)}};
@@ -78,10 +80,11 @@ OwnTests run_by_ctest(std::vector<std::string> cmake_arguments) {
 }
 
 OwnTests run_by_pytest(const ProjectFileList& files, bool have_benchmarks) {
-  const PythonWay python_setup = python_ways(files).front();
+  const PythonSetup python_setup = candidate_python_setups(files).front();
   const auto has_module = [](const std::string& name) { return shell("python3 -c 'import " + name + "'").exit == 0; };
   OwnTests tests = {python_setup.commands};
-  tests.commands.push_back((python_setup.path == "." ? "" : fmt::format("env PYTHONPATH={} ", python_setup.path)) + "python3 -m pytest");
+  tests.commands.push_back((python_setup.path == "." ? "" : fmt::format("env PYTHONPATH={} ", python_setup.path)) +
+                           "python3 -m pytest");
   if (!has_module("pytest")) {
     tests.problem = "pytest is not installed: python3 -m pip install pytest";
   } else if (!python_setup.commands.empty()) {
@@ -102,8 +105,8 @@ bool has_npm_test() {
 
 }  // namespace
 
-OwnTests own_tests(const std::vector<std::string>& cmake_arguments,
-                   const std::function<void(const std::string&)>& say) {
+OwnTests find_project_tests(const std::vector<std::string>& cmake_arguments,
+                            const std::function<void(const std::string&)>& say) {
   static const std::regex cmake(R"((^|/)CMakeLists\.txt$|\.cmake$)"), ctest("add_test|discover_tests");
   static const std::regex go(R"(_test\.go$)"), go_test(R"((^|\n)func (Test|Example|Fuzz))");
   static const std::regex rust(R"(\.rs$)"), rust_test(R"(#\[(\w+::)*test\b)");
@@ -117,8 +120,10 @@ OwnTests own_tests(const std::vector<std::string>& cmake_arguments,
     found.push_back(run_by_ctest(cmake_arguments));
   }
   if (has_file(files, "go.mod") && any_file_matches(files, go, go_test)) found.push_back(run_by("go", "test ./..."));
-  if (has_file(files, "Cargo.toml") && any_file_matches(files, rust, rust_test)) found.push_back(run_by("cargo", "test"));
-  if (has_file(files, "pom.xml") && any_file_matches(files, java, java_test)) found.push_back(run_by("mvn", "--quiet test"));
+  if (has_file(files, "Cargo.toml") && any_file_matches(files, rust, rust_test))
+    found.push_back(run_by("cargo", "test"));
+  if (has_file(files, "pom.xml") && any_file_matches(files, java, java_test))
+    found.push_back(run_by("mvn", "--quiet test"));
   if (has_npm_test()) found.push_back(run_by("npm", "test"));
   std::erase_if(found, [](const OwnTests& tests) { return tests.commands.empty(); });
   // Projects in other languages have Python scripts, too.

@@ -11,6 +11,7 @@
 namespace setup {
 
 // Returns the test commands of the project in this folder. A CMake project is configured with `cmake_arguments`.
-OwnTests own_tests(const std::vector<std::string>& cmake_arguments, const std::function<void(const std::string&)>& say);
+OwnTests find_project_tests(const std::vector<std::string>& cmake_arguments,
+                            const std::function<void(const std::string&)>& say);
 
 }  // namespace setup

@@ -22,7 +22,7 @@ class ProjectsWithTests : public testing::Test {
 
   static OwnTests found_in(const std::map<std::string, std::string>& files) {
     for (const auto& [name, text] : files) std::ofstream(name) << text;
-    OwnTests found = own_tests({}, [](const std::string&) {});
+    OwnTests found = find_project_tests({}, [](const std::string&) {});
     for (const auto& [name, text] : files) fs::remove(name);
     return found;
   }

@@ -131,7 +131,7 @@ std::string problem_of_program(const FoundSuite& suite) {
   return fixed_duration_problem(command, processor_s(outcome));
 }
 
-bool is_called_benchmark(const std::string& path) {
+bool has_benchmark_name(const std::string& path) {
   static const std::regex names(
       R"((^|[^a-z])(micro)?(bench|perf)(mark)?(s|es|ing|er)?([^a-z]|$)|bench(mark)?s?$|^bench)", std::regex::icase);
   return std::regex_search(fs::path(path).stem().string(), names);
@@ -145,7 +145,8 @@ std::vector<std::string> executables_below(const std::string& folder) {
     const fs::path& path = at->path();
     const std::string name = path.filename();
     if (at->is_directory(ignored_error)) {
-      if (name.starts_with('.') || name == "node_modules" || name == "CMakeFiles" || fs::exists(path / ".git", ignored_error))
+      if (name.starts_with('.') || name == "node_modules" || name == "CMakeFiles" ||
+          fs::exists(path / ".git", ignored_error))
         at.disable_recursion_pending();
     } else if (is_executable(path) && name.find(".so") == std::string::npos && is_machine_code(path)) {
       found.push_back(path.lexically_normal());
@@ -159,7 +160,7 @@ void add_programs(const std::vector<Program>& programs, Search& search, Recipe& 
   std::set<std::string> seen;
   for (const Program& program : programs) {
     const std::optional<SuiteKind> kind = framework_of(program.path);
-    const bool is_benchmark = program.is_benchmark || is_called_benchmark(program.path);
+    const bool is_benchmark = program.is_benchmark || has_benchmark_name(program.path);
     if (!kind && !is_benchmark) continue;
     if (!seen.insert(hash_text(program_contents(program.path))).second) continue;  // a copy of another one
     std::string command = program.path.find('/') == std::string::npos ? "./" + program.path : program.path;
@@ -168,10 +169,10 @@ void add_programs(const std::vector<Program>& programs, Search& search, Recipe& 
     if (!program.variables.empty()) command.insert(0, "env ");
     std::vector<FoundSuite> suite = {
         {fs::path(program.path).filename(), command, "", kind.value_or(SuiteKind::command)}};
-    name_apart(suite, recipe.suites, folder_of(program.path));
+    make_names_unique(suite, recipe.suites, folder_of(program.path));
     search.say("asking " + suite[0].name);
     if (!kind) suite[0].problem = problem_of_program(suite[0]);
-    list_each(suite, search.taken);
+    list_benchmarks_of(suite, search.taken);
     if (kind == SuiteKind::catch2 && !is_benchmark && !suite[0].problem.empty()) continue;
     recipe.suites.push_back(suite[0]);
   }
@@ -182,7 +183,7 @@ void add_programs_here(Search& search, Recipe& recipe) {
   for (const std::string& path : executables_below(".")) {
     Program program = {path};
     std::string folders;
-    if (framework_of(path) || is_called_benchmark(path)) {
+    if (framework_of(path) || has_benchmark_name(path)) {
       for (const std::string& library : libraries_not_found_by(path))
         folders += (folders.empty() ? "" : ":") + folder_of(library);
     }

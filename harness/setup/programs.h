@@ -21,14 +21,14 @@ harness::SuiteKind kind_of(const std::string& path);
 std::string problem_of_program(const FoundSuite& suite);
 
 // Returns whether a program, a target or a file has a name that's typical of benchmarks.
-bool is_called_benchmark(const std::string& path);
+bool has_benchmark_name(const std::string& path);
 
 // Returns the sorted paths of the executables below a folder, without scripts and nested repositories.
 std::vector<std::string> executables_below(const std::string& folder);
 
 struct Program {
-  std::string path;  // relative to the current folder
-  bool is_benchmark = false;  // the project declares it as a benchmark
+  std::string path;                         // relative to the current folder
+  bool is_benchmark = false;                // the project declares it as a benchmark
   std::vector<std::string> variables = {};  // the environment that it needs, as NAME=VALUE
   std::vector<std::string> files = {};      // unused
 };
@@ -42,3 +42,5 @@ void add_programs(const std::vector<Program>& programs, Search& search, Recipe& 
 void add_programs_here(Search& search, Recipe& recipe);
 
 }  // namespace setup
+
+#include "compat/names/benchmark_programs.h"

@@ -10,9 +10,9 @@ namespace {
 TEST(Programs, ABenchmarkIsKnownByItsName) {
   for (const char* name : {"bench", "build/bench_parse", "parse-bench", "src/parseBenchmark", "benchmarks", "test_perf",
                            "microbench", "benchmark-set"})
-    EXPECT_TRUE(is_called_benchmark(name)) << name;
+    EXPECT_TRUE(has_benchmark_name(name)) << name;
   for (const char* name : {"perfect", "test", "bench/shape", "superfast", "imperfect"})
-    EXPECT_FALSE(is_called_benchmark(name)) << name;
+    EXPECT_FALSE(has_benchmark_name(name)) << name;
 }
 
 TEST(Programs, AProgramWithoutAFrameworkIsTimedAsAWhole) {

@@ -28,7 +28,7 @@ void add(Recipe& all, Recipe more) {
   }
   if (all.what.empty()) all.build_folder = more.build_folder;
   all.what += (all.what.empty() ? "" : " and ") + more.what;
-  name_apart(more.suites, all.suites, more.what);
+  make_names_unique(more.suites, all.suites, more.what);
   append(all.commands, more.commands);
   append(all.suites, more.suites);
   append(all.left_out, more.left_out);

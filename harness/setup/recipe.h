@@ -20,7 +20,7 @@ struct OwnTests {
 struct Preparation {
   std::vector<std::string> packages = {};  // Debian packages
   std::vector<std::string> commands = {};  // shell commands that then run in the project's folder
-  std::string programs = {};  // a folder to add to PATH, which the commands fill, or ""
+  std::string programs = {};               // a folder to add to PATH, which the commands fill, or ""
   std::string image = {};                  // for GitLab, whose machines have no compilers; "" for Debian
 };
 
@@ -30,12 +30,12 @@ struct Recipe {
   std::vector<std::string> artefacts = {};  // only those that the user names
   std::vector<FoundSuite> suites = {};
   Preparation preparation = {};
-  std::string build_folder = {};  // a folder that holds only the build, or ""
-  std::string obstacle = {};  // why nothing could be built, with advice; or ""
+  std::string build_folder = {};           // a folder that holds only the build, or ""
+  std::string obstacle = {};               // why nothing could be built, with advice; or ""
   std::vector<std::string> left_out = {};  // the obstacles of the project's other parts
-  std::vector<std::string> remarks = {};  // notes for the user
-  bool has_build = true;  // false if the build system is unknown
-  bool sure = true;  // false if nothing can be measured yet
+  std::vector<std::string> remarks = {};   // notes for the user
+  bool has_build = true;                   // false if the build system is unknown
+  bool sure = true;                        // false if nothing can be measured yet
   OwnTests tests = {};
 
   bool has_suite() const;  // whether any suite can be measured as it is

@@ -39,7 +39,8 @@ std::string commented(const std::string& text) {
 // Returns the `better` setting for the printed metrics. If there are several, only those that it names are measured.
 std::string better_line(std::vector<harness::PrintedNumbers::Number> numbers) {
   const auto has_no_direction = [](const harness::PrintedNumbers::Number& number) { return !number.better; };
-  const bool is_alone = numbers.size() < 2, have_no_direction = std::all_of(numbers.begin(), numbers.end(), has_no_direction);
+  const bool is_alone = numbers.size() < 2,
+             have_no_direction = std::all_of(numbers.begin(), numbers.end(), has_no_direction);
   if (!have_no_direction) std::erase_if(numbers, has_no_direction);
   std::string words;
   for (const auto& [name, better] : numbers) {
@@ -47,7 +48,8 @@ std::string better_line(std::vector<harness::PrintedNumbers::Number> numbers) {
     words += is_alone ? word : fmt::format("{}{} = {}", words.empty() ? "" : ", ", toml_string(name), word);
   }
   if (!is_alone) words = "{ " + words + " }";
-  return have_no_direction ? "# better = " + words + "        # or \"more\"; needed for a verdict" : "better = " + words;
+  return have_no_direction ? "# better = " + words + "        # or \"more\"; needed for a verdict"
+                           : "better = " + words;
 }
 
 // If there are several suites, each gets its own commands, because an older commit may lack one of the suites.

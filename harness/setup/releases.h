@@ -7,7 +7,7 @@ namespace setup {
 
 struct Release {
   std::string archive;  // its URL, or "" if unknown
-  std::string sha256;  // "" if the archive could not be read
+  std::string sha256;   // "" if the archive could not be read
 };
 
 struct Sources {

@@ -53,15 +53,15 @@ TEST_F(ProjectChores, AreNotRunByADryRun) {
   std::ofstream("Makefile") << "all:\n\ttouch ../changed && $(MAKE) words\n-include tools.mk\n"
                                "tools.mk:\n\t@touch ../changed $@\n";
   EXPECT_TRUE(benchmark_targets(".").empty());
-  EXPECT_FALSE(plan_of_make("").is_build());
+  EXPECT_FALSE(dry_run_make("").is_build());
 }
 
 TEST_F(ProjectChores, AreSeenInOtherMakefiles) {
   std::ofstream("Makefile") << "all:\n\tfor d in sub; do $(MAKE) -C $$d; done\n";
   std::ofstream("sub/Makefile") << "all:\n\tcc -o ../words ../words.c\n";
-  EXPECT_TRUE(plan_of_make("").is_build());
+  EXPECT_TRUE(dry_run_make("").is_build());
   std::ofstream("sub/Makefile", std::ios::app) << "\tcp ../words ../../changed\n";
-  EXPECT_EQ(plan_of_make("").outside_change, "cp ../words ../../changed");
+  EXPECT_EQ(dry_run_make("").outside_change, "cp ../words ../../changed");
 }
 
 TEST_F(ProjectChores, AreNotRunAsTheDefaultTarget) {
@@ -82,7 +82,7 @@ TEST_F(ProjectChores, AreNotRunOnTheWayToABenchmark) {
 
 TEST_F(ProjectChores, AreNotRunAsTests) {
   std::ofstream("Makefile") << "test:\n\ttouch ../changed\n\tpytest\n";
-  EXPECT_FALSE(own_tests({}, [](const std::string&) {}).can_run());
+  EXPECT_FALSE(find_project_tests({}, [](const std::string&) {}).can_run());
 }
 
 }  // namespace

@@ -13,14 +13,16 @@ namespace setup {
 
 using namespace harness;
 
-ShownBuilds::ShownBuilds(std::function<void(const std::string&)> show) { build_display() = std::move(show); }
-ShownBuilds::~ShownBuilds() { build_display() = {}; }
+ScopedBuildProgress::ScopedBuildProgress(std::function<void(const std::string&)> show) {
+  build_display() = std::move(show);
+}
+ScopedBuildProgress::~ScopedBuildProgress() { build_display() = {}; }
 
-ShellResult try_line(const std::string& line, double limit_s) {
+ShellResult run_build_command(const std::string& line, double limit_s) {
   const TemporaryFolder folder;
   const std::string log = folder.path + "/log";
   ShellResult result = shell_for_build("{ " + line + "\n} > " + harness::quoted(log) + " 2>&1", "", {}, limit_s, log,
-                                     [](const std::string&) {});
+                                       [](const std::string&) {});
   result.output = whole_file(log).value_or("") + result.errors;
   return result;
 }
@@ -35,9 +37,9 @@ std::string error_in(const std::string& output) {
   return line;
 }
 
-std::string error_of(const std::vector<std::string>& commands) {
+std::string run_and_get_error(const std::vector<std::string>& commands) {
   for (const std::string& line : commands) {
-    const ShellResult result = try_line(line);
+    const ShellResult result = run_build_command(line);
     if (result.exit != 0) return error_in(result.output);
   }
   return "";

@@ -13,12 +13,12 @@ TEST(TrialBuild, ShowsItsLastLineWhileItRuns) {
   const harness::TemporaryFolder folder;
   const std::string seen = folder.path + "/seen";
   std::string shown;
-  const ShownBuilds builds([&](const std::string& line) {
+  const ScopedBuildProgress builds([&](const std::string& line) {
     shown = line;
     std::ofstream(seen).flush();
   });
   const std::string build = "echo '[2/9] lexer'; echo '[3/9] parser'; until [ -e '" + seen + "' ]; do sleep 0.1; done";
-  EXPECT_EQ(try_line(build, 60).exit, 0) << "it ends once somebody saw it";
+  EXPECT_EQ(run_build_command(build, 60).exit, 0) << "it ends once somebody saw it";
   EXPECT_EQ(shown, "[3/9] parser");
 }
 

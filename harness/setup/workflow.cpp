@@ -23,7 +23,8 @@ void replace_in_template(std::string& text, const std::string& what, const std::
 }
 
 // Replaces the lines from the one that begins with `first` up to the one that begins with `next`.
-void replace_template_lines(std::string& text, const std::string& first, const std::string& next, const std::string& replacement) {
+void replace_template_lines(std::string& text, const std::string& first, const std::string& next,
+                            const std::string& replacement) {
   const std::size_t begin = text.find("\n" + first), end = text.find("\n" + next, begin + 1);
   if (begin == std::string::npos || end == std::string::npos)
     throw Error(Exit::internal, "the workflow has no lines from '" + first + "' to '" + next + "'");
@@ -55,7 +56,8 @@ void insert_preparation(std::string& text, Ci ci, const Preparation& needed) {
                        : "    - export PATH=" + needed.programs + ":$PATH\n";
   }
   if (!is_github) {
-    replace_in_template(text, std::string(" ") + cmake_packages + "\n", (packages.empty() ? "" : " ") + packages + "\n" + lines);
+    replace_in_template(text, std::string(" ") + cmake_packages + "\n",
+                        (packages.empty() ? "" : " ") + packages + "\n" + lines);
     if (!needed.image.empty()) replace_in_template(text, "image: debian:12", "image: " + needed.image);
     return;
   }
@@ -89,7 +91,8 @@ void insert_source_build(std::string& text, Ci ci, const Job& job) {
   }
   replace_in_template(build_job, "key: swarmperf-COMMIT", key);  // it appears twice: to restore and to save
   replace_template_lines(text, "      - name: install swarmperf", "      - ", build_job);
-  replace_in_template(text, "\non: [pull_request, merge_group]\n",
+  replace_in_template(
+      text, "\non: [pull_request, merge_group]\n",
       "\non:\n  pull_request:\n  merge_group:\n  push: # builds swarmperf, and measures nothing\n    branches: [main, "
       "master]\n");
   replace_in_template(text, "cancel-in-progress: true", "cancel-in-progress: ${{ github.event_name != 'push' }}");
@@ -113,7 +116,7 @@ JobFile file_of_job(Ci ci, const std::string& root, const std::string& folder) {
   };
   // GitLab prefers a job of the main file to one of the same name in an included file.
   const std::string first = ci == Ci::gitlab ? text_of(main_file) : "", job = performance_job_in(first);
-  if (ci == Ci::gitlab && (first.empty() || (!job.empty() && !has_more(first))) && is_free(job))
+  if (ci == Ci::gitlab && (first.empty() || (!job.empty() && !has_other_content(first))) && is_free(job))
     return {main_file, Job().name};
   const std::string plain = (ci == Ci::github ? workflows : parts) + "performance.yml";
   if (is_free(job) && is_free(text_of(plain))) return {plain, Job().name};
@@ -147,7 +150,8 @@ std::string job_text(Ci ci, const Job& job) {
       replace_in_template(text, "path: performance/", "path: " + yaml_string(job.folder + "/performance/"));
     } else {
       replace_in_template(text, "paths: [performance/]", "paths: [" + yaml_string(job.folder + "/performance/") + "]");
-      replace_in_template(text, "junit: performance/junit.xml", "junit: " + yaml_string(job.folder + "/performance/junit.xml"));
+      replace_in_template(text, "junit: performance/junit.xml",
+                          "junit: " + yaml_string(job.folder + "/performance/junit.xml"));
     }
   }
   if (job.release.archive.empty()) {

@@ -20,7 +20,7 @@ enum class Ci { github, gitlab };
 struct Job {
   std::string name = "performance";
   std::string folder = {};  // the project's folder, relative to the repository's root; "" is the root
-  Release release = {};  // if it has no archive, `sources` is used
+  Release release = {};     // if it has no archive, `sources` is used
   Preparation preparation = {};
   std::string stage = {};  // the GitLab stage; "" is the default
   Sources sources = {};

@@ -35,9 +35,9 @@ std::string suggested_benchmark(const Filter& filter, const std::vector<std::str
       std::none_of(names.begin(), names.end(), [&](const std::string& name) { return selection.filter.matches(name); });
   if (is_filtered || selection.tags.empty()) {
     const std::string suggestion = suggested_benchmark(selection.filter, names);
-    const std::string advice =
-        suggestion.empty() ? fmt::format("list them: swarmperf list (the first is {})", names.empty() ? "none" : names[0])
-                     : "did you mean '" + suggestion + "'?";
+    const std::string advice = suggestion.empty() ? fmt::format("list them: swarmperf list (the first is {})",
+                                                                names.empty() ? "none" : names[0])
+                                                  : "did you mean '" + suggestion + "'?";
     throw Error(Exit::usage, fmt::format("none of {} benchmarks matches; {}", names.size(), advice),
                 selection.filter.comma() ? Setting::several_filters : Setting::filter);
   }
@@ -124,7 +124,8 @@ ByKey select_family(const ByKey& all, const std::string& name, const std::string
   ByKey found;
   for (const auto& [key, one] : all) {
     auto [arm, benchmark] = one;
-    const std::string full_name = benchmark.impl == own_impl ? benchmark.name : benchmark.name + "/impl=" + benchmark.impl;
+    const std::string full_name =
+        benchmark.impl == own_impl ? benchmark.name : benchmark.name + "/impl=" + benchmark.impl;
     if (full_name != name && !full_name.starts_with(name + "/") && !full_name.starts_with(name + "<")) continue;
     benchmark.name = shared + full_name.substr(name.size());
     benchmark.impl = own_impl;
@@ -140,7 +141,8 @@ void pair_two_benchmarks(ByKey& base, ByKey& head, const std::string& names) {
   for (std::size_t comma = names.find(','); comma != std::string::npos; comma = names.find(',', comma + 1)) {
     const std::string first_name = names.substr(0, comma), second_name = names.substr(comma + 1);
     const std::string shared = first_name + " -> " + second_name;
-    ByKey base_benchmarks = select_family(base, first_name, shared), head_benchmarks = select_family(head, second_name, shared);
+    ByKey base_benchmarks = select_family(base, first_name, shared),
+          head_benchmarks = select_family(head, second_name, shared);
     if (base_benchmarks.empty() || head_benchmarks.empty()) continue;
     base = std::move(base_benchmarks);
     head = std::move(head_benchmarks);
@@ -169,14 +171,17 @@ std::string why_incomparable(const Benchmark& base, const Benchmark& head) {
   const std::string before = measure_of(base), now = measure_of(head);
   if (before != now) return fmt::format("{} in the old build, {} in the new one", before, now);
   const MetricInfo *const old_metric = primary_metric_of(base), *const new_metric = primary_metric_of(head);
-  const bool is_reversed = old_metric != nullptr && old_metric->judged && new_metric->judged && old_metric->better != new_metric->better;
-  return is_reversed ? fmt::format("{} is better in the old build, {} in the new one", old_metric->better, new_metric->better) : "";
+  const bool is_reversed =
+      old_metric != nullptr && old_metric->judged && new_metric->judged && old_metric->better != new_metric->better;
+  return is_reversed
+             ? fmt::format("{} is better in the old build, {} in the new one", old_metric->better, new_metric->better)
+             : "";
 }
 
 }  // namespace
 
 std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<SuiteSpec>& suites,
-                                          const std::vector<std::string>& lanes, std::vector<Unlisted>* unlisted) {
+                                          const std::vector<std::string>& lanes, std::vector<UnlistedSuite>* unlisted) {
   std::vector<std::unique_ptr<Arm>> arms;
   std::set<std::string> available, found;  // existing lanes, and the patterns that matched one
   const auto add = [&](const SuiteSpec& suite) {
@@ -216,7 +221,7 @@ std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<
   return arms;
 }
 
-std::vector<Finding> competitors(const std::vector<std::unique_ptr<Arm>>& arms) {
+std::vector<Finding> competitor_findings(const std::vector<std::unique_ptr<Arm>>& arms) {
   std::set<std::string> descriptions;
   for (const auto& arm : arms) descriptions.insert(arm->listing.about);
   descriptions.erase("");
@@ -225,7 +230,7 @@ std::vector<Finding> competitors(const std::vector<std::unique_ptr<Arm>>& arms) 
   return findings;
 }
 
-std::vector<Finding> doubled(const std::vector<Task>& tasks) {
+std::vector<Finding> duplicate_name_findings(const std::vector<Task>& tasks) {
   std::vector<Finding> findings;
   for (const Task& task : tasks) {
     const std::size_t times = std::max(task.base.times, task.head.times);
@@ -279,7 +284,7 @@ gate::Evidence unmeasured(const Task& task, const gate::Obstacle& obstacle) {
   return {.contrast = {series_of(task.base, task.base_arm->listing.lane), {}, {}}, .obstacle = obstacle};
 }
 
-void refuse_undirected(const Benchmark& benchmark) {
+void require_metric_direction(const Benchmark& benchmark) {
   const MetricInfo* const metric = primary_metric_of(benchmark);
   if (metric == nullptr || metric->judged) return;
   throw Error(
@@ -290,10 +295,10 @@ void refuse_undirected(const Benchmark& benchmark) {
           benchmark.name));
 }
 
-Matched match(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<std::unique_ptr<Arm>>& head,
-              const Selection& selection) {
+MatchedBenchmarks match(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<std::unique_ptr<Arm>>& head,
+                        const Selection& selection) {
   ByKey base_benchmarks = by_key(base, selection), head_benchmarks = by_key(head, selection);
-  Matched matched;
+  MatchedBenchmarks matched;
   if (selection.pair.empty()) {
     add_counterparts(base, head_benchmarks, selection.renames, base_benchmarks);
     add_counterparts(head, base_benchmarks, selection.renames, head_benchmarks);

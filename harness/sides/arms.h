@@ -26,7 +26,7 @@ struct Selection {
 };
 
 // A suite that failed to list its benchmarks.
-struct Unlisted {
+struct UnlistedSuite {
   std::string suite;
   Error error;
 };
@@ -35,12 +35,12 @@ struct Unlisted {
 // be listed, its error is thrown, unless `unlisted` is given and another suite succeeds; then it's stored there.
 std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<SuiteSpec>& suites,
                                           const std::vector<std::string>& lanes,
-                                          std::vector<Unlisted>* unlisted = nullptr);
+                                          std::vector<UnlistedSuite>* unlisted = nullptr);
 
 // Returns the self-descriptions of the competitors among the arms, without duplicates.
-std::vector<Finding> competitors(const std::vector<std::unique_ptr<Arm>>& arms);
+std::vector<Finding> competitor_findings(const std::vector<std::unique_ptr<Arm>>& arms);
 // Returns W122 for each benchmark whose name occurs more than once in its suite.
-std::vector<Finding> doubled(const std::vector<Task>& tasks);
+std::vector<Finding> duplicate_name_findings(const std::vector<Task>& tasks);
 
 // Whether any benchmark of the arms matches the filter.
 bool any_matches(const std::vector<std::unique_ptr<Arm>>& arms, const Filter& filter);
@@ -59,15 +59,15 @@ gate::Evidence unmeasured(const Task& task, const gate::Obstacle& obstacle);
 
 // The tasks for all benchmarks that either side selects, and the evidence for each benchmark that is new, missing or
 // incomparable.
-struct Matched {
+struct MatchedBenchmarks {
   std::vector<Task> tasks;
   std::vector<gate::Evidence> unmatched;
   std::vector<Finding> findings;  // the renames that were needed
 };
-Matched match(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<std::unique_ptr<Arm>>& head,
-              const Selection& selection);
+MatchedBenchmarks match(const std::vector<std::unique_ptr<Arm>>& base, const std::vector<std::unique_ptr<Arm>>& head,
+                        const Selection& selection);
 // Throws Error(usage) if it's unknown whether lower or higher values are better, because a change can't be judged then.
-void refuse_undirected(const Benchmark& benchmark);
+void require_metric_direction(const Benchmark& benchmark);
 
 // Returns the "file:line" where head declares a verdict's benchmark, or "" if its suite doesn't report that.
 std::string source_of(const Verdict& verdict, const std::vector<std::unique_ptr<Arm>>& head,
@@ -77,3 +77,5 @@ void locate(std::vector<gate::Evidence>& evidence, const std::vector<std::unique
             const std::vector<Rename>& renames);
 
 }  // namespace harness
+
+#include "compat/names/benchmark_selection.h"

@@ -70,7 +70,7 @@ std::string matching_npm_script(const std::vector<std::string>& command, const f
 }
 
 void use_npm_script(SuiteSpec& suite, const NpmRun& run, const std::string& name) {
-  const StartedCommand before = behind_env(suite.command);
+  const StartedCommand before = without_env_prefix(suite.command);
   if (run.script.find_first_of("&|;<>$`*(") != std::string::npos) {
     throw Error(Exit::no_verdict,
                 fmt::format("this change alters how npm runs the script '{}' of package.json, but suite {} doesn't use "
@@ -93,7 +93,7 @@ void follow_changed_npm_scripts(Version& base, Version& head) {
   for (SuiteSpec& now : head.suites) {
     const auto before = std::ranges::find(base.suites, now.name, &SuiteSpec::name);
     if (before == base.suites.end() || before->command != now.command) continue;
-    const StartedCommand started = behind_env(now.command);
+    const StartedCommand started = without_env_prefix(now.command);
     const fs::path old_folder = before->folder / started.entered, new_folder = now.folder / started.entered;
     const std::string name = matching_npm_script(started.arguments, old_folder);
     if (name.empty()) continue;

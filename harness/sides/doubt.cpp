@@ -9,7 +9,7 @@
 
 namespace harness {
 
-bool knows_build_here(Tools& tools) {
+bool has_local_build(Tools& tools) {
   try {
     return !arms_of(tools.launcher, suites_here(""), {}).empty();
   } catch (const Error& error) {
@@ -18,7 +18,7 @@ bool knows_build_here(Tools& tools) {
   }
 }
 
-void doubt_by_build_here(const Measuring& measuring, const std::string& benchmark, Tools& tools) {
+void warn_if_filter_matches_nothing(const MeasurementOptions& measuring, const std::string& benchmark, Tools& tools) {
   if (measuring.filter.empty() && measuring.lanes.empty() && benchmark.empty()) return;
   std::vector<SuiteSpec> suites;
   std::vector<std::unique_ptr<Arm>> arms;

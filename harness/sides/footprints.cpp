@@ -139,14 +139,14 @@ std::vector<std::vector<Benchmark>> traced_together(const Arm& arm, const std::v
 }
 
 // Halves the largest runs until each core has one, as long as that saves more than another start costs.
-void spread_over_cores(std::vector<Footprints::Wanted>& runs, std::size_t cores) {
+void spread_over_cores(std::vector<Footprints::TraceRequest>& runs, std::size_t cores) {
   while (!runs.empty() && runs.size() < cores) {
-    Footprints::Wanted& largest =
-        *std::ranges::max_element(runs, {}, [](const Footprints::Wanted& run) { return run.benchmarks.size(); });
+    Footprints::TraceRequest& largest =
+        *std::ranges::max_element(runs, {}, [](const Footprints::TraceRequest& run) { return run.benchmarks.size(); });
     const Arm& arm = *largest.arm;
     const std::size_t half = largest.benchmarks.size() / 2;
     if (arm.listing.measures_all || double(half) * arm.suite.long_run_s <= arm.listing.start_s) return;
-    Footprints::Wanted second = largest;
+    Footprints::TraceRequest second = largest;
     second.benchmarks.erase(second.benchmarks.begin(), second.benchmarks.begin() + std::ptrdiff_t(half));
     largest.benchmarks.resize(half);
     runs.push_back(std::move(second));
@@ -157,8 +157,8 @@ void spread_over_cores(std::vector<Footprints::Wanted>& runs, std::size_t cores)
 // and differ each time.
 std::string stable_environment() {
   constexpr std::string_view volatile_prefixes[] = {"_=",        "ACTIONS_", "CI_",       "COLUMNS=", "GITHUB_",
-                                          "HOSTNAME=", "LINES=",   "OLDPWD=",   "PWD=",     "RUNNER_",
-                                          "SHLVL=",    "SSH_",     "SWARMPERF_"};
+                                                    "HOSTNAME=", "LINES=",   "OLDPWD=",   "PWD=",     "RUNNER_",
+                                                    "SHLVL=",    "SSH_",     "SWARMPERF_"};
   std::set<std::string_view> variables;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view variable = *entry;
@@ -247,7 +247,7 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
   for (const std::string& path : run.probed) classify(source_of(path), footprint.probed);
   if (arm.suite.kind == SuiteKind::criterion || arm.suite.kind == SuiteKind::divan) {
     // swarmperf reads these on cargo's behalf, for their [env] table (cargo_variables.h).
-    fs::path folder = (arm.suite.folder / behind_env(arm.suite.command).entered).lexically_normal();
+    fs::path folder = (arm.suite.folder / without_env_prefix(arm.suite.command).entered).lexically_normal();
     for (; lies_in(folders.root, folder / ".cargo"); folder = folder.parent_path()) {
       for (const char* name : {".cargo/config.toml", ".cargo/config"})
         classify(folder / name, fs::exists(folder / name) ? footprint.read : footprint.probed);
@@ -276,7 +276,7 @@ std::string Footprints::key_of(const Arm& arm) const {
                                arm.suite.long_run_s, variables));
 }
 
-Footprints::Known& Footprints::known_for(const Arm& arm) {
+Footprints::FootprintsByBenchmark& Footprints::known_for(const Arm& arm) {
   const auto [found, is_new] = known_.try_emplace(key_of(arm));
   if (!is_new) return found->second;
   std::error_code ignored;
@@ -287,7 +287,7 @@ Footprints::Known& Footprints::known_for(const Arm& arm) {
   return found->second;
 }
 
-void Footprints::remember(Known& known, const std::shared_ptr<const Footprint>& footprint) {
+void Footprints::remember(FootprintsByBenchmark& known, const std::shared_ptr<const Footprint>& footprint) {
   for (const std::string& name : footprint->benchmarks) {
     const auto [found, is_new] = known.try_emplace(name, footprint);
     if (!is_new && footprint->is_full) replaced_.push_back(std::exchange(found->second, footprint));
@@ -295,7 +295,7 @@ void Footprints::remember(Known& known, const std::shared_ptr<const Footprint>& 
 }
 
 void Footprints::add(const Arm& arm, Footprint footprint) {
-  Known& known = known_for(arm);
+  FootprintsByBenchmark& known = known_for(arm);
   if (footprint.blind_spot.empty() && !footprint.reaches_build_folder) {
     const std::string name = hash_text(fmt::format("{} {}", footprint.benchmarks, footprint.is_full));
     store_footprint(footprint, folders_.root + ".traces/" + key_of(arm) + "/" + name);
@@ -304,7 +304,7 @@ void Footprints::add(const Arm& arm, Footprint footprint) {
 }
 
 const Footprint& Footprints::of(const Arm& arm, const Benchmark& benchmark) {
-  Known& known = known_for(arm);
+  FootprintsByBenchmark& known = known_for(arm);
   if (!known.contains(benchmark.suite_name)) add(arm, trace_benchmarks(arm, {benchmark}, folders_));
   return *known.at(benchmark.suite_name);
 }
@@ -336,18 +336,19 @@ void Footprints::adopt(const Arm& arm, Footprints& other, const Arm& other_arm) 
   }
 }
 
-Footprints::Traced Footprints::trace_all(std::span<const Wanted> requests, TrialLength length, std::size_t cores,
-                                         Listener& listener,
-                                         const std::function<void(const std::set<std::string>&)>& announce,
-                                         const std::function<bool()>& may_begin) {
-  std::vector<Wanted> runs;
+Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requests, TrialLength length,
+                                              std::size_t cores, Listener& listener,
+                                              const std::function<void(const std::set<std::string>&)>& announce,
+                                              const std::function<bool()>& may_begin) {
+  std::vector<TraceRequest> runs;
   std::set<std::string> names;
-  Traced traced;
-  for (Wanted request : requests) {
-    const Known& known = request.footprints->known_for(*request.arm);
+  TraceResult traced;
+  for (TraceRequest request : requests) {
+    const FootprintsByBenchmark& known = request.footprints->known_for(*request.arm);
     std::erase_if(request.benchmarks, [&](const Benchmark& benchmark) {
       const auto found = known.find(benchmark.suite_name);
-      return request.trapped == nullptr && found != known.end() && (found->second->is_full || length == TrialLength::brief);
+      return request.trapped == nullptr && found != known.end() &&
+             (found->second->is_full || length == TrialLength::brief);
     });
     for (const Benchmark& benchmark : request.benchmarks) names.insert(benchmark.name);
     traced.untried += request.benchmarks.size();
@@ -358,11 +359,11 @@ Footprints::Traced Footprints::trace_all(std::span<const Wanted> requests, Trial
   announce(names);
   if (length == TrialLength::full) spread_over_cores(runs, cores);
   const auto trace = [&](std::size_t run, std::size_t /*core*/) {
-    const Wanted& request = runs[run];
-    return trace_benchmarks(request.trapped != nullptr ? *request.trapped : *request.arm, request.benchmarks, request.footprints->folders_,
-                            length);
+    const TraceRequest& request = runs[run];
+    return trace_benchmarks(request.trapped != nullptr ? *request.trapped : *request.arm, request.benchmarks,
+                            request.footprints->folders_, length);
   };
-  const auto keep = [&](const Wanted& request, Footprint footprint) {
+  const auto keep = [&](const TraceRequest& request, Footprint footprint) {
     if (!footprint.has_failed && !footprint.has_timed_out) {
       for (const std::string& name : footprint.benchmarks) traced.succeeded.emplace(request.arm, name);
     }
@@ -377,7 +378,7 @@ Footprints::Traced Footprints::trace_all(std::span<const Wanted> requests, Trial
   cores = std::clamp<std::size_t>(cores, 1, runs.size());
   std::vector<std::size_t> failed;
   std::size_t finished = 0;
-  side_by_side<Footprint>(runs.size(), cores, may_begin, trace, [&](std::size_t run, Footprint footprint) {
+  parallel_for_each<Footprint>(runs.size(), cores, may_begin, trace, [&](std::size_t run, Footprint footprint) {
     listener.show(double(++finished) / double(runs.size()), std::numeric_limits<double>::infinity(),
                   "trying " + runs[run].benchmarks[0].name);
     traced.untried -= runs[run].benchmarks.size();

@@ -32,7 +32,7 @@ struct Footprint {
   bool keeps_files = false;  // It left something in its TMPDIR or XDG_CACHE_HOME.
   bool has_failed = false, has_timed_out = false;
   std::string blind_spot = {};  // If set, this is why the benchmarks may depend on any other file, too.
-  std::string functions = {};  // JavaScript and Python suites report these (executed_functions.h).
+  std::string functions = {};   // JavaScript and Python suites report these (executed_functions.h).
 };
 
 // The folders of a version. Only `root` is required.
@@ -67,34 +67,34 @@ class Footprints {
   // two runs can only diverge where they touch something that differs.
   void adopt(const Arm& arm, Footprints& other, const Arm& other_arm);
 
-  struct Wanted {
+  struct TraceRequest {
     Footprints* footprints;
     const Arm* arm;
     std::vector<Benchmark> benchmarks;
     // If set, this runs instead of `arm`, even if a trial is cached. Only successful runs are kept.
     const Arm* trapped = nullptr;
   };
-  struct Traced {
+  struct TraceResult {
     std::set<std::pair<const Arm*, std::string>> succeeded = {};  // These benchmarks ran to completion in this call.
-    std::size_t untried = 0;  // Time ran out for this many benchmarks.
+    std::size_t untried = 0;                                      // Time ran out for this many benchmarks.
   };
   // Traces many benchmarks in parallel, so that of() only has to look them up. `announce` is called with the names of
   // those that have to run, if there are any.
-  static Traced trace_all(
-      std::span<const Wanted> requests, TrialLength length, std::size_t cores, Listener& listener,
+  static TraceResult trace_all(
+      std::span<const TraceRequest> requests, TrialLength length, std::size_t cores, Listener& listener,
       const std::function<void(const std::set<std::string>&)>& announce,
       const std::function<bool()>& may_begin = [] { return true; });
 
  private:
-  using Known = std::map<std::string, std::shared_ptr<const Footprint>>;  // by benchmark
-  Known& known_for(const Arm& arm);
-  void remember(Known& known, const std::shared_ptr<const Footprint>& footprint);
+  using FootprintsByBenchmark = std::map<std::string, std::shared_ptr<const Footprint>>;  // by benchmark
+  FootprintsByBenchmark& known_for(const Arm& arm);
+  void remember(FootprintsByBenchmark& known, const std::shared_ptr<const Footprint>& footprint);
   void add(const Arm& arm, Footprint footprint);
   std::string key_of(const Arm& arm) const;
 
   const VersionFolders folders_;
   const Manifest manifest_;
-  std::map<std::string, Known> known_;                      // by key_of()
+  std::map<std::string, FootprintsByBenchmark> known_;      // by key_of()
   std::vector<std::shared_ptr<const Footprint>> replaced_;  // Callers may still refer to them.
 };
 

@@ -8,7 +8,7 @@ namespace harness {
 
 bool is_for_targets(const SuiteSpec& suite) { return std::ranges::count(suite.tags, "targets") > 0; }
 
-std::vector<SuiteSpec> without_those_for_targets(std::vector<SuiteSpec> suites) {
+std::vector<SuiteSpec> without_target_suites(std::vector<SuiteSpec> suites) {
   std::erase_if(suites, is_for_targets);
   return suites;
 }

@@ -58,9 +58,11 @@ std::optional<Finding> measured_for_another_commit(const std::vector<SuiteSpec>&
     built_ns = std::max(built_ns, changed_ns(executable_of(suite)));
   }
   for (const Session& session : store.sessions()) {
-    if (!session.head || !session.head->key.starts_with(content_key(build.key)) || session.started_ns < built_ns) continue;
+    if (!session.head || !session.head->key.starts_with(content_key(build.key)) || session.started_ns < built_ns)
+      continue;
     const std::string before = session.head->commit;
-    if (before.empty() || before == build.commit || have_same_build_inputs(before, build.commit, suites[0].folder)) continue;
+    if (before.empty() || before == build.commit || have_same_build_inputs(before, build.commit, suites[0].folder))
+      continue;
     return notices::doubtful_commit(program_path(suites[0].command), session.id, short_commit(before),
                                     short_commit(build.commit));
   }
@@ -85,7 +87,7 @@ Build build_in_place(const std::string& label, const std::string& folder,
   std::string runs;  // independent of location: the hash of each executable, and its arguments
   bool are_files = !commands.empty();
   for (const auto& command : commands) {
-    const std::size_t program = program_word(command);
+    const std::size_t program = program_index(command);
     for (const std::string& part : command) {
       XXH3_128bits_update(state, part.data(), part.size() + 1);
       const bool is_executable = &part == &command[program];
@@ -112,10 +114,11 @@ Build build_in_place(const std::string& label, const std::string& folder,
   const Named commit = named_commit(folder, "HEAD");
   const std::string root = git("rev-parse --show-toplevel", folder).output;
   // A bare command only belongs to the current commit if it starts a file in this work tree.
-  const bool belongs_to_work_tree = !folder.empty() || std::any_of(files.begin(), files.end(), [&](const nlohmann::json& file) {
-    std::error_code ignored;
-    return lies_in(root, fs::weakly_canonical(file.get<std::string>(), ignored));
-  });
+  const bool belongs_to_work_tree =
+      !folder.empty() || std::any_of(files.begin(), files.end(), [&](const nlohmann::json& file) {
+        std::error_code ignored;
+        return lies_in(root, fs::weakly_canonical(file.get<std::string>(), ignored));
+      });
   if (belongs_to_work_tree && !commit.id.empty()) {
     build.commit = commit.id;
     build.commit_time_s = commit.time_s;

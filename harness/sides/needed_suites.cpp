@@ -15,7 +15,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool has_requested_benchmark(const Listing& listing, const Measuring& measuring) {
+bool has_requested_benchmark(const Listing& listing, const MeasurementOptions& measuring) {
   const bool has_benchmark =
       std::ranges::any_of(listing.benchmarks, [&](const Benchmark& b) { return measuring.filter.matches(b.name); });
   const auto matches_lane = [&](const std::string& lane) {
@@ -69,7 +69,7 @@ bool needs(const Config& config, const SuiteSpec& suite, const std::string& file
 
 }  // namespace
 
-std::set<std::string> needless_suites(const Config& config, const Measuring& measuring, Tools& tools) {
+std::set<std::string> needless_suites(const Config& config, const MeasurementOptions& measuring, Tools& tools) {
   std::set<std::string> needless;
   bool is_any_needed = false;
   for (const SuiteSpec& suite : config.suites) {
@@ -88,7 +88,8 @@ std::set<std::string> needless_suites(const Config& config, const Measuring& mea
   }
   if (!is_any_needed)
     std::erase_if(needless, [&](const std::string& name) {
-      return std::ranges::none_of(config.suites, [&](const SuiteSpec& s) { return s.name == name && is_for_targets(s); });
+      return std::ranges::none_of(config.suites,
+                                  [&](const SuiteSpec& s) { return s.name == name && is_for_targets(s); });
     });
   return needless;
 }

@@ -15,7 +15,7 @@ namespace harness {
 
 // Returns the names of the suites that have no requested benchmark. If no suite has one, all are kept, because the
 // benchmark may be new. A suite that isn't built, or can't be listed, is assumed to be needed.
-std::set<std::string> needless_suites(const Config& config, const Measuring& measuring, Tools& tools);
+std::set<std::string> needless_suites(const Config& config, const MeasurementOptions& measuring, Tools& tools);
 
 // Removes these suites from the configuration, along with the commands and files that only they need.
 Config without(Config config, const std::set<std::string>& suites);

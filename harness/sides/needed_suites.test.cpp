@@ -58,7 +58,7 @@ class ListingLauncher final : public Launcher {
 
 class NeededSuites : public testing::Test {
  protected:
-  std::vector<std::string> commands(const Measuring& measuring) {
+  std::vector<std::string> commands(const MeasurementOptions& measuring) {
     Tools tools{*store_, launcher_, listener_};
     const Config config = parse_config(config_text, "bench.toml", "");
     return without(config, needless_suites(config, measuring, tools)).build.commands;
@@ -122,7 +122,8 @@ class WithoutTargets : public testing::Test {
 TEST_F(WithoutTargets, RemovesASuiteWithItsTarget) {
   for (const char* targets : {"quick later", "later quick"}) {
     const std::string command = std::string("cmake --build build --target ") + targets;
-    const std::optional<Config> remaining = without_unbuilt(config_for(command), {.command = command, .target = "later"});
+    const std::optional<Config> remaining =
+        without_unbuilt(config_for(command), {.command = command, .target = "later"});
     ASSERT_TRUE(remaining);
     EXPECT_THAT(remaining->build.commands, ElementsAre("cmake -B build", "cmake --build build --target quick"));
     EXPECT_THAT(remaining->build.artefacts, ElementsAre("build/quick", "words"));
@@ -134,7 +135,8 @@ TEST_F(WithoutTargets, RemovesASuiteWithItsTarget) {
 TEST_F(WithoutTargets, RemovesACommandWithItsOnlyTarget) {
   for (const char* options : {"--target later", "-t later", "--target later --parallel", "-t later -- -k 0"}) {
     const std::string command = std::string("cmake --build later ") + options;
-    const std::optional<Config> remaining = without_unbuilt(config_for(command), {.command = command, .target = "later"});
+    const std::optional<Config> remaining =
+        without_unbuilt(config_for(command), {.command = command, .target = "later"});
     ASSERT_TRUE(remaining) << options;
     EXPECT_THAT(remaining->build.commands, ElementsAre("cmake -B build")) << options;
   }

@@ -28,8 +28,8 @@ std::vector<std::string> names_in(const std::vector<std::unique_ptr<Arm>>& arms,
 
 }  // namespace
 
-std::string whole_name(const std::string& part, const std::vector<std::unique_ptr<Arm>>& arms,
-                       const std::vector<std::unique_ptr<Arm>>& others) {
+std::string resolve_benchmark_name(const std::string& part, const std::vector<std::unique_ptr<Arm>>& arms,
+                                   const std::vector<std::unique_ptr<Arm>>& others) {
   constexpr std::size_t max_shown = 5;
   const std::vector<std::string> names = names_in(arms, others);
   if (std::ranges::find(names, part) != names.end()) return part;
@@ -54,8 +54,9 @@ void refuse_unknown(const std::string& benchmark, const std::vector<std::unique_
   const auto longer = std::find_if(names.begin(), names.end(),
                                    [&](const std::string& name) { return name.starts_with(benchmark + "/"); });
   const std::string suggestion = longer != names.end() ? *longer : did_you_mean(benchmark, names);
-  throw Error(Exit::usage, fmt::format("there is no benchmark '{}'; {}", benchmark,
-                                       suggestion.empty() ? "list them: swarmperf list" : "did you mean '" + suggestion + "'?"));
+  throw Error(Exit::usage,
+              fmt::format("there is no benchmark '{}'; {}", benchmark,
+                          suggestion.empty() ? "list them: swarmperf list" : "did you mean '" + suggestion + "'?"));
 }
 
 void refuse_several(const std::string& benchmark, const std::vector<std::string>& lanes) {

@@ -14,8 +14,8 @@ std::string filter_for(const std::string& benchmark);
 
 // Returns the benchmark with this exact name, or else the only one that it matches as a filter. Throws Error(usage) if
 // there is no match, or more than one.
-std::string whole_name(const std::string& part, const std::vector<std::unique_ptr<Arm>>& arms,
-                       const std::vector<std::unique_ptr<Arm>>& others = {});
+std::string resolve_benchmark_name(const std::string& part, const std::vector<std::unique_ptr<Arm>>& arms,
+                                   const std::vector<std::unique_ptr<Arm>>& others = {});
 
 // Throws Error(usage), suggesting a similar name, if none of the arms has the benchmark.
 void refuse_unknown(const std::string& benchmark, const std::vector<std::unique_ptr<Arm>>& arms,
@@ -25,3 +25,5 @@ void refuse_unknown(const std::string& benchmark, const std::vector<std::unique_
 void refuse_several(const std::string& benchmark, const std::vector<std::string>& lanes);
 
 }  // namespace harness
+
+#include "compat/names/benchmark_lookup.h"

@@ -29,9 +29,9 @@ namespace fs = std::filesystem;
 
 // A project file that a benchmark read from outside its own version.
 struct ForeignFile {
-  std::string file;  // as opened; for compiled Python modules, the source
+  std::string file;          // as opened; for compiled Python modules, the source
   std::string project_path;  // relative to the repository's root
-  std::string origin;  // for messages, such as "your checkout"
+  std::string origin;        // for messages, such as "your checkout"
 };
 
 bool ends_with_any(const std::string& path, std::initializer_list<std::string_view> endings) {
@@ -96,10 +96,10 @@ class IsolationCheck {
 
   // Lists the suites with their current commands, and adds the selected benchmarks to `requests`.
   void list(const Selection& selection, const std::vector<std::string>& lanes, Launcher& launcher,
-            std::vector<Footprints::Wanted>& requests) {
+            std::vector<Footprints::TraceRequest>& requests) {
     arms_.clear();
     try {
-      std::vector<Unlisted> reported_later;
+      std::vector<UnlistedSuite> reported_later;
       arms_ = arms_of(launcher, version_.suites, lanes, &reported_later);
     } catch (const Error& error) {
       if (error.is_interrupt()) throw;  // The comparison reports other errors when it lists the suites.
@@ -112,9 +112,9 @@ class IsolationCheck {
   }
 
   // Returns whether it changed the command of a suite, which then has to be traced again.
-  bool check(std::span<const Footprints::Wanted> traced, bool may_redirect) {
+  bool check(std::span<const Footprints::TraceRequest> traced, bool may_redirect) {
     std::map<std::string, std::set<std::string>> python_folders;  // by suite
-    for (const Footprints::Wanted& request : traced) {
+    for (const Footprints::TraceRequest& request : traced) {
       if (request.footprints != version_.footprints.get()) continue;
       std::set<const Footprint*> seen;
       for (const Benchmark& benchmark : request.benchmarks) {
@@ -275,9 +275,9 @@ class IsolationCheck {
   const Manifest& manifest_;
   const std::string copies_, own_;  // the folder of all cached builds, and that of this one
   std::vector<std::unique_ptr<Arm>> arms_;
-  std::multimap<std::string, std::string> by_name_;  // the version's paths, by file name
+  std::multimap<std::string, std::string> by_name_;            // the version's paths, by file name
   std::map<std::string, std::optional<ForeignFile>> foreign_;  // by path; nothing if the file is harmless
-  std::optional<std::string> npm_name_;  // the name in its package.json, or ""
+  std::optional<std::string> npm_name_;                        // the name in its package.json, or ""
 };
 
 // Without ptrace, each version has its own build folder, but Python can also find packages elsewhere.
@@ -306,7 +306,7 @@ bool differ_only_in_documents(std::span<const BuiltCommit> commits) {
 }
 
 // The other versions reuse the first one's trials where they can, and only run their own for the rest.
-void trace_versions(std::span<const Footprints::Wanted> requests, const Footprints* first, bool is_first_full,
+void trace_versions(std::span<const Footprints::TraceRequest> requests, const Footprints* first, bool is_first_full,
                     std::size_t cores, Listener& listener) {
   bool has_announced = false;
   const auto announce = [&](const std::set<std::string>& names) {
@@ -315,12 +315,12 @@ void trace_versions(std::span<const Footprints::Wanted> requests, const Footprin
                      ? fmt::format("trial  running {} once, to see which files it uses", *names.begin())
                      : fmt::format("trial  running {} benchmarks once, to see which files they use", names.size()));
   };
-  std::vector<Footprints::Wanted> first_requests;
+  std::vector<Footprints::TraceRequest> first_requests;
   std::ranges::copy_if(requests, std::back_inserter(first_requests),
-                       [&](const Footprints::Wanted& request) { return request.footprints == first; });
+                       [&](const Footprints::TraceRequest& request) { return request.footprints == first; });
   if (is_first_full) Footprints::trace_all(first_requests, TrialLength::full, cores, listener, announce);
-  for (const Footprints::Wanted& request : requests) {
-    for (const Footprints::Wanted& other : first_requests) {
+  for (const Footprints::TraceRequest& request : requests) {
+    for (const Footprints::TraceRequest& other : first_requests) {
       if (request.footprints != first) request.footprints->adopt(*request.arm, *other.footprints, *other.arm);
     }
   }
@@ -329,9 +329,9 @@ void trace_versions(std::span<const Footprints::Wanted> requests, const Footprin
 
 }  // namespace
 
-std::string keep_to_own_files(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
-                              const Measuring& measuring, Launcher& launcher, Listener& listener,
-                              bool skips_unchanged) {
+std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
+                             const MeasurementOptions& measuring, Launcher& launcher, Listener& listener,
+                             bool skips_unchanged) {
   if (!can_trace_files()) {
     refuse_untraced_python(commits);
     return "";
@@ -342,7 +342,7 @@ std::string keep_to_own_files(std::span<const BuiltCommit> commits, Repository& 
   // A package that's redirected may import another one that has to be redirected, too.
   constexpr int max_rounds = 3;
   for (int round = 1, redirected = 1; redirected > 0; ++round) {
-    std::vector<Footprints::Wanted> requests;
+    std::vector<Footprints::TraceRequest> requests;
     for (IsolationCheck& version : versions) version.list(selection, measuring.lanes, launcher, requests);
     trace_versions(requests, commits.front().version->footprints.get(),
                    skips_unchanged && differ_only_in_documents(commits), cores, listener);
@@ -352,11 +352,11 @@ std::string keep_to_own_files(std::span<const BuiltCommit> commits, Repository& 
   return versions.back().installed_self;
 }
 
-std::string keep_to_own_files(Version& version, Repository& repository, const Checkout& checkout, Launcher& launcher) {
+std::string ensure_isolation(Version& version, Repository& repository, const Checkout& checkout, Launcher& launcher) {
   if (!version.footprints) return "";
   const BuiltCommit commit{&version, &checkout};
   Listener silent;
-  return keep_to_own_files({&commit, 1}, repository, {}, {}, launcher, silent);
+  return ensure_isolation({&commit, 1}, repository, {}, {}, launcher, silent);
 }
 
 }  // namespace harness

@@ -27,11 +27,13 @@ struct BuiltCommit {
 // prefer the version's own. Throws NeedsSeparateFolders, or Error(usage) for any other file whose content isn't the
 // version's. Returns a file that the last version read from an npm-installed copy of the project, or ""; that may be an
 // intended comparison. If `skips_unchanged` is set, the trials may also be used to skip benchmarks.
-std::string keep_to_own_files(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
-                              const Measuring& measuring, Launcher& launcher, Listener& listener,
-                              bool skips_unchanged = false);
+std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
+                             const MeasurementOptions& measuring, Launcher& launcher, Listener& listener,
+                             bool skips_unchanged = false);
 
 // Checks all benchmarks of a single version.
-std::string keep_to_own_files(Version& version, Repository& repository, const Checkout& checkout, Launcher& launcher);
+std::string ensure_isolation(Version& version, Repository& repository, const Checkout& checkout, Launcher& launcher);
 
 }  // namespace harness
+
+#include "compat/names/version_isolation.h"

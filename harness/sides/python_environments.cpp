@@ -35,8 +35,8 @@ constexpr double install_limit_s = 3600;
 struct PythonStart {
   std::vector<std::string> python = {"python3"};  // starts the interpreter that the suite would use
   std::size_t runner_words = 0;                   // 2 for `poetry run`
-  bool has_own_environment = false;  // It's in the version's tree, created by the build or by `uv run`.
-  bool names_interpreter = false;  // The program is a script whose shebang line has Python's path.
+  bool has_own_environment = false;               // It's in the version's tree, created by the build or by `uv run`.
+  bool names_interpreter = false;                 // The program is a script whose shebang line has Python's path.
 };
 
 bool is_python_name(const fs::path& program) {
@@ -61,7 +61,7 @@ bool mentions_python(const std::string& text) {
 std::optional<PythonStart> python_start_of(const SuiteSpec& suite) {
   const bool is_python = suite.kind == SuiteKind::pytest || suite.kind == SuiteKind::asv;
   if (!is_python && !is_whole_program(suite.kind) && suite.kind != SuiteKind::benchmark) return std::nullopt;
-  const StartedCommand started = behind_env(suite.command);
+  const StartedCommand started = without_env_prefix(suite.command);
   const std::vector<std::string>& words = started.arguments;
   if (words.empty()) return std::nullopt;
   const fs::path program = words[0], folder = suite.folder / started.entered;
@@ -96,7 +96,7 @@ std::optional<PythonStart> python_start_of(const SuiteSpec& suite) {
 void start_in_environment(SuiteSpec& suite, const PythonStart& start, const fs::path& environment,
                           const fs::path& borrowed) {
   std::vector<std::string>& command = suite.command;
-  auto program = command.begin() + std::ptrdiff_t(program_word(command));
+  auto program = command.begin() + std::ptrdiff_t(program_index(command));
   program = command.erase(program, program + std::ptrdiff_t(start.runner_words));
   const fs::path named = *program, python = environment / "bin/python";
   const fs::path own = environment / "bin" / named.filename(), borrowed_program = borrowed / "bin" / named.filename();
@@ -137,7 +137,7 @@ json pyproject_as_json(const fs::path& file) {
 
 class PythonEnvironments {
  public:
-  PythonEnvironments(Sides& sides, Repository& repository, Listener& listener)
+  PythonEnvironments(VersionPair& sides, Repository& repository, Listener& listener)
       : versions_{&sides.base, &sides.head}, repository_(repository), listener_(listener) {}
 
   void use(const std::array<const Checkout*, 2>& checkouts) {
@@ -175,10 +175,11 @@ class PythonEnvironments {
       for (const std::string& file : files[side]) {
         if (fs::path(file).filename() == "pyproject.toml") pyprojects[file] = pyproject_as_json(root_of(side) / file);
       }
-      script_input_["versions"].push_back({{"root", root_of(side)}, {"files", files[side]}, {"pyprojects", pyprojects}});
+      script_input_["versions"].push_back(
+          {{"root", root_of(side)}, {"files", files[side]}, {"pyprojects", pyprojects}});
       for (const SuiteSpec& suite : versions_[side]->suites) {
         if (!python_start_of(suite)) continue;
-        const fs::path start = (repository_.inside() / behind_env(suite.command).entered).lexically_normal();
+        const fs::path start = (repository_.inside() / without_env_prefix(suite.command).entered).lexically_normal();
         starts.insert(start);
         for (const std::string& word : suite.command) named.insert((start / word).lexically_normal());
       }
@@ -230,11 +231,11 @@ class PythonEnvironments {
     if (answer["files"].empty()) return;
     if (start.has_own_environment) {
       // If the user has set this variable, `uv run` would use the same environment for both versions.
-      const fs::path environment = suite.folder / behind_env(suite.command).entered / ".venv";
+      const fs::path environment = suite.folder / without_env_prefix(suite.command).entered / ".venv";
       suite.command.insert(suite.command.begin(), {"env", "UV_PROJECT_ENVIRONMENT=" + environment.string()});
       return;
     }
-    if (behind_env(suite.command).is_split)
+    if (without_env_prefix(suite.command).is_split)
       refuse(answer["files"][0], "suite " + suite.name + " uses env -S; write its command without that");
     start_in_environment(suite, start, answer["environments"][side].get<std::string>(),
                          answer["borrowed"][side].get<std::string>());
@@ -250,7 +251,7 @@ class PythonEnvironments {
 
 }  // namespace
 
-void use_own_python_packages(Sides& sides, Repository& repository, const Checkout& base, const Checkout& head,
+void use_own_python_packages(VersionPair& sides, Repository& repository, const Checkout& base, const Checkout& head,
                              Listener& listener) {
   PythonEnvironments(sides, repository, listener).use({&base, &head});
 }

@@ -11,7 +11,7 @@ namespace harness {
 // Puts each version's environment into the commands of its Python suites, so that they differ. Does nothing if both
 // would have the same packages. The user's environment is only read. Throws Error(no_verdict), with the name of the
 // changed file, if an environment can't be made.
-void use_own_python_packages(Sides& sides, Repository& repository, const Checkout& base, const Checkout& head,
+void use_own_python_packages(VersionPair& sides, Repository& repository, const Checkout& base, const Checkout& head,
                              Listener& listener);
 
 }  // namespace harness

@@ -33,7 +33,7 @@ Config config_of(Repository& repository, const Checkout& checkout, const std::op
 }
 
 std::vector<SuiteSpec> started_in(std::vector<SuiteSpec> suites, const std::string& folder) {
-  suites = without_those_for_targets(std::move(suites));
+  suites = without_target_suites(std::move(suites));
   for (SuiteSpec& suite : suites) {
     suite.folder = folder;
     Command command;
@@ -41,7 +41,7 @@ std::vector<SuiteSpec> started_in(std::vector<SuiteSpec> suites, const std::stri
     command.folder = folder;
     const StartedProgram started = started_program(command);
     // A layout replaces the program's word in the command, and `env -S` has no such word.
-    if (suite.command[program_word(suite.command)] == started.program)
+    if (suite.command[program_index(suite.command)] == started.program)
       suite.layouts = layouts_of(started.folder, started.program);
   }
   return suites;
@@ -62,10 +62,12 @@ Version built_version(Repository& repository, const Checkout& checkout, const Co
           std::make_shared<Footprints>(std::move(folders), std::move(*manifest))};
 }
 
-bool is_of_the_commit(const Error& error) {
+bool is_commit_specific(const Error& error) {
   return error.exit == Exit::build || error.exit == Exit::usage || error.exit == Exit::benchmark;
 }
 
-std::string why_not(const Error& error) { return error.exit == Exit::build ? "it does not build" : error.what(); }
+std::string commit_failure_reason(const Error& error) {
+  return error.exit == Exit::build ? "it does not build" : error.what();
+}
 
 }  // namespace harness

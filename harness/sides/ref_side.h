@@ -29,7 +29,9 @@ Version built_version(Repository& repository, const Checkout& checkout, const Co
 
 // For commands that process many commits: whether an error only concerns one commit, so that the others can still be
 // measured, and the reason to show for it.
-bool is_of_the_commit(const Error& error);
-std::string why_not(const Error& error);
+bool is_commit_specific(const Error& error);
+std::string commit_failure_reason(const Error& error);
 
 }  // namespace harness
+
+#include "compat/names/commit_version.h"

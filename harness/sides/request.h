@@ -15,13 +15,13 @@
 namespace harness {
 
 // Settings for all measurements.
-struct Measuring {
+struct MeasurementOptions {
   Filter filter = {};
   std::vector<std::string> lanes = {};        // globs; none: the best lane of each suite
-  std::optional<double> time_limit_s = {};  // for the whole measurement
+  std::optional<double> time_limit_s = {};    // for the whole measurement
   std::optional<double> launch_limit_s = {};  // for one process, instead of that of bench.toml
   std::optional<std::uint64_t> seed = {};     // for all random choices; default: a random one
-  std::optional<std::size_t> cores = {};  // the most that a comparison may use; default: all suitable ones
+  std::optional<std::size_t> cores = {};      // the most that a comparison may use; default: all suitable ones
   Word<SuiteKind> suite_kind = {};            // for a suite that's given as a command, not in bench.toml
   PrintedNumbers numbers = {};                // printed by such a suite of the kind `metric`
   std::string prepare = {};                   // a shell command that runs before each process of such a suite
@@ -39,12 +39,12 @@ struct Source {
 struct Request {
   Source base = {}, head = {};  // both of one kind
   SessionKind kind = SessionKind::ab;
-  Measuring measuring = {};
+  MeasurementOptions measuring = {};
   std::optional<double> tolerance = {};  // a fraction; overrides the policy's
   std::optional<double> precision = {};  // keep measuring decided benchmarks until the interval is this narrow
   std::optional<Layout> layout = {};     // how to build refs; default: shuffled if times are measured
   std::optional<Pairing> pairing = {};   // default: the best one for each benchmark
-  std::vector<std::string> tags = {};  // override the policy's
+  std::vector<std::string> tags = {};    // override the policy's
   std::vector<Word<Metric>> metrics = {};
   std::string release = {};                  // a ref or pattern of tags; head is also compared with this release
   bool all = false;                          // also measure benchmarks that run unchanged code
@@ -62,3 +62,5 @@ Policy in_force(const Policy& policy, const Request& request);
 Layout layout_of(const Request& request, const Policy& in_force);
 
 }  // namespace harness
+
+#include "compat/names/request.h"

@@ -67,7 +67,8 @@ void warn_if_unshuffled(const Version& side, std::vector<Finding>& findings) {
 }
 
 // Commands and folders are measured as they are. `side` names them in messages.
-Version from_command(const std::string& line, const char* side, const Measuring& measuring, const std::string& store) {
+Version from_command(const std::string& line, const char* side, const MeasurementOptions& measuring,
+                     const std::string& store) {
   const SuiteSpec suite = suite_of(line, side, measuring);
   Version version;
   version.build = build_in_place(line, "", {suite.command}, store);
@@ -98,7 +99,7 @@ std::vector<Acknowledgement> acknowledgements_of(Repository& repository, const C
 }
 
 // If neither side is a commit, the project's current files provide the policy for both.
-void read_policy_here(const std::string& project, Sides& sides) {
+void read_policy_here(const std::string& project, VersionPair& sides) {
   const Config config = *read_config(project, WithoutSuites::accepted);
   sides.policy = config.policy;
   sides.renames = config.renames;
@@ -129,7 +130,7 @@ std::vector<std::string> words_of(const Filter& filter) {
 // prints a note.
 void warn_about_filter_typo(const Filter& filter, Repository& repository, const Checkout& head, Tools& tools) {
   const std::vector<std::string> words = words_of(filter);
-  if (!filter.includes() || words.empty() || knows_build_here(tools)) return;  // preflight.h has checked it.
+  if (!filter.includes() || words.empty() || has_local_build(tools)) return;  // preflight.h has checked it.
   std::vector<std::string> known;
   for (const StoredSeries& s : tools.store.history().series()) {
     if (filter.matches(s.series.benchmark)) return;
@@ -210,7 +211,7 @@ void refuse_changed_cargo_runner(const Version& version, Repository& repository,
   }
 }
 
-Sides from_refs(const Request& request, Tools& tools) {
+VersionPair from_refs(const Request& request, Tools& tools) {
   const auto say = [&](const std::string& line) { tools.listener.say(line); };
   const std::string project = find_project(".");
   Repository repository = repository_here(tools.store.path());
@@ -218,7 +219,7 @@ Sides from_refs(const Request& request, Tools& tools) {
   const DefaultBase chosen = request.base.text.empty() ? repository.default_base() : DefaultBase{request.base.text, ""};
   const Checkout base = repository.resolve(chosen.ref);
 
-  Sides sides;
+  VersionPair sides;
   std::optional<Config> here;
   // Commits have a bench.toml of their own.
   const auto without_suites = request.head.text.empty() ? WithoutSuites::refused : WithoutSuites::accepted;
@@ -243,13 +244,13 @@ Sides from_refs(const Request& request, Tools& tools) {
   // Build head first, so that a mistyped filter is noticed before base is built.
   sides.head = built_version(repository, head, head_config, layout, say);
   if (request.measuring.filter.includes()) {
-    std::vector<Unlisted> reported_later;
+    std::vector<UnlistedSuite> reported_later;
     const auto arms = arms_of(tools.launcher, sides.head.suites, request.measuring.lanes, &reported_later);
     if (!any_matches(arms, request.measuring.filter)) {
       const std::vector<std::string> words = words_of(request.measuring.filter);
       const bool may_be_in_base = !reported_later.empty() || words.empty() ||
-                               !have_same_commands(base_config.suites, head_config.suites) ||
-                               repository.differ_in(base, head, words);
+                                  !have_same_commands(base_config.suites, head_config.suites) ||
+                                  repository.differ_in(base, head, words);
       if (!may_be_in_base) refuse_unmatched(arms, request.measuring.filter);
       say("no benchmark of the new version matches the filter; building the old one to see if it does");
     }
@@ -289,13 +290,13 @@ Sides from_refs(const Request& request, Tools& tools) {
     sides.edited = EditedFunctions(repository.source_changes(built, head), [&](const std::vector<std::string>& words) {
       return repository.sources_with(head, words);
     });
-    sides.added_benchmarks = added_benchmarks(repository.additions(base, head, files_that_declare()));
+    sides.added_benchmarks = added_benchmarks(repository.additions(base, head, benchmark_source_pathspecs()));
     for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
     refuse_changed_cargo_runner(sides.head, repository, built, head);
     follow_changed_npm_scripts(sides.base, sides.head);
     const BuiltCommit commits[] = {{&sides.base, &built}, {&sides.head, &head}};
-    const std::string installed = keep_to_own_files(commits, repository, selection_of(request, sides),
-                                                    request.measuring, tools.launcher, tools.listener, !request.all);
+    const std::string installed = ensure_isolation(commits, repository, selection_of(request, sides), request.measuring,
+                                                   tools.launcher, tools.listener, !request.all);
     add_first_runs(sides.base, sides.head, tools.listener);
     if (!can_trace_files()) sides.findings.push_back(untraced_versions(""));
     if (!installed.empty()) {
@@ -312,7 +313,7 @@ Sides from_refs(const Request& request, Tools& tools) {
   return sides;
 }
 
-Sides from_isolated_refs(const Request& request, Tools& tools) {
+VersionPair from_isolated_refs(const Request& request, Tools& tools) {
   try {
     return from_refs(request, tools);
   } catch (const NeedsSeparateFolders& why) {
@@ -322,8 +323,8 @@ Sides from_isolated_refs(const Request& request, Tools& tools) {
 }
 
 // Uses existing executables or builds. Nothing is compiled, so their layout is fixed.
-Sides from_existing_builds(const Request& request, Tools& tools) {
-  Sides sides;
+VersionPair from_existing_builds(const Request& request, Tools& tools) {
+  VersionPair sides;
   const std::string project = find_project("."), store = tools.store.path();
   const bool are_commands = request.base.kind == Source::Kind::command;
   if (!project.empty()) read_policy_here(project, sides);
@@ -358,18 +359,18 @@ Sides from_existing_builds(const Request& request, Tools& tools) {
 
 }  // namespace
 
-Sides sides_of(const Request& request, Tools& tools) {
+VersionPair prepare_versions(const Request& request, Tools& tools) {
   if (request.base.kind != request.head.kind)
     throw Error(Exit::usage, "both versions have to be of one kind: two commits, two build folders or two executables");
-  Sides sides =
-      request.base.kind == Source::Kind::ref ? from_isolated_refs(request, tools) : from_existing_builds(request, tools);
+  VersionPair sides = request.base.kind == Source::Kind::ref ? from_isolated_refs(request, tools)
+                                                             : from_existing_builds(request, tools);
   if (!request.pair.empty()) sides.is_one_build = false;  // Its two benchmarks may well differ.
   if (sides.is_one_build) sides.findings.push_back(notices::one_build(""));
   for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
   return sides;
 }
 
-Selection selection_of(const Request& request, const Sides& sides) {
+Selection selection_of(const Request& request, const VersionPair& sides) {
   Selection selection;
   selection.on_demand = !request.pair.empty();
   selection.pair = request.pair;
@@ -384,7 +385,7 @@ Selection selection_of(const Request& request, const Sides& sides) {
   return selection;
 }
 
-void limit_launches(const Measuring& measuring, std::vector<SuiteSpec>& suites) {
+void limit_launches(const MeasurementOptions& measuring, std::vector<SuiteSpec>& suites) {
   if (!measuring.launch_limit_s) return;
   for (SuiteSpec& suite : suites) suite.limit_to(*measuring.launch_limit_s);
 }

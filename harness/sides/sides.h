@@ -23,12 +23,12 @@ struct Version {
   std::shared_ptr<Footprints> footprints = {};  // Only a commit that swarmperf built has them.
 };
 
-struct Sides {
+struct VersionPair {
   Version base, head;
-  Policy policy;  // base's policy, if it has one
+  Policy policy;                  // base's policy, if it has one
   std::vector<Rename> renames;    // declared by head
   std::vector<Finding> findings;  // about the sides themselves
-  std::string layout;  // code layout: "shuffled", "aligned" (a single order) or "as-built"
+  std::string layout;             // code layout: "shuffled", "aligned" (a single order) or "as-built"
   // "executable" or "build" if the layouts of the two can differ, which may change times by a few per cent; else "".
   std::string unlike_layouts = {};
   bool is_one_build = false;  // any difference between the sides is noise
@@ -39,13 +39,15 @@ struct Sides {
 };
 
 // Throws Error(usage) if a side doesn't exist, and Error(build) if it doesn't build.
-Sides sides_of(const Request& request, Tools& tools);
+VersionPair prepare_versions(const Request& request, Tools& tools);
 
 struct Selection;
 // Returns the benchmarks that the request and the policy ask for.
-Selection selection_of(const Request& request, const Sides& sides);
+Selection selection_of(const Request& request, const VersionPair& sides);
 
 // Applies the time limit for one launch, if there is one, to all suites.
-void limit_launches(const Measuring& measuring, std::vector<SuiteSpec>& suites);
+void limit_launches(const MeasurementOptions& measuring, std::vector<SuiteSpec>& suites);
 
 }  // namespace harness
+
+#include "compat/names/version_pair.h"

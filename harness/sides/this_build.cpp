@@ -41,7 +41,7 @@ bool is_command_of(const SuiteSpec& suite, const SuiteSpec& typed) {
 
 }  // namespace
 
-SuiteSpec suite_of(const std::string& command, const char* whose, const Measuring& measuring) {
+SuiteSpec suite_of(const std::string& command, const char* whose, const MeasurementOptions& measuring) {
   SuiteSpec suite;
   suite.kind = measuring.suite_kind;
   suite.name = is_whole_program(suite.kind) ? command : "suite";  // which is what the one benchmark is called
@@ -54,7 +54,7 @@ SuiteSpec suite_of(const std::string& command, const char* whose, const Measurin
   return suite;
 }
 
-std::vector<SuiteSpec> suites_here(const std::string& command, const Measuring& measuring) {
+std::vector<SuiteSpec> suites_here(const std::string& command, const MeasurementOptions& measuring) {
   const std::string project = find_project(".");
   if (!command.empty()) {
     const SuiteSpec typed = suite_of(command, "suite", measuring);
@@ -78,7 +78,7 @@ std::vector<SuiteSpec> suites_here(const std::string& command, const Measuring& 
                 Setting::suite);
   }
   Config config = *read_config(project);
-  config.suites = without_those_for_targets(std::move(config.suites));
+  config.suites = without_target_suites(std::move(config.suites));
   refuse_unbuilt(config);
   return config.suites;
 }

@@ -10,7 +10,7 @@ namespace harness {
 namespace {
 
 bool may_have_selected_benchmark(const std::string& suite, const std::vector<std::unique_ptr<Arm>>& base,
-                             const Selection& selection) {
+                                 const Selection& selection) {
   bool is_known = false;
   for (const auto& arm : base) {
     if (arm->suite.name != suite) continue;
@@ -36,21 +36,21 @@ std::set<std::string> suites_with(const std::string& benchmark, const std::vecto
 // Reports the suites that can't be listed. If one of them may have the benchmark, and no other suite has it, throws
 // that suite's error. `elsewhere` are the suites that have the benchmark in another version.
 void report_or_throw(const std::string& benchmark, const std::vector<std::unique_ptr<Arm>>& arms,
-                    const std::vector<Unlisted>& unlisted, const std::set<std::string>& elsewhere, Tools& tools) {
+                     const std::vector<UnlistedSuite>& unlisted, const std::set<std::string>& elsewhere, Tools& tools) {
   const bool is_there = !suites_with(benchmark, arms).empty();
-  for (const Unlisted& failure : unlisted) {
+  for (const UnlistedSuite& failure : unlisted) {
     if (is_there || (!elsewhere.empty() && !elsewhere.contains(failure.suite))) continue;
     throw Error(failure.error.exit, "no suite that can be listed has " + benchmark + "; " + failure.error.what(),
                 failure.error.setting);
   }
-  for (const Unlisted& failure : unlisted) tools.listener.remark("left out  " + std::string(failure.error.what()));
+  for (const UnlistedSuite& failure : unlisted) tools.listener.remark("left out  " + std::string(failure.error.what()));
 }
 
 }  // namespace
 
-std::vector<Finding> findings_of(const std::vector<Unlisted>& unlisted, const std::string& side) {
+std::vector<Finding> findings_of(const std::vector<UnlistedSuite>& unlisted, const std::string& side) {
   std::vector<Finding> findings;
-  for (const Unlisted& failure : unlisted) {
+  for (const UnlistedSuite& failure : unlisted) {
     const std::string why = failure.error.what();
     findings.push_back(side.empty() ? notices::unlisted(failure.suite, why)
                                     : notices::unlisted_side(failure.suite, side, why));
@@ -61,7 +61,7 @@ std::vector<Finding> findings_of(const std::vector<Unlisted>& unlisted, const st
 std::vector<std::unique_ptr<Arm>> arms_for(const std::string& benchmark, Tools& tools,
                                            const std::vector<SuiteSpec>& suites,
                                            const std::vector<std::string>& lanes) {
-  std::vector<Unlisted> unlisted;
+  std::vector<UnlistedSuite> unlisted;
   auto arms = arms_of(tools.launcher, suites, lanes, &unlisted);
   report_or_throw(benchmark, arms, unlisted, {}, tools);
   return arms;
@@ -71,7 +71,7 @@ std::array<std::vector<std::unique_ptr<Arm>>, 2> arms_for(const std::string& ben
                                                           const std::vector<SuiteSpec>& base,
                                                           const std::vector<SuiteSpec>& head,
                                                           const std::vector<std::string>& lanes) {
-  std::vector<Unlisted> unlisted_in_base, unlisted_in_head;
+  std::vector<UnlistedSuite> unlisted_in_base, unlisted_in_head;
   auto base_arms = arms_of(tools.launcher, base, lanes, &unlisted_in_base);
   auto head_arms = arms_of(tools.launcher, head, lanes, &unlisted_in_head);
   report_or_throw(benchmark, base_arms, unlisted_in_base, suites_with(benchmark, head_arms), tools);
@@ -79,24 +79,26 @@ std::array<std::vector<std::unique_ptr<Arm>>, 2> arms_for(const std::string& ben
   return std::array{std::move(base_arms), std::move(head_arms)};
 }
 
-Matched match_listed(std::vector<std::unique_ptr<Arm>>& base, const std::vector<Unlisted>& unlisted_in_base,
-                     const std::vector<std::unique_ptr<Arm>>& head, const std::vector<Unlisted>& unlisted_in_head,
-                     const Selection& selection) {
+MatchedBenchmarks match_listed(std::vector<std::unique_ptr<Arm>>& base,
+                               const std::vector<UnlistedSuite>& unlisted_in_base,
+                               const std::vector<std::unique_ptr<Arm>>& head,
+                               const std::vector<UnlistedSuite>& unlisted_in_head, const Selection& selection) {
   std::vector<gate::Evidence> failed;
-  std::vector<Unlisted> others;
-  for (const Unlisted& failure : unlisted_in_head) {
+  std::vector<UnlistedSuite> others;
+  for (const UnlistedSuite& failure : unlisted_in_head) {
     if (!may_have_selected_benchmark(failure.suite, base, selection)) {
       others.push_back(failure);
       continue;
     }
     Benchmark whole;
     whole.name = "suite " + failure.suite;
-    failed.push_back(unmeasured(whole, Listing().lane, VerdictKind::failed, std::string("head: ") + failure.error.what()));
+    failed.push_back(
+        unmeasured(whole, Listing().lane, VerdictKind::failed, std::string("head: ") + failure.error.what()));
   }
-  for (const Unlisted& failure : unlisted_in_head) {
+  for (const UnlistedSuite& failure : unlisted_in_head) {
     std::erase_if(base, [&](const auto& arm) { return arm->suite.name == failure.suite; });
   }
-  Matched matched;
+  MatchedBenchmarks matched;
   try {
     matched = match(base, head, selection);
   } catch (const Error&) {
@@ -104,7 +106,7 @@ Matched match_listed(std::vector<std::unique_ptr<Arm>>& base, const std::vector<
     if (!unlisted_in_base.empty()) throw Error(unlisted_in_base[0].error);
     throw;
   }
-  for (const Task& task : matched.tasks) refuse_undirected(task.head);
+  for (const Task& task : matched.tasks) require_metric_direction(task.head);
   matched.unmatched.insert(matched.unmatched.end(), failed.begin(), failed.end());
   for (const auto& findings : {findings_of(unlisted_in_base, "base"), findings_of(others, "head")})
     matched.findings.insert(matched.findings.end(), findings.begin(), findings.end());

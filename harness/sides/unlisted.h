@@ -14,7 +14,7 @@
 namespace harness {
 
 // Returns W123 for each suite. `side` may be empty.
-std::vector<Finding> findings_of(const std::vector<Unlisted>& unlisted, const std::string& side);
+std::vector<Finding> findings_of(const std::vector<UnlistedSuite>& unlisted, const std::string& side);
 
 // Lists the suites in order to find one benchmark by its name, or a part of it. A suite that can't be listed is
 // reported and skipped, unless no other suite has the benchmark; then its error is thrown.
@@ -30,8 +30,9 @@ std::array<std::vector<std::unique_ptr<Arm>>, 2> arms_for(const std::string& ben
 // Calls match() on the listed suites, and adds a failure for each suite that head can't list. That suite is removed
 // from `base`, so its benchmarks don't count as missing. If the filter only selects benchmarks of other suites, the
 // failure becomes a finding. Throws the suite's error if nothing matches.
-Matched match_listed(std::vector<std::unique_ptr<Arm>>& base, const std::vector<Unlisted>& unlisted_in_base,
-                     const std::vector<std::unique_ptr<Arm>>& head, const std::vector<Unlisted>& unlisted_in_head,
-                     const Selection& selection);
+MatchedBenchmarks match_listed(std::vector<std::unique_ptr<Arm>>& base,
+                               const std::vector<UnlistedSuite>& unlisted_in_base,
+                               const std::vector<std::unique_ptr<Arm>>& head,
+                               const std::vector<UnlistedSuite>& unlisted_in_head, const Selection& selection);
 
 }  // namespace harness

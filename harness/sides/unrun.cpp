@@ -52,7 +52,8 @@ std::string declared_at(const std::string& text, std::size_t begin, const Benchm
     return "";
   const std::string rest = text.substr(begin, max_length);
   std::smatch match;
-  return std::regex_search(rest, match, syntax.name) && std::size_t(match.position()) < line.size() ? match[1].str() : "";
+  return std::regex_search(rest, match, syntax.name) && std::size_t(match.position()) < line.size() ? match[1].str()
+                                                                                                    : "";
 }
 
 bool has_name(const Benchmark& benchmark, const std::string& name) {
@@ -72,7 +73,7 @@ bool may_run(const SuiteSpec& suite, const std::string& file) {
 
 }  // namespace
 
-std::string files_that_declare() {
+std::string benchmark_source_pathspecs() {
   std::string patterns;
   for (const BenchmarkSyntax& syntax : benchmark_syntaxes()) {
     for (const std::string& ending : syntax.endings) patterns += " '*" + ending + "'";
@@ -103,8 +104,8 @@ std::map<std::string, std::vector<std::string>> added_benchmarks(std::string_vie
   return added;
 }
 
-std::vector<Finding> unrun(const std::map<std::string, std::vector<std::string>>& added,
-                           const std::vector<std::unique_ptr<Arm>>& head) {
+std::vector<Finding> find_unregistered_benchmarks(const std::map<std::string, std::vector<std::string>>& added,
+                                                  const std::vector<std::unique_ptr<Arm>>& head) {
   const auto is_run = [&](const std::string& file, const std::vector<std::string>& names) {
     return std::ranges::any_of(head, [&](const auto& arm) {
       return may_run(arm->suite, file) && std::ranges::any_of(arm->listing.benchmarks, [&](const Benchmark& b) {

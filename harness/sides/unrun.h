@@ -14,14 +14,14 @@
 namespace harness {
 
 // Returns shell-quoted git pathspecs for the files that can declare a benchmark.
-std::string files_that_declare();
+std::string benchmark_source_pathspecs();
 
 // Returns the names of the benchmarks on the added lines of a git diff, by file. Names that a program assembles at run
 // time aren't found.
 std::map<std::string, std::vector<std::string>> added_benchmarks(std::string_view diff);
 
 // Returns W123 for each file none of whose new benchmarks is listed by a suite of the new version.
-std::vector<Finding> unrun(const std::map<std::string, std::vector<std::string>>& added,
-                           const std::vector<std::unique_ptr<Arm>>& head);
+std::vector<Finding> find_unregistered_benchmarks(const std::map<std::string, std::vector<std::string>>& added,
+                                                  const std::vector<std::unique_ptr<Arm>>& head);
 
 }  // namespace harness

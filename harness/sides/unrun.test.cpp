@@ -43,13 +43,16 @@ TEST(UnregisteredBenchmarks, AreReportedByFile) {
   head[0]->listing.benchmarks.resize(2);
   head[0]->listing.benchmarks[0].name = "BenchmarkSum";
   head[0]->listing.benchmarks[1].name = "test_sum[8]";
-  EXPECT_THAT(unrun({{"a_test.go", {"BenchmarkSum", "BenchmarkNew"}}, {"test_a.py", {"test_sum"}}}, head), IsEmpty());
-  const auto found = unrun({{"sub/a_test.go", {"BenchmarkSum"}}, {"test_a.py", {"test_su"}}}, head);
+  EXPECT_THAT(find_unregistered_benchmarks(
+                  {{"a_test.go", {"BenchmarkSum", "BenchmarkNew"}}, {"test_a.py", {"test_sum"}}}, head),
+              IsEmpty());
+  const auto found =
+      find_unregistered_benchmarks({{"sub/a_test.go", {"BenchmarkSum"}}, {"test_a.py", {"test_su"}}}, head);
   ASSERT_EQ(found.size(), 2U);
   EXPECT_EQ(found[0].subject, "sub/a_test.go") << "another package has one of that name";
   EXPECT_THAT(found[0].text, HasSubstr("adds BenchmarkSum, but no suite of bench.toml runs the file"));
   head[0]->suite.command = {"env", "-C", "sub", "./bench.test"};
-  EXPECT_THAT(unrun({{"sub/a_test.go", {"BenchmarkSum"}}}, head), IsEmpty());
+  EXPECT_THAT(find_unregistered_benchmarks({{"sub/a_test.go", {"BenchmarkSum"}}}, head), IsEmpty());
 }
 
 }  // namespace

@@ -57,7 +57,8 @@ std::optional<MedianInterval> level_interval(std::span<const double> values, dou
   if (has_logs)
     std::transform(scaled.begin(), scaled.end(), scaled.begin(), [](double value) { return std::log(value); });
   const std::size_t degrees_of_freedom = values.size() - 1;
-  const double error = std::sqrt(sum_of_squared_deviations(scaled) / double(degrees_of_freedom) / double(values.size()));
+  const double error =
+      std::sqrt(sum_of_squared_deviations(scaled) / double(degrees_of_freedom) / double(values.size()));
   const double middle = mean(scaled), half = student_quantile_above(degrees_of_freedom, (1 - coverage) / 2) * error;
   if (!has_logs) return MedianInterval{middle - half, middle + half, coverage};
   return MedianInterval{std::exp(middle - half), std::exp(middle + half), coverage};
@@ -69,8 +70,8 @@ Interval level_shift(std::span<const double> a, std::span<const double> b, doubl
   if (is_known || a.empty() || b.empty() || a.size() + b.size() < 3) return shift;
   const std::size_t degrees_of_freedom = a.size() + b.size() - 2;
   const double variance = (sum_of_squared_deviations(a) + sum_of_squared_deviations(b)) / double(degrees_of_freedom);
-  const double half =
-      student_quantile_above(degrees_of_freedom, error) * std::sqrt(variance * (1 / double(a.size()) + 1 / double(b.size())));
+  const double half = student_quantile_above(degrees_of_freedom, error) *
+                      std::sqrt(variance * (1 / double(a.size()) + 1 / double(b.size())));
   if (!std::isfinite(half)) return shift;
   const double middle = mean(b) - mean(a);
   return {middle - half, shift.estimate, middle + half};

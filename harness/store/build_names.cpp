@@ -35,7 +35,7 @@ std::string details_with_build_names(const Session& session) {
   return details.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
-void take_build_names(Session& session) try {
+void restore_build_names(Session& session) try {
   if (!session.base || !session.head) return;
   const json details = json::parse(session.details, nullptr, false);
   if (!details.is_object() || !details.contains(names_key)) return;

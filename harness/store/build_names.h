@@ -12,6 +12,6 @@ namespace harness {
 // Returns the session's details with the names of both builds added, or unchanged if the session isn't a comparison.
 std::string details_with_build_names(const Session& session);
 // Applies the stored names to the builds of a session that was read from the database.
-void take_build_names(Session& session);
+void restore_build_names(Session& session);
 
 }  // namespace harness

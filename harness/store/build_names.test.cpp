@@ -52,7 +52,7 @@ TEST_F(BuildNames, IgnoreMalformedDetails) {
   for (const std::string details : {"no JSON", "[]", R"({"builds": 1})", R"({"builds": {"base": {"label": 1}}})"}) {
     Session s = comparison("x", main_, tree_);
     s.details = details;
-    take_build_names(s);
+    restore_build_names(s);
     EXPECT_EQ(s.base->label, "main") << details;
   }
 }

@@ -36,7 +36,7 @@ class Writer {
 
  private:
   std::int64_t build(Build build) {
-    const std::vector<CodeIdentity> code = take_code(build.details);
+    const std::vector<CodeIdentity> code = extract_code_hashes(build.details);
     const std::int64_t id = ids_.build(build);
     for (const CodeIdentity& one : code) {
       connection_.run("INSERT OR IGNORE INTO code_identity(build, lane, benchmark, hash) VALUES (?,?,?,?)", id,

@@ -54,11 +54,13 @@ std::string holder_of(const std::string& path) {
   return reader == 0 ? "" : command_of(reader) + " (process " + std::to_string(reader) + ")";
 }
 
-Busy::Busy(sqlite3* connection) : connection_(connection) { sqlite3_busy_handler(connection, &Busy::ask, this); }
+BusyHandler::BusyHandler(sqlite3* connection) : connection_(connection) {
+  sqlite3_busy_handler(connection, &BusyHandler::ask, this);
+}
 
-int Busy::ask(void* self, int attempts) { return static_cast<Busy*>(self)->goes_on(attempts) ? 1 : 0; }
+int BusyHandler::ask(void* self, int attempts) { return static_cast<BusyHandler*>(self)->goes_on(attempts) ? 1 : 0; }
 
-bool Busy::goes_on(int attempts) {
+bool BusyHandler::goes_on(int attempts) {
   const Clock::time_point now = Clock::now();
   if (attempts == 0) {
     tell_at_ = now + wait_message_delay;

@@ -10,12 +10,12 @@ struct sqlite3;
 
 namespace harness {
 
-class Busy {
+class BusyHandler {
  public:
   // Installs this object as the connection's busy handler. It must live as long as the connection.
-  explicit Busy(sqlite3* connection);
-  Busy(const Busy&) = delete;
-  Busy& operator=(const Busy&) = delete;
+  explicit BusyHandler(sqlite3* connection);
+  BusyHandler(const BusyHandler&) = delete;
+  BusyHandler& operator=(const BusyHandler&) = delete;
 
   // Receives a message after one second of waiting, once for each process that holds the lock.
   static inline std::function<void(const std::string&)> say = [](const std::string&) {};
@@ -27,10 +27,12 @@ class Busy {
 
   sqlite3* connection_;
   Clock::time_point tell_at_, until_;  // when to check for a message next, and when to give up
-  std::string told_;  // the lock holder that was last reported
+  std::string told_;                   // the lock holder that was last reported
 };
 
 // Returns the program that locks the file, such as "swarmperf db prune (process 4711)", or "" if it isn't visible.
 std::string holder_of(const std::string& path);
 
 }  // namespace harness
+
+#include "compat/names/busy_handler.h"

@@ -10,14 +10,14 @@ constexpr const char* key = "code";
 
 }  // namespace
 
-void put_code(std::string& details, const std::vector<CodeIdentity>& code) {
+void embed_code_hashes(std::string& details, const std::vector<CodeIdentity>& code) {
   json all = json::parse(details, nullptr, false);
   if (code.empty() || !all.is_object()) return;
   for (const CodeIdentity& identity : code) all[key][identity.lane][identity.benchmark] = identity.hash;
   details = all.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
-std::vector<CodeIdentity> take_code(std::string& details) {
+std::vector<CodeIdentity> extract_code_hashes(std::string& details) {
   std::vector<CodeIdentity> code;
   if (details.find("\"code\"") == std::string::npos) return code;
   json all = json::parse(details, nullptr, false);

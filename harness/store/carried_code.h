@@ -10,8 +10,10 @@
 namespace harness {
 
 // Adds the hashes to `details`, which is a JSON object. Does nothing if `code` is empty.
-void put_code(std::string& details, const std::vector<CodeIdentity>& code);
+void embed_code_hashes(std::string& details, const std::vector<CodeIdentity>& code);
 // Removes the hashes from `details`, and returns them. Malformed entries are skipped.
-std::vector<CodeIdentity> take_code(std::string& details);
+std::vector<CodeIdentity> extract_code_hashes(std::string& details);
 
 }  // namespace harness
+
+#include "compat/names/exported_code_hashes.h"

@@ -16,14 +16,14 @@ const std::vector<CodeIdentity> code = {{"native", "parse/\"100\"", "ab"}, {"nod
 TEST(ExportedCodeHashes, SurviveARoundTrip) {
   std::string details = R"({"subject":"a code"})";
   const std::string before = details;
-  put_code(details, code);
+  embed_code_hashes(details, code);
   EXPECT_NE(details, before);
-  EXPECT_EQ(take_code(details), code);
+  EXPECT_EQ(extract_code_hashes(details), code);
   EXPECT_EQ(details, before);
-  put_code(details, {});
+  embed_code_hashes(details, {});
   EXPECT_EQ(details, before);
   for (std::string malformed : {"", "[\"code\"]", "{\"code\":7}", "{\"code\":{\"native\":[1]}}", "{\"code\":"})
-    EXPECT_TRUE(take_code(malformed).empty()) << malformed;
+    EXPECT_TRUE(extract_code_hashes(malformed).empty()) << malformed;
 }
 
 TEST(ExportedCodeHashes, AreImportedWithTheirBuild) {
@@ -34,7 +34,7 @@ TEST(ExportedCodeHashes, AreImportedWithTheirBuild) {
   record.session.kind = SessionKind::run;
   record.session.state = SessionState::done;
   record.session.head = Build{"key", "main", "abc", 7, false, "{}"};
-  put_code(record.session.head->details, code);
+  embed_code_hashes(record.session.head->details, code);
   add_records(path, std::span(&record, 1));
   const auto store = open_sqlite(path, Access::read);
   EXPECT_EQ(code_history(store->history()).code_of("key"), code);

@@ -134,7 +134,7 @@ class Connection {
 
   std::string path_;
   SQLite::Database database_;
-  Busy busy_;
+  BusyHandler busy_;
   std::unordered_map<std::string, std::unique_ptr<SQLite::Statement>> statements_;
 };
 

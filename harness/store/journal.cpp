@@ -85,7 +85,8 @@ class SqliteJournal final : public Journal {
   }
 
   void update(const Idea& idea) {
-    connection_.run(fmt::format("UPDATE idea SET ({}) = ({}) WHERE id = ?", columns<Idea>(), parameter_list()), idea, idea.id);
+    connection_.run(fmt::format("UPDATE idea SET ({}) = ({}) WHERE id = ?", columns<Idea>(), parameter_list()), idea,
+                    idea.id);
   }
 
   static std::string parameter_list() {
@@ -115,7 +116,7 @@ class SqliteJournal final : public Journal {
 
 }  // namespace
 
-Verdict decided_by(const Idea& idea, Store& store) {
+Verdict deciding_verdict(const Idea& idea, Store& store) {
   if (idea.session) {
     for (const Verdict& v : store.verdicts(*idea.session)) {
       if (v.series.benchmark == idea.benchmark) return v;

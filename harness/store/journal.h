@@ -24,7 +24,7 @@ constexpr std::array<std::string_view, 6> words_of(Answer) {
 // Changes are fractions of the old value, and positive is worse: -0.02 means 2 % less time.
 struct Idea {
   std::int64_t id = 0;
-  std::string start;  // the commit at which its loop started
+  std::string start;       // the commit at which its loop started
   std::string words = {};  // the user's description
   Word<Answer> answer = {};
   std::string reason = {};
@@ -33,7 +33,7 @@ struct Idea {
   std::int64_t pairs = 0;
   std::optional<double> change = {}, lo = {}, hi = {};
   std::optional<double> total = {}, total_lo = {}, total_hi = {};  // relative to `start`, if it was kept
-  double least = 0, error = 0;  // the minimum gain, and the significance level
+  double least = 0, error = 0;                                     // the minimum gain, and the significance level
   std::optional<double> checks_s = {};
   std::int64_t started_ns = 0;
   std::optional<std::int64_t> ended_ns = {};
@@ -57,7 +57,7 @@ class Journal {
 };
 
 // Returns the verdict that decided an idea. If its session is gone, only the benchmark's name is set.
-Verdict decided_by(const Idea& idea, Store& store);
+Verdict deciding_verdict(const Idea& idea, Store& store);
 
 // Opens the journal in the SQLite file at `path`. Write access creates the file if necessary.
 std::unique_ptr<Journal> open_journal(const std::string& path, Access access = Access::write);

@@ -45,18 +45,19 @@ TEST_P(LockHolder, IsWaitedForAndNamed) {
     SQLite::Database file(path_, SQLite::OPEN_READWRITE);
     file.exec(GetParam());
     char signal_byte = 0;
-    const bool was_released = write(locked_pipe[1], &signal_byte, 1) == 1 && read(release_pipe[0], &signal_byte, 1) == 0;
+    const bool was_released =
+        write(locked_pipe[1], &signal_byte, 1) == 1 && read(release_pipe[0], &signal_byte, 1) == 0;
     _exit(was_released ? 0 : 1);
   }
   char byte = 0;
   ASSERT_EQ(read(locked_pipe[0], &byte, 1), 1);
   std::string message;
-  Busy::say = [&](const std::string& text) {
+  BusyHandler::say = [&](const std::string& text) {
     message += text;
     close(release_pipe[1]);
   };
   EXPECT_EQ(open_sqlite(path_, Access::write)->begin(session("u2")), 2);
-  Busy::say = [](const std::string&) {};
+  BusyHandler::say = [](const std::string&) {};
   EXPECT_NE(message.find("(process " + std::to_string(other) + "), which uses " + path_), std::string::npos) << message;
   int status = 0;
   waitpid(other, &status, 0);

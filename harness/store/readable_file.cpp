@@ -24,7 +24,8 @@ namespace fs = std::filesystem;
 bool lacks_wal_index(const std::string& path) {
   constexpr std::streamoff format_version_at = 18;  // https://sqlite.org/fileformat.html#file_format_version_numbers
   std::error_code ignored_error;
-  return !fs::exists(path + "-shm", ignored_error) && std::ifstream(path, std::ios::binary).seekg(format_version_at).get() == 2;
+  return !fs::exists(path + "-shm", ignored_error) &&
+         std::ifstream(path, std::ios::binary).seekg(format_version_at).get() == 2;
 }
 
 void copy_with_wal(const std::string& path, const std::string& copy) {

@@ -22,7 +22,7 @@ Session session_of(SQLite::Statement& row) {
   read_row(row, s.id, s.parent, has_base, has_head, s, s.conclusion, s.machine, base, head);
   if (has_base) s.base = base;
   if (has_head) s.head = head;
-  take_build_names(s);
+  restore_build_names(s);
   return s;
 }
 

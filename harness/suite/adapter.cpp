@@ -36,7 +36,7 @@ std::string tool_failure_reason(const Adapter& adapter, const Outcome& outcome) 
 }
 
 std::string untested_version_prefix(const Adapter& adapter, const Command& command) {
-  for (const Tested& tested : adapter.tested) {
+  for (const TestedVersions& tested : adapter.tested) {
     const std::string why = why_untested(tested, tested.version(command));
     if (!why.empty()) return why + "; ";
   }
@@ -52,7 +52,7 @@ std::vector<int> version_components(const std::string& version) {
 
 // Caches the results of the last process. Its benchmarks are finished one by one, and parsing them all for each would
 // take quadratic time. Returns none if a benchmark failed, because only a request for that one alone identifies it.
-const std::vector<Sample>& all_results(const Adapter& adapter, const Question& request, const Outcome& outcome) {
+const std::vector<Sample>& all_results(const Adapter& adapter, const AdapterRequest& request, const Outcome& outcome) {
   thread_local std::pair<std::string, std::int64_t> last_process;
   thread_local std::vector<Sample> results;
   const std::pair<std::string, std::int64_t> process(request.answer, outcome.started_ns);
@@ -68,15 +68,15 @@ const std::vector<Sample>& all_results(const Adapter& adapter, const Question& r
 }
 
 // Returns results that include those of `benchmarks`, which may be a subset of those in the request.
-std::vector<Sample> results_for(const Adapter& adapter, const Question& request, std::span<const Benchmark> benchmarks,
-                                const Outcome& outcome) {
+std::vector<Sample> results_for(const Adapter& adapter, const AdapterRequest& request,
+                                std::span<const Benchmark> benchmarks, const Outcome& outcome) {
   if (benchmarks.size() == 1 && request.benchmarks.size() > 1) {
     std::vector<Sample> matching;
     std::ranges::copy_if(all_results(adapter, request, outcome), std::back_inserter(matching),
                          [&](const Sample& sample) { return sample.series.benchmark == benchmarks[0].suite_name; });
     if (!matching.empty()) return matching;
   }
-  Question subset = request;
+  AdapterRequest subset = request;
   subset.benchmarks = {benchmarks.begin(), benchmarks.end()};
   return adapter.read(subset, outcome);
 }
@@ -92,7 +92,7 @@ const Adapter& adapter_of(SuiteKind kind) {
   throw Error(Exit::usage, fmt::format("kind = \"{}\": this program was linked without its adapter", text_of(kind)));
 }
 
-std::string why_untested(const Tested& tested, const std::string& version) {
+std::string why_untested(const TestedVersions& tested, const std::string& version) {
   if (std::atoi(version.c_str()) == 0 && !version.starts_with("0.")) return "";  // the version is unknown
   for (const std::string& limit : {tested.oldest, tested.newest}) {
     std::vector<int> actual = version_components(version);
@@ -101,7 +101,8 @@ std::string why_untested(const Tested& tested, const std::string& version) {
     if (limit == tested.oldest ? actual >= known : actual <= known) continue;
     const std::string tested_range =
         tested.oldest == tested.newest ? tested.newest + " is" : tested.oldest + " to " + tested.newest + " are";
-    return fmt::format("this is {0} {1}, and only {0} {2} known to work", tested.tool, fmt::join(actual, "."), tested_range);
+    return fmt::format("this is {0} {1}, and only {0} {2} known to work", tested.tool, fmt::join(actual, "."),
+                       tested_range);
   }
   return "";
 }
@@ -119,7 +120,8 @@ void add_option(Command& command, const std::string& name, const std::string& va
   }
 }
 
-std::string told_by(const std::vector<std::string>& arguments, const Command& like, const char* expression) {
+std::string match_command_output(const std::vector<std::string>& arguments, const Command& like,
+                                 const char* expression) {
   Command command;
   command.arguments = arguments;
   command.folder = like.folder;
@@ -135,7 +137,7 @@ std::string told_by(const std::vector<std::string>& arguments, const Command& li
 Listing list_adapted(const SuiteSpec& suite) {
   const Adapter& adapter = adapter_of(suite.kind);
   const TemporaryFolder folder;
-  const Question request{.answer = folder.path + "/answer"};
+  const AdapterRequest request{.answer = folder.path + "/answer"};
   Command command;
   command.arguments = suite.command;
   command.folder = suite.folder;
@@ -190,7 +192,7 @@ Listing list_adapted(const SuiteSpec& suite) {
   return listing;
 }
 
-std::vector<Sample> adapted_samples(const Adapter& adapter, const Question& request,
+std::vector<Sample> adapted_samples(const Adapter& adapter, const AdapterRequest& request,
                                     std::span<const Benchmark> benchmarks, const Outcome& outcome) {
   if (const std::string ended = tool_failure_reason(adapter, outcome); !ended.empty()) throw std::runtime_error(ended);
   const std::vector<Sample> found = results_for(adapter, request, benchmarks, outcome);

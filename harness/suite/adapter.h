@@ -20,27 +20,27 @@ namespace harness {
 inline constexpr const char* unsteady_times = "unsteady_times";
 
 // The work that one process of a tool is asked to do.
-struct Question {
+struct AdapterRequest {
   std::vector<Benchmark> benchmarks = {};  // to measure; if empty, the tool lists them as quickly as it can
-  double seconds = 0;  // approximate measuring time for each benchmark
-  std::int64_t repetitions = 3;  // tools that support repetitions divide that time among them
-  bool shares_core = false;  // if so, a warm-up gets only half of the core
+  double seconds = 0;                      // approximate measuring time for each benchmark
+  std::int64_t repetitions = 3;            // tools that support repetitions divide that time among them
+  bool shares_core = false;                // if so, a warm-up gets only half of the core
   std::optional<std::uint32_t> seed = {};  // the same for both versions; see same_seed.h
-  bool is_head = false;  // false for the base version
-  std::string answer = {};  // an unused path for the tool's result file or folder
-  std::span<const Benchmark> all = {};  // all benchmarks that the suite has listed
+  bool is_head = false;                    // false for the base version
+  std::string answer = {};                 // an unused path for the tool's result file or folder
+  std::span<const Benchmark> all = {};     // all benchmarks that the suite has listed
   // Asks for one unbroken run of `seconds` and a single value, its mean, without settings that could hide a cost.
   bool is_plain = false;
 };
 
 // The versions of a tool that are known to work (docs/formats.md). Error messages mention it if another one is used.
-struct Tested {
+struct TestedVersions {
   std::string tool;
-  std::string oldest, newest;  // "1.18" to "1.26" includes 1.26.3
+  std::string oldest, newest;                          // "1.18" to "1.26" includes 1.26.3
   std::function<std::string(const Command&)> version;  // detects the version after a failure; "" if unknown
 };
 // Returns "" for a tested version, and otherwise a text such as "this is Vitest 9, and only ... are known to work".
-std::string why_untested(const Tested& tested, const std::string& version);
+std::string why_untested(const TestedVersions& tested, const std::string& version);
 
 // Thrown by Adapter::read if the suite skips a benchmark. The message is the suite's reason.
 struct SkippedBenchmark : std::runtime_error {
@@ -50,12 +50,12 @@ struct SkippedBenchmark : std::runtime_error {
 struct Adapter {
   SuiteKind kind;
   std::string lane;
-  bool takes_several;  // whether one request may name several benchmarks
+  bool takes_several;         // whether one request may name several benchmarks
   bool measures_all = false;  // the tool ignores the selection and measures everything
   // Adds the request's arguments and variables to the command from bench.toml.
-  std::function<void(const Question&, Command&)> ask;
+  std::function<void(const AdapterRequest&, Command&)> ask;
   // Parses the results, time first, under the suite's own names. Throws std::runtime_error with a short message.
-  std::function<std::vector<Sample>(const Question&, const Outcome&)> read;
+  std::function<std::vector<Sample>(const AdapterRequest&, const Outcome&)> read;
   // Parses the tool's list of benchmarks. If unset, the names come from the results of an empty request.
   std::function<std::vector<std::string>(const std::string& output)> names = {};
   // Returns the part of the suite that contains a benchmark, such as a file, or "" if the suite has no parts. Only set
@@ -66,7 +66,7 @@ struct Adapter {
   std::int64_t version = 1;
   // Extracts the reason for a failure, or "", for tools whose last lines of output are about something else.
   std::function<std::string(const Outcome&)> reason = {};
-  std::vector<Tested> tested = {};
+  std::vector<TestedVersions> tested = {};
   // Checks `takes_several` for a tool whose older versions can't. It gets the command that listed the benchmarks.
   std::function<bool(Command, const Limits&)> can_select_several = {};
 };
@@ -83,13 +83,16 @@ struct AdapterRegistration {
 void add_option(Command& command, const std::string& name, const std::string& value, char joint = '=');
 
 // Runs a command in the folder of `like`, and returns the first group that `expression` matches in its output, or "".
-std::string told_by(const std::vector<std::string>& arguments, const Command& like, const char* expression);
+std::string match_command_output(const std::vector<std::string>& arguments, const Command& like,
+                                 const char* expression);
 
 // These implement list_suite() and PreparedLaunch::finish() for suites that have an adapter.
 Listing list_adapted(const SuiteSpec& suite);
-std::vector<Sample> adapted_samples(const Adapter& adapter, const Question& request,
+std::vector<Sample> adapted_samples(const Adapter& adapter, const AdapterRequest& request,
                                     std::span<const Benchmark> benchmarks, const Outcome& outcome);
 
 }  // namespace harness
 
 #define ADAPTER static const ::harness::AdapterRegistration adapter_registration
+
+#include "compat/names/adapter.h"

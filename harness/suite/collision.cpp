@@ -9,7 +9,7 @@
 
 namespace harness {
 
-std::string collision_in(const std::string& text) {
+std::string find_collision_error(const std::string& text) {
   // The C library's messages for EADDRINUSE, EEXIST, EWOULDBLOCK and ETXTBSY, their names, and messages of databases.
   constexpr std::string_view phrases[] = {
       "already in use",  "address in use", "addrinuse",      "port is already",

@@ -8,6 +8,6 @@ namespace harness {
 
 // Returns the first line of the text that contains such an error, or "". A wrong guess is harmless: a program that
 // failed for another reason fails again when it runs alone.
-std::string collision_in(const std::string& text);
+std::string find_collision_error(const std::string& text);
 
 }  // namespace harness

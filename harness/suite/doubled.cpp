@@ -4,7 +4,7 @@
 
 namespace harness {
 
-std::vector<Entry> joined(const std::vector<Entry>& entries, std::size_t copies) {
+std::vector<Entry> merge_duplicates(const std::vector<Entry>& entries, std::size_t copies) {
   if (copies < 2 || entries.size() % copies != 0) return entries;
   const std::size_t batches = entries.size() / copies;
   const double weight = 1 / double(copies);

@@ -11,6 +11,8 @@ namespace harness {
 // Merges the entries of all copies, given in the suite's order, by taking the geometric mean of each batch. That shows
 // a slowdown of any copy, even a short one. If the entries can't be divided evenly among the copies, they can't be
 // matched, and are returned unchanged.
-std::vector<Entry> joined(const std::vector<Entry>& entries, std::size_t copies);
+std::vector<Entry> merge_duplicates(const std::vector<Entry>& entries, std::size_t copies);
 
 }  // namespace harness
+
+#include "compat/names/duplicate_names.h"

@@ -17,7 +17,7 @@ std::vector<Entry> timed(const std::vector<double>& seconds) {
 }
 
 TEST(DuplicateNames, AreMergedByTheGeometricMeanOfEachBatch) {
-  const auto merged = joined(timed({1, 4, 100, 25}), 2);  // two batches of the first, then two of the second
+  const auto merged = merge_duplicates(timed({1, 4, 100, 25}), 2);  // two batches of the first, then two of the second
   ASSERT_EQ(merged.size(), 2u);
   EXPECT_NEAR(merged[0].cpu_time_s, 10, 1e-9);
   EXPECT_NEAR(merged[1].cpu_time_s, 10, 1e-9);
@@ -25,14 +25,15 @@ TEST(DuplicateNames, AreMergedByTheGeometricMeanOfEachBatch) {
 }
 
 TEST(DuplicateNames, ShowASlowdownOfTheShortestCopy) {
-  const double before = joined(timed({1, 1000}), 2)[0].cpu_time_s, now = joined(timed({2, 1000}), 2)[0].cpu_time_s;
+  const double before = merge_duplicates(timed({1, 1000}), 2)[0].cpu_time_s,
+               now = merge_duplicates(timed({2, 1000}), 2)[0].cpu_time_s;
   EXPECT_NEAR(now / before, std::sqrt(2.0), 1e-9);
 }
 
 TEST(DuplicateNames, LeaveUnmatchedAndSingleEntriesUnchanged) {
-  EXPECT_EQ(joined(timed({1, 2, 3}), 2).size(), 3u);
-  EXPECT_EQ(joined(timed({1, 2, 3}), 1).size(), 3u);
-  EXPECT_TRUE(joined({}, 2).empty());
+  EXPECT_EQ(merge_duplicates(timed({1, 2, 3}), 2).size(), 3u);
+  EXPECT_EQ(merge_duplicates(timed({1, 2, 3}), 1).size(), 3u);
+  EXPECT_TRUE(merge_duplicates({}, 2).empty());
 }
 
 }  // namespace

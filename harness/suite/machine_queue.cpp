@@ -271,7 +271,9 @@ void MachineClaim::wait(const Say& say) {
     const std::vector<MachineUser> queue = machine_users();
     const std::size_t position = position_in_queue(queue, self_.number);
     if (position < queue.size() && queue.size() > 1) {
-      if (const std::string news = waiting_news(queue, position, unix_time_s(), announced, last_message_s); !news.empty()) say(news);
+      if (const std::string news = waiting_news(queue, position, unix_time_s(), announced, last_message_s);
+          !news.empty())
+        say(news);
     }
     throw_if_interrupted();
     std::this_thread::sleep_for(queue_poll_interval);

@@ -26,9 +26,9 @@ struct MachineUser {
   std::int64_t process = 0;
   std::string command = {};  // such as "gate"
   std::string folder = {};
-  bool alone = false;  // whether it needs the whole machine
+  bool alone = false;           // whether it needs the whole machine
   std::vector<int> cores = {};  // the cores that it measures on; empty while it waits
-  std::int64_t until_s = 0;  // its expected end in Unix time; 0 if unknown
+  std::int64_t until_s = 0;     // its expected end in Unix time; 0 if unknown
 };
 
 // Returns up to `max_cores` of `cores` for `queue[self]`, or none if it has to wait. Nobody overtakes, and a user with
@@ -78,7 +78,7 @@ class MachineClaim final : public FileLock {
 
   MachineUser self_;
   std::size_t most_cores_;
-  int file_ = -1;  // -1 if nothing is locked
+  int file_ = -1;                                    // -1 if nothing is locked
   std::chrono::steady_clock::time_point told_ = {};  // when will_take() last published an estimate
 };
 

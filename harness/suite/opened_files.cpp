@@ -137,8 +137,9 @@ class FileTracer {
   void note_call(pid_t process) {
     __ptrace_syscall_info info{};
     if (ptrace(PTRACE_GET_SYSCALL_INFO, process, sizeof info, &info) <= 0) return;
-    const auto call = std::find_if(std::begin(path_calls), std::end(path_calls),
-                                   [&](const PathCall& candidate) { return candidate.number == long(info.seccomp.nr); });
+    const auto call = std::find_if(std::begin(path_calls), std::end(path_calls), [&](const PathCall& candidate) {
+      return candidate.number == long(info.seccomp.nr);
+    });
     if (call == std::end(path_calls)) return;
     const auto& arguments = info.seccomp.args;
     if (call->number == SYS_connect) return note_connection(process, arguments[call->path]);
@@ -152,7 +153,8 @@ class FileTracer {
     if (path[0] != '/') {
       const int folder = call->folder < 0 ? AT_FDCWD : int(arguments[call->folder]);
       std::error_code ignored;
-      path = fs::read_symlink(proc_folder + (folder == AT_FDCWD ? "cwd" : "fd/" + std::to_string(folder)), ignored) / path;
+      path =
+          fs::read_symlink(proc_folder + (folder == AT_FDCWD ? "cwd" : "fd/" + std::to_string(folder)), ignored) / path;
     }
     count_stop(path.substr(0, path.rfind('/')));
     const bool only_writes = call->flags >= 0 && (arguments[call->flags] & O_ACCMODE) == O_WRONLY;
@@ -239,7 +241,7 @@ class FileTracer {
 // The tracer's main function, which runs in its own process. It forks a child that executes the command, and exits when
 // that child does, with 0 if it succeeded.
 [[noreturn]] void run_tracer(const std::vector<std::string>& folders, const Breakpoints& breakpoints, int list,
-                          const std::function<void()>& exec_command) {
+                             const std::function<void()>& exec_command) {
   int ready[2] = {-1, -1};
   char is_watched = 0;
   if (pipe2(ready, O_CLOEXEC) != 0) _exit(127);
@@ -357,7 +359,8 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
                        const Breakpoints& breakpoints) {
   constexpr int tick_ms = 5;
   const MemoryFile list, output;
-  TracerProcess process([&] { run_tracer(folders, breakpoints, list.file, [&] { exec_traced_command(command, output.file); }); });
+  TracerProcess process(
+      [&] { run_tracer(folders, breakpoints, list.file, [&] { exec_traced_command(command, output.file); }); });
   const auto end = std::chrono::steady_clock::now() + std::chrono::duration<double>(limit_s);
   while (!process.is_over() && std::chrono::steady_clock::now() < end) {
     pollfd interrupt = {interrupt_fd(), POLLIN, 0};

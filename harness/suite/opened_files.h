@@ -34,7 +34,7 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
 
 // An executable of x86-64 in which some bytes were replaced by int3.
 struct Breakpoints {
-  std::string file = {};  // a canonical path
+  std::string file = {};                         // a canonical path
   std::map<std::uint64_t, char> originals = {};  // by offset in the file
 };
 // The same, but a process that hits a breakpoint gets the original byte back, and goes on.

@@ -21,7 +21,8 @@ class OpenedFiles : public testing::Test {
   }
   ~OpenedFiles() override { std::filesystem::remove_all(folder_); }
 
-  std::vector<std::string> files_opened_by_script(const std::string& script, const std::vector<std::string>& folders, double limit_s = 60) {
+  std::vector<std::string> files_opened_by_script(const std::string& script, const std::vector<std::string>& folders,
+                                                  double limit_s = 60) {
     Command command;
     command.arguments = {"sh", "-c", script};
     command.folder = folder_;
@@ -33,8 +34,9 @@ class OpenedFiles : public testing::Test {
 };
 
 TEST_F(OpenedFiles, IncludeReadsOfChildProcesses) {
-  EXPECT_THAT(files_opened_by_script("cat a; (cat ./link &); sh -c 'sleep 0.1; echo > written'; cat missing", {folder_}),
-              UnorderedElementsAre(folder_ + "/a", folder_ + "/b"));
+  EXPECT_THAT(
+      files_opened_by_script("cat a; (cat ./link &); sh -c 'sleep 0.1; echo > written'; cat missing", {folder_}),
+      UnorderedElementsAre(folder_ + "/a", folder_ + "/b"));
 }
 
 TEST_F(OpenedFiles, ComeWithListedFoldersAndWhetherTheCommandSucceeded) {
@@ -65,7 +67,8 @@ TEST_F(OpenedFiles, ComeWithThePathsThatWereOnlyProbed) {
 
 // Node 20.3 opened files through io_uring, which hid them from swarmperf.
 TEST_F(OpenedFiles, AreOpenedBySystemCallsOfNode) {
-  EXPECT_THAT(files_opened_by_script("test \"$UV_USE_IO_URING\" = 0 && cat a", {folder_}), UnorderedElementsAre(folder_ + "/a"));
+  EXPECT_THAT(files_opened_by_script("test \"$UV_USE_IO_URING\" = 0 && cat a", {folder_}),
+              UnorderedElementsAre(folder_ + "/a"));
 }
 
 TEST_F(OpenedFiles, IncludeOnlyInstalledPackagesFromOtherFolders) {

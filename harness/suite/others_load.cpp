@@ -22,16 +22,16 @@ double cpu_seconds_of(int who) {
 
 }  // namespace
 
-OthersLoad::OthersLoad() : before_(read()) {}
+BackgroundLoad::BackgroundLoad() : before_(read()) {}
 
-std::optional<double> OthersLoad::share() const {
+std::optional<double> BackgroundLoad::share() const {
   const auto now = read();
   if (!before_ || !now || now->all <= before_->all) return std::nullopt;
   const double others = (now->busy - before_->busy) - (now->own - before_->own);
   return std::clamp(others / (now->all - before_->all), 0.0, 1.0);
 }
 
-std::optional<OthersLoad::Seconds> OthersLoad::read() {
+std::optional<BackgroundLoad::Seconds> BackgroundLoad::read() {
   const auto ticks_per_s = double(sysconf(_SC_CLK_TCK));
   Seconds totals;
   for (const int core : allowed_cores()) {
@@ -43,9 +43,9 @@ std::optional<OthersLoad::Seconds> OthersLoad::read() {
   return totals.all > 0 ? std::optional(totals) : std::nullopt;
 }
 
-CoresTaken::CoresTaken(std::vector<int> cores) : cores_(std::move(cores)), before_(read()) {}
+CoreContention::CoreContention(std::vector<int> cores) : cores_(std::move(cores)), before_(read()) {}
 
-std::optional<double> CoresTaken::share(double own_s) const {
+std::optional<double> CoreContention::share(double own_s) const {
   constexpr double fewest_ticks = 3;
   const Seconds now = read();
   const double all_s = now.all - before_.all, others_s = now.taken - before_.taken - own_s;
@@ -53,7 +53,7 @@ std::optional<double> CoresTaken::share(double own_s) const {
   return others_s * double(sysconf(_SC_CLK_TCK)) < fewest_ticks ? 0 : std::min(1.0, others_s / all_s);
 }
 
-CoresTaken::Seconds CoresTaken::read() const {
+CoreContention::Seconds CoreContention::read() const {
   constexpr std::size_t idle = 3, waiting = 4;
   const auto ticks_per_s = double(sysconf(_SC_CLK_TCK));
   Seconds totals;

@@ -7,9 +7,9 @@
 
 namespace harness {
 
-class OthersLoad {
+class BackgroundLoad {
  public:
-  OthersLoad();  // starts measuring
+  BackgroundLoad();  // starts measuring
   // Returns the fraction of the allowed cores' time since construction that was used by neither this program nor its
   // reaped children. Returns nothing if the kernel has no counters.
   std::optional<double> share() const;
@@ -23,9 +23,9 @@ class OthersLoad {
 };
 
 // The same for the cores of a single process, while other processes of this program may run on other cores.
-class CoresTaken {
+class CoreContention {
  public:
-  explicit CoresTaken(std::vector<int> cores);  // starts measuring the cores that the process may use
+  explicit CoreContention(std::vector<int> cores);  // starts measuring the cores that the process may use
   // Returns the fraction of these cores' time that other programs and the host took from a process that used `own_s`
   // itself. The kernel counts in ticks, so fewer than three count as 0.
   std::optional<double> share(double own_s) const;
@@ -40,3 +40,5 @@ class CoresTaken {
 };
 
 }  // namespace harness
+
+#include "compat/names/background_load.h"

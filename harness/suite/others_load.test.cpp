@@ -14,7 +14,7 @@ namespace harness {
 namespace {
 
 // Other programs may use this core, too, but the busy loop ensures that it's never idle.
-TEST(OthersLoad, MeasuresAnotherProcess) {
+TEST(BackgroundLoad, MeasuresAnotherProcess) {
   cpu_set_t before, only;
   ASSERT_EQ(sched_getaffinity(0, sizeof before, &before), 0);
   CPU_ZERO(&only);
@@ -24,8 +24,8 @@ TEST(OthersLoad, MeasuresAnotherProcess) {
   if (cpu_hog == 0) {
     for (volatile bool goes_on = true; goes_on;) continue;
   }
-  const OthersLoad load;
-  const CoresTaken taken({measuring_core()});
+  const BackgroundLoad load;
+  const CoreContention taken({measuring_core()});
   std::this_thread::sleep_for(std::chrono::milliseconds(300));
   const auto share = load.share(), by_others = taken.share(0);
   kill(cpu_hog, SIGKILL);

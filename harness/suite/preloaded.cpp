@@ -31,7 +31,7 @@ void preload_installed(Command& command, const std::string& library) {
   all += (all.empty() ? "" : ":") + library;
 }
 
-void preload_no_more(Command& command, const std::string& library) {
+void remove_preload(Command& command, const std::string& library) {
   const auto before = command.added.extract(preload_variable);
   std::istringstream paths(before ? before.mapped() : "");
   for (std::string path; std::getline(paths, path, ':');) {

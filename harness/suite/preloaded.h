@@ -16,6 +16,6 @@ void preload(Command& command, const std::string& library, const std::string& fo
 // Adds a library that the dynamic linker finds by its name.
 void preload_installed(Command& command, const std::string& library);
 // Removes a library that one of these functions added.
-void preload_no_more(Command& command, const std::string& library);
+void remove_preload(Command& command, const std::string& library);
 
 }  // namespace harness

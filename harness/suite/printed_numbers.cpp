@@ -174,7 +174,7 @@ std::string printed_name(const SuiteSpec& suite, const Benchmark& benchmark, con
   return names.empty() ? "" : names[0];
 }
 
-std::vector<PrintedNumbers::Number> numbers_of(const std::vector<std::string>& words) {
+std::vector<PrintedNumbers::Number> parse_number_directions(const std::vector<std::string>& words) {
   std::vector<PrintedNumbers::Number> numbers;
   for (const std::string& word : words) {
     const std::size_t equals = word.rfind('=');

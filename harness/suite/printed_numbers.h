@@ -21,7 +21,7 @@ double printed_number(const SuiteSpec& suite, const Benchmark& benchmark, const 
 std::string printed_name(const SuiteSpec& suite, const Benchmark& benchmark, const Outcome& outcome);
 
 // Parses "less" or "more", or one of them for each number, as in "loss=less". Throws Error(usage).
-std::vector<PrintedNumbers::Number> numbers_of(const std::vector<std::string>& words);
+std::vector<PrintedNumbers::Number> parse_number_directions(const std::vector<std::string>& words);
 
 // Returns the names in METRIC lines, in order.
 std::vector<std::string> metric_names(const Outcome& outcome);

@@ -112,11 +112,11 @@ TEST(PrintedNumbers, AreRejectedWithAReasonIfInvalid) {
 }
 
 TEST(PrintedNumbers, ParseDirectionsFromArguments) {
-  EXPECT_EQ(numbers_of({"more"}).at(0).better, Better::more);
-  EXPECT_EQ(numbers_of({"loss=less", "speed=more"}).at(1).name, "speed");
-  EXPECT_FALSE(numbers_of({}).at(0).better);
-  EXPECT_THROW(numbers_of({"fewer"}), Error);
-  EXPECT_THROW(numbers_of({"less", "more"}), Error);
+  EXPECT_EQ(parse_number_directions({"more"}).at(0).better, Better::more);
+  EXPECT_EQ(parse_number_directions({"loss=less", "speed=more"}).at(1).name, "speed");
+  EXPECT_FALSE(parse_number_directions({}).at(0).better);
+  EXPECT_THROW(parse_number_directions({"fewer"}), Error);
+  EXPECT_THROW(parse_number_directions({"less", "more"}), Error);
 }
 
 // Launches a real program, and follows it from its command to its samples.

@@ -7,37 +7,40 @@
 namespace harness {
 namespace {
 
-std::vector<RuntimeHabits>& registered_runtime_traits() {
-  static std::vector<RuntimeHabits> traits;
+std::vector<RuntimeTraits>& registered_runtime_traits() {
+  static std::vector<RuntimeTraits> traits;
   return traits;
 }
 
-const RuntimeHabits* runtime_traits_of(SuiteKind kind) {
-  const auto found = std::find_if(registered_runtime_traits().begin(), registered_runtime_traits().end(), [&](const auto& each) { return each.kind == kind; });
+const RuntimeTraits* runtime_traits_of(SuiteKind kind) {
+  const auto found = std::find_if(registered_runtime_traits().begin(), registered_runtime_traits().end(),
+                                  [&](const auto& each) { return each.kind == kind; });
   return found == registered_runtime_traits().end() ? nullptr : &*found;
 }
 
 }  // namespace
 
-RuntimeHabitsRegistration::RuntimeHabitsRegistration(RuntimeHabits traits) { registered_runtime_traits().push_back(std::move(traits)); }
+RuntimeTraitsRegistration::RuntimeTraitsRegistration(RuntimeTraits traits) {
+  registered_runtime_traits().push_back(std::move(traits));
+}
 
 double least_repetition_s(SuiteKind kind) {
-  const RuntimeHabits* traits = runtime_traits_of(kind);
+  const RuntimeTraits* traits = runtime_traits_of(kind);
   return traits == nullptr ? 0 : traits->least_repetition_s;
 }
 
 double first_share(SuiteKind kind) {
-  const RuntimeHabits* traits = runtime_traits_of(kind);
+  const RuntimeTraits* traits = runtime_traits_of(kind);
   return traits == nullptr ? default_first_share : traits->first_share;
 }
 
 bool has_random_alignment(SuiteKind kind) {
-  const RuntimeHabits* habits = habits_of(kind);
+  const RuntimeTraits* habits = habits_of(kind);
   return habits != nullptr && habits->has_random_alignment;
 }
 
 void let_spread(SuiteKind kind, Command& command) {
-  const RuntimeHabits* traits = runtime_traits_of(kind);
+  const RuntimeTraits* traits = runtime_traits_of(kind);
   if (traits != nullptr && traits->let_spread) traits->let_spread(command);
 }
 

@@ -11,7 +11,7 @@ namespace harness {
 
 inline constexpr double default_first_share = 0.125;
 
-struct RuntimeHabits {
+struct RuntimeTraits {
   SuiteKind kind;
   // The shortest repetition that gives steady times within a process.
   double least_repetition_s = 0;
@@ -30,10 +30,12 @@ double first_share(SuiteKind kind);
 bool has_random_alignment(SuiteKind kind);
 void let_spread(SuiteKind kind, Command& command);
 
-struct RuntimeHabitsRegistration {
-  explicit RuntimeHabitsRegistration(RuntimeHabits traits);
+struct RuntimeTraitsRegistration {
+  explicit RuntimeTraitsRegistration(RuntimeTraits traits);
 };
 
 }  // namespace harness
 
-#define RUNTIME_HABITS static const ::harness::RuntimeHabitsRegistration runtime_habits_registration
+#define RUNTIME_HABITS static const ::harness::RuntimeTraitsRegistration runtime_habits_registration
+
+#include "compat/names/runtime_traits.h"

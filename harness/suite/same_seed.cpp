@@ -4,7 +4,7 @@
 
 namespace harness {
 
-void seed_tables(Command& command, std::uint32_t seed) {
+void set_hash_seeds(Command& command, std::uint32_t seed) {
   for (const char* name : {"PYTHONHASHSEED", "PERL_HASH_SEED"}) {
     if (std::getenv(name) == nullptr) command.added[name] = std::to_string(seed);
   }

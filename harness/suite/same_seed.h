@@ -13,6 +13,8 @@ namespace harness {
 
 // Sets the hash seed variables of Python and Perl, unless they're set in the harness's environment. V8 has no such
 // variable; see node_options.h.
-void seed_tables(Command& command, std::uint32_t seed);
+void set_hash_seeds(Command& command, std::uint32_t seed);
 
 }  // namespace harness
+
+#include "compat/names/same_seed.h"

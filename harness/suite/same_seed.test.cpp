@@ -75,7 +75,7 @@ TEST(SameSeedOfNode, WorksThroughAVersionManager) {
 TEST(HashSeeds, RespectTheUsersOwnSeed) {
   setenv("PYTHONHASHSEED", "3", 1);
   Command command;
-  seed_tables(command, 7);
+  set_hash_seeds(command, 7);
   unsetenv("PYTHONHASHSEED");
   EXPECT_FALSE(command.added.contains("PYTHONHASHSEED"));
   EXPECT_EQ(command.added.at("PERL_HASH_SEED"), "7");

@@ -34,7 +34,7 @@ void create_report_file(Command& command, const char* variable, const std::strin
 }
 
 std::vector<std::vector<double>> read_report_lines(const Command& command, const char* variable, std::size_t numbers,
-                                          const char* ending = "") {
+                                                   const char* ending = "") {
   std::vector<std::vector<double>> lines;
   const auto file = command.added.find(variable);
   if (file == command.added.end()) return lines;
@@ -65,7 +65,7 @@ void load_shared_core_clock(Command& command, const std::string& folder) {
 
 void unload_shared_core_clock(Command& command) {
   if (!loads_shared_core_clock(command)) return;
-  for (const char* library : {clock_library, dlsym_library}) preload_no_more(command, library);
+  for (const char* library : {clock_library, dlsym_library}) remove_preload(command, library);
   command.added.erase(fair_clock::summary_variable);
 }
 
@@ -82,24 +82,30 @@ std::int64_t elapsed_without_waiting_ns(const Command& command, const Outcome& o
   return std::int64_t(std::max(double(outcome.elapsed_ns) - waited_ns, ran_ns));
 }
 
-TurnsFor turns_for(const Command& command) {
+NoSharingReason turns_for(const Command& command) {
   const auto program_report = read_report_lines(command, fair_clock::waiting_variable, 3);
   if (!program_report.empty()) {
     // The waits of its other threads and child processes wouldn't be counted.
-    return program_report[0][1] <= max_blocked_fraction * program_report[0][0] ? TurnsFor::nothing : TurnsFor::several_threads;
+    return program_report[0][1] <= max_blocked_fraction * program_report[0][0] ? NoSharingReason::nothing
+                                                                               : NoSharingReason::several_threads;
   }
   const auto process_reports = read_report_lines(command, fair_clock::summary_variable, 3);
-  if (process_reports.empty()) return TurnsFor::not_loaded;
+  if (process_reports.empty()) return NoSharingReason::not_loaded;
   // A suite may also write a line for each benchmark, which excludes its startup. A benchmark that only waits for other
   // threads uses the least CPU time, so every line counts.
-  if (const auto measured = read_report_lines(command, fair_clock::summary_variable, 3, ".measured"); !measured.empty()) {
-    const auto uses_one_thread = [](const std::vector<double>& line) { return is_single_threaded(line[0], line[1], line[2]); };
-    return std::all_of(measured.begin(), measured.end(), uses_one_thread) ? TurnsFor::nothing : TurnsFor::several_threads;
+  if (const auto measured = read_report_lines(command, fair_clock::summary_variable, 3, ".measured");
+      !measured.empty()) {
+    const auto uses_one_thread = [](const std::vector<double>& line) {
+      return is_single_threaded(line[0], line[1], line[2]);
+    };
+    return std::all_of(measured.begin(), measured.end(), uses_one_thread) ? NoSharingReason::nothing
+                                                                          : NoSharingReason::several_threads;
   }
   // The process whose clock-reading thread computed most is the one that measured.
   const auto& busiest = *std::max_element(process_reports.begin(), process_reports.end());
-  if (busiest[0] == 0) return TurnsFor::other_clock;
-  return is_single_threaded(busiest[0], busiest[1], busiest[2]) ? TurnsFor::nothing : TurnsFor::several_threads;
+  if (busiest[0] == 0) return NoSharingReason::other_clock;
+  return is_single_threaded(busiest[0], busiest[1], busiest[2]) ? NoSharingReason::nothing
+                                                                : NoSharingReason::several_threads;
 }
 
 namespace {
@@ -118,7 +124,8 @@ std::optional<double> clock_to_cpu_time_ratio(int core) {
   create_report_file(command, fair_clock::check_variable, folder.path + "/check");
   run_all(std::vector(processes, command), std::vector(processes, limits));
   std::vector<double> ratios;
-  for (const auto& times : read_report_lines(command, fair_clock::check_variable, 2)) ratios.push_back(times[0] / times[1]);
+  for (const auto& times : read_report_lines(command, fair_clock::check_variable, 2))
+    ratios.push_back(times[0] / times[1]);
   if (ratios.size() != processes) return std::nullopt;
   std::sort(ratios.begin(), ratios.end());
   return ratios[processes / 2];
@@ -144,7 +151,7 @@ RunWithClock run_with_clock(const Command& command, const Limits& limits) {
     const TemporaryFolder folder;
     Command with_clock = command;
     load_shared_core_clock(with_clock, folder.path);
-    RunWithClock listed = {run(with_clock, limits), turns_for(with_clock) != TurnsFor::not_loaded};
+    RunWithClock listed = {run(with_clock, limits), turns_for(with_clock) != NoSharingReason::not_loaded};
     const bool has_succeeded = listed.outcome.failure.empty() && listed.outcome.exit == 0;
     if (has_succeeded || listed.outcome.took_too_long) return listed;
   }

@@ -22,7 +22,7 @@ void ask_for_waiting(Command& command, const std::string& folder);
 std::int64_t elapsed_without_waiting_ns(const Command& command, const Outcome& outcome);
 
 // Returns why a finished command's times would be wrong on a shared core. It needs one of the two reports above.
-TurnsFor turns_for(const Command& command);
+NoSharingReason turns_for(const Command& command);
 
 // Checks the clock on this machine: several processes on this core test timed waits, then compute, and compare the
 // clock with their CPU time. It takes a tenth of a second, or ten seconds if a wait hangs.

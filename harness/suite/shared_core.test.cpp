@@ -21,15 +21,16 @@ TEST(SharedCore, RequiresASingleThreadThatReadsTheFairClock) {
   harness::mark_as_measuring();
   struct Case {
     std::vector<std::string> command;
-    TurnsFor why;
+    NoSharingReason why;
   };
-  const Case cases[] = {{{binaries + "/clock_probe", "compute"}, TurnsFor::nothing},
-                        {{binaries + "/clock_probe", "silent"}, TurnsFor::other_clock},
-                        {{binaries + "/clock_probe", "thread"}, TurnsFor::several_threads},
-                        {{binaries + "/clock_probe", "thread", "reads the clock"}, TurnsFor::several_threads},
-                        {{"/bin/sh", "-c", binaries + "/clock_probe compute; exit 0"}, TurnsFor::nothing},
-                        {{"/usr/bin/env", "LD_PRELOAD=", binaries + "/clock_probe", "compute"}, TurnsFor::not_loaded},
-                        {{binaries + "/scripted_times"}, TurnsFor::not_loaded}};  // it is static
+  const Case cases[] = {
+      {{binaries + "/clock_probe", "compute"}, NoSharingReason::nothing},
+      {{binaries + "/clock_probe", "silent"}, NoSharingReason::other_clock},
+      {{binaries + "/clock_probe", "thread"}, NoSharingReason::several_threads},
+      {{binaries + "/clock_probe", "thread", "reads the clock"}, NoSharingReason::several_threads},
+      {{"/bin/sh", "-c", binaries + "/clock_probe compute; exit 0"}, NoSharingReason::nothing},
+      {{"/usr/bin/env", "LD_PRELOAD=", binaries + "/clock_probe", "compute"}, NoSharingReason::not_loaded},
+      {{binaries + "/scripted_times"}, NoSharingReason::not_loaded}};  // it is static
   for (const Case& c : cases) {
     Command command;
     command.arguments = c.command;
@@ -53,9 +54,9 @@ TEST(SharedCore, UsesTheThreadThatTheToolNames) {
     run(command, {});
     return turns_for(command);
   };
-  EXPECT_EQ(why({"org.x.Sort.run-"}), TurnsFor::nothing);
-  EXPECT_EQ(why({"org.x.S..rker-1"}), TurnsFor::nothing);
-  EXPECT_EQ(why({"org.x.Sort.run-", "pool-1-thread-1"}), TurnsFor::several_threads);
+  EXPECT_EQ(why({"org.x.Sort.run-"}), NoSharingReason::nothing);
+  EXPECT_EQ(why({"org.x.S..rker-1"}), NoSharingReason::nothing);
+  EXPECT_EQ(why({"org.x.Sort.run-", "pool-1-thread-1"}), NoSharingReason::several_threads);
 }
 
 TEST(SharedCore, IsNotForAProcessInWhichAnyBenchmarkWaitsForOtherThreads) {
@@ -65,7 +66,7 @@ TEST(SharedCore, IsNotForAProcessInWhichAnyBenchmarkWaitsForOtherThreads) {
   const std::string summary = command.added.at(fair_clock::summary_variable);
   std::ofstream(summary) << "2000 0 0\n";
   std::ofstream(summary + ".measured") << "1000 0 0\n10 990 990\n";
-  EXPECT_EQ(turns_for(command), TurnsFor::several_threads);
+  EXPECT_EQ(turns_for(command), NoSharingReason::several_threads);
 }
 
 TEST(SharedCore, IsDisabledIfTheUserPreloadsALibrary) {
@@ -82,7 +83,7 @@ TEST(SharedCore, IsNotForJavaBefore17) {
   load_shared_core_clock(command, folder.path);
   command.added["LD_PRELOAD"] += ":" + binaries + "/libjvm.so";
   run(command, {});
-  EXPECT_EQ(int(turns_for(command)), int(TurnsFor::other_clock));
+  EXPECT_EQ(int(turns_for(command)), int(NoSharingReason::other_clock));
 }
 
 TEST(SharedCore, SubtractsTheWaitingOfASingleThreadedProgram) {
@@ -103,19 +104,19 @@ TEST(SharedCore, SubtractsTheWaitingOfASingleThreadedProgram) {
       elapsed_ns += double(outcomes[i].elapsed_ns);
       own_ns += double(elapsed_without_waiting_ns(commands[i], outcomes[i]));
     }
-    const TurnsFor why = turns_for(commands[0]);
+    const NoSharingReason why = turns_for(commands[0]);
     for (std::size_t i = 0; i < at_once; ++i) std::filesystem::remove_all(folder.path + std::to_string(i));
     return std::tuple(elapsed_ns, own_ns, why);
   };
   // Each of them computes for a tenth of a second.
   const auto [elapsed_ns, own_ns, why] = run_and_report({binaries + "/clock_probe", "compute"}, 3);
-  EXPECT_EQ(why, TurnsFor::nothing);
+  EXPECT_EQ(why, NoSharingReason::nothing);
   EXPECT_GT(elapsed_ns, 0.45e9) << "they did not share a core, so this test has seen nothing";
   EXPECT_GE(own_ns, 0.3e9);
   EXPECT_LT(own_ns, 0.67 * elapsed_ns);
-  EXPECT_EQ(std::get<2>(run_and_report({binaries + "/clock_probe", "thread"}, 1)), TurnsFor::several_threads);
+  EXPECT_EQ(std::get<2>(run_and_report({binaries + "/clock_probe", "thread"}, 1)), NoSharingReason::several_threads);
   EXPECT_EQ(std::get<2>(run_and_report({"/bin/sh", "-c", binaries + "/clock_probe compute; exit 0"}, 1)),
-            TurnsFor::several_threads);
+            NoSharingReason::several_threads);
 }
 
 }  // namespace

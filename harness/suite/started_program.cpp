@@ -49,26 +49,26 @@ void leave_out_env(StartedCommand& started) {
 
 }  // namespace
 
-StartedCommand behind_env(std::vector<std::string> command) {
+StartedCommand without_env_prefix(std::vector<std::string> command) {
   StartedCommand started = {.arguments = std::move(command)};
   while (!started.arguments.empty() && is_env(started.arguments[0])) leave_out_env(started);
   return started;
 }
 
-std::size_t program_word(const std::vector<std::string>& command) {
-  const StartedCommand started = behind_env(command);
+std::size_t program_index(const std::vector<std::string>& command) {
+  const StartedCommand started = without_env_prefix(command);
   return started.arguments.empty() || started.is_split ? 0 : command.size() - started.arguments.size();
 }
 
 std::string program_path(const std::vector<std::string>& command) {
-  const std::string& program = command[program_word(command)];
-  const fs::path entered = behind_env(command).entered;
+  const std::string& program = command[program_index(command)];
+  const fs::path entered = without_env_prefix(command).entered;
   if (entered.empty() || program.find('/') == std::string::npos) return program;
   return (entered / program).lexically_normal();
 }
 
 StartedProgram started_program(const Command& command) {
-  const StartedCommand started = behind_env(command.arguments);
+  const StartedCommand started = without_env_prefix(command.arguments);
   return {started.arguments.empty() ? "" : started.arguments[0],
           fs::absolute(command.folder.empty() ? "." : command.folder) / started.entered};
 }

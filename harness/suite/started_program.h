@@ -14,16 +14,16 @@ namespace harness {
 struct StartedCommand {
   std::vector<std::string> arguments;  // the program and its own arguments
   std::filesystem::path entered = {};  // its working folder, relative to that of the whole command
-  bool is_split = false;  // whether some arguments come from the text of `env -S`
+  bool is_split = false;               // whether some arguments come from the text of `env -S`
 };
 
 // Returns the program that a command starts, without env, its options and its variables. `arguments` is empty if env
 // starts nothing.
-StartedCommand behind_env(std::vector<std::string> command);
+StartedCommand without_env_prefix(std::vector<std::string> command);
 
 // Returns the index of the program's word in a command: 0, unless env starts another program. It's also 0 for `env -S`,
 // where the program isn't a separate word.
-std::size_t program_word(const std::vector<std::string>& command);
+std::size_t program_index(const std::vector<std::string>& command);
 
 // Returns its path relative to the command's working folder, or only its name if it's found through PATH.
 std::string program_path(const std::vector<std::string>& command);

@@ -27,13 +27,13 @@ TEST(StartedPrograms, AreFoundBehindEnv) {
       {{"env", "-C", "part"}, 0, "env"},
   };
   for (const auto& c : cases) {
-    EXPECT_EQ(program_word(c.command), c.word) << c.path;
+    EXPECT_EQ(program_index(c.command), c.word) << c.path;
     EXPECT_EQ(program_path(c.command), c.path);
   }
 }
 
 TEST(StartedPrograms, AreFoundInTextsThatEnvSplits) {
-  const StartedCommand started = behind_env({"env", "-S", "-C part A=1 ./bench 'a b'", "3"});
+  const StartedCommand started = without_env_prefix({"env", "-S", "-C part A=1 ./bench 'a b'", "3"});
   EXPECT_EQ(started.arguments, (std::vector<std::string>{"./bench", "a b", "3"}));
   EXPECT_EQ(started.entered.string(), "part");
 }

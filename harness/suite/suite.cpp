@@ -118,8 +118,8 @@ bool shares_core_by_clock(const LaunchRequest& request) {
 
 // A tool's last words are often a summary. If the process collided with another, the failure has to say so.
 void add_collision(const Outcome& outcome, Launch& launch) {
-  if (launch.failure.empty() || launch.skipped || !collision_in(launch.failure).empty()) return;
-  const std::string line = collision_in(outcome.errors + "\n" + outcome.output);
+  if (launch.failure.empty() || launch.skipped || !find_collision_error(launch.failure).empty()) return;
+  const std::string line = find_collision_error(outcome.errors + "\n" + outcome.output);
   if (!line.empty()) launch.failure += "; it also printed: " + line;
 }
 
@@ -275,11 +275,11 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
     command_.arguments = {"false"};  // the program isn't started in a state that it doesn't expect
     return;
   }
-  if (request_.layout) command_.arguments[program_word(suite.command)] = suite.layouts.at(*request_.layout);
+  if (request_.layout) command_.arguments[program_index(suite.command)] = suite.layouts.at(*request_.layout);
   if (request_.core) command_.cores = {*request_.core};
   command_.measured = true;
   command_.added["SWARMPERF_PADDING"] = std::string(request_.seed % max_padding_bytes, 'x');
-  if (request_.same_seed) seed_tables(command_, *request_.same_seed);
+  if (request_.same_seed) set_hash_seeds(command_, *request_.same_seed);
   const bool shares_by_clock = shares_core_by_clock(request_) || (request_.compares_clocks && listing.loads_libraries);
   const bool moves_heap = request_.same_seed && listing.loads_libraries;
   if (shares_by_clock || request_.compares_clocks || moves_heap || suite.kind != SuiteKind::benchmark)
@@ -298,15 +298,16 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
   // A suite that declares itself may compare allocators.
   if (!listing.declared && !request_.is_plain) keep_freed_memory(command_);
   if (suite.kind != SuiteKind::benchmark) {
-    question_ = std::make_unique<const Question>(Question{.benchmarks = request_.benchmarks,
-                                                          .seconds = request_.min_time_s * double(request_.batches),
-                                                          .repetitions = request_.batches,
-                                                          .shares_core = shares_by_clock,
-                                                          .seed = request_.same_seed,
-                                                          .is_head = request_.is_head,
-                                                          .answer = folder_->path + "/answer",
-                                                          .all = listing.benchmarks,
-                                                          .is_plain = request_.is_plain});
+    question_ =
+        std::make_unique<const AdapterRequest>(AdapterRequest{.benchmarks = request_.benchmarks,
+                                                              .seconds = request_.min_time_s * double(request_.batches),
+                                                              .repetitions = request_.batches,
+                                                              .shares_core = shares_by_clock,
+                                                              .seed = request_.same_seed,
+                                                              .is_head = request_.is_head,
+                                                              .answer = folder_->path + "/answer",
+                                                              .all = listing.benchmarks,
+                                                              .is_plain = request_.is_plain});
     command_.output = Command::Keep::whole;
     adapter_of(suite.kind).ask(*question_, command_);
     return;
@@ -390,7 +391,7 @@ std::vector<Launch> PreparedLaunch::finish_each(const Outcome& outcome) const {
     if (request_.is_plain) {
       keep_means(launch);
       launch.used_several_threads =
-          loads_shared_core_clock(command_) && turns_for(command_) == TurnsFor::several_threads;
+          loads_shared_core_clock(command_) && turns_for(command_) == NoSharingReason::several_threads;
     }
     add_collision(outcome, launch);
     if (!launch.failure.empty()) refuse_full_disk(b.name + ": " + launch.failure);
@@ -476,7 +477,7 @@ void PreparedLaunch::read_results(std::span<const Benchmark> benchmarks, Launch&
     // Clocks that stand still do not show the same in both versions.
     if (request_.benchmarks.size() == 1 && !loads_shared_core_clock(command_)) launch.batches = batches;
     for (const Entry& entry : entries) launch.has_medians = launch.has_medians || entry.is_median;
-    auto samples = samples_of(b, listing_.lane, joined(entries, b.times));
+    auto samples = samples_of(b, listing_.lane, merge_duplicates(entries, b.times));
     launch.samples.insert(launch.samples.end(), std::make_move_iterator(samples.begin()),
                           std::make_move_iterator(samples.end()));
   }

@@ -136,7 +136,7 @@ struct LaunchRequest {
   bool compares_clocks = false;  // loads the clock for a shared core even if the benchmark is judged by CPU time
 };
 
-struct Question;
+struct AdapterRequest;
 
 // Prepares the command of one launch, and reads its results. The constructor runs the suite's `prepare` command, so
 // make one right before the launch. The destructor removes the result file.
@@ -172,7 +172,7 @@ class PreparedLaunch {
   std::string out_file_;
   std::string prepare_failure_;                    // why the suite's `prepare` command failed, or ""
   std::unique_ptr<const TemporaryFolder> folder_;  // for an adapter's files
-  std::unique_ptr<const Question> question_;
+  std::unique_ptr<const AdapterRequest> question_;
 };
 
 // Returns a regular expression for exactly this text. The caller anchors it.

@@ -26,7 +26,9 @@ TEST(TerminalText, HasEveryStateOfALineWithoutEscapes) {
 
 TEST(TerminalText, KeepsItsLineNumbers) { EXPECT_EQ(final_text("1%\r2%\rdone\r\n\n\x1b[1mlast"), "done\n\nlast\n"); }
 
-TEST(TerminalText, DropsProgressBarsFromAFailureMessage) { EXPECT_EQ(last_words("10%\r50%\rno space left\n"), "no space left"); }
+TEST(TerminalText, DropsProgressBarsFromAFailureMessage) {
+  EXPECT_EQ(last_words("10%\r50%\rno space left\n"), "no space left");
+}
 
 }  // namespace
 }  // namespace harness

@@ -5,6 +5,8 @@
 
 namespace harness {
 
-enum class TurnsFor { nothing, not_loaded, other_clock, several_threads, wrong_clock, collision };
+enum class NoSharingReason { nothing, not_loaded, other_clock, several_threads, wrong_clock, collision };
 
 }  // namespace harness
+
+#include "compat/names/no_sharing_reason.h"

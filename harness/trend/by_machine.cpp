@@ -26,7 +26,7 @@ struct ChangeTimeRange {
 
 class ChangeMatcher {
  public:
-  explicit ChangeMatcher(const Looked& scan) : scan_(scan) {
+  explicit ChangeMatcher(const ScanResult& scan) : scan_(scan) {
     for (const SeriesHistory& h : scan.histories) {
       for (const Point& p : h.points) {
         if (!p.commit.empty()) commits_[p.commit] = when_ns(p);
@@ -43,7 +43,7 @@ class ChangeMatcher {
   }
 
   // Returns the change point of an entry, or null if only a gate saw the change.
-  const ChangePoint* change_of(const Standing& entry) const {
+  const ChangePoint* change_of(const CurrentChange& entry) const {
     return find(*entry.history, entry.was > 0, [&](const ChangePoint& c) { return c.session == entry.session; });
   }
   // Returns a change in another machine's history that may be the same change.
@@ -70,13 +70,13 @@ class ChangeMatcher {
     return found == times.end() ? unknown : found->second;
   }
 
-  const Looked& scan_;
+  const ScanResult& scan_;
   std::map<std::string, std::int64_t> commits_;
   std::map<std::int64_t, std::int64_t> sessions_;
 };
 
 // Compares the levels before and after the range. Returns nothing if either side has too few points.
-std::optional<OnMachine> level_change(const SeriesHistory& h, const ChangeTimeRange& range, double tolerance) {
+std::optional<MachineResult> level_change(const SeriesHistory& h, const ChangeTimeRange& range, double tolerance) {
   std::vector<double> before, after;
   for (std::size_t i = 0; i < h.points.size(); ++i) {
     if (!std::isfinite(h.values[i])) continue;
@@ -89,27 +89,28 @@ std::optional<OnMachine> level_change(const SeriesHistory& h, const ChangeTimeRa
   const Series& s = h.stored.series;
   const double change = stats::difference(base, now, stats::scale_of(s.kind), s.better == Better::more);
   const bool is_same = std::abs(change) <= stats::tolerance_on_scale(tolerance, s.kind, base);
-  return OnMachine{s.machine_class, is_same ? Shown::same : Shown::unsure, change, base};
+  return MachineResult{s.machine_class, is_same ? Shown::same : Shown::unsure, change, base};
 }
 
 }  // namespace
 
-std::vector<OnMachines> by_machine(const Looked& scan, double tolerance) {
+std::vector<ResultsByMachine> by_machine(const ScanResult& scan, double tolerance) {
   std::map<std::string, std::vector<const SeriesHistory*>> histories_by_key;
-  for (const SeriesHistory& h : scan.histories) histories_by_key[name_everywhere(h.stored.series)].push_back(&h);
+  for (const SeriesHistory& h : scan.histories)
+    histories_by_key[machine_independent_key(h.stored.series)].push_back(&h);
   const ChangeMatcher matcher(scan);
   std::vector<Block> blocks = slower(scan);
   for (Block& block : faster(scan)) blocks.push_back(std::move(block));
-  std::vector<OnMachines> rows;
+  std::vector<ResultsByMachine> rows;
   std::set<const ChangePoint*> reported;  // changes that already appear in a row
   for (const Block& block : blocks) {
-    for (const Standing& entry : block.entries) {
-      const auto& same = histories_by_key[name_everywhere(entry.history->stored.series)];
+    for (const CurrentChange& entry : block.entries) {
+      const auto& same = histories_by_key[machine_independent_key(entry.history->stored.series)];
       const ChangePoint* const change = same.size() < 2 ? nullptr : matcher.change_of(entry);
       if (change == nullptr || !reported.insert(change).second) continue;
       const ChangeTimeRange range = matcher.range_of(*change);
       const Shown word = change->change > 0 ? Shown::slower : Shown::faster;
-      OnMachines row{entry.history->stored.series, {}};
+      ResultsByMachine row{entry.history->stored.series, {}};
       for (const SeriesHistory* h : same) {
         const ChangePoint* const found = h == entry.history ? change : matcher.matching_change(*change, *h);
         if (found != nullptr) {

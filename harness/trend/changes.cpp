@@ -125,7 +125,7 @@ void place_exactly(std::span<const double> y, std::vector<Step>& steps) {
 // The density sees small steps of many points, the rule for few points the large ones that are new.
 Told told(const std::vector<double>& y, double noise) {
   Told t{{}, {}, y, 0};
-  if (y.size() <= few_points) t.steps = few_steps(y, noise);
+  if (y.size() <= few_points) t.steps = find_steps_in_short_series(y, noise);
   const Range range = level_range(y);
   if (t.steps.empty() && y.size() >= 2 * shortest_segment && range.lo < range.hi) {
     t = told_by_density(y);

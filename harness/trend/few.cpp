@@ -77,10 +77,12 @@ Levels best_levels(const SquaredErrorTable& squares, std::size_t n, std::size_t 
 }
 
 // Returns the distance between two levels, relative to the threshold for a step. At 1 or more, it's a step.
-double step_significance(std::span<const double> before, std::span<const double> after, std::size_t points, double noise) {
+double step_significance(std::span<const double> before, std::span<const double> after, std::size_t points,
+                         double noise) {
   const double distance = std::abs(stats::mean(after) - stats::mean(before));
   if (distance == 0) return 0;
-  double needed = t_threshold_factor * std::log(double(points)) * std::sqrt(1 / double(before.size()) + 1 / double(after.size()));
+  double needed =
+      t_threshold_factor * std::log(double(points)) * std::sqrt(1 / double(before.size()) + 1 / double(after.size()));
   if (std::min(before.size(), after.size()) < shortest_segment) needed = std::max(needed, spike_noise_ratio);
   return distance / (needed * noise);
 }
@@ -96,10 +98,12 @@ bool are_levels_long_enough(std::span<const double> values, const Starts& starts
   bool are_long_enough = true;
   for_segments(starts, values.size(), [&](std::size_t begin, std::size_t end) {
     const auto belongs_to = [&](double value, std::size_t other) {
-      return other < levels.size() && std::abs(value - levels[other]) < neighbour_distance * std::abs(levels[at] - levels[other]);
+      return other < levels.size() &&
+             std::abs(value - levels[other]) < neighbour_distance * std::abs(levels[at] - levels[other]);
     };
-    const auto others = std::count_if(values.begin() + long(begin), values.begin() + long(end),
-                                      [&](double value) { return belongs_to(value, at - 1) || belongs_to(value, at + 1); });
+    const auto others = std::count_if(values.begin() + long(begin), values.begin() + long(end), [&](double value) {
+      return belongs_to(value, at - 1) || belongs_to(value, at + 1);
+    });
     are_long_enough = are_long_enough && end - begin - std::size_t(others) >= std::min(end - begin, shortest_segment);
     ++at;
   });
@@ -130,7 +134,7 @@ double scatter(std::span<const double> values, const std::vector<Step>& steps, s
 
 }  // namespace
 
-std::vector<Step> few_steps(std::span<const double> values, double noise) {
+std::vector<Step> find_steps_in_short_series(std::span<const double> values, double noise) {
   const std::size_t n = values.size();
   const SquaredErrorTable squares(values);
   std::vector<Step> steps;
@@ -142,11 +146,13 @@ std::vector<Step> few_steps(std::span<const double> values, double noise) {
     for (std::size_t k = 0; k < changes; ++k) {
       const std::size_t at = levels.starts[k], begin = k == 0 ? 0 : levels.starts[k - 1],
                         end = k + 1 < changes ? levels.starts[k + 1] : n;
-      Step step{at, at, at, step_significance(values.subspan(begin, at - begin), values.subspan(at, end - at), n, effective_noise)};
+      Step step{at, at, at,
+                step_significance(values.subspan(begin, at - begin), values.subspan(at, end - at), n, effective_noise)};
       find_interval(squares, begin, end, effective_noise, step);
       candidates.push_back(step);
     }
-    if (std::all_of(candidates.begin(), candidates.end(), [](const Step& s) { return s.gain >= 1; })) steps = std::move(candidates);
+    if (std::all_of(candidates.begin(), candidates.end(), [](const Step& s) { return s.gain >= 1; }))
+      steps = std::move(candidates);
   }
   return steps;
 }
@@ -162,7 +168,7 @@ void add_steps_at_ends(std::span<const double> values, double noise, std::vector
       const std::size_t begin = at_end ? n - count : 0, end = begin + count;
       // The window may be quiet by chance, so assume at least the noise of the rest of the history.
       const double elsewhere = at_end ? scatter(values, known, 0, begin) : scatter(values, known, end, n);
-      std::vector<Step> found = few_steps(values.subspan(begin, count), std::max(noise, elsewhere));
+      std::vector<Step> found = find_steps_in_short_series(values.subspan(begin, count), std::max(noise, elsewhere));
       const std::size_t inner = found.empty() ? count : at_end ? found.front().position : count - found.back().position;
       if (inner < 2 * shortest_segment && count < limit) continue;
       for (Step& step : found) {

@@ -13,17 +13,18 @@
 
 namespace trend {
 
-inline constexpr std::size_t few_points = 20;  // longer series use this rule only at their ends
+inline constexpr std::size_t few_points = 20;   // longer series use this rule only at their ends
 inline constexpr std::size_t shortest_end = 3;  // the minimum length of the first and the last level
-inline constexpr double usual_noise =
-    0.025;  // relative noise between runs; the median of 197 CI histories is 2.7 %
+inline constexpr double usual_noise = 0.025;    // relative noise between runs; the median of 197 CI histories is 2.7 %
 
 // Returns the steps in at most `few_points` values. Every step must be significant. As elsewhere, an inner level needs
 // at least `shortest_segment` points; anything shorter is a spike.
-std::vector<Step> few_steps(std::span<const double> values, double noise);
+std::vector<Step> find_steps_in_short_series(std::span<const double> values, double noise);
 
 // Adds the steps among the first and last `few_points` of a longer history whose other steps are known. The
 // density-based detector needs more points to see them. A step found with three points is still found with more.
 void add_steps_at_ends(std::span<const double> values, double noise, std::vector<Step>& steps);
 
 }  // namespace trend
+
+#include "compat/names/short_series.h"

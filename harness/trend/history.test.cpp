@@ -151,12 +151,14 @@ TEST(Life, WhatRoseFromNothingIsFixedWhenItIsBackThere) {
 
 TEST(Standing, ASlowdownHasTheSizeThatIsLeftOfIt) {
   Regression r = after_trend({}, std::vector{change(1, 4, 5, 0.14)}, order, 0.05, 77)[0].regression;
-  const auto left = [&](const std::vector<ChangePoint>& changes) { return today(r, changes).value().size; };
+  const auto left = [&](const std::vector<ChangePoint>& changes) {
+    return remaining_slowdown(r, changes).value().size;
+  };
   EXPECT_NEAR(left({change(1, 4, 5, 0.14)}), 0.14, 1e-12);
   EXPECT_NEAR(left({change(1, 4, 5, 0.14), change(1, 8, 8, -0.05)}), 0.09, 1e-12);
   EXPECT_NEAR(left({change(1, 4, 5, 0.14), change(1, 8, 8, 0.2)}), 0.14, 1e-12) << "the other one is its own";
   EXPECT_NEAR(left({change(1, 2, 2, 0.3), change(1, 4, 5, 0.14), change(1, 7, 7, 0.3, "spike")}), 0.14, 1e-12);
-  EXPECT_FALSE(today(r, std::vector{change(1, 8, 8, 0.14)})) << "another one";
+  EXPECT_FALSE(remaining_slowdown(r, std::vector{change(1, 8, 8, 0.14)})) << "another one";
 }
 
 TEST(Life, WhatLaterPointsOutvoteIsFixed) {

@@ -25,7 +25,7 @@ namespace {
 
 using namespace harness;
 
-bool is_requested(const LookRequest& request, const Series& s) {
+bool is_requested(const ScanRequest& request, const Series& s) {
   const auto& lanes = request.lanes;
   return (s.primary || request.secondary) && (s.mode == Mode::time || s.mode == Mode::insn) &&
          request.filter.matches(s.benchmark) &&
@@ -90,10 +90,10 @@ double newest_level(const SeriesHistory& h) {
 }
 
 // Returns the requested histories. A merged history takes the id of the series that already has regressions.
-std::vector<SeriesHistory> histories_of(const LookRequest& request, History& history,
+std::vector<SeriesHistory> histories_of(const ScanRequest& request, History& history,
                                         const std::map<std::int64_t, std::vector<Regression>>& known) {
   const std::vector<StoredSeries> all = history.series();
-  const Twins index(all);
+  const ImplementationIndex index(all);
   std::vector<SeriesHistory> found;
   for (const StoredSeries& s : all) {
     if (!is_requested(request, s.series)) continue;
@@ -104,7 +104,8 @@ std::vector<SeriesHistory> histories_of(const LookRequest& request, History& his
   }
   found = join_machines(std::move(found));
   for (SeriesHistory& h : found) {
-    const auto with_regressions = std::find_if(h.parts.begin(), h.parts.end(), [&](std::int64_t id) { return known.contains(id); });
+    const auto with_regressions =
+        std::find_if(h.parts.begin(), h.parts.end(), [&](std::int64_t id) { return known.contains(id); });
     if (with_regressions != h.parts.end()) h.stored.id = *with_regressions;
   }
   return found;
@@ -112,8 +113,8 @@ std::vector<SeriesHistory> histories_of(const LookRequest& request, History& his
 
 }  // namespace
 
-Looked look(const LookRequest& request, History& history) {
-  Looked out;
+ScanResult scan_histories(const ScanRequest& request, History& history) {
+  ScanResult out;
   std::map<std::int64_t, std::vector<Regression>> known;  // by series
   for (Regression& r : history.regressions()) known[r.series].push_back(std::move(r));
   const std::int64_t now = now_ns();
@@ -124,7 +125,7 @@ Looked look(const LookRequest& request, History& history) {
     out.short_ones += h.points.size() < fewest_points;
     const std::optional<double> noise = known_noise(h);
     const std::vector<Change> found = find_changes(h.values, noise);
-    if (has_direction && could_hide_a_third(h.values, noise, found)) out.noisy.insert(s.series.benchmark);
+    if (has_direction && could_miss_large_change(h.values, noise, found)) out.noisy.insert(s.series.benchmark);
     std::vector<ChangePoint> changes = located(found, s, h.points, codes_of(history, h));
     std::vector<std::int64_t> order;
     for (const Point& p : h.points) order.push_back(p.session);
@@ -165,7 +166,8 @@ Looked look(const LookRequest& request, History& history) {
   std::vector<std::pair<std::pair<std::int64_t, std::int64_t>, std::int64_t>> ordered_sessions;
   ordered_sessions.reserve(by_session.size());
   for (const auto& [id, p] : by_session)
-    ordered_sessions.push_back({{p->commit_time_s ? *p->commit_time_s * 1'000'000'000 : p->started_ns, p->started_ns}, id});
+    ordered_sessions.push_back(
+        {{p->commit_time_s ? *p->commit_time_s * 1'000'000'000 : p->started_ns, p->started_ns}, id});
   std::sort(ordered_sessions.begin(), ordered_sessions.end());
   std::map<std::int64_t, std::size_t> positions;
   std::map<std::string, std::size_t> commit_positions;
@@ -180,7 +182,7 @@ Looked look(const LookRequest& request, History& history) {
   return out;
 }
 
-void find_rewritten(Looked& scan, const std::string& project) {
+void find_rewritten(ScanResult& scan, const std::string& project) {
   std::set<std::string> named;
   for (const ChangePoint& c : scan.changes) {
     named.insert(c.commit_before);
@@ -192,7 +194,7 @@ void find_rewritten(Looked& scan, const std::string& project) {
     scan.findings.push_back(notices::unknown_commits(short_commit(*gone.begin()), gone.size(), named.size()));
 }
 
-void store(Looked& scan, History& history) {
+void store(ScanResult& scan, History& history) {
   std::vector<std::int64_t> ids;
   for (const SeriesHistory& h : scan.histories) ids.insert(ids.end(), h.parts.begin(), h.parts.end());
   history.replace(ids, scan.changes);

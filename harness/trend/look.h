@@ -12,32 +12,34 @@
 
 namespace trend {
 
-struct LookRequest {
+struct ScanRequest {
   harness::Filter filter = {};
   std::vector<std::string> lanes = {};  // globs; empty means every lane
   std::vector<std::string> impls = {std::string(harness::own_impl)};
   std::string reference = {};  // a frozen implementation that values are divided by, or ""
-  double tolerance = 0.05;  // a larger relative change opens a regression
-  bool secondary = false;  // also scan each benchmark's secondary metrics
+  double tolerance = 0.05;     // a larger relative change opens a regression
+  bool secondary = false;      // also scan each benchmark's secondary metrics
 };
 
-struct Looked {
+struct ScanResult {
   std::vector<harness::SeriesHistory> histories;
   std::vector<harness::ChangePoint> changes;
-  std::vector<Turn> turns;  // changes of the regressions' states
+  std::vector<Turn> turns;                       // changes of the regressions' states
   std::vector<harness::Regression> regressions;  // those of these histories, after `turns`
-  std::int64_t newest = 0;  // the session of the latest point in any history
+  std::int64_t newest = 0;                       // the session of the latest point in any history
   std::vector<harness::Finding> findings;
-  std::size_t short_ones = 0;  // the number of histories with too few points
+  std::size_t short_ones = 0;   // the number of histories with too few points
   std::set<std::string> noisy;  // benchmarks in which a slowdown by a third could go unnoticed
 };
 
-Looked look(const LookRequest& request, harness::History& history);
+ScanResult scan_histories(const ScanRequest& request, harness::History& history);
 
 // Adds a finding if blame ranges name commits that the repository around `project` does not have.
-void find_rewritten(Looked& scan, const std::string& project);
+void find_rewritten(ScanResult& scan, const std::string& project);
 
 // Stores the changes, the regressions' new states and the time of the scan. Gives new regressions their ids.
-void store(Looked& scan, harness::History& history);
+void store(ScanResult& scan, harness::History& history);
 
 }  // namespace trend
+
+#include "compat/names/scan.h"

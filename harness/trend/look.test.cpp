@@ -50,9 +50,9 @@ class TrendScan : public testing::Test {
     import({{ Series{}, 1000, { 1e-9 * ns * (1 + wobble[day_ % 9] / 100) } }}, machine);
   }
 
-  Looked run_scan(bool secondary = false) {
+  ScanResult run_scan(bool secondary = false) {
     const auto store = open_sqlite(path_, Access::write);
-    Looked found = look({.secondary = secondary}, store->history());
+    ScanResult found = scan_histories({.secondary = secondary}, store->history());
     trend::store(found, store->history());
     return found;
   }
@@ -66,7 +66,7 @@ class TrendScan : public testing::Test {
 std::vector<std::string> names(const std::vector<Block>& blocks) {
   std::vector<std::string> out;
   for (const Block& block : blocks) {
-    for (const Standing& s : block.entries) out.push_back(name_with_metric(s.history->stored.series));
+    for (const CurrentChange& s : block.entries) out.push_back(name_with_metric(s.history->stored.series));
   }
   std::sort(out.begin(), out.end());
   return out;
@@ -76,7 +76,7 @@ TEST_F(TrendScan, ARegressionStaysOpenUntilTheSlowdownEnds) {
   for (int i = 0; i < 20; ++i) import_time(100);
   for (int i = 1; i <= 12; ++i) {
     import_time(200);
-    const Looked now = run_scan();
+    const ScanResult now = run_scan();
     EXPECT_EQ(slower(now).size(), i < 3 ? 0u : 1u) << i;
     for (const Turn& turn : now.turns) EXPECT_EQ(turn.regression.state, "open") << i;
   }
@@ -102,7 +102,7 @@ TEST_F(TrendScan, ACountersDirectionIsInferredFromItsName) {
   };
   for (int i = 0; i < 8; ++i) day(3);
   for (int i = 0; i < 8; ++i) day(9);
-  Looked now = run_scan(true);
+  ScanResult now = run_scan(true);
   EXPECT_THAT(names(slower(now)), ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
   EXPECT_THAT(names(faster(now)), IsEmpty());
   EXPECT_THAT(names(changed(now)), ElementsAre("BM_Parse [errors]"));
@@ -136,7 +136,7 @@ TEST_F(TrendScan, ClockRatesAndOneOffHostsShareAHistory) {
       if (i < 11) continue;
       EXPECT_EQ(slower(run_scan()).size(), 1u) << machine(i);
     }
-    const Looked now = run_scan();
+    const ScanResult now = run_scan();
     ASSERT_EQ(now.histories.size(), 1u);
     EXPECT_EQ(now.histories[0].points.size(), 16u);
     EXPECT_EQ(now.regressions.size(), 1u);
@@ -151,7 +151,7 @@ TEST_F(TrendScan, RecurringHostsAndOtherProcessorsGetSeparateHistories) {
     import_time(200, "c" + std::to_string(i) + ", 4 cpus of 2400 MHz");
     import_time(300, "Some CPU");
   }
-  const Looked now = run_scan();
+  const ScanResult now = run_scan();
   EXPECT_EQ(now.histories.size(), 4u);
   EXPECT_THAT(now.changes, IsEmpty());
 }

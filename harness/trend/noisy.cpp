@@ -16,7 +16,8 @@ constexpr std::size_t max_recent_runs = 3 * few_points;  // more runs would only
 
 // This works by injection: it makes the newest runs slower, then faster, and runs the detector on each result. Both
 // must be detected, because a real but hidden slowdown would strengthen one and weaken the other.
-bool could_hide_a_third(std::span<const double> all, std::optional<double> noise, std::span<const Change> changes) {
+bool could_miss_large_change(std::span<const double> all, std::optional<double> noise,
+                             std::span<const Change> changes) {
   std::vector<double> values;
   for (const double v : all.last(std::min(all.size(), max_recent_runs))) {
     if (std::isfinite(v)) values.push_back(v);

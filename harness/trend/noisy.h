@@ -10,6 +10,7 @@ namespace trend {
 
 // Returns whether find_changes() would miss it if the newest runs took a third more or less time than earlier ones.
 // `changes` is the result of find_changes() for these `values` and this `noise`.
-bool could_hide_a_third(std::span<const double> values, std::optional<double> noise, std::span<const Change> changes);
+bool could_miss_large_change(std::span<const double> values, std::optional<double> noise,
+                             std::span<const Change> changes);
 
 }  // namespace trend

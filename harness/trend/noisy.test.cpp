@@ -10,7 +10,7 @@
 namespace trend {
 namespace {
 
-bool could_hide(std::span<const double> values) { return could_hide_a_third(values, {}, find_changes(values)); }
+bool could_hide(std::span<const double> values) { return could_miss_large_change(values, {}, find_changes(values)); }
 
 std::vector<double> runs(std::size_t n, double spread, std::uint64_t seed = 1) {
   std::mt19937_64 random(seed);
@@ -42,7 +42,7 @@ TEST(NoisyHistory, ADetectedChangeIsNotHidden) {
 }
 
 TEST(NoisyHistory, TheHeadlineMentionsNoisyBenchmarks) {
-  Looked scan;
+  ScanResult scan;
   for (const char* name : {"a", "b"}) {
     scan.histories.emplace_back();
     scan.histories.back().stored.series.benchmark = name;

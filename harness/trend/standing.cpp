@@ -26,7 +26,7 @@ bool is_open(const Regression& r) {
 
 // An entry of a block, with the data that decides which block it belongs to.
 struct BlockCandidate {
-  Standing standing = {};
+  CurrentChange standing = {};
   const ChangePoint* change = nullptr;  // null if a gate found it, and the history does not show it
   std::int64_t session = 0;
   std::string before = {}, after = {};
@@ -35,13 +35,13 @@ struct BlockCandidate {
 
 using ChangesBySeries = std::map<std::int64_t, std::vector<ChangePoint>>;
 
-ChangesBySeries changes_of(const Looked& scan) {
+ChangesBySeries changes_of(const ScanResult& scan) {
   ChangesBySeries out;
   for (const ChangePoint& c : scan.changes) out[c.series].push_back(c);
   return out;
 }
 
-void set_levels(Standing& s, const ChangePoint& c) {
+void set_levels(CurrentChange& s, const ChangePoint& c) {
   const harness::Series& series = s.history->stored.series;
   const double change = series.better == harness::Better::more ? -s.size : s.size;
   s.before = c.before;
@@ -51,7 +51,7 @@ void set_levels(Standing& s, const ChangePoint& c) {
 }
 
 // Returns the time of each commit, which orders the commits across all histories.
-std::map<std::string, std::int64_t> commit_times(const Looked& scan) {
+std::map<std::string, std::int64_t> commit_times(const ScanResult& scan) {
   std::map<std::string, std::int64_t> out;
   for (const SeriesHistory& h : scan.histories) {
     for (const Point& p : h.points) out[p.commit] = when_ns(p);
@@ -59,7 +59,7 @@ std::map<std::string, std::int64_t> commit_times(const Looked& scan) {
   return out;
 }
 
-std::vector<Block> blocks_of(const Looked& scan, const std::vector<BlockCandidate>& all) {
+std::vector<Block> blocks_of(const ScanResult& scan, const std::vector<BlockCandidate>& all) {
   // Changes of one cohort form a block. Changes that only a gate saw are grouped by the commit that they blame.
   std::map<std::pair<std::int64_t, std::string>, std::vector<const BlockCandidate*>> groups;
   for (const BlockCandidate& f : all) {
@@ -90,11 +90,12 @@ std::vector<Block> blocks_of(const Looked& scan, const std::vector<BlockCandidat
     }
     // A gate's session isn't a point in any history, so use the time of the commit or of the regression.
     if (block.since_ns == never) block.since_ns = time_of(block.commit_after, members[0]->opened_ns);
-    std::stable_sort(block.entries.begin(), block.entries.end(),
-                     [](const Standing& l, const Standing& r) { return std::abs(l.size) > std::abs(r.size); });
+    std::stable_sort(block.entries.begin(), block.entries.end(), [](const CurrentChange& l, const CurrentChange& r) {
+      return std::abs(l.size) > std::abs(r.size);
+    });
     std::set<std::string> known;
-    std::erase_if(block.entries, [&](const Standing& s) {
-      return !known.insert(harness::name_everywhere(s.history->stored.series)).second;
+    std::erase_if(block.entries, [&](const CurrentChange& s) {
+      return !known.insert(harness::machine_independent_key(s.history->stored.series)).second;
     });
     blocks.push_back(std::move(block));
   }
@@ -104,7 +105,7 @@ std::vector<Block> blocks_of(const Looked& scan, const std::vector<BlockCandidat
   return blocks;
 }
 
-const SeriesHistory* history_of(const Looked& scan, std::int64_t series) {
+const SeriesHistory* history_of(const ScanResult& scan, std::int64_t series) {
   const auto found = std::find_if(scan.histories.begin(), scan.histories.end(),
                                   [&](const SeriesHistory& h) { return h.stored.id == series; });
   return found == scan.histories.end() ? nullptr : &*found;
@@ -114,7 +115,7 @@ const SeriesHistory* history_of(const Looked& scan, std::int64_t series) {
 
 std::int64_t when_ns(const Point& p) { return p.commit_time_s ? *p.commit_time_s * 1'000'000'000 : p.started_ns; }
 
-std::optional<Today> today(const Regression& r, std::span<const ChangePoint> changes) {
+std::optional<RemainingSlowdown> remaining_slowdown(const Regression& r, std::span<const ChangePoint> changes) {
   const auto find = [&](auto&& matches) {
     return std::find_if(changes.begin(), changes.end(),
                         [&](const ChangePoint& c) { return is_lasting(c) && c.change > 0 && matches(c); });
@@ -126,10 +127,10 @@ std::optional<Today> today(const Regression& r, std::span<const ChangePoint> cha
   if (found == changes.end()) return std::nullopt;
   double remaining = 0;
   for (auto c = found; c != changes.end(); ++c) remaining += is_lasting(*c) ? c->change : 0;
-  return Today{&*found, std::min(remaining, found->change)};
+  return RemainingSlowdown{&*found, std::min(remaining, found->change)};
 }
 
-std::vector<Block> slower(const Looked& scan) {
+std::vector<Block> slower(const ScanResult& scan) {
   const ChangesBySeries changes = changes_of(scan);
   std::vector<BlockCandidate> found;
   for (const Regression& r : scan.regressions) {
@@ -145,7 +146,8 @@ std::vector<Block> slower(const Looked& scan) {
     f.standing.owner = r.owner;
     f.standing.size = f.standing.was = r.change;
     const auto series_changes = changes.find(r.series);
-    if (const auto now = series_changes == changes.end() ? std::nullopt : today(r, series_changes->second)) {
+    if (const auto now =
+            series_changes == changes.end() ? std::nullopt : remaining_slowdown(r, series_changes->second)) {
       f.change = now->change;
       f.session = now->change->session;
       f.standing.size = now->size;
@@ -164,7 +166,7 @@ namespace {
 
 // Groups the last lasting change of each history into blocks, if `is_selected` accepts it.
 template <class Predicate>
-std::vector<Block> last_changes(const Looked& scan, Predicate&& is_selected) {
+std::vector<Block> last_changes(const ScanResult& scan, Predicate&& is_selected) {
   const ChangesBySeries changes = changes_of(scan);
   std::vector<BlockCandidate> found;
   for (const SeriesHistory& h : scan.histories) {
@@ -189,7 +191,7 @@ bool has_direction(const SeriesHistory& h) { return harness::direction_of(h.stor
 
 }  // namespace
 
-std::vector<Block> faster(const Looked& scan) {
+std::vector<Block> faster(const ScanResult& scan) {
   return last_changes(scan, [&](const SeriesHistory& h, const ChangePoint& last) {
     const bool still_slower = std::any_of(scan.regressions.begin(), scan.regressions.end(),
                                           [&](const Regression& r) { return r.series == h.stored.id && is_open(r); });
@@ -197,7 +199,7 @@ std::vector<Block> faster(const Looked& scan) {
   });
 }
 
-std::vector<Block> changed(const Looked& scan) {
+std::vector<Block> changed(const ScanResult& scan) {
   return last_changes(scan, [](const SeriesHistory& h, const ChangePoint&) { return !has_direction(h); });
 }
 

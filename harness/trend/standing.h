@@ -13,40 +13,43 @@
 namespace trend {
 
 // The part of a slowdown that remains. Later runs may have recovered some of it; a later slowdown counts separately.
-struct Today {
+struct RemainingSlowdown {
   const harness::ChangePoint* change;  // the change that opened the regression
-  double size;  // a log ratio or a difference; positive is worse
+  double size;                         // a log ratio or a difference; positive is worse
 };
 // `changes` are those of the regression's series, in history order. Returns nothing if none of them matches the
 // regression; only its recorded size is known then.
-std::optional<Today> today(const harness::Regression& regression, std::span<const harness::ChangePoint> changes);
+std::optional<RemainingSlowdown> remaining_slowdown(const harness::Regression& regression,
+                                                    std::span<const harness::ChangePoint> changes);
 
 // A change of one benchmark that is still in effect.
-struct Standing {
+struct CurrentChange {
   const harness::SeriesHistory* history = nullptr;
   std::int64_t regression = 0;  // 0 if it became faster, or if the better direction is unknown
   std::string owner;
-  std::int64_t session = 0;  // the first session that shows it
-  double size = 0, was = 0;  // the current and the original size; positive is worse
+  std::int64_t session = 0;             // the first session that shows it
+  double size = 0, was = 0;             // the current and the original size; positive is worse
   std::optional<double> before, after;  // the levels, in the history's unit
 };
 
 // A group of changes that happened together, the largest first. A benchmark that changed on several kinds of machines
 // appears once; by_machine.h has the result for each machine.
 struct Block {
-  bool is_drift = false;  // no single commit caused it
-  std::int64_t since_ns = 0;  // when the first affected commit was made, or else measured
+  bool is_drift = false;                    // no single commit caused it
+  std::int64_t since_ns = 0;                // when the first affected commit was made, or else measured
   std::string commit_before, commit_after;  // the culprit is in (before, after]; "" if unknown
-  std::vector<Standing> entries;
+  std::vector<CurrentChange> entries;
 };
 
 // These return the open slowdowns and the lasting speed-ups, the largest first and drifts last.
-std::vector<Block> slower(const Looked& scan);
-std::vector<Block> faster(const Looked& scan);
+std::vector<Block> slower(const ScanResult& scan);
+std::vector<Block> faster(const ScanResult& scan);
 // Returns the changes of counters whose better direction is unknown.
-std::vector<Block> changed(const Looked& scan);
+std::vector<Block> changed(const ScanResult& scan);
 
 // Returns the time that orders a point in the history: that of its commit, or else that of its measurement.
 std::int64_t when_ns(const harness::Point& point);
 
 }  // namespace trend
+
+#include "compat/names/current_changes.h"

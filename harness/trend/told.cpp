@@ -24,14 +24,14 @@ constexpr std::int64_t second_ns = 1'000'000'000, day_ns = 86400 * second_ns;
 std::size_t count_benchmarks(std::span<const Block> blocks) {
   std::set<std::string> names;
   for (const Block& block : blocks) {
-    for (const Standing& s : block.entries) names.insert(s.history->stored.series.benchmark);
+    for (const CurrentChange& s : block.entries) names.insert(s.history->stored.series.benchmark);
   }
   return names.size();
 }
 
 }  // namespace
 
-Commits commits_of(const Looked& scan, const std::string& db, const std::string& project) {
+Commits commits_of(const ScanResult& scan, const std::string& db, const std::string& project) {
   Commits commits{project, {}};
   for (const harness::StoredName& c : harness::named_commits(db))
     commits.names[c.commit] = {c.commit, c.subject, c.author};
@@ -50,14 +50,15 @@ BlockName name_of(const Block& block, const Commits& commits) {
     return {"Not the code: both levels were measured at commit " + short_commit(block.commit_after)};
   const std::size_t between =
       harness::commits_between(commits.project, block.commit_before, block.commit_after, max_counted_commits).size();
-  if (between > 1) return {fmt::format("One of {}{} commits", between, between == max_counted_commits ? " or more" : "")};
+  if (between > 1)
+    return {fmt::format("One of {}{} commits", between, between == max_counted_commits ? " or more" : "")};
   const auto known = commits.names.find(block.commit_after);
   if (known == commits.names.end() || known->second.subject.empty())
     return {"Commit " + short_commit(block.commit_after), {block.commit_after, "", ""}};
   return {known->second.subject, known->second};
 }
 
-std::string headline(const Looked& scan, std::span<const Block> slower) {
+std::string headline(const ScanResult& scan, std::span<const Block> slower) {
   const std::size_t worse = count_benchmarks(slower), noisy = scan.noisy.size();
   std::set<std::string> all;
   for (const harness::SeriesHistory& h : scan.histories) all.insert(h.stored.series.benchmark);
@@ -74,10 +75,11 @@ std::string headline(const Looked& scan, std::span<const Block> slower) {
                      worse == 1 ? "is" : "are");
 }
 
-std::vector<std::string> grounds(const Looked& scan, std::span<const Block> slower) {
+std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> slower) {
   const auto first_drift = std::find_if(slower.begin(), slower.end(), [](const Block& b) { return b.is_drift; });
   const auto commits = std::size_t(first_drift - slower.begin());
-  const std::size_t stepped = count_benchmarks(slower.first(commits)), drifts = count_benchmarks(slower.subspan(commits));
+  const std::size_t stepped = count_benchmarks(slower.first(commits)),
+                    drifts = count_benchmarks(slower.subspan(commits));
   std::vector<std::string> out;
   if (stepped > 1)
     out.push_back(fmt::format("{} changed at {}.", stepped, commits == 1 ? "once" : number_of(commits, "commit")));
@@ -87,7 +89,7 @@ std::vector<std::string> grounds(const Looked& scan, std::span<const Block> slow
            r.state != harness::RegressionState::acknowledged;
   });
   out.push_back(new_regressions == 0 ? "The newest run shows nothing new."
-                           : fmt::format("{} of them since the newest run.", new_regressions));
+                                     : fmt::format("{} of them since the newest run.", new_regressions));
   if (!scan.noisy.empty()) {
     const std::size_t others = scan.noisy.size() - 1;
     out.push_back(fmt::format(

@@ -14,11 +14,11 @@ namespace trend {
 
 // The subjects and authors of the commits in a history.
 struct Commits {
-  std::string project;  // a folder of their repository, or ""
+  std::string project;                               // a folder of their repository, or ""
   std::map<std::string, harness::CommitName> names;  // by hash
 };
 // Reads them from the database at `db`, and from the repository around `project` for changes that the database lacks.
-Commits commits_of(const Looked& scan, const std::string& db, const std::string& project);
+Commits commits_of(const ScanResult& scan, const std::string& db, const std::string& project);
 
 struct BlockName {
   std::string title;                // "Mix the high bits", "One of 3 commits", "Slow drift, no single commit"
@@ -27,9 +27,9 @@ struct BlockName {
 BlockName name_of(const Block& block, const Commits& commits);
 
 // Returns "2 of 4 benchmarks became slower and still are", "No benchmark is slower", or that the runs are too noisy.
-std::string headline(const Looked& scan, std::span<const Block> slower);
+std::string headline(const ScanResult& scan, std::span<const Block> slower);
 // Returns the sentences below the headline: how many commits are to blame, what's new, and what else changed.
-std::vector<std::string> grounds(const Looked& scan, std::span<const Block> slower);
+std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> slower);
 
 std::string age_text(std::int64_t ns);  // in a natural unit: "today", "6 days", "2 months"
 std::string day_text(std::int64_t ns);  // "11 May 2026", in UTC

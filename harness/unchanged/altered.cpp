@@ -16,7 +16,7 @@ constexpr int data_rounds = 16;  // how deeply nested data is followed, as in ta
 // The compiler splits a function's rarely executed code into NAME.cold, which no other function jumps into.
 bool is_cold_part(const std::string& name) { return name.ends_with(".cold"); }
 
-std::string name_of_function(const CodePart& part) { return std::string(without_part_number(part.name)); }
+std::string name_of_function(const CodePart& part) { return std::string(without_llvm_suffix(part.name)); }
 
 // Hashes the local behaviour of each part: its own bytes, the data that it refers to, and the names of its callees.
 class LocalHashes {
@@ -79,20 +79,22 @@ class LocalHashes {
 
 }  // namespace
 
-Altered::Altered(const Reach& before, const Reach& after) : after_(after) {
+ChangedFunctions::ChangedFunctions(const Reachability& before, const Reachability& after) : after_(after) {
   const std::vector<CodePart>&old_parts = before.graph().parts(), &new_parts = after.graph().parts();
   const LocalHashes old_hashes(before.graph()), new_hashes(after.graph());
   std::set<std::pair<std::string, CodeHash>> known;
   for (std::size_t i = 0; i < old_parts.size(); ++i) {
     if (old_parts[i].is_function) known.emplace(name_of_function(old_parts[i]), old_hashes[i]);
   }
-  is_looked_for_ = starters_in(new_parts);
+  is_looked_for_ = find_process_spawners(new_parts);
   for (std::size_t i = 0; i < new_parts.size(); ++i) {
-    if (new_parts[i].is_function && !known.contains({name_of_function(new_parts[i]), new_hashes[i]})) is_looked_for_[i] = true;
+    if (new_parts[i].is_function && !known.contains({name_of_function(new_parts[i]), new_hashes[i]}))
+      is_looked_for_[i] = true;
   }
 }
 
-std::optional<std::set<std::string>> Altered::reached_from(const std::vector<std::uint32_t>& entry_points) const {
+std::optional<std::set<std::string>> ChangedFunctions::reached_from(
+    const std::vector<std::uint32_t>& entry_points) const {
   std::set<std::string> names;
   for (const std::uint32_t part : after_.all_reached(entry_points)) {
     if (!is_looked_for_[part]) continue;

@@ -12,17 +12,19 @@
 
 namespace harness {
 
-class Altered {
+class ChangedFunctions {
  public:
   // Takes the old and the new version of one program.
-  Altered(const Reach& before, const Reach& after);
+  ChangedFunctions(const Reachability& before, const Reachability& after);
   // Returns the mangled names of the reachable changed functions, and of those that start processes, which may enter
   // changed code. Returns nothing if one has no name, or is an entry point, which the benchmark is certain to enter.
   std::optional<std::set<std::string>> reached_from(const std::vector<std::uint32_t>& entry_points) const;
 
  private:
-  const Reach& after_;
+  const Reachability& after_;
   std::vector<bool> is_looked_for_;  // by part
 };
 
 }  // namespace harness
+
+#include "compat/names/changed_functions.h"

@@ -50,21 +50,21 @@ std::string listed_type(const std::string& name, char size, const std::string& o
   return text;
 }
 
-Reach program_listed(const std::string& listing) {
+Reachability program_listed(const std::string& listing) {
   CodeRecord record = go_code_of("/proc/self/exe", {listing, ""});
   EXPECT_EQ(record.obstacle, "");
-  return Reach(std::move(record.graph));
+  return Reachability(std::move(record.graph));
 }
 
 // Omits the function that starts processes, because every trial traps that one.
-std::set<std::string> altered_between(const Reach& before, const Reach& after) {
-  std::set<std::string> names = Altered(before, after).reached_from(after.everything()).value();
+std::set<std::string> altered_between(const Reachability& before, const Reachability& after) {
+  std::set<std::string> names = ChangedFunctions(before, after).reached_from(after.everything()).value();
   names.erase("syscall.forkExec");
   return names;
 }
 
 // Make() makes a Text, and Print() converts a *Text to an interface.
-Reach program_of_texts(char size, const std::vector<std::string>& methods) {
+Reachability program_of_texts(char size, const std::vector<std::string>& methods) {
   const std::string functions =
       "# example.org/text\n"
       "example.org/text.Make STEXT size=1\n\t0x0000 c3 .\n\trel 3+4 t=R_PCREL type:example.org/text.Text+0\n"
@@ -75,9 +75,9 @@ Reach program_of_texts(char size, const std::vector<std::string>& methods) {
   return program_listed(functions + types);
 }
 
-TEST(Altered, AGoMethodMattersIfAnInterfaceMayUseIt) {
+TEST(ChangedFunctions, AGoMethodMattersIfAnInterfaceMayUseIt) {
   const std::string make = "example.org/text.Make", print = "example.org/text.Print";
-  const Reach before = program_of_texts(16, {"Length"});
+  const Reachability before = program_of_texts(16, {"Length"});
   const auto altered_by = [&](char size, const std::vector<std::string>& methods) {
     return altered_between(before, program_of_texts(size, methods));
   };
@@ -90,7 +90,7 @@ TEST(Altered, AGoMethodMattersIfAnInterfaceMayUseIt) {
 }
 
 // Go compiles a package once for its importers and again for its tests, and numbers its unnamed data each time.
-TEST(Altered, FindsGoDataIfAPackageIsCompiledTwice) {
+TEST(ChangedFunctions, FindsGoDataIfAPackageIsCompiledTwice) {
   const auto program = [](const std::string& byte) {
     return program_listed(
         "# example.org/text\nexample.org/text..stmp_0 SRODATA size=2\n\t0x0000 01 02  ..\n"
@@ -103,37 +103,39 @@ TEST(Altered, FindsGoDataIfAPackageIsCompiledTwice) {
 }
 
 // Such a process may enter changed code and end there, while the benchmark goes on.
-TEST(Altered, IncludesGosProcessSpawner) {
-  const Reach program = program_of_texts(16, {});
-  EXPECT_EQ(Altered(program, program).reached_from(program.everything()), std::set<std::string>{"syscall.forkExec"});
+TEST(ChangedFunctions, IncludesGosProcessSpawner) {
+  const Reachability program = program_of_texts(16, {});
+  EXPECT_EQ(ChangedFunctions(program, program).reached_from(program.everything()),
+            std::set<std::string>{"syscall.forkExec"});
 }
 
 // `run` is shared by codegen units of its crate, so its name ends with a number that any edit there changes.
-TEST(Altered, IgnoresTheLlvmSuffixOfRustFunctions) {
+TEST(ChangedFunctions, IgnoresTheLlvmSuffixOfRustFunctions) {
   const auto program = [](const std::string& run, const std::string& number) {
-    return Reach(CodeGraph::read("1 0 10000 main 1\n" + run + " 0 10000 _ZN5bench3run17h0123456789abcdefE.llvm." +
-                                 number + "\n"));
+    return Reachability(CodeGraph::read("1 0 10000 main 1\n" + run +
+                                        " 0 10000 _ZN5bench3run17h0123456789abcdefE.llvm." + number + "\n"));
   };
-  const Reach before = program("2", "11"), renumbered = program("2", "22"), edited = program("3", "22");
-  EXPECT_EQ(Altered(before, renumbered).reached_from(renumbered.everything()), std::set<std::string>());
+  const Reachability before = program("2", "11"), renumbered = program("2", "22"), edited = program("3", "22");
+  EXPECT_EQ(ChangedFunctions(before, renumbered).reached_from(renumbered.everything()), std::set<std::string>());
   EXPECT_TRUE(renumbered.changed_since(before, renumbered.everything()).empty());
-  EXPECT_EQ(Altered(before, edited).reached_from(edited.everything()),
+  EXPECT_EQ(ChangedFunctions(before, edited).reached_from(edited.everything()),
             std::set<std::string>{"_ZN5bench3run17h0123456789abcdefE.llvm.22"});
 }
 
-TEST(Altered, IgnoresACalleeBecomingGlobal) {
-  const Reach local(CodeGraph::read("1 0 10000 main 1\n2 0 10000 start 2\n3 0 10000 run\n"));
+TEST(ChangedFunctions, IgnoresACalleeBecomingGlobal) {
+  const Reachability local(CodeGraph::read("1 0 10000 main 1\n2 0 10000 start 2\n3 0 10000 run\n"));
   const auto global = [](const std::string& name) {
-    return Reach(CodeGraph::read("1 0 10000 main 1\n2 0 10000 start 3\n3 0 10000 " + name + "\n4 0 00001 - 2\n"));
+    return Reachability(
+        CodeGraph::read("1 0 10000 main 1\n2 0 10000 start 3\n3 0 10000 " + name + "\n4 0 00001 - 2\n"));
   };
   EXPECT_EQ(altered_between(local, global("run")), std::set<std::string>());
   EXPECT_EQ(altered_between(local, global("other")), (std::set<std::string>{"other", "start"}));
 }
 
 // A benchmark that could start a process, perhaps only to handle an error, also needs a trial.
-TEST(Altered, IncludesFunctionsThatStartProcesses) {
-  const Reach program(CodeGraph::read("1 0 10000 main 1\n2 0 10000 report 2\n3 0 00001 system\n"));
-  EXPECT_EQ(Altered(program, program).reached_from(program.everything()), std::set<std::string>{"report"});
+TEST(ChangedFunctions, IncludesFunctionsThatStartProcesses) {
+  const Reachability program(CodeGraph::read("1 0 10000 main 1\n2 0 10000 report 2\n3 0 00001 system\n"));
+  EXPECT_EQ(ChangedFunctions(program, program).reached_from(program.everything()), std::set<std::string>{"report"});
 }
 
 }  // namespace

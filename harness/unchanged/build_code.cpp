@@ -33,7 +33,7 @@ std::string text_of(const CodeHash& hash) { return fmt::format("{:016x}{:016x}",
 
 }  // namespace
 
-BuildCode::BuildCode(const Version& version, const InPlace& in_place)
+BuildCode::BuildCode(const Version& version, const InPlaceBuild& in_place)
     : files_(version, in_place), footprints_(version.footprints), root_(in_place.root) {}
 
 BenchmarkCode BuildCode::of(const Arm& arm, const Benchmark& benchmark, const Footprint* other) {
@@ -56,14 +56,14 @@ bool BuildCode::has_same_file(const BuildCode& other, const std::string& path) c
   return ours.contains(path) && theirs.contains(path) && ours.at(path).hash == theirs.at(path).hash;
 }
 
-const RanFunctions& BuildCode::functions_of(const Footprint& footprint) {
+const ExecutedFunctions& BuildCode::functions_of(const Footprint& footprint) {
   const auto [found, is_new] = functions_.try_emplace(&footprint);
-  if (is_new) found->second = parse_ran_functions(footprint.functions);
+  if (is_new) found->second = parse_executed_functions(footprint.functions);
   return found->second;
 }
 
-RanFunctions BuildCode::known_functions(const Arm& arm) {
-  RanFunctions all;
+ExecutedFunctions BuildCode::known_functions(const Arm& arm) {
+  ExecutedFunctions all;
   for (const Footprint* footprint : footprints_->all_of(arm)) all.learn_from(functions_of(*footprint));
   return all;
 }
@@ -134,14 +134,15 @@ void BuildCode::add_scripts(const SuiteSpec& suite, const std::vector<std::strin
 
 void BuildCode::add_listed(const Arm& arm, const Benchmark& benchmark, BenchmarkCode& code) {
   const SuiteSpec& suite = arm.suite;
-  if (const ReadFiles::Part& part = read_.of(arm, benchmark, files_.folder()); part.files) {
+  if (const ScriptDependencies::Part& part = read_.of(arm, benchmark, files_.folder()); part.files) {
     code.functions = &part.functions;
     return add_scripts(suite, *part.files, code);
   }
   const std::string started = files_.program_of(suite);
   const bool is_native = !started.empty() && files_.is_machine_code(started);
   const Program* known = is_native ? &program(started) : nullptr;
-  const std::vector<std::string> handled_modules = is_native ? std::vector<std::string>() : add_modules(suite, benchmark, code);
+  const std::vector<std::string> handled_modules =
+      is_native ? std::vector<std::string>() : add_modules(suite, benchmark, code);
   for (const std::string& file : files_.read_by(suite)) {
     // Linked libraries are compared as they were built, because the cached copies contain different paths.
     if (known != nullptr && known->libraries.contains(file)) continue;
@@ -163,7 +164,7 @@ void BuildCode::add_program(const Arm& arm, const Benchmark& benchmark, Benchmar
   code.program = files_.hash_of(file);
   if (!known.obstacle.empty()) {
     code.inputs.push_back(
-        {"the code of " + arm.suite.command[program_word(arm.suite.command)] + " is not known: " + known.obstacle,
+        {"the code of " + arm.suite.command[program_index(arm.suite.command)] + " is not known: " + known.obstacle,
          code.program, true});
     return;
   }
@@ -239,7 +240,7 @@ BuildCode::Program& BuildCode::program(const std::string& file) {
     entry.link_flags = std::move(record->link_flags);
     entry.libraries = std::move(record->libraries);
     if (!entry.obstacle.empty()) return entry;
-    entry.reach = std::make_unique<Reach>(std::move(record->graph));
+    entry.reach = std::make_unique<Reachability>(std::move(record->graph));
     if (entry.reach->everything().empty()) entry.obstacle = "it has neither a constructor nor main";
   } catch (const std::exception& error) {
     entry.obstacle = error.what();

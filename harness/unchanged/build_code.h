@@ -25,26 +25,26 @@ struct CodeInput {
   std::string doubt;  // the message to show if it differs; "" for code, whose changed functions are shown instead
   std::string hash;
   bool is_in_program = false;  // It's irrelevant if the whole executable is identical.
-  std::string file = {};  // the file that the benchmark touches, if it's known
+  std::string file = {};       // the file that the benchmark touches, if it's known
   std::string text = {};       // hash of the whole file, if `hash` leaves its comments out
 };
 
 struct ReachedCode {
   std::string program;  // path of the executable or module within the build
-  const Reach* reach;
+  const Reachability* reach;
   std::vector<std::uint32_t> beginnings;
 };
 
 struct BenchmarkCode {
-  std::vector<CodeInput> inputs = {};  // the most informative first
-  std::string program = {};  // hash of the whole executable; "" if the suite starts an interpreter
-  std::vector<ReachedCode> reached = {};  // empty if the code couldn't be analysed
-  const RanFunctions* functions = nullptr;  // JavaScript and Python: those that its part of the suite runs
+  std::vector<CodeInput> inputs = {};            // the most informative first
+  std::string program = {};                      // hash of the whole executable; "" if the suite starts an interpreter
+  std::vector<ReachedCode> reached = {};         // empty if the code couldn't be analysed
+  const ExecutedFunctions* functions = nullptr;  // JavaScript and Python: those that its part of the suite runs
 };
 
 class BuildCode {
  public:
-  explicit BuildCode(const Version& version, const InPlace& in_place = {});
+  explicit BuildCode(const Version& version, const InPlaceBuild& in_place = {});
 
   // Whether the build folder exists. Without it, nothing can be analysed.
   bool is_known() const { return files_.are_known(); }
@@ -54,9 +54,9 @@ class BuildCode {
   BenchmarkCode of(const Arm& arm, const Benchmark& benchmark, const Footprint* other);
   // Returns nullptr unless this is a commit that swarmperf built.
   Footprints* footprints() const { return footprints_.get(); }
-  const RanFunctions& functions_of(const Footprint& footprint);
+  const ExecutedFunctions& functions_of(const Footprint& footprint);
   // Returns the code of all functions that any trial of the suite has reported. It needs footprints().
-  RanFunctions known_functions(const Arm& arm);
+  ExecutedFunctions known_functions(const Arm& arm);
   // Returns a single hash of all inputs and the installed toolchain, or "" if the build can't be analysed.
   std::string identity(const Arm& arm, const Benchmark& benchmark);
   // Whether both are builds of commits, and have the same content at this path.
@@ -67,7 +67,7 @@ class BuildCode {
     std::string obstacle;
     std::string link_flags;
     std::map<std::string, std::string> libraries;  // hashes of the project's libraries as built, by path
-    std::unique_ptr<Reach> reach;
+    std::unique_ptr<Reachability> reach;
     std::map<std::vector<std::uint32_t>, std::string> identities;  // by a benchmark's entry points
   };
   Program& program(const std::string& file);
@@ -81,9 +81,9 @@ class BuildCode {
   void add_reached(const std::string& file, std::vector<std::uint32_t> beginnings, BenchmarkCode& code);
 
   SuiteFiles files_;
-  std::shared_ptr<Footprints> footprints_;  // An in-place build has none, and relies on its list of files.
-  std::map<const void*, RanFunctions> functions_;  // by footprint
-  ReadFiles read_;
+  std::shared_ptr<Footprints> footprints_;              // An in-place build has none, and relies on its list of files.
+  std::map<const void*, ExecutedFunctions> functions_;  // by footprint
+  ScriptDependencies read_;
   std::string root_;  // only set for an in-place build, whose object files still exist
   std::map<std::string, Program> programs_;
 };

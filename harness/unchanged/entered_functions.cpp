@@ -84,7 +84,7 @@ std::optional<FunctionNameSet> entered_machine_code(const Arm& original, const B
   std::ofstream(copy.file, std::ios::binary) << bytes;
   fs::permissions(copy.file, fs::perms::owner_all, ignored);
   Arm arm = original;
-  arm.suite.command[program_word(arm.suite.command)] += ending;
+  arm.suite.command[program_index(arm.suite.command)] += ending;
   LaunchRequest request;
   request.benchmarks = {benchmark};
   request.lane_arguments = arm.lane_arguments;
@@ -100,11 +100,11 @@ std::optional<FunctionNameSet> entered_machine_code(const Arm& original, const B
 // In the old version, only calls during the measurement count. In the new one, any call does.
 std::optional<FunctionNameSet> entered_script_code(const Arm& arm, const Benchmark& benchmark, const Version& version,
                                                    TrialLength length) {
-  const RanFunctions executed =
-      parse_ran_functions(trace_benchmarks(arm, {benchmark}, version.footprints->folders(), length).functions);
+  const ExecutedFunctions executed =
+      parse_executed_functions(trace_benchmarks(arm, {benchmark}, version.footprints->folders(), length).functions);
   if (executed.benchmarks.empty()) return std::nullopt;
   FunctionNameSet function_ids;
-  for (const RanFunctions::BenchmarkRun& benchmark_run : executed.benchmarks) {
+  for (const ExecutedFunctions::BenchmarkRun& benchmark_run : executed.benchmarks) {
     if (benchmark_run.benchmark == benchmark.suite_name || length == TrialLength::full)
       function_ids.insert(benchmark_run.measured.begin(), benchmark_run.measured.end());
     if (length == TrialLength::full) function_ids.insert(benchmark_run.before.begin(), benchmark_run.before.end());

@@ -50,8 +50,8 @@ void check_trial_isolation(const TrialSide& side, const Footprint& brief, const 
 
 }  // namespace
 
-Footprints::Traced run_full_trials(std::span<const TrialCandidate> candidates, Footprints& base, Footprints& head,
-                                   Tools& tools, double limit_s, std::size_t max_cores) {
+Footprints::TraceResult run_full_trials(std::span<const TrialCandidate> candidates, Footprints& base, Footprints& head,
+                                        Tools& tools, double limit_s, std::size_t max_cores) {
   std::map<std::pair<Footprints*, const Arm*>, std::vector<Benchmark>> untrapped;
   std::map<std::pair<const Arm*, std::set<std::string>>, std::vector<Benchmark>> by_traps;
   std::vector<std::pair<TrialSide, const Footprint*>> brief_trials;
@@ -69,8 +69,8 @@ Footprints::Traced run_full_trials(std::span<const TrialCandidate> candidates, F
           ? fmt::format("trial  running {} once, to see whether it uses changed code", candidates[0].task->base.name)
           : fmt::format("trial  running {} benchmarks once, to see which of them use changed code", candidates.size()));
   const Deadline end = after(tools.launcher, limit_s);
-  Footprints::Traced all;
-  std::vector<Footprints::Wanted> requests;
+  Footprints::TraceResult all;
+  std::vector<Footprints::TraceRequest> requests;
   for (const auto& [side, benchmarks] : untrapped) requests.push_back({side.first, side.second, benchmarks});
   for (auto next = by_traps.begin(); !requests.empty() || next != by_traps.end(); requests.clear()) {
     std::deque<TrappedArm> copies;
@@ -79,7 +79,7 @@ Footprints::Traced run_full_trials(std::span<const TrialCandidate> candidates, F
       const Arm* const trapped = copies.emplace_back(*arm, altered, copies.size()).get();
       if (trapped != nullptr) requests.push_back({&head, arm, next->second, trapped});
     }
-    Footprints::Traced traced = Footprints::trace_all(
+    Footprints::TraceResult traced = Footprints::trace_all(
         requests, TrialLength::full, std::min(tools.launcher.untimed_places().size(), max_cores), tools.listener,
         [](const std::set<std::string>&) {}, [&] { return seconds_until(tools.launcher, end) > 0; });
     all.succeeded.merge(traced.succeeded);

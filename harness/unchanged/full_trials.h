@@ -13,13 +13,13 @@ namespace harness {
 
 struct TrialCandidate {
   const Task* task;
-  const CodeOf* code;  // According to the brief trials, it's unchanged, or it can reach changed functions.
+  const CodeImpact* code;  // According to the brief trials, it's unchanged, or it can reach changed functions.
 };
 
 // Adds the trials to the footprints of the two commits. Changed functions end the process, so a benchmark only succeeds
 // if it enters none of them. No run begins after `limit_s`. Throws Error if a benchmark uses files outside its own
 // version that the brief trial didn't reveal.
-Footprints::Traced run_full_trials(std::span<const TrialCandidate> candidates, Footprints& base, Footprints& head,
-                                   Tools& tools, double limit_s, std::size_t max_cores);
+Footprints::TraceResult run_full_trials(std::span<const TrialCandidate> candidates, Footprints& base, Footprints& head,
+                                        Tools& tools, double limit_s, std::size_t max_cores);
 
 }  // namespace harness

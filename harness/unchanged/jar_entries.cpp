@@ -29,7 +29,7 @@ bool read_jar(std::string_view jar,
     std::string_view packed =
         jar.substr(header + 30 + number(header + 26, 2) + number(header + 28, 2), number(entry + 20, 4));
     std::string content(method == stored ? packed : "");
-    if (method == deflated && inflate_onto(content, packed, Deflated::bare, max_bytes) != Inflated::whole)
+    if (method == deflated && inflate_onto(content, packed, DeflateFormat::bare, max_bytes) != InflateStatus::whole)
       return false;
     if (content.size() != number(entry + 24, 4)) return false;
     const std::string_view name = jar.substr(entry + 46, number(entry + 28, 2));

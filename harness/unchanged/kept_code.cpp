@@ -14,7 +14,8 @@ BuildCode code_in_place(const Version& version) {
   if (folder.empty() || project.empty()) return BuildCode({});
   // The project's libraries may be in a folder above its bench.toml.
   const std::string repository_root = folder == project ? git("rev-parse --show-toplevel", folder).output : "";
-  return BuildCode(version, {repository_root.empty() ? folder : repository_root, read_config(project)->build.artefacts});
+  return BuildCode(version,
+                   {repository_root.empty() ? folder : repository_root, read_config(project)->build.artefacts});
 }
 
 void keep_code(Store& store, const Build& build, BuildCode& code, std::span<const Task> tasks, Side side) {

@@ -13,7 +13,7 @@ namespace {
 
 using namespace harness;
 
-Reach reach_of(const std::string& objects) {
+Reachability reach_of(const std::string& objects) {
   CodeGraph graph;
   std::istringstream names(objects);
   for (std::string name; std::getline(names, name, ',');) {
@@ -21,7 +21,7 @@ Reach reach_of(const std::string& objects) {
     if (!problem.empty()) throw std::runtime_error(problem);
   }
   graph.join();
-  return Reach(std::move(graph));
+  return Reachability(std::move(graph));
 }
 
 }  // namespace
@@ -32,7 +32,7 @@ int main(int count, char** arguments) {
     return 2;
   }
   try {
-    const Reach before = reach_of(arguments[1]), after = reach_of(arguments[2]);
+    const Reachability before = reach_of(arguments[1]), after = reach_of(arguments[2]);
     for (int i = 3; i < count; ++i) {
       const std::vector<std::uint32_t> entry_points = after.beginnings_of(arguments[i]);
       if (before.identity(before.beginnings_of(arguments[i])) == after.identity(entry_points)) continue;

@@ -18,25 +18,25 @@ constexpr int max_trial_runs = 8;  // how often a suite is run to see which benc
 
 }  // namespace
 
-void RanFunctions::learn_from(const RanFunctions& other) {
+void ExecutedFunctions::learn_from(const ExecutedFunctions& other) {
   for (const auto* functions : {&other.code, &other.idle}) {
     for (const auto& [function, hashes] : *functions) code[function].insert(hashes.begin(), hashes.end());
   }
   names.insert(other.names.begin(), other.names.end());
 }
 
-bool RanFunctions::is_altered(const std::string& function, const RanFunctions& before) const {
+bool ExecutedFunctions::is_altered(const std::string& function, const ExecutedFunctions& before) const {
   const auto own = code.find(function), known = before.code.find(function);
   if (own == code.end()) return false;
   return known == before.code.end() || !std::ranges::includes(known->second, own->second);
 }
 
-bool RanFunctions::has_file(const std::string& file) const {
+bool ExecutedFunctions::has_file(const std::string& file) const {
   const auto first = code.lower_bound(file + ' ');
   return first != code.end() && first->first.starts_with(file + ' ');
 }
 
-std::vector<std::string> RanFunctions::names_of(const std::set<std::string>& functions) const {
+std::vector<std::string> ExecutedFunctions::names_of(const std::set<std::string>& functions) const {
   std::vector<std::string> result;
   for (const std::string& function : functions) {
     const std::string file = function.substr(0, function.rfind(' '));
@@ -48,12 +48,14 @@ std::vector<std::string> RanFunctions::names_of(const std::set<std::string>& fun
   return result;
 }
 
-RanFunctions ran_functions(const std::string& file) { return parse_ran_functions(whole_file(file).value_or("")); }
+ExecutedFunctions read_executed_functions(const std::string& file) {
+  return parse_executed_functions(whole_file(file).value_or(""));
+}
 
 // A function's ID looks like "lib/parse.js .2.1" or "lib/parse.py Parser.parse#0". Code that was evaluated from a
 // string has an ID like "1f0c... ".
-RanFunctions parse_ran_functions(const std::string& text) {
-  RanFunctions executed;
+ExecutedFunctions parse_executed_functions(const std::string& text) {
+  ExecutedFunctions executed;
   std::set<std::string> unreported_threads, benchmark_names, read_as_text;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
@@ -87,13 +89,13 @@ RanFunctions parse_ran_functions(const std::string& text) {
   std::erase_if(executed.code, [&](const auto& function) {
     return read_as_text.contains(function.first.substr(0, function.first.rfind(' ')));
   });
-  return unreported_threads.empty() ? executed : RanFunctions();
+  return unreported_threads.empty() ? executed : ExecutedFunctions();
 }
 
-std::set<std::string> altered_functions_of(const std::string& benchmark, const RanFunctions& before,
-                                           const RanFunctions& now) {
+std::set<std::string> altered_functions_of(const std::string& benchmark, const ExecutedFunctions& before,
+                                           const ExecutedFunctions& now) {
   std::set<std::string> result;
-  for (const RanFunctions::BenchmarkRun& entry : now.benchmarks) {
+  for (const ExecutedFunctions::BenchmarkRun& entry : now.benchmarks) {
     if (entry.benchmark != benchmark) continue;
     for (const std::string& function : entry.measured) {
       if (now.is_altered(function, before)) result.insert(function);
@@ -102,11 +104,11 @@ std::set<std::string> altered_functions_of(const std::string& benchmark, const R
   return result;
 }
 
-std::set<std::string> entering_nothing_altered(
-    const RanFunctions& before, RanFunctions now,
-    const std::function<RanFunctions(const std::set<std::string>& benchmarks)>& run) {
+std::set<std::string> find_unaffected_benchmarks(
+    const ExecutedFunctions& before, ExecutedFunctions now,
+    const std::function<ExecutedFunctions(const std::set<std::string>& benchmarks)>& run) {
   std::set<std::string> result, undecided;
-  for (const RanFunctions::BenchmarkRun& entry : now.benchmarks) undecided.insert(entry.benchmark);
+  for (const ExecutedFunctions::BenchmarkRun& entry : now.benchmarks) undecided.insert(entry.benchmark);
   for (int runs = 1, futile_runs = 0; !now.benchmarks.empty(); ++runs) {
     const auto enters = [&](const std::vector<std::string>& functions) {
       return std::any_of(functions.begin(), functions.end(),
@@ -115,7 +117,7 @@ std::set<std::string> entering_nothing_altered(
     if (enters(now.beside)) return {};
     std::map<std::string, bool> are_clean;  // whether each thread has run only unchanged code so far
     const std::size_t known = result.size();
-    for (const RanFunctions::BenchmarkRun& entry : now.benchmarks) {
+    for (const ExecutedFunctions::BenchmarkRun& entry : now.benchmarks) {
       const bool is_reached = enters(entry.measured);
       const auto [thread, is_first] = are_clean.try_emplace(entry.thread, true);
       bool& is_clean = thread->second;

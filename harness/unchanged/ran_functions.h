@@ -12,7 +12,7 @@
 
 namespace harness {
 
-struct RanFunctions {
+struct ExecutedFunctions {
   struct BenchmarkRun {
     std::string benchmark;
     std::string thread;
@@ -22,15 +22,15 @@ struct RanFunctions {
   using Ran = BenchmarkRun;  // The earlier name.
 
   std::vector<BenchmarkRun> benchmarks;               // in the order in which they ran
-  std::vector<std::string> beside;  // executed by threads that measure nothing, such as a supervisor
+  std::vector<std::string> beside;                    // executed by threads that measure nothing, such as a supervisor
   std::map<std::string, std::set<std::string>> code;  // hashes of a function's text, by ID (file and position)
   std::map<std::string, std::string> names;
   std::map<std::string, std::set<std::string>> idle = {};  // like `code`, for loaded functions that never ran
 
   // Merges in the code and names of all functions, including idle ones, from another trial of the same version.
-  void learn_from(const RanFunctions& other);
+  void learn_from(const ExecutedFunctions& other);
   // Returns whether the function with this ID is new or changed since `before`.
-  bool is_altered(const std::string& function, const RanFunctions& before) const;
+  bool is_altered(const std::string& function, const ExecutedFunctions& before) const;
   bool has_file(const std::string& file) const;
   // Turns function IDs into readable names, such as "parse (lib/index.js)".
   std::vector<std::string> names_of(const std::set<std::string>& functions) const;
@@ -38,17 +38,19 @@ struct RanFunctions {
 
 // Reads what record_functions() had the suite write. The result is empty if a thread didn't report its functions, for
 // example because it was ended from outside, or if two processes or threads have a benchmark of the same name.
-RanFunctions ran_functions(const std::string& file);
-RanFunctions parse_ran_functions(const std::string& text);
+ExecutedFunctions read_executed_functions(const std::string& file);
+ExecutedFunctions parse_executed_functions(const std::string& text);
 
 // Returns the functions that the benchmark runs while it's measured, and that are new or changed since `before`.
-std::set<std::string> altered_functions_of(const std::string& benchmark, const RanFunctions& before,
-                                           const RanFunctions& now);
+std::set<std::string> altered_functions_of(const std::string& benchmark, const ExecutedFunctions& before,
+                                           const ExecutedFunctions& now);
 
 // Returns the benchmarks of `now` that execute no function that's new or changed since `before`. A benchmark may leave
 // state that later ones use, such as a lazily built table, so `run` is called to repeat some without the others.
-std::set<std::string> entering_nothing_altered(
-    const RanFunctions& before, RanFunctions now,
-    const std::function<RanFunctions(const std::set<std::string>& benchmarks)>& run);
+std::set<std::string> find_unaffected_benchmarks(
+    const ExecutedFunctions& before, ExecutedFunctions now,
+    const std::function<ExecutedFunctions(const std::set<std::string>& benchmarks)>& run);
 
 }  // namespace harness
+
+#include "compat/names/executed_functions.h"

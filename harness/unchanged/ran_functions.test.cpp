@@ -16,10 +16,10 @@ using testing::IsEmpty;
 
 using Names = std::set<std::string>;
 
-RanFunctions read_trace(const std::string& lines) {
+ExecutedFunctions read_trace(const std::string& lines) {
   const TemporaryFolder temporary;
   std::ofstream(temporary.path + "/functions") << lines;
-  return ran_functions(temporary.path + "/functions");
+  return read_executed_functions(temporary.path + "/functions");
 }
 
 std::string line(const std::string& benchmark, const std::string& before, const std::string& measured,
@@ -38,76 +38,77 @@ std::string texts(const std::string& of_parse) {
 const std::string both = line("parse", "", parse, texts("text.split()")) + line("format", parse, format);
 const std::string edited = line("parse", "", parse, texts("text.split(1)")) + line("format", parse, format);
 
-TEST(RanFunctions, AreIdentifiedByFileAndPosition) {
-  const RanFunctions executed = read_trace(both);
+TEST(ExecutedFunctions, AreIdentifiedByFileAndPosition) {
+  const ExecutedFunctions executed = read_trace(both);
   EXPECT_TRUE(executed.has_file("lib/a.js"));
   EXPECT_FALSE(executed.has_file("lib/a"));
   EXPECT_THAT(executed.names_of({"lib/a.js .1", "lib/a.js .2"}), ElementsAre("parse (lib/a.js)", "lib/a.js"));
 }
 
-TEST(RanFunctions, AreUnknownIfAThreadDidNotReport) {
+TEST(ExecutedFunctions, AreUnknownIfAThreadDidNotReport) {
   EXPECT_THAT(read_trace(R"({"thread":"1/1"})"
-                   "\n" +
-                   both)
+                         "\n" +
+                         both)
                   .benchmarks,
               IsEmpty());
 }
 
-TEST(RanFunctions, AreUnknownIfARecordIsTruncated) {
+TEST(ExecutedFunctions, AreUnknownIfARecordIsTruncated) {
   EXPECT_THAT(read_trace(both + R"({"thread":"2/0","beside":["lib/)").benchmarks, IsEmpty());
 }
 
-TEST(RanFunctions, AreUnknownIfTwoProcessesShareABenchmarkName) {
+TEST(ExecutedFunctions, AreUnknownIfTwoProcessesShareABenchmarkName) {
   EXPECT_THAT(read_trace(both + line("parse", "", format, "", "2/0")).benchmarks, IsEmpty());
 }
 
-TEST(RanFunctions, ASupervisorThreadAffectsAllBenchmarks) {
+TEST(ExecutedFunctions, ASupervisorThreadAffectsAllBenchmarks) {
   const auto found = [](const std::string& function) {
     const std::string starter = R"({"thread":"1/1","beside":[)" + function +
                                 R"(],"texts":{}})"
                                 "\n";
     // Each benchmark runs in its own thread, so the others leave no state behind.
     const std::string other = line("format", "", format, "", "1/2");
-    return entering_nothing_altered(read_trace(both),
-                                    read_trace(line("parse", "", parse, texts("text.split(1)")) + other + starter),
-                                    [](const Names&) { return RanFunctions(); });
+    return find_unaffected_benchmarks(read_trace(both),
+                                      read_trace(line("parse", "", parse, texts("text.split(1)")) + other + starter),
+                                      [](const Names&) { return ExecutedFunctions(); });
   };
   EXPECT_EQ(found(format), Names{"format"});
   EXPECT_EQ(found(parse), Names());
 }
 
-TEST(RanFunctions, ABenchmarkIsRerunAloneIfAnEarlierOneRanChangedCode) {
+TEST(ExecutedFunctions, ABenchmarkIsRerunAloneIfAnEarlierOneRanChangedCode) {
   Names asked;
   const auto run = [&](const Names& benchmarks) {
     asked = benchmarks;
     return read_trace(line("format", "", format, texts("text.split(1)")));
   };
-  const RanFunctions before = read_trace(both), now = read_trace(edited);
+  const ExecutedFunctions before = read_trace(both), now = read_trace(edited);
   // The function's text is reported with the first benchmark, but it doesn't run.
-  EXPECT_EQ(entering_nothing_altered(before, now, run), Names{"format"});
+  EXPECT_EQ(find_unaffected_benchmarks(before, now, run), Names{"format"});
   EXPECT_EQ(asked, Names{"format"});
   EXPECT_THAT(altered_functions_of("parse", before, now), ElementsAre("lib/a.js .1"));
   EXPECT_THAT(altered_functions_of("format", before, now), IsEmpty());
 }
 
-TEST(RanFunctions, StartUpCodeAffectsAllBenchmarks) {
+TEST(ExecutedFunctions, StartUpCodeAffectsAllBenchmarks) {
   int runs = 0;
   const auto run = [&](const Names&) {
     ++runs;
     return read_trace(line("format", parse, format, texts("text.split(1)")));
   };
-  EXPECT_THAT(entering_nothing_altered(read_trace(both), read_trace(edited), run), IsEmpty());
+  EXPECT_THAT(find_unaffected_benchmarks(read_trace(both), read_trace(edited), run), IsEmpty());
   EXPECT_LT(runs, 3);
 }
 
-TEST(RanFunctions, ChangedCodeAffectsOnlyLaterBenchmarksOfTheSameThread) {
-  const RanFunctions now = read_trace(line("parse", "", parse, texts("text.split(1)")) +
-                                line("elsewhere", "", format, "", "1/2") + line("format", "", format));
-  EXPECT_EQ(entering_nothing_altered(read_trace(both), now, [](const Names&) { return RanFunctions(); }), Names{"elsewhere"});
+TEST(ExecutedFunctions, ChangedCodeAffectsOnlyLaterBenchmarksOfTheSameThread) {
+  const ExecutedFunctions now = read_trace(line("parse", "", parse, texts("text.split(1)")) +
+                                           line("elsewhere", "", format, "", "1/2") + line("format", "", format));
+  EXPECT_EQ(find_unaffected_benchmarks(read_trace(both), now, [](const Names&) { return ExecutedFunctions(); }),
+            Names{"elsewhere"});
 }
 
-TEST(RanFunctions, CommentsOfAFunctionDoNotCount) {
-  const RanFunctions now = read_trace(line("parse", "", parse, texts("// Splits.\\n  text.split()")));
+TEST(ExecutedFunctions, CommentsOfAFunctionDoNotCount) {
+  const ExecutedFunctions now = read_trace(line("parse", "", parse, texts("// Splits.\\n  text.split()")));
   EXPECT_THAT(altered_functions_of("parse", read_trace(both), now), IsEmpty());
 }
 

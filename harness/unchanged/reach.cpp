@@ -44,13 +44,13 @@ bool may_be_replaced(const std::string& name) {
 
 }  // namespace
 
-Reach::Reach(CodeGraph graph) : graph_(std::move(graph)) {
+Reachability::Reachability(CodeGraph graph) : graph_(std::move(graph)) {
   find_benchmarks();
   label_all();
   find_setups();
 }
 
-std::vector<std::uint32_t> Reach::referred_by(std::uint32_t part) const {
+std::vector<std::uint32_t> Reachability::referred_by(std::uint32_t part) const {
   std::vector<std::uint32_t> found;
   for (const std::uint32_t target : graph_.parts()[part].targets) {
     const CodePart& node = graph_.parts()[target];
@@ -63,7 +63,7 @@ std::vector<std::uint32_t> Reach::referred_by(std::uint32_t part) const {
   return found;
 }
 
-void Reach::find_benchmarks() {
+void Reachability::find_benchmarks() {
   const std::vector<CodePart>& parts = graph_.parts();
   takes_state_.resize(parts.size());
   is_registered_.resize(parts.size());
@@ -77,10 +77,10 @@ void Reach::find_benchmarks() {
     if (part.is_called_back) always_run_.push_back(i);
     if (!part.is_function) continue;
     if (part.name == "main") starts_.push_back(i);
-    const Takes signature = taken_by(part.name);
-    takes_state_[i] = signature != Takes::nothing;
-    is_hook[i] = signature == Takes::const_state;
-    if (signature == Takes::state || signature == Takes::state_and_more)
+    const BenchmarkSignature signature = benchmark_signature(part.name);
+    takes_state_[i] = signature != BenchmarkSignature::nothing;
+    is_hook[i] = signature == BenchmarkSignature::const_state;
+    if (signature == BenchmarkSignature::state || signature == BenchmarkSignature::state_and_more)
       functions_.emplace(plain_name(function_name(part.name)), i);
   }
   for (std::uint32_t i = 0; i < parts.size(); ++i) {
@@ -98,7 +98,7 @@ void Reach::find_benchmarks() {
   }
 }
 
-void Reach::label_all() {
+void Reachability::label_all() {
   const std::vector<CodePart>& parts = graph_.parts();
   for (const CodePart& part : parts) labels_.push_back(part.own);
   for (int round = 0; round < label_rounds; ++round) {
@@ -120,7 +120,7 @@ void Reach::label_all() {
   }
 }
 
-void Reach::find_setups() {
+void Reachability::find_setups() {
   const std::vector<CodePart>& parts = graph_.parts();
   std::set<std::uint32_t> tables;
   for (const auto& [name, table] : classes_) tables.insert(table);
@@ -145,13 +145,13 @@ void Reach::find_setups() {
 
 // Returns everything that a static constructor reaches through the project's own code before a benchmark runs. Google
 // Benchmark's bookkeeping for one registration doesn't affect the other benchmarks.
-std::vector<std::uint32_t> Reach::touched_by(std::uint32_t start) const {
+std::vector<std::uint32_t> Reachability::touched_by(std::uint32_t start) const {
   const std::vector<CodePart>& parts = graph_.parts();
   std::vector<bool> seen(parts.size());
   std::vector<std::uint32_t> found = {start};
   seen[start] = true;
   for (std::size_t i = 0; i < found.size(); ++i) {
-    if (is_of_google_benchmark(parts[found[i]].name)) continue;
+    if (is_google_benchmark_symbol(parts[found[i]].name)) continue;
     for (const std::uint32_t target : parts[found[i]].targets) {
       if (!seen[target] && !takes_state_[target]) found.push_back(target);
       seen[target] = true;
@@ -160,14 +160,14 @@ std::vector<std::uint32_t> Reach::touched_by(std::uint32_t start) const {
   return found;
 }
 
-std::vector<std::uint32_t> Reach::registered_as(const std::string& benchmark) const {
+std::vector<std::uint32_t> Reachability::registered_as(const std::string& benchmark) const {
   const BenchmarkName name = parsed_name(benchmark);
   std::vector<std::uint32_t> found;
   if (name.others.empty()) {
     const auto [begin, end] = functions_.equal_range(name.function);
     for (auto at = begin; at != end; ++at) {
       // A function with extra arguments is called through a lambda, and we can't tell which one.
-      if (taken_by(graph_.parts()[at->second].name) != Takes::state) return {};
+      if (benchmark_signature(graph_.parts()[at->second].name) != BenchmarkSignature::state) return {};
       if (is_registered_[at->second]) found.push_back(at->second);
     }
   } else if (name.others.size() == 1) {
@@ -177,13 +177,13 @@ std::vector<std::uint32_t> Reach::registered_as(const std::string& benchmark) co
   return found;
 }
 
-std::vector<std::uint32_t> Reach::declared_in(const std::string& source) const {
+std::vector<std::uint32_t> Reachability::declared_in(const std::string& source) const {
   const std::string wanted = name_of_source(source.substr(0, source.rfind(':')));
   std::vector<std::uint32_t> found;
   for (std::size_t i = 0; i < starts_.size(); ++i) {
     const bool is_main = graph_.parts()[starts_[i]].name == "main";
     const bool has_source = std::any_of(setups_[i].begin(), setups_[i].end(),
-                                   [&](std::uint32_t part) { return graph_.parts()[part].name == wanted; });
+                                        [&](std::uint32_t part) { return graph_.parts()[part].name == wanted; });
     if (has_source && is_main) return {};  // main may register the benchmark itself.
     if (has_source) found.push_back(starts_[i]);
   }
@@ -194,12 +194,12 @@ std::vector<std::uint32_t> Reach::declared_in(const std::string& source) const {
   return found;
 }
 
-std::vector<std::uint32_t> Reach::beginnings_of(const std::string& benchmark, const std::string& source) const {
+std::vector<std::uint32_t> Reachability::beginnings_of(const std::string& benchmark, const std::string& source) const {
   std::vector<std::uint32_t> found = source.empty() ? registered_as(benchmark) : declared_in(source);
   return found.empty() ? starts_ : found;
 }
 
-std::vector<std::uint32_t> Reach::reached(const std::vector<std::uint32_t>& from, bool runs_benchmarks) const {
+std::vector<std::uint32_t> Reachability::reached(const std::vector<std::uint32_t>& from, bool runs_benchmarks) const {
   std::vector<bool> seen(graph_.parts().size());
   std::vector<std::uint32_t> found;
   const auto visit = [&](std::uint32_t part) {
@@ -215,7 +215,7 @@ std::vector<std::uint32_t> Reach::reached(const std::vector<std::uint32_t>& from
   return found;
 }
 
-std::vector<std::uint32_t> Reach::all_reached(const std::vector<std::uint32_t>& entry_points) const {
+std::vector<std::uint32_t> Reachability::all_reached(const std::vector<std::uint32_t>& entry_points) const {
   std::vector<std::uint32_t> start = entry_points;
   start.insert(start.end(), always_run_.begin(), always_run_.end());
   std::vector<std::uint32_t> found = reached(start, true);
@@ -237,7 +237,7 @@ std::vector<std::uint32_t> Reach::all_reached(const std::vector<std::uint32_t>& 
   return found;
 }
 
-std::multiset<std::string> Reach::run_beside(const std::vector<std::uint32_t>& entry_points) const {
+std::multiset<std::string> Reachability::run_beside(const std::vector<std::uint32_t>& entry_points) const {
   std::set<std::size_t> setups(always_set_up_.begin(), always_set_up_.end());
   for (const std::uint32_t part : all_reached(entry_points)) {
     const auto [begin, end] = setups_of_.equal_range(part);
@@ -255,7 +255,7 @@ std::multiset<std::string> Reach::run_beside(const std::vector<std::uint32_t>& e
   return names;
 }
 
-CodeHash Reach::identity(const std::vector<std::uint32_t>& entry_points) const {
+CodeHash Reachability::identity(const std::vector<std::uint32_t>& entry_points) const {
   std::vector<CodeHash> all;
   for (const std::uint32_t part : all_reached(entry_points)) all.push_back(labels_[part]);
   // The hash mustn't depend on the link order, or on how many objects have a copy of an inline function.
@@ -264,16 +264,17 @@ CodeHash Reach::identity(const std::vector<std::uint32_t>& entry_points) const {
   return hash_of(all);
 }
 
-std::vector<std::string> Reach::changed_since(const Reach& before, const std::vector<std::uint32_t>& entry_points) const {
+std::vector<std::string> Reachability::changed_since(const Reachability& before,
+                                                     const std::vector<std::uint32_t>& entry_points) const {
   std::set<std::pair<std::string, CodeHash>> known;
   for (const CodePart& part : before.graph_.parts()) {
-    if (part.is_function) known.emplace(without_part_number(part.name), part.own);
+    if (part.is_function) known.emplace(without_llvm_suffix(part.name), part.own);
   }
   std::vector<std::string> changed, benchmark_functions;
   for (const std::uint32_t at : all_reached(entry_points)) {
     const CodePart& part = graph_.parts()[at];
     if (!part.is_function || part.name.empty()) continue;
-    if (known.contains({std::string(without_part_number(part.name)), part.own})) continue;
+    if (known.contains({std::string(without_llvm_suffix(part.name)), part.own})) continue;
     const bool is_benchmark = std::find(entry_points.begin(), entry_points.end(), at) != entry_points.end();
     std::vector<std::string>& list = is_benchmark || is_test_in_go(part.name) ? benchmark_functions : changed;
     const std::string name =

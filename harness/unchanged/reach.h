@@ -12,9 +12,9 @@
 
 namespace harness {
 
-class Reach {
+class Reachability {
  public:
-  explicit Reach(CodeGraph graph);
+  explicit Reachability(CodeGraph graph);
 
   // Returns a benchmark's entry points: the Google Benchmark functions or fixture vtables that match its name or, if it
   // has a `source` ("file:line"), the constructors that register that file's benchmarks. It falls back to everything(),
@@ -27,7 +27,8 @@ class Reach {
   // Hashes everything that is reachable from the entry points.
   CodeHash identity(const std::vector<std::uint32_t>& entry_points) const;
   // Returns the demangled names of the reachable functions that are new or changed since `before`, nearest first.
-  std::vector<std::string> changed_since(const Reach& before, const std::vector<std::uint32_t>& entry_points) const;
+  std::vector<std::string> changed_since(const Reachability& before,
+                                         const std::vector<std::uint32_t>& entry_points) const;
   // Returns the reachable parts, including the code that initialises their data.
   std::vector<std::uint32_t> all_reached(const std::vector<std::uint32_t>& entry_points) const;
   // Returns the names of functions that run without being called from the entry points: constructors that write their
@@ -47,16 +48,18 @@ class Reach {
   std::vector<std::uint32_t> referred_by(std::uint32_t part) const;
 
   CodeGraph graph_;
-  std::vector<CodeHash> labels_;  // hash of each part and its neighbours
-  std::vector<bool> takes_state_;  // functions that only run as part of a benchmark
-  std::vector<bool> is_registered_;  // those of them that start-up code refers to
+  std::vector<CodeHash> labels_;                         // hash of each part and its neighbours
+  std::vector<bool> takes_state_;                        // functions that only run as part of a benchmark
+  std::vector<bool> is_registered_;                      // those of them that start-up code refers to
   std::multimap<std::string, std::uint32_t> functions_;  // functions that take a benchmark::State&, by plain name
-  std::multimap<std::string, std::uint32_t> classes_;  // vtables of classes with such functions, by plain name
-  std::vector<std::uint32_t> starts_;  // static constructors and main
-  std::vector<std::vector<std::uint32_t>> setups_;  // the parts that each start reaches before a benchmark runs
+  std::multimap<std::string, std::uint32_t> classes_;    // vtables of classes with such functions, by plain name
+  std::vector<std::uint32_t> starts_;                    // static constructors and main
+  std::vector<std::vector<std::uint32_t>> setups_;       // the parts that each start reaches before a benchmark runs
   std::multimap<std::uint32_t, std::size_t> setups_of_;  // indices into setups_, by the data that they can write
-  std::vector<std::size_t> always_set_up_;  // setups whose side effects aren't visible in data
-  std::vector<std::uint32_t> always_run_;  // callbacks that run with every benchmark
+  std::vector<std::size_t> always_set_up_;               // setups whose side effects aren't visible in data
+  std::vector<std::uint32_t> always_run_;                // callbacks that run with every benchmark
 };
 
 }  // namespace harness
+
+#include "compat/names/reachability.h"

@@ -20,18 +20,18 @@ using testing::IsEmpty;
 
 #ifdef __x86_64__  // CodeGraph only reads x86-64 objects.
 
-Reach edited(int edit, const std::string& source = "edited") {
+Reachability edited(int edit, const std::string& source = "edited") {
   const std::string file = std::string(SWARMPERF_BINARIES) + "/harness/" + source + "-" + std::to_string(edit) + ".o";
   CodeGraph graph;
   EXPECT_EQ(graph.add(file, whole_file(file).value_or("")), "") << file;
   graph.join();
-  return Reach(CodeGraph::read(graph.text()));
+  return Reachability(CodeGraph::read(graph.text()));
 }
 
 const char* const benchmarks[] = {"BM_called/8",   "BM_table",  "BM_made",    "BM_virtual/1/threads:1",
                                   "BM_twice<int>", "BM_caught", "BM_inlined", "BM_text"};
 
-std::set<std::string> reached_by(const Reach& before, const Reach& after) {
+std::set<std::string> reached_by(const Reachability& before, const Reachability& after) {
   std::set<std::string> found;
   for (const std::string name : benchmarks) {
     const auto old = before.beginnings_of(name), now = after.beginnings_of(name);
@@ -41,8 +41,8 @@ std::set<std::string> reached_by(const Reach& before, const Reach& after) {
   return found;
 }
 
-TEST(Reach, AnEditAffectsTheBenchmarksThatCanRunIt) {
-  const Reach before = edited(0);
+TEST(Reachability, AnEditAffectsTheBenchmarksThatCanRunIt) {
+  const Reachability before = edited(0);
   EXPECT_THAT(reached_by(before, edited(0)), IsEmpty());
   const std::set<std::string> expected[] = {{},           {"BM_called"}, {"BM_table"},   {"BM_made"}, {"BM_virtual"},
                                             {"BM_twice"}, {"BM_caught"}, {"BM_inlined"}, {"BM_text"}, {}};
@@ -56,20 +56,20 @@ TEST(Reach, AnEditAffectsTheBenchmarksThatCanRunIt) {
   }
 }
 
-TEST(Reach, ANewBenchmarkDoesNotAffectOthers) {
+TEST(Reachability, ANewBenchmarkDoesNotAffectOthers) {
   const std::set<std::string> found = reached_by(edited(0), edited(10));
   for (const char* name : {"BM_called", "BM_table", "BM_twice", "BM_caught", "BM_inlined", "BM_text"})
     EXPECT_FALSE(found.contains(name)) << name;
 }
 
-TEST(Reach, NamesTheChangedFunctionBeforeItsCaller) {
-  const Reach before = edited(0), after = edited(1);
+TEST(Reachability, NamesTheChangedFunctionBeforeItsCaller) {
+  const Reachability before = edited(0), after = edited(1);
   EXPECT_THAT(after.changed_since(before, after.beginnings_of("BM_called")), ElementsAre("called"));
-  const Reach templated = edited(5);
+  const Reachability templated = edited(5);
   EXPECT_THAT(templated.changed_since(before, templated.beginnings_of("BM_twice<int>")), ElementsAre("twice<int>"));
 }
 
-TEST(Reach, FindsTheCodeHoweverABenchmarkIsRegistered) {
+TEST(Reachability, FindsTheCodeHoweverABenchmarkIsRegistered) {
   const char* const names[] = {"BM_function/n:1",     "BM_template<long>/8", "Fixture/find", "Fixture/read/8/threads:2",
                                "a name of its own/1", "BM_capture/five",     "lambda"};
   // If a benchmark's name doesn't identify its function, all of the executable's code counts.
@@ -81,9 +81,9 @@ TEST(Reach, FindsTheCodeHoweverABenchmarkIsRegistered) {
                                            {},
                                            {"Fixture/find", "Fixture/read/8/threads:2"},
                                            {"Fixture/find", "Fixture/read/8/threads:2"}};
-  const Reach before = edited(0, "registered");
+  const Reachability before = edited(0, "registered");
   for (int edit = 0; edit < int(std::size(reached)); ++edit) {
-    const Reach after = edited(edit, "registered");
+    const Reachability after = edited(edit, "registered");
     std::set<std::string> found, expected = reached[edit];
     if (edit > 0) expected.insert(by_any.begin(), by_any.end());
     for (const std::string name : names) {
@@ -100,7 +100,7 @@ CodeHash identity_of(const std::string& assembly, const std::string& folder) {
   CodeGraph graph(folder);
   EXPECT_EQ(graph.add("a.o", whole_file(folder + "/a.o").value_or("")), "");
   graph.join();
-  const Reach reach(std::move(graph));
+  const Reachability reach(std::move(graph));
   return reach.identity(reach.everything());
 }
 
@@ -144,8 +144,8 @@ TEST(CodeGraph, IgnoresMovedRustPanicLocations) {
 #endif
 
 // `tune` runs before main and writes what `parse` reads; the C library calls `malloc`, and another one a template.
-TEST(Reach, FindsConstructorsAndCallbacks) {
-  const Reach reach(
+TEST(Reachability, FindsConstructorsAndCallbacks) {
+  const Reachability reach(
       CodeGraph::read("1 0 00100 - 1\n2 0 10000 tune 2\n3 0 01000 step\n4 0 10000 parse 2\n5 0 10000 print\n"
                       "6 0 00011 - 6\n7 0 10000 malloc\n8 0 00011 - 8\n9 0 10000 _ZNSt6vectorIiSaIiEED1Ev\n"));
   EXPECT_THAT(reach.run_beside({3}), ElementsAre("malloc", "tune"));
@@ -153,8 +153,8 @@ TEST(Reach, FindsConstructorsAndCallbacks) {
 }
 
 // A trap can't detect that an initialiser was removed. A removed test or method doesn't matter.
-TEST(Reach, FindsGoInitialisers) {
-  const Reach reach(
+TEST(Reachability, FindsGoInitialisers) {
+  const Reachability reach(
       CodeGraph::read("1 0 10010 example.org/x.Parse\n2 0 10010 example.org/x.init.0\n"
                       "3 0 10010 example.org/x.TestParse\n4 0 10010 example.org/x.TestMain\n"));
   EXPECT_THAT(reach.run_beside({0}), ElementsAre("example.org/x.TestMain", "example.org/x.init.0"));

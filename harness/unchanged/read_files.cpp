@@ -20,20 +20,22 @@ bool is_tool_cache(const std::string& file) {
   return false;
 }
 
-ReadFiles::Part run_once(const Arm& arm, const std::vector<Benchmark>& benchmarks, const std::string& folder) {
+ScriptDependencies::Part run_once(const Arm& arm, const std::vector<Benchmark>& benchmarks, const std::string& folder) {
   std::error_code ignored;
   const fs::path root = fs::canonical(folder, ignored);
   const Footprint footprint = trace_benchmarks(arm, benchmarks, {.root = root});
   std::vector<std::string> files;
-  std::ranges::copy_if(footprint.read, std::back_inserter(files),
-                       [&](const std::string& file) { return !is_tool_cache(file) && fs::exists(root / file, ignored); });
+  std::ranges::copy_if(footprint.read, std::back_inserter(files), [&](const std::string& file) {
+    return !is_tool_cache(file) && fs::exists(root / file, ignored);
+  });
   if (files.empty() || !footprint.blind_spot.empty()) return {};
-  return {std::move(files), parse_ran_functions(footprint.functions)};
+  return {std::move(files), parse_executed_functions(footprint.functions)};
 }
 
 }  // namespace
 
-const ReadFiles::Part& ReadFiles::of(const Arm& arm, const Benchmark& benchmark, const std::string& folder) {
+const ScriptDependencies::Part& ScriptDependencies::of(const Arm& arm, const Benchmark& benchmark,
+                                                       const std::string& folder) {
   static const Part nothing;
   const SuiteSpec& suite = arm.suite;
   if (suite.kind == SuiteKind::benchmark || is_whole_program(suite.kind)) return nothing;
@@ -50,7 +52,8 @@ const ReadFiles::Part& ReadFiles::of(const Arm& arm, const Benchmark& benchmark,
   return found->second;
 }
 
-RanFunctions ReadFiles::run_by(const Arm& arm, const std::set<std::string>& names, const std::string& folder) {
+ExecutedFunctions ScriptDependencies::run_by(const Arm& arm, const std::set<std::string>& names,
+                                             const std::string& folder) {
   std::vector<Benchmark> benchmarks;
   std::copy_if(arm.listing.benchmarks.begin(), arm.listing.benchmarks.end(), std::back_inserter(benchmarks),
                [&](const Benchmark& b) { return names.contains(b.suite_name); });

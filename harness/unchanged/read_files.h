@@ -14,20 +14,22 @@
 
 namespace harness {
 
-class ReadFiles {
+class ScriptDependencies {
  public:
   struct Part {
     std::optional<std::vector<std::string>> files;  // relative to the build folder
-    RanFunctions functions;
+    ExecutedFunctions functions;
   };
   // Returns the files below `folder` that the benchmark's part of its suite reads, and the functions that it runs. The
   // result is empty if the suite doesn't run its benchmarks individually, fails, or can't be traced.
   const Part& of(const Arm& arm, const Benchmark& benchmark, const std::string& folder);
   // Returns the functions that these benchmarks run if no others ran before them. The result isn't cached.
-  static RanFunctions run_by(const Arm& arm, const std::set<std::string>& names, const std::string& folder);
+  static ExecutedFunctions run_by(const Arm& arm, const std::set<std::string>& names, const std::string& folder);
 
  private:
   std::map<std::pair<std::vector<std::string>, std::string>, Part> known_;  // by the suite's command, and the part
 };
 
 }  // namespace harness
+
+#include "compat/names/script_dependencies.h"

@@ -33,7 +33,7 @@ bool starts_only_tools(const std::string& name) {
 
 }  // namespace
 
-std::vector<bool> starters_in(const std::vector<CodePart>& parts) {
+std::vector<bool> find_process_spawners(const std::vector<CodePart>& parts) {
   std::vector<bool> found(parts.size()), is_seen(parts.size());
   std::vector<std::vector<std::uint32_t>> users(parts.size());
   std::vector<std::uint32_t> pending;

@@ -44,7 +44,7 @@ bool is_generated_sidecar(const fs::path& folder, const std::string& path) {
   }
   if (path.ends_with(".dist-info/RECORD")) return true;
   const bool has_sidecar_name = path.ends_with(code_ending) || path.ends_with(".no-layouts") || is_for_layouts(path) ||
-                           path.find(trapped_ending) != std::string::npos;
+                                path.find(trapped_ending) != std::string::npos;
   return has_sidecar_name && belongs_to_another(folder, path);
 }
 
@@ -59,7 +59,7 @@ std::set<std::string> files_in(const std::string& folder) {
 }
 
 // For an in-place build, the suites may read the same artefacts that a build of a commit would keep.
-std::set<std::string> artefacts_of(const InPlace& build, const std::string& start) {
+std::set<std::string> artefacts_of(const InPlaceBuild& build, const std::string& start) {
   std::set<std::string> found;
   for (const fs::path& path : named_by(build.artefacts, {build.root, start})) {
     const std::string relative_path = path.lexically_relative(build.root);
@@ -136,7 +136,7 @@ bool names_file(const std::string& text, const std::string& name) {
     const std::size_t end = at + name.size();
     const char after = end == text.size() ? ' ' : text[end];
     const bool continues = std::isalnum(static_cast<unsigned char>(after)) != 0 ||
-                         (after != '\0' && std::string("_-./:").find(after) != std::string::npos);
+                           (after != '\0' && std::string("_-./:").find(after) != std::string::npos);
     if ((before == '/' || before == '"' || before == '\'' || before == '`') && !continues) return true;
   }
   return false;
@@ -153,7 +153,7 @@ bool is_library(const std::string& path) {
   return at != std::string::npos && name.find_first_not_of(".0123456789", at + 3) == std::string::npos;
 }
 
-SuiteFiles::SuiteFiles(const Version& version, const InPlace& in_place) {
+SuiteFiles::SuiteFiles(const Version& version, const InPlaceBuild& in_place) {
   if (version.suites.empty()) return;
   const bool is_in_place = !in_place.root.empty();
   const fs::path folder = is_in_place          ? in_place.root
@@ -163,8 +163,8 @@ SuiteFiles::SuiteFiles(const Version& version, const InPlace& in_place) {
   folder_ = folder;
   inside_ = fs::path(version.suites[0].folder).lexically_relative(folder);
   if (is_in_place) {
-    files_ =
-        in_place.artefacts.empty() ? programs_and_data(version, folder_) : artefacts_of(in_place, version.suites[0].folder);
+    files_ = in_place.artefacts.empty() ? programs_and_data(version, folder_)
+                                        : artefacts_of(in_place, version.suites[0].folder);
   } else if (version.footprints) {
     for (const auto& [path, entry] : version.footprints->manifest()) {
       if (entry.type != ManifestEntry::Type::folder) files_.insert(files_.end(), path);
@@ -201,7 +201,7 @@ const std::vector<std::string>& SuiteFiles::read_by(const SuiteSpec& suite) {
 // Any file next to a suite may be its data, unless the file's type shows that it's the code of another suite.
 bool SuiteFiles::may_read(const SuiteSpec& suite, const std::string& file) {
   const std::string program = program_of(suite), name = fs::path(file).filename();
-  const std::string& started = suite.command[program_word(suite.command)];
+  const std::string& started = suite.command[program_index(suite.command)];
   const auto is_named = [&](const std::string& word) { return &word != &started && has_substring(word, name); };
   if (std::any_of(suite.command.begin(), suite.command.end(), is_named)) return true;
   const bool is_native = !program.empty() && is_machine_code(program);
@@ -271,7 +271,8 @@ const std::string& SuiteFiles::hash_of(const std::string& file) {
     const fs::path path = folder_ + "/" + file;
     std::error_code ignored;
     const bool is_linked_folder = fs::is_directory(path, ignored);
-    found->second = hash_text(is_linked_folder ? fs::read_symlink(path, ignored).string() : whole_file(path).value_or(""));
+    found->second =
+        hash_text(is_linked_folder ? fs::read_symlink(path, ignored).string() : whole_file(path).value_or(""));
   }
   return found->second;
 }
@@ -300,7 +301,8 @@ bool SuiteFiles::is_own_script(const std::string& file) {
 
 bool SuiteFiles::may_run_package_scripts(const SuiteSpec& suite) {
   const std::string program = program_path(suite.command);
-  return program != "node" && program != "npx" && !has_substring(program, "node_modules/.bin/") && !is_for_node(program);
+  return program != "node" && program != "npx" && !has_substring(program, "node_modules/.bin/") &&
+         !is_for_node(program);
 }
 
 bool SuiteFiles::names_package(const std::string& file) {

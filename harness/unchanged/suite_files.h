@@ -12,7 +12,7 @@
 namespace harness {
 
 // A build that swarmperf didn't make: its folder, and the files in it that the suites need ([build] artefacts).
-struct InPlace {
+struct InPlaceBuild {
   std::string root = {};
   std::vector<std::string> artefacts = {};
 };
@@ -20,7 +20,7 @@ struct InPlace {
 class SuiteFiles {
  public:
   // Without `in_place`, the version is a build of a commit, whose folder holds everything that its suites need.
-  explicit SuiteFiles(const Version& version, const InPlace& in_place = {});
+  explicit SuiteFiles(const Version& version, const InPlaceBuild& in_place = {});
 
   // Whether the build folder exists.
   bool are_known() const { return !folder_.empty(); }
@@ -55,11 +55,11 @@ class SuiteFiles {
     bool lists_all = false, lists_folders = false, modules = false, scripts = false;
   };
 
-  std::string folder_;  // the build folder
-  std::string inside_;  // the subfolder in which suites are started
-  std::set<std::string> files_;  // relative to folder_
+  std::string folder_;              // the build folder
+  std::string inside_;              // the subfolder in which suites are started
+  std::set<std::string> files_;     // relative to folder_
   std::set<std::string> programs_;  // the files that suites start
-  bool starts_others_ = false;  // whether a suite starts some other program, such as an interpreter
+  bool starts_others_ = false;      // whether a suite starts some other program, such as an interpreter
   std::map<std::string, std::string> hashes_, hashes_for_java_, hashes_for_node_, texts_;
   std::map<std::string, bool> reads_text_;
   std::map<std::string, Uses> uses_;                                                  // by program or library
@@ -77,3 +77,5 @@ bool is_module(const std::string& path);
 bool is_script(const std::string& path);
 
 }  // namespace harness
+
+#include "compat/names/suite_files.h"

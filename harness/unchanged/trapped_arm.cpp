@@ -17,7 +17,7 @@ TrappedArm::TrappedArm(const Arm& arm, const std::set<std::string>& altered, std
   const std::string executable = (fs::path(arm.suite.folder) / program_path(arm.suite.command)).lexically_normal();
   copy_ = executable + ending;
   is_written_ = write_trapped(executable, altered, copy_);
-  arm_.suite.command[program_word(arm.suite.command)] += ending;
+  arm_.suite.command[program_index(arm.suite.command)] += ending;
   arm_.suite.layouts.clear();
 }
 

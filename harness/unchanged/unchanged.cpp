@@ -7,7 +7,7 @@
 
 namespace harness {
 
-CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) {
+CodeImpact CodeComparison::of(const Task& task, const std::set<std::string>& unread) {
   if (!base_.is_known() || !head_.is_known())
     return {.doubt = "the build folder differs, and the benchmarks may read it"};
   if (base_.folder() == head_.folder() && task.base_arm->suite.command == task.head_arm->suite.command &&
@@ -42,7 +42,7 @@ CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) 
   }
   if (differing.empty())
     return {.is_unchanged = true, .commented = commented, .missing_trial = missing_trial(!commented.empty())};
-  CodeOf impact;
+  CodeImpact impact;
   for (const CodeInput& input : differing) {
     if (impact.doubt.empty()) impact.doubt = input.doubt;
     if (!input.file.empty()) impact.may_read.insert(input.file);
@@ -54,7 +54,8 @@ CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) 
             .changed = std::move(*functions),
             .missing_trial = missing_trial(true)};
   for (const CodeInput& input : differing) {  // For an interpreted language, only the files are known.
-    if (!input.file.empty() && std::find(impact.changed.begin(), impact.changed.end(), input.file) == impact.changed.end())
+    if (!input.file.empty() &&
+        std::find(impact.changed.begin(), impact.changed.end(), input.file) == impact.changed.end())
       impact.changed.push_back(input.file);
   }
   impact.altered = altered(base, head);
@@ -70,12 +71,12 @@ CodeOf UnchangedCode::of(const Task& task, const std::set<std::string>& unread) 
   return impact;
 }
 
-std::optional<std::vector<std::string>> UnchangedCode::differing_functions(const std::vector<CodeInput>& differing,
-                                                                           const Task& task, const BenchmarkCode& base,
-                                                                           const BenchmarkCode& head) {
+std::optional<std::vector<std::string>> CodeComparison::differing_functions(const std::vector<CodeInput>& differing,
+                                                                            const Task& task, const BenchmarkCode& base,
+                                                                            const BenchmarkCode& head) {
   if (base.functions == nullptr || head.functions == nullptr) return std::nullopt;
   const bool is_traced = base_.footprints() != nullptr && head_.footprints() != nullptr;
-  const RanFunctions &before = is_traced ? old_functions(*task.base_arm) : *base.functions, &now = *head.functions;
+  const ExecutedFunctions &before = is_traced ? old_functions(*task.base_arm) : *base.functions, &now = *head.functions;
   for (const CodeInput& input : differing) {
     const bool is_read_as_text = input.text.empty();
     // If a file was added or removed, the same functions may do something else.
@@ -85,12 +86,13 @@ std::optional<std::vector<std::string>> UnchangedCode::differing_functions(const
   if (is_new) {
     // Full trials aren't repeated without some of their benchmarks: that could take longer than measuring them.
     const bool is_full = is_traced && head_.footprints()->of(*task.head_arm, task.head).is_full;
-    found->second = entering_nothing_altered(before, now, [&](const std::set<std::string>& names) {
-      const RanFunctions again = is_full ? RanFunctions() : ReadFiles::run_by(*task.head_arm, names, head_.folder());
+    found->second = find_unaffected_benchmarks(before, now, [&](const std::set<std::string>& names) {
+      const ExecutedFunctions again =
+          is_full ? ExecutedFunctions() : ScriptDependencies::run_by(*task.head_arm, names, head_.folder());
       // If a file was read as text this time, its functions are missing, and would look unchanged.
       const bool has_all =
           std::ranges::all_of(differing, [&](const CodeInput& input) { return again.has_file(input.file); });
-      return has_all ? again : RanFunctions();
+      return has_all ? again : ExecutedFunctions();
     });
   }
   if (found->second.contains(task.head.suite_name)) return std::vector<std::string>();
@@ -99,21 +101,21 @@ std::optional<std::vector<std::string>> UnchangedCode::differing_functions(const
   return changed;
 }
 
-const RanFunctions& UnchangedCode::old_functions(const Arm& arm) {
+const ExecutedFunctions& CodeComparison::old_functions(const Arm& arm) {
   const auto [found, is_new] = old_functions_.try_emplace(&arm);
   if (is_new) found->second = base_.known_functions(arm);
   return found->second;
 }
 
-std::map<std::string, bool> UnchangedCode::changed_script_functions(const Task& task) {
-  const RanFunctions& before = old_functions(*task.base_arm);
+std::map<std::string, bool> CodeComparison::changed_script_functions(const Task& task) {
+  const ExecutedFunctions& before = old_functions(*task.base_arm);
   const auto file_of = [](const std::string& function) { return function.substr(0, function.rfind(' ')); };
   // A function's position is ignored here, because in JavaScript it changes when another function is added above.
   std::map<std::string, std::set<std::string>> old_hashes;  // by file
   for (const auto& [function, hashes] : before.code) old_hashes[file_of(function)].insert(hashes.begin(), hashes.end());
   std::map<std::string, bool> changed;
   for (const Footprint* footprint : head_.footprints()->all_of(*task.head_arm)) {
-    const RanFunctions& now = head_.functions_of(*footprint);
+    const ExecutedFunctions& now = head_.functions_of(*footprint);
     for (const auto* functions : {&now.code, &now.idle}) {
       for (const auto& [function, hashes] : *functions) {
         const bool has_run = now.code.contains(function);
@@ -128,13 +130,13 @@ std::map<std::string, bool> UnchangedCode::changed_script_functions(const Task& 
   return changed;
 }
 
-std::optional<std::set<std::string>> UnchangedCode::altered(const BenchmarkCode& base, const BenchmarkCode& head) {
+std::optional<std::set<std::string>> CodeComparison::altered(const BenchmarkCode& base, const BenchmarkCode& head) {
   // A WebAssembly module isn't a mapped executable, so its functions can't be trapped.
   const auto is_one_program = [](const BenchmarkCode& code) {
     return code.reached.size() == 1 && !is_module(code.reached[0].program);
   };
   if (!is_one_program(base) || !is_one_program(head)) return std::nullopt;
-  const Reach *before = base.reached[0].reach, *after = head.reached[0].reach;
+  const Reachability *before = base.reached[0].reach, *after = head.reached[0].reach;
   // A trap can't detect that a constructor or an allocator was removed.
   if (before->run_beside(base.reached[0].beginnings) != after->run_beside(head.reached[0].beginnings))
     return std::nullopt;

@@ -21,27 +21,27 @@ namespace harness {
 // of either version shows the files. Changed functions can only be seen in the new one.
 enum class MissingTrial { none, of_either_version, of_new_version };
 
-struct CodeOf {
+struct CodeImpact {
   bool is_unchanged = false;
-  std::set<std::string> commented = {};  // if unchanged: files that differ only in comments or docstrings
+  std::set<std::string> commented = {};   // if unchanged: files that differ only in comments or docstrings
   std::vector<std::string> changed = {};  // changed functions that it reaches, the likeliest cause first
   // The mangled names of the changed functions. If the benchmark enters none of them, it runs unchanged code. This is
   // nullopt if they can't be determined.
   std::optional<std::set<std::string>> altered = {};
-  std::string doubt = {};  // why it's measured although no change was found, or ""
-  std::set<std::string> may_read = {};  // changed files that it touches
+  std::string doubt = {};                           // why it's measured although no change was found, or ""
+  std::set<std::string> may_read = {};              // changed files that it touches
   MissingTrial missing_trial = MissingTrial::none;  // `is_unchanged` only holds if this trial agrees.
 };
 
-class UnchangedCode {
+class CodeComparison {
  public:
   // Takes two builds whose folders hold everything that their suites need.
-  UnchangedCode(const Version& base, const Version& head) : base_(base), head_(head) {}
-  UnchangedCode(BuildCode base, BuildCode head) : base_(std::move(base)), head_(std::move(head)) {}
+  CodeComparison(const Version& base, const Version& head) : base_(base), head_(head) {}
+  CodeComparison(BuildCode base, BuildCode head) : base_(std::move(base)), head_(std::move(head)) {}
 
-  CodeOf of(const Task& task) { return of(task, {}); }
+  CodeImpact of(const Task& task) { return of(task, {}); }
   // Ignores the `unread` files, which are known not to affect the benchmark.
-  CodeOf of(const Task& task, const std::set<std::string>& unread);
+  CodeImpact of(const Task& task, const std::set<std::string>& unread);
 
   // Returns the folders of the old and the new build.
   std::array<std::string, 2> folders() const { return {base_.folder(), head_.folder()}; }
@@ -53,7 +53,7 @@ class UnchangedCode {
   std::map<std::string, bool> changed_script_functions(const Task& task);
 
  private:
-  const RanFunctions& old_functions(const Arm& arm);
+  const ExecutedFunctions& old_functions(const Arm& arm);
   // For JavaScript and Python, returns the changed functions that the benchmark runs, which may be none. Returns
   // nothing if they're unknown.
   std::optional<std::vector<std::string>> differing_functions(const std::vector<CodeInput>& differing, const Task& task,
@@ -61,9 +61,12 @@ class UnchangedCode {
   std::optional<std::set<std::string>> altered(const BenchmarkCode& base, const BenchmarkCode& head);
 
   BuildCode base_, head_;
-  std::map<const Reach*, Altered> altered_;                                        // by the new version of a program
-  std::map<const RanFunctions*, std::set<std::string>> entering_nothing_altered_;  // benchmarks, by the new version
-  std::map<const Arm*, RanFunctions> old_functions_;
+  std::map<const Reachability*, ChangedFunctions> altered_;  // by the new version of a program
+  std::map<const ExecutedFunctions*, std::set<std::string>>
+      entering_nothing_altered_;  // benchmarks, by the new version
+  std::map<const Arm*, ExecutedFunctions> old_functions_;
 };
 
 }  // namespace harness
+
+#include "compat/names/code_comparison.h"

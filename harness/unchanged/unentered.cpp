@@ -26,8 +26,8 @@ Task probe_task(const Task& task, const Arm& arm) {
 
 }  // namespace
 
-Unentered enter_nothing_altered(const std::vector<Candidate>& candidates, Tools& tools, Random& random, double limit_s,
-                                std::size_t max_cores) {
+ProbeResults run_breakpoint_probes(const std::vector<ProbeCandidate>& candidates, Tools& tools, Random& random,
+                                   double limit_s, std::size_t max_cores) {
   std::vector<bool> is_unaffected(candidates.size());
   std::map<std::pair<const Arm*, std::set<std::string>>, std::vector<std::size_t>> by_traps;
   for (std::size_t i = 0; i < candidates.size(); ++i)
@@ -62,7 +62,7 @@ Unentered enter_nothing_altered(const std::vector<Candidate>& candidates, Tools&
     // Ask again each time, because other sessions may have claimed cores in the meantime.
     const std::vector<Launcher*> cores = tools.launcher.untimed_places();
     // Nothing is timed, so even a multi-threaded benchmark may run alongside others.
-    const bool in_time = side_by_side<std::vector<Launch>>(
+    const bool in_time = parallel_for_each<std::vector<Launch>>(
         groups.size(), std::min({cores.size(), groups.size(), max_cores}),
         [&] { return seconds_until(tools.launcher, end) > 0; },
         [&](std::size_t group, std::size_t core) {

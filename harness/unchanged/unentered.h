@@ -12,19 +12,21 @@ namespace harness {
 
 inline constexpr double trial_s = 0.5;  // This is the default of SuiteSpec::long_run_s, for which a trial runs.
 
-struct Candidate {
+struct ProbeCandidate {
   const Task* task;
   std::set<std::string> altered;  // mangled names of the changed functions that it may reach
 };
 
-struct Unentered {
+struct ProbeResults {
   std::vector<bool> found;  // for each candidate, whether it entered no changed function
   std::size_t untried = 0;  // the number of candidates for which time ran out
 };
 
 // Runs each benchmark of the new version once, on up to `max_cores`. Nothing is timed, so no core has to be claimed.
 // No run begins after `limit_s`. Commits use full_trials.h instead, which also traces files.
-Unentered enter_nothing_altered(const std::vector<Candidate>& candidates, Tools& tools, Random& random, double limit_s,
-                                std::size_t max_cores);
+ProbeResults run_breakpoint_probes(const std::vector<ProbeCandidate>& candidates, Tools& tools, Random& random,
+                                   double limit_s, std::size_t max_cores);
 
 }  // namespace harness
+
+#include "compat/names/breakpoint_probe.h"

@@ -17,7 +17,8 @@ namespace {
 
 constexpr Notice<std::size_t, std::size_t, std::string> some_functions_are_uncovered{
     "N052", "no benchmark runs {} of the {} changed functions: {}", {"unrun", "changed", "functions"}};
-constexpr Notice<std::string> one_function_is_uncovered{"N052", "no benchmark runs the changed function {}", {"functions"}};
+constexpr Notice<std::string> one_function_is_uncovered{
+    "N052", "no benchmark runs the changed function {}", {"functions"}};
 
 std::vector<Finding> uncovered_findings(std::vector<std::string> uncovered, std::size_t changed) {
   constexpr std::size_t max_named = 3;
@@ -31,8 +32,8 @@ std::vector<Finding> uncovered_findings(std::vector<std::string> uncovered, std:
 
 }  // namespace
 
-std::vector<Finding> unrun_functions(const EditedFunctions& edited, const Untouched& analysis,
-                                     std::span<const Task> measured) {
+std::vector<Finding> find_uncovered_functions(const EditedFunctions& edited, const ImpactAnalysis& analysis,
+                                              std::span<const Task> measured) {
   const std::vector<std::string>& all = edited.names();
   std::vector<std::string> uncovered;
   if (all.empty()) {

@@ -10,7 +10,7 @@
 namespace harness {
 
 // Returns N052, or nothing if there are no such functions, or if the code of a `measured` benchmark is unknown.
-std::vector<Finding> unrun_functions(const EditedFunctions& edited, const Untouched& analysis,
-                                     std::span<const Task> measured);
+std::vector<Finding> find_uncovered_functions(const EditedFunctions& edited, const ImpactAnalysis& analysis,
+                                              std::span<const Task> measured);
 
 }  // namespace harness

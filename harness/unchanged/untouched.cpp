@@ -20,12 +20,14 @@ Finding may_be_unchanged(std::size_t benchmarks, const std::string& why) {
   return (benchmarks == 1 ? notices::one_may_be_unchanged : notices::some_may_be_unchanged)("", benchmarks, why);
 }
 
-bool is_proven_unchanged(const CodeOf& code) { return code.is_unchanged && code.missing_trial == MissingTrial::none; }
+bool is_proven_unchanged(const CodeImpact& code) {
+  return code.is_unchanged && code.missing_trial == MissingTrial::none;
+}
 
 // Collects why benchmarks are measured although they may be unchanged, and why others aren't although files changed.
 class Reasons {
  public:
-  void add(const CodeOf& found) {
+  void add(const CodeImpact& found) {
     if (!found.doubt.empty()) ++doubts_[found.doubt];
     if (is_proven_unchanged(found)) commented_.insert(found.commented.begin(), found.commented.end());
   }
@@ -49,19 +51,19 @@ class Reasons {
 
 }  // namespace
 
-void Untouched::take(const Task& task) {
+void ImpactAnalysis::take(const Task& task) {
   evidence_.push_back({.contrast = {series_of(task.base, task.base_arm->listing.lane), {}, {}},
                        .tolerance = tolerance_,
                        .runs_unchanged_code = true});
 }
 
-std::vector<Finding> Untouched::leave_out(std::vector<Task>& tasks, UnchangedCode code) {
-  code_ = std::make_shared<UnchangedCode>(std::move(code));
+std::vector<Finding> ImpactAnalysis::leave_out(std::vector<Task>& tasks, CodeComparison code) {
+  code_ = std::make_shared<CodeComparison>(std::move(code));
   const bool has_two_commits = code_->footprints()[0] != nullptr && code_->folders()[0] != code_->folders()[1];
   Reasons reasons;
   std::erase_if(tasks, [&](const Task& task) {
     one_task_of_.try_emplace(task.head_arm, task);
-    const CodeOf& found = reached_[key_of(task)] = code_->of(task);
+    const CodeImpact& found = reached_[key_of(task)] = code_->of(task);
     reasons.add(found);
     // A comparison that is split into parts divides the remaining tasks, so they mustn't depend on cached trials.
     const bool may_need_trial = has_two_commits && !is_whole_program(task.head_arm->suite.kind);
@@ -72,8 +74,8 @@ std::vector<Finding> Untouched::leave_out(std::vector<Task>& tasks, UnchangedCod
   return reasons.findings();
 }
 
-std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random,
-                                                    double limit_s, std::size_t max_cores) {
+std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random,
+                                                         double limit_s, std::size_t max_cores) {
   std::set<std::pair<const Listing*, std::string>> left_out;
   std::vector<TrialCandidate> candidates;
   for (const Task& task : tasks) {
@@ -91,21 +93,21 @@ std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, To
   std::size_t untried = 0;
   const auto footprints = code_ ? code_->footprints() : std::array<Footprints*, 2>();
   if (const auto [base, head] = footprints; !candidates.empty() && base != nullptr && head != nullptr) {
-    const Footprints::Traced traced = run_full_trials(candidates, *base, *head, tools, limit_s, max_cores);
+    const Footprints::TraceResult traced = run_full_trials(candidates, *base, *head, tools, limit_s, max_cores);
     untried = traced.untried;
     for (const TrialCandidate& candidate : candidates) {
       const Task& task = *candidate.task;
       const bool avoids_traps =
           candidate.code->altered && traced.succeeded.contains({task.head_arm, task.head.suite_name});
-      const CodeOf& found = reached_[key_of(task)] = code_->of(task);
+      const CodeImpact& found = reached_[key_of(task)] = code_->of(task);
       reasons.add(found);
       if (is_proven_unchanged(found) || (avoids_traps && found.altered)) left_out.insert(key_of(task));
     }
   } else if (!candidates.empty()) {
-    std::vector<Candidate> trapped;
+    std::vector<ProbeCandidate> trapped;
     trapped.reserve(candidates.size());
     for (const TrialCandidate& candidate : candidates) trapped.push_back({candidate.task, *candidate.code->altered});
-    const Unentered probes = enter_nothing_altered(trapped, tools, random, limit_s, max_cores);
+    const ProbeResults probes = run_breakpoint_probes(trapped, tools, random, limit_s, max_cores);
     untried = probes.untried;
     for (std::size_t i = 0; i < trapped.size(); ++i) {
       if (probes.found[i]) left_out.insert(key_of(*trapped[i].task));
@@ -120,7 +122,7 @@ std::vector<Finding> Untouched::leave_out_unentered(std::vector<Task>& tasks, To
   return findings;
 }
 
-std::map<std::string, bool> Untouched::changed_script_functions(std::span<const Task> measured) const {
+std::map<std::string, bool> ImpactAnalysis::changed_script_functions(std::span<const Task> measured) const {
   if (!code_ || code_->footprints()[0] == nullptr || code_->footprints()[1] == nullptr) return {};
   for (const Task& task : measured) {
     const Footprint& footprint = code_->footprints()[1]->of(*task.head_arm, task.head);
@@ -133,12 +135,12 @@ std::map<std::string, bool> Untouched::changed_script_functions(std::span<const 
   return changed;
 }
 
-bool Untouched::knows_cause(const Task& task) const {
+bool ImpactAnalysis::knows_cause(const Task& task) const {
   const auto found = reached_.find(key_of(task));
   return found != reached_.end() && found->second.doubt.empty() && found->second.may_read.empty();
 }
 
-std::vector<std::string> Untouched::changed_functions(const Task& task) const {
+std::vector<std::string> ImpactAnalysis::changed_functions(const Task& task) const {
   const auto found = reached_.find(key_of(task));
   return found == reached_.end() ? std::vector<std::string>() : found->second.changed;
 }

@@ -16,13 +16,13 @@
 
 namespace harness {
 
-class Untouched {
+class ImpactAnalysis {
  public:
-  explicit Untouched(double tolerance) : tolerance_(tolerance) {}
+  explicit ImpactAnalysis(double tolerance) : tolerance_(tolerance) {}
 
   // Removes the tasks that can't reach a change, and need no full trial to show it. For the others, it records what
   // changed, or reports why that's unknown.
-  std::vector<Finding> leave_out(std::vector<Task>& tasks, UnchangedCode code);
+  std::vector<Finding> leave_out(std::vector<Task>& tasks, CodeComparison code);
   // The second step runs the missing trials (full_trials.h), and removes the tasks that met no change. It reports how
   // many trials there was no time for.
   std::vector<Finding> leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random, double limit_s,
@@ -42,10 +42,12 @@ class Untouched {
   void take(const Task& task);
 
   const double tolerance_;
-  std::shared_ptr<UnchangedCode> code_;
+  std::shared_ptr<CodeComparison> code_;
   std::map<const Arm*, Task> one_task_of_;  // by suite of the new version
   std::vector<gate::Evidence> evidence_;
-  std::map<std::pair<const Listing*, std::string>, CodeOf> reached_;  // by head's suite and benchmark name
+  std::map<std::pair<const Listing*, std::string>, CodeImpact> reached_;  // by head's suite and benchmark name
 };
 
 }  // namespace harness
+
+#include "compat/names/impact_analysis.h"

@@ -70,7 +70,7 @@ class SkippedBenchmarks : public testing::Test {
     Listener listener;
     Tools tools{*store, launcher, listener};
     Random random;
-    analysis_.leave_out(tasks, UnchangedCode(base, head));
+    analysis_.leave_out(tasks, CodeComparison(base, head));
     EXPECT_EQ(tasks.size(), 2u);
     EXPECT_TRUE(analysis_.leave_out_unentered(tasks, tools, random, 60, 2).empty()) << "all are tried";
     std::vector<std::string> left;
@@ -79,7 +79,7 @@ class SkippedBenchmarks : public testing::Test {
   }
 
   const TemporaryFolder folder_;
-  Untouched analysis_{0.05};
+  ImpactAnalysis analysis_{0.05};
 };
 
 TEST_F(SkippedBenchmarks, DoNotIncludeOtherImplementationsOfTheSameBenchmark) {

@@ -106,14 +106,14 @@ Program random_program(std::mt19937& random) {
   return program;
 }
 
-Reach reach_of(const Program& program) {
+Reachability reach_of(const Program& program) {
   CodeGraph graph;
   EXPECT_EQ(graph.add("a.o", program.object()), "");
   graph.join();
-  return Reach(CodeGraph::read(graph.text()));
+  return Reachability(CodeGraph::read(graph.text()));
 }
 
-CodeHash identity(const Reach& reach, std::size_t source) {
+CodeHash identity(const Reachability& reach, std::size_t source) {
   const auto beginnings = reach.declared_in(Program::path(source) + ":7");
   EXPECT_FALSE(beginnings.empty());
   return reach.identity(beginnings);
@@ -123,10 +123,10 @@ TEST(WasmGraph, AnEditReachesTheSourcesWhoseBenchmarksRunIt) {
   std::mt19937 random(35);
   for (int turn = 0; turn < 200; ++turn) {
     Program program = random_program(random);
-    const Reach before = reach_of(program);
+    const Reachability before = reach_of(program);
     const int edited = int(random() % program.functions.size());
     program.functions[std::size_t(edited)].constant = 2;
-    const Reach after = reach_of(program);
+    const Reachability after = reach_of(program);
     for (std::size_t source = 0; source < program.sources.size(); ++source) {
       EXPECT_EQ(identity(before, source) != identity(after, source), program.run_by(source).contains(edited))
           << "turn " << turn << ", source " << source;
@@ -136,7 +136,7 @@ TEST(WasmGraph, AnEditReachesTheSourcesWhoseBenchmarksRunIt) {
 
 TEST(WasmGraph, ASecondCallerChangesInlining) {
   Program program{.functions = {{.calls = {1}}, {}, {}, {}}, .sources = {{0}, {2}}};
-  const Reach before = reach_of(program);
+  const Reachability before = reach_of(program);
   program.functions[3].calls = {1};  // This function is unreachable.
   EXPECT_EQ(identity(before, 0), identity(reach_of(program), 0));
   program.functions[2].calls = {1};
@@ -145,9 +145,9 @@ TEST(WasmGraph, ASecondCallerChangesInlining) {
 
 TEST(WasmGraph, NamesTheChangedFunction) {
   Program program{.functions = {{.calls = {1}}, {}}, .sources = {{0}}};
-  const Reach before = reach_of(program);
+  const Reachability before = reach_of(program);
   program.functions[1].constant = 5;
-  const Reach after = reach_of(program);
+  const Reachability after = reach_of(program);
   EXPECT_THAT(after.changed_since(before, after.declared_in("bench/0.cpp:1")), testing::ElementsAre("f1"));
 }
 

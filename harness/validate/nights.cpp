@@ -37,8 +37,8 @@ struct Night {
   double gained = 0, claimed = 0;
 };
 
-Night simulate_night(const Machine& machine, bool has_good, const NightSize& size, Random& random, std::vector<double>& rejected_pairs,
-               std::vector<double>& kept_pairs) {
+Night simulate_night(const Machine& machine, bool has_good, const NightSize& size, Random& random,
+                     std::vector<double>& rejected_pairs, std::vector<double>& kept_pairs) {
   const NoiseKind& kind = noise_kind(machine.noise);
   const Scale scale = scale_of(kind, machine.spread);
   const double least = harness::LoopRules().least;
@@ -48,7 +48,8 @@ Night simulate_night(const Machine& machine, bool has_good, const NightSize& siz
     const double change = drawn_change(has_good, random);
     const std::size_t kept = night.good_kept + night.worthless;
     const harness::Verdict verdict =
-        simulate({&kind, scale, change}, referee::rule_for(least, referee::error_for(i, kept)), random());
+        simulate({&kind, scale, change},
+                 referee::stopping_rule_for_idea(least, referee::significance_level_for(i, kept)), random());
     const bool is_kept = referee::decide({verdict}, least).answer == harness::Answer::kept;
     night.good += change < 0;
     (is_kept ? kept_pairs : rejected_pairs).push_back(double(verdict.pairs));
@@ -58,8 +59,9 @@ Night simulate_night(const Machine& machine, bool has_good, const NightSize& siz
   }
   night.gained = 1 - relative_time;
   if (relative_time != 1) {
-    const harness::Verdict total = simulate({&kind, scale, relative_time - 1}, referee::rule_of_total(), random());
-    night.claimed = -referee::share_of(total.change, total).value_or(0);
+    const harness::Verdict total =
+        simulate({&kind, scale, relative_time - 1}, referee::stopping_rule_for_total(), random());
+    night.claimed = -referee::relative_change(total.change, total).value_or(0);
   }
   return night;
 }

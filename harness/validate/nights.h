@@ -23,8 +23,8 @@ struct NightSize {
 struct NightRow {
   std::string_view machine;
   bool has_good = true;
-  double spread = 0;  // the noise of an unchanged program's pairs
-  Share worthless = {};  // among the ideas that were kept
+  double spread = 0;          // the noise of an unchanged program's pairs
+  Share worthless = {};       // among the ideas that were kept
   double mean_worthless = 0;  // their mean fraction per night; 0 for a night that keeps none
   Share nights_that_keep = {};
   Share good_kept = {};

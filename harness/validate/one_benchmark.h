@@ -9,6 +9,6 @@
 namespace validate {
 
 // There's no time limit.
-harness::Verdict simulate(const Benchmark& benchmark, const harness::PairRule& rule, std::uint64_t seed);
+harness::Verdict simulate(const Benchmark& benchmark, const harness::StoppingRule& rule, std::uint64_t seed);
 
 }  // namespace validate

@@ -48,8 +48,8 @@ class Simulation final : public Launcher {
     blank_.samples = {{Series{}, 1, {0}}};
   }
 
-  std::vector<Subject> subjects() const {
-    std::vector<Subject> subjects;
+  std::vector<BenchmarkState> subjects() const {
+    std::vector<BenchmarkState> subjects;
     for (const Arm& arm : arms_) {
       Task task;
       task.base_arm = task.head_arm = &arm;
@@ -130,14 +130,14 @@ std::array<Launch, 2> Core::pair(const Task& task, std::int64_t round, harness::
 std::vector<Outcome> simulate(std::span<const Benchmark> benchmarks, const SimulatedSession& session,
                               std::uint64_t seed) {
   Simulation simulation(benchmarks, session.cores, seed);
-  std::vector<Subject> subjects = simulation.subjects();
+  std::vector<BenchmarkState> subjects = simulation.subjects();
   const Policy policy{.tolerance = session.tolerance};
   Random random(seed + 1);
   run_session(subjects, simulation, random, {.policy = policy, .time_limit_s = session.time_limit_s},
-              {.will_recheck = [&](std::span<Subject* const>) { simulation.begin_recheck(); }});
+              {.will_recheck = [&](std::span<BenchmarkState* const>) { simulation.begin_recheck(); }});
   simulation.end_recheck();
   std::vector<Outcome> outcomes;
-  for (Subject& subject : subjects) {
+  for (BenchmarkState& subject : subjects) {
     Outcome outcome{.first = subject.judged.judgement.call,
                     .verdict = gate::decide(evidence_of(subject), policy, today()),
                     .pairs = subject.measured.pairs.size(),
@@ -150,9 +150,9 @@ std::vector<Outcome> simulate(std::span<const Benchmark> benchmarks, const Simul
   return outcomes;
 }
 
-Verdict simulate(const Benchmark& benchmark, const PairRule& rule, std::uint64_t seed) {
+Verdict simulate(const Benchmark& benchmark, const StoppingRule& rule, std::uint64_t seed) {
   Simulation simulation(std::span(&benchmark, 1), 1, seed);
-  std::vector<Subject> subjects = simulation.subjects();
+  std::vector<BenchmarkState> subjects = simulation.subjects();
   Random random(seed + 1);
   run_by_rule(subjects, simulation, random, rule, Deadline::max());
   return gate::decide(evidence_of(subjects[0]), {}, today());

@@ -21,7 +21,7 @@ using workloads::tuning::Shape, workloads::tuning::TunedGemm;
 
 constexpr std::size_t side_max = 1024;
 constexpr Shape unseen_shapes[] = {{20, 20, 20},    {48, 48, 48},    {100, 100, 100}, {200, 200, 200},
-                            {400, 400, 400}, {700, 700, 700}, {8, 500, 500}};
+                                   {400, 400, 400}, {700, 700, 700}, {8, 500, 500}};
 
 struct Products {
   Products() : a(side_max * side_max, 0), b(side_max * side_max, 1), c(side_max * side_max, 2) {

@@ -6,8 +6,8 @@
 //   contexts   an agent keeps contexts in its memory (agent_memory.h); what it has is sent as a reference
 //   routing    a task goes to the agent that has its context, if one is known, and in turn otherwise
 //
-// A token is four bytes of text. This only simulates: a program sets ModelPlan::answers (llm/language_model.h) to keep
-// answers, and routes prompts by prompts/router.h.
+// A token is four bytes of text. This only simulates: a program sets ModelOptions::answers (llm/language_model.h) to
+// keep answers, and routes prompts by prompts/router.h.
 #pragma once
 
 #include <cstdint>

@@ -61,7 +61,8 @@ class Answerer {
   explicit Answerer(Loop& loop) : strand_(asio::make_strand(loop.io)) {}
   template <class Callback>
   void ask(std::uint64_t question, const Strand& asker, Callback callback) {
-    asio::post(strand_, [question, &asker, callback] { asio::post(asker, [question, callback] { callback(question); }); });
+    asio::post(strand_,
+               [question, &asker, callback] { asio::post(asker, [question, callback] { callback(question); }); });
   }
 
  private:

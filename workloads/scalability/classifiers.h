@@ -38,12 +38,13 @@ inline std::string classify(const swarm::Model& network, const std::string& imag
 class Crew {
  public:
   // Starts `wanted` agents. Only those that can allocate `own_bytes` within the plan's memory budget keep running.
-  Crew(Plan plan, std::size_t wanted, std::size_t own_bytes = 0) : members_(wanted), system_(std::move(plan)) {
+  Crew(SystemOptions plan, std::size_t wanted, std::size_t own_bytes = 0) : members_(wanted), system_(std::move(plan)) {
     std::vector<float> scratch(network_->scratch_floats());
     want_ = classify(*network_, image_, scratch.data());
     for (Member& member : members_) {
-      member.address = system_.spawn(
-          Care{.restarts = ~0u}, [this, &member, own_bytes](Context& self) { return work(self, member, own_bytes); });
+      member.address = system_.spawn(SpawnOptions{.restarts = ~0u}, [this, &member, own_bytes](Context& self) {
+        return work(self, member, own_bytes);
+      });
     }
     system_.run();
   }
@@ -106,7 +107,8 @@ class Crew {
       member.has_answered = true;
       if (attempt == 1) co_return;
       const std::uint64_t elapsed_ns = now_ns() - start_ns;
-      for (std::uint64_t longest = recovery_ns_; elapsed_ns > longest && !recovery_ns_.compare_exchange_weak(longest, elapsed_ns);) {
+      for (std::uint64_t longest = recovery_ns_;
+           elapsed_ns > longest && !recovery_ns_.compare_exchange_weak(longest, elapsed_ns);) {
       }
       co_return;
     }

@@ -50,7 +50,7 @@ struct Burst {
       there.turn(0, [&](const Letter& letter) {
         const Bytes& want = payloads[received];
         intact += letter.from == received && letter.payload.size() == want.size() &&
-                 std::memcmp(letter.payload.data(), want.data(), want.size()) == 0;
+                  std::memcmp(letter.payload.data(), want.data(), want.size()) == 0;
         ++received;
       });
     }

@@ -17,8 +17,8 @@ std::string check_all_correct(std::size_t correct) {
 
 std::unique_ptr<Work> recovery(const Params& p) {
   const auto agents = std::size_t(p["agents"]);
-  auto crew =
-      std::make_shared<Crew>(workloads::agents::Plan{.workers = 1, .agents = 512, .caller_works = true}, agents);
+  auto crew = std::make_shared<Crew>(
+      workloads::agents::SystemOptions{.workers = 1, .agents = 512, .caller_works = true}, agents);
   auto failures = std::make_shared<std::size_t>(0);
   return op([=] {
            const std::size_t before = crew->failures();
@@ -38,7 +38,7 @@ std::unique_ptr<Work> recovery(const Params& p) {
 std::unique_ptr<Work> degraded(const Params&) {
   constexpr std::size_t own_bytes = 4 << 20, wanted = 50;
   auto crew = std::make_shared<Crew>(
-      workloads::agents::Plan{
+      workloads::agents::SystemOptions{
           .workers = 1, .agents = 512, .memory = {.budget_bytes = 8 * own_bytes}, .caller_works = true},
       wanted, own_bytes);
   auto last = std::make_shared<std::size_t>(0);

@@ -119,7 +119,7 @@ std::unique_ptr<Work> paced(const Params& p) {
               [pace, agents] { return pace->per_second(double(pace->latencies_ns.size()) / agents); })
       .expect([pace](std::uint64_t intact) -> std::string {
         return intact == pace->messages() ? ""
-                                         : std::to_string(intact) + " messages of " + std::to_string(pace->messages());
+                                          : std::to_string(intact) + " messages of " + std::to_string(pace->messages());
       });
 }
 

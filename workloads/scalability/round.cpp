@@ -55,7 +55,7 @@ struct Rounds::Parts {
   // Partial sums go up the tree, and the total comes back down.
   agents::Agent sum_over_tree(Context& self, std::size_t number) {
     Member& own = members[number];
-    const TreePlace place(number, members.size());
+    const TreePosition place(number, members.size());
     while (agents::Message value = co_await self.receive()) {
       std::uint64_t sum = value_of(value);
       for (std::size_t received = 0; received < place.children; ++received) sum += value_of(co_await self.receive());

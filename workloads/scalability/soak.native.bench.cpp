@@ -107,7 +107,7 @@ class Soak {
   std::size_t failures() const { return crew_.failures(); }
 
  private:
-  workloads::classifiers::Crew crew_{workloads::agents::Plan{.agents = 512}, agents};
+  workloads::classifiers::Crew crew_{workloads::agents::SystemOptions{.agents = 512}, agents};
   Monitor monitor_{rules()};
   Channels channels_;
   std::uint64_t metrics_lost_ = 0;

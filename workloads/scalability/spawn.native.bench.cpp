@@ -13,7 +13,8 @@ using namespace workloads::classifiers;
 
 class Crowd {
  public:
-  Crowd(std::size_t agents, bool shares_network) : network_(shares_network ? make_network() : nullptr), visitors_(agents) {
+  Crowd(std::size_t agents, bool shares_network)
+      : network_(shares_network ? make_network() : nullptr), visitors_(agents) {
     kernels::Mlp net({784, 256, 128, 10}, 1, kernels::Activation::relu, 7);
     for (std::size_t i = 0; i < agents; ++i) {
       std::vector<float> image(784);
@@ -34,7 +35,8 @@ class Crowd {
   }
 
   std::string problem(std::size_t answered) const {
-    if (answered != visitors_.size()) return std::to_string(answered) + " agents of " + std::to_string(visitors_.size());
+    if (answered != visitors_.size())
+      return std::to_string(answered) + " agents of " + std::to_string(visitors_.size());
     if (system_.agents() != 1) return "agents that do not end";
     for (const Visitor& visitor : visitors_) {
       const auto* got = reinterpret_cast<const float*>(visitor.answer.data());

@@ -50,8 +50,7 @@ BENCH({.name = "scalability/tensor", .metrics = {sent}, .make = [](const Params&
          return message_case(
              [](Message& message) {
                message.payload.clear();
-               message.ok =
-                   write_tensor(message.values, message.payload) && read_tensor(message.payload, message.back);
+               message.ok = write_tensor(message.values, message.payload) && read_tensor(message.payload, message.back);
              },
              all_values);
        }});
@@ -84,7 +83,7 @@ BENCH({.name = "scalability/delta", .metrics = {sent}, .make = [](const Params&)
                message.payload.clear();
                message.back = message.values;
                message.ok = write_delta(message.values, message.after, message.payload) &&
-                               apply_delta(message.payload, message.back);
+                            apply_delta(message.payload, message.back);
              },
              [](const Message& message) -> const std::vector<float>& { return message.after; });
        }});

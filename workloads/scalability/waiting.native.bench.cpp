@@ -90,7 +90,7 @@ struct Sleepers {
   static constexpr int count = 10'000;
   Sleepers() {
     const double before = resident_bytes();
-    system = std::make_unique<System>(Plan{.workers = 2});
+    system = std::make_unique<System>(SystemOptions{.workers = 2});
     for (int i = 0; i < count; ++i) {
       system->spawn({.background = true}, [this, i](Context& self) -> Agent {
         for (Duration wait = 10s * (i + 1) / count;; wait = 10s) {

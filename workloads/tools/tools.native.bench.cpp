@@ -44,11 +44,12 @@ Agent assistant(Context& self, LanguageModel model, int steps, bool forgets, std
   if (forgets) co_await conversation.forget();
 }
 
-// Faster than a StandIn, which parses and keeps every question, and closes every connection.
+// Faster than a FakeModelServer, which parses and keeps every question, and closes every connection.
 class Server {
  public:
   explicit Server(Duration delay) {
-    const nlohmann::json calls = StandIn::calls({{"weather", R"({"name":"Oslo"})"}, {"order", R"({"item":"tea"})"}});
+    const nlohmann::json calls =
+        FakeModelServer::calls({{"weather", R"({"name":"Oslo"})"}, {"order", R"({"item":"tea"})"}});
     const std::string body = calls["body"].dump();
     system_.spawn(accept, listener_,
                   "HTTP/1.1 200 OK\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" + body, delay);
@@ -65,7 +66,7 @@ class Server {
   static Agent serve(Context& self, Connection caller, std::string answer, Duration delay) {
     try {
       for (;;) {
-        co_await StandIn::hear(self, caller);
+        co_await FakeModelServer::read_request(self, caller);
         if (delay > Duration(0)) co_await self.sleep(delay);
         co_await caller.write(self, answer, 10s);
       }
@@ -131,7 +132,9 @@ struct KilledProgram {
 
 auto expect_all_completed(int agents) {
   return [agents](int completed) -> std::string {
-    return completed == agents ? "" : std::to_string(completed) + " of " + std::to_string(agents) + " agents made their steps";
+    return completed == agents
+               ? ""
+               : std::to_string(completed) + " of " + std::to_string(agents) + " agents made their steps";
   };
 }
 
@@ -152,7 +155,9 @@ BENCH({.name = "tools/restart",
        .clock = Clock::wall,
        .make = [](const Params& p) -> std::unique_ptr<Work> {
          auto killed = std::make_shared<KilledProgram>(int(p["agents"]));
-         return op([killed] { return killed->resume(); }).items(killed->agents).expect(expect_all_completed(killed->agents));
+         return op([killed] { return killed->resume(); })
+             .items(killed->agents)
+             .expect(expect_all_completed(killed->agents));
        }});
 
 }  // namespace

@@ -123,7 +123,8 @@ int main(int count, char** arguments) {
       std::fputs("\"skipped\": true, \"skip_message\": \"no GPU\"}", out);
       continue;
     }
-    double ns = std::atof(time) * (1 + std::atof(options.planted) / 100) * (1 + relative_noise * centred_random(++seed));
+    double ns =
+        std::atof(time) * (1 + std::atof(options.planted) / 100) * (1 + relative_noise * centred_random(++seed));
     if (fields == 3) ns *= 1 + percent_for_launch(percentages, next_launch()) / 100;
     std::fprintf(out, "\"iterations\": 1, \"real_time\": %f, \"cpu_time\": %f, \"time_unit\": \"ns\"}", ns, ns);
   }

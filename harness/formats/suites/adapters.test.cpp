@@ -23,7 +23,7 @@ using testing::HasSubstr;
 struct ToolCase {
   SuiteKind kind;
   const char *lane, *large, *odd;  // the benchmark that takes 40 us, and the one whose name has a comma
-  std::size_t values;  // the number of values in a launch
+  std::size_t values;              // the number of values in a launch
 };
 const ToolCase tool_cases[] = {
     {SuiteKind::catch2, "native", "Parse/large", "Sort/a, b", 1},
@@ -64,7 +64,7 @@ class Adapters : public testing::TestWithParam<ToolCase> {
   Launch launch(const Listing& listing, const std::string& name) const {
     const auto& all = listing.benchmarks;
     return launch_benchmark(spec_, listing,
-                    *std::find_if(all.begin(), all.end(), [&](const Benchmark& b) { return b.name == name; }));
+                            *std::find_if(all.begin(), all.end(), [&](const Benchmark& b) { return b.name == name; }));
   }
 
   SuiteSpec spec_;
@@ -123,7 +123,7 @@ TEST(VitestSuites, AreSelectedByTestNameFromVersion5) {
   Command command;
   command.folder = folder.path + "/packages/one";
   command.arguments = {"npx", "vitest", "bench"};
-  const Question question = {.benchmarks = {one}, .seconds = 0.01, .answer = folder.path + "/answer"};
+  const AdapterRequest question = {.benchmarks = {one}, .seconds = 0.01, .answer = folder.path + "/answer"};
   const Adapter& adapter = adapter_of(SuiteKind::vitest);
   adapter.ask(question, command);
   EXPECT_EQ(command.arguments,
@@ -182,7 +182,7 @@ TEST(UntestedTools, NameAVersionThatIsNotKnownToWork) {
 }
 
 TEST(UntestedTools, AreComparedAtThePrecisionOfTheLimits) {
-  const Tested go = {"Go", "1.18", "1.26", {}}, mitata = {"mitata", "1", "1", {}};
+  const TestedVersions go = {"Go", "1.18", "1.26", {}}, mitata = {"mitata", "1", "1", {}};
   for (const char* known : {"", "devel", "1.18", "1.26.3", "1.20"}) EXPECT_EQ(why_untested(go, known), "") << known;
   EXPECT_EQ(why_untested(go, "1.27.1"), "this is Go 1.27, and only Go 1.18 to 1.26 are known to work");
   EXPECT_EQ(why_untested(go, "1.9"), "this is Go 1.9, and only Go 1.18 to 1.26 are known to work");
@@ -229,7 +229,8 @@ TEST(Catch2Suites, ListTheTagsInTheCommand) {
   EXPECT_EQ(hidden.arguments.at(4), "[!benchmark],[benchmark]");
   EXPECT_EQ(arguments_for_request({"./tests", "[bench]"}, {one}), "Parse");
   one.suite_name = "~Tree, large/clear";
-  EXPECT_EQ(arguments_for_request({"./tests"}, {one}), "\\~Tree\\, large") << "without the backslash, ~ would mean all others";
+  EXPECT_EQ(arguments_for_request({"./tests"}, {one}), "\\~Tree\\, large")
+      << "without the backslash, ~ would mean all others";
 }
 
 TEST(Catch2Suites, ReportTheFirstFailure) {
@@ -253,7 +254,7 @@ TEST(Catch2Suites, ReportTheFirstFailure) {
 // Their mean alone would be spoilt by one interruption, such as the millisecond here.
 TEST(Catch2Suites, HaveTheirSamplesFromTheClockOfASharedCore) {
   const TemporaryFolder folder;
-  const Question question = {.shares_core = true, .answer = folder.path + "/answer"};
+  const AdapterRequest question = {.shares_core = true, .answer = folder.path + "/answer"};
   Command command;
   command.arguments = {"./tests", "[bench]"};
   const Adapter& adapter = adapter_of(SuiteKind::catch2);
@@ -322,7 +323,7 @@ TEST(AsvSuites, MeasureSeveralBenchmarksWithOneStart) {
 
 TEST(PytestSuites, GiveTheMeanOfAllRoundsOfAPlainRun) {
   const TemporaryFolder folder;
-  const Question question = {.answer = folder.path + "/answer", .is_plain = true};
+  const AdapterRequest question = {.answer = folder.path + "/answer", .is_plain = true};
   std::ofstream(question.answer) << R"({"benchmarks": [{"fullname": "a", "stats": {"data": [1, 1, 1, 9]}}]})";
   EXPECT_THAT(adapter_of(SuiteKind::pytest).read(question, {}).at(0).values, testing::ElementsAre(3));
 }
@@ -436,7 +437,7 @@ TEST(CriterionSuites, GetNoNumberOfSamplesInQuickMode) {
 TEST(CriterionSuites, UseTheTitlesFromTheList) {
   const TemporaryFolder folder;
   const std::string beginning(100, 'x'), cut = beginning + "...";
-  Question question = {.seconds = 0.01, .answer = folder.path + "/answer"};
+  AdapterRequest question = {.seconds = 0.01, .answer = folder.path + "/answer"};
   for (const std::string& name : {cut, std::string("sort #2")}) question.benchmarks.emplace_back().suite_name = name;
   Command command;
   command.arguments = {"./absent"};

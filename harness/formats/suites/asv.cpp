@@ -17,20 +17,20 @@ namespace {
 
 constexpr const char* name_prefix = "asv benchmark: ";  // marks each name, as modules may print during import
 
-void prepare_command(const Question& request, Command& command) {
+void prepare_command(const AdapterRequest& request, Command& command) {
   const std::filesystem::path folder = std::filesystem::absolute(request.answer).parent_path();
   write_python_hooks(folder);
   command.arguments.insert(command.arguments.end() - 1, folder / "swarmperf_asv.py");
-  command.arguments.push_back(write_question(request));
+  command.arguments.push_back(write_hook_request(request));
 }
 
-std::vector<Sample> parse_results(const Question& request, const Outcome&) {
+std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome&) {
   std::vector<Sample> samples;
   std::istringstream lines(whole_file(request.answer).value_or(""));
   for (std::string line; std::getline(lines, line);) {
     const json result = parse_json(line);
     const std::string name = result.at("name");
-    if (!is_asked(request, name)) continue;
+    if (!is_requested(request, name)) continue;
     if (result.contains("skipped")) throw SkippedBenchmark(result["skipped"].get<std::string>());
     const ForeignUnit unit = foreign_unit(result.at("unit").get<std::string>());
     samples.push_back(foreign_sample(foreign_series(name, result.at("metric"), unit, "python"),
@@ -53,7 +53,7 @@ std::string version(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
   arguments.back() = "-c";
   arguments.emplace_back("import asv; print('asv', asv.__version__)");
-  return told_by(arguments, command, R"(asv ([\d.]+))");
+  return match_command_output(arguments, command, R"(asv ([\d.]+))");
 }
 
 ADAPTER({.kind = SuiteKind::asv,

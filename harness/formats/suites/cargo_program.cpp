@@ -41,7 +41,7 @@ std::string CargoProgram::version_of(std::initializer_list<std::string_view> cra
 
 CargoProgram cargo_program(const Command& command) { return {started_program(command)}; }
 
-void begin_options(Command& command) {
+void begin_benchmark_options(Command& command) {
   auto& arguments = command.arguments;
   const CargoProgram program = cargo_program(command);
   if (!program.is_cargo()) command.added.merge(cargo_variables(program.folder));

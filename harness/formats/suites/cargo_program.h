@@ -22,6 +22,6 @@ CargoProgram cargo_program(const Command& command);
 
 // Prepares a command for benchmark options. cargo only passes on those after "--". An executable gets --bench, without
 // which it only tests that its benchmarks run, and the environment variables that cargo would set.
-void begin_options(Command& command);
+void begin_benchmark_options(Command& command);
 
 }  // namespace harness

@@ -56,11 +56,11 @@ constexpr const char* usual_tags = "[!benchmark],[benchmark]";
 bool has_other_tags(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
   arguments.insert(arguments.end(), {usual_tags, "--list-tags"});
-  return !told_by(arguments, command, R"(\b(0 tags))").empty();
+  return !match_command_output(arguments, command, R"(\b(0 tags))").empty();
 }
 
 // Returns the duration of a sample for each benchmark that the launch measures, whether requested or not.
-std::vector<double> sample_lengths_s(const Question& request) {
+std::vector<double> sample_lengths_s(const AdapterRequest& request) {
   std::set<std::string> tests;
   const auto test_of = [](const Benchmark& b) { return b.suite_name.substr(0, b.suite_name.find('/')); };
   for (const Benchmark& b : request.benchmarks) tests.insert(test_of(b));
@@ -82,7 +82,7 @@ struct SampleOptions {
 // All benchmarks of a process get the same number of samples. A plain run has to be long for quick benchmarks, too, so
 // the average one takes the requested time. Otherwise the slowest one does, or less if most of them only run because
 // they share a test case with a requested one.
-SampleOptions sample_options(const Question& request) {
+SampleOptions sample_options(const AdapterRequest& request) {
   constexpr std::int64_t plain_warm_up_ms = 3, most_warm_up_ms = 10;
   constexpr double least_share = 0.25;
   constexpr double most_plain_runs = 20;  // a test case can't be divided, and its process has a time limit
@@ -100,7 +100,7 @@ SampleOptions sample_options(const Question& request) {
 
 // Catch2 reports only the mean of its samples, which a single interruption spoils. On a shared core, the fair clock
 // records the samples. Otherwise only the mean is available, so it's taken over the whole measuring time.
-void prepare_command(const Question& request, Command& command) {
+void prepare_command(const AdapterRequest& request, Command& command) {
   const bool is_listing = request.benchmarks.empty();
   const SampleOptions options = is_listing ? SampleOptions() : sample_options(request);
   auto& arguments = command.arguments;
@@ -169,7 +169,7 @@ void replace_means(std::vector<Sample>& means, const std::string& xml, const std
   }
 }
 
-std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
+std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
   std::vector<Sample> samples = samples_in(outcome.output, "catch2");
   if (samples.empty() && request.benchmarks.empty()) throw std::runtime_error(no_benchmark);
   if (!request.is_plain) replace_means(samples, outcome.output, request.answer);
@@ -203,7 +203,7 @@ std::string why_failed(const Outcome& outcome) {
 std::string version(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
   arguments.emplace_back("--libidentify");
-  return told_by(arguments, command, R"(version:\s*([\d.]+))");
+  return match_command_output(arguments, command, R"(version:\s*([\d.]+))");
 }
 
 ADAPTER({.kind = SuiteKind::catch2,

@@ -27,7 +27,7 @@ constexpr double quick_mode_share = 0.8;
 // criterion 0.3 only accepts whole seconds. Its executables contain different strings than those of 0.5 and later;
 // Cargo.lock has the version itself.
 bool takes_whole_seconds(const Command& command) {
-  static std::mutex mutex;                // launches are prepared in several threads
+  static std::mutex mutex;                   // launches are prepared in several threads
   static std::map<std::string, bool> cache;  // by file
   const CargoProgram program = cargo_program(command);
   const std::string file = program.source();
@@ -52,9 +52,9 @@ std::string pattern_of(const std::string& title) {
   return escaped(name) + (number.empty() ? "" : "(" + number + ")?");
 }
 
-void prepare_command(const Question& request, Command& command) {
+void prepare_command(const AdapterRequest& request, Command& command) {
   auto& arguments = command.arguments;
-  begin_options(command);
+  begin_benchmark_options(command);
   command.added["CRITERION_HOME"] = request.answer;
   if (request.benchmarks.empty()) return arguments.push_back("--list");
   const auto time = [&](double seconds) {
@@ -99,10 +99,11 @@ std::vector<std::string> parse_names(const std::string& output) {
   return found;
 }
 
-std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
+std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
   if (!std::filesystem::exists(request.answer)) {  // criterion only prints its errors, and exits with 0
     const std::string last_message = last_words(outcome.output + "\n" + outcome.errors);
-    throw std::runtime_error("criterion wrote no results" + (last_message.empty() ? "" : "; its last message: " + last_message));
+    throw std::runtime_error("criterion wrote no results" +
+                             (last_message.empty() ? "" : "; its last message: " + last_message));
   }
   return joined_samples(read_criterion_by_titles(request.answer, request.is_plain));
 }

@@ -33,7 +33,7 @@ std::string suffix_of(const std::string& threads) {
 
 // With a fixed time limit, the first benchmark of a short run would end after a single call. So it may take longer,
 // until it has as many samples as the slowest benchmark can get in that time.
-void limit_time(const Question& request, Command& command) {
+void limit_time(const AdapterRequest& request, Command& command) {
   constexpr double fewest_samples = 3, most_samples = 100;  // the latter is divan's default
   double slowest_s = request.seconds / most_samples;
   for (const Benchmark& b : request.benchmarks) slowest_s = std::max(slowest_s, b.about_s);
@@ -61,8 +61,8 @@ void select(const std::vector<Benchmark>& benchmarks, Command& command) {
   command.arguments.insert(command.arguments.end(), paths.begin(), paths.end());
 }
 
-void prepare_command(const Question& request, Command& command) {
-  begin_options(command);
+void prepare_command(const AdapterRequest& request, Command& command) {
+  begin_benchmark_options(command);
   // Use the system's clock, because the fair clock can't pause the processor's time stamp counter.
   add_option(command, "--timer", "os");
   if (request.benchmarks.empty()) {
@@ -76,10 +76,9 @@ void prepare_command(const Question& request, Command& command) {
 }
 
 // If a benchmark runs with only one thread count, divan omits it from the name.
-std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
-  std::vector<Sample> samples = request.is_plain
-                                    ? joined_samples(read_divan_means({"what it printed", outcome.output}))
-                                    : samples_in(outcome.output, "divan");
+std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
+  std::vector<Sample> samples = request.is_plain ? joined_samples(read_divan_means({"what it printed", outcome.output}))
+                                                 : samples_in(outcome.output, "divan");
   for (Sample& sample : samples) {
     const auto requested = std::ranges::find_if(request.benchmarks, [&](const Benchmark& b) {
       return sample.series.benchmark + suffix_of(threads_in(b.suite_name)) == b.suite_name;

@@ -100,7 +100,7 @@ void set_processors(Command& command, const std::string& processors) {
 
 void give_all_processors(Command& command) { set_processors(command, processors_of(command, false)); }
 
-void prepare_command(const Question& request, Command& command) {
+void prepare_command(const AdapterRequest& request, Command& command) {
   const bool is_listing = request.benchmarks.empty();
   const std::string processors = processors_of(command, request.shares_core);
   const bool has_list = processors.find(',') != std::string::npos;
@@ -125,7 +125,7 @@ void prepare_command(const Question& request, Command& command) {
 }
 
 // Names end with the number of processors unless it's 1, but such a suffix could also be part of the name.
-std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
+std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
   const std::vector<Sample> samples = samples_in(whole_file(request.answer).value_or("") + outcome.output, "go");
   return request.is_plain ? with_mean_values(samples) : samples;
 }
@@ -147,7 +147,9 @@ std::string why_failed(const Outcome& outcome) {
   return error;
 }
 
-std::string version(const Command& command) { return told_by({"go", "env", "GOVERSION"}, command, R"(go([\d.]+))"); }
+std::string version(const Command& command) {
+  return match_command_output({"go", "env", "GOVERSION"}, command, R"(go([\d.]+))");
+}
 
 ADAPTER({.kind = SuiteKind::go,
          .lane = "native",

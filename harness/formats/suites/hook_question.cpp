@@ -8,23 +8,23 @@
 
 namespace harness {
 
-bool is_short_run(const Question& request) {
+bool is_short_run(const AdapterRequest& request) {
   constexpr double shortest_usual_s = 0.025;  // `run` asks for 30 ms
   return !request.is_plain && request.seconds > 0 && request.seconds < shortest_usual_s;
 }
 
-std::string write_question(const Question& request) {
+std::string write_hook_request(const AdapterRequest& request) {
   const std::filesystem::path result_path = std::filesystem::absolute(request.answer);
   const std::filesystem::path path = result_path.parent_path() / "question";
   nlohmann::json wanted = nlohmann::json::array();
   for (const Benchmark& b : request.benchmarks) wanted.push_back(b.suite_name);
-  std::ofstream(path) << nlohmann::json{
-      {"wanted", std::move(wanted)},   {"seconds", request.seconds},        {"answer", result_path.string()},
-      {"is_plain", request.is_plain}, {"is_short", is_short_run(request)}, {"is_in_pair", request.seed.has_value()}};
+  std::ofstream(path) << nlohmann::json{{"wanted", std::move(wanted)},       {"seconds", request.seconds},
+                                        {"answer", result_path.string()},    {"is_plain", request.is_plain},
+                                        {"is_short", is_short_run(request)}, {"is_in_pair", request.seed.has_value()}};
   return path.string();
 }
 
-bool is_asked(const Question& request, const std::string& name) {
+bool is_requested(const AdapterRequest& request, const std::string& name) {
   const auto& requested = request.benchmarks;
   return requested.empty() ||
          std::any_of(requested.begin(), requested.end(), [&](const Benchmark& b) { return b.suite_name == name; });

@@ -9,13 +9,13 @@ namespace harness {
 
 // Returns whether this is a calibration run or one of the first pairs of a comparison. Such a run may save time in ways
 // that would make its times differ from those that `swarmperf run` has recorded.
-bool is_short_run(const Question& request);
+bool is_short_run(const AdapterRequest& request);
 
 // Writes the request as JSON next to its result file, and returns the path.
-std::string write_question(const Question& request);
+std::string write_hook_request(const AdapterRequest& request);
 
 // Returns whether the request includes this benchmark; an empty one includes all. Parsers skip the others, so that a
 // failed benchmark doesn't hide those that were measured in the same process.
-bool is_asked(const Question& request, const std::string& name);
+bool is_requested(const AdapterRequest& request, const std::string& name);
 
 }  // namespace harness

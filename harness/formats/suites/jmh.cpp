@@ -40,7 +40,7 @@ void allow_concurrent_runs(Command& command) {
   command.added[variable] = (before == nullptr ? "" : std::string(before) + " ") + "-Djmh.ignoreLock=true";
 }
 
-void prepare_command(const Question& request, Command& command) {
+void prepare_command(const AdapterRequest& request, Command& command) {
   const bool is_listing = request.benchmarks.empty();
   if (is_listing || request.shares_core) allow_concurrent_runs(command);
   if (is_listing) {
@@ -55,7 +55,7 @@ void prepare_command(const Question& request, Command& command) {
   } else {
     // JMH ends an iteration by the real clock, so on a shared core the benchmark only runs for half of it.
     const double iteration_s = request.is_plain ? request.seconds * (request.shares_core ? 2 : 1)
-                                                 : std::max(least_iteration_s, request.seconds / iterations);
+                                                : std::max(least_iteration_s, request.seconds / iterations);
     add_option(command, "-f", "1", ' ');
     add_option(command, "-wi", "5", ' ');
     add_option(command, "-w", request.shares_core ? "400ms" : "200ms", ' ');
@@ -100,7 +100,7 @@ std::string failure_in(const std::string& output) {
 }
 
 // JMH exits with 0 if a benchmark fails, and omits it from the results. During listing, all of them fail.
-std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
+std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
   const std::string failure = failure_in(outcome.output);
   std::vector<Sample> samples;
   try {
@@ -123,7 +123,7 @@ std::vector<Sample> parse_results(const Question& request, const Outcome& outcom
 }
 
 std::string version(const Command& command) {
-  return told_by({command.arguments[0], "-version"}, command, R"re(version "(?:1\.)?(\d+))re");
+  return match_command_output({command.arguments[0], "-version"}, command, R"re(version "(?:1\.)?(\d+))re");
 }
 
 ADAPTER({.kind = SuiteKind::jmh,

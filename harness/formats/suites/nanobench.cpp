@@ -8,7 +8,7 @@
 namespace harness::nanobench_suite {
 namespace {
 
-std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
+std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
   const std::string& text = outcome.output;
   const std::size_t begin = text.starts_with('{') ? 0 : text.find("\n{"), end = text.rfind('}');
   const bool has_json = begin != std::string::npos && end != std::string::npos && begin < end &&
@@ -22,7 +22,7 @@ ADAPTER({.kind = SuiteKind::nanobench,
          .lane = "native",
          .takes_several = true,
          .measures_all = true,
-         .ask = [](const Question&, Command&) {},
+         .ask = [](const AdapterRequest&, Command&) {},
          .read = parse_results});
 RUNTIME_HABITS({.kind = SuiteKind::nanobench, .first_share = 1});  // the program decides how long it measures
 

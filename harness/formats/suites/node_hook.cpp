@@ -34,14 +34,15 @@ std::string file_url_of(const std::string& path) {
 
 }  // namespace
 
-void observe_node(const Question& request, Command& command) {
+void observe_node(const AdapterRequest& request, Command& command) {
   const std::filesystem::path folder = std::filesystem::absolute(request.answer).parent_path();
   for (const auto& [name, text] : node_hook_sources) std::ofstream(folder / name) << text;
-  command.added["SWARMPERF_QUESTION"] = write_question(request);
+  command.added["SWARMPERF_QUESTION"] = write_hook_request(request);
   add_node_options(command, request);
   const std::string import = "--import=" + file_url_of(folder / "preload.mjs");
   const char* const before = std::getenv(node_options_variable);
-  command.added[node_options_variable] = before == nullptr || *before == 0 ? import : std::string(before) + " " + import;
+  command.added[node_options_variable] =
+      before == nullptr || *before == 0 ? import : std::string(before) + " " + import;
   for (std::string& argument : command.arguments) {  // `env NODE_OPTIONS=...` would override ours
     if (argument.starts_with(std::string(node_options_variable) + "=")) argument += " " + import;
   }
@@ -57,13 +58,13 @@ void add_node_samples(const std::string& name, const nlohmann::json& result, std
   if (!result.at("steady").get<bool>()) add(unsteady_times, "1", {1});
 }
 
-std::vector<Sample> node_samples(const Question& request, const Outcome&) {
+std::vector<Sample> node_samples(const AdapterRequest& request, const Outcome&) {
   std::vector<Sample> samples;
   std::istringstream lines(whole_file(request.answer).value_or(""));
   for (std::string line; std::getline(lines, line);) {
     json result = parse_json(line);
     const std::string name = result.at("name");
-    if (!is_asked(request, name)) continue;
+    if (!is_requested(request, name)) continue;
     if (request.benchmarks.empty() && result.contains("error"))
       result = {{"values", {1.0}}, {"operations", 1}, {"steady", true}};  // the time is only an estimate
     add_node_samples(name, result, samples);
@@ -82,9 +83,11 @@ std::string installed_version(const std::string& package, const std::string& fol
   return "";
 }
 
-std::vector<Tested> tested_with_node(const std::string& shown, const std::string& package, const std::string& oldest,
-                                     const std::string& newest) {
-  const auto node = [](const Command& command) { return told_by({"node", "--version"}, command, R"(v([\d.]+))"); };
+std::vector<TestedVersions> tested_with_node(const std::string& shown, const std::string& package,
+                                             const std::string& oldest, const std::string& newest) {
+  const auto node = [](const Command& command) {
+    return match_command_output({"node", "--version"}, command, R"(v([\d.]+))");
+  };
   const auto tool = [package](const Command& command) {
     return installed_version(package, started_program(command).folder);
   };

@@ -11,7 +11,7 @@
 namespace harness {
 
 // Writes the hooks and the request next to the result file, and makes every Node process of the command load them.
-void observe_node(const Question& request, Command& command);
+void observe_node(const AdapterRequest& request, Command& command);
 
 // Adds the samples of one benchmark from the hooks' result (values, operations and steady), or throws its error as
 // std::runtime_error. If the times never became steady, it also adds the metric unsteady_times.
@@ -19,11 +19,11 @@ void add_node_samples(const std::string& name, const nlohmann::json& result, std
 
 // Parses the result file, for tools whose benchmark names the hooks know. A failed benchmark only causes an error if it
 // was requested.
-std::vector<Sample> node_samples(const Question& request, const Outcome&);
+std::vector<Sample> node_samples(const AdapterRequest& request, const Outcome&);
 
 // Returns the version of an npm package as resolved from this folder, such as "5.1.2", or "" if it isn't installed.
 std::string installed_version(const std::string& package, const std::string& folder);
-std::vector<Tested> tested_with_node(const std::string& shown, const std::string& package, const std::string& oldest,
-                                     const std::string& newest);
+std::vector<TestedVersions> tested_with_node(const std::string& shown, const std::string& package,
+                                             const std::string& oldest, const std::string& newest);
 
 }  // namespace harness

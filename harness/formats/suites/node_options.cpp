@@ -41,7 +41,7 @@ class NodeWrapperScript {
 
 }  // namespace
 
-void add_node_options(Command& command, const Question& request) {
+void add_node_options(Command& command, const AdapterRequest& request) {
   std::vector<std::string> options = {"--min-semi-space-size=16", "--no-concurrent-recompilation"};
   if (request.is_plain) options.clear();
   if (request.is_plain && request.shares_core) options.emplace_back("--single-threaded-gc");

@@ -29,6 +29,6 @@ namespace harness {
 constexpr std::int64_t version_with_node_options = 2;
 
 // options.mjs passes them on to the processes that Node itself starts.
-void add_node_options(Command& command, const Question& request);
+void add_node_options(Command& command, const AdapterRequest& request);
 
 }  // namespace harness

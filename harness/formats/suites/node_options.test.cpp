@@ -7,7 +7,7 @@ namespace harness {
 namespace {
 
 // Returns the command line of the Node process that a suite's command finally starts.
-std::string node_command_line(const std::vector<std::string>& arguments, const Question& request = {.seed = 7}) {
+std::string node_command_line(const std::vector<std::string>& arguments, const AdapterRequest& request = {.seed = 7}) {
   Command command;
   command.arguments = arguments;
   command.output = Command::Keep::whole;
@@ -28,7 +28,9 @@ TEST(NodeOptions, ReachTheNodeOfACommandAndOfAScript) {
 }
 
 TEST(NodeOptions, LeaveTheHeapOfAPlainRunAlone) {
-  const auto with = [](const Question& request) { return node_command_line({"node", "-e", print_command_line}, request); };
+  const auto with = [](const AdapterRequest& request) {
+    return node_command_line({"node", "-e", print_command_line}, request);
+  };
   const auto has_large_heap = testing::HasSubstr("--min-semi-space-size"),
              has_one_thread = testing::HasSubstr("--single-threaded-gc");
   EXPECT_THAT(with({.seconds = 0.5, .shares_core = true, .is_plain = true}),

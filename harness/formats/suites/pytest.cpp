@@ -46,18 +46,19 @@ void load_plugin(const std::string& folder, Command& command) {
   command.arguments.insert(command.arguments.end(), {"-p", "swarmperf_pytest"});
 }
 
-void prepare_codspeed_command(const Question& request, Command& command) {
+void prepare_codspeed_command(const AdapterRequest& request, Command& command) {
   const bool is_listing = request.benchmarks.empty();
   command.added["CODSPEED_PROFILE_FOLDER"] = std::filesystem::path(request.answer).parent_path();  // for its own file
   add_option(command, "--codspeed-mode", "walltime");
-  add_option(command, "--codspeed-warmup-time", fmt::format("{:.6f}", is_listing ? 0 : warm_up_share * request.seconds));
+  add_option(command, "--codspeed-warmup-time",
+             fmt::format("{:.6f}", is_listing ? 0 : warm_up_share * request.seconds));
   add_option(command, "--codspeed-max-time", fmt::format("{:.6f}", is_listing ? 1e-6 : request.seconds));
 }
 
-void prepare_command(const Question& request, Command& command) {
+void prepare_command(const AdapterRequest& request, Command& command) {
   load_plugin(std::filesystem::path(request.answer).parent_path().string(), command);
   command.removed.emplace_back("PYTEST_XDIST_WORKER");  // pytest-benchmark measures nothing in a worker of pytest-xdist
-  command.added["SWARMPERF_QUESTION"] = write_question(request);
+  command.added["SWARMPERF_QUESTION"] = write_hook_request(request);
   // Without cached bytecode, rewriting assertions takes a fifth of pytest's startup. Calibration already shows errors.
   if (request.seed && is_short_run(request)) add_option(command, "--assert", "plain");
   const bool is_listing = request.benchmarks.empty();
@@ -74,7 +75,7 @@ void prepare_command(const Question& request, Command& command) {
 }
 
 // The importer would take medians of the rounds, which drop rare costs.
-std::vector<Sample> mean_samples(const Question& request) {
+std::vector<Sample> mean_samples(const AdapterRequest& request) {
   std::vector<Sample> samples;
   const json document = parse_json(whole_file(request.answer).value_or(""));
   for (const json& benchmark : member(document, "benchmarks", "")) {
@@ -90,7 +91,7 @@ std::vector<Sample> mean_samples(const Question& request) {
   return samples;
 }
 
-std::vector<Sample> parse_results(const Question& request, const Outcome&) {
+std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome&) {
   if (request.is_plain) return mean_samples(request);
   return samples_at(request.answer, "pytest-benchmark");
 }
@@ -108,9 +109,10 @@ template <const char* expression>
 std::string version(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
   arguments.insert(arguments.end(), {"--version", "--version"});
-  return told_by(arguments, command, expression);
+  return match_command_output(arguments, command, expression);
 }
-constexpr char benchmark_version_pattern[] = R"(pytest-benchmark-([\d.]+))", codspeed_version_pattern[] = R"(pytest-codspeed-([\d.]+))";
+constexpr char benchmark_version_pattern[] = R"(pytest-benchmark-([\d.]+))",
+               codspeed_version_pattern[] = R"(pytest-codspeed-([\d.]+))";
 
 ADAPTER({.kind = SuiteKind::pytest,
          .lane = "python",

@@ -20,7 +20,7 @@ Listing fixture_listing(SuiteKind kind, SuiteSpec& spec) {
 }
 
 // Returns the arguments that a tool gets, with a space after each.
-std::string arguments_for(SuiteKind kind, Question tool_request, std::vector<std::string> given = {"./absent"}) {
+std::string arguments_for(SuiteKind kind, AdapterRequest tool_request, std::vector<std::string> given = {"./absent"}) {
   const TemporaryFolder folder;
   tool_request.answer = folder.path + "/answer";
   Command command;
@@ -64,7 +64,8 @@ TEST(PlainRuns, WeightNanobenchEpochsByIterations) {
 }
 
 TEST(PlainRuns, LastForTheRequestedTime) {
-  Question tool_request = {.benchmarks = benchmarks_named({"a/b"}), .seconds = 0.6, .repetitions = 1, .is_plain = true};
+  AdapterRequest tool_request = {
+      .benchmarks = benchmarks_named({"a/b"}), .seconds = 0.6, .repetitions = 1, .is_plain = true};
   EXPECT_THAT(arguments_for(SuiteKind::go, tool_request), HasSubstr("-test.benchtime=500000us -test.count=1 "));
   EXPECT_THAT(arguments_for(SuiteKind::criterion, tool_request),
               HasSubstr("--quick --significance-level 1e-12 --measurement-time 0.4800 "));
@@ -97,10 +98,11 @@ TEST(Rounds, MeasureSeveralBenchmarksInOneProcess) {
 
 TEST(Rounds, ReadTheResultsOfAProcessOnce) {
   const TemporaryFolder folder;
-  const Question tool_request = {.benchmarks = benchmarks_named({"a", "b", "c"}), .answer = folder.path + "/answer"};
+  const AdapterRequest tool_request = {.benchmarks = benchmarks_named({"a", "b", "c"}),
+                                       .answer = folder.path + "/answer"};
   int reads = 0;
   Adapter adapter = adapter_of(SuiteKind::go);
-  adapter.read = [&](const Question&, const Outcome&) {
+  adapter.read = [&](const AdapterRequest&, const Outcome&) {
     ++reads;
     std::vector<Sample> samples;
     for (const Benchmark& b : tool_request.benchmarks) samples.emplace_back().series.benchmark = b.suite_name;
@@ -136,7 +138,8 @@ TEST(DivanSuites, SetTheThreadsOnlyIfAllNamesGiveThem) {
   const auto arguments_with = [](const std::vector<std::string>& names) {
     return arguments_for(SuiteKind::divan, {.benchmarks = benchmarks_named(names), .seconds = 0.01});
   };
-  EXPECT_THAT(arguments_with({"m::a::t=1", "m::a::t=4", "m::b::t=1"}), testing::EndsWith(" --threads=1,4 --exact m::a m::b "));
+  EXPECT_THAT(arguments_with({"m::a::t=1", "m::a::t=4", "m::b::t=1"}),
+              testing::EndsWith(" --threads=1,4 --exact m::a m::b "));
   EXPECT_THAT(arguments_with({"m::a::t=1", "m::c"}), testing::EndsWith(" --sample-count=100 --exact m::a m::c "));
   EXPECT_THAT(arguments_with({"m::c", "m::a"}), HasSubstr(" --sortr=kind "));
 }

@@ -22,15 +22,17 @@ bool is_part_of_test(const std::string& folder) { return std::atoi(installed_ver
 // Vitest matches -t against the groups and the name, separated by spaces and without the file. Versions before 3.0.8
 // add a leading space.
 std::string pattern_of(const std::string& name) {
-  std::string pattern = escaped(name.substr(std::min(name.find(name_separator), name.size() - name_separator.size()) + name_separator.size()));
-  for (std::size_t at = pattern.find(name_separator); at != std::string::npos; at = pattern.find(name_separator, at + 1))
+  std::string pattern = escaped(
+      name.substr(std::min(name.find(name_separator), name.size() - name_separator.size()) + name_separator.size()));
+  for (std::size_t at = pattern.find(name_separator); at != std::string::npos;
+       at = pattern.find(name_separator, at + 1))
     pattern.replace(at, name_separator.size(), "( >)? ");  // a name may contain the separator, too
   return pattern;
 }
 
 std::string file_of(const std::string& name) { return name.substr(0, name.find(name_separator)); }
 
-void prepare_command(const Question& request, Command& command) {
+void prepare_command(const AdapterRequest& request, Command& command) {
   observe_node(request, command);
   auto& arguments = command.arguments;
   const StartedProgram started = started_program(command);
@@ -38,7 +40,8 @@ void prepare_command(const Question& request, Command& command) {
   if (started.program.filename() == "npm" && std::find(arguments.begin(), arguments.end(), "--") == arguments.end())
     arguments.push_back("--");
   const bool is_version_5 = is_part_of_test(started.folder);
-  arguments.insert(arguments.end(), {"--run", is_version_5 ? "--no-file-parallelism" : "--outputJson=" + request.answer});
+  arguments.insert(arguments.end(),
+                   {"--run", is_version_5 ? "--no-file-parallelism" : "--outputJson=" + request.answer});
   // Vitest orders files by how long they took the last time, so the versions of a pair wouldn't be in step.
   if (request.seed && request.benchmarks.size() > 1) {
     arguments.emplace_back("--sequence.shuffle.files");
@@ -54,7 +57,7 @@ void prepare_command(const Question& request, Command& command) {
   if (!names.empty()) arguments.insert(arguments.end(), {"--testNamePattern", "^ ?(" + names + ")$"});
 }
 
-std::vector<Sample> parse_results(const Question& request, const Outcome& outcome) {
+std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
   const std::string text = whole_file(request.answer).value_or("");
   if (text.empty()) throw std::runtime_error("it wrote no results");
   if (text.starts_with(R"({"name")")) return node_samples(request, outcome);
@@ -64,9 +67,9 @@ std::vector<Sample> parse_results(const Question& request, const Outcome& outcom
     for (const json& group : file.at("groups")) {
       for (const json& benchmark : group.at("benchmarks")) {
         if (!benchmark.contains("swarmperf")) continue;  // it wasn't requested
-        const std::string name =
-            group.at("fullName").get<std::string>() + std::string(name_separator) + benchmark.at("name").get<std::string>();
-        if (!is_asked(request, name)) continue;
+        const std::string name = group.at("fullName").get<std::string>() + std::string(name_separator) +
+                                 benchmark.at("name").get<std::string>();
+        if (!is_requested(request, name)) continue;
         add_node_samples(name, benchmark["swarmperf"], samples);
       }
     }

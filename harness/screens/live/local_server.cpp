@@ -66,7 +66,7 @@ std::string host_of(const std::string& header) {
 }
 
 std::string handle_request(const std::string& header, std::uint16_t port,
-                      const std::function<Resource(const std::string&)>& find) {
+                           const std::function<Resource(const std::string&)>& find) {
   const std::string line = header.substr(0, header.find("\r\n"));
   const std::size_t path = line.find(' '), version = line.rfind(' ');
   if (path == std::string::npos || version <= path + 1 || !line.substr(version).starts_with(" HTTP/1."))
@@ -75,7 +75,8 @@ std::string handle_request(const std::string& header, std::uint16_t port,
   if (host != "127.0.0.1" && host != "localhost")
     return error_response("403 Forbidden", fmt::format("open this page as http://127.0.0.1:{}/", port));
   const std::string method = line.substr(0, path);
-  if (method != "GET" && method != "HEAD") return error_response("405 Method Not Allowed", "this page can only be read");
+  if (method != "GET" && method != "HEAD")
+    return error_response("405 Method Not Allowed", "this page can only be read");
   const std::string target = line.substr(path + 1, version - path - 1);
   const Resource found = find(target.substr(0, target.find('?')));
   if (found.type.empty()) return error_response("404 Not Found", "there is only the page /");
@@ -90,8 +91,8 @@ void receive(Connection& connection) {
 }
 
 void send_more(Connection& connection) {
-  const ssize_t count =
-      send(connection.fd, connection.response.data() + connection.sent, connection.response.size() - connection.sent, MSG_DONTWAIT | MSG_NOSIGNAL);
+  const ssize_t count = send(connection.fd, connection.response.data() + connection.sent,
+                             connection.response.size() - connection.sent, MSG_DONTWAIT | MSG_NOSIGNAL);
   if (count < 0 && errno != EAGAIN && errno != EINTR) connection.is_finished = true;
   connection.sent += std::size_t(std::max<ssize_t>(count, 0));
   // The client closes the connection. Closing it here would discard data that the client hasn't read yet.
@@ -109,11 +110,12 @@ LocalServer::LocalServer(std::uint16_t port) : socket_(socket(AF_INET, SOCK_STRE
   socklen_t size = sizeof address;
   const int yes = 1;
   if (socket_ < 0 || setsockopt(socket_, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes) != 0 ||
-      bind(socket_, generic_address, size) != 0 || listen(socket_, SOMAXCONN) != 0 || getsockname(socket_, generic_address, &size) != 0) {
+      bind(socket_, generic_address, size) != 0 || listen(socket_, SOMAXCONN) != 0 ||
+      getsockname(socket_, generic_address, &size) != 0) {
     const int error_number = errno;
     if (socket_ >= 0) close(socket_);
-    const std::string why =
-        error_number == EADDRINUSE ? "another program uses it; choose another one with --port" : std::strerror(error_number);
+    const std::string why = error_number == EADDRINUSE ? "another program uses it; choose another one with --port"
+                                                       : std::strerror(error_number);
     throw harness::Error(harness::Exit::usage, fmt::format("cannot serve a page on port {}: {}", port, why));
   }
   port_ = ntohs(address.sin_port);
@@ -133,7 +135,8 @@ void LocalServer::serve(const std::function<Resource(const std::string& path)>& 
     std::vector<pollfd> watched = {{harness::interrupt_fd(), POLLIN, 0},
                                    {connections.size() < max_connections ? socket_ : -1, POLLIN, 0}};
     for (const Connection& connection : connections)
-      watched.push_back({connection.fd, short(connection.has_response() && !connection.has_sent() ? POLLOUT : POLLIN), 0});
+      watched.push_back(
+          {connection.fd, short(connection.has_response() && !connection.has_sent() ? POLLOUT : POLLIN), 0});
     poll(watched.data(), watched.size(), connections.empty() ? -1 : 1000);
     harness::throw_if_interrupted();
     std::size_t index = 2;
@@ -153,7 +156,8 @@ void LocalServer::serve(const std::function<Resource(const std::string& path)>& 
       }
       connection.is_finished = connection.is_finished || Clock::now() > connection.deadline;
     }
-    connections.remove_if([](const Connection& connection) { return connection.is_finished && close(connection.fd) == 0; });
+    connections.remove_if(
+        [](const Connection& connection) { return connection.is_finished && close(connection.fd) == 0; });
     if ((watched[1].revents & POLLIN) == 0) continue;
     const int fd = accept4(socket_, nullptr, nullptr, SOCK_CLOEXEC | SOCK_NONBLOCK);
     if (fd >= 0) connections.emplace_back(fd);

@@ -10,7 +10,7 @@
 
 namespace live {
 
-nlohmann::json agents_of(const std::string& path) {
+nlohmann::json read_agent_status(const std::string& path) {
   const std::optional<std::string> text = harness::whole_file(path);
   if (!text) {
     return {{"missing", fmt::format("No running agents: {} is not there. A program writes it if it has a StatusFile "
@@ -28,7 +28,7 @@ nlohmann::json agents_of(const std::string& path) {
   return status;
 }
 
-nlohmann::json others_beside(const std::string& path) {
+nlohmann::json read_sibling_statuses(const std::string& path) {
   const std::filesystem::path main_file(path);
   const std::string prefix = main_file.stem().string() + "-";
   const std::filesystem::path folder = main_file.has_parent_path() ? main_file.parent_path() : ".";
@@ -41,7 +41,7 @@ nlohmann::json others_beside(const std::string& path) {
   std::sort(files.begin(), files.end());
   nlohmann::json others = nlohmann::json::array();
   for (const std::filesystem::path& file : files) {
-    nlohmann::json status = agents_of(file.string());
+    nlohmann::json status = read_agent_status(file.string());
     if (!status.contains("missing") && status.value("state", "") == "running" && status["silent_s"] == 0.0)
       others.push_back(std::move(status));
   }

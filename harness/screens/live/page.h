@@ -11,8 +11,10 @@ extern const char* const page;
 
 // Reads the status file of a running system (workloads/runtime/monitor/status_file.h). Adds "silent_s": the seconds
 // since the last update, or 0 while updates arrive on time.
-nlohmann::json agents_of(const std::string& path);
+nlohmann::json read_agent_status(const std::string& path);
 // Reads the status files that other processes write next to that one, and returns those that are still being updated.
-nlohmann::json others_beside(const std::string& path);
+nlohmann::json read_sibling_statuses(const std::string& path);
 
 }  // namespace live
+
+#include "compat/names/page.h"

@@ -48,18 +48,19 @@ Recipe find(Search& search) {
                         .image = "python:3"};
   const std::string python = python_with_asv(), folder = benchmark_folder(*settings);
   if (python.empty()) {
-    recipe.obstacle = why_absent("asv");
+    recipe.obstacle = explain_missing_package("asv");
     return recipe;
   }
   search.say("asking asv for the benchmarks in " + folder);
   std::string first_problem;
-  for (const PythonWay& python_setup : python_ways(files)) {
+  for (const PythonSetup& python_setup : candidate_python_setups(files)) {
     if (python_setup.sets_no_options) continue;
-    const std::string command = fmt::format("env PYTHONPATH={} {} {}", python_setup.path, python, harness::quoted(folder));
+    const std::string command =
+        fmt::format("env PYTHONPATH={} {} {}", python_setup.path, python, harness::quoted(folder));
     std::vector<FoundSuite> suites = {{"asv", command, "", SuiteKind::asv}};
-    const std::string error = error_of(python_setup.commands);
+    const std::string error = run_and_get_error(python_setup.commands);
     if (!error.empty()) suites[0].problem = "the package cannot be installed: " + error;
-    list_each(suites, search.taken);
+    list_benchmarks_of(suites, search.taken);
     if (first_problem.empty()) first_problem = suites[0].problem;
     recipe.suites = suites;
     recipe.commands = python_setup.commands;

@@ -26,7 +26,7 @@ std::string benchmark_options() {
   const std::string help = shell("./configure --help", "", {}, 120, Command::Keep::whole).output;
   std::string options;
   for (std::sregex_iterator at(help.begin(), help.end(), switches), end; at != end; ++at) {
-    if (is_called_benchmark((*at)[2].str())) options += " --" + (*at)[1].str() + "-" + (*at)[2].str();
+    if (has_benchmark_name((*at)[2].str())) options += " --" + (*at)[1].str() + "-" + (*at)[2].str();
   }
   return options;
 }
@@ -39,7 +39,7 @@ std::vector<std::string> extra_target_commands(const std::vector<std::string>& f
     const std::string folder = folder_of(file);
     std::string names;
     for (const std::string& target : benchmark_targets(folder)) {
-      if (!fs::exists(fs::path(folder) / target) && plan_of_make(target, folder).is_build())
+      if (!fs::exists(fs::path(folder) / target) && dry_run_make(target, folder).is_build())
         names += " " + harness::quoted(target);
     }
     if (!names.empty()) commands.push_back(fmt::format("make -j\"$(nproc)\" -C {}{}", harness::quoted(folder), names));
@@ -57,14 +57,14 @@ Recipe find(Search& search) {
   if (!search.may_build) return {};
   if (!has("configure")) recipe.commands = {"test -x configure || autoreconf --force --install"};
   search.say("configuring this project");
-  if (const std::string error = error_of(recipe.commands); !error.empty()) {
+  if (const std::string error = run_and_get_error(recipe.commands); !error.empty()) {
     recipe.obstacle = "autoreconf fails: " + error;
     return recipe;
   }
   const std::string options = benchmark_options();
   const std::string configure = "./configure" + options;
   // Reconfigure if there are benchmark options, because the user's own configuration may omit them.
-  if (const std::string error = options.empty() && fs::exists("config.status") ? "" : error_of({configure});
+  if (const std::string error = options.empty() && fs::exists("config.status") ? "" : run_and_get_error({configure});
       !error.empty()) {
     recipe.obstacle = configure + " fails: " + error;
     return recipe;
@@ -72,12 +72,12 @@ Recipe find(Search& search) {
   recipe.commands.push_back("test -f config.status || " + configure);
   recipe.commands.emplace_back("make -j\"$(nproc)\"");
   search.say("building this project, once, to ask what can be measured");
-  if (const std::string error = error_of({recipe.commands.back()}); !error.empty()) {
+  if (const std::string error = run_and_get_error({recipe.commands.back()}); !error.empty()) {
     recipe.obstacle = "make fails: " + error;
     return recipe;
   }
   for (const std::string& command : extra_target_commands(files)) {
-    if (const std::string error = error_of({command}); error.empty()) {
+    if (const std::string error = run_and_get_error({command}); error.empty()) {
       recipe.commands.push_back(command);
     } else {
       recipe.left_out.push_back(command + " fails: " + error);

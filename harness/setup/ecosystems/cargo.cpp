@@ -27,8 +27,8 @@ constexpr const char* programs = "target/swarmperf";  // every package that carg
 
 struct Bench {
   std::string name, package, folder, source;  // paths are relative to the current folder
-  std::string features;  // the required features, comma-separated
-  std::string workspace;  // a workspace folder in which cargo can find the package by name
+  std::string features;                       // the required features, comma-separated
+  std::string workspace;                      // a workspace folder in which cargo can find the package by name
 };
 
 // Returns the folders of packages that may have benches, the current one first. They needn't all be in its workspace.
@@ -120,11 +120,12 @@ std::string build_command(const Bench& bench, const std::string& program, Packag
   const std::string enter = bench.workspace == "." ? "" : "cd " + harness::quoted(bench.workspace) + " && ";
   const std::string relative_path = fs::path(bench.folder).lexically_relative(bench.workspace);
   const std::string package = spec == PackageSpec::by_name ? harness::quoted(bench.package)
-                                                      : fmt::format("\"path+file://$(cd {} && pwd -P)#{}\"",
-                                                                    harness::quoted(relative_path), bench.package);
+                                                           : fmt::format("\"path+file://$(cd {} && pwd -P)#{}\"",
+                                                                         harness::quoted(relative_path), bench.package);
   std::string features = bench.features.empty() ? "" : " --features " + harness::quoted(bench.features);
   // Before the 2021 edition, --features applies to the package in which cargo starts, whichever one it builds.
-  if (!features.empty() && relative_path != ".") features.insert(0, " --manifest-path " + harness::quoted(relative_path + "/Cargo.toml"));
+  if (!features.empty() && relative_path != ".")
+    features.insert(0, " --manifest-path " + harness::quoted(relative_path + "/Cargo.toml"));
   return fmt::format(
       "mkdir -p {0} && cp \"$({5}cargo bench --no-run --package {1} --bench {2}{4} "
       "--message-format=json-render-diagnostics "
@@ -169,7 +170,8 @@ Recipe find(Search& search) {
         shell("cargo metadata --no-deps --format-version 1", folder, {}, 600, Command::Keep::whole);
     if (metadata.exit != 0) {
       recipe.suites.push_back({folder == "." ? "cargo" : folder, "env -C " + harness::quoted(folder) + " cargo bench",
-                               "cargo cannot describe the package: " + error_in(metadata.errors), SuiteKind::criterion});
+                               "cargo cannot describe the package: " + error_in(metadata.errors),
+                               SuiteKind::criterion});
       continue;
     }
     const std::vector<Bench> more = benches_of(json::parse(metadata.output, nullptr, false), folder, seen);
@@ -182,13 +184,13 @@ Recipe find(Search& search) {
     const std::optional<SuiteKind> kind = kind_of(bench, files);
     std::vector<FoundSuite> suite = {{is_alone ? bench.name : bench.package + "/" + bench.name, "",
                                       kind ? "" : unsupported_reason(bench), kind.value_or(SuiteKind::criterion)}};
-    name_apart(suite, recipe.suites, bench.folder);
+    make_names_unique(suite, recipe.suites, bench.folder);
     const std::string program = program_of(suite[0].name);
     suite[0].command = command_of(bench, program);
     std::string build = build_command(bench, program, PackageSpec::by_name);
     if (suite[0].problem.empty()) {
       search.say("building " + suite[0].name);
-      const auto try_build = [&] { return search.build_shared({build}, {program}) ? "" : error_of({build}); };
+      const auto try_build = [&] { return search.build_shared({build}, {program}) ? "" : run_and_get_error({build}); };
       std::string error = try_build();
       if (error.find("ambiguous") != std::string::npos) {
         build = build_command(bench, program, PackageSpec::by_path);
@@ -198,7 +200,7 @@ Recipe find(Search& search) {
     }
     if (kind == SuiteKind::criterion && needs_quick_mode(bench, program)) suite[0].command += " --quick";
     suite[0].build = {build};
-    list_each(suite, search.taken);
+    list_benchmarks_of(suite, search.taken);
     recipe.suites.push_back(suite[0]);
     if (suite[0].problem.empty()) recipe.commands.push_back(build);
   }

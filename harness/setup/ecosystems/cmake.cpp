@@ -30,7 +30,7 @@ std::vector<std::string> release_build(const std::vector<std::string>& more) {
 
 // Adds the suites of the CMake project in `folder` to the recipe, and returns whether there are any.
 bool add(CMakeSuites found, const std::string& folder, Recipe& recipe) {
-  name_apart(found.suites, recipe.suites, folder);
+  make_names_unique(found.suites, recipe.suites, folder);
   if (recipe.obstacle.empty()) recipe.obstacle = found.error;
   recipe.commands.insert(recipe.commands.end(), found.commands.begin(), found.commands.end());
   recipe.suites.insert(recipe.suites.end(), found.suites.begin(), found.suites.end());
@@ -56,7 +56,8 @@ Recipe recipe_from_cmake(Search& search) {
   };
   if (is_here) search_project(".", build);
   if (projects.empty()) {
-    for (const std::string& folder : cmake_projects_below(".")) search_project(folder, fmt::format("{}/{}", build, folder));
+    for (const std::string& folder : cmake_projects_below("."))
+      search_project(folder, fmt::format("{}/{}", build, folder));
   }
   if (projects.empty()) {
     recipe.what = is_here || !recipe.obstacle.empty() ? "a CMake project" : "";

@@ -89,10 +89,10 @@ std::string build(Package& package) {
   const std::string workspace = shell("go env GOWORK", package.folder).output;
   if (!workspace.empty())
     package.ignores_workspace = shell("git check-ignore --quiet " + harness::quoted(workspace)).exit == 0;
-  const std::string error = error_of({build_command(package)});
+  const std::string error = run_and_get_error({build_command(package)});
   if (error.empty() || workspace.empty() || package.ignores_workspace) return error;
   package.ignores_workspace = true;
-  if (error_of({build_command(package)}).empty()) return "";
+  if (run_and_get_error({build_command(package)}).empty()) return "";
   package.ignores_workspace = false;
   return error;
 }

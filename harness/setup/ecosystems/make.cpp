@@ -36,10 +36,10 @@ bool has_own_configure() {
 
 // Adds the build of a suite that the user named: the default target, or else the one for its program.
 void add_named_build(const std::string& program, bool may_run_default, Recipe& recipe) {
-  const MakePlan plan = may_run_default ? plan_of_make("") : MakePlan();
+  const MakePlan plan = may_run_default ? dry_run_make("") : MakePlan();
   if (plan.is_build()) {
     recipe.commands = {"make"};
-  } else if (!program.empty() && plan_of_make(program).is_build()) {
+  } else if (!program.empty() && dry_run_make(program).is_build()) {
     recipe.commands = {"make " + harness::quoted(program)};
   } else {
     recipe.has_build = false;
@@ -52,7 +52,7 @@ void add_named_build(const std::string& program, bool may_run_default, Recipe& r
 std::optional<std::string> targets_to_build(bool may_run_default, Recipe& recipe) {
   std::string targets;
   for (const std::string& target : benchmark_targets(".")) {
-    const MakePlan plan = plan_of_make(target);
+    const MakePlan plan = dry_run_make(target);
     if (plan.is_build()) {
       targets += " " + harness::quoted(target);
     } else if (!plan.outside_change.empty() || !plan.error.empty()) {
@@ -62,7 +62,7 @@ std::optional<std::string> targets_to_build(bool may_run_default, Recipe& recipe
   }
   if (!targets.empty()) return targets;
   if (!may_run_default) return std::nullopt;
-  const MakePlan plan = plan_of_make("");
+  const MakePlan plan = dry_run_make("");
   if (plan.is_build()) return "";
   if (!plan.error.empty() || plan.builds) {
     recipe.obstacle = why_not_run("", plan);
@@ -97,7 +97,7 @@ Recipe find(Search& search) {
   }
   if (has_configure) {
     search.say("configuring this project");
-    if (const std::string error = error_of({"./configure"}); !error.empty()) {
+    if (const std::string error = run_and_get_error({"./configure"}); !error.empty()) {
       recipe.obstacle = "./configure fails: " + error;
       return recipe;
     }
@@ -106,7 +106,7 @@ Recipe find(Search& search) {
   if (!targets) return recipe;
   const std::string make = recipe.commands.emplace_back("make -j\"$(nproc)\"" + *targets);
   search.say("running " + make + ", to ask what can be measured");
-  if (const std::string error = error_of({make}); !error.empty()) {
+  if (const std::string error = run_and_get_error({make}); !error.empty()) {
     recipe.obstacle = make + " fails: " + error;
     return recipe;
   }

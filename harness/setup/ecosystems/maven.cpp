@@ -44,7 +44,8 @@ std::optional<fs::path> jar_in(const fs::path& target) {
   for (const fs::directory_entry& entry : fs::directory_iterator(target, none)) {
     if (entry.path().extension() != ".jar") continue;
     const std::string files = shell("jar tf " + harness::quoted(entry.path()), "", {}, 60, Command::Keep::whole).output;
-    if (files.find(benchmark_list) != std::string::npos && files.find("org/openjdk/jmh/Main.class") != std::string::npos)
+    if (files.find(benchmark_list) != std::string::npos &&
+        files.find("org/openjdk/jmh/Main.class") != std::string::npos)
       return entry.path();
   }
   return std::nullopt;
@@ -116,13 +117,13 @@ struct Module {
       commands.insert(commands.end() - 1, "mvn --batch-mode --quiet --file " + harness::quoted(library) + " compile");
       classes += path_in(library, "target/classes") + ":";
     }
-    if (std::string error = error_of(commands); !error.empty()) return error;
+    if (std::string error = run_and_get_error(commands); !error.empty()) return error;
     if (const auto jar = jar_in(path("target"))) {
       std::string name = without_version(jar->lexically_normal());
       if (name.find('*') != std::string::npos) {
         const std::string fixed = path("target/swarmperf.jar");
         commands.push_back(fmt::format("cp {} {}", name, harness::quoted(fixed)));
-        if (std::string error = error_of({commands.back()}); !error.empty()) return error;
+        if (std::string error = run_and_get_error({commands.back()}); !error.empty()) return error;
         name = fixed;
       }
       add(classes.empty() ? "java -jar " + harness::quoted(name) : command_for(classes + name));
@@ -132,7 +133,7 @@ struct Module {
       const std::string libraries = path("target/libraries");
       commands.front() += " " + harness::quoted(libraries) + "/*.jar";  // the next version may need others
       commands.back() += " dependency:copy-dependencies -DoutputDirectory=target/libraries";
-      if (std::string error = error_of({commands.back()}); !error.empty()) return error;
+      if (std::string error = run_and_get_error({commands.back()}); !error.empty()) return error;
       for (const std::string& part : {path("target/test-classes"), path("target/classes")}) {
         if (fs::exists(part)) classes += part + ":";
       }
@@ -168,7 +169,7 @@ Recipe find(Search& search) {
       recipe.suites.push_back({folder == "." ? "jmh" : folder, "java -jar target/benchmarks.jar",
                                "it does not build: " + error, SuiteKind::jmh});
   }
-  list_each(recipe.suites, search.taken);
+  list_benchmarks_of(recipe.suites, search.taken);
   return recipe;
 }
 

@@ -30,7 +30,7 @@ std::string benchmark_options() {
   std::string options;
   for (const json& option : introspect("--buildoptions meson.build")) {
     const std::string name = option.value("name", "");
-    if (option.value("section", "") != "user" || name.find(':') != std::string::npos || !is_called_benchmark(name))
+    if (option.value("section", "") != "user" || name.find(':') != std::string::npos || !has_benchmark_name(name))
       continue;
     const json& value = option.at("value");
     if (value == false) options += " -D" + name + "=true";
@@ -58,10 +58,11 @@ SetupResult configure(const std::string& build, Search& search) {
   std::string options = benchmark_options();
   for (;;) {
     const std::string command = "meson setup " + build + " --buildtype=release" + options;
-    const ShellResult result = try_line(command);
+    const ShellResult result = run_build_command(command);
     if (result.exit == 0) return {command, ""};
     const std::string& output = result.output;
-    const std::string workaround = option_named_in(output.substr(std::min(output.find("ERROR: "), output.size())), options);
+    const std::string workaround =
+        option_named_in(output.substr(std::min(output.find("ERROR: "), output.size())), options);
     if (workaround.empty())
       return {"", "Meson cannot configure this project" + (options.empty() ? "" : " with" + options) + ": " +
                       error_in(output)};
@@ -84,7 +85,8 @@ std::vector<Program> programs_in(const std::string& build) {
   for (const json& benchmark : introspect(harness::quoted(build) + " --benchmarks")) {
     std::vector<std::string>& variables = declared[benchmark.at("cmd").at(0)];
     const json environment = benchmark.value("env", json::object());
-    for (const auto& [name, value] : environment.items()) variables.push_back(name + "=" + relative_to_checkout(value, here));
+    for (const auto& [name, value] : environment.items())
+      variables.push_back(name + "=" + relative_to_checkout(value, here));
   }
   std::vector<Program> found;
   for (const json& target : introspect(harness::quoted(build) + " --targets")) {
@@ -92,7 +94,7 @@ std::vector<Program> programs_in(const std::string& build) {
     if (!is_own || target.value("type", "") != "executable") continue;
     const std::string file = target.at("filename").at(0);
     const auto benchmark = declared.find(file);
-    if (benchmark == declared.end() && !is_called_benchmark(file)) continue;
+    if (benchmark == declared.end() && !has_benchmark_name(file)) continue;
     found.push_back({fs::path(file).lexically_relative(here), true,
                      benchmark == declared.end() ? std::vector<std::string>{} : benchmark->second});
   }
@@ -132,7 +134,7 @@ Recipe find(Search& search) {
   search.say("building" + files + ", once, to ask what can be measured");
   const std::string compile = "ninja -C " + build;
   const bool is_built = search.build_shared({configured.command, compile + files}, paths);
-  const std::string error = is_built ? "" : error_of({compile + " -k 0" + files});
+  const std::string error = is_built ? "" : run_and_get_error({compile + " -k 0" + files});
   std::vector<Program> built;
   for (const Program& program : programs) {
     if (fs::exists(program.path)) {

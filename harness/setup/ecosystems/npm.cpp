@@ -32,9 +32,9 @@ bool depends_on(const json& package, const std::string& name) {
 struct Package {
   json text;
   std::set<std::string> files;
-  std::vector<Script> scripts = {};  // scripts that load a tool other than Vitest
+  std::vector<Script> scripts = {};                             // scripts that load a tool other than Vitest
   std::map<std::string, std::vector<std::string>> vitest = {};  // Vitest's benchmarks, by its working folder
-  std::map<std::string, std::string> uninstalled = {};  // installation or build errors, by package folder
+  std::map<std::string, std::string> uninstalled = {};          // installation or build errors, by package folder
 
   // Returns the folder of the package that provides a tool to a file: the root if it depends on the tool, or else the
   // nearest package that does, as in a workspace. Returns "" if there is none.
@@ -115,7 +115,7 @@ std::vector<FoundSuite> vitest_suites(const Package& package, const std::string&
   attempts[1].push_back(vitest_in(folder, benchmark_path_arguments(folder, benchmarks)));
   for (const std::string& package_folder : packages) attempts[2].push_back(vitest_in(package_folder, ""));
   for (std::vector<FoundSuite>& attempt : attempts) {
-    list_each(attempt);
+    list_benchmarks_of(attempt);
     if (std::ranges::any_of(attempt, [](const FoundSuite& suite) { return suite.problem.empty(); })) return attempt;
   }
   blame_failed_install(attempts[0][0], package, folder);
@@ -128,9 +128,9 @@ std::vector<FoundSuite> suites_of(const Package& package, TakenNames& taken) {
   std::set<std::string> listed;
   const auto list_script = [&](const Script& script) {
     std::vector<FoundSuite> one = {suite_of(script, !package.folder_with("tsx", script.file).empty())};
-    name_apart(one, suites, folder_of(script.file));
+    make_names_unique(one, suites, folder_of(script.file));
     listed.insert(script.file);
-    list_each(one);
+    list_benchmarks_of(one);
     blame_failed_install(one[0], package, package.folder_of_package(script.file));
     return one[0];
   };
@@ -153,9 +153,9 @@ std::vector<FoundSuite> suites_of(const Package& package, TakenNames& taken) {
     suites.push_back(std::move(suite));
   }
   const auto file_of = [](const FoundSuite& suite) { return split_arguments(suite.command).back(); };
-  remove_parts(suites,
-               [&](const FoundSuite& whole, const FoundSuite& part) { return imports(file_of(whole), file_of(part)); });
-  take_names(suites, taken);
+  remove_redundant_suites(
+      suites, [&](const FoundSuite& whole, const FoundSuite& part) { return imports(file_of(whole), file_of(part)); });
+  reserve_names(suites, taken);
   return suites;
 }
 
@@ -172,7 +172,7 @@ Recipe find(Search& search) {
   if (!search.may_build) return {};
   Package package = package_here();
   if (package.scripts.empty() && package.vitest.empty()) return {};
-  Recipe recipe = built_package(package.files, search);
+  Recipe recipe = npm_package_recipe(package.files, search);
   if (!recipe.obstacle.empty()) return recipe;
   for (const std::string& folder : packages_of(package)) {
     if (!is_in_workspace(folder, package.text)) {

@@ -85,10 +85,10 @@ std::string install_with_fallbacks(std::string& command, const std::string& cd_p
   if (may_run_scripts) attempts.push_back(command + skip_scripts_option(command));
   if (program != "npm")
     attempts.push_back(program + (is_new_yarn ? " install --no-immutable" : " install --no-lockfile") +
-                   (may_run_scripts ? "" : skip_scripts_option(command)));
+                       (may_run_scripts ? "" : skip_scripts_option(command)));
   std::string problem;
   for (const std::string& attempt : attempts) {
-    const std::string error = error_of({cd_prefix + attempt});
+    const std::string error = run_and_get_error({cd_prefix + attempt});
     if (error.empty()) {
       command = attempt;
       return "";
@@ -167,12 +167,12 @@ std::string run_build_script(const std::string& folder, const Search& search, Re
     return fmt::format("init didn't run `{}`, because `{}` in it may change something outside the project", build,
                        change);
   search.say("running " + build);
-  if (const std::string error = error_of({build}); !error.empty()) return build + " fails: " + error;
+  if (const std::string error = run_and_get_error({build}); !error.empty()) return build + " fails: " + error;
   recipe.commands.push_back(build);
   return "";
 }
 
-Recipe built_package(const std::set<std::string>& files, const Search& search) {
+Recipe npm_package_recipe(const std::set<std::string>& files, const Search& search) {
   Recipe recipe;
   recipe.what = "an npm package";
   recipe.preparation.image = "node:lts";
@@ -186,7 +186,7 @@ void add_package(const Search& search, Recipe& recipe) {
   const json package = package_in(".");
   if (!package.is_object() || (!depends_on_others(package) && !has_build(package))) return;
   const std::vector<std::string> all = project_files();
-  const Recipe built = built_package({all.begin(), all.end()}, search);
+  const Recipe built = npm_package_recipe({all.begin(), all.end()}, search);
   recipe.commands.insert(recipe.commands.end(), built.commands.begin(), built.commands.end());
   append_new(recipe.remarks, built.remarks);
   if (!built.obstacle.empty()) recipe.remarks.push_back(built.obstacle);

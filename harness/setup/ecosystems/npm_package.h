@@ -30,7 +30,7 @@ std::string install_packages(const std::string& folder, const std::set<std::stri
 
 // Returns how to install and build the package in this folder, if there is one. Both steps are tried, and a failure
 // becomes the recipe's obstacle.
-Recipe built_package(const std::set<std::string>& files, const Search& search);
+Recipe npm_package_recipe(const std::set<std::string>& files, const Search& search);
 
 // Adds the package in this folder to the recipe of a script that Node runs, if the package has dependencies or a build.
 void add_package(const Search& search, Recipe& recipe);

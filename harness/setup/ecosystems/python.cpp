@@ -131,13 +131,13 @@ std::string part_to_ignore(const std::string& file, const std::vector<std::strin
 // Excludes the files that pytest can't measure, such as one that imports a missing package. Returns them with their
 // problems, or nothing if no file is left.
 std::vector<FoundSuite> exclude_failing_files(const std::vector<std::string>& files, std::string& command,
-                                  std::vector<std::string> paths) {
+                                              std::vector<std::string> paths) {
   std::vector<FoundSuite> problems;
   std::vector<std::string> working, failing;
   for (const std::string& file : files) {
     if (!has_benchmarks(file)) continue;
     std::vector<FoundSuite> one = {{"pytest/" + file, command + path_arguments({file}), "", SuiteKind::pytest}};
-    list_each(one);
+    list_benchmarks_of(one);
     (one[0].problem.empty() ? working : failing).push_back(file);
     if (!one[0].problem.empty()) problems.push_back(one[0]);
   }
@@ -176,11 +176,11 @@ Recipe find(Search& search) {
       .programs = "/tmp/python/bin",
       .image = "python:3"};
   if (used == nullptr) {
-    recipe.obstacle = why_absent(name);
+    recipe.obstacle = explain_missing_package(name);
     return recipe;
   }
   search.say("asking pytest for the benchmarks in " + fmt::format("{}", fmt::join(paths, ", ")));
-  const std::vector<PythonWay> python_setups = python_ways(files);
+  const std::vector<PythonSetup> python_setups = candidate_python_setups(files);
   // An installation that didn't help is removed again, unless the sources have links to its extension modules.
   const bool may_remove = !fs::exists(python_install_folder) && !has_extensions(files);
   const auto remove_installed = [&] {
@@ -191,10 +191,10 @@ Recipe find(Search& search) {
   const bool has_several = std::count_if(files.begin(), files.end(), has_benchmarks) > 1;
   for (const bool is_whole : {true, false}) {
     if (!is_whole && !has_several) break;
-    for (const PythonWay& python_setup : python_setups) {
+    for (const PythonSetup& python_setup : python_setups) {
       std::string command = fmt::format("env PYTHONPATH={} {}{}{}", python_setup.path, pytest, used->options,
                                         python_setup.sets_no_options ? " -o addopts= -o filterwarnings=" : "");
-      const std::string error = error_of(python_setup.commands);
+      const std::string error = run_and_get_error(python_setup.commands);
       std::vector<FoundSuite> left_out;
       if (is_whole) {
         command += path_arguments(paths);
@@ -203,7 +203,7 @@ Recipe find(Search& search) {
       }
       std::vector<FoundSuite> suites = {{"pytest", command, "", SuiteKind::pytest}};
       if (!error.empty()) suites[0].problem = "the package cannot be installed: " + error;
-      list_each(suites, search.taken);
+      list_benchmarks_of(suites, search.taken);
       if (first_problem.empty()) first_problem = suites[0].problem;
       recipe.suites = suites;
       recipe.suites.insert(recipe.suites.end(), left_out.begin(), left_out.end());

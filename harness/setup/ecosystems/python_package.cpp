@@ -31,7 +31,8 @@ bool has_extensions(const std::vector<std::string>& files) {
   static const std::regex auxiliary_folder("(^|/)(bench|doc|example|test)[^/]*/");
   return is_python_project(files) && std::any_of(files.begin(), files.end(), [](const std::string& file) {
            if (file.ends_with(".pyx")) return !std::regex_search(file, auxiliary_folder);
-           return describes_package(file) && std::regex_search(harness::whole_file(file).value_or(""), extension_pattern);
+           return describes_package(file) &&
+                  std::regex_search(harness::whole_file(file).value_or(""), extension_pattern);
          });
 }
 
@@ -44,7 +45,7 @@ std::vector<std::string> remarks_on_extensions(const std::vector<std::string>& f
 
 bool is_python(const std::string& file) { return file.ends_with(".py"); }
 
-std::string why_absent(const std::string& package) {
+std::string explain_missing_package(const std::string& package) {
   constexpr std::pair<const char*, const char*> locks[] = {
       {"uv.lock", "uv"}, {"poetry.lock", "poetry"}, {"pdm.lock", "pdm"}};
   for (const auto& [file, tool] : locks) {
@@ -84,10 +85,10 @@ std::string pip_arguments(const std::vector<std::string>& files) {
   return std::find(files.begin(), files.end(), "requirements.txt") != files.end() ? " -r requirements.txt" : "";
 }
 
-std::vector<PythonWay> python_ways(const std::vector<std::string>& files) {
+std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>& files) {
   const bool has_src = std::any_of(files.begin(), files.end(),
                                    [](const std::string& file) { return is_python(file) && file.starts_with("src/"); });
-  const PythonWay plain = {{}, has_src ? "src" : "."}, bare = {{}, plain.path, true};
+  const PythonSetup plain = {{}, has_src ? "src" : "."}, bare = {{}, plain.path, true};
   if (!is_python_project(files)) return {plain, bare};
   std::vector<std::string> install = {
       // setuptools would keep the objects of another commit if only a header or a flag has changed.
@@ -101,8 +102,8 @@ std::vector<PythonWay> python_ways(const std::vector<std::string>& files) {
       fmt::format("cd {} && find . -name '*.so' | while read -r f; do to=../{}$f; "
                   "[ ! -d \"${{to%/*}}\" ] || cmp -s \"$f\" \"$to\" || ln -sfr \"$f\" \"$to\" || exit; done",
                   python_install_folder, has_src ? "src/" : ""));
-  const PythonWay installed = {install, python_install_folder};
-  const PythonWay installed_bare = {install, python_install_folder, true};
+  const PythonSetup installed = {install, python_install_folder};
+  const PythonSetup installed_bare = {install, python_install_folder, true};
   return has_extensions(files) ? std::vector{installed, installed_bare} : std::vector{plain, bare, installed};
 }
 

@@ -10,7 +10,7 @@ namespace setup {
 inline constexpr const char* python_install_folder = "build-python";
 
 // One way to make the package importable.
-struct PythonWay {
+struct PythonSetup {
   std::vector<std::string> commands;
   std::string path;  // the value of PYTHONPATH
   // If set, pytest ignores the project's default options, and doesn't treat warnings as errors.
@@ -19,7 +19,7 @@ struct PythonWay {
 
 // Returns the setups to try, in order: importing from the sources, which works for most packages; the same without the
 // project's pytest options, such as coverage; and installing into a separate folder, which compiled packages need.
-std::vector<PythonWay> python_ways(const std::vector<std::string>& files);
+std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>& files);
 
 // Returns whether a part of the package has to be compiled.
 bool has_extensions(const std::vector<std::string>& files);
@@ -31,7 +31,7 @@ bool is_python(const std::string& file);
 
 // Explains why python3 lacks a package, and how to get it. The package may be in an environment of the project that
 // isn't active.
-std::string why_absent(const std::string& package);
+std::string explain_missing_package(const std::string& package);
 
 // Returns whether the project's files describe a Python package.
 bool is_python_project(const std::vector<std::string>& files);

@@ -58,12 +58,15 @@ std::string masked(std::string_view text) {
 }
 
 // The message doesn't quote the text, because a password in a malformed address can't be found and masked.
-void refuse_near_address(const std::string& db) {
+void reject_mistyped_address(const std::string& db) {
   const std::string start = lower_case(db.substr(0, db.find('/')));
   const bool has_scheme = db.find("://") != std::string::npos;
-  const bool looks_like_address = has_scheme || (start.size() < db.size() && (start.starts_with("postgres") || start == "pg:"));
+  const bool looks_like_address =
+      has_scheme || (start.size() < db.size() && (start.starts_with("postgres") || start == "pg:"));
   std::error_code ignored_error;
-  if (!looks_like_address || is_shared(db) || std::filesystem::exists(std::filesystem::path(db).parent_path(), ignored_error)) return;
+  if (!looks_like_address || is_shared(db) ||
+      std::filesystem::exists(std::filesystem::path(db).parent_path(), ignored_error))
+    return;
   throw Error(Exit::usage,
               "the database looks like an address, but addresses begin with postgresql://, as in "
               "postgresql://USER@HOST/DATABASE",
@@ -81,9 +84,9 @@ void check_address(const std::string& address) {
   const std::size_t port = host.find(':', bracket == std::string::npos ? 0 : bracket);
   const auto is_digit = [](unsigned char c) { return std::isdigit(c) != 0 || c == ','; };
   const bool is_unambiguous = host.find('@') == std::string::npos && std::count(user.begin(), user.end(), ':') <= 1 &&
-                        rest.substr(0, rest.find('?')).find('@') == std::string::npos &&
-                        (host.find(',') != std::string::npos || port == std::string::npos ||
-                         std::all_of(host.begin() + std::ptrdiff_t(port) + 1, host.end(), is_digit));
+                              rest.substr(0, rest.find('?')).find('@') == std::string::npos &&
+                              (host.find(',') != std::string::npos || port == std::string::npos ||
+                               std::all_of(host.begin() + std::ptrdiff_t(port) + 1, host.end(), is_digit));
   bool is_encoded = true;
   for (std::size_t i = address.find('%'); i != std::string::npos; i = address.find('%', i + 1)) {
     is_encoded = is_encoded && i + 2 < address.size() && std::isxdigit(static_cast<unsigned char>(address[i + 1])) &&
@@ -97,7 +100,7 @@ void check_address(const std::string& address) {
       Setting::store);
 }
 
-std::string for_library(std::string address, int version, const std::string& authorities) {
+std::string address_for_libpq(std::string address, int version, const std::string& authorities) {
   static const std::regex negotiation("([?&])sslnegotiation=[^&]*(&|$)"), system("([?&])sslrootcert=system(&|$)");
   if (version < 170000) address = std::regex_replace(address, negotiation, "$1");
   if (version < 160000 && !authorities.empty())  // trusting every system CA requires checking the host name

@@ -13,7 +13,7 @@ bool is_shared(std::string_view db);
 std::string masked(std::string_view text);
 
 // Throws Error(usage) for a mistyped address that isn't a file either, such as postgres//HOST/DATABASE.
-void refuse_near_address(const std::string& db);
+void reject_mistyped_address(const std::string& db);
 
 // Throws Error(usage) if the address is ambiguous or wrongly encoded. libpq's own error message might quote a part of
 // the password, which couldn't be recognised and masked.
@@ -21,7 +21,7 @@ void check_address(const std::string& address);
 
 // Rewrites the address for an older libpq (`version` is PQlibVersion()). Hosted databases use newer options:
 // `sslrootcert=system` needs version 16, and `sslnegotiation` needs 17. `authorities` is the system's CA file.
-std::string for_library(std::string address, int version, const std::string& authorities);
+std::string address_for_libpq(std::string address, int version, const std::string& authorities);
 
 // Returns the path of the system's file of trusted certificates, or "".
 std::string trusted_authorities();
@@ -30,3 +30,5 @@ std::string trusted_authorities();
 std::string file_name_of(const std::string& address);
 
 }  // namespace harness
+
+#include "compat/names/address.h"

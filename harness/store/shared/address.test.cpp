@@ -11,7 +11,7 @@ TEST(Address, ATypoIsNotTreatedAsAFileName) {
   for (const char* typo : {"postgres//me:secret@host/x", "postgresql:/host/x", "Postgresql://host/x",
                            "postgress://host/x", "mysql://host/x", "pg://host/x"}) {
     try {
-      refuse_near_address(typo);
+      reject_mistyped_address(typo);
       ADD_FAILURE() << typo;
     } catch (const Error& error) {
       EXPECT_EQ(error.exit, Exit::usage);
@@ -24,16 +24,16 @@ TEST(Address, ATypoIsNotTreatedAsAFileName) {
 TEST(Address, FilesAndAddressesAreFine) {
   for (const char* db : {"", "swarmperf.db", "postgres.db", "/tmp/postgres/x.db", "../pg/x.db",
                          "postgresql://me@host/x", "postgres://host/x"})
-    EXPECT_NO_THROW(refuse_near_address(db)) << db;
+    EXPECT_NO_THROW(reject_mistyped_address(db)) << db;
 }
 
 TEST(Address, NewOptionsAreRewrittenForAnOlderLibpq) {
   const std::string hosted = "postgresql://me@host/x?sslrootcert=system&sslnegotiation=direct&sslmode=require";
-  EXPECT_EQ(for_library(hosted, 170000, "/ca"), hosted);
-  EXPECT_EQ(for_library(hosted, 160000, "/ca"), "postgresql://me@host/x?sslrootcert=system&sslmode=require");
-  EXPECT_EQ(for_library("postgresql://me@host/x?sslnegotiation=direct&sslrootcert=system", 150000, "/ca"),
+  EXPECT_EQ(address_for_libpq(hosted, 170000, "/ca"), hosted);
+  EXPECT_EQ(address_for_libpq(hosted, 160000, "/ca"), "postgresql://me@host/x?sslrootcert=system&sslmode=require");
+  EXPECT_EQ(address_for_libpq("postgresql://me@host/x?sslnegotiation=direct&sslrootcert=system", 150000, "/ca"),
             "postgresql://me@host/x?sslrootcert=/ca&sslmode=verify-full");
-  EXPECT_EQ(for_library("postgresql://me@host/x", 150000, "/ca"), "postgresql://me@host/x");
+  EXPECT_EQ(address_for_libpq("postgresql://me@host/x", 150000, "/ca"), "postgresql://me@host/x");
 }
 
 }  // namespace

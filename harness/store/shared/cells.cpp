@@ -34,7 +34,7 @@ std::vector<double> values_of(const char* cell) {
 
 }  // namespace
 
-std::string clean(std::string_view text) {
+std::string sanitise_utf8(std::string_view text) {
   std::string out;
   out.reserve(text.size());
   while (!text.empty()) {
@@ -84,7 +84,7 @@ void append_cell(std::string& line, Type type, const SQLite::Column& value) {
       fmt::format_to(out, "{}", value.getDouble());
       break;
     case Type::text:
-      append_text(line, clean(value.getString()));
+      append_text(line, sanitise_utf8(value.getString()));
       break;
     case Type::values:
       fmt::format_to(out, "{{{}}}", fmt::join(doubles(value), ","));

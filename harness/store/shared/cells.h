@@ -9,7 +9,7 @@
 namespace harness {
 
 // Replaces invalid UTF-8 and zero bytes with U+FFFD, because PostgreSQL rejects them.
-std::string clean(std::string_view text);
+std::string sanitise_utf8(std::string_view text);
 
 void append_text(std::string& line, std::string_view cleaned);
 void append_cell(std::string& line, SharedColumn::Type type, const SQLite::Column& value);
@@ -17,3 +17,5 @@ void append_cell(std::string& line, SharedColumn::Type type, const SQLite::Colum
 void bind_cell(SQLite::Statement& statement, int index, SharedColumn::Type type, const char* cell);
 
 }  // namespace harness
+
+#include "compat/names/copy_format.h"

@@ -146,7 +146,8 @@ std::vector<std::string> differences(const std::string& from, const std::string&
     }
     const double source_sum = totals.sum, copy_sum = found->second.sum;
     if (std::isfinite(source_sum) && !(std::abs(source_sum - copy_sum) <= 1e-9 * std::abs(source_sum)))
-      out.push_back(fmt::format("the values of session {} add up to {} instead of {}", uuid.substr(0, 8), copy_sum, source_sum));
+      out.push_back(
+          fmt::format("the values of session {} add up to {} instead of {}", uuid.substr(0, 8), copy_sum, source_sum));
   }
   for (const auto& [table, rows] : source.found) {
     if (copy.found.at(table) < rows)

@@ -34,7 +34,7 @@ class Download {
         long_texts_(long_texts(server)),
         pending_sessions_(std::move(pending_sessions)) {}
 
-  Moved take(std::int64_t after) {
+  TransferResult take(std::int64_t after) {
     for (const char* name : {"machine", "build", "code_identity", "arm", "series"}) take_rows(table_of(name), after);
     take_sessions(after);
     for (const char* name :
@@ -151,14 +151,15 @@ class Download {
     SQLite::Statement& known = file_.query("SELECT kind, unit, iif(judged AND ?, better, ?) FROM series WHERE id = ?",
                                            value(table, row, "judged"), better, id);
     known.executeStep();
-    const std::string local_unit = unit_text(text(known.getColumn(0)), text(known.getColumn(1)), text(known.getColumn(2)));
+    const std::string local_unit =
+        unit_text(text(known.getColumn(0)), text(known.getColumn(1)), text(known.getColumn(2)));
     known.tryReset();
     const std::string server_unit = unit_text(cell(table, row, "kind"), cell(table, row, "unit"), better);
     if (local_unit == server_unit) return;
     const std::string why = fmt::format(
         "{} of {} is {} in {}, but on the server, it's {}. To get the server's results, move that file away",
         cell(table, row, "metric"), cell(table, row, "benchmark"), local_unit, path_, server_unit);
-    throw Refused(why, why, Exit::usage);
+    throw DataRejected(why, why, Exit::usage);
   }
 
   void take_trend_scan(const SharedTable& table, Server::Row row) {
@@ -188,7 +189,8 @@ class Download {
                    bool is_kept = false;
                    if (found.executeStep()) {
                      id = found.getColumn(0).getInt64();
-                     is_kept = text(found.getColumn(1)) == row[table.columns.size() + 1] || pending_sessions_.contains(id) ||
+                     is_kept = text(found.getColumn(1)) == row[table.columns.size() + 1] ||
+                               pending_sessions_.contains(id) ||
                                text(found.getColumn(2)) == text_of(SessionState::running);
                    }
                    found.tryReset();
@@ -246,37 +248,37 @@ class Download {
   Connection& file_;
   Server& server_;
   const std::vector<SharedTable>& tables_;
-  Things ids_;
+  IdMap ids_;
   const LongTexts long_texts_;
-  std::set<std::int64_t> pending_sessions_;  // sessions not yet uploaded
+  std::set<std::int64_t> pending_sessions_;                                 // sessions not yet uploaded
   std::map<std::pair<std::int64_t, std::int64_t>, std::int64_t> launches_;  // by session and position
-  std::vector<std::int64_t> scanned_series_;  // server ids of scanned series
-  Moved result_;
+  std::vector<std::int64_t> scanned_series_;                                // server ids of scanned series
+  TransferResult result_;
 };
 
 }  // namespace
 
-Moved download(const std::string& address, const std::string& path, FileIs role) {
+TransferResult download(const std::string& address, const std::string& path, FileRole role) {
   Server server(address);
   server.begin("ISOLATION LEVEL REPEATABLE READ READ ONLY");
   const StoreOnServer store = store_on(server);
   Connection file(path, Access::write);  // opened late, so that a server error leaves no file behind
   return file.guarded([&] {
-    Moved result;
+    TransferResult result;
     SQLite::Transaction transaction = file.transaction();
-    Sent upload_state(file, role == FileIs::copy);
+    UploadState upload_state(file, role == FileRole::copy);
     const std::int64_t after = upload_state.revision(store.id, store.revision);
     if (!store.id.empty() && after < store.revision) {
       std::map<std::string, std::set<std::int64_t>> waiting;
       for (const char* kind : kinds_sent) {
-        for (const Sent::Item& item : upload_state.waiting(kind)) waiting[kind].insert(item.id);
+        for (const UploadState::Item& item : upload_state.waiting(kind)) waiting[kind].insert(item.id);
       }
       const std::vector<SharedTable> tables = shared_tables(file);
       result = Download(path, file, server, tables, waiting["session"]).take(after);
       // Mark the downloaded items as uploaded. Items that were already waiting still have to be sent.
       for (const char* kind : kinds_sent) {
-        std::vector<Sent::Item> downloaded = upload_state.waiting(kind);
-        std::erase_if(downloaded, [&](const Sent::Item& item) { return waiting[kind].contains(item.id); });
+        std::vector<UploadState::Item> downloaded = upload_state.waiting(kind);
+        std::erase_if(downloaded, [&](const UploadState::Item& item) { return waiting[kind].contains(item.id); });
         upload_state.mark(kind, downloaded);
       }
       upload_state.reach(store.id, store.revision);

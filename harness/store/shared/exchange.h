@@ -8,7 +8,7 @@
 
 namespace harness {
 
-struct Moved {
+struct TransferResult {
   // An item that the server rejected, for example because of a constraint. It stays pending in the file, with
   // everything that belongs to it.
   struct Refusal {
@@ -21,15 +21,15 @@ struct Moved {
 };
 
 // A local `copy` of a server records its upload state (upload_state.h). Any `other` file is compared in full each time.
-enum class FileIs { copy, other };
+enum class FileRole { copy, other };
 
 // Downloads everything that the file lacks. Throws Error(store) if the server refuses, disconnects or has another
 // schema; the file is then unchanged. A server without a store has nothing to download.
-Moved download(const std::string& address, const std::string& file, FileIs role);
+TransferResult download(const std::string& address, const std::string& file, FileRole role);
 
 // Uploads everything that the server lacks. The first upload creates the tables. After an error, the rest stays
 // pending.
-Moved upload(const std::string& address, const std::string& file, FileIs role);
+TransferResult upload(const std::string& address, const std::string& file, FileRole role);
 
 // Excludes a session, and everything that belongs to it, from all future uploads. Throws Error(usage) if the server
 // already has it.
@@ -38,3 +38,5 @@ void leave_out(const std::string& file, std::int64_t session);
 bool has_sessions(const std::string& file);
 
 }  // namespace harness
+
+#include "compat/names/transfer.h"

@@ -47,7 +47,7 @@ UploadQueryParts upload_query_parts(const std::string& name) {
 
 }  // namespace
 
-Sent::Sent(Connection& file, bool is_persistent) : file_(file) {
+UploadState::UploadState(Connection& file, bool is_persistent) : file_(file) {
   const char* const table_clause = is_persistent ? "TABLE IF NOT EXISTS main" : "TEMP TABLE IF NOT EXISTS temp";
   file_.run(
       fmt::format("CREATE {}.shared_sent(kind TEXT NOT NULL, id INTEGER NOT NULL, stamp TEXT NOT NULL, "
@@ -56,7 +56,7 @@ Sent::Sent(Connection& file, bool is_persistent) : file_(file) {
   file_.run(fmt::format("CREATE {}.shared_store(id TEXT NOT NULL, revision INTEGER NOT NULL)", table_clause));
 }
 
-std::vector<Sent::Item> Sent::waiting(const std::string& name) {
+std::vector<UploadState::Item> UploadState::waiting(const std::string& name) {
   const UploadQueryParts kind = upload_query_parts(name);
   SQLite::Statement& row = file_.query(
       fmt::format(
@@ -69,19 +69,19 @@ std::vector<Sent::Item> Sent::waiting(const std::string& name) {
   return items;
 }
 
-void Sent::mark(const std::string& kind, std::span<const Item> sent) {
+void UploadState::mark(const std::string& kind, std::span<const Item> sent) {
   for (const Item& item : sent)
     file_.run("INSERT OR REPLACE INTO shared_sent(kind, id, stamp) VALUES (?,?,?)", kind, item.id, item.stamp);
 }
 
-std::set<std::int64_t> Sent::left_out() {
+std::set<std::int64_t> UploadState::left_out() {
   SQLite::Statement& row = file_.query("SELECT id FROM shared_sent WHERE kind = 'left out'");
   std::set<std::int64_t> ids;
   while (row.executeStep()) ids.insert(row.getColumn(0).getInt64());
   return ids;
 }
 
-std::int64_t Sent::revision(const std::string& store, std::int64_t revision_now) {
+std::int64_t UploadState::revision(const std::string& store, std::int64_t revision_now) {
   SQLite::Statement& row =
       file_.query("SELECT revision FROM shared_store WHERE id = ? AND revision <= ?", store, revision_now);
   const std::int64_t reached = row.executeStep() ? row.getColumn(0).getInt64() : 0;
@@ -90,7 +90,7 @@ std::int64_t Sent::revision(const std::string& store, std::int64_t revision_now)
   return reached;
 }
 
-void Sent::reach(const std::string& store, std::int64_t revision) {
+void UploadState::reach(const std::string& store, std::int64_t revision) {
   file_.run("DELETE FROM shared_store");
   file_.run("INSERT INTO shared_store(id, revision) VALUES (?,?)", store, revision);
 }

@@ -15,11 +15,11 @@ namespace harness {
 
 inline constexpr std::array kinds_sent = {"session", "regression", "trend_look", "scorecard"};
 
-class Sent {
+class UploadState {
  public:
   // Unless `is_persistent` is set, the state starts empty and isn't saved. That suits a file that isn't a server's
   // copy.
-  Sent(Connection& file, bool is_persistent);
+  UploadState(Connection& file, bool is_persistent);
 
   struct Item {
     std::int64_t id = 0;
@@ -44,3 +44,5 @@ class Sent {
 };
 
 }  // namespace harness
+
+#include "compat/names/upload_state.h"

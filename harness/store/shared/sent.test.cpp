@@ -12,7 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-TEST(Sent, ExcludedSessionsStayExcludedOnANewServer) {
+TEST(UploadState, ExcludedSessionsStayExcludedOnANewServer) {
   const fs::path folder = fs::temp_directory_path() / ("sent-test-" + std::to_string(getpid()));
   fs::create_directories(folder);
   std::vector<Record> records(2);
@@ -25,8 +25,8 @@ TEST(Sent, ExcludedSessionsStayExcludedOnANewServer) {
   add_records(folder / "x.db", records);
   {
     Connection file(folder / "x.db", Access::write);
-    Sent state(file, true);
-    const std::vector<Sent::Item> all = state.waiting("session");
+    UploadState state(file, true);
+    const std::vector<UploadState::Item> all = state.waiting("session");
     ASSERT_EQ(all.size(), 2u);
     state.mark("left out", std::span(all).first(1));
     state.mark("session", std::span(all).last(1));

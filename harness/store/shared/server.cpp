@@ -78,7 +78,7 @@ struct Server::Open {
   [[noreturn]] void refuse() const { refuse(first_line(PQerrorMessage(connection))); }
   [[noreturn]] void refuse(const PGresult* result) const {
     const std::string why = reason_of(result);
-    if (is_about_data(result)) throw Refused(fmt::format("database {}: {}", shown, why), why);
+    if (is_about_data(result)) throw DataRejected(fmt::format("database {}: {}", shown, why), why);
     refuse(why);
   }
 
@@ -122,7 +122,7 @@ Server::Server(const std::string& address) : open_(new Open{nullptr, masked(addr
   check_address(address);
   disable_nss_modules();
   // Options in the address (`dbname`) override those that precede it in this list.
-  const std::string compatible_address = for_library(address, PQlibVersion(), trusted_authorities());
+  const std::string compatible_address = address_for_libpq(address, PQlibVersion(), trusted_authorities());
   const char* const names[] = {"connect_timeout", "application_name", "dbname", "client_encoding", nullptr};
   const char* const values[] = {"10", "swarmperf", compatible_address.c_str(), "UTF8", nullptr};
   open_->connection = PQconnectdbParams(names, values, 1);

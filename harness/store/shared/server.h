@@ -16,8 +16,8 @@
 namespace harness {
 
 // The server rejected this data, and would do so again. It may still accept other data.
-struct Refused : Error {
-  Refused(const std::string& text, std::string why, Exit code = Exit::store)
+struct DataRejected : Error {
+  DataRejected(const std::string& text, std::string why, Exit code = Exit::store)
       : Error(code, text, Setting::store), reason(std::move(why)) {}
   std::string reason;
 };
@@ -52,3 +52,5 @@ class Server {
 };
 
 }  // namespace harness
+
+#include "compat/names/server.h"

@@ -37,7 +37,7 @@ StoreOnServer make_store(Server& server, const std::vector<SharedTable>& tables)
   server.run("SELECT pg_advisory_xact_lock(hashtext('swarmperf.store'))");
   StoreOnServer store = store_on(server);
   if (store.id.empty()) {
-    server.run(creating(tables));
+    server.run(create_tables_sql(tables));
     store = store_on(server);
   }
   server.run("COMMIT");

@@ -55,7 +55,9 @@ std::string type_name(Type type) {
   return "";
 }
 
-std::string quoted_names(const std::vector<std::string>& names) { return fmt::format("\"{}\"", fmt::join(names, "\", \"")); }
+std::string quoted_names(const std::vector<std::string>& names) {
+  return fmt::format("\"{}\"", fmt::join(names, "\", \""));
+}
 
 }  // namespace
 
@@ -95,7 +97,7 @@ std::vector<SharedTable> shared_tables(Connection& file) {
   return tables;
 }
 
-std::string creating(const std::vector<SharedTable>& tables) {
+std::string create_tables_sql(const std::vector<SharedTable>& tables) {
   std::string sql =
       "CREATE SCHEMA swarmperf;"
       "CREATE TABLE store(id text NOT NULL, schema integer NOT NULL, revision bigint NOT NULL);"

@@ -24,8 +24,8 @@ struct SharedTable {
   std::string name;
   enum class Kind {
     thing,  // an entity: has an id in the file, and one derived from its key on the server
-    fact,  // describes entities, and is identified only by its key
-    part,  // belongs to a session or a series, and is replaced with it; `id` is its position there
+    fact,   // describes entities, and is identified only by its key
+    part,   // belongs to a session or a series, and is replaced with it; `id` is its position there
   } kind;
   std::vector<std::string> key;
   // Resolves conflicts: "" keeps the existing row, "*" takes the latest write, and a column name takes the greater
@@ -42,9 +42,11 @@ struct SharedTable {
 std::vector<SharedTable> shared_tables(Connection& file);
 
 // Returns the statements that create the tables on a server.
-std::string creating(const std::vector<SharedTable>& tables);
+std::string create_tables_sql(const std::vector<SharedTable>& tables);
 
 // An SQL expression over a row of `session` that changes whenever a finished session does. It works in both databases.
 extern const char* const session_stamp;
 
 }  // namespace harness
+
+#include "compat/names/tables.h"

@@ -9,21 +9,21 @@
 
 namespace harness {
 
-Things::Things(Connection& file, const std::vector<SharedTable>& tables) : file_(file) {
+IdMap::IdMap(Connection& file, const std::vector<SharedTable>& tables) : file_(file) {
   for (const SharedTable& table : tables) {
     if (table.kind == SharedTable::Kind::thing) known_[table.name].table = &table;
   }
 }
 
 // Hashes the key's values along with their lengths, so that different keys never produce the same text.
-std::int64_t Things::named(Known& known, std::int64_t id) {
+std::int64_t IdMap::named(Known& known, std::int64_t id) {
   const SharedTable& table = *known.table;
   SQLite::Statement& row =
       file_.query(fmt::format("SELECT \"{}\" FROM {} WHERE id = ?", fmt::join(table.key, "\", \""), table.name), id);
   row.executeStep();
   std::vector<std::string> values;
   values.reserve(table.key.size());
-  for (int i = 0; i < int(table.key.size()); ++i) values.push_back(clean(text(row.getColumn(i))));
+  for (int i = 0; i < int(table.key.size()); ++i) values.push_back(sanitise_utf8(text(row.getColumn(i))));
   row.tryReset();
   std::string key;
   for (std::size_t i = 0; i < values.size(); ++i) {
@@ -36,7 +36,7 @@ std::int64_t Things::named(Known& known, std::int64_t id) {
   return std::int64_t(XXH3_64bits(key.data(), key.size()) >> 1);
 }
 
-std::int64_t Things::on_server(const std::string& table, std::int64_t id) {
+std::int64_t IdMap::on_server(const std::string& table, std::int64_t id) {
   Known& known = known_.at(table);
   if (const auto found = known.on_server.find(id); found != known.on_server.end()) return found->second;
   const std::int64_t server_id = named(known, id);
@@ -45,7 +45,7 @@ std::int64_t Things::on_server(const std::string& table, std::int64_t id) {
   return server_id;
 }
 
-std::optional<std::int64_t> Things::here(const std::string& table, std::int64_t on_server_id) {
+std::optional<std::int64_t> IdMap::here(const std::string& table, std::int64_t on_server_id) {
   Known& known = known_.at(table);
   if (const auto found = known.here.find(on_server_id); found != known.here.end()) return found->second;
   if (known.is_complete) return std::nullopt;
@@ -57,7 +57,7 @@ std::optional<std::int64_t> Things::here(const std::string& table, std::int64_t 
   return here(table, on_server_id);
 }
 
-void Things::add(const std::string& table, std::int64_t on_server_id, std::int64_t id) {
+void IdMap::add(const std::string& table, std::int64_t on_server_id, std::int64_t id) {
   Known& known = known_.at(table);
   known.on_server[id] = on_server_id;
   known.here[on_server_id] = id;

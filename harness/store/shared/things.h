@@ -12,9 +12,9 @@
 
 namespace harness {
 
-class Things {
+class IdMap {
  public:
-  Things(Connection& file, const std::vector<SharedTable>& tables);
+  IdMap(Connection& file, const std::vector<SharedTable>& tables);
 
   // Called when on_server() sees an entity for the first time, after its server id is computed.
   std::function<void(const SharedTable& table, std::int64_t id, std::int64_t on_server)> met;
@@ -39,3 +39,5 @@ class Things {
 };
 
 }  // namespace harness
+
+#include "compat/names/id_map.h"

@@ -19,7 +19,7 @@
 namespace harness {
 namespace {
 
-using Items = std::vector<Sent::Item>;
+using Items = std::vector<UploadState::Item>;
 using Kind = SharedTable::Kind;
 
 constexpr std::int64_t launches_at_once = 100'000;
@@ -40,10 +40,10 @@ class Upload {
   }
 
   // Returns the upload's revision, or 0 if the server already had all of the sessions.
-  std::int64_t send_sessions(const Items& items, Moved& result) {
+  std::int64_t send_sessions(const Items& items, TransferResult& result) {
     server_.begin();
     std::vector<std::int64_t> names;
-    for (const Sent::Item& item : items) names.push_back(ids_.on_server("session", item.id));
+    for (const UploadState::Item& item : items) names.push_back(ids_.on_server("session", item.id));
     std::vector<std::int64_t> sorted = names;
     std::sort(sorted.begin(), sorted.end());
     server_.run(fmt::format("SELECT pg_advisory_xact_lock(id) FROM unnest({}) AS id", array(sorted)));
@@ -83,7 +83,7 @@ class Upload {
     if (kind == "trend_look") {
       send_trend_scans(items);
     } else {
-      for (const Sent::Item& item : items) {
+      for (const UploadState::Item& item : items) {
         add_entity(table_of(kind), item.id, ids_.on_server(kind, item.id));
         if (kind == "scorecard") {
           for (const char* table : {"budget_result", "metric_value", "score"})
@@ -105,13 +105,14 @@ class Upload {
     // Skip the series that another client has scanned more recently.
     std::vector<std::int64_t> series, names;
     std::map<std::int64_t, std::int64_t> scan_times;
-    for (const Sent::Item& item : scans) names.push_back(ids_.on_server("series", item.id));
+    for (const UploadState::Item& item : scans) names.push_back(ids_.on_server("series", item.id));
     server_.read(fmt::format("SELECT series, at_ns FROM trend_look WHERE series = ANY ({})", array(names)),
                  [&](Server::Row row) { scan_times[std::stoll(row[0])] = std::stoll(row[1]); });
     names.clear();
-    for (const Sent::Item& item : scans) {
+    for (const UploadState::Item& item : scans) {
       const std::int64_t name = ids_.on_server("series", item.id);
-      if (const auto known = scan_times.find(name); known != scan_times.end() && known->second >= std::stoll(item.stamp))
+      if (const auto known = scan_times.find(name);
+          known != scan_times.end() && known->second >= std::stoll(item.stamp))
         continue;
       series.push_back(item.id);
       names.push_back(name);
@@ -144,7 +145,7 @@ class Upload {
       const SQLite::Column value = row.getColumn(first++);
       line += '\t';
       if (is_in_key(table, c)) {
-        append_text(line, key_text(clean(value.getString()), long_texts_));
+        append_text(line, key_text(sanitise_utf8(value.getString()), long_texts_));
       } else if (c.refers_to.empty() || value.isNull()) {
         append_cell(line, c.type, value);
       } else if (c.refers_to == "launch") {
@@ -275,15 +276,15 @@ class Upload {
     const std::string why =
         fmt::format("{} is {}, but on the server, it's {}; give the benchmark another version, and measure it again",
                     series, local_unit, server_unit);
-    throw Refused(why, why);
+    throw DataRejected(why, why);
   }
 
   Connection& file_;
   Server& server_;
   const std::vector<SharedTable>& tables_;
-  Things ids_;
+  IdMap ids_;
   std::map<std::string, std::map<std::int64_t, std::string>> waiting_;  // lines by table and id
-  std::unordered_map<std::int64_t, std::int64_t> launch_positions_;  // each launch's position in its session
+  std::unordered_map<std::int64_t, std::int64_t> launch_positions_;     // each launch's position in its session
   LongTexts long_texts_;
 };
 
@@ -306,7 +307,7 @@ Items next_batch(Connection& file, Items& waiting) {
 // Sends all pending items. If the server rejects one, the others are still sent.
 class PendingUploads {
  public:
-  PendingUploads(const std::string& address, Connection& file, Sent& upload_state)
+  PendingUploads(const std::string& address, Connection& file, UploadState& upload_state)
       : address_(address), file_(file), upload_state_(upload_state), tables_(shared_tables(file)) {
     link_.emplace(address_, file_, tables_);
     store_ = make_store(link_->server, tables_);
@@ -314,8 +315,9 @@ class PendingUploads {
     held_ = upload_state_.left_out();
   }
 
-  Moved send_all() {
-    for (Items sessions = upload_state_.waiting("session"); !sessions.empty();) send("session", next_batch(file_, sessions));
+  TransferResult send_all() {
+    for (Items sessions = upload_state_.waiting("session"); !sessions.empty();)
+      send("session", next_batch(file_, sessions));
     for (const char* kind : kinds_sent) {
       if (std::string(kind) != "session") send(kind, upload_state_.waiting(kind));
     }
@@ -332,14 +334,14 @@ class PendingUploads {
   };
 
   void send(const std::string& kind, Items items) {
-    if (kind == "session") std::erase_if(items, [&](const Sent::Item& item) { return is_held(item.id); });
+    if (kind == "session") std::erase_if(items, [&](const UploadState::Item& item) { return is_held(item.id); });
     if (items.empty()) return;
     try {
-      const std::int64_t revision =
-          kind == "session" ? link_->upload.send_sessions(items, result_) : link_->upload.send_derived_results(kind, items);
+      const std::int64_t revision = kind == "session" ? link_->upload.send_sessions(items, result_)
+                                                      : link_->upload.send_derived_results(kind, items);
       record_upload(kind, items, revision);
       return;
-    } catch (const Refused& error) {
+    } catch (const DataRejected& error) {
       if (items.size() == 1) hold(kind, items.front().id, error);
     }
     link_.emplace(address_, file_, tables_);
@@ -358,7 +360,7 @@ class PendingUploads {
     return is_parent_held;
   }
 
-  void hold(const std::string& kind, std::int64_t id, const Refused& error) {
+  void hold(const std::string& kind, std::int64_t id, const DataRejected& error) {
     constexpr std::size_t max_rejections = 10;  // more rejections have a common cause, and each costs several attempts
     if (result_.refused.size() == max_rejections) throw Error(error);
     if (kind != "session") {
@@ -379,35 +381,35 @@ class PendingUploads {
 
   const std::string& address_;
   Connection& file_;
-  Sent& upload_state_;
+  UploadState& upload_state_;
   const std::vector<SharedTable> tables_;
   std::set<std::int64_t> held_;  // sessions that aren't uploaded
   std::optional<Link> link_;
   StoreOnServer store_;
   std::int64_t known_revision_ = 0;
-  Moved result_;
+  TransferResult result_;
 };
 
 }  // namespace
 
-Moved upload(const std::string& address, const std::string& path, FileIs role) {
-  Connection file(path, role == FileIs::copy ? Access::write : Access::read);
+TransferResult upload(const std::string& address, const std::string& path, FileRole role) {
+  Connection file(path, role == FileRole::copy ? Access::write : Access::read);
   return file.guarded([&] {
-    if (role == FileIs::other) file.database().exec("PRAGMA query_only = OFF");  // for temporary tables
-    Sent upload_state(file, role == FileIs::copy);
+    if (role == FileRole::other) file.database().exec("PRAGMA query_only = OFF");  // for temporary tables
+    UploadState upload_state(file, role == FileRole::copy);
     const bool has_any = std::any_of(kinds_sent.begin(), kinds_sent.end(),
                                      [&](const char* kind) { return !upload_state.waiting(kind).empty(); });
-    return has_any ? PendingUploads(address, file, upload_state).send_all() : Moved();
+    return has_any ? PendingUploads(address, file, upload_state).send_all() : TransferResult();
   });
 }
 
 void leave_out(const std::string& path, std::int64_t session) {
   Connection file(path, Access::write);
   file.guarded([&] {
-    Sent upload_state(file, true);
+    UploadState upload_state(file, true);
     const Items waiting = upload_state.waiting("session");
     const auto found =
-        std::find_if(waiting.begin(), waiting.end(), [&](const Sent::Item& item) { return item.id == session; });
+        std::find_if(waiting.begin(), waiting.end(), [&](const UploadState::Item& item) { return item.id == session; });
     if (found == waiting.end())
       throw Error(Exit::usage, fmt::format("session #{} doesn't wait for the server; see swarmperf log", session));
     upload_state.mark("left out", std::span(&*found, 1));

@@ -22,7 +22,7 @@ const std::string probe = SWARMPERF_BINARIES "/clock_probe", library = SWARMPERF
 
 // Runs several probes at once on one core, and returns the numbers that each printed.
 std::vector<std::vector<double>> run_probes(const std::string& mode, std::map<std::string, std::string> environment,
-                                          int count = 3, const std::string& also_loaded = {}) {
+                                            int count = 3, const std::string& also_loaded = {}) {
   Command command;
   command.arguments = {probe, mode};
   command.cores = {measuring_core()};
@@ -73,7 +73,7 @@ TEST(ReadingsOfTheClock, AreRecordedIfAFileIsNamed) {
 }
 
 TEST(TrialsOfTheClock, AreDetectedByTheirLengthDespiteInterruptions) {
-  fair_clock::Trials trials;
+  fair_clock::ResolutionTrialDetector trials;
   std::vector<int> ends;
   int reading = 0;
   const auto read = [&](bool follows_a_pause) {
@@ -93,7 +93,8 @@ TEST(ReadingsOfTheClock, SetTheClockForwardAfterAResolutionTrial) {
   harness::mark_as_measuring();
   const TemporaryFolder folder;
   const auto is_set_forward = [&] {
-    const auto took_ns = run_probes("resolution", {{fair_clock::readings_variable, folder.path + "/readings"}}, 1).at(0);
+    const auto took_ns =
+        run_probes("resolution", {{fair_clock::readings_variable, folder.path + "/readings"}}, 1).at(0);
     return took_ns.at(0) > took_ns.at(1);
   };
   int tries = 20;

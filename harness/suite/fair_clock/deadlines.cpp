@@ -75,25 +75,25 @@ auto wait_until(const timespec* deadline, const Wait& wait, const HasTimedOut& h
 #pragma GCC visibility push(default)
 
 // The signatures below are those of the C library's manual.
-#define WRAP_TIMED_WAIT(function, timed_out, parameters, arguments)                                              \
-  extern "C" int function parameters {                                                                            \
-    static decltype(&function) cached;                                                                             \
-    const auto original = next(cached, #function);                                                                     \
-    return wait_until(                                                                                            \
+#define WRAP_TIMED_WAIT(function, timed_out, parameters, arguments)                                                 \
+  extern "C" int function parameters {                                                                              \
+    static decltype(&function) cached;                                                                              \
+    const auto original = next(cached, #function);                                                                  \
+    return wait_until(                                                                                              \
         deadline, [&](const timespec* later) { return original arguments; }, [](int result) { return timed_out; }); \
   }
 
 WRAP_TIMED_WAIT(pthread_mutex_clocklock, result == ETIMEDOUT,
-               (pthread_mutex_t * mutex, clockid_t clock, const timespec* deadline), (mutex, clock, later))
+                (pthread_mutex_t * mutex, clockid_t clock, const timespec* deadline), (mutex, clock, later))
 WRAP_TIMED_WAIT(pthread_rwlock_clockrdlock, result == ETIMEDOUT,
-               (pthread_rwlock_t * lock, clockid_t clock, const timespec* deadline), (lock, clock, later))
+                (pthread_rwlock_t * lock, clockid_t clock, const timespec* deadline), (lock, clock, later))
 WRAP_TIMED_WAIT(pthread_rwlock_clockwrlock, result == ETIMEDOUT,
-               (pthread_rwlock_t * lock, clockid_t clock, const timespec* deadline), (lock, clock, later))
+                (pthread_rwlock_t * lock, clockid_t clock, const timespec* deadline), (lock, clock, later))
 WRAP_TIMED_WAIT(pthread_clockjoin_np, result == ETIMEDOUT,
-               (pthread_t thread, void** returned, clockid_t clock, const timespec* deadline),
-               (thread, returned, clock, later))
+                (pthread_t thread, void** returned, clockid_t clock, const timespec* deadline),
+                (thread, returned, clock, later))
 WRAP_TIMED_WAIT(sem_clockwait, result != 0 && errno == ETIMEDOUT,
-               (sem_t * semaphore, clockid_t clock, const timespec* deadline), (semaphore, clock, later))
+                (sem_t * semaphore, clockid_t clock, const timespec* deadline), (semaphore, clock, later))
 
 // Another thread may have signalled since the timeout, and a second wait would miss that. So these two report an early
 // timeout as a spurious wake-up, which their callers must handle anyway.

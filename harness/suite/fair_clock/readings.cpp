@@ -18,7 +18,7 @@ constexpr std::size_t most_intervals = 1 << 18;  // twice as many as 50 benchmar
 
 std::int64_t intervals[most_intervals];  // untouched pages take no memory
 std::size_t interval_count;
-Intervals interval_filter;
+IntervalFilter interval_filter;
 const char* readings_file;
 thread_local bool is_main_thread;
 
@@ -40,7 +40,7 @@ __attribute__((destructor)) void write_readings() {
 
 int trials_to_shorten = 2;
 constexpr std::int64_t longest_trial_ns = second_ns / 2;
-Trials trial_detector;
+ResolutionTrialDetector trial_detector;
 
 }  // namespace
 

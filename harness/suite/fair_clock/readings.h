@@ -15,7 +15,7 @@ inline constexpr const char* readings_variable = "SWARMPERF_CLOCK_READINGS";
 
 // Decides which intervals are kept. A program that estimates the clock's resolution, or warms up, reads it millions of
 // times without measuring anything. So only the first of several consecutive short intervals is kept.
-class Intervals {
+class IntervalFilter {
  public:
   // Returns the interval since the last reading: 0 if it's dropped, and negated if the previous one was dropped.
   std::int64_t until(std::int64_t now_ns) {
@@ -38,7 +38,7 @@ class Intervals {
 // measuring takes a tenth. Catch2 reads the clock 10,000 times, then 20,000 times, and so on: first until a trial has
 // taken a tenth of a second, then until one has taken half a second. The first trial is enough, so the clock is set
 // forward when it ends, and Catch2 takes it to have been long enough.
-class Trials {
+class ResolutionTrialDetector {
  public:
   // Returns whether a trial ends with this reading. Many machines interrupt a program every millisecond, so the trial
   // may have begun after any recent pause. With a slow clock, it takes up to 50 ms. If a trial were missed, the warm-up

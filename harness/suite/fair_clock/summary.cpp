@@ -20,9 +20,9 @@ using harness::address_of;
 using harness::system_call;
 
 const char* file;
-const char* given_name;  // the name of the measuring thread, if it's known
-Seen busiest;  // the clock-reading thread with the most CPU time
-Seen measuring;  // the thread that is assumed to measure
+const char* given_name;    // the name of the measuring thread, if it's known
+ThreadActivity busiest;    // the clock-reading thread with the most CPU time
+ThreadActivity measuring;  // the thread that is assumed to measure
 long measuring_rank = LONG_MAX;
 long process;  // keeps a forked child from reporting for its parent
 std::int64_t
@@ -76,7 +76,7 @@ __attribute__((destructor)) void write_line() {
 
 bool is_summed_up() { return file != nullptr; }
 
-void sum_up(const Seen& thread) {
+void sum_up(const ThreadActivity& thread) {
   if (thread.ran_ns >= busiest.ran_ns) busiest = thread;
   if (!thread.has_read_before) return;
   const long rank = thread_rank();
@@ -91,7 +91,7 @@ std::int64_t processor_time_ns() {
   rusage children = {};
   system_call(SYS_getrusage, RUSAGE_CHILDREN, address_of(&children));
   const auto children_ns = (children.ru_utime.tv_sec + children.ru_stime.tv_sec) * second_ns +
-                          (children.ru_utime.tv_usec + children.ru_stime.tv_usec) * 1000;
+                           (children.ru_utime.tv_usec + children.ru_stime.tv_usec) * 1000;
   return ns_of(own) + children_ns - before_ns;
 }
 

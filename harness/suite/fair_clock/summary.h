@@ -27,16 +27,18 @@ inline constexpr const char* thread_variable = "SWARMPERF_CLOCK_THREAD";
 // the launcher waited for a processor.
 inline constexpr const char* waiting_variable = "SWARMPERF_WAITING";
 
-struct Seen {
-  std::int64_t ran_ns;  // CPU time of a thread that reads the clock
+struct ThreadActivity {
+  std::int64_t ran_ns;      // CPU time of a thread that reads the clock
   std::int64_t blocked_ns;  // how long it slept while others computed
-  bool has_read_before;  // a measurement needs two readings
+  bool has_read_before;     // a measurement needs two readings
 };
 
 bool is_summed_up();
-void sum_up(const Seen& thread);
+void sum_up(const ThreadActivity& thread);
 
 // Returns the CPU time of all threads and of ended child processes.
 std::int64_t processor_time_ns();
 
 }  // namespace fair_clock
+
+#include "compat/names/summary.h"

@@ -29,7 +29,8 @@ int clock_by_system_call(clockid_t clock, timespec* time) noexcept {
 }
 decltype(&clock_gettime) original_clock_gettime = clock_by_system_call;
 __attribute__((constructor)) void find_clock() {
-  if (void* const found = dlsym(RTLD_NEXT, "clock_gettime")) original_clock_gettime = reinterpret_cast<decltype(original_clock_gettime)>(found);
+  if (void* const found = dlsym(RTLD_NEXT, "clock_gettime"))
+    original_clock_gettime = reinterpret_cast<decltype(original_clock_gettime)>(found);
 }
 
 struct ThreadClock {
@@ -74,7 +75,8 @@ void update_counters() {
   // The first field of schedstat isn't used, because it may be a tick old.
   const std::int64_t ran_so_far = now_ns(CLOCK_THREAD_CPUTIME_ID);
   // If the counters went backwards, this is a forked child, whose counters start at 0.
-  const bool continues = thread_clock.is_known && ran_so_far >= thread_clock.ran_ns && waited_so_far >= thread_clock.waited_ns;
+  const bool continues =
+      thread_clock.is_known && ran_so_far >= thread_clock.ran_ns && waited_so_far >= thread_clock.waited_ns;
   const std::int64_t ran_ns = continues ? ran_so_far - thread_clock.ran_ns : 0;
   const std::int64_t waited_ns = continues ? waited_so_far - thread_clock.waited_ns : 0;
   const std::int64_t passed_ns = continues ? began_ns - thread_clock.updated_ns : 0;
@@ -97,7 +99,8 @@ void update_counters() {
   thread_clock.is_known = true;
   // The update itself must not be measured.
   thread_clock.updated_ns = now_ns();
-  if (const std::int64_t update_ns = thread_clock.updated_ns - began_ns; update_ns < longest_update_ns) thread_clock.behind_ns += update_ns;
+  if (const std::int64_t update_ns = thread_clock.updated_ns - began_ns; update_ns < longest_update_ns)
+    thread_clock.behind_ns += update_ns;
 }
 
 }  // namespace

@@ -149,7 +149,8 @@ extern "C" [[noreturn]] void launch(long* stack) {
   system_call(SYS_fcntl, report_fd, F_SETFD, FD_CLOEXEC);
   ignore_action.handler = reinterpret_cast<std::uintptr_t>(SIG_IGN);
   // SIGTERM is sent to the whole group. The launcher ignores it, and exits after its child.
-  system_call(SYS_rt_sigaction, SIGTERM, address_of(&ignore_action), address_of(&original_action), sizeof ignore_action.mask);
+  system_call(SYS_rt_sigaction, SIGTERM, address_of(&ignore_action), address_of(&original_action),
+              sizeof ignore_action.mask);
   system_call(SYS_prctl, PR_SET_CHILD_SUBREAPER, 1);
   const long launcher = system_call(SYS_getpid);
   const std::int64_t started_ns = now_ns();

@@ -23,7 +23,7 @@ double Differences::spread() const {
 }
 
 Differences measure(Task task, std::size_t pairs, Launcher& launcher, Random& random) {
-  const Launch first = pilot(task, {}, launcher, random);
+  const Launch first = calibrate(task, {}, launcher, random);
   if (!first.failure.empty()) throw Error(Exit::benchmark, task.base.name + ": " + first.failure);
   PairedTask measured{.task = task, .wanted = pairs};
   take_pairs(measured, launcher, random, Deadline::max());

@@ -37,7 +37,7 @@ Overhead overhead(std::size_t launches, Launcher& launcher, Random& random,
   std::vector<std::unique_ptr<Arm>> arms;
   auto task = control_task("compute", 0, 0, launcher, arms);
   if (!task) throw Error(Exit::benchmark, "no control suite beside swarmperf");
-  const Launch first = pilot(*task, {}, launcher, random);
+  const Launch first = calibrate(*task, {}, launcher, random);
   if (!first.failure.empty()) throw Error(Exit::benchmark, task->base.name + ": " + first.failure);
   Overhead found{.launches = (launches + block - 1) / block * block, .harness_s = 0, .shell_s = 0};
   for (std::size_t done = 0; done < found.launches; done += block) {

@@ -20,7 +20,7 @@ constexpr std::size_t most_launches = 24;  // for another tool's rule
 
 void run_planted_session(const Task& task, Launcher& launcher, Random& random, Planted& row) {
   const Policy policy{.tolerance = tolerance};
-  Subject states[] = {{.measured = {.task = task, .wanted = gate::looks.front().pairs}}};
+  BenchmarkState states[] = {{.measured = {.task = task, .wanted = gate::looks.front().pairs}}};
   run_session(states, launcher, random, {.policy = policy});
   PairedTask& measured = states[0].measured;
   const Verdict verdict = gate::decide(evidence_of(states[0]), policy, today());
@@ -55,7 +55,7 @@ std::vector<Planted> planted(std::size_t sessions, Launcher& launcher, Random& r
       auto task = control_task(kind, 0, percent, launcher, arms);
       if (!task) continue;
       say(fmt::format("{} +{} %", kind, percent));
-      const Launch first = pilot(*task, {}, launcher, random);
+      const Launch first = calibrate(*task, {}, launcher, random);
       if (!first.failure.empty()) throw Error(Exit::benchmark, task->base.name + ": " + first.failure);
       Planted row{.kind = kind, .planted = percent / 100.0};
       row.peers.resize(validate::peers().size());

@@ -37,8 +37,8 @@ Overhead overhead_of(const RealStudy& options, Launcher& launcher, Random& rando
   OpenSession session(*store, {SessionKind::run, std::nullopt, std::nullopt, build_in_place("overhead", "", {}, path),
                                options.seed, "{}"});
   return overhead(
-      options.launches, launcher, random, [&](const Launch& launch) { store->add(session.id(), std::span(&launch, 1)); },
-      say);
+      options.launches, launcher, random,
+      [&](const Launch& launch) { store->add(session.id(), std::span(&launch, 1)); }, say);
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ namespace workloads::agents {
 inline constexpr std::uint64_t never = ~std::uint64_t(0);
 
 struct Alarm {
-  std::atomic<std::uint64_t> at_ns{never};  // When the alarm fires.
+  std::atomic<std::uint64_t> at_ns{never};    // When the alarm fires.
   std::atomic<std::uint64_t> look_ns{never};  // When the timer thread will check it next.
 };
 

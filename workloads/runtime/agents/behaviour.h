@@ -28,13 +28,13 @@ struct Record {
 };
 
 // The restart policy and other options of one agent.
-struct Care {
-  unsigned restarts = 0;  // The maximum number of restarts after failures...
+struct SpawnOptions {
+  unsigned restarts = 0;                               // The maximum number of restarts after failures...
   Duration restarts_within = std::chrono::minutes{1};  // ...in this period. One more failure ends the agent.
-  std::optional<Record> record = {};  // The key of its state in SystemOptions::records.
-  bool background = false;  // If set, System::run() doesn't wait for this agent.
-  bool outlives_parent = false;  // If set, it isn't dismissed when its parent ends.
-  std::string name = {};  // Shown on the live page, and in AgentExit.
+  std::optional<Record> record = {};                   // The key of its state in SystemOptions::records.
+  bool background = false;                             // If set, System::run() doesn't wait for this agent.
+  bool outlives_parent = false;                        // If set, it isn't dismissed when its parent ends.
+  std::string name = {};                               // Shown on the live page, and in AgentExit.
 };
 
 // An agent's function and arguments. They are kept for the agent's whole lifetime, including restarts.
@@ -56,28 +56,31 @@ std::shared_ptr<Behaviour> behaviour(Function function, Arguments... arguments) 
   return std::make_shared<Bound>(std::move(function), std::move(arguments)...);
 }
 template <class Function, class... Arguments>
-concept Runs = std::is_invocable_r_v<Agent, Function&, Context&, Arguments&...>;
+concept AgentFunction = std::is_invocable_r_v<Agent, Function&, Context&, Arguments&...>;
 
 // The base class that provides spawn(), both to System (for outside callers) and to Context (for agents).
-class Starts {
+class AgentSpawner {
  public:
   // Starts an agent and returns its address. Throws TooManyAgents (context.h).
   template <class Function, class... Arguments>
-  requires Runs<Function, Arguments...> Address spawn(Function function, Arguments... arguments) {
-    return spawn(Care{}, std::move(function), std::move(arguments)...);
+  requires AgentFunction<Function, Arguments...> Address spawn(Function function, Arguments... arguments) {
+    return spawn(SpawnOptions{}, std::move(function), std::move(arguments)...);
   }
   template <class Function, class... Arguments>
-  requires Runs<Function, Arguments...> Address spawn(const Care& options, Function function, Arguments... arguments) {
+  requires AgentFunction<Function, Arguments...> Address spawn(const SpawnOptions& options, Function function,
+                                                               Arguments... arguments) {
     braces::own(const_cast<std::string&>(options.name));
     if (options.record) braces::own(const_cast<std::string&>(options.record->name));
     return begin(options, behaviour(std::move(function), std::move(arguments)...));
   }
 
  protected:
-  virtual ~Starts() = default;
+  virtual ~AgentSpawner() = default;
 
  private:
-  virtual Address begin(const Care& options, std::shared_ptr<Behaviour> behaviour) = 0;
+  virtual Address begin(const SpawnOptions& options, std::shared_ptr<Behaviour> behaviour) = 0;
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/behaviour.h"

@@ -34,7 +34,9 @@ struct Order {
   bool operator==(const Order&) const = default;
 };
 
-Order make_order(int count) { return {long_text, count, {"short", long_text}, {long_text, "x"}, long_text, {{"tea", 2}}}; }
+Order make_order(int count) {
+  return {long_text, count, {"short", long_text}, {long_text, "x"}, long_text, {{"tea", 2}}};
+}
 std::vector<std::string> notes() { return {"first", long_text}; }
 std::map<std::string, int> prices() { return {{"tea", 2}, {long_text, 3}}; }
 std::unordered_map<std::string, int> stock() { return {{"tea", 2}, {long_text, 3}}; }
@@ -126,10 +128,10 @@ TEST(Braces, WorkInSaveAndSpawn) {
   const workloads::TemporaryFolder folder;
   std::vector<std::string> names;
   {
-    System system({.workers = 1, .records = folder.path + "/agents.db", .on_end = [&](const Ended& ended) {
+    System system({.workers = 1, .records = folder.path + "/agents.db", .on_end = [&](const AgentExit& ended) {
                      names.push_back(ended.name);
                    }});
-    const Care options{.record = 1, .name = "keeper"};
+    const SpawnOptions options{.record = 1, .name = "keeper"};
     system.spawn(options, [](Context& self) -> Agent {
       for (int i = 0; i < 3; ++i) {
         co_await self.save(pack(Order{long_text, i}));
@@ -142,7 +144,7 @@ TEST(Braces, WorkInSaveAndSpawn) {
         const Message answer = co_await self.ask(self.spawn({.name = long_text}, echo), "tea?", 10s);
         EXPECT_EQ(answer.body(), "tea?");
         const bool has_ended =
-            co_await self.ended(self.spawn(Care{.name = "short"}, [](Context&) -> Agent { co_return; }));
+            co_await self.ended(self.spawn(SpawnOptions{.name = "short"}, [](Context&) -> Agent { co_return; }));
         EXPECT_TRUE(has_ended);
       }
     });

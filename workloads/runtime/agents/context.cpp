@@ -112,17 +112,17 @@ Message Answer::await_resume() const {
 }
 
 // A local agent only ends in response to messages, but a remote one can end at any time, so run() must wait for it.
-bool Ending::holds() const {
+bool ExitWait::holds() const {
   return within != forever || swarm::Coordinator::place_of(question->to) >= self.core().places();
 }
 
-void Ending::await_suspend(std::coroutine_handle<> frame) {
+void ExitWait::await_suspend(std::coroutine_handle<> frame) {
   own();
   suspend(frame, holds());
   begin();
 }
 
-Context::Context(Core& core, Seat& seat, Address address, std::uint64_t first_ticket, const Care& options)
+Context::Context(Core& core, AgentSlot& seat, Address address, std::uint64_t first_ticket, const SpawnOptions& options)
     : life_(core, core.quotas(), seat, address, first_ticket, options) {}
 
 // The coroutine is destroyed first, because the messages that it holds may be returned to their senders.
@@ -131,20 +131,21 @@ Context::~Context() {
   while (life_.unread.first != nullptr) core().give_back(take_unread(life_));
 }
 
-Sent Context::send(Address to, std::string body) {
+SendResult Context::send(Address to, std::string body) {
   own(body);
-  if (!post(life_, std::make_unique<TextMessage>(Kind::message, address(), to, 0, std::move(body)))) throw CrowdedOut();
+  if (!post(life_, std::make_unique<TextMessage>(Kind::message, address(), to, 0, std::move(body))))
+    throw MailboxFull();
   return {};
 }
 
-Sent Context::reply(Message& message, std::string body) {
+SendResult Context::reply(Message& message, std::string body) {
   own(body);
   TextMessage& request = message.received();
   const bool is_question = kind_of(request) == Kind::question;
   set_kind(request, Kind::message);  // Marks the question as answered.
   if (!post(life_, std::make_unique<TextMessage>(is_question ? Kind::answer : Kind::message, address(), request.from,
                                                  request.ticket, std::move(body))))
-    throw CrowdedOut();
+    throw MailboxFull();
   return {};
 }
 
@@ -154,7 +155,7 @@ Answer Context::ask(Address to, std::string body, Duration within) {
   return {*this, ticket, within, std::make_unique<Question>(Kind::question, address(), to, ticket, std::move(body))};
 }
 
-Ending Context::ended(Address agent, Duration within) {
+ExitWait Context::ended(Address agent, Duration within) {
   const std::uint64_t ticket = new_ticket();
   return {*this, ticket, within, std::make_unique<Question>(Kind::watch, address(), agent, ticket, "")};
 }
@@ -163,7 +164,7 @@ void Context::link(Address other) {
   post(life_, std::make_unique<Question>(Kind::link, address(), other, new_ticket() | link_ticket, ""));
 }
 
-Address Context::begin(const Care& options, std::shared_ptr<Behaviour> behaviour) {
+Address Context::begin(const SpawnOptions& options, std::shared_ptr<Behaviour> behaviour) {
   if (life_.is_lost.load(std::memory_order_relaxed)) throw std::runtime_error("this agent was given up");
   return core().spawn(options, std::move(behaviour), core().home_here(), address());
 }
@@ -180,9 +181,9 @@ void Context::forget(std::uint64_t key) { core().quotas().forget(address(), key)
 Task<> Context::join_elsewhere(std::function<void()> call) {
   if (life_.is_lost.load(std::memory_order_relaxed)) throw std::runtime_error("this agent was given up");
   const std::uint64_t ticket = new_ticket();
-  core().service<Helpers>()->run(std::move(call), address(), ticket);
+  core().service<BlockingPool>()->run(std::move(call), address(), ticket);
   const std::unique_ptr<TicketMessage> completion = co_await Wait(*this, ticket, forever);
-  const std::exception_ptr& failure = static_cast<Helpers::Done&>(*completion).failure;
+  const std::exception_ptr& failure = static_cast<BlockingPool::Done&>(*completion).failure;
   if (failure) std::rethrow_exception(failure);
 }
 

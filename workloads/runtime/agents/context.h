@@ -22,13 +22,13 @@ namespace workloads::agents {
 inline constexpr Duration forever = Duration::max();
 
 // Thrown by spawn() if the limit SystemOptions::agents has been reached.
-struct Full : std::runtime_error {
-  Full() : std::runtime_error("every place for an agent is taken; Plan::agents sets how many there are") {}
+struct TooManyAgents : std::runtime_error {
+  TooManyAgents() : std::runtime_error("every place for an agent is taken; Plan::agents sets how many there are") {}
 };
 
 // Thrown by send() if the recipient already has the maximum number of unread messages (SystemOptions::letters).
-struct CrowdedOut : std::runtime_error {
-  CrowdedOut() : std::runtime_error("the message's addressee has as many unread ones as Plan::letters allows") {}
+struct MailboxFull : std::runtime_error {
+  MailboxFull() : std::runtime_error("the message's addressee has as many unread ones as Plan::letters allows") {}
 };
 
 // An awaitable that suspends an agent until a message with the given ticket arrives, or the timeout `within` expires.
@@ -81,7 +81,7 @@ struct Answer : Wait {
   braces::Place place;
 };
 
-struct Ending : Answer {
+struct ExitWait : Answer {
   using Answer::Answer;
   void await_suspend(std::coroutine_handle<> frame);
   bool await_resume() const { return Answer::await_resume().missing() == Missing::gone; }
@@ -94,13 +94,13 @@ struct Sleep : Wait {
 };
 
 // Sending never blocks. Awaiting the result is allowed, but does nothing.
-struct Sent : std::suspend_never {};
+struct SendResult : std::suspend_never {};
 
 // Agents that are started with spawn() (AgentSpawner, in behaviour.h) get the same home worker as their parent. When
 // the parent ends or restarts, they are asked to end (System::dismiss), unless SpawnOptions::outlives_parent is set.
-class Context : public Starts {
+class Context : public AgentSpawner {
  public:
-  Context(Core& core, Seat& seat, Address address, std::uint64_t first_ticket, const Care& options);
+  Context(Core& core, AgentSlot& seat, Address address, std::uint64_t first_ticket, const SpawnOptions& options);
   ~Context() override;
   Context(const Context&) = delete;
 
@@ -114,25 +114,25 @@ class Context : public Starts {
   NextMessage receive(Duration timeout = forever) { return {*this, any_message, timeout}; }
   // Sends text, or a value of your own type (typed.h). If the recipient has ended, the message is dropped. Throws
   // MailboxFull.
-  Sent send(Address to, std::string body);
+  SendResult send(Address to, std::string body);
   // Answers a question. If `message` came from send() instead of ask(), the reply is an ordinary message.
-  Sent reply(Message& message, std::string body);
+  SendResult reply(Message& message, std::string body);
   // Sends a question and waits for the answer. The result is empty after a timeout, or if no answer can arrive.
   Answer ask(Address to, std::string body, Duration timeout);
   template <Typed T>
-  Sent send(Address to, const T& value) {
+  SendResult send(Address to, const T& value) {
     return send(to, pack(value));
   }
   template <Typed T>
-  Sent send(Address to, T&& value) {
+  SendResult send(Address to, T&& value) {
     return send(to, pack(std::move(value)));
   }
   template <Typed T>
-  Sent reply(Message& message, const T& value) {
+  SendResult reply(Message& message, const T& value) {
     return reply(message, pack(value));
   }
   template <Typed T>
-  Sent reply(Message& message, T&& value) {
+  SendResult reply(Message& message, T&& value) {
     return reply(message, pack(std::move(value)));
   }
   template <class T>
@@ -141,7 +141,7 @@ class Context : public Starts {
   }
   // Waits until a local or remote agent has ended, and returns at once if it already has. Returns false after a
   // timeout. A restart doesn't count as an end, but a kill of the agent's process does.
-  Ending ended(Address agent, Duration timeout = forever);
+  ExitWait ended(Address agent, Duration timeout = forever);
   // Links two agents: when either ends, the other is asked to end (System::dismiss).
   void link(Address other);
   Sleep sleep(Duration time) { return {*this, new_ticket(), time}; }
@@ -199,7 +199,7 @@ class Context : public Starts {
   Life& life() { return life_; }
 
  private:
-  Address begin(const Care& options, std::shared_ptr<Behaviour> behaviour) override;
+  Address begin(const SpawnOptions& options, std::shared_ptr<Behaviour> behaviour) override;
   template <class Work>
   Task<std::invoke_result_t<Work&>> run_elsewhere(Work work);
   Task<> write(std::string state);
@@ -226,3 +226,5 @@ Task<std::invoke_result_t<Work&>> Context::run_elsewhere(Work work) {
 }
 
 }  // namespace workloads::agents
+
+#include "compat/names/context.h"

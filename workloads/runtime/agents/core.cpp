@@ -13,7 +13,7 @@
 namespace workloads::agents {
 namespace {
 
-int worker_count(const Plan& options) {
+int worker_count(const SystemOptions& options) {
   if (options.workers > 0) return options.workers;
   cpu_set_t allowed;
   CPU_ZERO(&allowed);
@@ -27,17 +27,17 @@ constexpr std::size_t max_recent_failures = 8;  // The live page shows this many
 
 }  // namespace
 
-void complain(const std::string& text) {
+void print_warning(const std::string& text) {
   const std::string line = "swarmperf: " + text + "\n";  // A single write keeps threads' lines from mixing.
   std::fwrite(line.data(), 1, line.size(), stderr);
 }
 
-std::string in_words(Duration time) {
+std::string format_duration(Duration time) {
   const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(time).count();
   return ms % 1000 == 0 ? std::to_string(ms / 1000) + " s" : std::to_string(ms) + " ms";
 }
 
-std::string reason_of(const std::exception_ptr& exception) {
+std::string exception_message(const std::exception_ptr& exception) {
   if (!exception) return "";
   try {
     std::rethrow_exception(exception);
@@ -74,7 +74,7 @@ std::uint64_t Probe::latency_ns() const {
   return std::max(latency_ns_.load(), sent_ns == 0 || sent_ns > now ? 0 : now - sent_ns);
 }
 
-Core::Core(Plan options)
+Core::Core(SystemOptions options)
     : plan_(std::move(options)),
       quotas_(plan_.memory),
       coordinator_(worker_count(plan_), nullptr, plan_.caller_works ? swarm::Caller::works : swarm::Caller::waits),
@@ -84,7 +84,7 @@ Core::Core(Plan options)
     throw std::invalid_argument("Plan::agents is at least 1 and below " +
                                 std::to_string(swarm::Coordinator::most_agents));
   for (std::size_t i = 0; i < plan_.agents; ++i) {
-    auto slot = std::make_unique<Seat>(*this);
+    auto slot = std::make_unique<AgentSlot>(*this);
     seats_.push_back(slot.get());
     seats_.back()->next = coordinator_.add(std::move(slot));
   }
@@ -92,10 +92,11 @@ Core::Core(Plan options)
   probe_ = probe.get();
   coordinator_.add(std::move(probe));
   for (std::size_t i = 0; i < seats_.size(); ++i) vacant_[coordinator_.home_of(i)].push_back(seats_[i]);
-  const auto ring = [this](Alarm& alarm) { static_cast<Seat&>(alarm).ring(); };
+  const auto ring = [this](Alarm& alarm) { static_cast<AgentSlot&>(alarm).ring(); };
   // A hung agent is detected at most a quarter of the limit late.
   const Duration max_poll_interval = std::chrono::milliseconds{250};
-  const Duration poll_interval = plan_.turn_limit > Duration(0) ? std::min(plan_.turn_limit / 4, max_poll_interval) : max_poll_interval;
+  const Duration poll_interval =
+      plan_.turn_limit > Duration(0) ? std::min(plan_.turn_limit / 4, max_poll_interval) : max_poll_interval;
   alarms_ = std::make_unique<Alarms>(ring, std::uint64_t(poll_interval.count()), [this] { watch(); });
 }
 
@@ -106,14 +107,14 @@ void Core::close() {
   alarms_.reset();
   closes_ = true;
   for (const std::shared_ptr<Service>& service : services_) service->stop();
-  for (Seat* slot : seats_) slot->close();
+  for (AgentSlot* slot : seats_) slot->close();
 }
 
 bool Core::send(std::unique_ptr<TicketMessage> message) {
   if (closes_.load(std::memory_order_relaxed)) return true;
   const std::size_t index = swarm::Coordinator::place_of(message->to);
   if (is_for_receive(kind_of(*message)) && index < seats_.size()) {
-    Seat& slot = *seats_[index];
+    AgentSlot& slot = *seats_[index];
     if (slot.unread_messages() >= plan_.letters) {
       give_back(std::move(message), Kind::refused);
       return false;
@@ -147,7 +148,8 @@ void Core::give_back(std::unique_ptr<TicketMessage> question, Kind why) {
   send(std::move(question));
 }
 
-Address Core::spawn(const Care& options, std::shared_ptr<Behaviour> behaviour, std::size_t home, Address parent) {
+Address Core::spawn(const SpawnOptions& options, std::shared_ptr<Behaviour> behaviour, std::size_t home,
+                    Address parent) {
   return settle({nobody, options, std::move(behaviour)}, home, options.outlives_parent ? nobody : parent);
 }
 
@@ -155,17 +157,17 @@ Address Core::spawn_own(std::shared_ptr<Behaviour> behaviour) {
   return settle({nobody, {}, std::move(behaviour), true}, home_here(), nobody);
 }
 
-Address Core::settle(Role spec, std::size_t home, Address parent) {
-  Seat* slot = nullptr;
+Address Core::settle(AgentSpec spec, std::size_t home, Address parent) {
+  AgentSlot* slot = nullptr;
   {
     const std::lock_guard lock(mutex_);
     for (std::size_t i = 0; i < vacant_.size() && slot == nullptr; ++i) {
-      std::deque<Seat*>& vacant = vacant_[(home + i) % vacant_.size()];
+      std::deque<AgentSlot*>& vacant = vacant_[(home + i) % vacant_.size()];
       if (vacant.empty()) continue;
       slot = vacant.front();
       vacant.pop_front();
     }
-    if (slot == nullptr) throw Full();
+    if (slot == nullptr) throw TooManyAgents();
     spec.address = slot->now = slot->next;
     slot->next += swarm::Coordinator::most_agents;
     slot->parent = parent;
@@ -189,7 +191,7 @@ bool Core::may_hear(Address agent) const {
          (swarm::Coordinator::place_of(agent) >= places() && carrier != nullptr && carrier->knows(agent));
 }
 
-void Core::vacate(Seat& slot) {
+void Core::vacate(AgentSlot& slot) {
   const Address address = slot.now;
   dismiss_children(address);
   if (Carrier* carrier = carrier_.load()) {  // It must be notified before the slot is reused.
@@ -233,7 +235,7 @@ std::size_t Core::home_here() {
 std::size_t Core::agents() const {
   const std::lock_guard lock(mutex_);
   std::size_t vacant = 0;
-  for (const std::deque<Seat*>& free_slots : vacant_) vacant += free_slots.size();
+  for (const std::deque<AgentSlot*>& free_slots : vacant_) vacant += free_slots.size();
   return seats_.size() - vacant;
 }
 
@@ -245,7 +247,7 @@ std::vector<Core::Failure> Core::last_failures() const {
 std::map<std::string, Core::Named> Core::named() const {
   std::map<std::string, Named> found;
   const std::lock_guard lock(mutex_);
-  for (const Seat* slot : seats_) {
+  for (const AgentSlot* slot : seats_) {
     if (slot->now == nobody || slot->name.empty()) continue;
     Named& named = found[slot->name];
     ++named.agents;
@@ -261,8 +263,8 @@ std::vector<Core::Load> Core::load() const {
   return loads;
 }
 
-void Core::tell(const Ended& ended, const Care& options) {
-  if (ended.how != End::finished) {
+void Core::tell(const AgentExit& ended, const SpawnOptions& options) {
+  if (ended.how != ExitReason::finished) {
     failures_.fetch_add(1, std::memory_order_relaxed);
     if (!ended.restarts) failed_.fetch_add(1, std::memory_order_relaxed);
     const std::lock_guard lock(mutex_);
@@ -270,13 +272,13 @@ void Core::tell(const Ended& ended, const Care& options) {
     if (last_failures_.size() > max_recent_failures) last_failures_.pop_front();
   }
   if (plan_.on_end) return plan_.on_end(ended);
-  if (ended.how == End::finished || (ended.how == End::failed && ended.restarts)) return;
+  if (ended.how == ExitReason::finished || (ended.how == ExitReason::failed && ended.restarts)) return;
   std::string line = "agent " + (ended.name.empty() ? std::to_string(ended.agent) : ended.name) +
-                     (ended.how == End::hung ? " has hung: it " : " has failed: ") + ended.why;
+                     (ended.how == ExitReason::hung ? " has hung: it " : " has failed: ") + ended.why;
   if (options.restarts > 0 && !ended.restarts)
     line += "; it isn't started again, because that was more than " + std::to_string(options.restarts) +
-            " failures within " + in_words(options.restarts_within);
-  complain(line);
+            " failures within " + format_duration(options.restarts_within);
+  print_warning(line);
 }
 
 void Core::watch() {
@@ -289,8 +291,8 @@ void Core::watch() {
     if (turn % 2 == 0) continue;
     if (running.watch.look(turn, now, state_of(running.thread)) < std::uint64_t(plan_.turn_limit.count())) continue;
     if (!running.turn.compare_exchange_strong(turn, turn + 1)) continue;
-    Seat& slot = *running.seat;
-    const Seat::UnfinishedTurn rest = slot.abandon();
+    AgentSlot& slot = *running.seat;
+    const AgentSlot::UnfinishedTurn rest = slot.abandon();
     ++lost_threads_;
     const sched_param no_priority{};
     pthread_setschedparam(running.thread, SCHED_IDLE, &no_priority);  // It now gets only idle CPU time.

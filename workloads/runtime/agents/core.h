@@ -18,13 +18,13 @@
 namespace workloads::agents {
 
 // Writes a line to standard error, for problems that can't be reported to a caller.
-void complain(const std::string& text);
-std::string in_words(Duration time);
+void print_warning(const std::string& text);
+std::string format_duration(Duration time);
 // Returns the message of an exception of any type, or "" for a null pointer.
-std::string reason_of(const std::exception_ptr& exception);
+std::string exception_message(const std::exception_ptr& exception);
 
-struct Role;
-class Seat;
+struct AgentSpec;
+class AgentSlot;
 
 // Background threads that complete operations for agents. A service is created when an agent first needs it. stop() is
 // called before the agents are destroyed, and the destructor afterwards.
@@ -60,7 +60,7 @@ class Probe : public swarm::Receiver {
 
 class Core {
  public:
-  explicit Core(Plan options);
+  explicit Core(SystemOptions options);
   ~Core() { close(); }
   Core(const Core&) = delete;
 
@@ -73,7 +73,8 @@ class Core {
     send(std::make_unique<TicketMessage>(Kind::answer, nobody, agent, ticket));
   }
   // Throws TooManyAgents. `home` is the preferred worker. The agent is dismissed when `parent` ends, if it has one.
-  Address spawn(const Care& options, std::shared_ptr<Behaviour> behaviour, std::size_t home, Address parent = nobody);
+  Address spawn(const SpawnOptions& options, std::shared_ptr<Behaviour> behaviour, std::size_t home,
+                Address parent = nobody);
   // Spawns an internal agent of the runtime, whose end isn't reported.
   Address spawn_own(std::shared_ptr<Behaviour> behaviour);
   bool lives(Address agent) const;
@@ -85,7 +86,7 @@ class Core {
   void stop() { coordinator_.interrupt(); }
   std::size_t agents() const;
   bool caller_works() const { return plan_.caller_works; }
-  const Plan& plan() const { return plan_; }
+  const SystemOptions& plan() const { return plan_; }
   // Returns the single instance of a service, and creates it on first use.
   template <class Kind>
   std::shared_ptr<Kind> service() {
@@ -108,7 +109,7 @@ class Core {
   std::size_t failed() const { return failed_.load(std::memory_order_relaxed); }
   // last_failures() returns the most recent failures and hangs, oldest first.
   struct Failure {
-    Ended ended;
+    AgentExit ended;
     std::uint64_t at_ns = 0;
   };
   std::vector<Failure> last_failures() const;
@@ -138,32 +139,32 @@ class Core {
   // the watchdog both compare-and-swap it, to agree on whether the agent returned in time.
   struct alignas(64) Running {
     std::atomic<std::uint64_t> turn{0};
-    Seat* seat = nullptr;
+    AgentSlot* seat = nullptr;
     std::atomic<pthread_t> thread{};
-    TurnWatch watch;
+    HangDetector watch;
   };
   Running& running_here() { return running_[coordinator_.here()]; }
-  void tell(const Ended& ended, const Care& options);
-  void vacate(Seat& slot);
+  void tell(const AgentExit& ended, const SpawnOptions& options);
+  void vacate(AgentSlot& slot);
   void dismiss_children(Address parent);
 
  private:
-  Address settle(Role spec, std::size_t home, Address parent);
+  Address settle(AgentSpec spec, std::size_t home, Address parent);
   void watch();
 
-  const Plan plan_;
+  const SystemOptions plan_;
   Quotas quotas_;
   swarm::Coordinator coordinator_;
   std::vector<Running> running_;  // Indexed by worker.
-  std::vector<Seat*> seats_;
+  std::vector<AgentSlot*> seats_;
   Probe* probe_ = nullptr;
   std::atomic<std::uint64_t> failures_{0};
   std::atomic<std::size_t> failed_{0};
   std::mutex services_mutex_;
   std::vector<std::shared_ptr<Service>> services_;
-  std::atomic<Carrier*> carrier_{nullptr};  // Owned by services_.
-  mutable std::mutex mutex_;  // Guards the members below.
-  std::vector<std::deque<Seat*>> vacant_;  // Free slots, indexed by home worker.
+  std::atomic<Carrier*> carrier_{nullptr};      // Owned by services_.
+  mutable std::mutex mutex_;                    // Guards the members below.
+  std::vector<std::deque<AgentSlot*>> vacant_;  // Free slots, indexed by home worker.
   std::unordered_map<Address, std::set<Address>> children_;
   std::size_t next_home_ = 0, in_a_row_ = 0;
   std::atomic<bool> closes_{false};
@@ -173,3 +174,5 @@ class Core {
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/core.h"

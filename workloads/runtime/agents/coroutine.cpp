@@ -34,11 +34,12 @@ void detail::throw_task_already_awaited() {
   throw std::logic_error("this Task was already awaited or moved; call its function again to get a new one");
 }
 
-HeapOfNext::HeapOfNext(std::pmr::memory_resource& heap) : before_(std::exchange(current_agent_heap, &heap)) {}
-HeapOfNext::~HeapOfNext() { current_agent_heap = before_; }
+AgentHeapScope::AgentHeapScope(std::pmr::memory_resource& heap) : before_(std::exchange(current_agent_heap, &heap)) {}
+AgentHeapScope::~AgentHeapScope() { current_agent_heap = before_; }
 
 void* Agent::promise_type::operator new(std::size_t bytes) {
-  std::pmr::memory_resource* heap = current_agent_heap != nullptr ? current_agent_heap : std::pmr::new_delete_resource();
+  std::pmr::memory_resource* heap =
+      current_agent_heap != nullptr ? current_agent_heap : std::pmr::new_delete_resource();
   auto* memory = static_cast<std::byte*>(heap->allocate(bytes + head_bytes));
   new (memory) std::pmr::memory_resource*(heap);
   return braces::begin_frame(memory, bytes);

@@ -58,11 +58,11 @@ class Agent {
 };
 
 // While this object exists, Agent frames that are created on this thread are allocated from the given heap.
-class HeapOfNext {
+class AgentHeapScope {
  public:
-  explicit HeapOfNext(std::pmr::memory_resource& heap);
-  ~HeapOfNext();
-  HeapOfNext(const HeapOfNext&) = delete;
+  explicit AgentHeapScope(std::pmr::memory_resource& heap);
+  ~AgentHeapScope();
+  AgentHeapScope(const AgentHeapScope&) = delete;
 
  private:
   std::pmr::memory_resource* before_;
@@ -158,3 +158,5 @@ class [[nodiscard]] Task {
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/coroutine.h"

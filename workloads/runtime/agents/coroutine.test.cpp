@@ -57,7 +57,7 @@ TEST(Tasks, RunInsideACoroutineThatAnotherOneResumesDirectly) {
 
 TEST(Tasks, ThrowIfTheyAreAwaitedTwice) {
   std::string reason;
-  System system({.on_end = [&](const Ended& ended) { reason = ended.why; }});
+  System system({.on_end = [&](const AgentExit& ended) { reason = ended.why; }});
   system.spawn([](Context&) -> Agent {
     Task<int> task = one();
     co_await task;
@@ -75,7 +75,7 @@ TEST(EmptyMessages, FailOnlyTheAgentThatUsesThem) {
                       [](Context& self, Message& message) { self.reply(message, "answer"); }};
   for (const Use use : uses) {
     std::string reason;
-    System system({.on_end = [&](const Ended& ended) { reason = ended.why; }});
+    System system({.on_end = [&](const AgentExit& ended) { reason = ended.why; }});
     system.spawn([use](Context& self) -> Agent {
       Message message = co_await self.receive(0s);
       use(self, message);

@@ -10,7 +10,7 @@ constexpr std::chrono::seconds idle_thread_timeout{10}, shutdown_timeout{5};
 
 }  // namespace
 
-void Helpers::run(std::function<void()> call, Address agent, std::uint64_t ticket) {
+void BlockingPool::run(std::function<void()> call, Address agent, std::uint64_t ticket) {
   const std::lock_guard lock(desk_->mutex);
   if (desk_->ends) return;
   desk_->calls.push_back({std::move(call), agent, ticket});
@@ -26,7 +26,7 @@ void Helpers::run(std::function<void()> call, Address agent, std::uint64_t ticke
   }
 }
 
-void Helpers::work(Core& core, const std::shared_ptr<Desk>& queue) {
+void BlockingPool::work(Core& core, const std::shared_ptr<Desk>& queue) {
   std::unique_lock lock(queue->mutex);
   for (;;) {
     ++queue->idle;
@@ -50,7 +50,7 @@ void Helpers::work(Core& core, const std::shared_ptr<Desk>& queue) {
   queue->left.notify_all();
 }
 
-void Helpers::stop() {
+void BlockingPool::stop() {
   std::deque<Call> cancelled;  // These are destroyed after the lock is released.
   std::unique_lock lock(desk_->mutex);
   if (std::exchange(desk_->ends, true)) return;
@@ -61,8 +61,8 @@ void Helpers::stop() {
   if (timeout <= Duration(0)) {
     desk_->left.wait(lock, all_exited);
   } else if (!desk_->left.wait_for(lock, timeout, all_exited)) {
-    complain("the system ends without " + std::to_string(desk_->threads) +
-             " calls of elsewhere() that have not returned after " + in_words(timeout));
+    print_warning("the system ends without " + std::to_string(desk_->threads) +
+                  " calls of elsewhere() that have not returned after " + format_duration(timeout));
     core_.lose_threads(desk_->threads);
   }
 }

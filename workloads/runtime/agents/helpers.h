@@ -12,10 +12,10 @@
 
 namespace workloads::agents {
 
-class Helpers : public Service {
+class BlockingPool : public Service {
  public:
-  explicit Helpers(Core& core) : core_(core), desk_(std::make_shared<Desk>()) {}
-  ~Helpers() override { stop(); }
+  explicit BlockingPool(Core& core) : core_(core), desk_(std::make_shared<Desk>()) {}
+  ~BlockingPool() override { stop(); }
   // Waits for running calls, but in case one hangs, only for five seconds, or for SystemOptions::turn_limit if that is
   // shorter and not 0. Queued calls never start.
   void stop() override;
@@ -49,3 +49,5 @@ class Helpers : public Service {
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/blocking_pool.h"

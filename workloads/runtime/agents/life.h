@@ -16,14 +16,14 @@
 
 namespace workloads::agents {
 
-class Seat;
+class AgentSlot;
 
 // Special tickets: an agent waits for `any_message` in receive(), and for `any_dismissal` if a request to end should
 // resume it. Ordinary tickets lie between the two.
 inline constexpr std::uint64_t any_message = 0, any_dismissal = ~any_message;
 
 // A linked list of the messages that arrived while the agent was waiting for something else.
-struct Unread {
+struct UnreadQueue {
   swarm::MessageHeader *first = nullptr, *last = nullptr;
   std::size_t count = 0;
 
@@ -42,7 +42,8 @@ struct Unread {
 };
 
 struct Life {
-  Life(Core& owner, Quotas& quotas, Seat& slot, Address agent, std::uint64_t first_ticket, const Care& options)
+  Life(Core& owner, Quotas& quotas, AgentSlot& slot, Address agent, std::uint64_t first_ticket,
+       const SpawnOptions& options)
       : core(owner),
         seat(slot),
         address(agent),
@@ -51,12 +52,12 @@ struct Life {
         last_ticket(first_ticket),
         heap(quotas, agent) {}
   bool awaits(std::uint64_t candidate) const {
-    return waiting &&
-           (ticket == candidate || std::find(more_tickets.begin(), more_tickets.end(), candidate) != more_tickets.end());
+    return waiting && (ticket == candidate ||
+                       std::find(more_tickets.begin(), more_tickets.end(), candidate) != more_tickets.end());
   }
 
   Core& core;
-  Seat& seat;
+  AgentSlot& seat;
   const Address address;
   const bool background;
   const std::string record;  // Empty if the agent has no record.
@@ -64,10 +65,10 @@ struct Life {
   Heap heap;
 
   bool is_dismissed = false;
-  bool holds = false;  // Whether the pending wait keeps System::run() from returning.
-  std::atomic<bool> is_lost{false};  // Whether its thread was abandoned because it hung...
+  bool holds = false;                         // Whether the pending wait keeps System::run() from returning.
+  std::atomic<bool> is_lost{false};           // Whether its thread was abandoned because it hung...
   std::shared_ptr<Behaviour> lost_behaviour;  // ...in which case that thread may still be running this.
-  Unread unread;
+  UnreadQueue unread;
 
   // If `waiting` is set, these describe the pending wait. `arrived` is the message that ends it.
   std::coroutine_handle<> waiting;
@@ -80,3 +81,5 @@ struct Life {
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/life.h"

@@ -29,14 +29,14 @@ inline constexpr Address nobody = ~Address(0);
 class Core;
 
 enum class Kind : std::uint32_t {
-  message,  // The sender doesn't wait for an answer.
+  message,   // The sender doesn't wait for an answer.
   question,  // The sender waits for an answer.
   // receive() returns the two above; the runtime itself reads the others.
-  watch,  // The sender waits for the recipient to end.
-  link,  // Like watch, and the recipient also watches the sender.
-  answer,  // The answer to a question, or another result that an agent waits for.
+  watch,     // The sender waits for the recipient to end.
+  link,      // Like watch, and the recipient also watches the sender.
+  answer,    // The answer to a question, or another result that an agent waits for.
   returned,  // The question won't be answered.
-  refused,  // The question was rejected, because the recipient's mailbox is full.
+  refused,   // The question was rejected, because the recipient's mailbox is full.
   dismissal,
   arrival,
   alarm,

@@ -64,7 +64,8 @@ class WakeHandler {
 
 // Waits until the operation is worth retrying. Errors are ignored here, because the retry reports them.
 template <class SocketOwner>
-Task<> wait_until_ready(Context& self, std::shared_ptr<SocketOwner> owner, tcp::socket::wait_type what, Duration timeout) {
+Task<> wait_until_ready(Context& self, std::shared_ptr<SocketOwner> owner, tcp::socket::wait_type what,
+                        Duration timeout) {
   const std::uint64_t ticket = self.new_ticket();
   owner->socket.async_wait(what, WakeHandler(self, ticket));
   const std::unique_ptr<TicketMessage> completion = co_await Wait(self, ticket, timeout);
@@ -79,7 +80,8 @@ Task<> wait_until_ready(Context& self, std::shared_ptr<SocketOwner> owner, tcp::
 }  // namespace
 
 struct Connection::Socket {
-  Socket(std::shared_ptr<Network> service, tcp::socket opened) : network(std::move(service)), socket(std::move(opened)) {
+  Socket(std::shared_ptr<Network> service, tcp::socket opened)
+      : network(std::move(service)), socket(std::move(opened)) {
     socket.non_blocking(true);
     socket.set_option(tcp::no_delay(true));
   }
@@ -99,15 +101,17 @@ Task<Connection> Connection::open(Context& self, std::string host, std::uint16_t
     tcp::socket socket;
   };
   const std::shared_ptr<Network> network = self.core().service<Network>();
-  const auto pending = std::make_shared<PendingConnection>(PendingConnection{tcp::resolver(network->io), tcp::socket(network->io)});
+  const auto pending =
+      std::make_shared<PendingConnection>(PendingConnection{tcp::resolver(network->io), tcp::socket(network->io)});
   const std::uint64_t ticket = self.new_ticket();
   const WakeHandler wake(self, ticket);
   pending->resolver.async_resolve(
       host, std::to_string(port),
       [pending, wake](const std::error_code& error, const tcp::resolver::results_type& endpoints) {
         if (error) return wake(error);
-        asio::async_connect(pending->socket, endpoints,
-                            [pending, wake](const std::error_code& connect_error, const tcp::endpoint&) { wake(connect_error); });
+        asio::async_connect(
+            pending->socket, endpoints,
+            [pending, wake](const std::error_code& connect_error, const tcp::endpoint&) { wake(connect_error); });
       });
   const std::unique_ptr<TicketMessage> completion = co_await Wait(self, ticket, timeout);
   if (!completion) {
@@ -124,7 +128,7 @@ Task<Connection> Connection::open(Context& self, std::string host, std::uint16_t
 }
 
 Task<std::string> Connection::receive(Context& self, std::shared_ptr<Socket> socket, Duration timeout) {
-  const TimeLeft deadline(timeout);
+  const Deadline deadline(timeout);
   std::string bytes(16 * 1024, '\0');
   for (;;) {
     std::error_code error;
@@ -147,7 +151,7 @@ Task<std::string> Connection::read(Context& self, Duration timeout) {
 
 Task<std::string> Connection::read_line(Context& self, Duration timeout) {
   const std::shared_ptr<Socket> socket = socket_;
-  const TimeLeft deadline(timeout);
+  const Deadline deadline(timeout);
   for (std::size_t scanned = 0;;) {
     std::string& unread = socket->unread;
     const std::size_t end = unread.find('\n', scanned);
@@ -166,7 +170,7 @@ Task<std::string> Connection::read_line(Context& self, Duration timeout) {
 
 Task<> Connection::write(Context& self, std::string bytes, Duration timeout) {
   const std::shared_ptr<Socket> socket = socket_;
-  const TimeLeft deadline(timeout);
+  const Deadline deadline(timeout);
   for (std::size_t written = 0; written < bytes.size();) {
     std::error_code error;
     written += socket->socket.write_some(asio::buffer(bytes.data() + written, bytes.size() - written), error);
@@ -194,13 +198,14 @@ std::uint16_t Listener::port() const { return acceptor_->socket.local_endpoint()
 
 Task<Connection> Listener::accept(Context& self, Duration timeout) {
   const std::shared_ptr<Acceptor> acceptor = acceptor_;
-  const TimeLeft deadline(timeout);
+  const Deadline deadline(timeout);
   for (;;) {
     std::error_code error;
     tcp::socket socket = acceptor->socket.accept(error);
     if (!error) co_return Connection(std::make_shared<Connection::Socket>(acceptor->network, std::move(socket)));
     // If a client has already disconnected, keep waiting for the next one.
-    if (error != asio::error::would_block && error != asio::error::connection_aborted) throw_socket_error(error, "listening socket");
+    if (error != asio::error::would_block && error != asio::error::connection_aborted)
+      throw_socket_error(error, "listening socket");
     co_await wait_until_ready(self, acceptor, tcp::socket::wait_read, deadline.left());
   }
 }

@@ -24,7 +24,7 @@ class Records : public Service {
 
   struct Saved : TicketMessage {
     using TicketMessage::TicketMessage;
-    std::string problem;  // Empty on success.
+    std::string problem;             // Empty on success.
     std::vector<std::string> steps;  // The result of read_steps().
   };
 
@@ -65,7 +65,7 @@ class Records : public Service {
   std::mutex store_mutex_;
   swarm::StateStore store_;
   std::unique_ptr<swarm::StepLog> steps_;  // Used only by the background thread.
-  std::mutex mutex_;  // Guards the members below.
+  std::mutex mutex_;                       // Guards the members below.
   std::unordered_map<std::string, Address> owners_;
   std::condition_variable changed_;
   std::vector<Wanted> wanted_;

@@ -47,8 +47,8 @@ TEST_F(Records, StatePersistsAcrossSystems) {
 
 TEST_F(Records, ReportMissingSettings) {
   std::vector<std::string> reasons;
-  const auto attempt = [&](Plan system_options, const Care& options) {
-    system_options.on_end = [&](const Ended& ended) { reasons.push_back(ended.why); };
+  const auto attempt = [&](SystemOptions system_options, const SpawnOptions& options) {
+    system_options.on_end = [&](const AgentExit& ended) { reasons.push_back(ended.why); };
     System system(system_options);
     system.spawn(options, [](Context& self) -> Agent { co_await self.save("state"); });
     system.run();
@@ -112,7 +112,7 @@ struct Swapped {
 template <class State>
 std::string deposit(const std::string& file) {
   std::string result;
-  System system({.records = file, .on_end = [&](const Ended& ended) { result += ended.why; }});
+  System system({.records = file, .on_end = [&](const AgentExit& ended) { result += ended.why; }});
   system.spawn({.record = "ann"}, [&](Context& self) -> Agent {
     State account = self.saved<State>().value_or(State{});
     result = std::to_string(account.balance);
@@ -154,8 +154,8 @@ Agent saves_twice(Context& self, std::string text, std::shared_ptr<std::vector<s
 TEST_F(Records, BelongToOneAgentAtATime) {
   const auto found = std::make_shared<std::vector<std::string>>();
   std::vector<std::string> reasons;
-  System system({.records = file_, .on_end = [&](const Ended& ended) {
-                   if (ended.how == End::failed) reasons.push_back(ended.why);
+  System system({.records = file_, .on_end = [&](const AgentExit& ended) {
+                   if (ended.how == ExitReason::failed) reasons.push_back(ended.why);
                  }});
   const Address first = system.spawn({.record = 1}, saves_twice, std::string("one"), found);
   system.run();

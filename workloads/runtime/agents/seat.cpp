@@ -12,14 +12,14 @@
 namespace workloads::agents {
 namespace {
 
-std::string describe_hang(const Plan& options) {
-  return "kept its worker for " + in_words(options.turn_limit) +
+std::string describe_hang(const SystemOptions& options) {
+  return "kept its worker for " + format_duration(options.turn_limit) +
          " (Plan::turn_limit); let it await something in between, and call what blocks through elsewhere()";
 }
 
 }  // namespace
 
-Seat::~Seat() {
+AgentSlot::~AgentSlot() {
   context_.reset();
   for (swarm::MessageHeader* message = unread(); message != nullptr;) {
     swarm::MessageHeader* following = message->next;
@@ -28,7 +28,7 @@ Seat::~Seat() {
   }
 }
 
-void Seat::receive(swarm::MessageHeader& message, swarm::Coordinator&) {
+void AgentSlot::receive(swarm::MessageHeader& message, swarm::Coordinator&) {
   rest_ = message.next;
   ++handled_in_turn_;
   handle(message);
@@ -39,7 +39,7 @@ void Seat::receive(swarm::MessageHeader& message, swarm::Coordinator&) {
 // case this function never returns. So until `code` has returned, this thread may use only the context and the
 // behaviour, and must not touch the slot.
 template <class Code>
-void Seat::run(const Code& code) {
+void AgentSlot::run(const Code& code) {
   Core::Running& running = core_.running_here();
   std::uint64_t turn = running.turn.load(std::memory_order_relaxed) + 1;
   running.seat = this;
@@ -52,7 +52,7 @@ void Seat::run(const Code& code) {
   }
 }
 
-Seat::UnfinishedTurn Seat::abandon() {
+AgentSlot::UnfinishedTurn AgentSlot::abandon() {
   Life& life = context_.release()->life();  // The abandoned thread still uses it, so it's leaked.
   life.lost_behaviour = spec_.behaviour;
   life.is_lost.store(true);
@@ -63,22 +63,22 @@ Seat::UnfinishedTurn Seat::abandon() {
   return remaining;
 }
 
-void Seat::occupy(Role&& spec) {
+void AgentSlot::occupy(AgentSpec&& spec) {
   arriving_ = std::move(spec);
   arrival_.to = arriving_.address;
   core_.coordinator().send(arrival_);
 }
 
-void Seat::ring() {
+void AgentSlot::ring() {
   if (alarm_in_flight_.exchange(true)) return;  // An alarm message is in flight, and its handler will check the clock.
   alarm_message_.to = id();
   core_.coordinator().send(alarm_message_);
 }
 
-void Seat::handle(swarm::MessageHeader& message) {
+void AgentSlot::handle(swarm::MessageHeader& message) {
   if (is_lost_) {
     is_lost_ = false;
-    if (spec_.address != nobody) leave(End::hung, nullptr);
+    if (spec_.address != nobody) leave(ExitReason::hung, nullptr);
   }
   switch (kind_of(message)) {
     case Kind::alarm:
@@ -95,7 +95,7 @@ void Seat::handle(swarm::MessageHeader& message) {
   }
 }
 
-void Seat::handle(std::unique_ptr<TicketMessage> message) {
+void AgentSlot::handle(std::unique_ptr<TicketMessage> message) {
   const Kind kind = kind_of(*message);
   if (!context_ || message->to != spec_.address) {
     if (is_for_receive(kind)) count_read(1);
@@ -123,7 +123,7 @@ void Seat::handle(std::unique_ptr<TicketMessage> message) {
   }
 }
 
-void Seat::watch(std::unique_ptr<TicketMessage> watcher) {
+void AgentSlot::watch(std::unique_ptr<TicketMessage> watcher) {
   const Address from = watcher->from;
   const bool is_linked = (watcher->ticket & link_ticket) != 0;
   if (kind_of(*watcher) == Kind::link) {
@@ -137,13 +137,13 @@ void Seat::watch(std::unique_ptr<TicketMessage> watcher) {
   (*watchers_)[{from, is_linked}] = std::move(watcher);
 }
 
-void Seat::notify_watchers() {
+void AgentSlot::notify_watchers() {
   const auto watchers = std::exchange(watchers_, nullptr);
   if (!watchers) return;
   for (auto& [key, watcher] : *watchers) core_.give_back(std::move(watcher));
 }
 
-void Seat::resume(std::unique_ptr<TicketMessage> message) {
+void AgentSlot::resume(std::unique_ptr<TicketMessage> message) {
   Life& life = context_->life();
   life.arrived = std::move(message);
   life.more_tickets = {};
@@ -158,8 +158,9 @@ void Seat::resume(std::unique_ptr<TicketMessage> message) {
 }
 
 // Starts the agent, and hands it the unread messages of its previous incarnation. Returns its exception, if any.
-std::exception_ptr Seat::begin(std::unique_ptr<Context> previous) {
-  context_ = std::make_unique<Context>(core_, *this, spec_.address, std::uint64_t(++incarnations_) << 32, spec_.options);
+std::exception_ptr AgentSlot::begin(std::unique_ptr<Context> previous) {
+  context_ =
+      std::make_unique<Context>(core_, *this, spec_.address, std::uint64_t(++incarnations_) << 32, spec_.options);
   Life& life = context_->life();
   if (previous) {
     life.unread = std::exchange(previous->life().unread, {});
@@ -169,7 +170,7 @@ std::exception_ptr Seat::begin(std::unique_ptr<Context> previous) {
   run([&previous, &failure, &life, &context = *context_, &behaviour = *spec_.behaviour] {
     previous.reset();
     try {
-      const HeapOfNext heap(life.heap);
+      const AgentHeapScope heap(life.heap);
       life.coroutine = behaviour.begin(context);
     } catch (...) {
       failure = std::current_exception();
@@ -182,20 +183,22 @@ std::exception_ptr Seat::begin(std::unique_ptr<Context> previous) {
 }
 
 // If the agent has ended, removes it or restarts it. This loops, because a restarted agent may fail immediately.
-void Seat::handle_exit(std::exception_ptr failure) {
+void AgentSlot::handle_exit(std::exception_ptr failure) {
   const auto has_ended = [this] {
     const agents::Agent& coroutine = context_->life().coroutine;
     return !coroutine.has_begun() || coroutine.has_ended();
   };
   while (has_ended()) {
-    if (!failure || !may_restart()) return leave(failure ? End::failed : End::finished, failure);
-    if (!spec_.is_internal) core_.tell({spec_.address, End::failed, reason_of(failure), true, spec_.options.name}, spec_.options);
+    if (!failure || !may_restart()) return leave(failure ? ExitReason::failed : ExitReason::finished, failure);
+    if (!spec_.is_internal)
+      core_.tell({spec_.address, ExitReason::failed, exception_message(failure), true, spec_.options.name},
+                 spec_.options);
     core_.dismiss_children(spec_.address);
     failure = begin(std::move(context_));
   }
 }
 
-bool Seat::may_restart() {
+bool AgentSlot::may_restart() {
   if (spec_.options.restarts == 0) return false;
   const std::uint64_t time_ns = now_ns();
   if (restarts_ == 0 || time_ns - first_restart_ns_ > std::uint64_t(spec_.options.restarts_within.count())) {
@@ -206,11 +209,12 @@ bool Seat::may_restart() {
 }
 
 // Frees the slot. A hung agent, whose context is already abandoned, may be restarted instead.
-void Seat::leave(End how, const std::exception_ptr& failure) {
-  std::optional<Ended> ended;  // Stays empty if there is nothing to report.
-  if (how != End::finished || core_.plan().on_end) {
-    ended = Ended{spec_.address, how, how == End::hung ? describe_hang(core_.plan()) : reason_of(failure),
-                  how == End::hung && may_restart(), spec_.options.name};
+void AgentSlot::leave(ExitReason how, const std::exception_ptr& failure) {
+  std::optional<AgentExit> ended;  // Stays empty if there is nothing to report.
+  if (how != ExitReason::finished || core_.plan().on_end) {
+    ended = AgentExit{spec_.address, how,
+                      how == ExitReason::hung ? describe_hang(core_.plan()) : exception_message(failure),
+                      how == ExitReason::hung && may_restart(), spec_.options.name};
   }
   if (ended && ended->restarts) {
     core_.tell(*ended, spec_.options);
@@ -219,7 +223,7 @@ void Seat::leave(End how, const std::exception_ptr& failure) {
   }
   if (context_) run([&life = context_->life()] { life.coroutine = agents::Agent(); });
   context_.reset();
-  const Role spec = std::move(spec_);
+  const AgentSpec spec = std::move(spec_);
   spec_.address = nobody;
   core_.quotas().leave(spec.address);
   core_.vacate(*this);

@@ -10,14 +10,14 @@ namespace {
 using Reply = std::optional<std::string>;
 
 Agent ask_on_behalf(Context& self, Address to, std::string body, Duration timeout,
-              std::shared_ptr<std::promise<Reply>> answer) {
+                    std::shared_ptr<std::promise<Reply>> answer) {
   Message message = co_await self.ask(to, std::move(body), timeout);
   answer->set_value(message ? Reply(message.take()) : std::nullopt);
 }
 
 }  // namespace
 
-System::System(Plan options) : core_(std::make_unique<Core>(std::move(options))) {}
+System::System(SystemOptions options) : core_(std::make_unique<Core>(std::move(options))) {}
 
 // A hung thread may resume at any time and access the core, so in that case the core is leaked deliberately.
 System::~System() {
@@ -25,12 +25,12 @@ System::~System() {
   if (core_->lost_threads() > 0) (void)core_.release();
 }
 
-Address System::begin(const Care& options, std::shared_ptr<Behaviour> behaviour) {
+Address System::begin(const SpawnOptions& options, std::shared_ptr<Behaviour> behaviour) {
   return core_->spawn(options, std::move(behaviour), core_->home_here());
 }
 
 void System::send(Address to, std::string body) {
-  if (!core_->send(std::make_unique<TextMessage>(Kind::message, nobody, to, 0, std::move(body)))) throw CrowdedOut();
+  if (!core_->send(std::make_unique<TextMessage>(Kind::message, nobody, to, 0, std::move(body)))) throw MailboxFull();
 }
 
 std::optional<std::string> System::ask(Address to, std::string body, Duration timeout) {

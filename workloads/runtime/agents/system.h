@@ -15,38 +15,38 @@
 
 namespace workloads::agents {
 
-enum class End { finished, failed, hung };
+enum class ExitReason { finished, failed, hung };
 
 // Describes how an agent ended.
-struct Ended {
+struct AgentExit {
   Address agent = nobody;
-  End how = End::finished;
-  std::string why;  // The exception's message.
+  ExitReason how = ExitReason::finished;
+  std::string why;        // The exception's message.
   bool restarts = false;  // Whether the agent will be restarted.
   std::string name = {};  // SpawnOptions::name
 };
 
-struct Plan {
-  int workers = 0;  // The number of worker threads; 0 means one for each core.
+struct SystemOptions {
+  int workers = 0;             // The number of worker threads; 0 means one for each core.
   std::size_t agents = 16384;  // The maximum number of agents at a time.
   // An agent counts as hung if it keeps its worker longer, in CPU time plus blocking calls. 0 disables the check.
   Duration turn_limit = std::chrono::minutes{1};
   // The memory budget of all agents together, and the folder to which values spill. The initialiser isn't {}, because
   // g++ 12 then gives a false warning about uninitialised memory.
   swarm::MemoryBudget memory = swarm::MemoryBudget();
-  std::string records = {};  // The file in which agents save their state.
-  std::function<void(const Ended&)> on_end = {};  // Called on any worker when one of your agents ends.
+  std::string records = {};                           // The file in which agents save their state.
+  std::function<void(const AgentExit&)> on_end = {};  // Called on any worker when one of your agents ends.
   // If set, the caller of run() is one of the workers. If it's the only one, agents run only during run(). That thread
   // can't be replaced if an agent hangs.
   bool caller_works = false;
   std::size_t letters = 1'000'000;  // The mailbox capacity of each agent. Beyond it, send() throws MailboxFull.
-  std::size_t helpers = 256;  // The maximum number of threads for Context::elsewhere(), created on demand.
+  std::size_t helpers = 256;        // The maximum number of threads for Context::elsewhere(), created on demand.
 };
 
 // To start agents, call spawn(), which is inherited from AgentSpawner (behaviour.h).
-class System : public Starts {
+class System : public AgentSpawner {
  public:
-  explicit System(Plan options = {});
+  explicit System(SystemOptions options = {});
   // Remaining agents are destroyed at the point where they are suspended.
   ~System() override;
   System(const System&) = delete;
@@ -78,8 +78,10 @@ class System : public Starts {
   Core& core() { return *core_; }
 
  private:
-  Address begin(const Care& options, std::shared_ptr<Behaviour> behaviour) override;
+  Address begin(const SpawnOptions& options, std::shared_ptr<Behaviour> behaviour) override;
   std::unique_ptr<Core> core_;
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/system.h"

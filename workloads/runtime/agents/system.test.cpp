@@ -201,7 +201,7 @@ TEST(Agents, RejectMessagesWhenTheMailboxIsFull) {
     while (co_await self.receive()) ++read;
   });
   for (int i = 0; i < 3; ++i) system.send(busy, "fits");
-  EXPECT_THROW(system.send(busy, "one too many"), CrowdedOut);
+  EXPECT_THROW(system.send(busy, "one too many"), MailboxFull);
   Missing reason = Missing::nothing;
   bool has_thrown = false;
   system.spawn([&](Context& self) -> Agent {
@@ -209,7 +209,7 @@ TEST(Agents, RejectMessagesWhenTheMailboxIsFull) {
     reason = answer.missing();
     try {
       self.send(busy, "one too many");
-    } catch (const CrowdedOut&) {
+    } catch (const MailboxFull&) {
       has_thrown = true;
     }
     reads = true;
@@ -228,7 +228,7 @@ TEST(Agents, RejectMessagesWhenTheMailboxIsFull) {
 TEST(Agents, EndWithTheirParent) {
   for (const bool outlives : {false, true}) {
     System system;
-    const Care options{.outlives_parent = outlives};
+    const SpawnOptions options{.outlives_parent = outlives};
     system.spawn([options](Context& self) -> Agent {
       for (int i = 0; i < 3; ++i) {
         self.spawn(options, [options](Context& child) -> Agent {
@@ -280,12 +280,12 @@ TEST(Agents, AwaitTasks) {
 }
 
 struct ExitLog {
-  void operator()(const Ended& event) {
+  void operator()(const AgentExit& event) {
     const std::lock_guard lock(mutex);
     all.push_back(event);
   }
   std::mutex mutex;
-  std::vector<Ended> all;
+  std::vector<AgentExit> all;
 };
 
 TEST(Agents, InternalAgentsAreNotReported) {
@@ -318,7 +318,8 @@ TEST(Agents, PermanentFailuresArePrinted) {
   EXPECT_THAT(output, HasSubstr("swarmperf: agent reader has failed: the configuration is missing\n"));
   EXPECT_THAT(output, HasSubstr("swarmperf: agent writer has failed: no disk\n"));
   EXPECT_THAT(
-      output, HasSubstr("of the type int; it isn't started again, because that was more than 2 failures within 60 s\n"));
+      output,
+      HasSubstr("of the type int; it isn't started again, because that was more than 2 failures within 60 s\n"));
   EXPECT_EQ(std::count(output.begin(), output.end(), '\n'), 3) << output;
 }
 
@@ -343,8 +344,9 @@ TEST(Agents, FailInIsolationAndRestartUpToTheLimit) {
   system.run();
   const std::lock_guard lock(log.mutex);
   std::vector<bool> restarts;
-  for (const Ended& event : log.all) {
-    if (event.agent == fragile) restarts.push_back(event.restarts && event.how == End::failed && event.why == "broken");
+  for (const AgentExit& event : log.all) {
+    if (event.agent == fragile)
+      restarts.push_back(event.restarts && event.how == ExitReason::failed && event.why == "broken");
   }
   EXPECT_THAT(restarts, ElementsAre(true, true, false));
 }
@@ -400,8 +402,8 @@ TEST(Agents, HangsDoNotAffectOtherAgents) {
     EXPECT_EQ(system.ask(stuck, "it may not start a second time", 10s), std::nullopt);
     EXPECT_EQ(system.core().lost_threads(), 2);
   }
-  EXPECT_TRUE(
-      std::any_of(log.all.begin(), log.all.end(), [](const Ended& e) { return e.how == End::hung && e.restarts; }));
+  EXPECT_TRUE(std::any_of(log.all.begin(), log.all.end(),
+                          [](const AgentExit& e) { return e.how == ExitReason::hung && e.restarts; }));
   hangs = false;
 }
 
@@ -441,7 +443,7 @@ TEST(Agents, ExceedingTheQuotaEndsOnlyThatAgent) {
   EXPECT_EQ(system.ask(other, "still here", 10s), "still here");
   system.run();
   const std::lock_guard lock(log.mutex);
-  EXPECT_TRUE(std::any_of(log.all.begin(), log.all.end(), [greedy](const Ended& e) {
+  EXPECT_TRUE(std::any_of(log.all.begin(), log.all.end(), [greedy](const AgentExit& e) {
     return e.agent == greedy && e.why == "the agent's memory quota is used up";
   }));
 }
@@ -487,7 +489,7 @@ TEST(Agents, SpawnThrowsAtTheAgentLimit) {
   System system({.agents = 2});
   system.spawn(echo);
   system.spawn(echo);
-  EXPECT_THROW(system.spawn(echo), Full);
+  EXPECT_THROW(system.spawn(echo), TooManyAgents);
   EXPECT_THROW(System({.agents = 0}), std::invalid_argument);
 }
 

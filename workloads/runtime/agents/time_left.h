@@ -8,11 +8,12 @@
 
 namespace workloads::agents {
 
-class TimeLeft {
+class Deadline {
  public:
   // A timeout of `forever` never expires.
-  explicit TimeLeft(Duration timeout)
-      : is_finite_(timeout < forever), at_ns_(is_finite_ ? now_ns() + std::uint64_t(std::max(timeout, Duration(0)).count()) : 0) {}
+  explicit Deadline(Duration timeout)
+      : is_finite_(timeout < forever),
+        at_ns_(is_finite_ ? now_ns() + std::uint64_t(std::max(timeout, Duration(0)).count()) : 0) {}
   // Returns the remaining time, but at most `limit`.
   Duration left(Duration limit = forever) const {
     if (!is_finite_) return limit;

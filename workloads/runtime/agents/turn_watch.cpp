@@ -22,7 +22,7 @@ ThreadState state_of(pthread_t thread) {
   return state;
 }
 
-std::uint64_t TurnWatch::look(std::uint64_t turn, std::uint64_t now_ns, ThreadState thread) {
+std::uint64_t HangDetector::look(std::uint64_t turn, std::uint64_t now_ns, ThreadState thread) {
   if (turn != turn_) {
     turn_ = turn;
     lasts_ns_ = 0;

@@ -11,12 +11,12 @@ namespace workloads::agents {
 // A snapshot of a thread.
 struct ThreadState {
   std::uint64_t processor_ns = 0;  // The CPU time that it has used.
-  bool sleeps = false;  // Whether it's in a blocking call.
+  bool sleeps = false;             // Whether it's in a blocking call.
 };
 ThreadState state_of(pthread_t thread);
 
 // Samples one worker periodically.
-class TurnWatch {
+class HangDetector {
  public:
   // Returns how long the turn has lasted since it was first sampled. `turn` must be unique to that turn.
   std::uint64_t look(std::uint64_t turn, std::uint64_t now_ns, ThreadState thread);
@@ -27,3 +27,5 @@ class TurnWatch {
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/hang_detector.h"

@@ -12,7 +12,7 @@ using namespace workloads::agents;
 constexpr std::uint64_t second = 1'000'000'000;
 
 TEST(HangDetectors, CountCpuTimeAndBlockingCalls) {
-  TurnWatch detector;
+  HangDetector detector;
   EXPECT_EQ(detector.look(1, 100 * second, {.processor_ns = 7 * second}), 0u);
   // On a busy machine, an hour has passed, but the agent got only one second of CPU time.
   EXPECT_EQ(detector.look(1, 3700 * second, {.processor_ns = 8 * second}), second);

@@ -26,9 +26,9 @@ namespace workloads::agreement {
 
 // The members of a group. All members must list the keys in the same order.
 struct Membership {
-  std::string name;  // messages from other groups are ignored
+  std::string name;                          // messages from other groups are ignored
   std::vector<daa::crypto::PublicKey> keys;  // 1 to 128; four members tolerate one faulty one, seven two
-  unsigned own = 0;  // this member's index in `keys`
+  unsigned own = 0;                          // this member's index in `keys`
   daa::crypto::SecretKey secret = {};
   std::uint64_t timeout_us = 50'000;  // after this time, the next member replaces a silent proposer
 };
@@ -136,7 +136,7 @@ class Council final : swarm::consensus::Table {
   const Membership members_;
   std::uint64_t now_us_ = 0, height_ = 0;
   std::optional<swarm::consensus::Participant> participant_;  // for the current height, once it has started
-  std::vector<Value> values_;  // for the current height; value numbers start at 1
+  std::vector<Value> values_;                                 // for the current height; value numbers start at 1
   std::map<std::tuple<std::uint16_t, int, std::uint32_t, unsigned>, daa::crypto::Signature> votes_;
   std::uint32_t decided_ = 0;
   std::string certificate_;  // for decided_
@@ -151,8 +151,8 @@ class Council final : swarm::consensus::Table {
   std::deque<Entry> wanted_;
   std::set<std::string, std::less<>> wanted_ids_;
   std::unordered_set<Id, HashOfId> ids_;  // ids that are already in the log
-  std::deque<Decision> last_;  // the most recent decisions
-  std::vector<std::uint64_t> begins_;  // for each height, the log index of its first value
+  std::deque<Decision> last_;             // the most recent decisions
+  std::vector<std::uint64_t> begins_;     // for each height, the log index of its first value
   std::uint64_t size_ = 0;
   std::function<std::string(std::uint64_t)> older_;
   std::vector<std::string> records_;

@@ -39,7 +39,7 @@ struct Group::Member {
   Council council;
   std::unique_ptr<RecordFile> file;
   std::vector<std::uint64_t> decisions;  // file offsets of the decision records
-  std::vector<Address> members;  // valid once has_met is set
+  std::vector<Address> members;          // valid once has_met is set
   std::atomic<bool> has_met{false};
   Address agent = nobody;
   System* system = nullptr;
@@ -80,7 +80,7 @@ Task<std::string> Group::read(Context& self, std::uint64_t index, Duration timeo
 Agent Group::take_part(Context& self, std::shared_ptr<Member> member) {
   Council& council = member->council;
   std::map<std::string, Message, std::less<>> proposers;  // keyed by the value's id
-  std::multimap<std::uint64_t, Message> readers;  // keyed by log index
+  std::multimap<std::uint64_t, Message> readers;          // keyed by log index
   std::size_t delivered = 0;
   bool has_started = false;
   for (;;) {

@@ -100,7 +100,8 @@ void Participant::consider(int round) {
     // Lines 22 to 27, and 28 to 33 for a value that an earlier round had found valid.
     const bool fresh = current.valid_round < 0;
     if (fresh || (current.valid_round < round_ && at(current.valid_round).prevotes.count(current.value) >= quorum)) {
-      const bool is_allowed = locked_value_ == current.value || (fresh ? locked_round_ < 0 : locked_round_ <= current.valid_round);
+      const bool is_allowed =
+          locked_value_ == current.value || (fresh ? locked_round_ < 0 : locked_round_ <= current.valid_round);
       vote(prevote, is_allowed && table_.is_a_proposal(current.value) ? current.value : nothing);
     }
   }

@@ -53,7 +53,8 @@ RecordFile::RecordFile(const std::string& path,
   if (flock(file_.number, LOCK_EX | LOCK_NB) != 0) fail(path_ + " is used by another process");
   const std::uint64_t end = std::uint64_t(lseek(file_.number, 0, SEEK_END));
   std::uint64_t offset = 0;
-  for (std::string record; try_read(offset, end, record); offset += sizeof(RecordHeader) + record.size()) restore(record, offset);
+  for (std::string record; try_read(offset, end, record); offset += sizeof(RecordHeader) + record.size())
+    restore(record, offset);
   if (offset == end) return;
   if (has_record_behind(offset, end)) {
     const std::string at = std::to_string(offset);

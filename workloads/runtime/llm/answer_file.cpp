@@ -46,7 +46,7 @@ void AnswerFile::keep(const std::string& question, const Completion& answer) {
                    bytes_of(answer.text), answer.is_cut, answer.prompt_tokens, answer.answer_tokens))
     return make_room();
   file_.fail("they are not kept in " + path_);
-  if (!std::exchange(has_failed_, true)) complain(file_.problem());
+  if (!std::exchange(has_failed_, true)) print_warning(file_.problem());
 }
 
 // Evicts the oldest eighth of the answers if the file is too large. Later answers reuse the freed pages.

@@ -59,7 +59,7 @@ ServerError::ServerError(const std::string& body) : text(body.substr(0, max_erro
 }
 
 // A lenient view of a JSON object: members that are missing or have another type read as empty.
-struct AnswerReader::Event {
+struct ResponseParser::Event {
   explicit Event(const json& object) : node(object) {}
   const json& operator[](const char* name) const {
     static const json none;
@@ -77,7 +77,7 @@ struct AnswerReader::Event {
   const json& node;
 };
 
-std::string AnswerReader::read(const std::string& bytes) {
+std::string ResponseParser::read(const std::string& bytes) {
   partial_line_ += bytes;
   std::string text;
   std::size_t begin = 0;
@@ -97,26 +97,26 @@ std::string AnswerReader::read(const std::string& bytes) {
   return text;
 }
 
-std::string AnswerReader::end() {
-  const bool has_last_event =
-      partial_line_.starts_with("data:") && (json::accept(partial_line_.substr(5)) || partial_line_.find("[DONE]") != std::string::npos);
+std::string ResponseParser::end() {
+  const bool has_last_event = partial_line_.starts_with("data:") && (json::accept(partial_line_.substr(5)) ||
+                                                                     partial_line_.find("[DONE]") != std::string::npos);
   const std::string last = has_last_event ? read("\n") : "";
   std::string text;
   if (!split_event_.empty()) {
     read_event(split_event_, text);
   } else if (!is_complete_ && !has_events_ && !partial_line_.starts_with("data:")) {
-    plain_ = mend_json(plain_ + partial_line_);
+    plain_ = repair_json(plain_ + partial_line_);
     if (json::accept(plain_)) read_event(plain_, text);
   }
   completion.text += text;
   return last + text;
 }
 
-bool AnswerReader::is_foreign() const {
+bool ResponseParser::is_unknown_format() const {
   return !is_complete_ && !has_events_ && !plain_.empty() && (plain_.front() != '{' || json::accept(plain_));
 }
 
-std::string AnswerReader::why_none(bool has_tools) const {
+std::string ResponseParser::rejection_reason(bool has_tools) const {
   const std::vector<ToolCall>& calls = completion.calls;
   const auto is_nameless = [](const ToolCall& call) { return call.name.empty(); };
   if ((has_nameless_call_ && calls.empty()) || std::any_of(calls.begin(), calls.end(), is_nameless))
@@ -132,7 +132,7 @@ std::string AnswerReader::why_none(bool has_tools) const {
   return completion.text.empty() && calls.empty() && !has_ended_turn_ ? "its answer is empty" : "";
 }
 
-std::string AnswerReader::thoughts() const {
+std::string ResponseParser::thoughts() const {
   json all = thoughts_;
   for (const json& part : parts_) {
     if (is_one_of({"thinking", "redacted_thinking"}, text_at(part, "type"))) all.push_back(part);
@@ -142,22 +142,22 @@ std::string AnswerReader::thoughts() const {
 
 // Some servers split a surrogate pair across two events. The event with the high surrogate is held back until the next
 // one supplies the low surrogate.
-void AnswerReader::take_event(std::string data, std::string& text) {
+void ResponseParser::take_event(std::string data, std::string& text) {
   if (!split_event_.empty()) {
-    if (const std::size_t offset = find_lone_half(data); has_half_at(data, offset, true)) {
-      split_event_.insert(find_lone_half(split_event_) + half_bytes, data, offset, half_bytes);
-      data.erase(offset, half_bytes);
+    if (const std::size_t offset = find_lone_surrogate(data); has_surrogate_at(data, offset, true)) {
+      split_event_.insert(find_lone_surrogate(split_event_) + surrogate_bytes, data, offset, surrogate_bytes);
+      data.erase(offset, surrogate_bytes);
     }
     read_event(std::exchange(split_event_, {}), text);
   }
-  if (has_half_at(data, find_lone_half(data), false)) {
+  if (has_surrogate_at(data, find_lone_surrogate(data), false)) {
     split_event_ = std::move(data);
   } else {
     read_event(data, text);
   }
 }
 
-void AnswerReader::read_event(std::string_view data, std::string& text) {
+void ResponseParser::read_event(std::string_view data, std::string& text) {
   if (data.find("[DONE]") != std::string_view::npos && data.find('{') == std::string_view::npos) {
     is_complete_ = true;
     return;
@@ -181,7 +181,7 @@ void AnswerReader::read_event(std::string_view data, std::string& text) {
   if (choices.is_array() && !choices.empty()) read_choice(Event(choices[0]), text);
 }
 
-ToolCall& AnswerReader::call_of(const ToolCall& piece, std::int64_t index) {
+ToolCall& ResponseParser::call_of(const ToolCall& piece, std::int64_t index) {
   for (std::size_t i = indexes_.size(); i-- > 0;) {
     if (indexes_[i] != index) continue;
     if (starts_new_call(piece, completion.calls[i])) break;
@@ -191,7 +191,7 @@ ToolCall& AnswerReader::call_of(const ToolCall& piece, std::int64_t index) {
   return completion.calls.emplace_back();
 }
 
-void AnswerReader::read_choice(const Event& choice, std::string& text) {
+void ResponseParser::read_choice(const Event& choice, std::string& text) {
   // A "message" is the whole answer at once, except that Perplexity also attaches the text so far to each delta.
   const bool is_message = choice["message"].is_object() && !(has_events_ && choice["delta"].is_object());
   const Event part = choice.at(is_message ? "message" : "delta");
@@ -233,7 +233,7 @@ void AnswerReader::read_choice(const Event& choice, std::string& text) {
   has_ended_turn_ = has_ended_turn_ || (part.node.is_object() && ends_turn(finish));
 }
 
-void AnswerReader::read_block(const Event& block, std::string& text) {
+void ResponseParser::read_block(const Event& block, std::string& text) {
   block_type_ = block.string("type");
   parts_.push_back(block.node);
   if (block_type_ == "text") text += block.string("text");
@@ -242,7 +242,7 @@ void AnswerReader::read_block(const Event& block, std::string& text) {
   completion.calls.push_back({block.string("id"), block.string("name"), input.empty() ? "" : input.dump()});
 }
 
-void AnswerReader::extend_part(const Event& delta) {
+void ResponseParser::extend_part(const Event& delta) {
   if (parts_.empty() || !parts_.back().is_object()) return;
   json& part = parts_.back();
   for (const char* const name : {"text", "thinking", "signature"}) {
@@ -255,7 +255,7 @@ void AnswerReader::extend_part(const Event& delta) {
   citations.push_back(delta["citation"]);
 }
 
-void AnswerReader::read_message(const Event& event, std::string& text) {
+void ResponseParser::read_message(const Event& event, std::string& text) {
   const std::string type = event.string("type");
   const auto count = [this](const Event& usage) {
     const std::uint64_t input = usage.number("input_tokens") + usage.number("cache_read_input_tokens") +

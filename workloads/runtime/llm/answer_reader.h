@@ -18,22 +18,22 @@ struct ServerError {
   std::string text, part;
 };
 
-class AnswerReader {
+class ResponseParser {
  public:
   // If Anthropic's server paused and now sends the rest of its turn, pass the parts() of the previous parser.
-  explicit AnswerReader(nlohmann::json earlier_parts = nlohmann::json::array()) : parts_(std::move(earlier_parts)) {}
+  explicit ResponseParser(nlohmann::json earlier_parts = nlohmann::json::array()) : parts_(std::move(earlier_parts)) {}
   // Consumes more of the response, and returns the new text.
   std::string read(const std::string& bytes);
   // Call this at the end of the response. If the server didn't stream, returns the text of its single JSON object.
   std::string end();
 
-  bool is_whole() const { return is_complete_; }
+  bool is_complete() const { return is_complete_; }
   // Returns whether the response is neither events nor partial JSON, e.g. a login page. plain() returns its content.
-  bool is_foreign() const;
+  bool is_unknown_format() const;
   const std::string& plain() const { return plain_; }
   // Returns why a complete answer is unusable, or "". An empty answer is valid if the model ended its turn normally.
   // `has_tools` is whether the model was offered tools.
-  std::string why_none(bool has_tools) const;
+  std::string rejection_reason(bool has_tools) const;
   // Returns the value for Completion::thoughts.
   std::string thoughts() const;
   // Anthropic's server pauses long turns in which it runs tools itself. To continue, it needs the parts so far, and the
@@ -43,27 +43,27 @@ class AnswerReader {
 
   Completion completion;
   std::string container;  // The container's ID, or "" if there is none.
-  std::string problem;  // The error that the server sent instead of an answer; `status` is its code.
+  std::string problem;    // The error that the server sent instead of an answer; `status` is its code.
   int status = 0;
 
  private:
   struct Event;
   void take_event(std::string data, std::string& text);  // Defers an event that ends in a high surrogate.
   void read_event(std::string_view data, std::string& text);
-  void read_choice(const Event& event, std::string& text);  // OpenAI's format.
+  void read_choice(const Event& event, std::string& text);   // OpenAI's format.
   void read_message(const Event& event, std::string& text);  // Anthropic's format.
-  void read_block(const Event& block, std::string& text);  // One content block of Anthropic's format.
-  void extend_part(const Event& delta);  // Appends to the last block.
+  void read_block(const Event& block, std::string& text);    // One content block of Anthropic's format.
+  void extend_part(const Event& delta);                      // Appends to the last block.
   ToolCall& call_of(const ToolCall& piece, std::int64_t index);
 
   std::string partial_line_;
   std::string split_event_;  // An event that ends in a high surrogate.
-  std::string plain_;  // The lines that aren't events.
+  std::string plain_;        // The lines that aren't events.
   std::string refusal_;
   std::vector<std::int64_t> indexes_;  // The server's index for each of completion.calls.
-  std::string block_type_;  // The type of Anthropic's current content block.
-  nlohmann::json thoughts_;  // The reasoning members of an OpenAI message.
-  nlohmann::json parts_;  // Anthropic's content blocks.
+  std::string block_type_;             // The type of Anthropic's current content block.
+  nlohmann::json thoughts_;            // The reasoning members of an OpenAI message.
+  nlohmann::json parts_;               // Anthropic's content blocks.
   bool is_complete_ = false, is_filtered_ = false, has_events_ = false, has_nameless_call_ = false;
   bool has_ended_turn_ = false, is_paused_ = false;
 };

@@ -4,14 +4,14 @@
 
 namespace workloads::agents {
 
-Answers::Wish::Wish(Answers& answers, std::string question, Address agent)
+AnswerCache::Wish::Wish(AnswerCache& answers, std::string question, Address agent)
     : answers_(answers), question_(std::move(question)), agent_(agent) {
   const std::lock_guard lock(answers_.mutex_);
   answers_.wishes_[question_].push_back(this);
 }
 
 // Wakes the next waiter, which may now be the first.
-Answers::Wish::~Wish() {
+AnswerCache::Wish::~Wish() {
   const std::lock_guard lock(answers_.mutex_);
   const auto found = answers_.wishes_.find(question_);
   if (found == answers_.wishes_.end()) return;
@@ -24,20 +24,20 @@ Answers::Wish::~Wish() {
   }
 }
 
-bool Answers::Wish::is_first(std::uint64_t ticket) {
+bool AnswerCache::Wish::is_first(std::uint64_t ticket) {
   const std::lock_guard lock(answers_.mutex_);
   ticket_ = ticket;
   const auto found = answers_.wishes_.find(question_);
   return found != answers_.wishes_.end() && found->second.front() == this;
 }
 
-std::optional<Completion> Answers::Wish::answer() const {
+std::optional<Completion> AnswerCache::Wish::answer() const {
   const std::lock_guard lock(answers_.mutex_);
   if (failure_) std::rethrow_exception(failure_);
   return answer_;
 }
 
-void Answers::Wish::finish(const std::optional<Completion>& answer, const std::exception_ptr& failure) {
+void AnswerCache::Wish::finish(const std::optional<Completion>& answer, const std::exception_ptr& failure) {
   const std::lock_guard lock(answers_.mutex_);
   const auto found = answers_.wishes_.find(question_);
   if (found == answers_.wishes_.end()) return;

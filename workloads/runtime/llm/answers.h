@@ -10,14 +10,14 @@
 
 namespace workloads::agents {
 
-class Answers {
+class AnswerCache {
  public:
-  Answers(Core& core, const std::string& path, std::uint64_t max_bytes) : core_(core), file(path, max_bytes) {}
+  AnswerCache(Core& core, const std::string& path, std::uint64_t max_bytes) : core_(core), file(path, max_bytes) {}
 
   // One agent's pending request. The first agent fetches the answer for all; if it ends early, the next takes over.
   class Wish {
    public:
-    Wish(Answers& answers, std::string question, Address agent);
+    Wish(AnswerCache& answers, std::string question, Address agent);
     ~Wish();
     Wish(const Wish&) = delete;
 
@@ -30,9 +30,9 @@ class Answers {
     const std::string& question() const { return question_; }
 
    private:
-    friend class Answers;
+    friend class AnswerCache;
     void finish(const std::optional<Completion>& answer, const std::exception_ptr& failure);
-    Answers& answers_;
+    AnswerCache& answers_;
     const std::string question_;
     const Address agent_;
     std::uint64_t ticket_ = 0;
@@ -52,3 +52,5 @@ class Answers {
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/answer_cache.h"

@@ -31,10 +31,10 @@ std::string truncate_result(std::string text, std::size_t max_bytes) {
 // One row of the saved record. Results and started calls refer to the preceding answer.
 struct Step {
   enum Kind { question, answer, begun, result } kind = question;
-  Said message;
-  std::uint64_t tokens = 0;  // The cost of an answer.
+  ChatMessage message;
+  std::uint64_t tokens = 0;        // The cost of an answer.
   std::vector<std::size_t> calls;  // The calls that started, or the one that this result belongs to.
-  std::string key;  // Set in the first question, and unique to this conversation.
+  std::string key;                 // Set in the first question, and unique to this conversation.
 };
 
 std::string new_key() {
@@ -99,7 +99,7 @@ Step parse_step(const std::string& text) {
 }  // namespace
 
 struct Conversation::Parts {
-  Parts(Context& agent, LanguageModel language_model, ConversationPlan options)
+  Parts(Context& agent, LanguageModel language_model, ConversationOptions options)
       : self(agent), model(std::move(language_model)), plan(std::move(options)) {
     record = plan.record.empty() ? self.life().record : plan.record;
     for (Tool& tool : plan.tools) {
@@ -124,7 +124,7 @@ struct Conversation::Parts {
 
   // Updates the messages with a step that has been saved.
   void apply(Step step);
-  void add(Said entry, std::uint64_t tokens) {
+  void add(ChatMessage entry, std::uint64_t tokens) {
     messages.push_back(std::move(entry));
     costs.push_back(tokens);
   }
@@ -146,24 +146,24 @@ struct Conversation::Parts {
   Task<> read();
   Task<> save(std::vector<Step> steps);
   Task<Records::Saved> wait_for(std::uint64_t ticket);
-  Task<> run_calls(TimeLeft deadline);
+  Task<> run_calls(Deadline deadline);
 
   Context& self;
   LanguageModel model;
-  ConversationPlan plan;
+  ConversationOptions plan;
   std::string record, key;
   std::vector<std::shared_ptr<const Tool>> tools;
   Prompt prompt;
-  std::vector<Said> messages;
+  std::vector<ChatMessage> messages;
   std::vector<std::uint64_t> costs;  // The tokens of each message.
-  std::size_t next = 0;  // The index that the next question has, or will have.
-  std::uint64_t rows = 0;  // The number of steps in the record.
+  std::size_t next = 0;              // The index that the next question has, or will have.
+  std::uint64_t rows = 0;            // The number of steps in the record.
   bool is_loaded = false;
 
   // The state of the last answer's tool calls, until all of them have a result.
   struct Call {
     bool has_begun = false;
-    std::optional<Said> result;
+    std::optional<ChatMessage> result;
     Address agent = nobody;  // The agent that runs it, or that did before ask() threw.
   };
   std::vector<Call> calls;
@@ -177,7 +177,7 @@ void Conversation::Parts::apply(Step step) {
       // Models require a result for every call.
       const std::vector<ToolCall> requested = has_open_calls() ? messages.back().calls : std::vector<ToolCall>();
       for (std::size_t i = 0; i < requested.size(); ++i)
-        add(calls[i].result.value_or(Said{"tool", abandoned_call, {}, requested[i].id, true}), 0);
+        add(calls[i].result.value_or(ChatMessage{"tool", abandoned_call, {}, requested[i].id, true}), 0);
       calls.clear();
       if (messages.empty()) key = step.key;
       if (step.kind == Step::answer) calls.resize(step.message.calls.size());
@@ -227,15 +227,15 @@ Task<> Conversation::Parts::save(std::vector<Step> steps) {
     self.core().service<Records>()->append({record, rows, std::move(texts)}, self.address(), ticket);
     co_await wait_for(ticket);
   }
-  std::vector<Said> new_messages;
+  std::vector<ChatMessage> new_messages;
   for (Step& step : steps) {
     if (plan.on_step && (step.kind == Step::answer || step.kind == Step::result)) new_messages.push_back(step.message);
     apply(std::move(step));
   }
-  for (const Said& entry : new_messages) plan.on_step(entry);  // Last, because it may throw.
+  for (const ChatMessage& entry : new_messages) plan.on_step(entry);  // Last, because it may throw.
 }
 
-Task<> Conversation::Parts::run_calls(TimeLeft deadline) {
+Task<> Conversation::Parts::run_calls(Deadline deadline) {
   const std::vector<ToolCall> requested = messages.back().calls;
   std::vector<Step> steps;
   std::vector<std::pair<std::size_t, std::shared_ptr<const Tool>>> to_run;
@@ -270,7 +270,7 @@ Task<> Conversation::Parts::run_calls(TimeLeft deadline) {
     co_await save(std::move(steps));
   }
   for (const auto& entry : to_run) calls[entry.first].has_begun = false;  // Saved as started, but they start below.
-  if (self.is_dismissed() || deadline.is_over()) co_return;  // The caller, answer(), throws.
+  if (self.is_dismissed() || deadline.is_over()) co_return;               // The caller, answer(), throws.
 
   ToolCalls running(self);
   const std::string record_prefix = record + key + "/" + std::to_string(messages.size() - 1) + "/";
@@ -284,7 +284,8 @@ Task<> Conversation::Parts::run_calls(TimeLeft deadline) {
     std::vector<ToolCalls::Result> results = co_await running.next(deadline.left());
     if (results.empty()) throw LimitReached("the time for this question is over, and tools still run (Limits::time)");
     std::vector<Step> finished;
-    for (ToolCalls::Result& entry : results) finished.push_back(result(entry.call, std::move(entry.text), entry.is_failure));
+    for (ToolCalls::Result& entry : results)
+      finished.push_back(result(entry.call, std::move(entry.text), entry.is_failure));
     co_await save(std::move(finished));
   }
 }
@@ -304,12 +305,12 @@ void Conversation::Parts::check(const Limits& limits) const {
                        " tokens and has no answer (Limits::tokens); ask again with more, or ask something else");
 }
 
-Conversation::Conversation(Context& self, LanguageModel model, ConversationPlan plan)
+Conversation::Conversation(Context& self, LanguageModel model, ConversationOptions plan)
     : parts_(std::make_unique<Parts>(self, std::move(model), std::move(plan))) {}
 Conversation::~Conversation() = default;
 
 const Limits& Conversation::limits() const { return parts_->plan.limits; }
-const std::vector<Said>& Conversation::said() const { return parts_->messages; }
+const std::vector<ChatMessage>& Conversation::said() const { return parts_->messages; }
 
 std::uint64_t Conversation::tokens() const {
   std::uint64_t sum = 0;
@@ -319,7 +320,7 @@ std::uint64_t Conversation::tokens() const {
 
 Task<std::string> Conversation::answer(std::string question, Limits limits) {
   Parts& p = *parts_;
-  const TimeLeft deadline(limits.time);
+  const Deadline deadline(limits.time);
   question = as_utf8(question);  // A later process compares it with the saved text.
   co_await p.read();
   const std::size_t after = p.question_from(p.next + 1);
@@ -329,7 +330,7 @@ Task<std::string> Conversation::answer(std::string question, Limits limits) {
     throw std::logic_error("the record '" + p.record + "' has '" + p.messages[p.next].text + "' where '" + question +
                            "' is asked; use another record, forget() this one, or go_to_end() first");
   if (is_saved && !is_last) {  // An earlier process answered or abandoned it.
-    const Said& last = p.messages[after - 1];
+    const ChatMessage& last = p.messages[after - 1];
     p.next = after;
     if (last.role != "assistant") throw ModelError("there was no answer to '" + question + "' before", 0);
     co_return last.text;
@@ -369,7 +370,7 @@ Task<std::string> Conversation::answer(std::string question, Limits limits) {
     answer_step.tokens = completion.prompt_tokens + completion.answer_tokens;
     if (answer_step.tokens == 0) {  // The server doesn't report usage, so estimate it.
       answer_step.tokens = completion.text.size() / bytes_per_token + 1;
-      for (const Said& entry : p.prompt.said) answer_step.tokens += entry.text.size() / bytes_per_token;
+      for (const ChatMessage& entry : p.prompt.said) answer_step.tokens += entry.text.size() / bytes_per_token;
     }
     answer_step.message = {"assistant", std::move(completion.text), std::move(completion.calls)};
     answer_step.message.thoughts = std::move(completion.thoughts);

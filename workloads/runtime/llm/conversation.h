@@ -18,20 +18,20 @@ namespace workloads::agents {
 
 // The limits for one question. Steps and tokens that an earlier process saved count, but its time doesn't.
 struct Limits {
-  int steps = 50;  // The model's answers, including those that call tools.
+  int steps = 50;            // The model's answers, including those that call tools.
   std::uint64_t tokens = 0;  // Input and output tokens of all steps together; 0 means no limit.
   Duration time = forever;
 };
 
-struct ConversationPlan {
+struct ConversationOptions {
   std::string instructions = {};  // The system prompt.
   std::vector<Tool> tools = {};
   Limits limits = {};
   std::uint64_t answer_tokens = 4096;  // The maximum length of each answer.
-  std::string settings = {};  // Extra members of the request, as in Prompt::settings.
+  std::string settings = {};           // Extra members of the request, as in Prompt::settings.
   // An exception from either callback propagates out of ask().
-  LanguageModel::Hear hear = {};  // Called with each piece of streamed text.
-  std::function<void(const Said& step)> on_step = {};  // Called with each new answer and result, once saved.
+  LanguageModel::Hear hear = {};                              // Called with each piece of streamed text.
+  std::function<void(const ChatMessage& step)> on_step = {};  // Called with each new answer and result, once saved.
   std::string record = {};  // Overrides SpawnOptions::record, for agents with several conversations.
   // Longer tool results are truncated, with a note of their full size; 0 means no limit. A result that is too long for
   // the model would end the conversation, because it's sent again with every question.
@@ -47,7 +47,7 @@ struct LimitReached : ModelError {
 class Conversation {
  public:
   // Throws std::invalid_argument if two tools have the same name. `self` must outlive the conversation.
-  Conversation(Context& self, LanguageModel model, ConversationPlan options = {});
+  Conversation(Context& self, LanguageModel model, ConversationOptions options = {});
   ~Conversation();
   Conversation(const Conversation&) = delete;
 
@@ -67,7 +67,7 @@ class Conversation {
   Task<std::optional<std::string>> go_to_end();
 
   // Returns all messages except the system prompt. The list is empty before the first ask() or go_to_end().
-  const std::vector<Said>& said() const;
+  const std::vector<ChatMessage>& said() const;
   std::uint64_t tokens() const;  // The total of the whole conversation.
   // Deletes the saved conversation, so that the next question starts a new one.
   Task<> forget();
@@ -80,3 +80,5 @@ class Conversation {
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/conversation.h"

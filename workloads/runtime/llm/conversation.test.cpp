@@ -33,12 +33,12 @@ class Conversations : public ::testing::Test {
  protected:
   using Script = std::function<Task<>(Context& self, const LanguageModel& model)>;
   // Runs an agent with the record "tea", and returns the message of its exception, if any.
-  std::string run(const StandIn& server, const Script& script, const ModelPlan& options = {}) {
+  std::string run(const FakeModelServer& server, const Script& script, const ModelOptions& options = {}) {
     std::string problem;
-    ModelPlan model_options = options;
+    ModelOptions model_options = options;
     model_options.url = server.url();
     model_options.tries = 1;
-    System system({.records = folder + "/agents.db", .on_end = [](const Ended&) {}});
+    System system({.records = folder + "/agents.db", .on_end = [](const AgentExit&) {}});
     const LanguageModel model(system, model_options);
     system.spawn({.record = "tea"}, [&](Context& self) -> Agent {
       try {
@@ -90,19 +90,19 @@ class Conversations : public ::testing::Test {
 json shop(const json& request) {
   const json& messages = request["messages"];
   if (messages.back()["role"] == "user")
-    return StandIn::calls({{"weather", R"({"name":"Oslo"})"}, {"order", R"({"item":"tea","count":2})"}});
-  if (messages.size() < 7) return StandIn::calls({{"weather", R"({"name":"Rome"})"}});
-  return StandIn::says("All done.");
+    return FakeModelServer::calls({{"weather", R"({"name":"Oslo"})"}, {"order", R"({"item":"tea","count":2})"}});
+  if (messages.size() < 7) return FakeModelServer::calls({{"weather", R"({"name":"Rome"})"}});
+  return FakeModelServer::says("All done.");
 }
 
 TEST_F(Conversations, CallToolsUntilTheModelAnswers) {
-  const StandIn server(shop);
+  const FakeModelServer server(shop);
   std::vector<std::string> steps;
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    Conversation conversation(self, model,
-                      {.instructions = "You run a shop.", .tools = tools(), .on_step = [&](const Said& step) {
-                         steps.push_back(step.role);
-                       }});
+    Conversation conversation(
+        self, model, {.instructions = "You run a shop.", .tools = tools(), .on_step = [&](const ChatMessage& step) {
+                        steps.push_back(step.role);
+                      }});
     const std::string answer = co_await conversation.ask("Sell tea.");
     EXPECT_EQ(answer, "All done.");
     EXPECT_EQ(conversation.tokens(), 45u);
@@ -120,8 +120,9 @@ TEST_F(Conversations, CallToolsUntilTheModelAnswers) {
 
 // A repeated question is answered from the file, and a new one continues the conversation.
 TEST_F(Conversations, AreNotRepeatedByTheNextProcess) {
-  const StandIn server(
-      [](const json& request) { return StandIn::says("answer " + std::to_string(request["messages"].size())); });
+  const FakeModelServer server([](const json& request) {
+    return FakeModelServer::says("answer " + std::to_string(request["messages"].size()));
+  });
   for (int process = 0; process < 3; ++process) {
     std::vector<std::string> answers;
     const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
@@ -155,8 +156,9 @@ TEST_F(Conversations, AreNotRepeatedByTheNextProcess) {
 }
 
 TEST_F(Conversations, SendValidUtf8AndTruncateLongResults) {
-  const StandIn server([](const json& request) {
-    return request["messages"].back()["role"] == "tool" ? StandIn::says("warm") : StandIn::calls({{"degrees", "{}"}});
+  const FakeModelServer server([](const json& request) {
+    return request["messages"].back()["role"] == "tool" ? FakeModelServer::says("warm")
+                                                        : FakeModelServer::calls({{"degrees", "{}"}});
   });
   const std::vector<Tool> latin1 = {tool("degrees", "", [] { return std::string("21 \xb0 C, b\u00e4h"); })};
   for (int process = 0; process < 2; ++process) {
@@ -181,9 +183,9 @@ TEST_F(Conversations, ReportInvalidCallsToTheModel) {
       {{"order", R"({"item":"coffee"})"}, "Error: only tea is allowed"},
   };
   std::size_t next = 0;
-  const StandIn server([&](const json& request) {
-    return next > 0 && request["messages"].back()["role"] == "tool" ? StandIn::says("sorry")
-                                                                    : StandIn::calls({cases[next++].first});
+  const FakeModelServer server([&](const json& request) {
+    return next > 0 && request["messages"].back()["role"] == "tool" ? FakeModelServer::says("sorry")
+                                                                    : FakeModelServer::calls({cases[next++].first});
   });
   std::vector<Tool> guarded = tools();
   guarded[1].call = [call = guarded[1].call](Context& context, const std::string& arguments) {
@@ -205,17 +207,17 @@ TEST_F(Conversations, ReportInvalidCallsToTheModel) {
 }
 
 TEST_F(Conversations, ContinueAfterACallbackThrows) {
-  const StandIn server([](const json& request) {
+  const FakeModelServer server([](const json& request) {
     return request["messages"].back()["role"] == "tool"
-               ? StandIn::says("sorry")
-               : StandIn::calls({{"fly", "{}"}, {"swim", "{}"}, {"order", R"({"item":"tea"})"}});
+               ? FakeModelServer::says("sorry")
+               : FakeModelServer::calls({{"fly", "{}"}, {"swim", "{}"}, {"order", R"({"item":"tea"})"}});
   });
   std::vector<std::string> steps, outcomes;
   bool has_streamed = false;
   const auto on_text = [&](const std::string&) {
     if (!std::exchange(has_streamed, true)) throw std::runtime_error("heard enough");
   };
-  const auto on_step = [&](const Said& step) {
+  const auto on_step = [&](const ChatMessage& step) {
     steps.push_back(step.role + " " + step.call_id);
     if (step.is_failure) throw std::runtime_error("seen enough");
   };
@@ -236,13 +238,13 @@ TEST_F(Conversations, ContinueAfterACallbackThrows) {
 }
 
 TEST_F(Conversations, StartNoCallAfterCancellation) {
-  const StandIn server([](const json& request) {
-    return request["messages"].back()["role"] == "tool" ? StandIn::says("done")
-                                                        : StandIn::calls({{"order", R"({"item":"tea"})"}});
+  const FakeModelServer server([](const json& request) {
+    return request["messages"].back()["role"] == "tool" ? FakeModelServer::says("done")
+                                                        : FakeModelServer::calls({{"order", R"({"item":"tea"})"}});
   });
   std::string reason;
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
-    const auto dismiss = [&](const Said&) {
+    const auto dismiss = [&](const ChatMessage&) {
       if (reason.empty()) self.core().send(std::make_unique<TicketMessage>(Kind::dismissal, nobody, self.address(), 0));
     };
     Conversation conversation(self, model, {.tools = tools(), .on_step = dismiss});
@@ -263,9 +265,9 @@ TEST_F(Conversations, StartNoCallAfterCancellation) {
 // After ask() has thrown, a call may keep running for a while. Its repetition has the same record, which only one agent
 // may use at a time.
 TEST_F(Conversations, RepeatACallOnceItHasEnded) {
-  const StandIn server([](const json& request) {
-    return request["messages"].back()["role"] == "tool" ? StandIn::says("done")
-                                                        : StandIn::calls({{"long", "{}"}, {"short", "{}"}});
+  const FakeModelServer server([](const json& request) {
+    return request["messages"].back()["role"] == "tool" ? FakeModelServer::says("done")
+                                                        : FakeModelServer::calls({{"long", "{}"}, {"short", "{}"}});
   });
   std::atomic<int> runs{0};
   const auto take_long = [&](Context& context) -> Task<std::string> {
@@ -282,7 +284,7 @@ TEST_F(Conversations, RepeatACallOnceItHasEnded) {
   };
   const std::vector<Tool> both = {tool("long", "", take_long, {.repeatable = true}), tool("short", "", wait_for_it)};
   bool has_thrown = false;
-  const auto on_step = [&](const Said& step) {
+  const auto on_step = [&](const ChatMessage& step) {
     if (step.role == "tool" && !std::exchange(has_thrown, true)) throw std::runtime_error("seen enough");
   };
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
@@ -299,18 +301,20 @@ TEST_F(Conversations, RepeatACallOnceItHasEnded) {
 
 // The other call isn't delayed, and the agent continues.
 TEST_F(Conversations, DoNotWaitForAToolThatHangs) {
-  const StandIn server([](const json& request) {
-    return request["messages"].back()["role"] == "tool" ? StandIn::says("well")
-                                                        : StandIn::calls({{"hangs", "{}"}, {"answers", ""}});
+  const FakeModelServer server([](const json& request) {
+    return request["messages"].back()["role"] == "tool" ? FakeModelServer::says("well")
+                                                        : FakeModelServer::calls({{"hangs", "{}"}, {"answers", ""}});
   });
   std::atomic<bool> was_dismissed{false};
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
     const std::vector<Tool> both = {
-        tool("hangs", "", [&](Context& context) -> Task<> { was_dismissed = !co_await context.receive(); }, {.within = 20ms}),
+        tool("hangs", "", [&](Context& context) -> Task<> { was_dismissed = !co_await context.receive(); },
+             {.within = 20ms}),
         tool("answers", "", [] { return 5; })};
     Conversation conversation(self, model, {.tools = both});
     EXPECT_EQ(co_await conversation.ask("?"), "well");
-    EXPECT_THAT(conversation.said()[2].text, HasSubstr("Error: the tool has not answered within 20 ms; nobody knows whether"));
+    EXPECT_THAT(conversation.said()[2].text,
+                HasSubstr("Error: the tool has not answered within 20 ms; nobody knows whether"));
     EXPECT_EQ(conversation.said()[3].text, "5");
   });
   EXPECT_EQ(problem, "");
@@ -318,8 +322,8 @@ TEST_F(Conversations, DoNotWaitForAToolThatHangs) {
 }
 
 TEST_F(Conversations, RejectTruncatedAnswers) {
-  const StandIn server([](const json&) {
-    json answer = StandIn::says("It was a dark and stormy");
+  const FakeModelServer server([](const json&) {
+    json answer = FakeModelServer::says("It was a dark and stormy");
     answer["body"]["choices"][0]["finish_reason"] = "length";
     return answer;
   });
@@ -332,9 +336,9 @@ TEST_F(Conversations, RejectTruncatedAnswers) {
 
 TEST_F(Conversations, ContinueAfterAMalformedResponse) {
   std::atomic<int> asked{0};
-  const StandIn server([&](const json&) -> json {
+  const FakeModelServer server([&](const json&) -> json {
     if (++asked == 1) return {{"status", 200}, {"body", "<html>Sign in</html>"}};
-    return StandIn::says("hello");
+    return FakeModelServer::says("hello");
   });
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
     Conversation conversation(self, model);
@@ -351,8 +355,9 @@ TEST_F(Conversations, ContinueAfterAMalformedResponse) {
 }
 
 TEST_F(Conversations, ContinueAfterReachingALimit) {
-  const StandIn server([](const json& request) {
-    return request["messages"].size() < 12 ? StandIn::calls({{"order", R"({"item":"tea"})"}}) : StandIn::says("enough");
+  const FakeModelServer server([](const json& request) {
+    return request["messages"].size() < 12 ? FakeModelServer::calls({{"order", R"({"item":"tea"})"}})
+                                           : FakeModelServer::says("enough");
   });
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
     Conversation conversation(self, model, {.tools = tools(), .limits = {.steps = 2}});
@@ -383,8 +388,9 @@ TEST_F(Conversations, ContinueAfterReachingALimit) {
 
 // The saved record is that of a process that was killed while it ran tool calls.
 TEST_F(Conversations, RepeatOnlyRepeatableCalls) {
-  const StandIn server([](const json& request) {
-    return request["messages"].back()["role"] == "tool" ? StandIn::says("done") : StandIn::says("unexpected");
+  const FakeModelServer server([](const json& request) {
+    return request["messages"].back()["role"] == "tool" ? FakeModelServer::says("done")
+                                                        : FakeModelServer::says("unexpected");
   });
   save({R"({"question":"?"})",
         R"({"answer":"","calls":[{"id":"a","name":"order","arguments":"{\"item\":\"tea\"}"},)"
@@ -408,7 +414,7 @@ TEST_F(Conversations, RepeatOnlyRepeatableCalls) {
 }
 
 TEST_F(Conversations, ReportADamagedRecordEveryTime) {
-  const StandIn server([](const json&) { return StandIn::says("hello"); });
+  const FakeModelServer server([](const json&) { return FakeModelServer::says("hello"); });
   save({R"({"question":"?"})", R"({"answ)"});
   const std::string problem = run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
     Conversation conversation(self, model);
@@ -429,9 +435,9 @@ TEST_F(Conversations, ReportADamagedRecordEveryTime) {
 
 // Services use the record to detect repeated calls, so a new conversation must not reuse earlier ones.
 TEST_F(Conversations, GiveEachCallARecordOfItsOwn) {
-  const StandIn server([](const json& request) {
-    return request["messages"].back()["role"] == "tool" ? StandIn::says("done")
-                                                        : StandIn::calls({{"name", "{}"}, {"name", "{}"}});
+  const FakeModelServer server([](const json& request) {
+    return request["messages"].back()["role"] == "tool" ? FakeModelServer::says("done")
+                                                        : FakeModelServer::calls({{"name", "{}"}, {"name", "{}"}});
   });
   std::set<std::string> records;
   const std::vector<Tool> names = {tool("name", "", [](Context& context) { return context.record(); })};
@@ -448,10 +454,10 @@ TEST_F(Conversations, GiveEachCallARecordOfItsOwn) {
 }
 
 TEST_F(Conversations, AreCancelledWithTheirAgentUnlessItStays) {
-  const StandIn server([](const json& request) {
-    return request["messages"].size() == 1 ? StandIn::calls({{"waits", "{}"}}) : StandIn::says("hello");
+  const FakeModelServer server([](const json& request) {
+    return request["messages"].size() == 1 ? FakeModelServer::calls({{"waits", "{}"}}) : FakeModelServer::says("hello");
   });
-  System system({.records = folder + "/agents.db", .on_end = [](const Ended&) {}});
+  System system({.records = folder + "/agents.db", .on_end = [](const AgentExit&) {}});
   const LanguageModel model(system, {.url = server.url()});
   std::atomic<bool> waits{false}, was_dismissed{false};
   std::string problem, answer;
@@ -479,7 +485,7 @@ TEST_F(Conversations, AreCancelledWithTheirAgentUnlessItStays) {
 
 // In Anthropic's format, tool results belong to a user message, and the API key has its own header.
 TEST_F(Conversations, SupportAnthropicsFormat) {
-  const StandIn server([](const json& request) -> json {
+  const FakeModelServer server([](const json& request) -> json {
     const bool is_first = request["messages"].size() == 1;
     const json call = {{"type", "tool_use"}, {"id", "x:1"}, {"name", "order"}, {"input", {{"item", "tea"}}}};
     const json text = {{"type", "text"}, {"text", is_first ? "\n" : "Done."}};
@@ -511,7 +517,7 @@ TEST_F(Conversations, SupportAnthropicsFormat) {
     EXPECT_EQ(co_await conversation.ask("Tea, please."), "Done.");
     EXPECT_EQ(conversation.tokens(), 46u);
   };
-  EXPECT_EQ(run(server, converse, {.key = "secret", .name = "large", .form = ModelForm::anthropic}), "");
+  EXPECT_EQ(run(server, converse, {.key = "secret", .name = "large", .form = ApiFormat::anthropic}), "");
   EXPECT_EQ(orders, 1);
   const json last = server.requests().back();
   EXPECT_EQ(last["system"], "Be brief.");
@@ -539,10 +545,11 @@ TEST_F(Conversations, SendReasoningBackToTheModel) {
       event(
           R"({"type":"content_block_delta","delta":{"type":"input_json_delta","partial_json":"{\"item\":\"tea\"}"}})") +
       event(R"({"type":"message_delta","delta":{"stop_reason":"tool_use"}})") + event(R"({"type":"message_stop"})");
-  const std::string final_events = event(R"({"type":"content_block_start","content_block":{"type":"text","text":"Done."}})") +
-                           event(R"({"type":"message_stop"})");
+  const std::string final_events =
+      event(R"({"type":"content_block_start","content_block":{"type":"text","text":"Done."}})") +
+      event(R"({"type":"message_stop"})");
   std::atomic<int> asked{0};
-  const StandIn anthropic([&](const json&) -> json {
+  const FakeModelServer anthropic([&](const json&) -> json {
     const int number = ++asked;
     if (number == 2) return {{"status", 500}, {"body", "no room"}};
     return {{"status", 200}, {"body", number == 1 ? thinking_events + calls : final_events}};
@@ -551,16 +558,16 @@ TEST_F(Conversations, SendReasoningBackToTheModel) {
     Conversation conversation(self, model, {.tools = tools()});
     EXPECT_EQ(co_await conversation.ask("Tea, please."), "Done.");
   };
-  EXPECT_THAT(run(anthropic, converse, {.form = ModelForm::anthropic}), HasSubstr("no room"));
-  EXPECT_EQ(run(anthropic, converse, {.form = ModelForm::anthropic}), "");
+  EXPECT_THAT(run(anthropic, converse, {.form = ApiFormat::anthropic}), HasSubstr("no room"));
+  EXPECT_EQ(run(anthropic, converse, {.form = ApiFormat::anthropic}), "");
   const json sent = anthropic.requests().back()["messages"][1]["content"];
   EXPECT_EQ(sent[0], json::parse(R"({"type":"thinking","thinking":"It's cold.","signature":"abc"})"));
   EXPECT_EQ(sent[1], json::parse(R"({"type":"redacted_thinking","data":"xyz"})"));
   EXPECT_EQ(sent[2]["input"], json::parse(R"({"item":"tea"})"));
 
-  const StandIn chat([](const json& request) {
+  const FakeModelServer chat([](const json& request) {
     const bool is_asked = request["messages"].back()["role"] == "user";
-    json answer = is_asked ? StandIn::calls({{"order", R"({"item":"milk"})"}}) : StandIn::says("Done.");
+    json answer = is_asked ? FakeModelServer::calls({{"order", R"({"item":"milk"})"}}) : FakeModelServer::says("Done.");
     answer["body"]["choices"][0]["message"]["reasoning_content"] = "Tea needs milk.";
     return answer;
   });
@@ -577,7 +584,7 @@ TEST_F(Conversations, SendReasoningBackToTheModel) {
 }
 
 TEST_F(Conversations, RejectDuplicateAndInvalidToolNames) {
-  const StandIn server([](const json&) { return StandIn::says("hello"); });
+  const FakeModelServer server([](const json&) { return FakeModelServer::says("hello"); });
   const auto run_with_tools = [&](const std::vector<Tool>& offered) {
     return run(server, [&](Context& self, const LanguageModel& model) -> Task<> {
       Conversation conversation(self, model, {.tools = offered});

@@ -19,7 +19,7 @@ constexpr std::size_t max_unread_bytes = 64 * 1024 * 1024;  // Bounds the memory
 
 }  // namespace
 
-bool is_this_machine(const std::string& url) {
+bool is_loopback_url(const std::string& url) {
   const std::size_t scheme = url.find("://");
   const std::string_view host = std::string_view(url).substr(scheme == std::string::npos ? 0 : scheme + 3);
   const auto is_host = [host](std::string_view name) {
@@ -29,7 +29,7 @@ bool is_this_machine(const std::string& url) {
   return is_host("127.0.0.1") || is_host("localhost") || is_host("[::1]");
 }
 
-std::string HttpAnswer::header(std::string_view name) const {
+std::string HttpResponse::header(std::string_view name) const {
   const auto equal_ignoring_case = [](char a, char b) {
     return std::tolower(static_cast<unsigned char>(a)) == std::tolower(static_cast<unsigned char>(b));
   };
@@ -45,14 +45,14 @@ std::string HttpAnswer::header(std::string_view name) const {
   return "";
 }
 
-Task<HttpAnswer> fetch_from(Context& self, HttpRequest request, Duration timeout,
-                            std::function<bool(std::string_view piece)> has_enough) {
+Task<HttpResponse> fetch_from(Context& self, HttpRequest request, Duration timeout,
+                              std::function<bool(std::string_view piece)> has_enough) {
   const std::string url = request.url;
   if (!url.starts_with("http://") && !url.starts_with("https://"))
     throw HttpError("an address begins with http:// or https://, and not '" + url + "'");
-  const TimeLeft deadline(timeout);
+  const Deadline deadline(timeout);
   const std::shared_ptr<HttpCall> call = self.core().service<Http>()->begin(std::move(request));
-  HttpAnswer response;
+  HttpResponse response;
   for (;;) {
     const Duration left = deadline.left();
     HttpCall::News progress = co_await call->next(self, left);
@@ -68,7 +68,7 @@ Task<HttpAnswer> fetch_from(Context& self, HttpRequest request, Duration timeout
       throw HttpError(url + " gives no answer: " + progress.problem);
     }
     if (self.is_dismissed()) throw HttpError(url + ": the agent is asked to end, so the call was cancelled");
-    if (left == Duration(0)) throw HttpError(url + " has not answered within " + in_words(timeout));
+    if (left == Duration(0)) throw HttpError(url + " has not answered within " + format_duration(timeout));
   }
 }
 
@@ -163,7 +163,7 @@ void Http::start(const std::shared_ptr<HttpCall>& call) {
   curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
   if (!request.authorities.empty()) curl_easy_setopt(easy, CURLOPT_CAINFO, request.authorities.c_str());
-  if (is_this_machine(request.url)) curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");  // A proxy couldn't reach it.
+  if (is_loopback_url(request.url)) curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");  // A proxy couldn't reach it.
   curl_multi_add_handle(multi_, easy);
 }
 

@@ -17,15 +17,15 @@
 namespace workloads::agents {
 
 struct HttpRequest {
-  std::string url, body = {};  // With a body, the request is a POST; otherwise it's a GET.
+  std::string url, body = {};             // With a body, the request is a POST; otherwise it's a GET.
   std::vector<std::string> headers = {};  // "Name: value"
-  std::string authorities = {};  // A file of CA certificates to trust, besides the system's.
-  std::string method = {};  // Overrides GET or POST.
+  std::string authorities = {};           // A file of CA certificates to trust, besides the system's.
+  std::string method = {};                // Overrides GET or POST.
   // Whether the request is idempotent. If so, it's resent when a reused connection breaks before the response.
   // Requests with neither a body nor a method always count as repeatable.
   bool is_repeatable = false;
 };
-struct HttpAnswer {
+struct HttpResponse {
   int status = 0;  // The HTTP status, such as 404.
   std::string body;
   std::string headers;  // The raw headers, one on each line.
@@ -39,13 +39,13 @@ struct HttpError : std::runtime_error {
 
 // Returns the whole response, whatever its status. Throws HttpError. The request is cancelled if the agent is asked to
 // end. `has_enough` is called with each piece of the body, and can return true to skip the rest.
-Task<HttpAnswer> fetch_from(Context& self, HttpRequest request, Duration timeout,
-                            std::function<bool(std::string_view piece)> has_enough = {});
-inline Task<HttpAnswer> fetch(Context& self, const HttpRequest& request, Duration timeout) {
+Task<HttpResponse> fetch_from(Context& self, HttpRequest request, Duration timeout,
+                              std::function<bool(std::string_view piece)> has_enough = {});
+inline Task<HttpResponse> fetch(Context& self, const HttpRequest& request, Duration timeout) {
   return fetch_from(self, request, timeout);
 }
 template <std::convertible_to<std::string> Url>
-Task<HttpAnswer> fetch(Context& self, const Url& url, Duration timeout) {
+Task<HttpResponse> fetch(Context& self, const Url& url, Duration timeout) {
   HttpRequest request;
   request.url = url;
   return fetch_from(self, std::move(request), timeout);
@@ -53,11 +53,11 @@ Task<HttpAnswer> fetch(Context& self, const Url& url, Duration timeout) {
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
 // g++ 12 destroys a braced temporary inside a co_await twice. Its error message quotes the next line, whose comment
 // shows what to write instead.
-Task<HttpAnswer> fetch(Context&, HttpRequest&&, Duration) = delete;  // before it: const HttpRequest request{...};
+Task<HttpResponse> fetch(Context&, HttpRequest&&, Duration) = delete;  // before it: const HttpRequest request{...};
 #endif
 
 // Returns whether the URL's host is the local machine.
-bool is_this_machine(const std::string& url);
+bool is_loopback_url(const std::string& url);
 
 // A request in progress. The I/O thread adds the data that it receives, and the agent consumes it.
 class HttpCall {
@@ -66,10 +66,10 @@ class HttpCall {
   struct News {
     std::string body;
     bool is_over = false;
-    int status = 0;  // 0 if there was no response.
+    int status = 0;             // 0 if there was no response.
     Duration retry_after = {};  // The server's Retry-After header.
-    std::string problem = {};  // The reason why the transfer failed.
-    std::string headers = {};  // All headers so far.
+    std::string problem = {};   // The reason why the transfer failed.
+    std::string headers = {};   // All headers so far.
   };
   // After a timeout, or if the agent is asked to end, the result has an empty body and `is_over` is false.
   Task<News> next(Context& self, Duration timeout);
@@ -83,11 +83,11 @@ class HttpCall {
 
   const HttpRequest request_;
   Core& core_;
-  void* easy_ = nullptr;  // Used only by the I/O thread.
-  void* headers_ = nullptr;  // Used only by the I/O thread.
-  bool is_sent_ = false;  // Likewise; it tracks requests that mustn't be resent.
+  void* easy_ = nullptr;          // Used only by the I/O thread.
+  void* headers_ = nullptr;       // Used only by the I/O thread.
+  bool is_sent_ = false;          // Likewise; it tracks requests that mustn't be resent.
   std::uint64_t drop_at_ns_ = 0;  // Set before the agent releases the call.
-  std::mutex mutex_;  // Guards the members below.
+  std::mutex mutex_;              // Guards the members below.
   News news_;
   std::string answer_headers_;
   Address agent_ = nobody;  // The agent that is waiting.
@@ -120,3 +120,5 @@ class Http : public Service {
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/http.h"

@@ -26,10 +26,10 @@ class JsonValue {
   bool is_null() const;
   bool is_list() const;
   bool is_object() const;
-  std::size_t size() const;  // For lists.
-  JsonValue at(std::size_t index) const;  // For lists.
+  std::size_t size() const;                                 // For lists.
+  JsonValue at(std::size_t index) const;                    // For lists.
   std::optional<JsonValue> member(const char* name) const;  // For objects.
-  std::vector<std::string> names() const;  // The keys of an object.
+  std::vector<std::string> names() const;                   // The keys of an object.
   // Returns the value as JSON, truncated if it's long.
   std::string text() const;
 

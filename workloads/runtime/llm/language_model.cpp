@@ -16,14 +16,14 @@ namespace workloads::agents {
 using nlohmann::json;
 
 // The request fields that this model has rejected. Later requests omit them.
-struct Refused {
+struct RejectedFields {
   std::atomic<bool> max_tokens{false}, stream{false}, stream_options{false}, thoughts{false};
 };
 
 namespace {
 
 constexpr std::uint64_t bytes_per_token = 4;  // A rough figure for English text.
-constexpr int max_pauses = 10;  // How often Anthropic's server may pause in one answer.
+constexpr int max_pauses = 10;                // How often Anthropic's server may pause in one answer.
 constexpr Duration min_backoff = std::chrono::milliseconds{500}, max_backoff = std::chrono::seconds{30};
 
 // Returns whether the server is overloaded or a gateway failed. Other statuses mean that the request is wrong.
@@ -43,7 +43,7 @@ bool refuses_thoughts(const std::string& error_body) {
 
 // A request body without the fields that the model has rejected. The flags show which optional fields remain.
 struct AdaptedRequest {
-  AdaptedRequest(const std::string& full_body, const Refused& rejected)
+  AdaptedRequest(const std::string& full_body, const RejectedFields& rejected)
       : body(full_body),
         has_max_tokens(!rejected.max_tokens),
         has_stream(!rejected.stream),
@@ -66,19 +66,19 @@ struct AdaptedRequest {
     body = changed.dump();
   }
   // Records the fields that the server's error rejects. Returns true if there are any, so that a retry may succeed.
-  bool record_rejection(const std::string& error_body, Refused& rejected, const std::string& url) const {
+  bool record_rejection(const std::string& error_body, RejectedFields& rejected, const std::string& url) const {
     const bool needs_new_name = has_max_tokens && error_body.find("max_completion_tokens") != std::string::npos;
     const bool rejects_stream = has_stream && ServerError(error_body).part == "stream";
     const bool rejects_stream_options = has_stream_options && error_body.find("stream_options") != std::string::npos;
     const auto has_text = [this](const char* name) { return body.find(name) != std::string::npos; };
     const bool rejects_thoughts = has_thoughts && refuses_thoughts(error_body) &&
-                            (has_text("\"reasoning\":\"") || has_text("\"reasoning_content\":\""));
+                                  (has_text("\"reasoning\":\"") || has_text("\"reasoning_content\":\""));
     if (needs_new_name) rejected.max_tokens = true;
     if (rejects_stream) rejected.stream = true;
     if (rejects_stream_options) rejected.stream_options = true;
     if (rejects_thoughts && !rejected.thoughts.exchange(true))
-      complain(url + " refuses to get its model's thoughts back, so they're left out from now on; it said: " +
-               ServerError(error_body).text);
+      print_warning(url + " refuses to get its model's thoughts back, so they're left out from now on; it said: " +
+                    ServerError(error_body).text);
     return needs_new_name || rejects_stream || rejects_stream_options || rejects_thoughts;
   }
   std::string body;
@@ -108,7 +108,8 @@ std::string in_seconds(Duration time) {
 // The deadline of a question. check() throws once it has passed, or if the agent is asked to end.
 class QuestionDeadline {
  public:
-  QuestionDeadline(const Context& self, const ModelPlan& options, Duration timeout) : self_(self), plan_(options), time_(timeout) {}
+  QuestionDeadline(const Context& self, const ModelOptions& options, Duration timeout)
+      : self_(self), plan_(options), time_(timeout) {}
   Duration left() const { return time_.left(); }
   void check(const std::string& detail) const {
     if (self_.is_dismissed()) throw ModelError("the agent is asked to end, so its question was cancelled", 0);
@@ -117,15 +118,16 @@ class QuestionDeadline {
 
  private:
   const Context& self_;
-  const ModelPlan& plan_;
-  const TimeLeft time_;
+  const ModelOptions& plan_;
+  const Deadline time_;
 };
 
 // `body` and `prompt` must outlive the task.
-Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelPlan> options, std::shared_ptr<Turns> limiter,
-                            std::shared_ptr<Refused> rejected, const std::string& body, const Prompt& prompt,
-                            QuestionDeadline deadline, LanguageModel::Hear on_text) {
-  Turns::Turn turn(*limiter, self.address(), body.size() / bytes_per_token + prompt.tokens);
+Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelOptions> options,
+                                    std::shared_ptr<RateLimiter> limiter, std::shared_ptr<RejectedFields> rejected,
+                                    const std::string& body, const Prompt& prompt, QuestionDeadline deadline,
+                                    LanguageModel::Hear on_text) {
+  RateLimiter::Turn turn(*limiter, self.address(), body.size() / bytes_per_token + prompt.tokens);
   for (;;) {
     const std::uint64_t ticket = self.new_ticket();
     const std::optional<Duration> wait = turn.wait(ticket);
@@ -136,7 +138,7 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelPl
 
   std::string reason;
   std::string continuation;  // The request that continues after a pause.
-  Completion partial;  // The part of the answer before the pause.
+  Completion partial;        // The part of the answer before the pause.
   json parts = json::array();
   int pauses = 0;
   for (int attempt = 1;; ++attempt) {
@@ -144,13 +146,14 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelPl
     HttpRequest request{address_of(*options), adapted.body, headers_of(*options), options->authorities};
     request.is_repeatable = true;
     const std::shared_ptr<HttpCall> call = self.core().service<Http>()->begin(std::move(request));
-    AnswerReader parser(parts);
+    ResponseParser parser(parts);
     HttpCall::News progress;
     std::string refusal;
     do {
       const Duration time = deadline.left();
       progress = co_await call->next(self, time);
-      if (!progress.is_over && progress.body.empty()) deadline.check(reason.empty() ? "see whether it hangs" : "before that, " + reason);
+      if (!progress.is_over && progress.body.empty())
+        deadline.check(reason.empty() ? "see whether it hangs" : "before that, " + reason);
       if (progress.status == 200) {
         std::string piece = parser.read(progress.body);
         if (progress.is_over && progress.problem.empty()) piece += parser.end();
@@ -161,7 +164,7 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelPl
     } while (!progress.is_over);
 
     Completion& completion = parser.completion;
-    if (progress.status == 200 && parser.is_whole() && parser.problem.empty()) {
+    if (progress.status == 200 && parser.is_complete() && parser.problem.empty()) {
       completion.tries = attempt;
       completion.text.insert(0, partial.text);
       completion.prompt_tokens += partial.prompt_tokens;
@@ -179,19 +182,20 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelPl
       }
       if (completion.prompt_tokens + completion.answer_tokens > 0)
         turn.count(completion.prompt_tokens + completion.answer_tokens);
-      if (const std::string rejection = parser.why_none(!prompt.tools.empty()); !rejection.empty())
+      if (const std::string rejection = parser.rejection_reason(!prompt.tools.empty()); !rejection.empty())
         throw ModelError(options->url + " gives no answer: " + rejection, progress.status);
       assign_call_ids(completion.calls);
       completion.thoughts = parser.thoughts();
       co_return std::move(completion);
     }
-    if ((progress.status == 400 || progress.status == 422) && adapted.record_rejection(refusal, *rejected, options->url)) {
+    if ((progress.status == 400 || progress.status == 422) &&
+        adapted.record_rejection(refusal, *rejected, options->url)) {
       --attempt;  // Adapting the request doesn't use up an attempt.
       continue;
     }
     if (!parser.problem.empty()) {
       reason = "it said: " + parser.problem;
-    } else if (progress.status == 200 && progress.problem.empty() && parser.is_foreign()) {
+    } else if (progress.status == 200 && progress.problem.empty() && parser.is_unknown_format()) {
       throw ModelError(
           address_of(*options) + " does not answer as chat completions do: " + ServerError(parser.plain()).text,
           progress.status);
@@ -208,8 +212,10 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelPl
     const std::string message = options->url + " gives no answer: " + reason;
     const int status = parser.status != 0 ? parser.status : progress.status;
     if (status != 200 && !is_transient_status(status)) throw ModelError(message, status);
-    if (on_text && !completion.text.empty()) throw ModelError(message + "; a part of the answer was heard", progress.status);
-    if (attempt == options->tries) throw ModelError(message + "; " + std::to_string(attempt) + " tries", progress.status);
+    if (on_text && !completion.text.empty())
+      throw ModelError(message + "; a part of the answer was heard", progress.status);
+    if (attempt == options->tries)
+      throw ModelError(message + "; " + std::to_string(attempt) + " tries", progress.status);
     const Duration delay = std::max(progress.retry_after, backoff_delay(attempt - 1));
     if (delay >= deadline.left())
       throw ModelError(message + "; the next try would be in " + in_seconds(delay) + ", and there is less time",
@@ -222,34 +228,36 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelPl
 
 }  // namespace
 
-LanguageModel::LanguageModel(System& system, ModelPlan options) {
+LanguageModel::LanguageModel(System& system, ModelOptions options) {
   while (!options.url.empty() && options.url.back() == '/') options.url.pop_back();
   const bool is_secure = options.url.rfind("https://", 0) == 0;
   if (!is_secure && options.url.rfind("http://", 0) != 0)
     throw std::invalid_argument("ModelPlan::url is https://host/v1 or the like, and not '" + options.url + "'");
-  if (!is_secure && !options.key.empty() && !is_this_machine(options.url))
+  if (!is_secure && !options.key.empty() && !is_loopback_url(options.url))
     throw std::invalid_argument("all could read the key on its way to " + options.url + "; use https://");
   if (options.key.find_first_of("\r\n") != std::string::npos)
     throw std::invalid_argument("ModelPlan::key has a line break; remove it");
-  if (options.calls == 0 || options.tries < 1) throw std::invalid_argument("ModelPlan::calls and ::tries are at least 1");
-  turns_ = std::make_shared<Turns>(system.core(), options.calls, options.tokens_per_minute);
-  refused_ = std::make_shared<Refused>();
-  if (!options.answers.empty()) answers_ = std::make_shared<Answers>(system.core(), options.answers, options.answers_bytes);
-  plan_ = std::make_shared<const ModelPlan>(std::move(options));
+  if (options.calls == 0 || options.tries < 1)
+    throw std::invalid_argument("ModelPlan::calls and ::tries are at least 1");
+  turns_ = std::make_shared<RateLimiter>(system.core(), options.calls, options.tokens_per_minute);
+  refused_ = std::make_shared<RejectedFields>();
+  if (!options.answers.empty())
+    answers_ = std::make_shared<AnswerCache>(system.core(), options.answers, options.answers_bytes);
+  plan_ = std::make_shared<const ModelOptions>(std::move(options));
 }
 
 Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration timeout, Hear on_text) const {
-  const std::shared_ptr<const ModelPlan> options = plan_;
-  const std::shared_ptr<Turns> limiter = turns_;
-  const std::shared_ptr<Refused> rejected = refused_;
-  const std::shared_ptr<Answers> cache = answers_;
+  const std::shared_ptr<const ModelOptions> options = plan_;
+  const std::shared_ptr<RateLimiter> limiter = turns_;
+  const std::shared_ptr<RejectedFields> rejected = refused_;
+  const std::shared_ptr<AnswerCache> cache = answers_;
   const QuestionDeadline deadline(self, *options, timeout);
   const std::string body = body_of(*options, prompt);
   if (!cache || !prompt.tools.empty())
     co_return co_await request_completion(self, options, limiter, rejected, body, prompt, deadline, on_text);
 
   ++cache->asked;
-  Answers::Wish pending(*cache, options->url + "\n" + body, self.address());
+  AnswerCache::Wish pending(*cache, options->url + "\n" + body, self.address());
   std::optional<Completion> cached;
   for (;;) {
     const std::uint64_t ticket = self.new_ticket();
@@ -270,7 +278,8 @@ Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration tim
   }
   if (cached) {
     const std::uint64_t reported_tokens = cached->prompt_tokens + cached->answer_tokens;
-    cache->saved_tokens += reported_tokens > 0 ? reported_tokens : (body.size() + cached->text.size()) / bytes_per_token;
+    cache->saved_tokens +=
+        reported_tokens > 0 ? reported_tokens : (body.size() + cached->text.size()) / bytes_per_token;
     cached->tries = 0;
     pending.finish(*cached);
     if (on_text && !cached->text.empty()) on_text(cached->text);
@@ -290,7 +299,7 @@ Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration tim
   co_return completion;
 }
 
-Saved LanguageModel::saved() const {
+CacheStats LanguageModel::saved() const {
   if (!answers_) return {};
   return {answers_->asked, answers_->kept, answers_->joined, answers_->saved_tokens};
 }

@@ -19,22 +19,21 @@
 namespace workloads::agents {
 
 // The format of a server's requests and responses.
-enum class ModelForm { openai, anthropic };
+enum class ApiFormat { openai, anthropic };
 
-struct ModelPlan {
-  std::string url = {};  // The base URL, without /chat/completions or /messages.
-  std::string key = {};  // The API key. It's refused for unencrypted http:// to another machine.
-  std::string name = {};  // The model's name.
-  std::size_t calls = 16;  // The maximum number of concurrent requests; others are queued.
-  std::uint64_t tokens_per_minute =
-      0;  // Input and output together, estimated until a request ends; 0 means no limit.
-  int tries = 5;  // Attempts for each question, if the server is busy or disconnects.
-  std::string authorities = {};  // A file of CA certificates (PEM) to trust, besides the system's.
+struct ModelOptions {
+  std::string url = {};                 // The base URL, without /chat/completions or /messages.
+  std::string key = {};                 // The API key. It's refused for unencrypted http:// to another machine.
+  std::string name = {};                // The model's name.
+  std::size_t calls = 16;               // The maximum number of concurrent requests; others are queued.
+  std::uint64_t tokens_per_minute = 0;  // Input and output together, estimated until a request ends; 0 means no limit.
+  int tries = 5;                        // Attempts for each question, if the server is busy or disconnects.
+  std::string authorities = {};         // A file of CA certificates (PEM) to trust, besides the system's.
   // A cache file, which later processes share. An identical question is answered from it, and identical concurrent ones
   // are sent only once. Without a file, every question is sent, and so is every question that offers tools.
   std::string answers = {};
   std::uint64_t answers_bytes = 1 << 30;  // Above this size, the oldest answers are evicted.
-  ModelForm form = ModelForm::openai;
+  ApiFormat form = ApiFormat::openai;
 };
 
 // A model's request to call a tool. `arguments` is a JSON object.
@@ -46,32 +45,32 @@ struct ToolDefinition {
   std::string name, about, schema;
 };
 
-struct Said {
+struct ChatMessage {
   std::string role;  // "system", "user", "assistant", or "tool" for the result of a call.
   std::string text;
   std::vector<ToolCall> calls = {};  // For "assistant": the tools that it calls.
-  std::string call_id = {};  // For "tool": the ID of the call.
-  bool is_failure = false;  // For "tool": whether the call failed.
-  std::string thoughts = {};  // For "assistant": Completion::thoughts, which servers expect back.
+  std::string call_id = {};          // For "tool": the ID of the call.
+  bool is_failure = false;           // For "tool": whether the call failed.
+  std::string thoughts = {};         // For "assistant": Completion::thoughts, which servers expect back.
 };
 struct Prompt {
-  std::vector<Said> said;  // The messages so far, oldest first.
-  std::uint64_t tokens = 1024;  // The maximum length of the answer.
-  std::string settings = {};  // Extra members of the request, as JSON: R"({"temperature": 0})"
+  std::vector<ChatMessage> said;  // The messages so far, oldest first.
+  std::uint64_t tokens = 1024;    // The maximum length of the answer.
+  std::string settings = {};      // Extra members of the request, as JSON: R"({"temperature": 0})"
   std::vector<ToolDefinition> tools = {};
 };
 
 struct Completion {
-  std::string text;  // Empty if the model has nothing to add, or only calls tools.
+  std::string text;     // Empty if the model has nothing to add, or only calls tools.
   bool is_cut = false;  // Whether the answer was truncated at the token limit.
   std::uint64_t prompt_tokens = 0, answer_tokens = 0;
-  int tries = 1;  // 0 if the answer came from the cache.
+  int tries = 1;                     // 0 if the answer came from the cache.
   std::vector<ToolCall> calls = {};  // Calls of Prompt::tools. Each has an ID.
-  std::string thoughts = {};  // The model's reasoning, as server-specific JSON.
+  std::string thoughts = {};         // The model's reasoning, as server-specific JSON.
 };
 
 // How many of this process's questions the cache (ModelOptions::answers) has answered.
-struct Saved {
+struct CacheStats {
   std::uint64_t questions = 0, from_file = 0, asked_together = 0;
   std::uint64_t tokens = 0;  // The tokens that didn't have to be computed.
 };
@@ -83,15 +82,15 @@ struct ModelError : std::runtime_error {
   int status;  // The HTTP status, or 0 if there was no response.
 };
 
-class Answers;
-class Turns;
-struct Refused;
+class AnswerCache;
+class RateLimiter;
+struct RejectedFields;
 
 // Copies share the same rate limits.
 class LanguageModel {
  public:
   // Throws std::invalid_argument if the options are invalid.
-  LanguageModel(System& system, ModelPlan options);
+  LanguageModel(System& system, ModelOptions options);
 
   // A callback for each piece of the streamed answer. It runs in the agent's turn.
   using Hear = std::function<void(const std::string& piece)>;
@@ -105,14 +104,16 @@ class LanguageModel {
   // g++ 12 can't compile a braced list inside a co_await. Its error quotes the next line, which shows the alternative.
   Task<Completion> ask(Context&, Prompt&&, Duration, Hear = {}) const = delete;  // before it: const Prompt prompt{...};
 #endif
-  Saved saved() const;
+  CacheStats saved() const;
 
  private:
   Task<Completion> begin(Context& self, Prompt prompt, Duration timeout, Hear on_text) const;
-  std::shared_ptr<const ModelPlan> plan_;
-  std::shared_ptr<Turns> turns_;
-  std::shared_ptr<Refused> refused_;
-  std::shared_ptr<Answers> answers_;  // Null if caching is off.
+  std::shared_ptr<const ModelOptions> plan_;
+  std::shared_ptr<RateLimiter> turns_;
+  std::shared_ptr<RejectedFields> refused_;
+  std::shared_ptr<AnswerCache> answers_;  // Null if caching is off.
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/language_model.h"

@@ -35,7 +35,7 @@ struct ModelServer {
   }
 
   static Agent answer(Context& self, Connection client, ModelServer* server) {
-    const StandIn::Request request = co_await StandIn::read_request(self, client);
+    const FakeModelServer::Request request = co_await FakeModelServer::read_request(self, client);
     const auto asks = [&request](const char* word) { return request.body.find(word) != std::string::npos; };
     const int asked = ++server->asked;
     server->max_concurrent = std::max<int>(server->max_concurrent, ++server->concurrent);
@@ -150,7 +150,7 @@ struct Outcome {
   int status = -1;
 };
 
-Outcome ask_at(const ModelPlan& options, const std::string& question, Duration timeout, bool is_streaming) {
+Outcome ask_at(const ModelOptions& options, const std::string& question, Duration timeout, bool is_streaming) {
   System system;
   const LanguageModel model(system, options);
   Outcome outcome;
@@ -168,7 +168,8 @@ Outcome ask_at(const ModelPlan& options, const std::string& question, Duration t
   return outcome;
 }
 
-Outcome ask(ModelServer& server, const std::string& question, Duration timeout, bool is_streaming, ModelPlan options = {}) {
+Outcome ask(ModelServer& server, const std::string& question, Duration timeout, bool is_streaming,
+            ModelOptions options = {}) {
   options.url = server.url();
   return ask_at(options, question, timeout, is_streaming);
 }
@@ -204,7 +205,7 @@ TEST(LanguageModels, UseTlsOnlyWithATrustedCertificate) {
   FILE* const server = popen(("cd '" + folder.path + "' && exec timeout 100 python3 server.py").c_str(), "r");
   int port = 0;
   ASSERT_EQ(fscanf(server, "%d", &port), 1) << "it needs python3 and openssl";
-  ModelPlan options{.url = "https://127.0.0.1:" + std::to_string(port) + "/v1", .key = "secret", .tries = 1};
+  ModelOptions options{.url = "https://127.0.0.1:" + std::to_string(port) + "/v1", .key = "secret", .tries = 1};
   const Outcome untrusted = ask_at(options, "a question", 10s, false);
   EXPECT_THAT(untrusted.problem, HasSubstr("certificate"));
   options.authorities = folder.path + "/cert.pem";
@@ -294,7 +295,7 @@ TEST(ResponseParsers, DoNotDuplicateText) {
   const auto choice = [](const std::string& piece, const std::string& all) {
     return R"({"choices":[{"delta":{"content":")" + piece + R"("},"message":{"content":")" + all + "\"}}]}";
   };
-  AnswerReader pieces, whole;
+  ResponseParser pieces, whole;
   pieces.read("data: " + choice("good ", "good ") + "\n\ndata: " + choice("day", "good day") + "\n\n");
   EXPECT_EQ(pieces.completion.text, "good day");
   whole.read(choice("", "good day"));
@@ -305,18 +306,18 @@ TEST(ResponseParsers, DoNotDuplicateText) {
 TEST(ResponseParsers, ReadAnUnterminatedLastLine) {
   const std::string first = R"(data: {"choices":[{"delta":{"content":"good "}}]})";
   const std::string last = R"(data: {"choices":[{"delta":{"content":"day"},"finish_reason":"stop"}]})";
-  AnswerReader whole, broken;
+  ResponseParser whole, broken;
   EXPECT_EQ(whole.read(first + "\n\n" + last), "good ");
   EXPECT_EQ(whole.end(), "day");
-  EXPECT_TRUE(whole.is_whole());
+  EXPECT_TRUE(whole.is_complete());
   EXPECT_EQ(broken.read(first + "\n\n" + last.substr(0, 30)), "good ");
   EXPECT_EQ(broken.end(), "");
-  EXPECT_FALSE(broken.is_whole());
+  EXPECT_FALSE(broken.is_complete());
 }
 
 TEST(ResponseParsers, GroupFragmentsByToolCall) {
   const auto calls_in = [](const std::vector<std::string>& pieces) {
-    AnswerReader reader;
+    ResponseParser reader;
     for (const std::string& piece : pieces) reader.read("data: {\"choices\":[{\"delta\":{" + piece + "}}]}\n\n");
     std::vector<std::string> calls;
     for (const ToolCall& call : reader.completion.calls) calls.push_back(call.name + call.arguments);
@@ -482,7 +483,7 @@ TEST(LanguageModels, AreAskedOnceForEqualQuestions) {
     system.run();
     EXPECT_EQ(answers, 20);
     EXPECT_EQ(server.asked, 2);
-    const Saved saved = model.saved();
+    const CacheStats saved = model.saved();
     EXPECT_EQ(saved.questions, 20u);
     EXPECT_EQ(saved.from_file + saved.asked_together, process == 0 ? 18u : 20u);
     EXPECT_EQ(saved.tokens, process == 0 ? 18u * 9 : 20u * 9);
@@ -547,7 +548,7 @@ TEST(AnswerFiles, KeepTheNewestAndSurviveDamage) {
 
 TEST(LanguageModels, RejectInvalidOptions) {
   System system;
-  const auto construct = [&](ModelPlan options) { const LanguageModel model(system, std::move(options)); };
+  const auto construct = [&](ModelOptions options) { const LanguageModel model(system, std::move(options)); };
   EXPECT_THROW(construct({.url = "models.example"}), std::invalid_argument);
   EXPECT_THROW(construct({.url = "http://models.example/v1", .key = "secret"}), std::invalid_argument);
   EXPECT_THROW(construct({.url = "http://localhost.example/v1", .key = "secret"}), std::invalid_argument);

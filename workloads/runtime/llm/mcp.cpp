@@ -59,13 +59,13 @@ struct SessionEnded : McpError {
 class Session {
  public:
   explicit Session(const McpServer& plan) : plan_(plan) {
-    if (!plan_.command.empty()) program_ = std::make_unique<McpProgram>(plan_.command);
+    if (!plan_.command.empty()) program_ = std::make_unique<McpProcess>(plan_.command);
   }
   std::string name() const { return plan_.command.empty() ? plan_.url : plan_.command.front(); }
 
   // Returns the result. Throws McpError.
   Task<json> ask(Context& self, std::string method, json parameters, Duration timeout) {
-    const TimeLeft deadline(timeout);
+    const Deadline deadline(timeout);
     const std::uint64_t id = ++last_id_;
     json message = {{"jsonrpc", "2.0"}, {"id", id}, {"method", method}};
     if (!parameters.empty()) message["params"] = std::move(parameters);
@@ -86,7 +86,7 @@ class Session {
       if (is_abandoned && method != "initialize") notify_cancelled(self, id);
       throw McpError("the MCP server " + name() +
                      (is_abandoned ? " has not answered " + method + " in time"
-                                  : " gives no result for " + method + (failure.empty() ? "" : ": " + failure)));
+                                   : " gives no result for " + method + (failure.empty() ? "" : ": " + failure)));
     }
     const json answer = read_json(response);
     if (answer.is_object() && answer.contains("result") && answer["result"].is_object()) co_return answer["result"];
@@ -132,7 +132,7 @@ class Session {
     };
     try {
       self.core().spawn_own(behaviour(deliver, request_of(std::move(line))));
-    } catch (const Full&) {  // Likewise, and the call itself continues.
+    } catch (const TooManyAgents&) {  // Likewise, and the call itself continues.
     }
   }
 
@@ -148,7 +148,7 @@ class Session {
       if (!protocol_version_.empty()) reply();  // Until then, the session ID isn't known.
       return has_response;
     };
-    const HttpAnswer answer = co_await fetch_from(self, std::move(request), timeout, has_answer);
+    const HttpResponse answer = co_await fetch_from(self, std::move(request), timeout, has_answer);
     // The protocol specifies 404, but many servers respond with 400: "No valid session ID provided".
     const bool is_unknown =
         answer.status == 404 || (answer.status == 400 && answer.body.find("session ID") != std::string::npos);
@@ -169,7 +169,7 @@ class Session {
   }
 
   const McpServer& plan_;
-  std::unique_ptr<McpProgram> program_;
+  std::unique_ptr<McpProcess> program_;
   std::atomic<std::uint64_t> last_id_{0};
   std::string protocol_version_, session_id_;  // Set by begin().
 };
@@ -189,7 +189,7 @@ class Server {
 
   // Returns the result. Throws McpError. If the server was restarted, the request is repeated in a new session.
   Task<json> ask(Context& self, std::string method, json parameters, Duration timeout) {
-    const TimeLeft deadline(timeout);
+    const Deadline deadline(timeout);
     const std::shared_ptr<Session> first = session();
     try {
       co_return co_await first->ask(self, method, parameters, timeout);
@@ -217,9 +217,9 @@ std::string content_of(const json& result) {
     const std::string kind = text_at(part, "type");
     joined += joined.empty() ? "" : "\n";
     joined += kind == "text"            ? text_at(part, "text")
-           : kind == "resource"      ? dump_json(part.value("resource", json()))
-           : kind == "resource_link" ? dump_json(part)
-                                     : "(" + kind + ")";
+              : kind == "resource"      ? dump_json(part.value("resource", json()))
+              : kind == "resource_link" ? dump_json(part)
+                                        : "(" + kind + ")";
   }
   return joined.empty() && result.contains("structuredContent") ? dump_json(result["structuredContent"]) : joined;
 }
@@ -275,7 +275,7 @@ Task<std::vector<Tool>> list_tools(Context& self, McpServer plan) {
 Task<std::vector<Tool>> tools_of(Context& self, const McpServer& server) {
   if (server.command.empty() == server.url.empty())
     throw std::invalid_argument("McpServer wants either a command or a url");
-  if (server.url.starts_with("http://") && !server.headers.empty() && !is_this_machine(server.url))
+  if (server.url.starts_with("http://") && !server.headers.empty() && !is_loopback_url(server.url))
     throw std::invalid_argument("all could read the headers on their way to " + server.url + "; use https://");
   return list_tools(self, server);
 }

@@ -19,7 +19,7 @@ struct McpServer {
   std::string url = {};
   std::vector<std::string> headers = {};  // "Authorization: Bearer ..."; refused for http:// to another machine
   Duration start_within = std::chrono::minutes{1};  // The timeout for starting and listing the tools.
-  Duration call_within = std::chrono::minutes{5};  // Becomes ToolOptions::within.
+  Duration call_within = std::chrono::minutes{5};   // Becomes ToolOptions::within.
 };
 
 // Thrown if the server returns an error or doesn't respond. The message includes the server's error.

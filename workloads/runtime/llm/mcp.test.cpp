@@ -55,7 +55,7 @@ for line in sys.stdin:
 )";
 
 // Runs an agent, and returns the message of its exception, if any.
-std::string run(const std::function<Task<>(Context& self)>& work, const Plan& options = {}) {
+std::string run(const std::function<Task<>(Context& self)>& work, const SystemOptions& options = {}) {
   std::string problem;
   System system(options);
   system.spawn([&](Context& self) -> Agent {
@@ -124,7 +124,7 @@ print('{"id": 1, "result": %d}' % len(sys.stdin.readline()), flush=True)
   const std::string line(1'000'000, 'x');
   std::string result;
   const std::string problem = run([&](Context& self) -> Task<> {
-    McpProgram process(command);
+    McpProcess process(command);
     result = co_await process.ask(self, 1, line, 1min);
   });
   EXPECT_EQ(problem, "");
@@ -149,7 +149,7 @@ json answer_to(const json& request, const std::string& session) {
   return {{"status", 200}, {"headers", "content-type: text/event-stream\r\n"}, {"body", events}};
 }
 
-void expect_sunny(const StandIn& server) {
+void expect_sunny(const FakeModelServer& server) {
   const McpServer config{.url = server.url()};
   std::string result;
   const std::string problem = run([&](Context& self) -> Task<> { result = co_await call_first(self, config); });
@@ -158,7 +158,7 @@ void expect_sunny(const StandIn& server) {
 }
 
 TEST(McpServers, WorkOverHttp) {
-  const StandIn server([](const json& request) { return answer_to(request, "17"); });
+  const FakeModelServer server([](const json& request) { return answer_to(request, "17"); });
   const McpServer config{.url = server.url(), .headers = {"Authorization: Bearer secret"}};
   const std::string problem = run([&](Context& self) -> Task<> {
     const std::vector<Tool> tools = co_await tools_of(self, config);
@@ -175,7 +175,7 @@ TEST(McpServers, WorkOverHttp) {
 }
 
 TEST(McpServers, GetAllRequestsOnOneConnection) {
-  const StandIn server([](const json& request) {
+  const FakeModelServer server([](const json& request) {
     json answer = answer_to(request, "17");
     answer["is_kept"] = true;
     return answer;
@@ -188,14 +188,14 @@ TEST(McpServers, GetAllRequestsOnOneConnection) {
 // js/models.test.mjs expects the same names.
 TEST(McpServers, DisambiguateCollidingToolNames) {
   const std::map<std::string, std::string> expected = {{"files_read", "files_read"},
-                                                     {"files_read_feef3122", "files.read"},
-                                                     {"___dd4acd3f", "\u5929\u6c14"},
-                                                     {"___c2aacf0a", "\u5730\u56fe"},
-                                                     {"_t_", "\u00e9t\u00e9"}};
+                                                       {"files_read_feef3122", "files.read"},
+                                                       {"___dd4acd3f", "\u5929\u6c14"},
+                                                       {"___c2aacf0a", "\u5730\u56fe"},
+                                                       {"_t_", "\u00e9t\u00e9"}};
   std::vector<std::string> names = {"files.read", "files_read", "files_read"};  // One is listed twice.
   for (const char* name : {"\u5929\u6c14", "\u5730\u56fe", "\u00e9t\u00e9"}) names.emplace_back(name);
   for (int order = 0; order < 2; ++order) {
-    const StandIn server([&names](const json& request) -> json {
+    const FakeModelServer server([&names](const json& request) -> json {
       if (request["method"] != "tools/list") return answer_to(request, "17");
       json body = {{"jsonrpc", "2.0"}, {"id", request["id"]}};
       for (std::size_t i = 0; i < names.size(); ++i) body["result"]["tools"][i]["name"] = names[i];
@@ -220,7 +220,7 @@ TEST(McpServers, DisambiguateCollidingToolNames) {
 
 // The response, which may span several data lines, arrives before the stream ends.
 TEST(McpServers, MayKeepTheEventStreamOpen) {
-  const StandIn server([](const json& request) {
+  const FakeModelServer server([](const json& request) {
     json answer = answer_to(request, "17");
     if (request["method"] != "tools/call") return answer;
     std::string events = answer["body"];
@@ -233,7 +233,7 @@ TEST(McpServers, MayKeepTheEventStreamOpen) {
 }
 
 TEST(McpServers, MaySendRequestsOverHttp) {
-  const StandIn server([](const json& request) {
+  const FakeModelServer server([](const json& request) {
     json answer = answer_to(request, "17");
     if (request.value("method", "") != "tools/call") return answer;
     answer["body"] =
@@ -252,7 +252,7 @@ TEST(McpServers, MaySendRequestsOverHttp) {
 }
 
 TEST(McpServers, AreNotifiedOfCancellationOverHttp) {
-  const StandIn server([](const json& request) {
+  const FakeModelServer server([](const json& request) {
     json answer = answer_to(request, "17");
     if (request["method"] != "tools/call") return answer;
     answer["body"] = "";
@@ -277,7 +277,7 @@ TEST(McpServers, GetANewSessionIfTheyWereRestarted) {
     SCOPED_TRACE(refusal.second);
     std::atomic<int> sessions{0};
     std::atomic<bool> is_restarted{false};
-    const StandIn server([&](const json& request) -> json {
+    const FakeModelServer server([&](const json& request) -> json {
       if (request["method"] == "initialize") {
         is_restarted = false;
         ++sessions;
@@ -318,9 +318,9 @@ TEST(McpServers, ReportErrors) {
   EXPECT_THAT(start({.command = {"no-such-program"}}), HasSubstr("no-such-program cannot be started: No such file"));
   EXPECT_THAT(start({.command = {"true"}}), HasSubstr("true has ended"));
   EXPECT_THAT(start({.url = "http://models.example/mcp", .headers = {"Authorization: x"}}), HasSubstr("use https://"));
-  const StandIn refuses([](const json&) -> json { return {{"status", 404}, {"body", "not here"}}; });
+  const FakeModelServer refuses([](const json&) -> json { return {{"status", 404}, {"body", "not here"}}; });
   EXPECT_THAT(start({.url = refuses.url()}), HasSubstr("it answered 404: not here"));
-  const StandIn forgets([](const json& request) -> json {
+  const FakeModelServer forgets([](const json& request) -> json {
     if (request["method"] == "initialize") return answer_to(request, "17");
     return {{"status", 404}, {"body", "no such session"}};
   });
@@ -342,7 +342,7 @@ TEST(Http, NeverResendsAPost) {
       const std::string answer = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
       try {
         for (;;) {
-          co_await StandIn::read_request(self, client);
+          co_await FakeModelServer::read_request(self, client);
           if (++*count == broken) co_return;
           co_await client.write(self, answer, 10s);
         }
@@ -358,7 +358,7 @@ TEST(Http, NeverResendsAPost) {
     const HttpRequest order{.url = "http://127.0.0.1:" + std::to_string(listener.port()) + "/", .body = "tea"};
     const std::string problem = run([&](Context& self) -> Task<> {
       for (int i = 0; i < last; ++i) {
-        const HttpAnswer answer = co_await fetch(self, order, 10s);
+        const HttpResponse answer = co_await fetch(self, order, 10s);
         EXPECT_EQ(answer.body, "ok");
       }
     });
@@ -379,7 +379,7 @@ TEST(Http, ReusesAConnectionOnceTheResponseHasDrained) {
     const std::string begin = "HTTP/1.1 200 OK\r\nContent-Length: 3\r\n\r\nok", end = "!";
     try {
       for (bool is_first = true;; is_first = false) {
-        co_await StandIn::read_request(self, client);
+        co_await FakeModelServer::read_request(self, client);
         if (!is_first) state->is_used_again = true;
         const int before = state->received;
         co_await client.write(self, begin, 10s);
@@ -399,7 +399,7 @@ TEST(Http, ReusesAConnectionOnceTheResponseHasDrained) {
   const std::string problem = run([&](Context& self) -> Task<> {
     const std::function<bool(std::string_view)> has_enough = [](std::string_view piece) { return !piece.empty(); };
     for (int i = 0; i < 1000 && !page.is_used_again; ++i) {  // A request may start before the last one has drained.
-      const HttpAnswer answer = co_await fetch_from(self, question, 10s, has_enough);
+      const HttpResponse answer = co_await fetch_from(self, question, 10s, has_enough);
       EXPECT_EQ(answer.body, "ok");
       ++page.received;
     }
@@ -409,12 +409,12 @@ TEST(Http, ReusesAConnectionOnceTheResponseHasDrained) {
 }
 
 TEST(Http, GetsPagesWithTheirHeaders) {
-  const StandIn server([](const json& json_request) -> json {
+  const FakeModelServer server([](const json& json_request) -> json {
     return {{"status", 201}, {"headers", "X-Kind:  tea \r\n"}, {"body", json_request["question"]}};
   });
   const std::string problem = run([&](Context& self) -> Task<> {
     const HttpRequest request{.url = server.url(), .body = R"({"question":"?"})", .method = "PUT"};
-    const HttpAnswer answer = co_await fetch(self, request, 10s);
+    const HttpResponse answer = co_await fetch(self, request, 10s);
     EXPECT_EQ(answer.status, 201);
     EXPECT_EQ(answer.body, "?");
     EXPECT_EQ(answer.header("x-kind"), "tea");

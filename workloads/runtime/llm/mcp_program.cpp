@@ -51,7 +51,7 @@ std::string reply_to_request(const nlohmann::json& message) {
   return reply.dump();
 }
 
-McpProgram::McpProgram(const std::vector<std::string>& command)
+McpProcess::McpProcess(const std::vector<std::string>& command)
     : name_(command.front()), shared_(std::make_shared<Shared>()) {
   // With a socket instead of a pipe, writing to a process that has exited gives an error, not SIGPIPE.
   int sockets[2];
@@ -74,16 +74,16 @@ McpProgram::McpProgram(const std::vector<std::string>& command)
   std::thread(serve, shared_, child).detach();
 }
 
-McpProgram::~McpProgram() { shutdown(shared_->program, SHUT_RDWR); }
+McpProcess::~McpProcess() { shutdown(shared_->program, SHUT_RDWR); }
 
-McpProgram::Shared::~Shared() {
+McpProcess::Shared::~Shared() {
   for (const int file : {program, wake}) {
     if (file >= 0) close(file);
   }
 }
 
 // Writes and reads concurrently, because the process may stop reading until its own output has been read.
-void McpProgram::serve(const std::shared_ptr<Shared>& shared, int child) {
+void McpProcess::serve(const std::shared_ptr<Shared>& shared, int child) {
   std::string unsent, buffer;
   std::vector<char> bytes(65536);
   for (;;) {
@@ -119,7 +119,7 @@ void McpProgram::serve(const std::shared_ptr<Shared>& shared, int child) {
 }
 
 // Handles one line from the server: a response, a request or a notification.
-void McpProgram::handle_line(Shared& shared, const std::string& line) {
+void McpProcess::handle_line(Shared& shared, const std::string& line) {
   const nlohmann::json message = read_json(line);
   if (!message.is_object() || !message.contains("id")) return;
   const std::string reply = reply_to_request(message);
@@ -134,7 +134,7 @@ void McpProgram::handle_line(Shared& shared, const std::string& line) {
   found->second->core->wake(found->second->agent, found->second->ticket);
 }
 
-void McpProgram::send_line(const std::string& line) {
+void McpProcess::send_line(const std::string& line) {
   {
     const std::lock_guard lock(shared_->mutex);
     shared_->unsent += line + "\n";
@@ -142,9 +142,9 @@ void McpProgram::send_line(const std::string& line) {
   eventfd_write(shared_->wake, 1);
 }
 
-Task<std::string> McpProgram::ask(Context& self, std::uint64_t id, std::string line, Duration timeout) {
+Task<std::string> McpProcess::ask(Context& self, std::uint64_t id, std::string line, Duration timeout) {
   const std::shared_ptr<Shared> shared = shared_;
-  const TimeLeft deadline(timeout);
+  const Deadline deadline(timeout);
   PendingRequest asked{&self.core(), self.address(), self.new_ticket(), ""};
   // Unregisters the request on every exit, even if the agent is destroyed while it waits.
   struct Registration {

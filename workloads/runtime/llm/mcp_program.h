@@ -15,13 +15,13 @@ namespace workloads::agents {
 // requests are refused.
 std::string reply_to_request(const nlohmann::json& message);
 
-class McpProgram {
+class McpProcess {
  public:
   // Throws std::runtime_error if the process can't be started.
-  explicit McpProgram(const std::vector<std::string>& command);
+  explicit McpProcess(const std::vector<std::string>& command);
   // Closes the process's standard input, and kills it if it doesn't exit by itself.
-  ~McpProgram();
-  McpProgram(const McpProgram&) = delete;
+  ~McpProcess();
+  McpProcess(const McpProcess&) = delete;
 
   // Writes a line, and returns the JSON response with this ID. Returns "" after a timeout, or if the agent is asked to
   // end. Throws std::runtime_error if the process has exited.
@@ -40,7 +40,7 @@ class McpProgram {
   struct Shared {
     ~Shared();
     int program = -1, wake = -1;  // The process's socket, and an eventfd that signals data in `unsent`.
-    std::mutex mutex;  // Guards the members below.
+    std::mutex mutex;             // Guards the members below.
     std::map<std::uint64_t, PendingRequest*> asked;
     std::string unsent;
     bool has_ended = false;

@@ -46,9 +46,11 @@ std::string tool_name(const ToolCall& call, const Prompt& prompt) {
 bool is_blank(const std::string& text) { return text.find_first_not_of(" \t\r\n") == std::string::npos; }
 
 // Servers reject requests that contain an answer without text or calls, so such answers are omitted.
-bool is_empty_answer(const Said& entry) { return entry.role == "assistant" && entry.calls.empty() && is_blank(entry.text); }
+bool is_empty_answer(const ChatMessage& entry) {
+  return entry.role == "assistant" && entry.calls.empty() && is_blank(entry.text);
+}
 
-json chat_message(const Said& entry, const Prompt& prompt) {
+json chat_message(const ChatMessage& entry, const Prompt& prompt) {
   json message = {{"role", entry.role}, {"content", entry.text}};
   if (entry.role == "tool") message["tool_call_id"] = entry.call_id;
   for (const ToolCall& call : entry.calls) {
@@ -64,7 +66,7 @@ json chat_message(const Said& entry, const Prompt& prompt) {
 }
 
 void add_openai_fields(json& body, const Prompt& prompt) {
-  for (const Said& entry : prompt.said) {
+  for (const ChatMessage& entry : prompt.said) {
     if (!is_empty_answer(entry)) body["messages"].push_back(chat_message(entry, prompt));
   }
   for (const ToolDefinition& tool : prompt.tools) {
@@ -99,7 +101,7 @@ class CallIds {
 void add_anthropic_fields(json& body, const Prompt& prompt) {
   CallIds ids;
   std::string system;
-  for (const Said& entry : prompt.said) {
+  for (const ChatMessage& entry : prompt.said) {
     if (is_empty_answer(entry)) continue;  // Its reasoning is dropped too, because no message may end with that.
     if (entry.role == "system") {
       system += (system.empty() ? "" : "\n\n") + entry.text;
@@ -108,7 +110,8 @@ void add_anthropic_fields(json& body, const Prompt& prompt) {
     json blocks = json::parse(entry.thoughts, nullptr, false);
     if (!blocks.is_array()) blocks = json::array();
     if (entry.role == "tool") {
-      blocks.push_back({{"type", "tool_result"}, {"tool_use_id", ids.of_result(entry.call_id)}, {"content", entry.text}});
+      blocks.push_back(
+          {{"type", "tool_result"}, {"tool_use_id", ids.of_result(entry.call_id)}, {"content", entry.text}});
       if (entry.is_failure) blocks.back()["is_error"] = true;
     } else if (!is_blank(entry.text)) {  // The server rejects blank text.
       blocks.push_back({{"type", "text"}, {"text", entry.text}});
@@ -156,15 +159,15 @@ std::vector<std::string> names_for_models(const std::vector<std::string>& names)
   return results;
 }
 
-std::string body_of(const ModelPlan& options, const Prompt& prompt) {
+std::string body_of(const ModelOptions& options, const Prompt& prompt) {
   json body = parse_object(prompt.settings, "Prompt::settings");
   if (!options.name.empty()) body["model"] = options.name;
   body["stream"] = true;
-  options.form == ModelForm::anthropic ? add_anthropic_fields(body, prompt) : add_openai_fields(body, prompt);
+  options.form == ApiFormat::anthropic ? add_anthropic_fields(body, prompt) : add_openai_fields(body, prompt);
   return body.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
-std::string body_after_pause(const std::string& body, const AnswerReader& paused) {
+std::string body_after_pause(const std::string& body, const ResponseParser& paused) {
   json request = json::parse(body), content = json::array();
   for (json part : paused.parts()) {
     if (text_at(part, "type") == "text" && is_blank(text_at(part, "text"))) continue;  // The server rejects it.
@@ -182,15 +185,15 @@ std::string body_after_pause(const std::string& body, const AnswerReader& paused
   return request.dump();
 }
 
-std::string address_of(const ModelPlan& options) {
-  return options.url + (options.form == ModelForm::anthropic ? "/messages" : "/chat/completions");
+std::string address_of(const ModelOptions& options) {
+  return options.url + (options.form == ApiFormat::anthropic ? "/messages" : "/chat/completions");
 }
 
-std::vector<std::string> headers_of(const ModelPlan& options) {
+std::vector<std::string> headers_of(const ModelOptions& options) {
   std::vector<std::string> headers = {"Content-Type: application/json"};
-  if (options.form == ModelForm::anthropic) headers.emplace_back("anthropic-version: 2023-06-01");
+  if (options.form == ApiFormat::anthropic) headers.emplace_back("anthropic-version: 2023-06-01");
   if (options.key.empty()) return headers;
-  headers.push_back((options.form == ModelForm::anthropic ? "x-api-key: " : "Authorization: Bearer ") + options.key);
+  headers.push_back((options.form == ApiFormat::anthropic ? "x-api-key: " : "Authorization: Bearer ") + options.key);
   return headers;
 }
 

@@ -7,15 +7,15 @@
 
 namespace workloads::agents {
 
-class AnswerReader;
+class ResponseParser;
 
 // Throws std::invalid_argument if Prompt::settings or a tool's schema isn't a JSON object.
-std::string body_of(const ModelPlan& options, const Prompt& prompt);
+std::string body_of(const ModelOptions& options, const Prompt& prompt);
 // Returns the request that makes Anthropic's server continue after a pause. `body` is the original request.
-std::string body_after_pause(const std::string& body, const AnswerReader& paused);
+std::string body_after_pause(const std::string& body, const ResponseParser& paused);
 // Return the URL to which requests are posted, and their headers, including authentication.
-std::string address_of(const ModelPlan& options);
-std::vector<std::string> headers_of(const ModelPlan& options);
+std::string address_of(const ModelOptions& options);
+std::vector<std::string> headers_of(const ModelOptions& options);
 // Returns the names under which models see an MCP server's tools. Characters that model servers reject become _, so
 // files.read becomes files_read. If that collides with another tool, a hash of the original name is appended, as in
 // files_read_feef3122. A counter wouldn't do: saved steps contain these names, and a server may list its tools in

@@ -16,12 +16,12 @@ TEST(Requests, LeaveOutAnswersWithoutText) {
       R"({"type":"message","content":[{"type":"thinking","thinking":"Hm.","signature":"abc"}],"stop_reason":"end_turn"})");
   const json hello =
       json::parse(R"({"type":"message","content":[{"type":"text","text":"Hello."}],"stop_reason":"end_turn"})");
-  for (const ModelForm form : {ModelForm::openai, ModelForm::anthropic}) {
-    const bool is_chat = form == ModelForm::openai;
+  for (const ApiFormat form : {ApiFormat::openai, ApiFormat::anthropic}) {
+    const bool is_chat = form == ApiFormat::openai;
     std::atomic<int> asked{0};
-    const StandIn server([&](const json&) -> json {
+    const FakeModelServer server([&](const json&) -> json {
       const bool is_first = ++asked == 1;
-      if (is_chat) return StandIn::says(is_first ? "" : "Hello.");
+      if (is_chat) return FakeModelServer::says(is_first ? "" : "Hello.");
       return {{"status", 200}, {"body", is_first ? silent : hello}};
     });
     System system;
@@ -43,16 +43,16 @@ TEST(Requests, LeaveOutAnswersWithoutText) {
 
 TEST(Requests, SendReasoningBackUnlessTheServerRejectsIt) {
   for (const bool is_strict : {false, true}) {
-    const StandIn server([is_strict](const json& request) -> json {
+    const FakeModelServer server([is_strict](const json& request) -> json {
       const json& messages = request["messages"];
       if (messages.size() == 1) {
-        json answer = StandIn::calls({{"order", "{}"}});
+        json answer = FakeModelServer::calls({{"order", "{}"}});
         answer["body"]["choices"][0]["message"]["reasoning"] = "It's cold.";
         return answer;
       }
       if (is_strict && messages[1].contains("reasoning"))
         return {{"status", 400}, {"body", "property 'reasoning' is unsupported"}};
-      return StandIn::says("Done.");
+      return FakeModelServer::says("Done.");
     });
     System system;
     const LanguageModel model(system, {.url = server.url(), .tries = 1});
@@ -79,9 +79,9 @@ TEST(Requests, KeepSendingReasoningIfAnErrorOnlyMentionsIt) {
   for (const char* const problem : {"The `reasoning_content` in the thinking mode must be passed back to the API.",
                                     "'temperature' is not supported with reasoning models",
                                     "Unsupported value: 'reasoning_effort' does not support 'minimal'"}) {
-    const StandIn server([problem](const json& request) -> json {
+    const FakeModelServer server([problem](const json& request) -> json {
       if (request["messages"].size() > 1) return {{"status", 400}, {"body", problem}};
-      json answer = StandIn::calls({{"order", "{}"}});
+      json answer = FakeModelServer::calls({{"order", "{}"}});
       answer["body"]["choices"][0]["message"]["reasoning_content"] = "It's cold.";
       return answer;
     });
@@ -131,12 +131,12 @@ TEST(Requests, ContinueATurnThatAnthropicsServerHasPaused) {
   });
   for (const bool is_endless : {false, true}) {
     std::atomic<int> asked{0};
-    const StandIn server([&](const json&) -> json {
+    const FakeModelServer server([&](const json&) -> json {
       const bool is_pause = ++asked == 1 || is_endless;
       return {{"status", 200}, {"body", is_pause ? pauses : ends}};
     });
     System system;
-    const LanguageModel model(system, {.url = server.url(), .tries = 1, .form = ModelForm::anthropic});
+    const LanguageModel model(system, {.url = server.url(), .tries = 1, .form = ApiFormat::anthropic});
     Completion answer;
     std::string problem;
     system.spawn([&](Context& self) -> Agent {
@@ -161,12 +161,12 @@ TEST(Requests, ContinueATurnThatAnthropicsServerHasPaused) {
 }
 
 TEST(Requests, GiveEachCallADifferentIdForAnthropic) {
-  std::vector<Said> messages = {{"user", "?"}};
+  std::vector<ChatMessage> messages = {{"user", "?"}};
   for (int turn = 0; turn < 2; ++turn) {
     messages.push_back({"assistant", "I add.", {{"x:1", "add", "{}"}, {"x.1", "add", "{}"}}});
     for (const char* id : {"x:1", "x.1"}) messages.push_back({"tool", "3", {}, id});
   }
-  const json body = json::parse(body_of({.form = ModelForm::anthropic}, {.said = messages}));
+  const json body = json::parse(body_of({.form = ApiFormat::anthropic}, {.said = messages}));
   std::vector<std::string> calls, results;
   for (const json& message : body["messages"]) {
     for (const json& part : message["content"]) {

@@ -11,13 +11,13 @@
 
 namespace workloads::agents {
 
-class StandIn {
+class FakeModelServer {
  public:
   // Takes the request, and returns the response as {"status": 200, "body": ...}, with optional "headers" that end in
   // \r\n. With {"is_open": true}, the body stays incomplete until the client disconnects. With {"is_kept": true}, the
   // connection stays open for the next request. Any worker may call it.
   using Answer = std::function<nlohmann::json(const nlohmann::json& request)>;
-  explicit StandIn(Answer function) : answer_(std::move(function)), listener_(system_) {
+  explicit FakeModelServer(Answer function) : answer_(std::move(function)), listener_(system_) {
     system_.spawn({.background = true}, [this](Context& self) -> Agent {
       for (;;) {
         Connection client = co_await listener_.accept(self);
@@ -74,14 +74,14 @@ class StandIn {
     body["choices"].push_back(choice);
     return {{"status", 200}, {"body", body}};
   }
-  static Agent serve(Context& self, Connection client, StandIn* server) {
+  static Agent serve(Context& self, Connection client, FakeModelServer* server) {
     try {
       for (bool is_kept = true; is_kept;) is_kept = co_await answer(self, client, server);
     } catch (const std::system_error&) {  // The client has disconnected.
     }
   }
   // Returns whether the connection stays open.
-  static Task<bool> answer(Context& self, Connection client, StandIn* server) {
+  static Task<bool> answer(Context& self, Connection client, FakeModelServer* server) {
     const Request http_request = co_await read_request(self, client);
     const nlohmann::json request = nlohmann::json::parse(http_request.body);
     {
@@ -94,8 +94,8 @@ class StandIn {
     const std::string text = content.is_string() ? content.get<std::string>() : content.dump();
     const bool is_open = answer.value("is_open", false), is_kept = answer.value("is_kept", false);
     std::string response = "HTTP/1.1 " + answer["status"].dump() + " x\r\n" + answer.value("headers", "") +
-                      "Content-Length: " + std::to_string(text.size() + (is_open ? 1 : 0)) +
-                      (is_kept ? "" : "\r\nConnection: close") + "\r\n\r\n" + text;
+                           "Content-Length: " + std::to_string(text.size() + (is_open ? 1 : 0)) +
+                           (is_kept ? "" : "\r\nConnection: close") + "\r\n\r\n" + text;
     co_await client.write(self, std::move(response), timeout);
     if (is_open) co_await client.read(self, timeout);
     co_return is_kept;

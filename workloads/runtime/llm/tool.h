@@ -25,7 +25,7 @@
 
 namespace workloads::agents {
 
-struct ToolPlan {
+struct ToolOptions {
   // Whether a call may safely run twice. If the program is killed during a call, the next process repeats it only if
   // this is set. Otherwise the model is informed that the outcome of the call is unknown.
   bool repeatable = false;
@@ -35,7 +35,7 @@ struct ToolPlan {
 
 struct Tool {
   ToolDefinition definition;
-  ToolPlan plan;
+  ToolOptions plan;
   // Takes the arguments as JSON, and returns the result for the model.
   std::function<Task<std::string>(Context& self, const std::string& arguments)> call;
 };
@@ -140,13 +140,16 @@ Task<std::string> run(Context& self, std::shared_ptr<Function> function, Argumen
 }  // namespace tools
 
 template <class Function>
-Tool tool(std::string name, std::string description, Function function, ToolPlan options = {}) {
+Tool tool(std::string name, std::string description, Function function, ToolOptions options = {}) {
   using Arguments = typename tools::Of<Function>::Arguments;
   const auto shared_function = std::make_shared<Function>(std::move(function));
-  return {
-      {std::move(name), std::move(description), json_schema<Arguments>()},
-      options,
-      [shared_function](Context& self, const std::string& json) { return tools::run(self, shared_function, tools::read<Arguments>(json)); }};
+  return {{std::move(name), std::move(description), json_schema<Arguments>()},
+          options,
+          [shared_function](Context& self, const std::string& json) {
+            return tools::run(self, shared_function, tools::read<Arguments>(json));
+          }};
 }
 
 }  // namespace workloads::agents
+
+#include "compat/names/tool.h"

@@ -17,7 +17,8 @@ struct ToolCalls::ResultQueue {
   std::vector<Result> results;
 };
 
-ToolCalls::ToolCalls(Context& self) : self_(self), ticket_(self.new_ticket()), results_(std::make_shared<ResultQueue>()) {}
+ToolCalls::ToolCalls(Context& self)
+    : self_(self), ticket_(self.new_ticket()), results_(std::make_shared<ResultQueue>()) {}
 
 ToolCalls::~ToolCalls() {
   for (const Running& call : running_)
@@ -34,13 +35,13 @@ Address ToolCalls::begin(std::size_t call, std::shared_ptr<const Tool> tool, std
     try {
       result.text = co_await callee->call(self, json_arguments);
     } catch (...) {
-      result.text = reason_of(std::current_exception());
+      result.text = exception_message(std::current_exception());
       result.is_failure = true;
     }
     queue->add(std::move(result));
   };
-  const TimeLeft deadline(tool->plan.within);
-  const Care options{.record = std::move(record), .name = tool->definition.name};
+  const Deadline deadline(tool->plan.within);
+  const SpawnOptions options{.record = std::move(record), .name = tool->definition.name};
   const Address agent = self_.spawn(options, perform, tool, std::move(arguments), call, results_, predecessor);
   running_.push_back({call, std::move(tool), agent, deadline});
   // Watches the tool's agent, so that its end wakes this one.
@@ -68,16 +69,20 @@ std::vector<ToolCalls::Result> ToolCalls::take() {
   for (const Running& call : running_) {
     if (has_result(call.call)) continue;
     if (std::find(ended.begin(), ended.end(), call.call) != ended.end()) {
-      results.push_back({call.call, std::string("the tool has failed, and gave no reason") + outcome_warning(call), true});
+      results.push_back(
+          {call.call, std::string("the tool has failed, and gave no reason") + outcome_warning(call), true});
     } else if (call.time.is_over()) {
       results.push_back(
-          {call.call, "the tool has not answered within " + in_words(call.tool->plan.within) + outcome_warning(call), true});
+          {call.call,
+           "the tool has not answered within " + format_duration(call.tool->plan.within) + outcome_warning(call),
+           true});
       self_.core().send(std::make_unique<TicketMessage>(Kind::dismissal, nobody, call.agent, 0));
     }
   }
   // A call that has timed out may still store a result, which is dropped.
   const auto is_pending = [this](const Result& result) {
-    return std::any_of(running_.begin(), running_.end(), [&result](const Running& call) { return call.call == result.call; });
+    return std::any_of(running_.begin(), running_.end(),
+                       [&result](const Running& call) { return call.call == result.call; });
   };
   std::erase_if(results, [&is_pending](const Result& result) { return !is_pending(result); });
   std::erase_if(running_, [&has_result](const Running& call) { return has_result(call.call); });
@@ -85,7 +90,7 @@ std::vector<ToolCalls::Result> ToolCalls::take() {
 }
 
 Task<std::vector<ToolCalls::Result>> ToolCalls::next(Duration timeout) {
-  const TimeLeft deadline(timeout);
+  const Deadline deadline(timeout);
   for (;;) {
     std::vector<Result> results = take();
     if (!results.empty() || running_.empty()) co_return results;

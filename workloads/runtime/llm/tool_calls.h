@@ -38,7 +38,7 @@ class ToolCalls {
     std::size_t call;
     std::shared_ptr<const Tool> tool;
     Address agent;
-    TimeLeft time;
+    Deadline time;
   };
   struct ResultQueue;
   std::vector<Result> take();

@@ -9,12 +9,13 @@ constexpr std::uint64_t minute_ns = 60'000'000'000;
 
 }  // namespace
 
-Turns::Turn::Turn(Turns& limiter, Address agent, std::uint64_t tokens) : turns_(limiter), agent_(agent), tokens_(tokens) {
+RateLimiter::Turn::Turn(RateLimiter& limiter, Address agent, std::uint64_t tokens)
+    : turns_(limiter), agent_(agent), tokens_(tokens) {
   const std::lock_guard lock(limiter.mutex_);
   limiter.waiting_.push_back(this);
 }
 
-Turns::Turn::~Turn() {
+RateLimiter::Turn::~Turn() {
   const std::lock_guard lock(turns_.mutex_);
   if (has_come_) {
     --turns_.under_way_;
@@ -27,7 +28,7 @@ Turns::Turn::~Turn() {
   turns_.wake_first();
 }
 
-std::optional<Duration> Turns::Turn::wait(std::uint64_t ticket) {
+std::optional<Duration> RateLimiter::Turn::wait(std::uint64_t ticket) {
   const std::lock_guard lock(turns_.mutex_);
   if (has_come_) return std::nullopt;
   ticket_ = ticket;
@@ -51,13 +52,13 @@ std::optional<Duration> Turns::Turn::wait(std::uint64_t ticket) {
   return std::nullopt;
 }
 
-void Turns::Turn::count(std::uint64_t tokens) {
+void RateLimiter::Turn::count(std::uint64_t tokens) {
   const std::lock_guard lock(turns_.mutex_);
   turns_.under_way_tokens_ += tokens - tokens_;
   tokens_ = tokens;
 }
 
-void Turns::wake_first() {
+void RateLimiter::wake_first() {
   if (waiting_.empty() || under_way_ >= calls_) return;
   const Turn& first = *waiting_.front();
   if (first.ticket_ != 0) core_.wake(first.agent_, first.ticket_);

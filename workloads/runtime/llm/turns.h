@@ -10,16 +10,16 @@
 
 namespace workloads::agents {
 
-class Turns {
+class RateLimiter {
  public:
   // A `tokens_per_minute` of 0 means no limit.
-  Turns(Core& core, std::size_t calls, std::uint64_t tokens_per_minute)
+  RateLimiter(Core& core, std::size_t calls, std::uint64_t tokens_per_minute)
       : core_(core), calls_(calls), tokens_per_minute_(tokens_per_minute) {}
 
   // Represents one request, both while it's queued and while it runs.
   class Turn {
    public:
-    Turn(Turns& limiter, Address agent, std::uint64_t tokens);
+    Turn(RateLimiter& limiter, Address agent, std::uint64_t tokens);
     ~Turn();
     Turn(const Turn&) = delete;
     // Returns nothing once the request may start. Otherwise wait for `ticket`, at most for the returned time, and
@@ -29,8 +29,8 @@ class Turns {
     void count(std::uint64_t tokens);
 
    private:
-    friend class Turns;
-    Turns& turns_;
+    friend class RateLimiter;
+    RateLimiter& turns_;
     const Address agent_;
     std::uint64_t tokens_, ticket_ = 0;
     bool has_come_ = false;
@@ -53,3 +53,5 @@ class Turns {
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/rate_limiter.h"

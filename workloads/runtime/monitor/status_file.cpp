@@ -37,12 +37,13 @@ std::size_t process_bytes() {
 pid_t writer_of(const std::string& path) {
   std::ifstream file(path);
   const json status = json::parse(file, nullptr, false);
-  if (!status.is_object() || status.value("state", "") != "running" || !status.value("process", json()).is_number()) return 0;
+  if (!status.is_object() || status.value("state", "") != "running" || !status.value("process", json()).is_number())
+    return 0;
   const pid_t process = status["process"];
   return std::filesystem::exists("/proc/" + std::to_string(process)) ? process : 0;
 }
 
-const char* name_of(End how) { return how == End::hung ? "hung" : "failed"; }
+const char* name_of(ExitReason how) { return how == ExitReason::hung ? "hung" : "failed"; }
 
 std::int64_t wall_ns() {
   return std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()).count();
@@ -169,7 +170,7 @@ void StatusFile::run() {
     lock.unlock();
     const bool is_written = parts_->write("running");
     if (was_written && !is_written)
-      complain("the live page has no news: " + parts_->plan.path + " cannot be written: " + std::strerror(errno));
+      print_warning("the live page has no news: " + parts_->plan.path + " cannot be written: " + std::strerror(errno));
     was_written = is_written;
     lock.lock();
   }

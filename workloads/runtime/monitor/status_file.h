@@ -34,7 +34,7 @@ class StatusFile {
   struct Plan {
     std::string path = "agents.json";
     std::vector<swarm::Rule> rules = swarm::usual_rules();
-    std::vector<Shown> gauges = {};  // in addition to those in gauges.h
+    std::vector<Shown> gauges = {};                                           // in addition to those in gauges.h
     std::function<void(const std::vector<swarm::Alert>& changed)> tell = {};  // called on the status thread
     Duration every = std::chrono::milliseconds{500};
   };

@@ -29,9 +29,9 @@ double Router::least_load() const {
   return least;
 }
 
-std::optional<Routed> Router::route(const Prompt& prompt) {
+std::optional<RouteResult> Router::route(const Prompt& prompt) {
   const double least = least_load();
-  std::optional<Routed> best;
+  std::optional<RouteResult> best;
   double best_cost = 0;
   for (std::size_t i = 0; i < agents_.size(); ++i) {
     const Agent& agent = agents_[i];

@@ -20,7 +20,7 @@ struct Prompt {
 };
 
 // The agent that was chosen for a prompt.
-struct Routed {
+struct RouteResult {
   std::size_t agent = 0;
   std::uint32_t saved_tokens = 0;  // tokens that this agent has cached
 };
@@ -32,7 +32,7 @@ class Router {
   Router(std::size_t agents, std::uint64_t tokens_each, std::uint32_t block_tokens = 512);
 
   // Returns nullopt if there's no agent.
-  std::optional<Routed> route(const Prompt& prompt);
+  std::optional<RouteResult> route(const Prompt& prompt);
   // Removes the agent, and clears its cache. join() adds it again.
   void leave(std::size_t agent);
   void join(std::size_t agent);
@@ -55,3 +55,5 @@ class Router {
 };
 
 }  // namespace workloads::prompts
+
+#include "compat/names/router.h"

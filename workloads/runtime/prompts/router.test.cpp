@@ -34,7 +34,7 @@ TEST(PromptRouter, RoutesASharedPrefixToTheSameAgent) {
   const Prompt first{1500, {1, 2, 3}}, other{1500, {7, 8, 9}};
   const std::size_t agent = router.route(first)->agent;
   EXPECT_NE(router.route(other)->agent, agent) << "it remembers nothing of this, and is busier";
-  const Routed again = *router.route({2000, {1, 2, 3, 4}});
+  const RouteResult again = *router.route({2000, {1, 2, 3, 4}});
   EXPECT_EQ(again.agent, agent);
   EXPECT_EQ(again.saved_tokens, 1536U);
   EXPECT_EQ(router.route(first)->saved_tokens, 1500U) << "no more than there are";
@@ -45,7 +45,7 @@ TEST(PromptRouter, ContinuesWhenAnAgentLeaves) {
   const Prompt prompt{1024, {1, 2}};
   const std::size_t agent = router.route(prompt)->agent;
   router.leave(agent);
-  const Routed moved = *router.route(prompt);
+  const RouteResult moved = *router.route(prompt);
   EXPECT_NE(moved.agent, agent);
   EXPECT_EQ(moved.saved_tokens, 0U);
   router.leave(moved.agent);

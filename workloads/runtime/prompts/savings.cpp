@@ -17,7 +17,7 @@ double fraction_saved(std::span<const Prompt> trace, Router& router) {
 
 // Each agent has its own cache, and prompts are assigned at random.
 double fraction_saved_at_random(std::span<const Prompt> trace, std::size_t agents, std::uint64_t tokens_each,
-                             std::uint32_t block_tokens) {
+                                std::uint32_t block_tokens) {
   std::vector<Router> caches(agents, Router(1, tokens_each, block_tokens));
   std::mt19937 random(1);
   std::uint64_t saved = 0, total_tokens = 0;

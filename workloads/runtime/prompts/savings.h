@@ -10,10 +10,10 @@ namespace workloads::prompts {
 
 // Savings are fractions of all tokens in the prompts.
 struct Savings {
-  double most;  // with an unbounded cache
-  double shared;  // with one cache of the total size
-  double routed;  // with the router, and the memory split among the agents
-  double random;  // with the same caches, and random assignment
+  double most;     // with an unbounded cache
+  double shared;   // with one cache of the total size
+  double routed;   // with the router, and the memory split among the agents
+  double random;   // with the same caches, and random assignment
   double busiest;  // with the router: tokens that the busiest agent computed, relative to the average
 };
 

@@ -16,13 +16,13 @@ using nlohmann::json;
 
 // The timeout doubles with each attempt. All attempts carry the same message ID, so the server stores only one of them.
 constexpr Duration min_attempt_timeout = 250ms, max_attempt_timeout = 2s;
-constexpr Duration retry_wait = 20ms;  // The delay after a "no responders" status.
+constexpr Duration retry_wait = 20ms;      // The delay after a "no responders" status.
 constexpr Duration poll_interval = 250ms;  // Finds messages whose sender was killed before it could notify the reader.
 constexpr Duration ping_interval = 50ms, ping_timeout = 300ms;
 constexpr int max_unanswered_pings = 3;
 constexpr Duration open_timeout = 5s;
 // Purging a journal's old messages makes the server scan everything that it stores, so it's done rarely.
-constexpr std::uint64_t purge_after = 100'000;  // Messages, in all journals together.
+constexpr std::uint64_t purge_after = 100'000;               // Messages, in all journals together.
 constexpr std::size_t purge_after_bytes = 64 * 1024 * 1024;  // Bytes, in this journal.
 
 constexpr int status_no_responders = 503, status_not_found = 404;
@@ -35,30 +35,32 @@ std::string stream_name(const Link& link, const char* kind) {
 }
 
 // Repeats a request until there is a real response. Throws RemoteError when the deadline passes.
-Task<std::unique_ptr<Response>> request_with_retries(Context& self, std::shared_ptr<Link> link, std::string subject, std::string body,
-                                       std::vector<Header> headers, TimeLeft deadline) {
+Task<std::unique_ptr<ServerResponse>> request_with_retries(Context& self, std::shared_ptr<Link> link,
+                                                           std::string subject, std::string body,
+                                                           std::vector<Header> headers, Deadline deadline) {
   bool is_unreachable = true;
   for (Duration wait = min_attempt_timeout; !deadline.is_over(); wait = std::min(2 * wait, max_attempt_timeout)) {
     const Duration left = deadline.left(wait);
-    std::unique_ptr<Response> response = co_await ask_server(self, link, subject, body, headers, left);
+    std::unique_ptr<ServerResponse> response = co_await ask_server(self, link, subject, body, headers, left);
     if (response && response->status != status_no_responders) co_return response;
     if (response || left == wait) is_unreachable = !response;  // The last attempt may be too short to count.
     if (response) co_await self.sleep(deadline.left(retry_wait));
   }
   throw RemoteError(is_unreachable ? "the NATS server has not answered in time; see whether it runs"
-                            : "the NATS server stores nothing; start it with: nats-server -js (2.9 or newer)");
+                                   : "the NATS server stores nothing; start it with: nats-server -js (2.9 or newer)");
 }
 
 // Returns the sequence number under which the server stored the message. Throws the server's error.
 Task<std::uint64_t> store_message(Context& self, std::shared_ptr<Link> link, std::string subject, std::string body,
-                          std::vector<Header> headers, TimeLeft deadline) {
+                                  std::vector<Header> headers, Deadline deadline) {
   headers.push_back({"Nats-Msg-Id", link->unique_id()});
   // Retries end well before the server forgets the message ID, because a later one would be stored twice.
-  const TimeLeft retry_deadline(deadline.left(Duration(link->remembers_ns / 5 * 4)));
-  const std::unique_ptr<Response> response =
+  const Deadline retry_deadline(deadline.left(Duration(link->remembers_ns / 5 * 4)));
+  const std::unique_ptr<ServerResponse> response =
       co_await request_with_retries(self, link, subject, std::move(body), std::move(headers), retry_deadline);
   const json reply = json::parse(response->body, nullptr, false);
-  if (reply.is_object() && reply.contains("seq") && !reply.contains("error")) co_return reply["seq"].get<std::uint64_t>();
+  if (reply.is_object() && reply.contains("seq") && !reply.contains("error"))
+    co_return reply["seq"].get<std::uint64_t>();
   const json error = reply.is_object() ? reply.value("error", json::object()) : json::object();
   if (error.value("err_code", 0) == error_wrong_last)
     throw Superseded("another agent has opened the journal of " + subject + "; only the newest can save");
@@ -66,22 +68,24 @@ Task<std::uint64_t> store_message(Context& self, std::shared_ptr<Link> link, std
 }
 
 // Sends a stream management request, and returns the server's response.
-Task<json> stream_request(Context& self, std::shared_ptr<Link> link, std::string subject, std::string body, TimeLeft deadline) {
+Task<json> stream_request(Context& self, std::shared_ptr<Link> link, std::string subject, std::string body,
+                          Deadline deadline) {
   std::vector<Header> no_headers;
-  const std::unique_ptr<Response> response = co_await request_with_retries(self, link, subject, std::move(body), no_headers, deadline);
+  const std::unique_ptr<ServerResponse> response =
+      co_await request_with_retries(self, link, subject, std::move(body), no_headers, deadline);
   json reply = json::parse(response->body, nullptr, false);
   if (!reply.is_object()) reply = {{"error", {{"description", response->body}}}};
   co_return reply;
 }
 
-Task<> create_streams(Context& self, std::shared_ptr<Link> link, TimeLeft deadline) {
+Task<> create_streams(Context& self, std::shared_ptr<Link> link, Deadline deadline) {
   if (link->remembers_ns > 0) co_return;
   std::int64_t remembers_ns = std::numeric_limits<std::int64_t>::max();
   for (const char* kind : {"letters", "states"}) {
     const std::string name = stream_name(*link, kind);
     json request = {{"name", name},          {"subjects", {link->space() + "." + kind + ".>"}},
-                   {"retention", "limits"}, {"storage", "file"},
-                   {"num_replicas", 1},     {"allow_direct", true}};
+                    {"retention", "limits"}, {"storage", "file"},
+                    {"num_replicas", 1},     {"allow_direct", true}};
     if (kind == std::string("states")) request["max_msgs_per_subject"] = 1;
     std::string body = request.dump(), create = "$JS.API.STREAM.CREATE." + name, info = "$JS.API.STREAM.INFO." + name;
     json reply = co_await stream_request(self, link, std::move(create), std::move(body), deadline);
@@ -145,7 +149,7 @@ struct Journal::Place {
 
 Task<> Remote::write(Context& self, std::string journal, std::string body, Duration timeout) const {
   const std::shared_ptr<Link> link = link_;
-  const TimeLeft deadline(timeout);
+  const Deadline deadline(timeout);
   const std::string subject = link->messages_of(checked_name(journal));
   co_await create_streams(self, link, deadline);
   std::vector<Header> no_headers;
@@ -155,7 +159,7 @@ Task<> Remote::write(Context& self, std::string journal, std::string body, Durat
 
 // The current owner may save while this reads the state. In that case, it tries again.
 Task<Journal> Journal::open(Context& self, Remote remote, std::string name, Duration timeout) {
-  for (const TimeLeft deadline(timeout);;) {
+  for (const Deadline deadline(timeout);;) {
     try {
       co_return co_await take(self, remote, name, deadline.left(timeout), Reader::any);
     } catch (const Superseded&) {
@@ -169,12 +173,12 @@ Task<Journal> Journal::open(Context& self, Remote remote, std::string name, Dura
 Task<Journal> Journal::take(Context& self, Remote remote, std::string name, Duration timeout, Reader reader) {
   const auto impl = std::make_shared<Place>(Place{.link = remote.link_, .name = checked_name(name)});
   const std::shared_ptr<Link> link = impl->link;
-  const TimeLeft deadline(timeout);
+  const Deadline deadline(timeout);
   co_await create_streams(self, link, deadline);
   const std::string subject = link->state_of(name), request = json{{"last_by_subj", subject}}.dump();
   std::vector<Header> no_headers;
-  const std::unique_ptr<Response> last =
-      co_await request_with_retries(self, link, "$JS.API.DIRECT.GET." + stream_name(*link, "states"), request, no_headers, deadline);
+  const std::unique_ptr<ServerResponse> last = co_await request_with_retries(
+      self, link, "$JS.API.DIRECT.GET." + stream_name(*link, "states"), request, no_headers, deadline);
   std::string stored = "0\n";
   if (last->status != status_not_found) {
     if (last->status != 0) throw RemoteError("the NATS server does not give out the state of " + name);
@@ -186,7 +190,7 @@ Task<Journal> Journal::take(Context& self, Remote remote, std::string name, Dura
   impl->state = stored.substr(end + 1);
   if (reader != Reader::any) {
     std::string reader_subject = link->reader_of(name), own_id = reader_id(self, link->process());
-    const std::unique_ptr<Response> ping_response =
+    const std::unique_ptr<ServerResponse> ping_response =
         co_await ask_server(self, link, std::move(reader_subject), std::move(own_id), no_headers, ping_timeout);
     if (ping_response ? ping_response->status != status_no_responders : reader == Reader::absent)
       throw Superseded("another agent reads the journal " + name);
@@ -211,7 +215,8 @@ Task<Journal> Journal::stand_by(Context& self, Remote remote, std::string name) 
   const std::string subject = link->reader_of(checked_name(name)), own_id = reader_id(self, link->process());
   for (int unanswered = 0;;) {
     std::vector<Header> no_headers;
-    const std::unique_ptr<Response> reader = co_await ask_server(self, link, subject, own_id, no_headers, ping_timeout);
+    const std::unique_ptr<ServerResponse> reader =
+        co_await ask_server(self, link, subject, own_id, no_headers, ping_timeout);
     unanswered = reader ? 0 : unanswered + 1;
     if ((reader && reader->status == status_no_responders) || unanswered == max_unanswered_pings) {
       const Reader found = std::exchange(unanswered, 0) == 0 ? Reader::absent : Reader::hangs;
@@ -230,14 +235,15 @@ const std::string& Journal::name() const { return place_->name; }
 Task<std::optional<std::string>> Journal::next(Context& self, Duration timeout) {
   const std::shared_ptr<Place> impl = place_;
   const std::shared_ptr<Link> link = impl->link;
-  const TimeLeft deadline(timeout);
+  const Deadline deadline(timeout);
   const std::string subject = "$JS.API.DIRECT.GET." + stream_name(*link, "letters"),
                     messages = link->messages_of(impl->name);
   for (Duration wait = min_attempt_timeout;; wait = std::min(2 * wait, max_attempt_timeout)) {
     impl->notifier->reset();
     const std::string request = json{{"seq", impl->read + 1}, {"next_by_subj", messages}}.dump();
     std::vector<Header> no_headers;
-    const std::unique_ptr<Response> response = co_await ask_server(self, link, subject, request, no_headers, deadline.left(wait));
+    const std::unique_ptr<ServerResponse> response =
+        co_await ask_server(self, link, subject, request, no_headers, deadline.left(wait));
     if (response && response->status == 0) {
       impl->read = response->sequence;
       impl->read_bytes += response->body.size();
@@ -260,10 +266,11 @@ Task<std::optional<std::string>> Journal::next(Context& self, Duration timeout) 
 Task<> Journal::write(Context& self, std::string state, Duration timeout) {
   const std::shared_ptr<Place> impl = place_;
   const std::shared_ptr<Link> link = impl->link;
-  const TimeLeft deadline(timeout);
+  const Deadline deadline(timeout);
   std::string body = std::to_string(impl->read) + "\n" + state;
   std::vector<Header> expected{{"Nats-Expected-Last-Subject-Sequence", std::to_string(impl->version)}};
-  impl->version = co_await store_message(self, link, link->state_of(impl->name), std::move(body), std::move(expected), deadline);
+  impl->version =
+      co_await store_message(self, link, link->state_of(impl->name), std::move(body), std::move(expected), deadline);
   impl->state = std::move(state);
   if (impl->read - impl->purged < purge_after && impl->read_bytes < purge_after_bytes) co_return;
   impl->purged = impl->read;

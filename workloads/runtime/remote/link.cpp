@@ -44,9 +44,9 @@ SubjectNumbers parse_numbers(std::string_view text) {
   return numbers;
 }
 
-class NatsLink : public Link, Questions::Transport {
+class NatsLink : public Link, QuestionTracker::Transport {
  public:
-  NatsLink(Core& core, const RemotePlan& options)
+  NatsLink(Core& core, const RemoteOptions& options)
       : core_(core),
         space_(options.space),
         directory_(core.places()),
@@ -54,12 +54,12 @@ class NatsLink : public Link, Questions::Transport {
         shared_(core.places()),
         questions_(*this) {
     std::random_device random;
-    number_ = std::max<Process>(1, std::uint64_t(random()) << 32 | random());
+    number_ = std::max<ProcessId>(1, std::uint64_t(random()) << 32 | random());
     process_ = process_prefix(number_);
     reply_prefix_ = process_;
     set_route(reply_prefix_, "by");
     server_ = std::make_unique<ServerConnection>(
-        options, [this] { questions_.look(now_ns()); }, Questions::look_every_ns);
+        options, [this] { questions_.look(now_ns()); }, QuestionTracker::look_every_ns);
     const auto on_message = [this](const Incoming& incoming) { receive(incoming); };
     server_->listen(process_ + ">", nullptr, By::reader, on_message);
     server_->listen(reply_prefix_ + ">", nullptr, By::library, on_message);
@@ -80,8 +80,9 @@ class NatsLink : public Link, Questions::Transport {
     }
     note_writer(message->from);
     if (kind == Kind::message) {
-      const std::string reply =
-          message->from == nobody ? "" : reply_prefix_ + std::to_string(message->from) + "." + std::to_string(message->to);
+      const std::string reply = message->from == nobody
+                                    ? ""
+                                    : reply_prefix_ + std::to_string(message->from) + "." + std::to_string(message->to);
       if (is_agent) subject.pop_back();
       server_->publish(subject, reply, static_cast<TextMessage&>(*message).body);
       return;
@@ -102,7 +103,8 @@ class NatsLink : public Link, Questions::Transport {
     const auto on_message = [this, agent](const Incoming& incoming) { receive_for(agent, incoming); };
     const auto announce = [this, member](const Incoming& incoming) { publish(std::string(incoming.reply()), member); };
     // Discovery comes first, because a sender that finds no owner lets the server pick one, and can't track which.
-    const ServerConnection::Subscriber* const discovery = server_->listen(discovery_subject(checked_name(name)), nullptr, By::library, announce);
+    const ServerConnection::Subscriber* const discovery =
+        server_->listen(discovery_subject(checked_name(name)), nullptr, By::library, announce);
     const SharedName shared{agent, server_->listen(agents_ + name, "agents", By::reader, on_message), discovery};
     {
       const std::lock_guard lock(mutex_);
@@ -138,7 +140,8 @@ class NatsLink : public Link, Questions::Transport {
     if (server_->publish(subject, reply_to(self.address(), nobody, ticket), body, headers)) return;
     if (const std::size_t max_bytes = server_->body_most_bytes(); body.size() > max_bytes)
       throw RemoteError("a message of " + std::to_string(body.size()) + " bytes is larger than the " +
-                        std::to_string(max_bytes) + " that the NATS server takes; its setting max_payload says how many");
+                        std::to_string(max_bytes) +
+                        " that the NATS server takes; its setting max_payload says how many");
   }
 
   void publish(const std::string& subject, const std::string& body) override { server_->publish(subject, "", body); }
@@ -164,7 +167,7 @@ class NatsLink : public Link, Questions::Transport {
   };
 
   // These functions implement QuestionTracker::Transport.
-  bool ask(const Question& question, const Member& member) override {
+  bool ask(const Question& question, const RemoteAgent& member) override {
     std::string subject = process_prefix(member.process) + std::to_string(member.agent);
     switch (kind_of(question)) {
       case Kind::watch:
@@ -191,7 +194,7 @@ class NatsLink : public Link, Questions::Transport {
     const std::string subject = discovery_subject(directory_.subject_of(name).substr(agents_.size()));
     server_->publish(subject, reply_prefix_ + "who." + std::to_string(name), "");
   }
-  void look_for(Process process) override {
+  void look_for(ProcessId process) override {
     server_->publish(process_prefix(process) + "alive", reply_prefix_ + "alive." + std::to_string(process), "");
   }
   void give_up(Address asked, Address asker, std::uint64_t ticket) override {
@@ -208,11 +211,12 @@ class NatsLink : public Link, Questions::Transport {
     } else if (suffix.substr(0, 5) == "took.") {
       const SubjectNumbers question = parse_numbers(suffix.substr(5)), member = parse_numbers(incoming.body());
       if (question.count == 2 && member.count == 2)
-        questions_.is_taken(Address(question.values[0]), question.values[1], {member.values[0], Address(member.values[1])});
+        questions_.is_taken(Address(question.values[0]), question.values[1],
+                            {member.values[0], Address(member.values[1])});
     } else if (suffix == "alive") {
       if (!incoming.reply().empty()) publish(std::string(incoming.reply()), "");
     } else if (suffix.substr(0, 6) == "alive.") {
-      const Process process = parse_numbers(suffix.substr(6)).values[0];
+      const ProcessId process = parse_numbers(suffix.substr(6)).values[0];
       return has_no_responders ? questions_.is_missing(process) : questions_.is_there(process);
     }
   }
@@ -230,10 +234,12 @@ class NatsLink : public Link, Questions::Transport {
       kind = word == watch_word ? Kind::watch : Kind::link;
     }
     // A question has 0 as <asked>, followed by the name, which may begin with a digit.
-    if (numbers.count == 3 && numbers.values[1] != 0) return answer(incoming, Address(numbers.values[1]), agent, numbers.values[2]);
+    if (numbers.count == 3 && numbers.values[1] != 0)
+      return answer(incoming, Address(numbers.values[1]), agent, numbers.values[2]);
     if (incoming.is_undelivered()) return;  // No agent waits for an answer.
     const std::size_t dot = numbers.count > 1 ? suffix.find('.', suffix.find('.') + 1) : std::string_view::npos;
-    const bool is_accepted = dot == std::string_view::npos ? is_reachable(agent) : has_name(suffix.substr(dot + 1), agent);
+    const bool is_accepted =
+        dot == std::string_view::npos ? is_reachable(agent) : has_name(suffix.substr(dot + 1), agent);
     if (is_accepted) return deliver(agent, incoming, kind);
     if (!incoming.reply().empty()) server_->refuse(std::string(incoming.reply()), false);
   }
@@ -290,7 +296,7 @@ class NatsLink : public Link, Questions::Transport {
 
   void answer(const Incoming& incoming, Address from, Address to, std::uint64_t ticket) {
     if (from == nobody) {
-      auto response = std::make_unique<Response>(Kind::answer, from, to, ticket);
+      auto response = std::make_unique<ServerResponse>(Kind::answer, from, to, ticket);
       if (const char* status = incoming.header("Status")) response->status = std::atoi(status);
       if (const char* sequence = incoming.header("Nats-Sequence"))
         response->sequence = std::strtoull(sequence, nullptr, 10);
@@ -311,8 +317,7 @@ class NatsLink : public Link, Questions::Transport {
   }
   bool is_reachable(Address agent) const {
     const std::size_t slot = swarm::Coordinator::place_of(agent);
-    return slot < writers_.size() && (writers_[slot] == agent + 1 || shared_[slot] == agent + 1) &&
-           core_.lives(agent);
+    return slot < writers_.size() && (writers_[slot] == agent + 1 || shared_[slot] == agent + 1) && core_.lives(agent);
   }
 
   bool has_name(std::string_view name, Address agent) {
@@ -342,7 +347,7 @@ class NatsLink : public Link, Questions::Transport {
   static constexpr std::size_t route_size = 4;  // Includes the dot on each side.
   void set_route(std::string& subject, const char* route) const { subject.replace(space_.size() + 1, 2, route); }
   bool is_name(const std::string& subject) const { return subject.compare(0, agents_.size(), agents_) == 0; }
-  std::string process_prefix(Process process) const { return space_ + ".at." + std::to_string(process) + "."; }
+  std::string process_prefix(ProcessId process) const { return space_ + ".at." + std::to_string(process) + "."; }
   std::string discovery_subject(const std::string& name) const { return space_ + ".who." + name; }
   std::string reply_to(Address asker, Address asked, std::uint64_t ticket) const {
     return reply_prefix_ + std::to_string(asker) + "." + std::to_string(asked) + "." + std::to_string(ticket);
@@ -352,8 +357,8 @@ class NatsLink : public Link, Questions::Transport {
   const std::string space_, agents_ = space_ + ".agents.";  // The prefix of named subjects.
   Directory directory_;
   std::vector<std::atomic<Address>> writers_, shared_;  // The address plus 1, indexed by slot.
-  Questions questions_;
-  Process number_ = 0;
+  QuestionTracker questions_;
+  ProcessId number_ = 0;
   std::string process_, reply_prefix_;  // The prefixes of this process's two routes.
   std::atomic<std::uint64_t> ids_{0};
   std::atomic<bool> holds_{false};
@@ -364,7 +369,7 @@ class NatsLink : public Link, Questions::Transport {
 
 }  // namespace
 
-std::shared_ptr<Link> Link::make(Core& core, const RemotePlan& options) {
+std::shared_ptr<Link> Link::make(Core& core, const RemoteOptions& options) {
   checked_name(options.space);
   auto link = std::make_shared<NatsLink>(core, options);
   if (!core.carry_by(link)) throw RemoteError("this system has a Remote; make copies of it");

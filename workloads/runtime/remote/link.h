@@ -7,17 +7,17 @@
 namespace workloads::agents {
 
 // A response from the server itself.
-struct Response : TicketMessage {
+struct ServerResponse : TicketMessage {
   using TicketMessage::TicketMessage;
   std::string body;
-  int status = 0;  // 0 means success, 503 "no responders", and others are as in HTTP.
+  int status = 0;              // 0 means success, 503 "no responders", and others are as in HTTP.
   std::uint64_t sequence = 0;  // The sequence number, if this is a stored message.
 };
 
 class Link : public Carrier {
  public:
   // Throws RemoteError.
-  static std::shared_ptr<Link> make(Core& core, const RemotePlan& options);
+  static std::shared_ptr<Link> make(Core& core, const RemoteOptions& options);
 
   virtual Address address_of(const std::string& name) = 0;
   virtual void share(const std::string& name, Address agent) = 0;
@@ -46,10 +46,12 @@ class Link : public Carrier {
 };
 
 // Calls Link::request() and awaits the response. Returns null after a timeout.
-Task<std::unique_ptr<Response>> ask_server(Context& self, std::shared_ptr<Link> link, std::string subject,
-                                           std::string body, std::vector<Header> headers, Duration timeout);
+Task<std::unique_ptr<ServerResponse>> ask_server(Context& self, std::shared_ptr<Link> link, std::string subject,
+                                                 std::string body, std::vector<Header> headers, Duration timeout);
 
 // Returns `name`, or throws RemoteError if it's invalid.
 const std::string& checked_name(const std::string& name);
 
 }  // namespace workloads::agents
+
+#include "compat/names/link.h"

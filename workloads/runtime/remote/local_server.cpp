@@ -24,7 +24,8 @@ constexpr std::uint64_t start_timeout_ns = 10'000'000'000;
 
 bool LocalServer::is_installed() { return access(program, X_OK) == 0; }
 
-LocalServer::LocalServer(Storage storage, std::vector<std::string> extra_arguments) : storage_(storage), more_(std::move(extra_arguments)) {
+LocalServer::LocalServer(Storage storage, std::vector<std::string> extra_arguments)
+    : storage_(storage), more_(std::move(extra_arguments)) {
   if (!is_installed()) throw RemoteError(std::string(program) + " is missing; install the package nats-server");
   std::string folder = std::filesystem::temp_directory_path() / "nats-XXXXXX";
   if (mkdtemp(folder.data()) == nullptr) throw RemoteError("no folder can be made at " + folder);

@@ -8,17 +8,19 @@ namespace {
 
 // A process that has lost its connection also appears to be missing, but is usually back within two polls.
 constexpr unsigned max_misses = 3;
-constexpr unsigned polls_until_forgotten = 20;  // How long the misses of a process are kept without a new one.
+constexpr unsigned polls_until_forgotten = 20;    // How long the misses of a process are kept without a new one.
 constexpr unsigned polls_until_rediscovery = 10;  // How often names are rediscovered, to find new owners.
 
 }  // namespace
 
-void Questions::ask(std::unique_ptr<Question> question) { pick(std::move(question)); }
-void Questions::ask(std::unique_ptr<Question> question, const Member& member) { send(std::move(question), member); }
+void QuestionTracker::ask(std::unique_ptr<Question> question) { pick(std::move(question)); }
+void QuestionTracker::ask(std::unique_ptr<Question> question, const RemoteAgent& member) {
+  send(std::move(question), member);
+}
 
-void Questions::pick(std::shared_ptr<Question> question) {
+void QuestionTracker::pick(std::shared_ptr<Question> question) {
   const Address to = question->to;
-  Member member;
+  RemoteAgent member;
   {
     const std::lock_guard lock(mutex_);
     Name& name = names_[to];
@@ -34,7 +36,7 @@ void Questions::pick(std::shared_ptr<Question> question) {
   send(question, member);
 }
 
-void Questions::send(const std::shared_ptr<Question>& question, const Member& member) {
+void QuestionTracker::send(const std::shared_ptr<Question>& question, const RemoteAgent& member) {
   const Address to = question->to, asker = question->from;
   const std::uint64_t ticket = question->ticket;
   {
@@ -51,18 +53,18 @@ void Questions::send(const std::shared_ptr<Question>& question, const Member& me
   way_.give_up(to, asker, ticket);
 }
 
-void Questions::is_answered(Address asker, std::uint64_t ticket) {
+void QuestionTracker::is_answered(Address asker, std::uint64_t ticket) {
   decltype(asked_)::node_type removed;  // Destroyed after the lock is released.
   const std::lock_guard lock(mutex_);
   removed = asked_.extract({asker, ticket});
 }
 
-void Questions::is_taken(Address asker, std::uint64_t ticket, const Member& member) {
+void QuestionTracker::is_taken(Address asker, std::uint64_t ticket, const RemoteAgent& member) {
   const std::lock_guard lock(mutex_);
   if (const auto asked = asked_.find({asker, ticket}); asked != asked_.end()) asked->second.member = member;
 }
 
-void Questions::is_undelivered(Address asked, Address asker, std::uint64_t ticket) {
+void QuestionTracker::is_undelivered(Address asked, Address asker, std::uint64_t ticket) {
   std::shared_ptr<Question> question;
   {
     const std::lock_guard lock(mutex_);
@@ -78,18 +80,19 @@ void Questions::is_undelivered(Address asked, Address asker, std::uint64_t ticke
   way_.give_up(asked, asker, ticket);
 }
 
-void Questions::found(Address name, const Member& member) {
+void QuestionTracker::found(Address name, const RemoteAgent& member) {
   std::deque<std::shared_ptr<Question>> waiting;
   {
     const std::lock_guard lock(mutex_);
     Name& entry = names_[name];
-    if (std::find(entry.members.begin(), entry.members.end(), member) == entry.members.end()) entry.members.push_back(member);
+    if (std::find(entry.members.begin(), entry.members.end(), member) == entry.members.end())
+      entry.members.push_back(member);
     waiting.swap(entry.waiting);
   }
   for (const std::shared_ptr<Question>& question : waiting) send(question, member);
 }
 
-void Questions::nobody_has(Address name) {
+void QuestionTracker::nobody_has(Address name) {
   std::deque<std::shared_ptr<Question>> waiting;
   {
     const std::lock_guard lock(mutex_);
@@ -104,12 +107,12 @@ void Questions::nobody_has(Address name) {
   }
 }
 
-void Questions::is_there(Process process) {
+void QuestionTracker::is_there(ProcessId process) {
   const std::lock_guard lock(mutex_);
   misses_.erase(process);
 }
 
-void Questions::is_missing(Process process) {
+void QuestionTracker::is_missing(ProcessId process) {
   std::vector<std::pair<Key, Address>> lost;
   {
     const std::lock_guard lock(mutex_);
@@ -119,7 +122,7 @@ void Questions::is_missing(Process process) {
     if (++misses.count < max_misses) return;
     misses_.erase(process);
     for (auto& [address, name] : names_)
-      std::erase_if(name.members, [process](const Member& member) { return member.process == process; });
+      std::erase_if(name.members, [process](const RemoteAgent& member) { return member.process == process; });
     std::erase_if(asked_, [&](const auto& entry) {
       if (entry.second.member.process != process) return false;
       lost.emplace_back(entry.first, entry.second.to);
@@ -129,8 +132,8 @@ void Questions::is_missing(Process process) {
   for (const auto& [key, asked] : lost) way_.give_up(asked, key.asker, key.ticket);
 }
 
-void Questions::look(std::uint64_t now_ns) {
-  std::set<Process> processes;
+void QuestionTracker::look(std::uint64_t now_ns) {
+  std::set<ProcessId> processes;
   std::vector<Address> names_to_discover;
   {
     const std::lock_guard lock(mutex_);
@@ -159,7 +162,7 @@ void Questions::look(std::uint64_t now_ns) {
       });
     }
   }
-  for (const Process process : processes) way_.look_for(process);
+  for (const ProcessId process : processes) way_.look_for(process);
   for (const Address name : names_to_discover) way_.seek(name);
 }
 

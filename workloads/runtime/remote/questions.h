@@ -14,28 +14,28 @@
 
 namespace workloads::agents {
 
-using Process = std::uint64_t;  // Identifies a process to the others; 0 means none.
+using ProcessId = std::uint64_t;  // Identifies a process to the others; 0 means none.
 
 // A remote agent, such as one of the owners of a name.
-struct Member {
-  Process process = 0;
+struct RemoteAgent {
+  ProcessId process = 0;
   Address agent = nobody;
-  bool operator==(const Member&) const = default;
+  bool operator==(const RemoteAgent&) const = default;
 };
 
-class Questions {
+class QuestionTracker {
  public:
   // The tracker's interface to the connection. Any thread may call it, and holds no lock then.
   class Transport {
    public:
     // Returns false if the question can't be sent.
-    virtual bool ask(const Question& question, const Member& member) = 0;
+    virtual bool ask(const Question& question, const RemoteAgent& member) = 0;
     // Lets the server pick the recipient.
     virtual bool ask_anyone(const Question& question) = 0;
     // Discovers the owners of a name. The result is a call of found() for each, or of nobody_has().
     virtual void seek(Address name) = 0;
     // Checks whether a process is alive. The result is a call of is_there() or is_missing().
-    virtual void look_for(Process process) = 0;
+    virtual void look_for(ProcessId process) = 0;
     virtual bool is_waiting(Address asker) = 0;
     // Informs the asker that there will be no answer.
     virtual void give_up(Address asked, Address asker, std::uint64_t ticket) = 0;
@@ -44,23 +44,23 @@ class Questions {
     ~Transport() = default;
   };
   using Way = Transport;  // The earlier name.
-  explicit Questions(Transport& transport) : way_(transport) {}
+  explicit QuestionTracker(Transport& transport) : way_(transport) {}
 
   // Sends the question to one of the owners of its name.
   void ask(std::unique_ptr<Question> question);
   // Sends the question to this agent.
-  void ask(std::unique_ptr<Question> question, const Member& member);
+  void ask(std::unique_ptr<Question> question, const RemoteAgent& member);
   // The functions from here to is_missing() report events; despite their names, they aren't predicates.
   void is_answered(Address asker, std::uint64_t ticket);
   // An agent that got the name only just now has taken a question whose recipient the server picked.
-  void is_taken(Address asker, std::uint64_t ticket, const Member& member);
+  void is_taken(Address asker, std::uint64_t ticket, const RemoteAgent& member);
   // The question reached no recipient. It's sent to another owner, or else the asker learns that there is no answer.
   void is_undelivered(Address asked, Address asker, std::uint64_t ticket);
 
-  void found(Address name, const Member& member);
+  void found(Address name, const RemoteAgent& member);
   void nobody_has(Address name);
-  void is_there(Process process);
-  void is_missing(Process process);
+  void is_there(ProcessId process);
+  void is_missing(ProcessId process);
 
   static constexpr std::uint64_t look_every_ns = 100'000'000;
   // Does the periodic checks. Call it every `look_every_ns`.
@@ -78,30 +78,32 @@ class Questions {
   struct Asked {
     std::shared_ptr<Question> question;  // Kept for resending, until it must have arrived.
     Address to = nobody;
-    Member member;
+    RemoteAgent member;
     std::uint64_t until_ns = 0;
     bool is_old = false;  // Whether it already existed at the last poll.
   };
   struct Name {
-    std::vector<Member> members;
+    std::vector<RemoteAgent> members;
     std::size_t next = 0;
     std::deque<std::shared_ptr<Question>> waiting;  // Queued until an owner is discovered.
-    bool is_used = false;  // Whether it was used since the last discovery.
+    bool is_used = false;                           // Whether it was used since the last discovery.
     unsigned looks = 0;
   };
   struct Misses {
     unsigned count = 0, look = 0;
   };
   void pick(std::shared_ptr<Question> question);
-  void send(const std::shared_ptr<Question>& question, const Member& member);
+  void send(const std::shared_ptr<Question>& question, const RemoteAgent& member);
 
   Transport& way_;
   std::mutex mutex_;  // Guards the members below.
   std::unordered_map<Key, Asked, Hash> asked_;
   std::map<std::pair<Address, Address>, std::uint64_t> watches_;  // The last ticket, by watcher and target.
   std::unordered_map<Address, Name> names_;
-  std::unordered_map<Process, Misses> misses_;
+  std::unordered_map<ProcessId, Misses> misses_;
   unsigned looks_ = 0;
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/question_tracker.h"

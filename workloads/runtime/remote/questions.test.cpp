@@ -9,11 +9,11 @@ using testing::ElementsAre;
 using testing::IsEmpty;
 
 constexpr Address name = 20'000, asker = 7;
-constexpr std::uint64_t poll_interval_ns = Questions::look_every_ns;
+constexpr std::uint64_t poll_interval_ns = QuestionTracker::look_every_ns;
 
 // Records everything that the tracker sends.
-struct RecordingTransport : Questions::Transport {
-  bool ask(const Question& question, const Member& member) override {
+struct RecordingTransport : QuestionTracker::Transport {
+  bool ask(const Question& question, const RemoteAgent& member) override {
     lines.push_back(question.body + " to " + std::to_string(member.process) + "." + std::to_string(member.agent));
     return question.body != "too large";
   }
@@ -22,7 +22,7 @@ struct RecordingTransport : Questions::Transport {
     return true;
   }
   void seek(Address) override { lines.push_back("who?"); }
-  void look_for(Process process) override { lines.push_back("alive " + std::to_string(process) + "?"); }
+  void look_for(ProcessId process) override { lines.push_back("alive " + std::to_string(process) + "?"); }
   bool is_waiting(Address) override { return waits; }
   void give_up(Address, Address, std::uint64_t ticket) override {
     lines.push_back("no answer to " + std::to_string(ticket));
@@ -42,7 +42,7 @@ class QuestionTrackerTest : public testing::Test {
   void run_poll() { tracker.look(now_ns += poll_interval_ns); }
   std::uint64_t ticket = 0, now_ns = 0;
   RecordingTransport log;
-  Questions tracker{log};
+  QuestionTracker tracker{log};
 };
 
 TEST_F(QuestionTrackerTest, DistributesQuestionsRoundRobin) {

@@ -13,18 +13,18 @@ const std::string& checked_name(const std::string& name) {
   return name;
 }
 
-Remote::Remote(System& system, const RemotePlan& options) : link_(Link::make(system.core(), options)) {}
+Remote::Remote(System& system, const RemoteOptions& options) : link_(Link::make(system.core(), options)) {}
 
 void Remote::share(const std::string& name, Address agent) const { link_->share(name, agent); }
 void Remote::withdraw(const std::string& name) const { link_->withdraw(name); }
 Address Remote::address_of(const std::string& name) const { return link_->address_of(name); }
 
-Task<std::unique_ptr<Response>> ask_server(Context& self, std::shared_ptr<Link> link, std::string subject,
-                                           std::string body, std::vector<Header> headers, Duration timeout) {
+Task<std::unique_ptr<ServerResponse>> ask_server(Context& self, std::shared_ptr<Link> link, std::string subject,
+                                                 std::string body, std::vector<Header> headers, Duration timeout) {
   const std::uint64_t ticket = self.new_ticket();
   link->request(self, ticket, subject, body, headers);
   std::unique_ptr<TicketMessage> response = co_await Wait(self, ticket, timeout);
-  co_return std::unique_ptr<Response>(static_cast<Response*>(response.release()));
+  co_return std::unique_ptr<ServerResponse>(static_cast<ServerResponse*>(response.release()));
 }
 
 }  // namespace workloads::agents

@@ -29,7 +29,7 @@ struct Superseded : RemoteError {
   using RemoteError::RemoteError;
 };
 
-struct RemotePlan {
+struct RemoteOptions {
   // One URL, or several separated by commas. With tls://, nothing is sent before the server has been authenticated.
   std::string server = "nats://127.0.0.1:4222";
   std::string space = "swarm";  // A namespace. Agents in different spaces can't reach each other.
@@ -48,7 +48,7 @@ class Remote {
  public:
   // Throws RemoteError if no server responds, or it's older than 2.2. If the connection is lost later, it's restored
   // automatically, and messages sent in the meantime are delivered then, unless the server refused the password.
-  explicit Remote(System& system, const RemotePlan& options = {});
+  explicit Remote(System& system, const RemoteOptions& options = {});
 
   // Publishes the agent under a name, which may contain letters, digits and -_/. If several agents share a name, each
   // message goes to one of them. The agent keeps the name until it ends. After this call, System::run() returns only on
@@ -125,7 +125,7 @@ class Journal {
   }
 
  private:
-  struct Place;  // The journal's implementation.
+  struct Place;                              // The journal's implementation.
   enum class Reader { any, absent, hangs };  // The state that the current reader must be in for a takeover.
   static Task<Journal> take(Context& self, Remote remote, std::string name, Duration timeout, Reader reader);
   Task<> write(Context& self, std::string state, Duration timeout);
@@ -135,3 +135,5 @@ class Journal {
 };
 
 }  // namespace workloads::agents
+
+#include "compat/names/remote.h"

@@ -397,7 +397,7 @@ TEST_F(RemoteAgents, RejectInvalidNames) {
   EXPECT_THROW(join(here), RemoteError) << "a second one";
 }
 
-std::string connection_error(const RemotePlan& options) {
+std::string connection_error(const RemoteOptions& options) {
   System system;
   try {
     const Remote remote(system, options);
@@ -463,7 +463,8 @@ TEST(RemoteProblems, RejectsAServerThatIsTooOld) {
       if (line == "PING") co_await caller.write(self, "PONG\r\n", 10s);
     }
   });
-  EXPECT_THAT(connection_error({.server = "nats://127.0.0.1:" + std::to_string(listener.port())}), HasSubstr("too old"));
+  EXPECT_THAT(connection_error({.server = "nats://127.0.0.1:" + std::to_string(listener.port())}),
+              HasSubstr("too old"));
 }
 
 }  // namespace

@@ -7,11 +7,13 @@
 namespace workloads::agents {
 
 // Splits the list at its commas.
-std::vector<std::string> servers_in(const std::string& list);
+std::vector<std::string> split_servers(const std::string& list);
 // Returns whether any URL has tls://. The NATS library treats that like nats://, and would send the password
 // unprotected.
 bool wants_tls(const std::string& list);
 // Returns the list without user names and passwords, for use in messages.
-std::string shown(const std::string& list);
+std::string without_credentials(const std::string& list);
 
 }  // namespace workloads::agents
+
+#include "compat/names/server_address.h"

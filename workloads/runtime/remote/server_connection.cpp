@@ -36,11 +36,12 @@ void check(natsStatus status, const std::string& what) {
   if (status != NATS_OK) throw RemoteError(what + ": " + natsStatus_GetText(status));
 }
 
-std::string describe_connect_error(natsStatus status, const RemotePlan& options) {
-  const std::string server = "the NATS server at " + shown(options.server);
+std::string describe_connect_error(natsStatus status, const RemoteOptions& options) {
+  const std::string server = "the NATS server at " + without_credentials(options.server);
   switch (status) {
     case NATS_NO_SERVER:
-      return "no NATS server answers at " + shown(options.server) + "; start one by: nats-server -a 127.0.0.1 -js";
+      return "no NATS server answers at " + without_credentials(options.server) +
+             "; start one by: nats-server -a 127.0.0.1 -js";
     case NATS_TIMEOUT:
       return server + " does not answer in time; see whether it hangs";
     case NATS_CONNECTION_AUTH_FAILED:
@@ -93,15 +94,16 @@ class ServerConnection::Subscriber {
 
 class ServerConnection::Library {
  public:
-  Library(const RemotePlan& options, std::function<void()> poll, std::uint64_t poll_interval_ns)
+  Library(const RemoteOptions& options, std::function<void()> poll, std::uint64_t poll_interval_ns)
       : options_(options), poll_(std::move(poll)), gate_(std::make_shared<Gate>()) {
     gate_->library = this;
-    watch_ = std::make_unique<SocketWatch>([this] { read(); }, [this] { flush_pending(); }, [this] { run_periodic_tasks(); },
-                                           poll_interval_ns);
+    watch_ = std::make_unique<SocketWatch>([this] { read(); }, [this] { flush_pending(); },
+                                           [this] { run_periodic_tasks(); }, poll_interval_ns);
     connect();
     if (natsConnection_HasHeaderSupport(connection_) == NATS_OK) return;
     stop();
-    throw RemoteError("the NATS server at " + shown(options.server) + " is too old; agents need 2.2 or newer");
+    throw RemoteError("the NATS server at " + without_credentials(options.server) +
+                      " is too old; agents need 2.2 or newer");
   }
   ~Library() { stop(); }
 
@@ -185,7 +187,7 @@ class ServerConnection::Library {
   std::size_t body_most_bytes() const { return std::size_t(natsConnection_GetMaxPayload(connection_)); }
   void tell(const std::string& event) const {
     if (options_.on_event) return options_.on_event(event);
-    complain(event);
+    print_warning(event);
   }
 
  private:
@@ -203,7 +205,7 @@ class ServerConnection::Library {
     natsOptions* raw = nullptr;
     check(natsOptions_Create(&raw), "NATS");
     const Options owned_options(raw);
-    const std::vector<std::string> servers = servers_in(options_.server);
+    const std::vector<std::string> servers = split_servers(options_.server);
     std::vector<const char*> urls;
     urls.reserve(servers.size());
     for (const std::string& server : servers) urls.push_back(server.c_str());
@@ -225,7 +227,7 @@ class ServerConnection::Library {
              natsOptions_SetErrorHandler(raw, on_error, gate.get()),
              natsOptions_SetClosedCB(raw, on_closed, gate.get()),
          })
-      check(status, "the NATS server's address " + shown(options_.server) + " is none");
+      check(status, "the NATS server's address " + without_credentials(options_.server) + " is none");
     if (is_secure_) check(natsOptions_SetSecure(raw, true), "TLS cannot be used");
     if (!options_.authorities.empty())
       check(natsOptions_LoadCATrustedCertificates(raw, options_.authorities.c_str()),
@@ -254,13 +256,14 @@ class ServerConnection::Library {
     } catch (const RemoteError&) {  // on_closed() has already reported the retries.
       return;
     }
-    tell("the connection to the NATS server at " + shown(options_.server) + " is back");
+    tell("the connection to the NATS server at " + without_credentials(options_.server) + " is back");
   }
 
   void run_periodic_tasks() {
     if (is_closed_ && now_ns() >= connect_ns_) reconnect();
     close([](const Subscriber& subscriber) {
-      return subscriber.is_withdrawn && natsSubscription_DrainCompletionStatus(subscriber.subscription.get()) != NATS_ILLEGAL_STATE;
+      return subscriber.is_withdrawn &&
+             natsSubscription_DrainCompletionStatus(subscriber.subscription.get()) != NATS_ILLEGAL_STATE;
     });
     poll_();
   }
@@ -356,7 +359,8 @@ class ServerConnection::Library {
   }
   static void report_connection(void* gate, const char* what) {
     with_library(gate, [what](Library& library) {
-      library.tell("the connection to the NATS server at " + shown(library.options_.server) + " is " + what);
+      library.tell("the connection to the NATS server at " + without_credentials(library.options_.server) + " is " +
+                   what);
     });
   }
   static void on_lost(natsConnection*, void* gate) { report_connection(gate, "lost; trying again until it is back"); }
@@ -382,7 +386,7 @@ class ServerConnection::Library {
     return std::max<std::int64_t>(1, options_.connect_within / std::chrono::milliseconds{1});
   }
 
-  const RemotePlan options_;
+  const RemoteOptions options_;
   const bool is_secure_ = wants_tls(options_.server);
   const std::function<void()> poll_;
   const std::shared_ptr<Gate> gate_;
@@ -399,12 +403,14 @@ class ServerConnection::Library {
   std::unique_ptr<SocketWatch> watch_;
 };
 
-ServerConnection::ServerConnection(const RemotePlan& options, std::function<void()> poll, std::uint64_t poll_interval_ns)
+ServerConnection::ServerConnection(const RemoteOptions& options, std::function<void()> poll,
+                                   std::uint64_t poll_interval_ns)
     : library_(std::make_unique<Library>(options, std::move(poll), poll_interval_ns)) {}
 ServerConnection::~ServerConnection() = default;
 void ServerConnection::stop() { library_->stop(); }
 
-const ServerConnection::Subscriber* ServerConnection::listen(std::string subject, const char* queue, By by, Handler handler) {
+const ServerConnection::Subscriber* ServerConnection::listen(std::string subject, const char* queue, By by,
+                                                             Handler handler) {
   return library_->listen({std::move(subject), queue, by, std::move(handler)});
 }
 void ServerConnection::withdraw(const Subscriber* subscriber) { library_->withdraw(subscriber); }

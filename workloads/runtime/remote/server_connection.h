@@ -37,7 +37,7 @@ class ServerConnection {
   using Hear = Handler;  // The earlier name.
 
   // Throws RemoteError. Calls `poll` periodically.
-  ServerConnection(const RemotePlan& options, std::function<void()> poll, std::uint64_t poll_interval_ns);
+  ServerConnection(const RemoteOptions& options, std::function<void()> poll, std::uint64_t poll_interval_ns);
   ~ServerConnection();
   // After this, no handler is called.
   void stop();

@@ -93,9 +93,9 @@ class Coordinator {
   const Caller caller_;
   std::mutex over_mutex_;
   std::condition_variable over_;  // Signals completion to waiting callers, and thread exits to stop().
-  std::atomic<int> waiting_{0};  // The number of waiting callers.
+  std::atomic<int> waiting_{0};   // The number of waiting callers.
   std::atomic<bool> is_interrupted_{false};
-  std::size_t left_ = 0;  // The number of `helpers_` that have exited.
+  std::size_t left_ = 0;              // The number of `helpers_` that have exited.
   std::vector<std::thread> helpers_;  // The worker threads, except the caller of run().
 };
 

@@ -19,8 +19,8 @@ constexpr Topology topology_for(std::size_t agents) {
 }
 
 // An agent's parent and children in a tree of `agents` nodes. Agent 0 is the root.
-struct TreePlace {
-  TreePlace(std::size_t agent, std::size_t agents)
+struct TreePosition {
+  TreePosition(std::size_t agent, std::size_t agents)
       : parent((agent - 1) / tree_children),
         first_child(std::min(agent * tree_children + 1, agents)),
         children(std::min(tree_children, agents - first_child)) {}
@@ -29,3 +29,5 @@ struct TreePlace {
 };
 
 }  // namespace workloads::swarm
+
+#include "compat/names/topology.h"

@@ -18,12 +18,12 @@ TEST(Topology, EveryAgentButTheRootIsTheChildOfItsParent) {
   for (const std::size_t agents : {1, 2, 5, 6, 21, 100}) {
     std::vector<std::size_t> parents(agents, agents);
     for (std::size_t agent = 0; agent < agents; ++agent) {
-      const TreePlace position(agent, agents);
+      const TreePosition position(agent, agents);
       ASSERT_LE(position.first_child + position.children, agents);
       for (std::size_t child = 0; child < position.children; ++child) parents[position.first_child + child] = agent;
     }
     EXPECT_EQ(parents[0], agents);
-    for (std::size_t agent = 1; agent < agents; ++agent) EXPECT_EQ(parents[agent], TreePlace(agent, agents).parent);
+    for (std::size_t agent = 1; agent < agents; ++agent) EXPECT_EQ(parents[agent], TreePosition(agent, agents).parent);
   }
 }
 

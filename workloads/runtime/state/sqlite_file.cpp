@@ -59,7 +59,8 @@ sqlite3_stmt* SqliteFile::prepare(const char* statement) {
     if (text == statement) return cached;
   }
   sqlite3_stmt* prepared = nullptr;
-  if (sqlite3_prepare_v2(file_, statement, -1, &prepared, nullptr) == SQLITE_OK) statements_.emplace_back(statement, prepared);
+  if (sqlite3_prepare_v2(file_, statement, -1, &prepared, nullptr) == SQLITE_OK)
+    statements_.emplace_back(statement, prepared);
   return prepared;
 }
 

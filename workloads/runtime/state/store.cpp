@@ -30,7 +30,8 @@ constexpr char create_turns_table[] =
     "pragma user_version = 1;"
     "commit";
 
-constexpr char create_names_table[] = "create table if not exists names(name text primary key, number integer) without rowid";
+constexpr char create_names_table[] =
+    "create table if not exists names(name text primary key, number integer) without rowid";
 constexpr AgentId first_named = AgentId(1) << 31;  // Programs use lower numbers.
 
 struct Entry {
@@ -202,7 +203,7 @@ struct StateStore::Parts {
   std::map<std::string, AgentId> names;
   AgentId next_named = first_named;
   std::array<std::size_t, turns_kept> class_bytes{};  // The total size of the entries in each class.
-  std::int64_t last = 0;  // The number of the last turn.
+  std::int64_t last = 0;                              // The number of the last turn.
   bool usable = false, is_too_large = false;
 };
 

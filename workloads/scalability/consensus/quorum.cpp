@@ -59,10 +59,10 @@ class TwoFaced {
     for (unsigned to = 0; to < simulation_.plan.participants; ++to) {
       if (to == id_) continue;
       simulation_.network.send({.from = std::uint16_t(id_),
-                             .to = std::uint16_t(to),
-                             .kind = kind,
-                             .round = round,
-                             .value = to % 2 == 0 ? even : odd});
+                                .to = std::uint16_t(to),
+                                .kind = kind,
+                                .round = round,
+                                .value = to % 2 == 0 ? even : odd});
     }
   }
   QuorumSimulation& simulation_;
@@ -81,7 +81,8 @@ Decision decide_by_quorum(const ConsensusPlan& plan) {
     two_faced.emplace_back(simulation, id);
   }
   for (unsigned id = plan.faulty; id < plan.participants; ++id) honest[id].start(0);
-  if (plan.fault == Fault::two_faced && simulation.faulty(simulation.proposer(0))) two_faced[simulation.proposer(0)].receive({});
+  if (plan.fault == Fault::two_faced && simulation.faulty(simulation.proposer(0)))
+    two_faced[simulation.proposer(0)].receive({});
   Letter message;
   while (simulation.minutes.decision.decided < plan.participants - plan.faulty &&
          simulation.network.next(message, minute_us)) {

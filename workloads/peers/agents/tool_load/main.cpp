@@ -21,7 +21,7 @@ std::atomic<int> finished{0};
 Agent assistant(Context& self, LanguageModel model, int steps) {
   const std::vector<Tool> tools = {
       tool("weather", "Tells the weather in a city.", [](const Where& where) { return "sunny in " + where.city; })};
-  const auto on_step = [](const Said&) {
+  const auto on_step = [](const ChatMessage&) {
     std::uint64_t none = 0;
     first_ns.compare_exchange_strong(none, workloads::now_ns());
   };

@@ -38,8 +38,9 @@ constexpr unsigned processes = 4;
 
 std::string name_of(const char* what, unsigned member) { return what + std::to_string(member); }
 
-void report_failure(const Ended& ended) {
-  if (ended.how != End::finished) std::fprintf(stderr, "group_study: an agent has failed: %s\n", ended.why.c_str());
+void report_failure(const AgentExit& ended) {
+  if (ended.how != ExitReason::finished)
+    std::fprintf(stderr, "group_study: an agent has failed: %s\n", ended.why.c_str());
 }
 
 Agent propose(Context& self, Remote remote, Group group, unsigned own) {
@@ -95,7 +96,7 @@ int run_worker(const std::string& server, unsigned own, const std::string& file)
 
 struct Acknowledgements {
   std::mutex mutex;
-  std::map<std::uint64_t, std::string> values;  // keyed by log index
+  std::map<std::uint64_t, std::string> values;    // keyed by log index
   std::array<std::uint64_t, processes> counts{};  // number of values acknowledged to each member
   std::string error;
 };
@@ -171,7 +172,8 @@ int study(const std::string& fault, int times) {
       std::this_thread::sleep_for(1s);
       kill(workers[victim], SIGCONT);
     }
-    if (!makes_progress(processes)) return std::fprintf(stderr, "group_study: member %u does not come back\n", victim), 1;
+    if (!makes_progress(processes))
+      return std::fprintf(stderr, "group_study: member %u does not come back\n", victim), 1;
   }
 
   std::map<std::uint64_t, std::string> values;

@@ -40,14 +40,14 @@ void write_line(int fd, const std::string& line) {
   if (write(fd, line.data(), line.size()) != ssize_t(line.size())) _exit(3);
 }
 
-std::string hash_of(const Said& message) {
+std::string hash_of(const ChatMessage& message) {
   std::string all = message.role + message.text;
   for (const ToolCall& call : message.calls) all += call.name + call.arguments;
   return std::to_string(std::hash<std::string>()(all));
 }
 
 // Returns the record of the call that produced a tool result, which is the result's first word.
-std::string call_of(const Said& message) {
+std::string call_of(const ChatMessage& message) {
   return message.role == "tool" && !message.is_failure ? message.text.substr(0, message.text.find(' ')) : "-";
 }
 
@@ -59,15 +59,16 @@ Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
     };
   };
   const std::string record = self.record();
-  const auto on_step = [fd, &record](const Said& step) {
+  const auto on_step = [fd, &record](const ChatMessage& step) {
     write_line(fd, "saved " + record + " " + hash_of(step) + " " + call_of(step) + "\n");
   };
   const std::vector<Tool> tools = {tool("find", "Finds something by its name.", use("find"), {.repeatable = true}),
                                    tool("order", "Orders something by its name.", use("order"))};
   Conversation conversation(self, model, {.tools = tools, .answer_tokens = 200, .on_step = on_step});
   const auto answers = [&conversation] {
-    const std::vector<Said>& messages = conversation.said();
-    return std::count_if(messages.begin(), messages.end(), [](const Said& message) { return message.role == "assistant"; });
+    const std::vector<ChatMessage>& messages = conversation.said();
+    return std::count_if(messages.begin(), messages.end(),
+                         [](const ChatMessage& message) { return message.role == "assistant"; });
   };
   for (int i = 0, failures = 0; answers() < steps; ++i) {
     try {
@@ -80,7 +81,7 @@ Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
       _exit(1);  // The other agents would get the same error.
     }
   }
-  for (const Said& message : conversation.said()) {
+  for (const ChatMessage& message : conversation.said()) {
     if (message.role != "user") write_line(fd, "has " + record + " " + hash_of(message) + " -\n");
   }
   write_line(fd, "done " + record + " - -\n");
@@ -98,11 +99,11 @@ Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
 // Returns a pseudo-random answer, which is the same for equal questions.
 nlohmann::json answer(const nlohmann::json& request) {
   std::mt19937_64 random(std::hash<std::string>()(request["messages"].dump()));
-  if (random() % 3 == 0) return StandIn::says("well " + std::to_string(random() % 1000));
+  if (random() % 3 == 0) return FakeModelServer::says("well " + std::to_string(random() % 1000));
   std::vector<std::pair<std::string, std::string>> calls;
   for (std::uint64_t i = 0; i <= random() % 3; ++i)
     calls.emplace_back(random() % 2 == 0 ? "find" : "order", R"({"name":")" + std::to_string(random() % 1000) + "\"}");
-  return StandIn::calls(calls);
+  return FakeModelServer::calls(calls);
 }
 
 pid_t start_server(std::string& url) {
@@ -110,7 +111,7 @@ pid_t start_server(std::string& url) {
   if (pipe(pipe_fds) != 0) throw std::runtime_error("no pipe");
   const pid_t child = fork();
   if (child == 0) {
-    const StandIn server(answer);
+    const FakeModelServer server(answer);
     write_line(pipe_fds[1], server.url());
     close(pipe_fds[1]);
     for (;;) pause();
@@ -159,7 +160,7 @@ struct EventLog {
     for (const auto& [step, count] : saved) {
       if (count > has[step])
         add_problem("a step of agent " + step + " was saved " + std::to_string(count) + " times, and is there " +
-                 std::to_string(has[step]) + " times");
+                    std::to_string(has[step]) + " times");
     }
   }
 };

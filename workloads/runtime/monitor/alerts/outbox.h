@@ -54,7 +54,7 @@ class Outbox : public Channel {
   mutable std::mutex mutex_;  // guards the members below
   std::condition_variable changed_;
   StateStore store_;
-  std::string name_;  // random, so that ids from two files differ
+  std::string name_;                     // random, so that ids from two files differ
   std::uint64_t first_ = 0, after_ = 0;  // the queued records have the numbers [first_, after_)
   std::uint64_t dropped_ = 0;
   bool ends_ = false;

@@ -64,14 +64,16 @@ Agent answer_slowly(Context& self) {
   }
 }
 
-void report_failure(const Ended& ended) {
-  if (ended.how != End::finished) std::fprintf(stderr, "kill_study: an agent has failed: %s\n", ended.why.c_str());
+void report_failure(const AgentExit& ended) {
+  if (ended.how != ExitReason::finished)
+    std::fprintf(stderr, "kill_study: an agent has failed: %s\n", ended.why.c_str());
 }
 
 int run_worker(const std::string& server, int index) {
   System system({.on_end = report_failure});
   const Remote remote(system, {.server = server});
-  for (int number = 0; number < journals; ++number) system.spawn(count_messages, remote, number, number % processes == index);
+  for (int number = 0; number < journals; ++number)
+    system.spawn(count_messages, remote, number, number % processes == index);
   for (int i = 0; i < answering_each; ++i) remote.share("answers", system.spawn(answer_slowly));
   system.run();
   return 1;
@@ -152,7 +154,8 @@ Agent verify_journals(Context& self, Remote remote, Progress* progress, System* 
     const std::uint64_t expected = progress->acknowledged[std::size_t(number)];
     const std::lock_guard lock(progress->mutex);
     if (!is_in_order || count < expected)
-      progress->error = name_of(number) + " has " + std::to_string(count) + " messages; want " + std::to_string(expected);
+      progress->error =
+          name_of(number) + " has " + std::to_string(count) + " messages; want " + std::to_string(expected);
   }
   system->stop();
 }
@@ -168,7 +171,8 @@ int run_study(int kills) {
   for (int number = 0; number < journals; ++number) system.spawn(post_messages, remote, &progress, number);
   for (int i = 0; i < processes * answering_each; ++i) system.spawn(ask_repeatedly, remote, &progress);
   const auto everyone_works = [&] {
-    return std::all_of(progress.rows.begin(), progress.rows.end(), [](const Progress::Row& row) { return row.reader != 0; });
+    return std::all_of(progress.rows.begin(), progress.rows.end(),
+                       [](const Progress::Row& row) { return row.reader != 0; });
   };
   if (!wait_until(progress, everyone_works)) return std::fprintf(stderr, "kill_study: the processes do not work\n"), 1;
 

@@ -1,0 +1,11 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/suite/others_load.h"
+
+namespace harness {
+
+using OthersLoad = BackgroundLoad;
+using CoresTaken = CoreContention;
+
+}  // namespace harness

@@ -1,0 +1,10 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/output/direction.h"
+
+namespace harness {
+
+constexpr bool turns_direction(char32_t code) { return is_bidi_control(code); }
+
+}  // namespace harness

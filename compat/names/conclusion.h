@@ -1,0 +1,12 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/session/conclusion.h"
+
+namespace harness {
+
+inline void keep_failure(Store& store, const NewSession& gate, const Error& error) {
+  store_failed_gate(store, gate, error);
+}
+
+}  // namespace harness

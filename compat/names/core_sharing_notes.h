@@ -1,0 +1,10 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/session/turns_taken.h"
+
+namespace harness {
+
+inline std::vector<Finding> turns_taken(std::span<const BenchmarkState> states) { return core_sharing_notes(states); }
+
+}  // namespace harness

@@ -1,0 +1,11 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/session/counting.h"
+
+namespace harness {
+
+using Counted = CountResults;
+using CountedAlone = SoloCountResults;
+
+}  // namespace harness

@@ -1,0 +1,12 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/suite/doubled.h"
+
+namespace harness {
+
+inline std::vector<Entry> joined(const std::vector<Entry>& entries, std::size_t copies) {
+  return merge_duplicates(entries, copies);
+}
+
+}  // namespace harness

@@ -1,0 +1,10 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "workloads/runtime/llm/turns.h"
+
+namespace workloads::agents {
+
+using Turns = RateLimiter;
+
+}  // namespace workloads::agents

@@ -1,0 +1,10 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/unchanged/reach.h"
+
+namespace harness {
+
+using Reach = Reachability;
+
+}  // namespace harness

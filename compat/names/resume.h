@@ -1,0 +1,12 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/session/resume.h"
+
+namespace harness {
+
+inline void take_back_pairs(Store& store, std::int64_t session, std::span<BenchmarkState> states) {
+  restore_pairs(store, session, states);
+}
+
+}  // namespace harness

@@ -1,0 +1,11 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/session/timing.h"
+
+namespace harness {
+
+using Failed = BenchmarkFailure;
+using Timed = TimingResult;
+
+}  // namespace harness

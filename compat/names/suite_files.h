@@ -1,0 +1,10 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/unchanged/suite_files.h"
+
+namespace harness {
+
+using InPlace = InPlaceBuild;
+
+}  // namespace harness

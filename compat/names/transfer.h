@@ -1,0 +1,11 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/store/shared/exchange.h"
+
+namespace harness {
+
+using Moved = TransferResult;
+using FileIs = FileRole;
+
+}  // namespace harness

@@ -1,0 +1,10 @@
+// Earlier names for the declarations of the header below.
+#pragma once
+
+#include "harness/formats/other_forms.h"
+
+namespace harness {
+
+inline std::string better_form(const std::string& text) { return export_format_advice(text); }
+
+}  // namespace harness
