@@ -32,4 +32,4 @@ else()
   endif()
 endif()
 file(CONFIGURE OUTPUT ${FILE} CONTENT
-"#include \"harness/setup/releases.h\"\nnamespace setup {\nconst Sources built_from = {\"@address@\", \"@commit@\"};\n}\n" @ONLY)
+"#include \"harness/init/releases.h\"\nnamespace setup {\nconst Sources built_from = {\"@address@\", \"@commit@\"};\n}\n" @ONLY)

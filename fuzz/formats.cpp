@@ -5,7 +5,7 @@
 
 #include "harness/formats/format.h"
 #include "harness/formats/limits.h"
-#include "harness/formats/plain_text.h"
+#include "harness/formats/text_decoding.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   harness::Input input{"file", ""};

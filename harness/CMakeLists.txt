@@ -7,15 +7,31 @@ find_package(SQLiteCpp REQUIRED)
 find_package(Threads REQUIRED)
 include(${PROJECT_SOURCE_DIR}/packaging/static/replace.cmake)
 
-set(modules config stats suite code refs launches profile gate store output sides unchanged session runs trend budget referee validate)
+set(modules config stats process versions impact pairing profile gate store terminal compare record bisect runs trend targets optimise
+            validate)
 set(sources)
 foreach(module ${modules})
   role_sources(found lib ${CMAKE_CURRENT_SOURCE_DIR}/${module})
   list(APPEND sources ${found})
 endforeach()
-list(FILTER sources EXCLUDE REGEX "/suite/fair_clock/")  # a library of its own, for other people's programs
+list(FILTER sources EXCLUDE REGEX "/process/fair_clock/")  # a library of its own, for other people's programs
 list(FILTER sources EXCLUDE REGEX "/store/shared/")      # another, so that programs with the engine need no PostgreSQL
-add_library(harness STATIC engine.cpp inflated.cpp notice.cpp ${sources})
+list(FILTER sources EXCLUDE REGEX "/terminal/screens/")  # part of the library `screens`
+
+# A language's subfolder decides the library: init/ is part of `setup`, adapters/ and formats/ of `formats`, and the rest of `harness`.
+role_sources(language_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/languages)
+set(language_setup)
+set(language_formats)
+foreach(source ${language_sources})
+  if(source MATCHES "/languages/[a-z]+/init/[^/]+$")
+    list(APPEND language_setup ${source})
+  elseif(source MATCHES "/languages/[a-z]+/(adapters|formats)/[^/]+$")
+    list(APPEND language_formats ${source})
+  else()
+    list(APPEND sources ${source})
+  endif()
+endforeach()
+add_library(harness STATIC engine.cpp inflate.cpp notice.cpp ${sources})
 target_link_libraries(harness PUBLIC nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp sqlite3 tomlplusplus::tomlplusplus
                                      xxhash Threads::Threads PRIVATE dw elf utf8proc z)
 if(SWARMPERF_STATIC)
@@ -44,25 +60,25 @@ file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/schema.cpp CONTENT
 "#include \"harness/store/schema.h\"\nnamespace harness {\nnamespace {\nconst char* const texts[] = {\n@schema_texts@};\n}\nconst std::span<const char* const> schemas = texts;\n}\n" @ONLY)
 target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/schema.cpp)
 # It reads files of other tools, by `formats`, which programs with the engine don't link.
-set_source_files_properties(runs/stored.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+set_source_files_properties(runs/stored_run.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 cmake_language(DEFER CALL unity harness)
 
 # So are the files that are added to Go's package "testing".
 set(go_texts)
-foreach(go_place fair_clock/go/own_time fair_clock/go/own_time_elsewhere fair_clock/go/own_order heap_offset/own_heap)
-  set(go_path ${CMAKE_CURRENT_SOURCE_DIR}/suite/${go_place}.go)
-  get_filename_component(go_file ${go_place} NAME)
+foreach(go_file own_time own_time_elsewhere own_order own_heap)
+  set(go_path ${CMAKE_CURRENT_SOURCE_DIR}/languages/go/overlay/${go_file}.go)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${go_path})
   file(READ ${go_path} go_text)
   string(APPEND go_texts "{\"${go_file}.go\", R\"go(${go_text})go\"},\n")
 endforeach()
 file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp CONTENT
-"#include \"harness/suite/fair_clock/go/sources.h\"\nnamespace harness {\nconst std::array<std::pair<std::string, std::string_view>, 4> go_clock_sources = {{\n@go_texts@}};\n}\n" @ONLY)
+"#include \"harness/languages/go/overlay/sources.h\"\nnamespace harness {\nconst std::array<std::pair<std::string, std::string_view>, 4> go_clock_sources = {{\n@go_texts@}};\n}\n" @ONLY)
 target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp)
 
 # And the modules that are loaded into suites of JavaScript and Python, as node_hook_sources and python_hook_sources.
 foreach(language node python)
-  file(GLOB hooks CONFIGURE_DEPENDS formats/suites/${language}/*.mjs formats/suites/${language}/swarmperf_*.py)
+  string(REPLACE node javascript hook_folder languages/${language}/hooks)
+  file(GLOB hooks CONFIGURE_DEPENDS ${hook_folder}/*.mjs ${hook_folder}/swarmperf_*.py)
   list(FILTER hooks EXCLUDE REGEX "\\.test\\.mjs$")
   set(hook_texts)
   foreach(hook ${hooks})
@@ -72,7 +88,7 @@ foreach(language node python)
     string(APPEND hook_texts "{\"${hook_name}\", R\"hook(${hook_text})hook\"},\n")
   endforeach()
   file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/${language}_hook_sources.cpp CONTENT
-"#include \"harness/formats/suites/@language@/sources.h\"\nnamespace harness {\nnamespace {\nconstexpr std::pair<const char*, std::string_view> @language@_texts[] = {\n@hook_texts@};\n}\nconst std::span<const std::pair<const char*, std::string_view>> @language@_hook_sources = @language@_texts;\n}\n" @ONLY)
+"#include \"harness/@hook_folder@/sources.h\"\nnamespace harness {\nnamespace {\nconstexpr std::pair<const char*, std::string_view> @language@_texts[] = {\n@hook_texts@};\n}\nconst std::span<const std::pair<const char*, std::string_view>> @language@_hook_sources = @language@_texts;\n}\n" @ONLY)
   target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/${language}_hook_sources.cpp)
 endforeach()
 
@@ -85,7 +101,7 @@ find_package(CLI11 REQUIRED)
 find_package(pugixml REQUIRED)
 # Formats and commands announce themselves, so their objects go into the executables whole.
 role_sources(formats lib ${CMAKE_CURRENT_SOURCE_DIR}/formats)
-add_library(formats OBJECT ${formats})
+add_library(formats OBJECT ${formats} ${language_formats})
 target_link_libraries(formats PUBLIC harness pugixml::static)
 
 if(read_by_most)
@@ -93,8 +109,8 @@ if(read_by_most)
 endif()
 cmake_language(DEFER CALL unity formats)
 # So do the kinds of projects that `init` knows.
-role_sources(setup_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/setup)
-add_library(setup OBJECT ${setup_sources})
+role_sources(setup_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/init)
+add_library(setup OBJECT ${setup_sources} ${language_setup})
 target_link_libraries(setup PUBLIC harness)
 target_compile_options(setup PRIVATE $<$<CONFIG:Release>:-O1>)  # it waits for builds
 if(read_by_most)
@@ -123,8 +139,8 @@ elseif(NOT SWARMPERF_STATIC)
 endif()
 
 # What people look at: screens of the terminal, and the page of the report.
-role_sources(screen_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/screens)
-role_sources(page_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/page)
+role_sources(screen_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/terminal/screens)
+role_sources(page_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/report)
 add_library(screens STATIC ${screen_sources} ${page_sources})
 target_link_libraries(screens PUBLIC harness)
 cmake_language(DEFER CALL unity screens)
@@ -141,7 +157,7 @@ endforeach()
 # Where `init` lets a CI get swarmperf from: the releases that this build becomes one of, or else the clone's origin.
 set(SWARMPERF_RELEASES "" CACHE STRING "address of the folder of releases; {version} stands for the version")
 # Of the one file that reads it: clones share the cached objects of all others.
-set_source_files_properties(setup/releases.cpp PROPERTIES COMPILE_DEFINITIONS "SWARMPERF_RELEASES=\"${SWARMPERF_RELEASES}\"")
+set_source_files_properties(init/releases.cpp PROPERTIES COMPILE_DEFINITIONS "SWARMPERF_RELEASES=\"${SWARMPERF_RELEASES}\"")
 
 set(built_from_file ${CMAKE_CURRENT_BINARY_DIR}/built_from.cpp)
 add_custom_target(built_from BYPRODUCTS ${built_from_file} COMMAND ${CMAKE_COMMAND} -D SOURCE=${PROJECT_SOURCE_DIR} -D FILE=${built_from_file}
@@ -159,9 +175,9 @@ endforeach()
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/ci/agents/SKILL.md)
 file(READ ${PROJECT_SOURCE_DIR}/ci/agents/SKILL.md skill_text)
 file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/agent_skill.cpp CONTENT
-"#include \"harness/setup/agent_skill.h\"\nnamespace setup {\nconst char* const agent_skill = R\"md(@skill_text@)md\";\n}\n" @ONLY)
+"#include \"harness/init/agent_skill.h\"\nnamespace setup {\nconst char* const agent_skill = R\"md(@skill_text@)md\";\n}\n" @ONLY)
 file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/workflow.cpp CONTENT
-"#include \"harness/setup/workflow.h\"\nnamespace setup {\nconst char* const pull_request_workflow = R\"yml(@job_text_of_pull_request@)yml\";\nconst char* const gitlab_job = R\"yml(@job_text_of_gitlab@)yml\";\nconst char* const pull_request_sources = R\"yml(@job_text_of_sources_pull_request@)yml\";\nconst char* const gitlab_sources = R\"yml(@job_text_of_sources_gitlab@)yml\";\n}\n" @ONLY)
+"#include \"harness/init/workflow.h\"\nnamespace setup {\nconst char* const pull_request_workflow = R\"yml(@job_text_of_pull_request@)yml\";\nconst char* const gitlab_job = R\"yml(@job_text_of_gitlab@)yml\";\nconst char* const pull_request_sources = R\"yml(@job_text_of_sources_pull_request@)yml\";\nconst char* const gitlab_sources = R\"yml(@job_text_of_sources_gitlab@)yml\";\n}\n" @ONLY)
 target_sources(setup PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/workflow.cpp ${CMAKE_CURRENT_BINARY_DIR}/agent_skill.cpp)
 
 # And docs/findings.md of what `explain` prints.
@@ -173,17 +189,17 @@ file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/findings.cpp CONTENT
 target_sources(swarmperf PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/findings.cpp)
 
 # And the page of `watch`, with its script inside.
-set(live_files ${CMAKE_CURRENT_SOURCE_DIR}/screens/live/page.html ${CMAKE_CURRENT_SOURCE_DIR}/screens/live/page.mjs)
+set(live_files ${CMAKE_CURRENT_SOURCE_DIR}/report/live/page.html ${CMAKE_CURRENT_SOURCE_DIR}/report/live/page.mjs)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${live_files})
-file(READ ${CMAKE_CURRENT_SOURCE_DIR}/screens/live/page.mjs page_script)
-file(READ ${CMAKE_CURRENT_SOURCE_DIR}/screens/live/page.html page_text)
+file(READ ${CMAKE_CURRENT_SOURCE_DIR}/report/live/page.mjs page_script)
+file(READ ${CMAKE_CURRENT_SOURCE_DIR}/report/live/page.html page_text)
 string(CONFIGURE "${page_text}" page_text @ONLY)
 file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/page.cpp CONTENT
-"#include \"harness/screens/live/page.h\"\nnamespace live {\nconst char* const page = R\"page(@page_text@)page\";\n}\n" @ONLY)
+"#include \"harness/report/live/page.h\"\nnamespace live {\nconst char* const page = R\"page(@page_text@)page\";\n}\n" @ONLY)
 target_sources(screens PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/page.cpp)
 
 # And that of the report, with all its styles and scripts.
-set(app ${CMAKE_CURRENT_SOURCE_DIR}/page/app)
+set(app ${CMAKE_CURRENT_SOURCE_DIR}/report/app)
 foreach(kind html css js)
   file(GLOB app_files CONFIGURE_DEPENDS ${app}/*.${kind})
   list(FILTER app_files EXCLUDE REGEX "\\.test\\.")
@@ -195,14 +211,14 @@ foreach(kind html css js)
   endforeach()
 endforeach()
 file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/report_page.cpp CONTENT
-"#include \"harness/page/html.h\"\nnamespace page {\nconst Assets assets = {R\"asset(@app_html@)asset\", R\"asset(@app_css@)asset\", R\"asset(@app_js@)asset\"};\n}\n" @ONLY)
+"#include \"harness/report/html.h\"\nnamespace page {\nconst Assets assets = {R\"asset(@app_html@)asset\", R\"asset(@app_css@)asset\", R\"asset(@app_js@)asset\"};\n}\n" @ONLY)
 target_sources(screens PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/report_page.cpp)
 cmake_language(DEFER CALL unity swarmperf)
 
 # What is measured is started by this, which stands beside whoever measures. It has no library, that of C included, and so
 # is for two processors; without it memory is not told.
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
-  add_executable(swarmperf-launch suite/launch/main.cpp suite/fair_clock/line.cpp)
+  add_executable(swarmperf-launch process/launch/main.cpp process/fair_clock/line.cpp)
   set(launch_options -nostdlib -static -fno-sanitize=all)
   target_compile_options(swarmperf-launch PRIVATE -O2 -ffreestanding -fno-stack-protector -fno-exceptions ${launch_options})
   target_link_options(swarmperf-launch PRIVATE ${launch_options})
@@ -210,10 +226,10 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
 
   # These libraries are loaded into suites: the clock of programs that share a core, and the one that moves the heap. They name no
   # library either, so that they fit every C library.
-  file(GLOB clock_sources CONFIGURE_DEPENDS suite/fair_clock/*.cpp)
+  file(GLOB clock_sources CONFIGURE_DEPENDS process/fair_clock/*.cpp)
   list(FILTER clock_sources EXCLUDE REGEX "\\.test\\.cpp$")
   add_library(swarmperf-clock MODULE ${clock_sources})
-  add_library(swarmperf-heap MODULE suite/heap_offset/main.cpp)
+  add_library(swarmperf-heap MODULE process/heap_offset/main.cpp)
   foreach(library swarmperf-clock swarmperf-heap)
     set_target_properties(${library} PROPERTIES PREFIX "" CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
     target_compile_options(${library} PRIVATE -O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics -fno-stack-protector
@@ -225,14 +241,14 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
 endif()
 
 # The control suite stands beside swarmperf: a session without it says so.
-add_executable(swarmperf-control session/control/main.cpp)
+add_executable(swarmperf-control compare/control/main.cpp)
 target_link_libraries(swarmperf-control PRIVATE swarmperf_bench_plain Threads::Threads)
 add_dependencies(swarmperf swarmperf-control)
 
 # Its part for Node: the host of our suites under Node, and the benchmarks.
 file(GLOB node_host CONFIGURE_DEPENDS bench/node/*.mjs)
 list(FILTER node_host EXCLUDE REGEX "\\.test\\.mjs$|/browser")
-foreach(source ${node_host} ${CMAKE_CURRENT_SOURCE_DIR}/session/control/node/control.bench.mjs)
+foreach(source ${node_host} ${CMAKE_CURRENT_SOURCE_DIR}/compare/control/node/control.bench.mjs)
   get_filename_component(name ${source} NAME)
   set(place node/${name})
   if(name STREQUAL "suite.mjs")
@@ -254,7 +270,7 @@ find_package(benchmark REQUIRED)
 role_tests(harness_tests ${CMAKE_CURRENT_SOURCE_DIR} screens setup formats harness shared_store swarmperf_bench)
 cmake_language(DEFER CALL unity harness_tests)
 
-# What the tests of unchanged/ compare: two sources, compiled with one edit at a time, as refs are built.
+# What the tests of impact/ compare: two sources, compiled with one edit at a time, as refs are built.
 set(edited_objects)
 foreach(edited edited:10 registered:6)
   string(REPLACE ":" ";" edited ${edited})
@@ -262,15 +278,15 @@ foreach(edited edited:10 registered:6)
   list(GET edited 1 last_edit)
   foreach(edit RANGE ${last_edit})
     set(object ${CMAKE_CURRENT_BINARY_DIR}/${source}-${edit}.o)
-    add_custom_command(OUTPUT ${object} DEPENDS unchanged/fixture/${source}.cpp
+    add_custom_command(OUTPUT ${object} DEPENDS impact/fixture/${source}.cpp
       COMMAND ${CMAKE_CXX_COMPILER} -std=c++20 -O2 -ffunction-sections -fdata-sections -DEDIT=${edit} -c
-              ${CMAKE_CURRENT_SOURCE_DIR}/unchanged/fixture/${source}.cpp -o ${object})
+              ${CMAKE_CURRENT_SOURCE_DIR}/impact/fixture/${source}.cpp -o ${object})
     list(APPEND edited_objects ${object})
   endforeach()
 endforeach()
 add_custom_target(edited_objects DEPENDS ${edited_objects})
 add_dependencies(harness_tests edited_objects)
-add_executable(same_code EXCLUDE_FROM_ALL unchanged/main.cpp)  # for ci/studies/reach_edits.py
+add_executable(same_code EXCLUDE_FROM_ALL impact/main.cpp)  # for ci/studies/reach_edits.py
 target_link_libraries(same_code PRIVATE harness)
 
 # The example of the manual: the engine in a program of 30 lines.
@@ -291,26 +307,26 @@ foreach(name odd_names habits)
   add_executable(${name} e2e/stranger/${name}.cpp)
   target_link_libraries(${name} PRIVATE benchmark::benchmark)
 endforeach()
-add_executable(clock_probe suite/fair_clock/fixture/probe.cpp)
+add_executable(clock_probe process/fair_clock/fixture/probe.cpp)
 target_compile_options(clock_probe PRIVATE -fno-sanitize=all)
 target_link_options(clock_probe PRIVATE -fno-sanitize=all)
 foreach(name waits_first old_versions cannot_wait libjvm)
-  add_library(${name} SHARED suite/fair_clock/fixture/${name}.cpp)
+  add_library(${name} SHARED process/fair_clock/fixture/${name}.cpp)
   set_target_properties(${name} PROPERTIES PREFIX "" LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
   target_compile_options(${name} PRIVATE -fno-sanitize=all)
   target_link_options(${name} PRIVATE -fno-sanitize=all)
 endforeach()
 target_link_options(old_versions PRIVATE
-                    -Wl,--version-script=${CMAKE_CURRENT_SOURCE_DIR}/suite/fair_clock/fixture/old_versions.map)
+                    -Wl,--version-script=${CMAKE_CURRENT_SOURCE_DIR}/process/fair_clock/fixture/old_versions.map)
 add_executable(odd_suite e2e/odd_suite/main.cpp)
 target_link_libraries(odd_suite PRIVATE swarmperf_bench)
 add_executable(scripted_times e2e/scripted_times/main.cpp)
 target_compile_options(scripted_times PRIVATE -fno-sanitize=all)
 target_link_options(scripted_times PRIVATE -static -fno-sanitize=all)  # it starts in a fraction of the time
 # Of the files that read them alone, for the same reason as above.
-set_source_files_properties(unchanged/reach.test.cpp code/trapped_copy.test.cpp code/symbols.test.cpp
-                            suite/conformance.test.cpp suite/shared_core.test.cpp suite/fair_clock/clock.test.cpp
-                            formats/suites/adapters.test.cpp formats/suites/questions.test.cpp PROPERTIES
+set_source_files_properties(impact/reachability.test.cpp impact/binary/trapped_copy.test.cpp impact/binary/symbols.test.cpp
+                            process/conformance.test.cpp process/shared_core.test.cpp process/fair_clock/clock.test.cpp
+                            formats/adapters/adapters.test.cpp formats/adapters/adapter_requests.test.cpp PROPERTIES
   COMPILE_DEFINITIONS "SWARMPERF_BINARIES=\"${CMAKE_BINARY_DIR}\";SWARMPERF_SOURCES=\"${CMAKE_SOURCE_DIR}\"")
 add_dependencies(harness_tests stranger odd_names habits odd_suite swarmperf-control clock_probe
                  waits_first old_versions cannot_wait libjvm)

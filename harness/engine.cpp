@@ -1,11 +1,11 @@
 #include "harness/engine.h"
 
-#include "harness/launches/shuffled_launcher.h"
-#include "harness/session/comparison.h"
-#include "harness/session/conclusion.h"
-#include "harness/session/pair_rule.h"
-#include "harness/session/release.h"
-#include "harness/sides/doubt.h"
+#include "harness/compare/comparison.h"
+#include "harness/compare/conclusion.h"
+#include "harness/compare/release_comparison.h"
+#include "harness/compare/stopping_rule.h"
+#include "harness/pairing/shuffled_launcher.h"
+#include "harness/versions/preflight.h"
 
 namespace harness {
 namespace {

@@ -11,13 +11,13 @@
 // refused. `swarmperf validate --statistics` simulates processes this way.
 #pragma once
 
-#include "harness/session/backfill_range.h"
-#include "harness/session/bisect_search.h"
-#include "harness/session/compared.h"
-#include "harness/session/measurement.h"
-#include "harness/session/profiling.h"
-#include "harness/sides/request.h"
+#include "harness/bisect/bisect_search.h"
+#include "harness/compare/comparison_result.h"
+#include "harness/profile/profiling.h"
+#include "harness/record/backfill_range.h"
+#include "harness/record/single_run.h"
 #include "harness/store/store.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/inflated.h"
+#include "harness/inflate.h"
 
 #include <zlib.h>
 

@@ -1,5 +1,6 @@
-// The terms of docs/data-model.md as plain structs. suite/ produces them, store/ keeps them, stats/ and gate/ judge
-// them, and output/ prints them. Times are in seconds per operation, sizes in bytes, shares of 1; *_ns are nanoseconds.
+// The terms of docs/data-model.md as plain structs. process/ produces them, store/ keeps them, stats/ and gate/ judge
+// them, and terminal/ prints them. Times are in seconds per operation, sizes in bytes, shares of 1; *_ns are
+// nanoseconds.
 #pragma once
 
 #include <cstdint>

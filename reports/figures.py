@@ -2,7 +2,7 @@
 
     python3 reports/figures.py facts.json FOLDER
 
-It computes nothing: harness/page/README.md says what the facts are. Needs matplotlib.
+It computes nothing: harness/report/README.md says what the facts are. Needs matplotlib.
 """
 from __future__ import annotations
 

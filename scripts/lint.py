@@ -24,9 +24,20 @@ CHECKS = ("-*,bugprone-*,-bugprone-easily-swappable-parameters,-bugprone-narrowi
           "-bugprone-implicit-widening-of-multiplication-result,performance-*,-performance-enum-size")
 TSC = ("node_modules/.bin/tsc", "--noEmit", "--allowJs", "--checkJs", "--target", "es2022", "--module", "nodenext", "--skipLibCheck")
 # Written without annotations, or importing such scripts. What users see of them is typed in workloads/runtime/js/index.d.ts.
-UNTYPED = re.compile(r"^(workloads/(runtime/js|wasm)|packaging|ci/studies/fixture|harness/formats/suites/node)/")
+UNTYPED = re.compile(r"^(workloads/(runtime/js|wasm)|packaging|ci/studies/fixture|harness/languages/javascript/hooks)/")
 TIDY_MOST = 20  # the tests have 25 minutes
 FLAKE8 = "--max-line-length=160", "--extend-ignore=E731,W503"
+
+
+def moved_old_files(root: Path) -> set[str]:
+    """Returns the files of SINCE that later commits moved unchanged. A diff misses those that were also edited a lot."""
+    paths = set(git(root, "ls-tree", "-r", "--name-only", SINCE))
+    moves = git(root, "log", "--reverse", "--topo-order", "--format=", "--name-status", "--find-renames=100%", "--diff-filter=R", f"{SINCE}..")
+    moved = set()
+    for _, old, new in (line.split("\t") for line in moves if line):
+        if old in paths or old in moved:
+            moved.add(new)
+    return moved
 
 
 def new_files(root: Path) -> list[str]:
@@ -34,7 +45,7 @@ def new_files(root: Path) -> list[str]:
     if not git(root, "rev-parse", "--verify", "--quiet", SINCE + "^{commit}"):
         raise LookupError(f"commit {SINCE} is not in this clone: git fetch --unshallow")
     added = git(root, "-c", "diff.renameLimit=5000", "diff", "--name-only", "--find-copies", "--diff-filter=A", SINCE)
-    return sorted({*added, *git(root, "ls-files", "--others", "--exclude-standard")})
+    return sorted({*added, *git(root, "ls-files", "--others", "--exclude-standard")} - moved_old_files(root))
 
 
 def language(root: Path, path: str) -> str:

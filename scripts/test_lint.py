@@ -1,5 +1,6 @@
 """New files pass the linters and type checkers of their language."""
 import shutil
+import subprocess
 
 import lint
 import pytest
@@ -13,6 +14,22 @@ def test_new_files_pass():
     except LookupError as missing:
         pytest.skip(str(missing))
     assert {name: problems for name, problems in found.items() if problems} == {}
+
+
+def test_an_old_file_that_was_rewritten_and_moved_is_not_new(tmp_path, monkeypatch):
+    def commit():
+        for arguments in ["add", "--all"], ["commit", "--quiet", "--message", "change"]:
+            subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.org", *arguments], cwd=tmp_path, check=True)
+
+    subprocess.run(["git", "init", "--quiet", tmp_path], check=True)
+    for text in "first", "rewritten":
+        (tmp_path / "old.py").write_text(text)
+        commit()
+    (tmp_path / "old.py").rename(tmp_path / "moved.py")
+    (tmp_path / "new.py").write_text("new")
+    commit()
+    monkeypatch.setattr(lint, "SINCE", "HEAD~2")
+    assert lint.new_files(tmp_path) == ["new.py"]
 
 
 def test_a_script_without_an_ending_has_the_language_of_its_first_line(tmp_path):

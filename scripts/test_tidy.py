@@ -33,7 +33,8 @@ def include(header: str) -> str:
 
 
 ANY = {path: HEAD for path in (
-    "harness/model.h", "harness/stats/a.h", "harness/suite/a.h", "harness/store/a.h", "harness/bench/bench.h",
+    "harness/model.h", "harness/stats/a.h", "harness/process/a.h", "harness/store/a.h", "harness/bench/bench.h",
+    "harness/terminal/a.h", "harness/terminal/screens/a.h", "harness/languages/go/a.h", "harness/languages/go/init/a.h",
     "harness/gate/a.h", "harness/cli/a.h", "kernels/testing.h", "kernels/isa/a.h", "kernels/linear/a.h", "kernels/neural/a.h",
     "workloads/runtime/state/a.h", "workloads/runtime/agents/a.h", "workloads/daa/a.h")} | {"compat/headers.txt": "# old, new\nkernels/old.h kernels/isa/a.h\n"}
 
@@ -41,15 +42,22 @@ LAYERS = [
     # path, header, allowed
     ("harness/stats/b.cpp", "harness/stats/a.h", True),
     ("harness/stats/b.cpp", "harness/model.h", True),
-    ("harness/suite/b.cpp", "harness/model.h", True),
-    ("harness/suite/b.cpp", "harness/stats/a.h", False),
-    ("harness/launches/b.cpp", "harness/suite/a.h", True),
-    ("harness/launches/b.cpp", "harness/store/a.h", False),
+    ("harness/process/b.cpp", "harness/model.h", True),
+    ("harness/process/b.cpp", "harness/stats/a.h", False),
+    ("harness/pairing/b.cpp", "harness/process/a.h", True),
+    ("harness/pairing/b.cpp", "harness/store/a.h", False),
     ("harness/gate/b.cpp", "harness/stats/a.h", True),
     ("harness/cli/b.cpp", "harness/stats/a.h", True),
     ("harness/cli/b.cpp", "harness/gate/a.h", False),
     ("harness/gate/b.cpp", "harness/cli/a.h", False),
     ("harness/cli/b.cpp", "kernels/isa/a.h", False),
+    ("harness/compare/b.cpp", "harness/terminal/a.h", True),
+    ("harness/compare/b.cpp", "harness/terminal/screens/a.h", False),
+    ("harness/terminal/b.cpp", "harness/terminal/screens/a.h", False),
+    ("harness/compare/b.cpp", "harness/languages/go/a.h", False),
+    ("harness/languages/go/adapters/b.cpp", "harness/languages/go/a.h", True),
+    ("harness/languages/go/b.cpp", "harness/languages/go/init/a.h", False),
+    ("harness/languages/rust/adapters/b.cpp", "harness/languages/go/a.h", False),
     ("harness/other.h", "harness/stats/a.h", False),
     ("harness/other.h", "harness/model.h", True),
     ("kernels/b.h", "kernels/isa/a.h", True),
@@ -108,7 +116,7 @@ DOORS = [
     ("harness/cli/a.test.cpp", "gtest/gtest.h", True),
     ("harness/cli/a.cpp", "gmock/gmock.h", False),
     ("harness/cli/app.cpp", "CLI/CLI.hpp", True),
-    ("harness/launches/a.cpp", "CLI/CLI.hpp", False),
+    ("harness/pairing/a.cpp", "CLI/CLI.hpp", False),
     ("harness/cli/main.cpp", "CLI/CLI.hpp", False),
     ("harness/config/toml_reader.h", "toml++/toml.h", True),
     ("harness/gate/policy.cpp", "toml++/toml.h", False),
@@ -128,18 +136,18 @@ def test_states(tmp_path, line, found):
 
 @pytest.mark.parametrize("path, line, found", [
     ("harness/gate/a.cpp", 'if (v.note.find("accepted") == 0) {', 1),
-    ("harness/screens/a.cpp", 'if (f.code == "W160") {', 1),
-    ("harness/screens/a.cpp", 'if (f.urgency == Urgency::withholds) {', 0),
-    ("harness/screens/a.cpp", 'if (!v.note.empty()) out += v.note;', 0),
+    ("harness/terminal/screens/a.cpp", 'if (f.code == "W160") {', 1),
+    ("harness/terminal/screens/a.cpp", 'if (f.urgency == Urgency::withholds) {', 0),
+    ("harness/terminal/screens/a.cpp", 'if (!v.note.empty()) out += v.note;', 0),
     ("harness/formats/a.cpp", 'if (launch.failure.starts_with("repeated")) {', 0)])
 def test_sentences(tmp_path, path, line, found):
     assert len(tidy.sentences(tree(tmp_path, {path: HEAD + line + "\n"}))) == found
 
 
 @pytest.mark.parametrize("path, line, found", [
-    ("harness/session/a.cpp", 'throw Error(Exit::usage, "give --budget");', 1),
-    ("harness/session/a.cpp", 'run("git log --format");', 0),
-    ("harness/screens/a.cpp", 'print("more time: --budget 10m");', 0)])
+    ("harness/compare/a.cpp", 'throw Error(Exit::usage, "give --budget");', 1),
+    ("harness/compare/a.cpp", 'run("git log --format");', 0),
+    ("harness/terminal/screens/a.cpp", 'print("more time: --budget 10m");', 0)])
 def test_flags(tmp_path, path, line, found):
     options = {"harness/cli/common.cpp": HEAD + 'app.add_option("--budget", budget, "time");\n'}
     assert len(tidy.flags(tree(tmp_path, {**options, path: HEAD + line + "\n"}))) == found

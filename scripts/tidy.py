@@ -19,8 +19,9 @@ LINES_MAX = 600
 SOURCES = {".cpp", ".h", ".py", ".mjs", ".cmake", ".sql", ".sh"}
 
 # Who may include whom, inside the project; a folder may always include itself. The longest prefix counts.
+# In harness/, a subfolder with a row of its own isn't part of the folder above it.
 VOCABULARY = ["harness/changed_file.h", "harness/error.h", "harness/model.h", "harness/words.h", "harness/history.h", "harness/whole_file.h", "harness/hash_text.h",
-              "harness/inflated.h", "harness/lower_case.h", "harness/measuring.test.h",
+              "harness/inflate.h", "harness/lower_case.h", "harness/measuring.test.h",
               "harness/listener.h", "harness/outcome.h", "harness/notice.h", "harness/notices.h"]
 KERNEL_TOOLS = ["kernels/buffers.h", "kernels/testing.h", "kernels/bad_input.test.h"]  # inputs of benchmarks and tests
 # The runtime is what users link: it includes kernels and itself, in this order.
@@ -39,56 +40,90 @@ RUNTIME = {
     "tuning": "",
     "js": "scheduler economy",
 }
+COMMANDS = ["harness/process/process.h", "harness/process/shell.h", "harness/process/started_program.h", "harness/process/temporary.h"]
+BUILDS = ["harness/versions/builds", "harness/versions/git", "harness/versions/layouts"]
+SESSION = [*VOCABULARY, *BUILDS, "harness/config", "harness/gate", "harness/impact", "harness/pairing", "harness/process", "harness/stats",
+           "harness/store", "harness/terminal", "harness/versions"]  # for the commands that measure
+FORMATS = [*VOCABULARY, "harness/formats", "harness/process", "harness/terminal"]
+INIT = [*VOCABULARY, *BUILDS, "harness/process", "harness/terminal/build_display.h", "harness/terminal/file_writer.h"]
+LANGUAGES = ["cpp", "go", "java", "javascript", "python", "rust"]
 MAY_INCLUDE = {
     "harness/bench": [],
     "harness/stats": VOCABULARY,
-    "harness/suite": VOCABULARY,
-    "harness/config": [*VOCABULARY, "harness/suite/suite.h"],  # what a suite is
-    "harness/code": VOCABULARY,
-    "harness/refs": [*VOCABULARY, "harness/code", "harness/config/config.h", "harness/output/build_display.h", "harness/output/command_line.h",
-                     "harness/suite/file_lock.h", "harness/suite/go_clock.h",
-                     "harness/suite/last_words.h", "harness/suite/machine.h", "harness/suite/machine_queue.h", "harness/suite/process.h",
-                     "harness/suite/opened_files.h", "harness/suite/started_program.h",
-                     "harness/suite/temporary.h"],  # how to build, start, wait, and where
-    "harness/launches": [*VOCABULARY, "harness/refs/layouts.h", "harness/suite", "harness/stats"],  # a code layout is linked when it is launched
-    "harness/profile": [*VOCABULARY, "harness/code", "harness/launches", "harness/suite"],
+    "harness/process": [*VOCABULARY, "harness/languages/cpp/google_benchmark.h", "harness/terminal/build_display.h",
+                        "harness/terminal/command_line.h"],  # a build's commands are shown while they run
+    "harness/config": [*VOCABULARY, "harness/process/suite.h"],  # what a suite is
+    "harness/impact/binary": [*VOCABULARY, "harness/languages/rust/rust_names.h"],
+    "harness/versions/git": [*VOCABULARY, *COMMANDS],
+    "harness/versions/layouts": [*VOCABULARY, *COMMANDS, "harness/config/config.h", "harness/impact/binary",
+                                 "harness/versions/builds/artefacts.h", "harness/versions/git/testing.h"],
+    "harness/versions/builds": [*VOCABULARY, *COMMANDS, "harness/config/config.h", "harness/impact/binary", "harness/languages/cpp/stale_objects.h",
+                                "harness/languages/cpp/libtool.h", "harness/languages/go/go_code.h", "harness/languages/go/go_clock.h",
+                                "harness/languages/javascript/npm_install.h", "harness/process/build_errors.h", "harness/process/file_lock.h",
+                                "harness/process/last_words.h", "harness/process/machine.h", "harness/process/machine_queue.h",
+                                "harness/process/opened_files.h", "harness/versions/git", "harness/versions/layouts"],
+    "harness/pairing": [*VOCABULARY, "harness/languages/cpp/benchmark_loop.h", "harness/languages/cpp/real_time_fallback.h", "harness/process",
+                        "harness/stats", "harness/versions/layouts/layouts.h"],  # a code layout is linked when it is launched
     "harness/gate": [*VOCABULARY, "harness/stats", "harness/config/policy.h"],  # what the project decided
-    "harness/store": [*VOCABULARY, "harness/suite/temporary.h"],
-    "harness/store/shared": [*VOCABULARY, "harness/store", "harness/output/utf8.h"],  # a server takes no other text
-    "harness/output": VOCABULARY,
-    "harness/formats": [*VOCABULARY, "harness/config/cargo_variables.h", "harness/output", "harness/stats", "harness/store/fields.h", "harness/suite"],  # our JSON has what is stored
-    "harness/sides": [*VOCABULARY, "harness/config", "harness/formats/suites/python/sources.h", "harness/gate", "harness/launches", "harness/refs",
-                      "harness/store", "harness/suite"],
-    "harness/unchanged": [*VOCABULARY, "harness/code", "harness/config", "harness/gate", "harness/launches", "harness/refs", "harness/sides",
-                          "harness/store", "harness/suite"],
-    "harness/runs": [*VOCABULARY, "harness/config", "harness/formats", "harness/gate", "harness/output", "harness/refs/commits.h",
-                     "harness/stats", "harness/store", "harness/suite"],
-    "harness/trend": [*VOCABULARY, "harness/config", "harness/output", "harness/refs", "harness/runs", "harness/stats", "harness/store"],
-    "harness/budget": [*VOCABULARY, "harness/config", "harness/output", "harness/stats", "harness/store"],  # targets are read as bench.toml is
-    "harness/session": [*VOCABULARY, "harness/budget", "harness/config", "harness/gate", "harness/launches", "harness/output", "harness/profile",
-                        "harness/refs", "harness/runs", "harness/sides", "harness/stats", "harness/store", "harness/suite", "harness/trend",
-                        "harness/unchanged"],
+    "harness/store": [*VOCABULARY, "harness/process/temporary.h"],
+    "harness/store/shared": [*VOCABULARY, "harness/store", "harness/terminal/utf8.h"],  # a server takes no other text
+    "harness/terminal": VOCABULARY,
+    "harness/formats": [*VOCABULARY, "harness/process", "harness/stats", "harness/store/fields.h", "harness/terminal"],  # our JSON has what is stored
+    "harness/versions": [*VOCABULARY, "harness/config", "harness/gate", "harness/languages/javascript/changed_npm_scripts.h",
+                         "harness/languages/python/python_environments.h", "harness/pairing", "harness/process", "harness/store", *BUILDS],
+    "harness/impact": [*VOCABULARY, "harness/config", "harness/gate", "harness/impact/binary", "harness/languages/go/go_code.h",
+                       "harness/languages/java/java_hash.h", "harness/languages/javascript/comment_lines.h",
+                       "harness/languages/javascript/wasm_host_modules.h", "harness/languages/rust/rust_names.h", "harness/pairing", "harness/process",
+                       "harness/store", "harness/versions", *BUILDS],
+    "harness/runs": [*VOCABULARY, "harness/config", "harness/formats", "harness/gate", "harness/process", "harness/stats", "harness/store",
+                     "harness/terminal", "harness/versions/git/commits.h"],
+    "harness/trend": [*VOCABULARY, "harness/config", "harness/runs", "harness/stats", "harness/store", "harness/terminal", "harness/versions/git"],
+    "harness/targets": [*VOCABULARY, "harness/config", "harness/stats", "harness/store", "harness/terminal"],  # targets are read as bench.toml is
+    "harness/compare": [*SESSION, "harness/languages/cpp/real_time_fallback.h", "harness/runs", "harness/trend"],
+    "harness/record": [*SESSION, "harness/compare/counting.h", "harness/compare/open_session.h", "harness/compare/calibration_forecast.h",
+                       "harness/runs", "harness/targets"],
+    "harness/bisect": [*SESSION, "harness/compare/comparison.h"],
+    "harness/profile": [*SESSION, "harness/compare/open_session.h", "harness/impact/binary", "harness/languages/javascript/script_profile.h",
+                        "harness/languages/python/python_profile.h"],
     # Another user of the engine, whose comparison it's handed.
-    "harness/referee": [*VOCABULARY, "harness/config/loop_rules.h", "harness/gate", "harness/refs", "harness/session/compared.h", "harness/session/pair_rule.h",
-                        "harness/sides/request.h", "harness/stats", "harness/store/journal.h", "harness/suite/last_words.h"],
-    "harness/validate": [*VOCABULARY, "harness/gate", "harness/referee", "harness/session/pair_rule.h", "harness/session/runner.h", "harness/stats"],
-    "harness/validate/measured": [*VOCABULARY, "harness/gate", "harness/launches", "harness/session", "harness/sides", "harness/stats", "harness/suite",
-                                  "harness/validate"],
-    "harness/screens": [*VOCABULARY, "harness/budget", "harness/formats", "harness/gate", "harness/output", "harness/profile", "harness/refs",
-                        "harness/runs", "harness/session", "harness/stats", "harness/store/store.h", "harness/suite/temporary.h"],  # earlier runs
-    "harness/page": [*VOCABULARY, "harness/budget", "harness/config", "harness/gate/contrast.h", "harness/output", "harness/profile/self_time.h",
-                     "harness/refs/commit_names.h", "harness/runs", "harness/screens", "harness/session/control_session.h", "harness/session/profiling.h",
-                     "harness/session/regression_turns.h", "harness/session/runner.h", "harness/stats", "harness/store", "harness/suite/temporary.h",
-                     "harness/trend"],
-    "harness/screens/live": [*VOCABULARY, "harness/store/liveness.h", "harness/suite/interrupt.h"],
-    "harness/setup": [*VOCABULARY, "harness/output/build_display.h", "harness/output/written_file.h", "harness/refs", "harness/suite"],
+    "harness/optimise": [*VOCABULARY, "harness/compare/comparison_result.h", "harness/compare/stopping_rule.h", "harness/config/loop_rules.h", "harness/gate",
+                         "harness/process/last_words.h", "harness/stats", "harness/store/journal.h", "harness/versions/git",
+                         "harness/versions/request.h"],
+    "harness/validate": [*VOCABULARY, "harness/compare/stopping_rule.h", "harness/compare/runner.h", "harness/gate", "harness/optimise", "harness/stats"],
+    "harness/validate/measured": [*VOCABULARY, "harness/compare", "harness/gate", "harness/pairing", "harness/process", "harness/stats",
+                                  "harness/validate", "harness/versions"],
+    "harness/terminal/screens": [*VOCABULARY, "harness/bisect", "harness/compare", "harness/formats", "harness/gate", "harness/process/temporary.h",
+                                 "harness/profile", "harness/record", "harness/runs", "harness/stats", "harness/store/store.h", "harness/targets",
+                                 "harness/terminal", "harness/versions/git"],
+    "harness/report": [*VOCABULARY, "harness/compare/control_session.h", "harness/compare/regression_tracker.h", "harness/compare/runner.h",
+                       "harness/config", "harness/gate/contrast.h", "harness/process/temporary.h", "harness/profile/profiling.h",
+                       "harness/profile/self_time.h", "harness/runs", "harness/stats", "harness/store", "harness/targets", "harness/terminal",
+                       "harness/terminal/screens", "harness/trend", "harness/versions/git/commit_names.h"],
+    "harness/report/live": [*VOCABULARY, "harness/process/interrupt.h", "harness/store/liveness.h"],
+    "harness/init": [*INIT, "harness/languages/cpp/init", "harness/languages/javascript/init", "harness/languages/python/init"],
+    # The subfolders of a language have the rights of the folder whose work they do. Its other files are part of the engine.
+    **{f"harness/languages/{language}/{kind}": [*rights, *more, f"harness/languages/{language}"] for language in LANGUAGES
+       for kind, rights, more in [("adapters", FORMATS, [f"harness/languages/{language}/formats"]), ("formats", FORMATS, []),
+                                  ("init", INIT, ["harness/init", "harness/languages/python/init/python_package.h"])]},
+    "harness/languages/cpp": [*VOCABULARY, "harness/pairing", "harness/process", "harness/stats", "harness/versions/builds/artefacts.h",
+                              "harness/versions/git/testing.h"],
+    "harness/languages/go": [*VOCABULARY, "harness/impact/binary", "harness/process"],
+    "harness/languages/java": [*VOCABULARY, *COMMANDS],
+    "harness/languages/javascript": [*VOCABULARY, *COMMANDS, "harness/pairing/launcher.h", "harness/profile/self_time.h",
+                                     "harness/versions/git/testing.h", "harness/versions/version_pair.h"],
+    "harness/languages/python": [*VOCABULARY, *COMMANDS, "harness/config/toml_reader.h", "harness/languages/javascript/script_profile.h",
+                                 "harness/pairing/launcher.h", "harness/process/build_errors.h", "harness/profile/sampler.h",
+                                 "harness/versions/git/repository.h", "harness/versions/version_pair.h"],
+    "harness/languages/rust": [*VOCABULARY, "harness/config/toml_reader.h", "harness/impact/binary", "harness/process/temporary.h"],
     # A command parses, asks the engine and prints: what measures lies behind engine.h.
-    "harness/cli": [*VOCABULARY, "harness/engine.h", "harness/budget", "harness/code", "harness/config", "harness/formats", "harness/gate/decide.h",
-                    "harness/launches", "harness/output", "harness/page", "harness/profile", "harness/referee", "harness/refs", "harness/runs", "harness/screens",
-                    "harness/session/compared.h", "harness/session/conclusion.h", "harness/session/open_session.h", "harness/session/recorded_pairs.h",
-                    "harness/session/regression_turns.h", "harness/session/shards.h", "harness/setup", "harness/sides", "harness/stats", "harness/store", "harness/suite",
-                    "harness/trend", "harness/validate"],
-    "harness": [*VOCABULARY, "harness/launches", "harness/session", "harness/sides", "harness/store"],  # engine.h joins them
+    "harness/cli": [*VOCABULARY, "harness/engine.h", "harness/compare/comparison_result.h", "harness/compare/conclusion.h", "harness/compare/open_session.h",
+                    "harness/compare/recorded_pairs.h", "harness/compare/regression_tracker.h", "harness/compare/shards.h", "harness/config",
+                    "harness/formats", "harness/gate/decide.h", "harness/init", "harness/optimise", "harness/pairing", "harness/process",
+                    "harness/profile/sampler.h", "harness/report", "harness/report/live", "harness/runs", "harness/stats", "harness/store",
+                    "harness/store/shared", "harness/targets", "harness/terminal", "harness/terminal/screens", "harness/trend", "harness/validate",
+                    "harness/validate/measured", "harness/versions", *BUILDS],
+    "harness": [*VOCABULARY, "harness/bisect", "harness/compare", "harness/pairing", "harness/profile", "harness/record", "harness/store",
+                "harness/versions"],  # engine.h joins them
     "kernels": ["kernels/isa"],
     "kernels/isa": KERNEL_TOOLS,
     "kernels/linear": [*KERNEL_TOOLS, "kernels/isa"],
@@ -103,7 +138,7 @@ MAY_INCLUDE = {
     "workloads/runtime": ["kernels"],
 }
 # Benchmarks and the programs that hold them meet the harness at one folder; none of them is in the runtime.
-MAY_INCLUDE_BENCH = re.compile(r"^(?!workloads/runtime/).*(\.(bench|peer)\.cpp$|\.cases\.h$|/peer_main\.cpp$|/(native|wasm)_main\.cpp$)|^harness/(session/control|e2e/odd_suite)/main\.cpp$")
+MAY_INCLUDE_BENCH = re.compile(r"^(?!workloads/runtime/).*(\.(bench|peer)\.cpp$|\.cases\.h$|/peer_main\.cpp$|/(native|wasm)_main\.cpp$)|^harness/(compare/control|e2e/odd_suite)/main\.cpp$")
 
 # A foreign library's headers, and the only files that may name them.
 DOORS = {
@@ -115,10 +150,10 @@ DOORS = {
     r"gtest/|gmock/": r".*\.test\.cpp|.*/testing\.h",
     r"CLI/": r"harness/cli/(app\.cpp|command_tree\.h)",
     r"toml\+\+/|toml\.h": r"harness/config/toml_reader\.h|packaging/static/tomlplusplus\.cpp",
-    r"zlib\.h": r"harness/inflated\.cpp|docs/examples/train_digits\.cpp",
+    r"zlib\.h": r"harness/inflate\.cpp|docs/examples/train_digits\.cpp",
     r"pugi": r"harness/formats/xml\.cpp",
     r"elfutils/": r"harness/profile/call_stacks\.cpp",
-    r"utf8proc\.h": r"harness/output/(composed|utf8)\.cpp",
+    r"utf8proc\.h": r"harness/terminal/(unicode_normalization|utf8)\.cpp",
     r"lz4\.h": r"workloads/runtime/state/compression\.cpp",
     r"httplib\.h": r"workloads/runtime/monitor/alerts/webhook\.(test\.)?cpp",
     r"asio(\.hpp|/)": r"workloads/(runtime/agents/net|peers/asio\.peer)\.cpp",
@@ -131,7 +166,8 @@ DOORS = {
 }
 
 # What nothing but tests names, and is there for them or to be run by hand.
-FOR_TESTS_OR_BY_HAND = re.compile(r"(kernels|harness/refs|harness/session|harness/unchanged|workloads/runtime(/llm)?)/testing\.h|harness/e2e/(history_store|json_page|manual_project)\.py|harness/suite/example_suite\.py"
+FOR_TESTS_OR_BY_HAND = re.compile(r"(kernels|harness/(versions/git|compare|impact)|workloads/runtime(/llm)?)/testing\.h"
+                                  r"|harness/e2e/(history_store|json_page|manual_project)\.py|harness/process/example_suite\.py"
                                   r"|workloads/runtime/js/fixture/package\.mjs|workloads/wasm/page_times\.mjs"
                                   r"|reports/demo\.py|ci/studies/(all_cores|dead_branches|drift_bound|loop|more_cores|needless|npm_commits|other_tools|trend_few|trend_kinds)\.py"
                                   r"|docs/examples/words/words\.h|workloads/runtime/signatures/shifted_signer\.h"
@@ -183,6 +219,16 @@ def within(path: str, place: str) -> bool:
     return path == place or path.startswith(place + "/")
 
 
+def row_of(path: str) -> str | None:
+    """Returns the key of MAY_INCLUDE that applies to a file or folder."""
+    return max((place for place in MAY_INCLUDE if within(path, place)), key=len, default=None)
+
+
+def covers(place: str, header: str) -> bool:
+    """Returns whether the right to include from `place` extends to the header."""
+    return within(header, place) and (not within(header, "harness") or row_of(header) == row_of(place))
+
+
 def layers(tree: Tree) -> list[str]:
     """Includes go only where the table allows."""
     problems = []
@@ -197,14 +243,14 @@ def layers(tree: Tree) -> list[str]:
             problems.append(f"{path}:{number}: {header} is there for older programs; include what took its place")
         if header.split("/")[0] not in ("harness", "kernels", "workloads") or header not in tree.text:
             continue
-        owner = max((place for place in MAY_INCLUDE if within(path, place)), key=len, default=None)
+        owner = row_of(path)
         if owner is None:
             continue
         allowed = [owner, *MAY_INCLUDE[owner]] + (["harness/bench"] if MAY_INCLUDE_BENCH.search(path) else [])
         # The folder that has the others inside owns only the files that lie in it directly.
         if owner in ("harness", "kernels"):
             allowed[0] = str(Path(path).parent) + "/" + Path(header).name
-        if not any(within(header, place) for place in allowed):
+        if not any(covers(place, header) for place in allowed):
             problems.append(f"{path}:{number}: {owner} may not include {header}")
     return problems
 
@@ -223,22 +269,23 @@ def sentences(tree: Tree) -> list[str]:
     Readers of files of other tools, and of earlier versions, have nothing else."""
     asked = re.compile(r"(?:\.|->)(note|text|reason|headline|grounds|why|failure)\.(find|rfind|starts_with|ends_with|contains|compare|substr)\("
                        r"|(?:\.|->)(note|headline|grounds) [=!]= |(?:\.|->)code(?: [=!]= \"|\.starts_with\()")
-    elsewhere = ("harness/formats/", "harness/suite/")
+    elsewhere = re.compile(r"harness/(formats|process|languages/\w+/(adapters|formats))/")
     return [f"{path}:{number}: reads a sentence or a code; use the fact that it tells"
             for path, text in tree.sources(".cpp", ".h").items()
-            if path.startswith("harness/") and not path.startswith(elsewhere) and not TEST.search(path)
+            if path.startswith("harness/") and not elsewhere.match(path) and not TEST.search(path)
             for number, line in enumerate(text.splitlines(), 1) if asked.search(line)]
 
 
 def flags(tree: Tree) -> list[str]:
     """The engine serves any program: it names no flag of the command line. An error says its Setting (harness/error.h)."""
-    engine = ("sides", "unchanged", "session", "runs", "gate", "launches", "trend", "budget", "store", "config", "validate")
+    engine = re.compile(r"harness/(bisect|compare|config|gate|impact|pairing|profile|record|runs|store|targets|trend|validate)/"
+                        r"|harness/(versions|languages/\w+)/[^/]+$")
     commands = "".join(text for path, text in tree.text.items() if path.startswith("harness/cli/") and not TEST.search(path))
     names = set(re.findall(r'add_(?:option|flag)\(\s*"(--[a-z-]+)', commands))
     return [f"{path}:{number}: names {flag[0]}"
-            for path, text in tree.sources(".cpp", ".h").items() if path.split("/")[1] in engine and not TEST.search(path)
+            for path, text in tree.sources(".cpp", ".h").items() if engine.match(path) and not TEST.search(path)
             for number, line in enumerate(text.splitlines(), 1)
-            for flag in re.finditer(r"--[a-z][a-z-]+", line) if flag[0] in names and "git " not in line]
+            for flag in re.finditer(r"--[a-z][a-z-]+", line) if flag[0] in names and "git " not in line and "py_spy" not in line]
 
 
 def installed(tree: Tree) -> list[str]:

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/runs/on_machines.h"
+#include "harness/runs/across_machines.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/suite/adapter.h"
+#include "harness/process/adapter.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "workloads/runtime/llm/answers.h"
+#include "workloads/runtime/llm/answer_cache.h"
 
 namespace workloads::agents {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/suite/others_load.h"
+#include "harness/process/background_load.h"
 
 namespace harness {
 

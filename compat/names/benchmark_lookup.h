@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/sides/one_benchmark.h"
+#include "harness/versions/benchmark_lookup.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/output/packages.h"
+#include "harness/terminal/benchmark_packages.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/setup/programs.h"
+#include "harness/init/benchmark_programs.h"
 
 namespace setup {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/sides/arms.h"
+#include "harness/versions/benchmark_selection.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "workloads/runtime/agents/helpers.h"
+#include "workloads/runtime/agents/blocking_pool.h"
 
 namespace workloads::agents {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/unchanged/unentered.h"
+#include "harness/impact/breakpoint_probe.h"
 
 namespace harness {
 

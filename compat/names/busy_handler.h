@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/store/busy.h"
+#include "harness/store/busy_handler.h"
 
 namespace harness {
 

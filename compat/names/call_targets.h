@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/code/called_names.h"
+#include "harness/impact/binary/call_targets.h"
 
 namespace harness {
 

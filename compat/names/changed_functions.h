@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/unchanged/altered.h"
+#include "harness/impact/changed_functions.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/setup/cmake_options.h"
+#include "harness/languages/cpp/init/cmake_options.h"
 
 namespace setup {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/unchanged/unchanged.h"
+#include "harness/impact/code_comparison.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/runs/joined.h"
+#include "harness/runs/combine_runs.h"
 
 namespace harness {
 

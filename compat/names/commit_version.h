@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/sides/ref_side.h"
+#include "harness/versions/commit_version.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/comparison.h"
+#include "harness/compare/comparison.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/compared.h"
+#include "harness/compare/comparison_result.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/conclusion.h"
+#include "harness/compare/conclusion.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/store/shared/cells.h"
+#include "harness/store/shared/copy_format.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/turns_taken.h"
+#include "harness/compare/core_sharing_notes.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/counting.h"
+#include "harness/compare/counting.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/trend/standing.h"
+#include "harness/trend/current_changes.h"
 
 namespace trend {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/suite/doubled.h"
+#include "harness/process/duplicate_names.h"
 
 namespace harness {
 

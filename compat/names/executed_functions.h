@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/unchanged/ran_functions.h"
+#include "harness/impact/executed_functions.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/store/carried_code.h"
+#include "harness/store/exported_code_hashes.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/output/written_file.h"
+#include "harness/terminal/file_writer.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "workloads/runtime/agents/turn_watch.h"
+#include "workloads/runtime/agents/hang_detector.h"
 
 namespace workloads::agents {
 

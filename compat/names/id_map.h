@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/store/shared/things.h"
+#include "harness/store/shared/id_map.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/unchanged/untouched.h"
+#include "harness/impact/impact_analysis.h"
 
 namespace harness {
 

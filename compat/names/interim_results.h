@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/screens/so_far.h"
+#include "harness/terminal/screens/interim_results.h"
 
 namespace screens {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/suite/turns_for.h"
+#include "harness/process/no_sharing_reason.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/screens/live/page.h"
+#include "harness/report/live/page.h"
 
 namespace live {
 

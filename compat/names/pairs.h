@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/launches/pairs.h"
+#include "harness/pairing/pairs.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/launches/side_by_side.h"
+#include "harness/pairing/parallel_for_each.h"
 
 namespace harness {
 

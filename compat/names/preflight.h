@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/sides/doubt.h"
+#include "harness/versions/preflight.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/profiled.h"
+#include "harness/profile/profile_result.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/profile_answer.h"
+#include "harness/profile/profile_summary.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "workloads/runtime/remote/questions.h"
+#include "workloads/runtime/remote/question_tracker.h"
 
 namespace workloads::agents {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "workloads/runtime/llm/turns.h"
+#include "workloads/runtime/llm/rate_limiter.h"
 
 namespace workloads::agents {
 

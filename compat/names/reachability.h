@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/unchanged/reach.h"
+#include "harness/impact/reachability.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/regression_turns.h"
+#include "harness/compare/regression_tracker.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/release.h"
+#include "harness/compare/release_comparison.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/sides/request.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/resume.h"
+#include "harness/compare/resume.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/runner.h"
+#include "harness/compare/runner.h"
 
 namespace harness {
 

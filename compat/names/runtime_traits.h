@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/suite/runtime_habits.h"
+#include "harness/process/runtime_traits.h"
 
 namespace harness {
 

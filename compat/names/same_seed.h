@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/suite/same_seed.h"
+#include "harness/process/same_seed.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/trend/look.h"
+#include "harness/trend/scan.h"
 
 namespace trend {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/unchanged/read_files.h"
+#include "harness/impact/script_dependencies.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/own_part.h"
+#include "harness/compare/shard_assignment.h"
 
 namespace harness {
 

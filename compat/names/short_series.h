@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/trend/few.h"
+#include "harness/trend/short_series.h"
 
 namespace trend {
 

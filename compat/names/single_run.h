@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/measurement.h"
+#include "harness/record/single_run.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/formats/left_out.h"
+#include "harness/formats/skipped_records.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/session/timing.h"
+#include "harness/record/solo_timing.h"
 
 namespace harness {
 

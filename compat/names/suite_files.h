@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/unchanged/suite_files.h"
+#include "harness/impact/suite_files.h"
 
 namespace harness {
 

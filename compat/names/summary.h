@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/suite/fair_clock/summary.h"
+#include "harness/process/fair_clock/summary.h"
 
 namespace fair_clock {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/store/shared/exchange.h"
+#include "harness/store/shared/transfer.h"
 
 namespace harness {
 

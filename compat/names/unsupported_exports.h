@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/formats/other_forms.h"
+#include "harness/formats/unsupported_exports.h"
 
 namespace harness {
 

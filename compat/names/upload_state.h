@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/store/shared/sent.h"
+#include "harness/store/shared/upload_state.h"
 
 namespace harness {
 

@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/sides/own_files.h"
+#include "harness/versions/version_isolation.h"
 
 namespace harness {
 

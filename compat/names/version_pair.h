@@ -1,7 +1,7 @@
 // Earlier names for the declarations of the header below.
 #pragma once
 
-#include "harness/sides/sides.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/session/bisect_search.h"
+#include "harness/bisect/bisect_search.h"
 
 #include <fmt/format.h>
 
@@ -6,21 +6,21 @@
 #include <cmath>
 #include <set>
 
+#include "harness/bisect/bisect_stored.h"
+#include "harness/compare/comparison.h"
 #include "harness/gate/bisection.h"
-#include "harness/output/number_of.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/refs/builder.h"
-#include "harness/session/bisect_stored.h"
-#include "harness/session/comparison.h"
-#include "harness/sides/arms.h"
-#include "harness/sides/doubt.h"
-#include "harness/sides/one_benchmark.h"
-#include "harness/sides/ref_side.h"
-#include "harness/sides/unlisted.h"
+#include "harness/impact/benchmark_dependencies.h"
+#include "harness/process/machine.h"
 #include "harness/stats/contrast.h"
-#include "harness/suite/machine.h"
-#include "harness/unchanged/build_code.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
+#include "harness/versions/benchmark_lookup.h"
+#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/builds/builder.h"
+#include "harness/versions/commit_version.h"
+#include "harness/versions/preflight.h"
+#include "harness/versions/unlisted_suites.h"
 
 namespace harness {
 namespace {

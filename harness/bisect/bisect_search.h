@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "harness/session/bisected.h"
-#include "harness/sides/request.h"
-#include "harness/sides/tools.h"
+#include "harness/bisect/bisected.h"
+#include "harness/versions/measurement_tools.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

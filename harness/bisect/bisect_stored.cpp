@@ -1,10 +1,10 @@
-#include "harness/session/bisect_stored.h"
+#include "harness/bisect/bisect_stored.h"
 
 #include <algorithm>
 #include <cmath>
 
 #include "harness/gate/policy.h"
-#include "harness/suite/machine.h"
+#include "harness/process/machine.h"
 
 namespace harness {
 namespace {

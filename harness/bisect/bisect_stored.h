@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "harness/model.h"
-#include "harness/sides/sides.h"
 #include "harness/store/store.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

@@ -9,7 +9,7 @@
 #include "harness/error.h"
 #include "harness/gate/bisection.h"
 #include "harness/model.h"
-#include "harness/refs/commits.h"
+#include "harness/versions/git/commits.h"
 
 namespace harness {
 

@@ -5,7 +5,7 @@
 #include <memory>
 
 #include "harness/cli/paired.h"
-#include "harness/refs/shell.h"
+#include "harness/process/shell.h"
 
 namespace cli::ab_verb {
 namespace {

@@ -8,14 +8,14 @@
 #include <memory>
 
 #include "harness/cli/verb.h"
-#include "harness/config/accepted_entry.h"
+#include "harness/config/acknowledgement_toml.h"
 #include "harness/config/config.h"
-#include "harness/output/json.h"
-#include "harness/output/visible.h"
-#include "harness/output/written_file.h"
-#include "harness/refs/git.h"
-#include "harness/screens/next_steps.h"
 #include "harness/store/store.h"
+#include "harness/terminal/file_writer.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/screens/next_steps.h"
+#include "harness/versions/git/git.h"
 #include "harness/whole_file.h"
 
 namespace cli::accept_verb {

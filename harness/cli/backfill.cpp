@@ -8,12 +8,12 @@
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/engine.h"
-#include "harness/output/json.h"
-#include "harness/output/number_of.h"
-#include "harness/output/progress.h"
-#include "harness/output/text.h"
-#include "harness/screens/summary_table.h"
-#include "harness/suite/machine.h"
+#include "harness/process/machine.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/progress.h"
+#include "harness/terminal/screens/summary_table.h"
+#include "harness/terminal/text.h"
 
 namespace cli::backfill_verb {
 namespace {

@@ -8,11 +8,11 @@
 
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
-#include "harness/output/json.h"
-#include "harness/output/text.h"
-#include "harness/output/written_file.h"
+#include "harness/process/machine.h"
 #include "harness/runs/blessed.h"
-#include "harness/suite/machine.h"
+#include "harness/terminal/file_writer.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/text.h"
 #include "harness/whole_file.h"
 
 namespace cli::baseline_verb {

@@ -6,12 +6,12 @@
 
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
+#include "harness/compare/regression_tracker.h"
 #include "harness/config/config.h"
 #include "harness/engine.h"
-#include "harness/output/command_line.h"
-#include "harness/output/progress.h"
-#include "harness/screens/bisect_screen.h"
-#include "harness/session/regression_turns.h"
+#include "harness/terminal/command_line.h"
+#include "harness/terminal/progress.h"
+#include "harness/terminal/screens/bisect_screen.h"
 
 namespace cli::bisect_verb {
 namespace {

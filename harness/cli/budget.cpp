@@ -1,6 +1,6 @@
 // targets: every absolute target beside what the store's newest runs measured; the score that follows, if the project
 // has one, and its history.
-#include "harness/budget/budget.h"
+#include "harness/targets/budget.h"
 
 #include <fmt/format.h>
 
@@ -8,17 +8,17 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "harness/budget/places.h"
-#include "harness/budget/score.h"
-#include "harness/budget/scorecard.h"
 #include "harness/cli/verb.h"
 #include "harness/config/filter.h"
-#include "harness/output/json.h"
-#include "harness/output/text.h"
-#include "harness/screens/advice.h"
+#include "harness/process/machine.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/store.h"
-#include "harness/suite/machine.h"
+#include "harness/targets/places.h"
+#include "harness/targets/score.h"
+#include "harness/targets/scorecard.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/screens/advice.h"
+#include "harness/terminal/text.h"
 
 namespace cli::budget_verb {
 namespace {

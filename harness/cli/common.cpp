@@ -5,9 +5,9 @@
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
-#include "harness/referee/versions.h"
+#include "harness/optimise/loop_repository.h"
+#include "harness/process/printed_numbers.h"
 #include "harness/store/shared/address.h"
-#include "harness/suite/printed_numbers.h"
 
 namespace cli {
 

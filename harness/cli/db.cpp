@@ -9,15 +9,15 @@
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
-#include "harness/output/json.h"
-#include "harness/output/number_of.h"
-#include "harness/output/text.h"
+#include "harness/process/temporary.h"
 #include "harness/store/liveness.h"
 #include "harness/store/maintenance.h"
 #include "harness/store/shared/address.h"
-#include "harness/store/shared/contents.h"
-#include "harness/store/shared/exchange.h"
-#include "harness/suite/temporary.h"
+#include "harness/store/shared/transfer.h"
+#include "harness/store/shared/verify_copy.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/text.h"
 
 namespace cli::db_verb {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/cli/flags.h"
+#include "harness/cli/error_flags.h"
 
 namespace cli {
 

@@ -10,15 +10,15 @@
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
 #include "harness/formats/format.h"
-#include "harness/launches/processes.h"
-#include "harness/output/command_line.h"
-#include "harness/output/number_of.h"
-#include "harness/output/visible.h"
-#include "harness/output/written_file.h"
-#include "harness/sides/arms.h"
-#include "harness/store/carried_code.h"
+#include "harness/pairing/process_launcher.h"
+#include "harness/store/exported_code_hashes.h"
 #include "harness/store/journal.h"
 #include "harness/store/store.h"
+#include "harness/terminal/command_line.h"
+#include "harness/terminal/file_writer.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/versions/benchmark_selection.h"
 
 namespace cli::export_verb {
 namespace {

@@ -7,12 +7,12 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/error.h"
-#include "harness/output/json.h"
-#include "harness/output/written_file.h"
-#include "harness/refs/shell.h"
-#include "harness/suite/machine.h"
-#include "harness/suite/process.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/machine.h"
+#include "harness/process/process.h"
+#include "harness/process/shell.h"
+#include "harness/process/temporary.h"
+#include "harness/terminal/file_writer.h"
+#include "harness/terminal/json.h"
 
 namespace cli {
 namespace {

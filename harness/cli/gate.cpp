@@ -5,16 +5,16 @@
 #include <memory>
 #include <nlohmann/json.hpp>
 
-#include "harness/cli/flags.h"
+#include "harness/cli/error_flags.h"
 #include "harness/cli/paired.h"
 #include "harness/cli/shared_store.h"
+#include "harness/compare/shards.h"
 #include "harness/config/config.h"
-#include "harness/output/json.h"
-#include "harness/output/number_of.h"
-#include "harness/output/progress.h"
-#include "harness/refs/commits.h"
-#include "harness/screens/verdict_screen.h"
-#include "harness/session/shards.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/progress.h"
+#include "harness/terminal/screens/verdict_screen.h"
+#include "harness/versions/git/commits.h"
 
 namespace cli::gate_verb {
 namespace {

@@ -6,7 +6,7 @@
 #include <algorithm>
 
 #include "harness/cli/command_tree.h"
-#include "harness/output/text.h"
+#include "harness/terminal/text.h"
 
 namespace cli {
 namespace {

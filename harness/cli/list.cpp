@@ -7,15 +7,15 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/cli/verb.h"
-#include "harness/launches/processes.h"
-#include "harness/output/json.h"
-#include "harness/output/number_of.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
-#include "harness/sides/arms.h"
-#include "harness/sides/this_build.h"
-#include "harness/sides/unlisted.h"
-#include "harness/suite/machine.h"
+#include "harness/pairing/process_launcher.h"
+#include "harness/process/machine.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/text.h"
+#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/local_build.h"
+#include "harness/versions/unlisted_suites.h"
 
 namespace cli::list_verb {
 namespace {

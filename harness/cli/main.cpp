@@ -14,17 +14,17 @@
 #include <system_error>
 
 #include "harness/cli/command_tree.h"
-#include "harness/cli/flags.h"
+#include "harness/cli/error_flags.h"
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
+#include "harness/compare/conclusion.h"
 #include "harness/config/config.h"
-#include "harness/output/json.h"
-#include "harness/output/visible.h"
-#include "harness/session/conclusion.h"
-#include "harness/store/busy.h"
+#include "harness/process/interrupt.h"
+#include "harness/process/machine.h"
+#include "harness/store/busy_handler.h"
 #include "harness/store/shared/address.h"
-#include "harness/suite/interrupt.h"
-#include "harness/suite/machine.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/printable_text.h"
 
 namespace cli {
 namespace {

@@ -5,11 +5,11 @@
 #include "harness/cli/shared_store.h"
 #include "harness/config/config.h"
 #include "harness/engine.h"
-#include "harness/output/progress.h"
-#include "harness/output/visible.h"
-#include "harness/screens/changed_files_text.h"
-#include "harness/screens/verdict_screen.h"
-#include "harness/screens/versions_screen.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/progress.h"
+#include "harness/terminal/screens/changed_files_text.h"
+#include "harness/terminal/screens/verdict_screen.h"
+#include "harness/terminal/screens/versions_screen.h"
 
 namespace cli {
 

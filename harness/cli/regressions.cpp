@@ -10,17 +10,17 @@
 
 #include "harness/cli/trend_screen.h"
 #include "harness/cli/verb.h"
+#include "harness/compare/regression_tracker.h"
 #include "harness/config/config.h"
 #include "harness/config/filter.h"
-#include "harness/output/better.h"
-#include "harness/output/json.h"
-#include "harness/output/text.h"
-#include "harness/refs/commits.h"
-#include "harness/session/regression_turns.h"
+#include "harness/process/machine.h"
 #include "harness/store/liveness.h"
 #include "harness/store/store.h"
-#include "harness/suite/machine.h"
-#include "harness/trend/told.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/text.h"
+#include "harness/trend/summary_text.h"
+#include "harness/versions/git/commits.h"
 
 namespace cli::regressions_verb {
 namespace {

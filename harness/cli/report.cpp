@@ -8,16 +8,16 @@
 #include "harness/cli/figures.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
-#include "harness/output/json.h"
-#include "harness/output/written_file.h"
-#include "harness/page/facts.h"
-#include "harness/page/html.h"
-#include "harness/page/index.h"
-#include "harness/page/plain.h"
-#include "harness/refs/commit_names.h"
+#include "harness/report/facts.h"
+#include "harness/report/folder_index.h"
+#include "harness/report/html.h"
+#include "harness/report/plain_summary.h"
 #include "harness/store/commit_names.h"
 #include "harness/store/readable_file.h"
 #include "harness/store/store.h"
+#include "harness/terminal/file_writer.h"
+#include "harness/terminal/json.h"
+#include "harness/versions/git/commit_names.h"
 
 namespace cli::report_verb {
 namespace {

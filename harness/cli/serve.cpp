@@ -14,9 +14,9 @@
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
-#include "harness/page/facts.h"
-#include "harness/page/html.h"
-#include "harness/screens/live/local_server.h"
+#include "harness/report/facts.h"
+#include "harness/report/html.h"
+#include "harness/report/live/local_server.h"
 #include "harness/store/shared/address.h"
 #include "harness/store/store.h"
 

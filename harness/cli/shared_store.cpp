@@ -10,15 +10,15 @@
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
 #include "harness/error.h"
-#include "harness/output/command_line.h"
-#include "harness/output/visible.h"
-#include "harness/refs/builder.h"
-#include "harness/refs/commits.h"
+#include "harness/process/hidden_variables.h"
+#include "harness/process/interrupt.h"
 #include "harness/store/shared/address.h"
-#include "harness/store/shared/exchange.h"
 #include "harness/store/shared/server.h"
-#include "harness/suite/hidden_variables.h"
-#include "harness/suite/interrupt.h"
+#include "harness/store/shared/transfer.h"
+#include "harness/terminal/command_line.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/versions/builds/builder.h"
+#include "harness/versions/git/commits.h"
 
 namespace cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "harness/store/shared/exchange.h"
+#include "harness/store/shared/transfer.h"
 #include "harness/store/store.h"
 
 namespace cli {

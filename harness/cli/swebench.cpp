@@ -8,12 +8,12 @@
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
 #include "harness/formats/swebench/evaluate.h"
-#include "harness/output/json.h"
-#include "harness/output/progress.h"
-#include "harness/output/text.h"
-#include "harness/output/written_file.h"
+#include "harness/process/machine.h"
 #include "harness/stats/binomial.h"
-#include "harness/suite/machine.h"
+#include "harness/terminal/file_writer.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/progress.h"
+#include "harness/terminal/text.h"
 
 namespace cli::swebench_verb {
 namespace {

@@ -7,8 +7,8 @@
 #include <map>
 #include <nlohmann/json.hpp>
 
-#include "harness/output/text.h"
-#include "harness/suite/gbench_json.h"
+#include "harness/process/gbench_json.h"
+#include "harness/terminal/text.h"
 #include "harness/trend/changes.h"
 #include "harness/whole_file.h"
 

@@ -7,16 +7,16 @@
 #include <cmath>
 #include <set>
 
-#include "harness/output/better.h"
-#include "harness/output/command_line.h"
-#include "harness/output/number_of.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
-#include "harness/refs/commits.h"
 #include "harness/stats/summary.h"
-#include "harness/trend/edited.h"
+#include "harness/terminal/command_line.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
+#include "harness/trend/changed_functions.h"
+#include "harness/versions/git/commits.h"
 
 namespace cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "harness/trend/told.h"
+#include "harness/trend/summary_text.h"
 
 namespace cli {
 

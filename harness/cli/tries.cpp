@@ -10,11 +10,11 @@
 
 #include "harness/cli/try_text.h"
 #include "harness/cli/verb.h"
-#include "harness/output/gain_text.h"
-#include "harness/output/json.h"
-#include "harness/output/number_of.h"
-#include "harness/output/text.h"
-#include "harness/suite/machine.h"
+#include "harness/process/machine.h"
+#include "harness/terminal/gain_text.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/text.h"
 
 namespace cli::tries_verb {
 namespace {

@@ -8,12 +8,12 @@
 #include "harness/cli/try_text.h"
 #include "harness/cli/verb.h"
 #include "harness/engine.h"
-#include "harness/output/gain_text.h"
-#include "harness/output/json.h"
-#include "harness/output/progress.h"
-#include "harness/output/text.h"
-#include "harness/refs/git.h"
-#include "harness/suite/machine.h"
+#include "harness/process/machine.h"
+#include "harness/terminal/gain_text.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/progress.h"
+#include "harness/terminal/text.h"
+#include "harness/versions/git/git.h"
 #include "harness/whole_file.h"
 
 namespace cli {

@@ -5,10 +5,10 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "harness/output/gain_text.h"
-#include "harness/output/number_of.h"
-#include "harness/output/utf8.h"
-#include "harness/output/visible.h"
+#include "harness/terminal/gain_text.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/utf8.h"
 
 namespace cli {
 namespace {

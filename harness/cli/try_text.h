@@ -5,7 +5,7 @@
 #include <string>
 
 #include "harness/cli/verb.h"
-#include "harness/referee/referee.h"
+#include "harness/optimise/referee.h"
 #include "harness/store/journal.h"
 
 namespace cli {

@@ -8,14 +8,14 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/cli/verb.h"
-#include "harness/output/json.h"
-#include "harness/output/progress.h"
-#include "harness/output/written_file.h"
-#include "harness/suite/machine.h"
+#include "harness/process/machine.h"
+#include "harness/terminal/file_writer.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/progress.h"
 #include "harness/validate/measured/real.h"
-#include "harness/validate/nights.h"
 #include "harness/validate/peers.h"
 #include "harness/validate/render.h"
+#include "harness/validate/simulated_nights.h"
 
 namespace cli::validate_verb {
 namespace {

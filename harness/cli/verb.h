@@ -10,7 +10,7 @@
 
 #include "harness/cli/app.h"
 #include "harness/error.h"
-#include "harness/sides/request.h"
+#include "harness/versions/request.h"
 
 namespace cli {
 

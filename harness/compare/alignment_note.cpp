@@ -1,4 +1,4 @@
-#include "harness/session/alignment_note.h"
+#include "harness/compare/alignment_note.h"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 #include <cstddef>
 
 #include "harness/notices.h"
-#include "harness/refs/layouts.h"
 #include "harness/stats/summary.h"
+#include "harness/versions/layouts/layouts.h"
 
 namespace harness {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/compare/runner.h"
 #include "harness/model.h"
-#include "harness/session/runner.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/session/alignment_note.h"
+#include "harness/compare/alignment_note.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-#include "harness/session/trials.h"
+#include "harness/compare/calibration.h"
 
 #include <fmt/format.h>
 
@@ -7,16 +7,16 @@
 #include <limits>
 #include <optional>
 
-#include "harness/launches/groups.h"
-#include "harness/launches/real_time.h"
-#include "harness/launches/side_by_side.h"
+#include "harness/compare/calibration_forecast.h"
+#include "harness/compare/control_session.h"
+#include "harness/compare/time_limit.h"
+#include "harness/compare/unmeasured_reasons.h"
+#include "harness/languages/cpp/real_time_fallback.h"
 #include "harness/notices.h"
-#include "harness/output/text.h"
-#include "harness/session/control_session.h"
-#include "harness/session/not_run.h"
-#include "harness/session/time_limit.h"
-#include "harness/session/trial_pace.h"
-#include "harness/sides/arms.h"
+#include "harness/pairing/groups.h"
+#include "harness/pairing/parallel_for_each.h"
+#include "harness/terminal/text.h"
+#include "harness/versions/benchmark_selection.h"
 
 namespace harness {
 namespace {

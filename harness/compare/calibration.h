@@ -4,9 +4,9 @@
 #include <memory>
 #include <vector>
 
-#include "harness/session/runner.h"
-#include "harness/session/told.h"
-#include "harness/sides/tools.h"
+#include "harness/compare/diagnostics.h"
+#include "harness/compare/runner.h"
+#include "harness/versions/measurement_tools.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/session/trial_pace.h"
+#include "harness/compare/calibration_forecast.h"
 
 #include <limits>
 

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <map>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 
 namespace harness {
 

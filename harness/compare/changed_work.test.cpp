@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/session/runner.h"
+#include "harness/compare/runner.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/session/comparison.h"
+#include "harness/compare/comparison.h"
 
 #include <fmt/format.h>
 
@@ -9,27 +9,27 @@
 #include <nlohmann/json.hpp>
 #include <span>
 
+#include "harness/compare/alignment_note.h"
+#include "harness/compare/conclusion.h"
+#include "harness/compare/counting.h"
+#include "harness/compare/memory_comparison.h"
+#include "harness/compare/paired_measurement.h"
+#include "harness/compare/regression_tracker.h"
+#include "harness/compare/resume.h"
+#include "harness/compare/selected_benchmarks.h"
+#include "harness/compare/stopping_rule.h"
+#include "harness/compare/suspicious_speedup.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/policy.h"
 #include "harness/gate/unsure.h"
-#include "harness/launches/layout_deck.h"
+#include "harness/impact/changed_files.h"
+#include "harness/impact/code_identities.h"
+#include "harness/impact/impact_analysis.h"
+#include "harness/impact/uncovered_functions.h"
 #include "harness/notices.h"
-#include "harness/refs/declaration.h"
-#include "harness/session/alignment_note.h"
-#include "harness/session/chosen.h"
-#include "harness/session/conclusion.h"
-#include "harness/session/counting.h"
-#include "harness/session/pair_rule.h"
-#include "harness/session/paired_times.h"
-#include "harness/session/regression_turns.h"
-#include "harness/session/resume.h"
-#include "harness/session/second_look.h"
-#include "harness/session/weighing.h"
-#include "harness/suite/started_program.h"
-#include "harness/unchanged/changed_files.h"
-#include "harness/unchanged/kept_code.h"
-#include "harness/unchanged/unrun_functions.h"
-#include "harness/unchanged/untouched.h"
+#include "harness/pairing/layout_deck.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/git/benchmark_declaration.h"
 
 namespace harness {
 namespace {

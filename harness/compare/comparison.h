@@ -5,10 +5,10 @@
 #include <functional>
 #include <optional>
 
-#include "harness/session/compared.h"
-#include "harness/session/own_part.h"
-#include "harness/sides/sides.h"
-#include "harness/sides/tools.h"
+#include "harness/compare/comparison_result.h"
+#include "harness/compare/shard_assignment.h"
+#include "harness/versions/measurement_tools.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

@@ -1,6 +1,6 @@
 // Before a comparison measures, it finds out which benchmarks run changed code. The launcher is scripted, and the
 // builds are files.
-#include "harness/session/comparison.h"
+#include "harness/compare/comparison.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,10 +10,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/session/shards.h"
-#include "harness/session/testing.h"
-#include "harness/suite/temporary.h"
-#include "harness/unchanged/testing.h"
+#include "harness/compare/shards.h"
+#include "harness/compare/testing.h"
+#include "harness/impact/testing.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

@@ -1,8 +1,8 @@
-#include "harness/session/conclusion.h"
+#include "harness/compare/conclusion.h"
 
 #include <algorithm>
 
-#include "harness/output/headline.h"
+#include "harness/terminal/headline.h"
 
 namespace harness {
 namespace {

@@ -1,8 +1,8 @@
 // Derives the conclusion of a comparison, which the session stores and every screen shows.
 #pragma once
 
-#include "harness/session/compared.h"
-#include "harness/session/open_session.h"
+#include "harness/compare/comparison_result.h"
+#include "harness/compare/open_session.h"
 
 namespace harness {
 

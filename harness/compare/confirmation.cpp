@@ -1,15 +1,15 @@
-#include "harness/session/confirmation.h"
+#include "harness/compare/confirmation.h"
 
 #include <algorithm>
 #include <cmath>
 #include <map>
 
 #include "harness/gate/settle.h"
-#include "harness/launches/batch_length.h"
-#include "harness/launches/groups.h"
+#include "harness/pairing/batch_length.h"
+#include "harness/pairing/groups.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/stats/multiple.h"
 #include "harness/stats/summary.h"
-#include "harness/suite/runtime_habits.h"
 
 namespace harness {
 namespace {

@@ -1,10 +1,10 @@
-#include "harness/session/control_session.h"
+#include "harness/compare/control_session.h"
 
 #include <algorithm>
 #include <cmath>
 
-#include "harness/launches/controls.h"
 #include "harness/notices.h"
+#include "harness/pairing/controls.h"
 
 namespace harness {
 

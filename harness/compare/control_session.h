@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/compare/runner.h"
 #include "harness/model.h"
-#include "harness/session/runner.h"
 
 namespace harness {
 

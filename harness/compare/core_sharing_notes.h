@@ -5,7 +5,7 @@
 #include <span>
 #include <vector>
 
-#include "harness/session/runner.h"
+#include "harness/compare/runner.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/session/turns_taken.h"
+#include "harness/compare/core_sharing_notes.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

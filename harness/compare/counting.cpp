@@ -1,4 +1,4 @@
-#include "harness/session/counting.h"
+#include "harness/compare/counting.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,13 +10,13 @@
 #include <map>
 #include <set>
 
+#include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/policy.h"
-#include "harness/launches/callgrind.h"
-#include "harness/launches/counted.h"
-#include "harness/launches/pace.h"
 #include "harness/notices.h"
-#include "harness/session/not_run.h"
+#include "harness/pairing/callgrind.h"
+#include "harness/pairing/counted.h"
+#include "harness/pairing/extrapolation.h"
 #include "harness/stats/summary.h"
 
 namespace harness {

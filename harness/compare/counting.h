@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "harness/sides/arms.h"
-#include "harness/sides/sides.h"
-#include "harness/sides/tools.h"
+#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/measurement_tools.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/session/layout_probe.h"
+#include "harness/compare/layout_probe.h"
 
 #include <fmt/format.h>
 
@@ -6,10 +6,10 @@
 
 #include "harness/gate/notes.h"
 #include "harness/notices.h"
-#include "harness/refs/layouts.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/noise_source.h"
 #include "harness/stats/summary.h"
+#include "harness/versions/layouts/layouts.h"
 
 namespace harness {
 namespace {

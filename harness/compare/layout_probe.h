@@ -6,8 +6,8 @@
 #include <span>
 #include <vector>
 
+#include "harness/compare/runner.h"
 #include "harness/listener.h"
-#include "harness/session/runner.h"
 
 namespace harness {
 

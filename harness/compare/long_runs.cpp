@@ -1,4 +1,4 @@
-#include "harness/session/long_runs.h"
+#include "harness/compare/long_runs.h"
 
 #include <fmt/format.h>
 
@@ -7,10 +7,10 @@
 #include <numeric>
 #include <vector>
 
-#include "harness/launches/batch_length.h"
-#include "harness/launches/groups.h"
-#include "harness/launches/parts.h"
-#include "harness/launches/real_time.h"
+#include "harness/languages/cpp/real_time_fallback.h"
+#include "harness/pairing/alignment_parts.h"
+#include "harness/pairing/batch_length.h"
+#include "harness/pairing/groups.h"
 #include "harness/stats/summary.h"
 
 namespace harness {

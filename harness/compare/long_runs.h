@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <string>
 
-#include "harness/session/runner.h"
+#include "harness/compare/runner.h"
 
 namespace harness {
 

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "harness/session/pair_rule.h"
-#include "harness/session/testing.h"
+#include "harness/compare/stopping_rule.h"
+#include "harness/compare/testing.h"
 
 namespace harness {
 namespace {

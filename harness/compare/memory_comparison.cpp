@@ -1,8 +1,8 @@
-#include "harness/session/weighing.h"
+#include "harness/compare/memory_comparison.h"
 
 #include <optional>
 
-#include "harness/gate/peaks.h"
+#include "harness/gate/peak_memory.h"
 
 namespace harness {
 

@@ -1,13 +1,13 @@
-#include "harness/session/remarks.h"
+#include "harness/compare/noise_notes.h"
 
 #include <algorithm>
 
+#include "harness/compare/warm_up_check.h"
 #include "harness/gate/notes.h"
-#include "harness/launches/overlap.h"
 #include "harness/notices.h"
-#include "harness/session/steadiness.h"
+#include "harness/pairing/overlap.h"
+#include "harness/process/private_folders.h"
 #include "harness/stats/summary.h"
-#include "harness/suite/own_folders.h"
 
 namespace harness {
 namespace {

@@ -1,10 +1,10 @@
-#include "harness/session/open_session.h"
+#include "harness/compare/open_session.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include "harness/process/machine.h"
 #include "harness/store/liveness.h"
-#include "harness/suite/machine.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/session/paired_times.h"
+#include "harness/compare/paired_measurement.h"
 
 #include <fmt/format.h>
 
@@ -6,23 +6,23 @@
 #include <iterator>
 #include <optional>
 
-#include "harness/launches/batch_length.h"
-#include "harness/launches/deferred.h"
+#include "harness/compare/control_session.h"
+#include "harness/compare/core_sharing_notes.h"
+#include "harness/compare/launch_buffer.h"
+#include "harness/compare/layout_probe.h"
+#include "harness/compare/long_runs.h"
+#include "harness/compare/noise_notes.h"
+#include "harness/compare/plan_text.h"
+#include "harness/compare/remembered.h"
+#include "harness/compare/resume.h"
+#include "harness/compare/sequential_test.h"
+#include "harness/compare/settled_by_counts.h"
 #include "harness/notices.h"
-#include "harness/session/control_session.h"
-#include "harness/session/gathered_launches.h"
-#include "harness/session/layout_probe.h"
-#include "harness/session/long_runs.h"
-#include "harness/session/plan_text.h"
-#include "harness/session/remarks.h"
-#include "harness/session/remembered.h"
-#include "harness/session/resume.h"
-#include "harness/session/sequential_test.h"
-#include "harness/session/settled_by_counts.h"
-#include "harness/session/turns_taken.h"
+#include "harness/pairing/batch_length.h"
+#include "harness/pairing/deferred.h"
+#include "harness/process/background_load.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/stats/summary.h"
-#include "harness/suite/others_load.h"
-#include "harness/suite/runtime_habits.h"
 
 namespace harness {
 namespace {

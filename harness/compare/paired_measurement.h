@@ -3,10 +3,10 @@
 
 #include <vector>
 
-#include "harness/session/open_session.h"
-#include "harness/session/time_limit.h"
-#include "harness/session/trials.h"
-#include "harness/sides/sides.h"
+#include "harness/compare/calibration.h"
+#include "harness/compare/open_session.h"
+#include "harness/compare/time_limit.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/session/plan_text.h"
+#include "harness/compare/plan_text.h"
 
 #include <fmt/format.h>
 
@@ -6,9 +6,9 @@
 #include <map>
 #include <vector>
 
-#include "harness/launches/time_left.h"
-#include "harness/output/number_of.h"
-#include "harness/output/text.h"
+#include "harness/pairing/time_left.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

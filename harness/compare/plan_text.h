@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "harness/session/runner.h"
+#include "harness/compare/runner.h"
 
 namespace harness {
 

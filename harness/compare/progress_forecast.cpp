@@ -1,13 +1,13 @@
-#include "harness/session/progress_forecast.h"
+#include "harness/compare/progress_forecast.h"
 
 #include <algorithm>
 #include <cmath>
 #include <utility>
 
+#include "harness/compare/confirmation.h"
+#include "harness/compare/sequential_test.h"
 #include "harness/gate/policy.h"
 #include "harness/gate/settle.h"
-#include "harness/session/confirmation.h"
-#include "harness/session/sequential_test.h"
 
 namespace harness {
 namespace {

@@ -7,9 +7,9 @@
 #include <span>
 #include <vector>
 
-#include "harness/launches/time_left.h"
-#include "harness/session/runner.h"
-#include "harness/session/time_budget.h"
+#include "harness/compare/runner.h"
+#include "harness/compare/time_budget.h"
+#include "harness/pairing/time_left.h"
 
 namespace harness {
 

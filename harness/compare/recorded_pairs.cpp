@@ -1,4 +1,4 @@
-#include "harness/session/recorded_pairs.h"
+#include "harness/compare/recorded_pairs.h"
 
 #include <fmt/format.h>
 
@@ -7,12 +7,12 @@
 #include <map>
 #include <tuple>
 
+#include "harness/compare/runner.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/settle.h"
 #include "harness/notices.h"
-#include "harness/session/runner.h"
+#include "harness/process/machine.h"
 #include "harness/stats/summary.h"
-#include "harness/suite/machine.h"
 
 namespace harness {
 namespace {

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/compare/comparison_result.h"
 #include "harness/config/filter.h"
 #include "harness/gate/contrast.h"
-#include "harness/session/compared.h"
 
 namespace harness {
 

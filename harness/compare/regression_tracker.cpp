@@ -1,4 +1,4 @@
-#include "harness/session/regression_turns.h"
+#include "harness/compare/regression_tracker.h"
 
 #include <fmt/format.h>
 

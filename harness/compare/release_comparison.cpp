@@ -1,14 +1,14 @@
-#include "harness/session/release.h"
+#include "harness/compare/release_comparison.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
 #include "harness/notices.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/refs/builder.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
+#include "harness/versions/builds/builder.h"
 
 namespace harness {
 namespace {

@@ -4,9 +4,9 @@
 #include <optional>
 #include <string>
 
-#include "harness/session/compared.h"
-#include "harness/session/comparison.h"
-#include "harness/sides/sides.h"
+#include "harness/compare/comparison.h"
+#include "harness/compare/comparison_result.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

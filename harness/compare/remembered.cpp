@@ -1,4 +1,4 @@
-#include "harness/session/remembered.h"
+#include "harness/compare/remembered.h"
 
 #include "harness/stats/contrast.h"
 

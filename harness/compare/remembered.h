@@ -7,7 +7,7 @@
 #include <string>
 #include <tuple>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 #include "harness/store/store.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/session/resume.h"
+#include "harness/compare/resume.h"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include <tuple>
 
 #include "harness/error.h"
-#include "harness/suite/machine.h"
+#include "harness/process/machine.h"
 
 namespace harness {
 

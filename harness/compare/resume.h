@@ -3,7 +3,7 @@
 
 #include <span>
 
-#include "harness/session/runner.h"
+#include "harness/compare/runner.h"
 #include "harness/store/store.h"
 
 namespace harness {

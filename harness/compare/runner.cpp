@@ -1,19 +1,19 @@
-#include "harness/session/runner.h"
+#include "harness/compare/runner.h"
 
 #include <algorithm>
 #include <set>
 #include <utility>
 
+#include "harness/compare/confirmation.h"
+#include "harness/compare/long_runs.h"
+#include "harness/compare/progress_forecast.h"
+#include "harness/compare/sequential_test.h"
+#include "harness/compare/time_budget.h"
+#include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/settle.h"
-#include "harness/gate/work.h"
-#include "harness/runs/old_work.h"
-#include "harness/session/confirmation.h"
-#include "harness/session/long_runs.h"
-#include "harness/session/not_run.h"
-#include "harness/session/progress_forecast.h"
-#include "harness/session/sequential_test.h"
-#include "harness/session/time_budget.h"
-#include "harness/sides/arms.h"
+#include "harness/gate/work_per_operation.h"
+#include "harness/runs/work_normalisation.h"
+#include "harness/versions/benchmark_selection.h"
 
 namespace harness {
 namespace {

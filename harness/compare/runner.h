@@ -11,10 +11,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/compare/time_limit.h"
 #include "harness/config/policy.h"
 #include "harness/gate/verdict.h"
-#include "harness/launches/pairs.h"
-#include "harness/session/time_limit.h"
+#include "harness/pairing/pairs.h"
 
 namespace harness {
 

@@ -1,16 +1,16 @@
-#include "harness/session/chosen.h"
+#include "harness/compare/selected_benchmarks.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <iterator>
 
+#include "harness/compare/memory_comparison.h"
 #include "harness/notice.h"
 #include "harness/notices.h"
-#include "harness/session/weighing.h"
-#include "harness/sides/likely_renames.h"
-#include "harness/sides/unlisted.h"
-#include "harness/sides/unrun.h"
+#include "harness/versions/likely_renames.h"
+#include "harness/versions/unlisted_suites.h"
+#include "harness/versions/unregistered_benchmarks.h"
 
 namespace harness {
 namespace {

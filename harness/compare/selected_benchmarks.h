@@ -4,8 +4,8 @@
 #include <memory>
 #include <vector>
 
-#include "harness/sides/arms.h"
-#include "harness/sides/sides.h"
+#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

@@ -1,13 +1,13 @@
-#include "harness/session/sequential_test.h"
+#include "harness/compare/sequential_test.h"
 
 #include <algorithm>
 #include <cmath>
 
 #include "harness/gate/policy.h"
-#include "harness/launches/batch_length.h"
+#include "harness/pairing/batch_length.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/summary.h"
-#include "harness/suite/runtime_habits.h"
 
 namespace harness {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <cstddef>
 
-#include "harness/session/runner.h"
+#include "harness/compare/runner.h"
 
 namespace harness {
 

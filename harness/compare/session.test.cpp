@@ -5,10 +5,10 @@
 #include <limits>
 #include <set>
 
-#include "harness/session/pair_rule.h"
-#include "harness/session/shards.h"
-#include "harness/session/testing.h"
-#include "harness/sides/unlisted.h"
+#include "harness/compare/shards.h"
+#include "harness/compare/stopping_rule.h"
+#include "harness/compare/testing.h"
+#include "harness/versions/unlisted_suites.h"
 
 namespace harness {
 namespace {

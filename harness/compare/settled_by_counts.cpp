@@ -1,13 +1,13 @@
-#include "harness/session/settled_by_counts.h"
+#include "harness/compare/settled_by_counts.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <vector>
 
-#include "harness/launches/counted.h"
-#include "harness/launches/pace.h"
-#include "harness/launches/same_work.h"
+#include "harness/pairing/counted.h"
+#include "harness/pairing/extrapolation.h"
+#include "harness/pairing/same_work.h"
 
 namespace harness {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <span>
 
-#include "harness/session/counting.h"
-#include "harness/session/runner.h"
+#include "harness/compare/counting.h"
+#include "harness/compare/runner.h"
 
 namespace harness {
 

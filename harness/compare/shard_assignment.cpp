@@ -1,4 +1,4 @@
-#include "harness/session/own_part.h"
+#include "harness/compare/shard_assignment.h"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 #include "harness/store/store.h"
 
 namespace harness {

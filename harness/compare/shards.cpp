@@ -1,20 +1,20 @@
-#include "harness/session/shards.h"
+#include "harness/compare/shards.h"
 
 #include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <tuple>
 
+#include "harness/compare/comparison.h"
+#include "harness/compare/conclusion.h"
+#include "harness/compare/open_session.h"
+#include "harness/compare/release_comparison.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
-#include "harness/launches/shuffled_launcher.h"
 #include "harness/notices.h"
-#include "harness/output/number_of.h"
-#include "harness/session/comparison.h"
-#include "harness/session/conclusion.h"
-#include "harness/session/open_session.h"
-#include "harness/session/release.h"
-#include "harness/sides/doubt.h"
+#include "harness/pairing/shuffled_launcher.h"
+#include "harness/terminal/plural.h"
+#include "harness/versions/preflight.h"
 
 namespace harness {
 namespace {

@@ -4,10 +4,10 @@
 
 #include <string>
 
-#include "harness/session/compared.h"
-#include "harness/session/own_part.h"
-#include "harness/sides/request.h"
-#include "harness/sides/tools.h"
+#include "harness/compare/comparison_result.h"
+#include "harness/compare/shard_assignment.h"
+#include "harness/versions/measurement_tools.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string>
 
-#include "harness/session/testing.h"
+#include "harness/compare/testing.h"
 
 namespace harness {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/session/testing.h"
+#include "harness/compare/testing.h"
 
 namespace harness {
 namespace {

@@ -1,12 +1,12 @@
-#include "harness/session/pair_rule.h"
+#include "harness/compare/stopping_rule.h"
 
 #include <algorithm>
 #include <cmath>
 
-#include "harness/launches/deferred.h"
-#include "harness/session/gathered_launches.h"
-#include "harness/session/long_runs.h"
-#include "harness/session/turns_taken.h"
+#include "harness/compare/core_sharing_notes.h"
+#include "harness/compare/launch_buffer.h"
+#include "harness/compare/long_runs.h"
+#include "harness/pairing/deferred.h"
 #include "harness/stats/summary.h"
 
 namespace harness {

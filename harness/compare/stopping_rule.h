@@ -6,9 +6,9 @@
 #include <functional>
 #include <span>
 
+#include "harness/compare/comparison_result.h"
+#include "harness/compare/paired_measurement.h"
 #include "harness/gate/judge.h"
-#include "harness/session/compared.h"
-#include "harness/session/paired_times.h"
 
 namespace harness {
 

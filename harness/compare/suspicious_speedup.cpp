@@ -1,4 +1,4 @@
-#include "harness/session/second_look.h"
+#include "harness/compare/suspicious_speedup.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,9 +10,9 @@
 #include <sstream>
 #include <string>
 
+#include "harness/impact/entered_functions.h"
 #include "harness/notice.h"
-#include "harness/sides/arms.h"
-#include "harness/unchanged/entered_functions.h"
+#include "harness/versions/benchmark_selection.h"
 
 namespace harness {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "harness/config/policy.h"
 #include "harness/gate/verdict.h"
-#include "harness/launches/launcher.h"
-#include "harness/sides/sides.h"
+#include "harness/pairing/launcher.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

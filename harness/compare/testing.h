@@ -14,10 +14,10 @@
 #include <utility>
 #include <vector>
 
+#include "harness/compare/comparison.h"
 #include "harness/error.h"
-#include "harness/launches/launcher.h"
-#include "harness/session/comparison.h"
-#include "harness/suite/temporary.h"
+#include "harness/pairing/launcher.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/session/time_budget.h"
+#include "harness/compare/time_budget.h"
 
 #include <algorithm>
 #include <cmath>
@@ -6,12 +6,12 @@
 #include <iterator>
 #include <limits>
 
+#include "harness/compare/sequential_test.h"
 #include "harness/gate/pairs_to_decide.h"
 #include "harness/gate/settle.h"
-#include "harness/launches/afford.h"
-#include "harness/launches/groups.h"
-#include "harness/launches/time_left.h"
-#include "harness/session/sequential_test.h"
+#include "harness/pairing/affordable.h"
+#include "harness/pairing/groups.h"
+#include "harness/pairing/time_left.h"
 
 namespace harness {
 namespace {

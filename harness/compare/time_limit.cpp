@@ -1,4 +1,4 @@
-#include "harness/session/time_limit.h"
+#include "harness/compare/time_limit.h"
 
 #include <algorithm>
 #include <cmath>

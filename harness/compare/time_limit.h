@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 
 namespace harness {
 

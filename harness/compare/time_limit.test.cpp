@@ -1,11 +1,11 @@
-#include "harness/session/time_limit.h"
+#include "harness/compare/time_limit.h"
 
 #include <gtest/gtest.h>
 
 #include <limits>
 #include <tuple>
 
-#include "harness/session/testing.h"
+#include "harness/compare/testing.h"
 
 namespace harness {
 namespace {

@@ -1,8 +1,8 @@
-#include "harness/session/not_run.h"
+#include "harness/compare/unmeasured_reasons.h"
 
 #include <fmt/format.h>
 
-#include "harness/launches/common_failure.h"
+#include "harness/pairing/common_failure.h"
 
 namespace harness {
 namespace {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "harness/gate/verdict.h"
-#include "harness/launches/pairs.h"
+#include "harness/pairing/pairs.h"
 
 namespace harness {
 

@@ -1,9 +1,9 @@
-#include "harness/session/steadiness.h"
+#include "harness/compare/warm_up_check.h"
 
 #include <algorithm>
 
 #include "harness/notice.h"
-#include "harness/suite/adapter.h"
+#include "harness/process/adapter.h"
 
 namespace harness {
 namespace {

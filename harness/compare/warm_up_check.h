@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "harness/launches/pairs.h"
+#include "harness/pairing/pairs.h"
 
 namespace harness {
 

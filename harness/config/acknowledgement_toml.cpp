@@ -1,4 +1,4 @@
-#include "harness/config/accepted_entry.h"
+#include "harness/config/acknowledgement_toml.h"
 
 #include <fmt/format.h>
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/config/policy.h"
-#include "harness/suite/suite.h"
+#include "harness/process/suite.h"
 
 namespace harness {
 

@@ -157,7 +157,7 @@ def test_three_per_cent_of_instructions_matter(suites):
 
 
 def test_equal_work_settles_what_noise_leaves_open(suites):
-    """launches/same_work.test.cpp says what is equal."""
+    """pairing/same_work.test.cpp says what is equal."""
     for name, times, after in ("steady", 1000, "ns = 1000;"), ("noisy", 1001, NOISE), ("noisy_more", 1030, NOISE):
         build(suites, name, SPIN.format(times=times), MARKED, after)
     result = compared(suites, "steady", "noisy")
@@ -177,7 +177,7 @@ def test_the_gate_fails_on_a_count_and_mirrors_it(suites):
     assert better.code == 0 and rows(better)["allocations"]["verdict"] == "faster"
 
 
-@pytest.mark.weekly  # GoOnWithAllPairsWhereInstructionsAreCounted in session/session.test.cpp
+@pytest.mark.weekly  # GoOnWithAllPairsWhereInstructionsAreCounted in compare/session.test.cpp
 def test_times_and_counts_in_one_session(suites):
     result = compared(suites, "plain", "allocating", "--metrics", "time,allocations", "--budget", "20s")
     found = rows(result)

@@ -42,7 +42,7 @@ def suites_in(text):
 
 
 def test_the_options_that_enable_benchmarks_are_found(theirs):
-    """setup/cmake_options.test.cpp tests which options are tried."""
+    """languages/cpp/init/cmake_options.test.cpp tests which options are tried."""
     options = 'option(THEIRS_NO_BENCHMARKS "" ON)\noption(THEIRS_SHARED "" OFF)\nif(NOT THEIRS_NO_BENCHMARKS)\n'
     add(theirs, {"CMakeLists.txt": PROJECT + options + BENCHMARKS + "endif()\n", "work.cpp": BENCH_CPP, "work.h": WORK_H})
     result = theirs.call("init", "--no-ci")

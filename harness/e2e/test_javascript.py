@@ -87,7 +87,7 @@ def test_only_benchmarks_that_reach_changed_code_or_data_are_measured(javascript
     assert left_out == {"first", "second"} and "N051" in codes, "only comments changed, which the third may read"
 
 
-@pytest.mark.weekly  # the test above and formats/suites/adapters.test.cpp cover most of it
+@pytest.mark.weekly  # the test above and formats/adapters/adapters.test.cpp cover most of it
 def test_a_slower_function_is_found(measured):
     result = measured.call("ab", "HEAD~1", "HEAD", "--json", "-q")
     assert result.verdicts()["first"] == "slower", result.out + result.err

@@ -61,7 +61,7 @@ def test_every_toml_block_can_be_read(page):
 COVERED_ELSEWHERE = {
     r"doctor --measure|validate": "harness/validate/test_validate.py",
     r".*--kind metric": "harness/e2e/test_any_number.py",
-    r".*--kind (go|command)|.*adapter.py": "harness/formats/suites/adapters.test.cpp",
+    r".*--kind (go|command)|.*adapter.py": "harness/formats/adapters/adapters.test.cpp",
     r".*--metrics \S*instructions|.*--metric instructions": "harness/e2e/test_counts.py",
     r"profile": "harness/e2e/test_profile.py",
     r"init": "harness/e2e/test_init.py",

@@ -97,7 +97,7 @@ def test_pairing_can_be_chosen_and_is_recorded(project):
     assert result.code == 2 and "does not support this pairing" in result.err
 
 
-@pytest.mark.weekly  # VersionsShareACore in launches/pilot.test.cpp, and launches/overlap.test.cpp
+@pytest.mark.weekly  # VersionsShareACore in pairing/calibration.test.cpp, and pairing/overlap.test.cpp
 def test_twins_overlap_and_share_core_group_and_priority(project, stranger):
     assert project.call(*twins(stranger)).code in (0, 3)
     launches = rows_of(project.db, "SELECT session || benchmarks || round, side, core, overlap FROM launch WHERE benchmarks LIKE 'mix/%' AND aside = ''")

@@ -1,4 +1,4 @@
-"""Tests `try` and `tries` from the command line, with an exact metric instead of times. The tests in harness/referee cover the rule, and
+"""Tests `try` and `tries` from the command line, with an exact metric instead of times. The tests in harness/optimise cover the rule, and
 the handling of files."""
 
 import json

@@ -1,4 +1,4 @@
-"""Tests that an idea can't change how it's judged. harness/referee/protected_files.test.cpp tests which files are protected."""
+"""Tests that an idea can't change how it's judged. harness/optimise/protected_files.test.cpp tests which files are protected."""
 
 import shutil
 from pathlib import Path

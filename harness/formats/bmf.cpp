@@ -9,10 +9,10 @@
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
-#include "harness/formats/left_out.h"
+#include "harness/formats/skipped_records.h"
 #include "harness/notices.h"
-#include "harness/output/visible.h"
 #include "harness/stats/summary.h"
+#include "harness/terminal/printable_text.h"
 
 namespace harness::bmf_format {
 namespace {

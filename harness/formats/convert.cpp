@@ -11,8 +11,8 @@
 
 #include "harness/formats/format.h"
 #include "harness/lower_case.h"
-#include "harness/output/rate.h"
 #include "harness/stats/summary.h"
+#include "harness/terminal/rate.h"
 
 namespace harness {
 namespace {

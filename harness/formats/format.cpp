@@ -12,8 +12,8 @@
 
 #include "harness/formats/json_records.h"
 #include "harness/formats/limits.h"
-#include "harness/formats/other_forms.h"
-#include "harness/formats/plain_text.h"
+#include "harness/formats/text_decoding.h"
+#include "harness/formats/unsupported_exports.h"
 #include "harness/notices.h"
 
 namespace harness {

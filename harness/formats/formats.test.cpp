@@ -11,7 +11,7 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

@@ -8,7 +8,7 @@
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
-#include "harness/formats/left_out.h"
+#include "harness/formats/skipped_records.h"
 #include "harness/notices.h"
 
 namespace harness::hyperfine_format {

@@ -7,10 +7,10 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/output/direction.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/output/utf8.h"
+#include "harness/terminal/bidi_control.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
+#include "harness/terminal/utf8.h"
 
 namespace harness::junit_format {
 namespace {

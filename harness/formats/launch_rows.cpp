@@ -17,7 +17,7 @@
 #include "harness/formats/format.h"
 #include "harness/lower_case.h"
 #include "harness/notices.h"
-#include "harness/output/rate.h"
+#include "harness/terminal/rate.h"
 
 namespace harness {
 namespace {

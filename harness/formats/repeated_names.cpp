@@ -1,4 +1,4 @@
-#include "harness/formats/repeated.h"
+#include "harness/formats/repeated_names.h"
 
 #include <fmt/format.h>
 

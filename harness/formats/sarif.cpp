@@ -7,9 +7,9 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 
 namespace harness::sarif_format {
 namespace {

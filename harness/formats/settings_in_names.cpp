@@ -1,4 +1,4 @@
-#include "harness/formats/settings.h"
+#include "harness/formats/settings_in_names.h"
 
 #include <algorithm>
 

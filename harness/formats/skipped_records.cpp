@@ -1,4 +1,4 @@
-#include "harness/formats/left_out.h"
+#include "harness/formats/skipped_records.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

@@ -1,12 +1,12 @@
-#include "harness/formats/plain_text.h"
+#include "harness/formats/text_decoding.h"
 
 #include <algorithm>
 #include <string_view>
 
 #include "harness/formats/format.h"
 #include "harness/formats/limits.h"
-#include "harness/inflated.h"
-#include "harness/output/utf8.h"
+#include "harness/inflate.h"
+#include "harness/terminal/utf8.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/formats/other_forms.h"
+#include "harness/formats/unsupported_exports.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/gate/peaks.h"
+#include "harness/gate/peak_memory.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/gate/work.h"
+#include "harness/gate/work_per_operation.h"
 
 #include <gtest/gtest.h>
 

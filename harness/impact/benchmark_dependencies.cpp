@@ -1,18 +1,18 @@
-#include "harness/unchanged/build_code.h"
+#include "harness/impact/benchmark_dependencies.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
 
 #include <algorithm>
 
-#include "harness/code/code_record.h"
 #include "harness/hash_text.h"
-#include "harness/refs/linked_code.h"
-#include "harness/refs/toolchain.h"
-#include "harness/sides/footprints.h"
-#include "harness/suite/adapter.h"
-#include "harness/suite/started_program.h"
-#include "harness/unchanged/touched_files.h"
+#include "harness/impact/binary/code_record.h"
+#include "harness/impact/touched_files.h"
+#include "harness/process/adapter.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/builds/toolchain.h"
+#include "harness/versions/file_footprints.h"
+#include "harness/versions/layouts/linked_code.h"
 
 namespace harness {
 namespace {

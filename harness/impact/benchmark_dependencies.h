@@ -11,11 +11,11 @@
 #include <string>
 #include <vector>
 
-#include "harness/launches/launcher.h"
-#include "harness/sides/sides.h"
-#include "harness/unchanged/reach.h"
-#include "harness/unchanged/read_files.h"
-#include "harness/unchanged/suite_files.h"
+#include "harness/impact/reachability.h"
+#include "harness/impact/script_dependencies.h"
+#include "harness/impact/suite_files.h"
+#include "harness/pairing/launcher.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

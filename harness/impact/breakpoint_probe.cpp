@@ -1,4 +1,4 @@
-#include "harness/unchanged/unentered.h"
+#include "harness/impact/breakpoint_probe.h"
 
 #include <fmt/format.h>
 
@@ -7,9 +7,9 @@
 #include <map>
 #include <utility>
 
-#include "harness/launches/groups.h"
-#include "harness/launches/side_by_side.h"
-#include "harness/unchanged/trapped_arm.h"
+#include "harness/impact/trapped_arm.h"
+#include "harness/pairing/groups.h"
+#include "harness/pairing/parallel_for_each.h"
 
 namespace harness {
 namespace {

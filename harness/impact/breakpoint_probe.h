@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/sides/tools.h"
+#include "harness/versions/measurement_tools.h"
 
 namespace harness {
 

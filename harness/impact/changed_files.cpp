@@ -1,4 +1,4 @@
-#include "harness/unchanged/changed_files.h"
+#include "harness/impact/changed_files.h"
 
 #include <filesystem>
 #include <map>
@@ -6,8 +6,8 @@
 #include <string>
 #include <utility>
 
-#include "harness/sides/footprints.h"
-#include "harness/unchanged/touched_files.h"
+#include "harness/impact/touched_files.h"
+#include "harness/versions/file_footprints.h"
 
 namespace harness {
 namespace {

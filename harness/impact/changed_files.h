@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/changed_file.h"
-#include "harness/launches/launcher.h"
-#include "harness/sides/sides.h"
+#include "harness/pairing/launcher.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

@@ -1,12 +1,12 @@
-#include "harness/unchanged/altered.h"
+#include "harness/impact/changed_functions.h"
 
 #include <algorithm>
 #include <map>
 #include <utility>
 
-#include "harness/code/hasher.h"
-#include "harness/code/rust_names.h"
-#include "harness/unchanged/starters.h"
+#include "harness/impact/binary/hasher.h"
+#include "harness/impact/process_spawners.h"
+#include "harness/languages/rust/rust_names.h"
 
 namespace harness {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/unchanged/reach.h"
+#include "harness/impact/reachability.h"
 
 namespace harness {
 

@@ -1,12 +1,12 @@
 // Tests which functions ChangedFunctions selects for a trial to trap.
-#include "harness/unchanged/altered.h"
+#include "harness/impact/changed_functions.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
 #include <utility>
 
-#include "harness/refs/go_code.h"
+#include "harness/languages/go/go_code.h"
 
 // These functions have the symbols that Go's linker would give them.
 extern "C" {

@@ -1,9 +1,9 @@
-#include "harness/unchanged/unchanged.h"
+#include "harness/impact/code_comparison.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "harness/sides/footprints.h"
+#include "harness/versions/file_footprints.h"
 
 namespace harness {
 

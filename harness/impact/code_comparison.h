@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "harness/launches/launcher.h"
-#include "harness/sides/sides.h"
-#include "harness/unchanged/altered.h"
-#include "harness/unchanged/build_code.h"
+#include "harness/impact/benchmark_dependencies.h"
+#include "harness/impact/changed_functions.h"
+#include "harness/pairing/launcher.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

@@ -1,10 +1,10 @@
-#include "harness/unchanged/kept_code.h"
+#include "harness/impact/code_identities.h"
 
 #include <vector>
 
 #include "harness/config/config.h"
-#include "harness/refs/git.h"
 #include "harness/store/code_history.h"
+#include "harness/versions/git/git.h"
 
 namespace harness {
 

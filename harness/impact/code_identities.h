@@ -4,9 +4,9 @@
 
 #include <span>
 
-#include "harness/launches/launcher.h"
+#include "harness/impact/benchmark_dependencies.h"
+#include "harness/pairing/launcher.h"
 #include "harness/store/store.h"
-#include "harness/unchanged/build_code.h"
 
 namespace harness {
 

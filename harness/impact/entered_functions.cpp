@@ -1,4 +1,4 @@
-#include "harness/unchanged/entered_functions.h"
+#include "harness/impact/entered_functions.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -12,14 +12,14 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/code/symbols.h"
-#include "harness/code/trapped_copy.h"
-#include "harness/refs/file_kinds.h"
-#include "harness/refs/source_functions.h"
-#include "harness/sides/footprints.h"
-#include "harness/suite/opened_files.h"
-#include "harness/suite/started_program.h"
-#include "harness/unchanged/ran_functions.h"
+#include "harness/impact/binary/symbols.h"
+#include "harness/impact/binary/trapped_copy.h"
+#include "harness/impact/executed_functions.h"
+#include "harness/process/opened_files.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/file_footprints.h"
+#include "harness/versions/git/file_kinds.h"
+#include "harness/versions/git/source_functions.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/launches/launcher.h"
-#include "harness/sides/sides.h"
+#include "harness/pairing/launcher.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

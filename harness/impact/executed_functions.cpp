@@ -1,4 +1,4 @@
-#include "harness/unchanged/ran_functions.h"
+#include "harness/impact/executed_functions.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "harness/hash_text.h"
-#include "harness/unchanged/comment_lines.h"
+#include "harness/languages/javascript/comment_lines.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -1,5 +1,6 @@
 // Determines which functions of a JavaScript or Python project each benchmark executes, and which benchmarks execute no
-// changed function. formats/suites/node/functions.mjs and python/swarmperf_functions.py record the data.
+// changed function. languages/javascript/hooks/functions.mjs and languages/python/hooks/swarmperf_functions.py record
+// the data.
 #pragma once
 
 #include <functional>
@@ -8,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/opened_files.h"
+#include "harness/process/opened_files.h"
 
 namespace harness {
 

@@ -1,12 +1,12 @@
 // Tests with a JavaScript suite in which a change alters one function.
-#include "harness/unchanged/ran_functions.h"
+#include "harness/impact/executed_functions.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <fstream>
 
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

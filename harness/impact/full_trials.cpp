@@ -1,4 +1,4 @@
-#include "harness/unchanged/full_trials.h"
+#include "harness/impact/full_trials.h"
 
 #include <fmt/format.h>
 
@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "harness/error.h"
-#include "harness/refs/artefacts.h"
-#include "harness/unchanged/trapped_arm.h"
+#include "harness/impact/trapped_arm.h"
+#include "harness/versions/builds/artefacts.h"
 
 namespace harness {
 namespace {

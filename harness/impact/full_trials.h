@@ -5,9 +5,9 @@
 #include <cstddef>
 #include <span>
 
-#include "harness/sides/footprints.h"
-#include "harness/sides/tools.h"
-#include "harness/unchanged/unchanged.h"
+#include "harness/impact/code_comparison.h"
+#include "harness/versions/file_footprints.h"
+#include "harness/versions/measurement_tools.h"
 
 namespace harness {
 

@@ -1,13 +1,13 @@
-#include "harness/unchanged/untouched.h"
+#include "harness/impact/impact_analysis.h"
 
 #include <fmt/format.h>
 
 #include <array>
 #include <utility>
 
+#include "harness/impact/breakpoint_probe.h"
+#include "harness/impact/full_trials.h"
 #include "harness/notices.h"
-#include "harness/unchanged/full_trials.h"
-#include "harness/unchanged/unentered.h"
 
 namespace harness {
 namespace {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "harness/gate/verdict.h"
-#include "harness/sides/tools.h"
-#include "harness/unchanged/unchanged.h"
+#include "harness/impact/code_comparison.h"
+#include "harness/versions/measurement_tools.h"
 
 namespace harness {
 

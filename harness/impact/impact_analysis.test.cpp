@@ -1,5 +1,5 @@
 // Tests that exactly those benchmarks are skipped that enter no changed function.
-#include "harness/unchanged/untouched.h"
+#include "harness/impact/impact_analysis.h"
 
 #include <gtest/gtest.h>
 
@@ -7,8 +7,8 @@
 #include <condition_variable>
 #include <mutex>
 
-#include "harness/suite/temporary.h"
-#include "harness/unchanged/testing.h"
+#include "harness/impact/testing.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

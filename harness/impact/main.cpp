@@ -6,7 +6,7 @@
 #include <sstream>
 #include <string>
 
-#include "harness/unchanged/reach.h"
+#include "harness/impact/reachability.h"
 #include "harness/whole_file.h"
 
 namespace {

@@ -1,12 +1,12 @@
-#include "harness/unchanged/starters.h"
+#include "harness/impact/process_spawners.h"
 
 #include <cstdint>
 #include <set>
 #include <string>
 #include <string_view>
 
-#include "harness/code/names.h"
-#include "harness/code/rust_names.h"
+#include "harness/impact/binary/symbol_roles.h"
+#include "harness/languages/rust/rust_names.h"
 
 namespace harness {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "harness/code/code_graph.h"
+#include "harness/impact/binary/code_graph.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/unchanged/starters.h"
+#include "harness/impact/process_spawners.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,11 +1,11 @@
-#include "harness/unchanged/reach.h"
+#include "harness/impact/reachability.h"
 
 #include <algorithm>
 #include <set>
 
-#include "harness/code/names.h"
-#include "harness/code/rust_names.h"
-#include "harness/code/symbols.h"
+#include "harness/impact/binary/symbol_roles.h"
+#include "harness/impact/binary/symbols.h"
+#include "harness/languages/rust/rust_names.h"
 
 namespace harness {
 namespace {

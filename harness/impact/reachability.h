@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/code/code_graph.h"
+#include "harness/impact/binary/code_graph.h"
 
 namespace harness {
 

@@ -1,5 +1,5 @@
 // Tests that an edit affects exactly the benchmarks that can run the changed code.
-#include "harness/unchanged/reach.h"
+#include "harness/impact/reachability.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,7 +9,7 @@
 #include <set>
 #include <utility>
 
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 #include "harness/whole_file.h"
 
 namespace harness {

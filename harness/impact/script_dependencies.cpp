@@ -1,11 +1,11 @@
-#include "harness/unchanged/read_files.h"
+#include "harness/impact/script_dependencies.h"
 
 #include <algorithm>
 #include <filesystem>
 #include <iterator>
 
-#include "harness/sides/footprints.h"
-#include "harness/suite/adapter.h"
+#include "harness/process/adapter.h"
+#include "harness/versions/file_footprints.h"
 
 namespace harness {
 namespace {

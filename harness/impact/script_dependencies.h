@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "harness/launches/launcher.h"
-#include "harness/unchanged/ran_functions.h"
+#include "harness/impact/executed_functions.h"
+#include "harness/pairing/launcher.h"
 
 namespace harness {
 

@@ -1,24 +1,24 @@
-#include "harness/unchanged/suite_files.h"
+#include "harness/impact/suite_files.h"
 
 #include <algorithm>
 #include <cctype>
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
-#include "harness/code/code_record.h"
-#include "harness/code/elf_file.h"
-#include "harness/code/trapped_copy.h"
 #include "harness/hash_text.h"
-#include "harness/refs/artefacts.h"
-#include "harness/refs/committed_programs.h"
-#include "harness/refs/file_kinds.h"
-#include "harness/refs/git.h"
-#include "harness/refs/layouts.h"
-#include "harness/sides/footprints.h"
-#include "harness/suite/started_program.h"
-#include "harness/unchanged/comment_lines.h"
-#include "harness/unchanged/host_scripts.h"
-#include "harness/unchanged/java_code.h"
+#include "harness/impact/binary/code_record.h"
+#include "harness/impact/binary/elf_file.h"
+#include "harness/impact/binary/trapped_copy.h"
+#include "harness/languages/java/java_hash.h"
+#include "harness/languages/javascript/comment_lines.h"
+#include "harness/languages/javascript/wasm_host_modules.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/builds/artefacts.h"
+#include "harness/versions/builds/committed_programs.h"
+#include "harness/versions/file_footprints.h"
+#include "harness/versions/git/file_kinds.h"
+#include "harness/versions/git/git.h"
+#include "harness/versions/layouts/layouts.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/sides/sides.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 
@@ -30,8 +30,8 @@ class SuiteFiles {
   // Returns the paths of all files that a suite may read, other than its program.
   const std::vector<std::string>& read_by(const SuiteSpec& suite);
   const std::string& hash_of(const std::string& file);
-  // Hashes a file that Node runs. It ignores JavaScript and TypeScript comments (comment_lines.h), and the fields of
-  // package.json that are meant for people and package managers, such as "scripts".
+  // Hashes a file that Node runs. It ignores JavaScript and TypeScript comments (languages/javascript/comment_lines.h),
+  // and the fields of package.json that are meant for people and package managers, such as "scripts".
   const std::string& hash_for_node(const std::string& file);
   // Hashes a file on Java's class path (java_hash.h).
   const std::string& hash_for_java(const std::string& file);

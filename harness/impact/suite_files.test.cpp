@@ -1,5 +1,5 @@
 // Tests that a build's file only affects the suites that may read it.
-#include "harness/unchanged/suite_files.h"
+#include "harness/impact/suite_files.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,8 +8,8 @@
 #include <fstream>
 #include <set>
 
-#include "harness/refs/shell.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/shell.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/code/code_record.h"
-#include "harness/sides/sides.h"
-#include "harness/suite/machine.h"
+#include "harness/impact/binary/code_record.h"
+#include "harness/process/machine.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

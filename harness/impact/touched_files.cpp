@@ -1,4 +1,4 @@
-#include "harness/unchanged/touched_files.h"
+#include "harness/impact/touched_files.h"
 
 #include <filesystem>
 #include <vector>

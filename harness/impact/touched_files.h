@@ -4,8 +4,8 @@
 #include <set>
 #include <string>
 
-#include "harness/refs/manifest.h"
-#include "harness/sides/footprints.h"
+#include "harness/versions/builds/manifest.h"
+#include "harness/versions/file_footprints.h"
 
 namespace harness {
 

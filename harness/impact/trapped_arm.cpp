@@ -1,12 +1,12 @@
-#include "harness/unchanged/trapped_arm.h"
+#include "harness/impact/trapped_arm.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
 
 #include <filesystem>
 
-#include "harness/code/trapped_copy.h"
-#include "harness/suite/started_program.h"
+#include "harness/impact/binary/trapped_copy.h"
+#include "harness/process/started_program.h"
 
 namespace harness {
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <string>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 
 namespace harness {
 

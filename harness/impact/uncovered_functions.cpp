@@ -1,4 +1,4 @@
-#include "harness/unchanged/unrun_functions.h"
+#include "harness/impact/uncovered_functions.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "harness/notice.h"
-#include "harness/refs/source_functions.h"
+#include "harness/versions/git/source_functions.h"
 
 namespace harness {
 namespace {

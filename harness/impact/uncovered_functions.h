@@ -4,8 +4,8 @@
 #include <span>
 #include <vector>
 
-#include "harness/refs/edited_functions.h"
-#include "harness/unchanged/untouched.h"
+#include "harness/impact/impact_analysis.h"
+#include "harness/versions/git/edited_functions.h"
 
 namespace harness {
 

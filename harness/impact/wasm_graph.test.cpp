@@ -6,8 +6,8 @@
 #include <random>
 #include <set>
 
-#include "harness/code/wasm_object.h"
-#include "harness/unchanged/reach.h"
+#include "harness/impact/binary/wasm_object.h"
+#include "harness/impact/reachability.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/setup/programs.h"
+#include "harness/init/benchmark_programs.h"
 
 #include <fmt/format.h>
 
@@ -10,11 +10,11 @@
 #include <sstream>
 
 #include "harness/hash_text.h"
-#include "harness/refs/shell.h"
-#include "harness/setup/project_files.h"
-#include "harness/setup/trial_build.h"
-#include "harness/suite/last_words.h"
-#include "harness/suite/process.h"
+#include "harness/init/project_files.h"
+#include "harness/init/trial_build.h"
+#include "harness/process/last_words.h"
+#include "harness/process/process.h"
+#include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
 namespace setup {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/setup/ecosystem.h"
+#include "harness/init/ecosystem.h"
 
 namespace setup {
 

@@ -1,8 +1,8 @@
-#include "harness/setup/programs.h"
+#include "harness/init/benchmark_programs.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/setup/make_targets.h"
+#include "harness/languages/cpp/init/make_targets.h"
 
 namespace setup {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/setup/build_folder.h"
+#include "harness/init/build_folder.h"
 
 #include <filesystem>
 #include <fstream>

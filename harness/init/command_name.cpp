@@ -1,4 +1,4 @@
-#include "harness/setup/command_name.h"
+#include "harness/init/command_name.h"
 
 #include <algorithm>
 #include <cctype>
@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "harness/error.h"
-#include "harness/suite/process.h"
+#include "harness/process/process.h"
 
 namespace setup {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/setup/recipe.h"
+#include "harness/init/recipe.h"
 
 namespace setup {
 

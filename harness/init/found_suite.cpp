@@ -1,4 +1,4 @@
-#include "harness/setup/found_suite.h"
+#include "harness/init/found_suite.h"
 
 #include <fmt/format.h>
 

@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/suite/suite.h"
+#include "harness/process/suite.h"
 
 namespace setup {
 

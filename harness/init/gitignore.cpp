@@ -1,4 +1,4 @@
-#include "harness/setup/gitignore.h"
+#include "harness/init/gitignore.h"
 
 #include <algorithm>
 #include <sstream>

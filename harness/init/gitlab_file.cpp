@@ -1,4 +1,4 @@
-#include "harness/setup/gitlab_file.h"
+#include "harness/init/gitlab_file.h"
 
 #include <algorithm>
 #include <array>

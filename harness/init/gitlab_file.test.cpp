@@ -1,11 +1,11 @@
-#include "harness/setup/gitlab_file.h"
+#include "harness/init/gitlab_file.h"
 
 #include <gtest/gtest.h>
 
 #include <filesystem>
 #include <fstream>
 
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 namespace setup {
 namespace {

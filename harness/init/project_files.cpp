@@ -1,8 +1,8 @@
-#include "harness/setup/project_files.h"
+#include "harness/init/project_files.h"
 
 #include <algorithm>
 
-#include "harness/refs/git.h"
+#include "harness/versions/git/git.h"
 
 namespace setup {
 namespace {

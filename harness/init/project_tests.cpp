@@ -1,4 +1,4 @@
-#include "harness/setup/own_tests.h"
+#include "harness/init/project_tests.h"
 
 #include <fmt/format.h>
 
@@ -8,15 +8,15 @@
 #include <optional>
 #include <regex>
 
-#include "harness/refs/shell.h"
-#include "harness/setup/cmake_api.h"
-#include "harness/setup/cmake_options.h"
-#include "harness/setup/ecosystems/npm_package.h"
-#include "harness/setup/ecosystems/python_package.h"
-#include "harness/setup/make_dry_run.h"
-#include "harness/setup/make_targets.h"
-#include "harness/setup/project_files.h"
-#include "harness/setup/trial_build.h"
+#include "harness/init/project_files.h"
+#include "harness/init/trial_build.h"
+#include "harness/languages/cpp/init/cmake_api.h"
+#include "harness/languages/cpp/init/cmake_options.h"
+#include "harness/languages/cpp/init/make_dry_run.h"
+#include "harness/languages/cpp/init/make_targets.h"
+#include "harness/languages/javascript/init/npm_package.h"
+#include "harness/languages/python/init/python_package.h"
+#include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
 namespace setup {

@@ -1,4 +1,4 @@
-#include "harness/setup/own_tests.h"
+#include "harness/init/project_tests.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <fstream>
 #include <map>
 
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 namespace setup {
 namespace {

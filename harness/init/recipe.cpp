@@ -1,11 +1,11 @@
-#include "harness/setup/recipe.h"
+#include "harness/init/recipe.h"
 
 #include <algorithm>
 #include <exception>
 #include <iterator>
 
 #include "harness/error.h"
-#include "harness/setup/ecosystem.h"
+#include "harness/init/ecosystem.h"
 
 namespace setup {
 namespace {

@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "harness/setup/recipe.h"
+#include "harness/init/recipe.h"
 
 namespace setup {
 namespace {

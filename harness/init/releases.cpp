@@ -1,11 +1,11 @@
-#include "harness/setup/releases.h"
+#include "harness/init/releases.h"
 
 #include <fmt/format.h>
 
 #include <regex>
 
 #include "harness/error.h"
-#include "harness/refs/shell.h"
+#include "harness/process/shell.h"
 
 namespace setup {
 namespace {

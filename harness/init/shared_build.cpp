@@ -1,11 +1,11 @@
-#include "harness/setup/shared_build.h"
+#include "harness/init/shared_build.h"
 
 #include <algorithm>
 #include <filesystem>
 #include <utility>
 
 #include "harness/error.h"
-#include "harness/refs/builder.h"
+#include "harness/versions/builds/builder.h"
 
 namespace setup {
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/refs/first_build.h"
+#include "harness/versions/builds/first_build.h"
 
 namespace setup {
 

@@ -1,4 +1,4 @@
-#include "harness/setup/shell_effects.h"
+#include "harness/init/shell_effects.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,8 +9,8 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/refs/artefacts.h"
-#include "harness/refs/git.h"
+#include "harness/versions/builds/artefacts.h"
+#include "harness/versions/git/git.h"
 
 namespace setup {
 namespace {

@@ -1,15 +1,15 @@
-#include "harness/setup/shell_effects.h"
+#include "harness/init/shell_effects.h"
 
 #include <gtest/gtest.h>
 
 #include <filesystem>
 #include <fstream>
 
-#include "harness/setup/ecosystem.h"
-#include "harness/setup/make_dry_run.h"
-#include "harness/setup/make_targets.h"
-#include "harness/setup/own_tests.h"
-#include "harness/suite/temporary.h"
+#include "harness/init/ecosystem.h"
+#include "harness/init/project_tests.h"
+#include "harness/languages/cpp/init/make_dry_run.h"
+#include "harness/languages/cpp/init/make_targets.h"
+#include "harness/process/temporary.h"
 
 namespace setup {
 namespace {

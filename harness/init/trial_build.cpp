@@ -1,12 +1,12 @@
-#include "harness/setup/trial_build.h"
+#include "harness/init/trial_build.h"
 
 #include <sstream>
 #include <utility>
 
-#include "harness/output/build_display.h"
-#include "harness/refs/build_errors.h"
-#include "harness/refs/shell.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/build_errors.h"
+#include "harness/process/shell.h"
+#include "harness/process/temporary.h"
+#include "harness/terminal/build_display.h"
 #include "harness/whole_file.h"
 
 namespace setup {

@@ -1,10 +1,10 @@
-#include "harness/setup/trial_build.h"
+#include "harness/init/trial_build.h"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 namespace setup {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/setup/named_suite.h"
+#include "harness/init/user_suite.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,19 +11,19 @@
 #include <stdexcept>
 
 #include "harness/error.h"
-#include "harness/refs/committed_programs.h"
-#include "harness/setup/build_folder.h"
-#include "harness/setup/command_name.h"
-#include "harness/setup/ecosystems/npm_package.h"
-#include "harness/setup/ecosystems/python_package.h"
-#include "harness/setup/npm_scripts.h"
-#include "harness/setup/programs.h"
-#include "harness/setup/project_files.h"
-#include "harness/setup/trial_build.h"
-#include "harness/suite/adapter.h"
-#include "harness/suite/last_words.h"
-#include "harness/suite/printed_numbers.h"
-#include "harness/suite/process.h"
+#include "harness/init/benchmark_programs.h"
+#include "harness/init/build_folder.h"
+#include "harness/init/command_name.h"
+#include "harness/init/project_files.h"
+#include "harness/init/trial_build.h"
+#include "harness/languages/javascript/init/npm_package.h"
+#include "harness/languages/javascript/init/npm_scripts.h"
+#include "harness/languages/python/init/python_package.h"
+#include "harness/process/adapter.h"
+#include "harness/process/last_words.h"
+#include "harness/process/printed_numbers.h"
+#include "harness/process/process.h"
+#include "harness/versions/builds/committed_programs.h"
 #include "harness/whole_file.h"
 
 namespace setup {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/setup/ecosystem.h"
+#include "harness/init/ecosystem.h"
 
 namespace setup {
 

@@ -1,5 +1,5 @@
 // Tests suites that the user gives as a command. Their output determines their kind.
-#include "harness/setup/named_suite.h"
+#include "harness/init/user_suite.h"
 
 #include <gtest/gtest.h>
 
@@ -8,10 +8,10 @@
 #include <fstream>
 
 #include "harness/error.h"
-#include "harness/refs/shell.h"
-#include "harness/setup/command_name.h"
-#include "harness/setup/npm_scripts.h"
-#include "harness/suite/temporary.h"
+#include "harness/init/command_name.h"
+#include "harness/languages/javascript/init/npm_scripts.h"
+#include "harness/process/shell.h"
+#include "harness/process/temporary.h"
 
 namespace setup {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/setup/workflow.h"
+#include "harness/init/workflow.h"
 
 #include <algorithm>
 #include <cctype>
@@ -6,8 +6,8 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/error.h"
-#include "harness/refs/git.h"
-#include "harness/setup/gitlab_file.h"
+#include "harness/init/gitlab_file.h"
+#include "harness/versions/git/git.h"
 #include "harness/whole_file.h"
 
 namespace setup {

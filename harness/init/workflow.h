@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "harness/setup/recipe.h"
-#include "harness/setup/releases.h"
+#include "harness/init/recipe.h"
+#include "harness/init/releases.h"
 
 namespace setup {
 

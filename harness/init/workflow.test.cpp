@@ -1,4 +1,4 @@
-#include "harness/setup/workflow.h"
+#include "harness/init/workflow.h"
 
 #include <gtest/gtest.h>
 

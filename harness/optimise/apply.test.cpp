@@ -9,8 +9,8 @@
 #include <set>
 
 #include "harness/error.h"
-#include "harness/referee/referee.h"
-#include "harness/refs/testing.h"
+#include "harness/optimise/referee.h"
+#include "harness/versions/git/testing.h"
 #include "harness/whole_file.h"
 
 namespace referee {

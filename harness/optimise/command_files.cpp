@@ -1,4 +1,4 @@
-#include "harness/referee/command_files.h"
+#include "harness/optimise/command_files.h"
 
 #include <algorithm>
 #include <filesystem>

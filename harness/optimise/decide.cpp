@@ -6,7 +6,7 @@
 #include <limits>
 #include <string_view>
 
-#include "harness/referee/referee.h"
+#include "harness/optimise/referee.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
 

@@ -1,4 +1,4 @@
-#include "harness/referee/error_share.h"
+#include "harness/optimise/false_discovery.h"
 
 #include <algorithm>
 #include <cmath>

@@ -1,4 +1,4 @@
-#include "harness/referee/gain.h"
+#include "harness/optimise/gain_detection.h"
 
 #include <algorithm>
 #include <array>

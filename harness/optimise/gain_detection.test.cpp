@@ -1,4 +1,4 @@
-#include "harness/referee/gain.h"
+#include "harness/optimise/gain_detection.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <random>
 #include <vector>
 
-#include "harness/referee/error_share.h"
+#include "harness/optimise/false_discovery.h"
 
 namespace referee {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/referee/versions.h"
+#include "harness/optimise/loop_repository.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -11,9 +11,9 @@
 
 #include "harness/error.h"
 #include "harness/model.h"
-#include "harness/refs/checked_git.h"
-#include "harness/refs/sources.h"
-#include "harness/refs/submodules.h"
+#include "harness/versions/git/checked_git.h"
+#include "harness/versions/git/sources.h"
+#include "harness/versions/git/submodules.h"
 
 namespace referee {
 namespace {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/refs/git.h"
-#include "harness/refs/ignored_files.h"
+#include "harness/versions/git/git.h"
+#include "harness/versions/git/ignored_files.h"
 
 namespace referee {
 

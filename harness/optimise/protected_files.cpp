@@ -1,4 +1,4 @@
-#include "harness/referee/protected_files.h"
+#include "harness/optimise/protected_files.h"
 
 #include <fmt/format.h>
 
@@ -9,8 +9,8 @@
 #include <optional>
 #include <set>
 
-#include "harness/referee/command_files.h"
-#include "harness/refs/checked_git.h"
+#include "harness/optimise/command_files.h"
+#include "harness/versions/git/checked_git.h"
 
 namespace referee {
 namespace {

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/config/loop_rules.h"
-#include "harness/referee/versions.h"
+#include "harness/optimise/loop_repository.h"
 
 namespace referee {
 

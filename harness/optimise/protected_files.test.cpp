@@ -1,11 +1,11 @@
-#include "harness/referee/protected_files.h"
+#include "harness/optimise/protected_files.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <map>
 
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace referee {
 namespace {

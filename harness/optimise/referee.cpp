@@ -1,4 +1,4 @@
-#include "harness/referee/referee.h"
+#include "harness/optimise/referee.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,10 +11,10 @@
 #include <utility>
 
 #include "harness/error.h"
-#include "harness/referee/error_share.h"
-#include "harness/referee/protected_files.h"
-#include "harness/refs/checked_git.h"
-#include "harness/suite/last_words.h"
+#include "harness/optimise/false_discovery.h"
+#include "harness/optimise/protected_files.h"
+#include "harness/process/last_words.h"
+#include "harness/versions/git/checked_git.h"
 
 namespace referee {
 

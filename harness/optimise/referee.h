@@ -8,14 +8,14 @@
 #include <string>
 #include <vector>
 
+#include "harness/compare/comparison_result.h"
+#include "harness/compare/stopping_rule.h"
 #include "harness/config/loop_rules.h"
 #include "harness/listener.h"
-#include "harness/referee/gain.h"
-#include "harness/referee/versions.h"
-#include "harness/session/compared.h"
-#include "harness/session/pair_rule.h"
-#include "harness/sides/request.h"
+#include "harness/optimise/gain_detection.h"
+#include "harness/optimise/loop_repository.h"
 #include "harness/store/journal.h"
+#include "harness/versions/request.h"
 
 namespace referee {
 

@@ -1,5 +1,5 @@
 // Tests whole optimisation loops in real repositories. Only the comparisons are simulated.
-#include "harness/referee/referee.h"
+#include "harness/optimise/referee.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -8,7 +8,7 @@
 #include <cmath>
 
 #include "harness/error.h"
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace referee {
 namespace {

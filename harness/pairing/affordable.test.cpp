@@ -1,4 +1,4 @@
-#include "harness/launches/afford.h"
+#include "harness/pairing/affordable.h"
 
 #include <gmock/gmock.h>
 

@@ -1,4 +1,4 @@
-#include "harness/launches/parts.h"
+#include "harness/pairing/alignment_parts.h"
 
 #include <algorithm>
 #include <iterator>
@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
-#include "harness/launches/groups.h"
-#include "harness/refs/layouts.h"
+#include "harness/pairing/groups.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/stats/summary.h"
-#include "harness/suite/runtime_habits.h"
+#include "harness/versions/layouts/layouts.h"
 
 namespace harness {
 namespace {

@@ -7,7 +7,7 @@
 #include <functional>
 #include <span>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/launches/parts.h"
+#include "harness/pairing/alignment_parts.h"
 
 #include <gtest/gtest.h>
 

@@ -1,10 +1,10 @@
-#include "harness/launches/batch_length.h"
+#include "harness/pairing/batch_length.h"
 
 #include <algorithm>
 #include <cmath>
 
-#include "harness/launches/groups.h"
-#include "harness/launches/parts.h"
+#include "harness/pairing/alignment_parts.h"
+#include "harness/pairing/groups.h"
 
 namespace harness {
 namespace {

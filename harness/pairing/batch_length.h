@@ -1,7 +1,7 @@
 // Shortens or lengthens a benchmark's launches, starting from the usual length that calibration chose.
 #pragma once
 
-#include "harness/launches/pairs.h"
+#include "harness/pairing/pairs.h"
 
 namespace harness {
 

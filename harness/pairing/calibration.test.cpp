@@ -1,7 +1,7 @@
 // Tests calibration: whether versions share a core, and how benchmarks with a slow preparation are called.
 #include <gtest/gtest.h>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/launches/callgrind.h"
+#include "harness/pairing/callgrind.h"
 
 #include <algorithm>
 #include <cctype>
@@ -10,7 +10,7 @@
 #include <stdexcept>
 #include <utility>
 
-#include "harness/suite/process.h"
+#include "harness/process/process.h"
 
 namespace harness {
 namespace {

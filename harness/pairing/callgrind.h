@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/launches/counts.h"
+#include "harness/pairing/counts.h"
 
 namespace harness {
 

@@ -1,5 +1,5 @@
 // Files as Callgrind writes them, whole, cut short and by others.
-#include "harness/launches/callgrind.h"
+#include "harness/pairing/callgrind.h"
 
 #include <gtest/gtest.h>
 

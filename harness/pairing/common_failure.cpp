@@ -1,4 +1,4 @@
-#include "harness/launches/common_failure.h"
+#include "harness/pairing/common_failure.h"
 
 namespace harness {
 namespace {

@@ -1,9 +1,9 @@
-#include "harness/launches/controls.h"
+#include "harness/pairing/controls.h"
 
 #include <algorithm>
 
 #include "harness/error.h"
-#include "harness/suite/machine.h"
+#include "harness/process/machine.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/launches/counted.h"
+#include "harness/pairing/counted.h"
 
 #include <fmt/format.h>
 
@@ -11,8 +11,8 @@
 #include <stdexcept>
 #include <utility>
 
-#include "harness/launches/all_alone.h"
-#include "harness/launches/benchmark_loop.h"
+#include "harness/languages/cpp/benchmark_loop.h"
+#include "harness/pairing/exclusive_runs.h"
 
 namespace harness {
 namespace {

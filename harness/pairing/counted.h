@@ -1,4 +1,4 @@
-// One benchmark under the counter of launches/callgrind.h: what one operation costs in instructions and allocations.
+// One benchmark under the counter of pairing/callgrind.h: what one operation costs in instructions and allocations.
 // Counts do not mind company, so all arms run at once and on any core.
 #pragma once
 
@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/launches/deferred.h"
+#include "harness/pairing/deferred.h"
 
 #include <gtest/gtest.h>
 

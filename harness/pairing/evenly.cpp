@@ -1,4 +1,4 @@
-#include "harness/launches/evenly.h"
+#include "harness/pairing/evenly.h"
 
 #include <algorithm>
 

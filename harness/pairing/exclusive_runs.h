@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <span>
 
-#include "harness/launches/launcher.h"
-#include "harness/suite/collision.h"
+#include "harness/pairing/launcher.h"
+#include "harness/process/resource_collision.h"
 
 namespace harness {
 

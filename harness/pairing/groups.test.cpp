@@ -1,4 +1,4 @@
-#include "harness/launches/groups.h"
+#include "harness/pairing/groups.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -10,17 +10,17 @@
 #include <utility>
 
 #include "harness/error.h"
-#include "harness/launches/all_alone.h"
-#include "harness/launches/overlap.h"
-#include "harness/launches/pairs.h"
-#include "harness/launches/parts.h"
-#include "harness/launches/real_time.h"
+#include "harness/languages/cpp/real_time_fallback.h"
+#include "harness/pairing/alignment_parts.h"
+#include "harness/pairing/exclusive_runs.h"
+#include "harness/pairing/overlap.h"
+#include "harness/pairing/pairs.h"
+#include "harness/process/background_load.h"
+#include "harness/process/machine.h"
+#include "harness/process/pipe.h"
+#include "harness/process/runtime_traits.h"
+#include "harness/process/shared_core.h"
 #include "harness/stats/summary.h"
-#include "harness/suite/machine.h"
-#include "harness/suite/others_load.h"
-#include "harness/suite/pipe.h"
-#include "harness/suite/runtime_habits.h"
-#include "harness/suite/shared_core.h"
 
 namespace harness {
 namespace {

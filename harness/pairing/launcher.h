@@ -13,12 +13,12 @@
 #include <string>
 #include <vector>
 
-#include "harness/launches/counts.h"
 #include "harness/model.h"
-#include "harness/suite/file_lock.h"
-#include "harness/suite/samples.h"
-#include "harness/suite/suite.h"
-#include "harness/suite/turns_for.h"
+#include "harness/pairing/counts.h"
+#include "harness/process/file_lock.h"
+#include "harness/process/no_sharing_reason.h"
+#include "harness/process/samples.h"
+#include "harness/process/suite.h"
 
 namespace harness {
 

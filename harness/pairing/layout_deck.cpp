@@ -1,4 +1,4 @@
-#include "harness/launches/layout_deck.h"
+#include "harness/pairing/layout_deck.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -6,8 +6,8 @@
 #include <set>
 
 #include "harness/error.h"
-#include "harness/refs/layouts.h"
-#include "harness/suite/started_program.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/layouts/layouts.h"
 
 namespace harness {
 namespace {

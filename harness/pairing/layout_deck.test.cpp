@@ -1,4 +1,4 @@
-#include "harness/launches/layout_deck.h"
+#include "harness/pairing/layout_deck.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <fstream>
 #include <set>
 
-#include "harness/refs/layouts.h"
+#include "harness/versions/layouts/layouts.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/launches/overlap.h"
+#include "harness/pairing/overlap.h"
 
 #include <fmt/format.h>
 

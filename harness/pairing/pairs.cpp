@@ -1,16 +1,16 @@
-#include "harness/launches/pairs.h"
+#include "harness/pairing/pairs.h"
 
 #include <algorithm>
 #include <cmath>
 #include <utility>
 
-#include "harness/launches/all_alone.h"
-#include "harness/launches/common_failure.h"
-#include "harness/launches/deferred.h"
-#include "harness/launches/groups.h"
-#include "harness/launches/overlap.h"
-#include "harness/launches/side_by_side.h"
-#include "harness/launches/time_left.h"
+#include "harness/pairing/common_failure.h"
+#include "harness/pairing/deferred.h"
+#include "harness/pairing/exclusive_runs.h"
+#include "harness/pairing/groups.h"
+#include "harness/pairing/overlap.h"
+#include "harness/pairing/parallel_for_each.h"
+#include "harness/pairing/time_left.h"
 #include "harness/stats/summary.h"
 
 namespace harness {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 #include "harness/stats/comparable.h"
 #include "harness/stats/contrast.h"
 

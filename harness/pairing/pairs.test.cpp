@@ -1,5 +1,5 @@
 // Tests how pairs are launched and compared, and which arm is blamed for a failure. Suites are shell scripts.
-#include "harness/launches/pairs.h"
+#include "harness/pairing/pairs.h"
 
 #include <gtest/gtest.h>
 
@@ -7,9 +7,9 @@
 #include <cstdlib>
 #include <mutex>
 
-#include "harness/launches/processes.h"
-#include "harness/launches/shuffled_launcher.h"
-#include "harness/suite/temporary.h"
+#include "harness/pairing/process_launcher.h"
+#include "harness/pairing/shuffled_launcher.h"
+#include "harness/process/temporary.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/launches/side_by_side.h"
+#include "harness/pairing/parallel_for_each.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,11 +1,11 @@
-#include "harness/launches/processes.h"
+#include "harness/pairing/process_launcher.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "harness/launches/callgrind.h"
-#include "harness/launches/counted.h"
-#include "harness/suite/shared_core.h"
+#include "harness/pairing/callgrind.h"
+#include "harness/pairing/counted.h"
+#include "harness/process/shared_core.h"
 
 namespace harness {
 namespace {

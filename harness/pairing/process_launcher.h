@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "harness/error.h"
-#include "harness/launches/launcher.h"
-#include "harness/suite/machine.h"
-#include "harness/suite/machine_queue.h"
+#include "harness/pairing/launcher.h"
+#include "harness/process/machine.h"
+#include "harness/process/machine_queue.h"
 
 namespace harness {
 

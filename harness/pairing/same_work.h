@@ -2,7 +2,7 @@
 // executes as many instructions as before, and stalls on memory and branches are unchanged.
 #pragma once
 
-#include "harness/launches/callgrind.h"
+#include "harness/pairing/callgrind.h"
 
 namespace harness {
 

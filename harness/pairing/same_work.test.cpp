@@ -1,4 +1,4 @@
-#include "harness/launches/same_work.h"
+#include "harness/pairing/same_work.h"
 
 #include <gtest/gtest.h>
 

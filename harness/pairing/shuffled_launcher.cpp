@@ -1,4 +1,4 @@
-#include "harness/launches/shuffled_launcher.h"
+#include "harness/pairing/shuffled_launcher.h"
 
 #include <algorithm>
 #include <utility>

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/launches/layout_deck.h"
-#include "harness/launches/parts.h"
-#include "harness/launches/processes.h"
+#include "harness/pairing/alignment_parts.h"
+#include "harness/pairing/layout_deck.h"
+#include "harness/pairing/process_launcher.h"
 
 namespace harness {
 

@@ -1,9 +1,9 @@
-#include "harness/launches/time_left.h"
+#include "harness/pairing/time_left.h"
 
 #include <algorithm>
 #include <vector>
 
-#include "harness/launches/groups.h"
+#include "harness/pairing/groups.h"
 
 namespace harness {
 

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <span>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 
 namespace harness {
 

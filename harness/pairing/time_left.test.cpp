@@ -1,4 +1,4 @@
-#include "harness/launches/time_left.h"
+#include "harness/pairing/time_left.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/suite/adapter.h"
+#include "harness/process/adapter.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,10 +11,10 @@
 #include <sstream>
 
 #include "harness/error.h"
-#include "harness/suite/last_words.h"
-#include "harness/suite/own_folders.h"
-#include "harness/suite/shared_core.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/last_words.h"
+#include "harness/process/private_folders.h"
+#include "harness/process/shared_core.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

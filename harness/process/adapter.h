@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "harness/model.h"
-#include "harness/suite/process.h"
-#include "harness/suite/suite.h"
+#include "harness/process/process.h"
+#include "harness/process/suite.h"
 
 namespace harness {
 

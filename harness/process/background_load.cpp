@@ -1,4 +1,4 @@
-#include "harness/suite/others_load.h"
+#include "harness/process/background_load.h"
 
 #include <sys/resource.h>
 #include <unistd.h>
@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "harness/suite/core_ticks.h"
-#include "harness/suite/machine.h"
+#include "harness/process/core_ticks.h"
+#include "harness/process/machine.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/suite/others_load.h"
+#include "harness/process/background_load.h"
 
 #include <gtest/gtest.h>
 #include <sched.h>
@@ -8,7 +8,7 @@
 
 #include <thread>
 
-#include "harness/suite/machine.h"
+#include "harness/process/machine.h"
 
 namespace harness {
 namespace {

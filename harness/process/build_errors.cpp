@@ -1,4 +1,4 @@
-#include "harness/refs/build_errors.h"
+#include "harness/process/build_errors.h"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "harness/suite/last_words.h"
+#include "harness/process/last_words.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/refs/build_errors.h"
+#include "harness/process/build_errors.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

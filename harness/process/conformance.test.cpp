@@ -9,7 +9,7 @@
 #include <regex>
 
 #include "harness/error.h"
-#include "harness/suite/suite.h"
+#include "harness/process/suite.h"
 
 namespace harness {
 namespace {
@@ -27,7 +27,7 @@ const Subject subjects[] = {
     {"plain", SWARMPERF_BINARIES "/swarmperf-control", "", true},
     {"node", "node " SWARMPERF_SOURCES "/build/wasm/suite.mjs", SWARMPERF_SOURCES "/build/wasm/suite.mjs", true},
     {"stranger", SWARMPERF_BINARIES "/stranger", "", false},
-    {"python", "python3 " SWARMPERF_SOURCES "/harness/suite/example_suite.py", "", true},
+    {"python", "python3 " SWARMPERF_SOURCES "/harness/process/example_suite.py", "", true},
 };
 
 LaunchRequest request_for(const Benchmark& b) {

@@ -1,4 +1,4 @@
-#include "harness/suite/core_ticks.h"
+#include "harness/process/core_ticks.h"
 
 #include <fstream>
 #include <sstream>

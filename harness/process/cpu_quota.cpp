@@ -1,4 +1,4 @@
-#include "harness/suite/cpu_quota.h"
+#include "harness/process/cpu_quota.h"
 
 #include <algorithm>
 #include <filesystem>

@@ -1,4 +1,4 @@
-#include "harness/suite/declaration.h"
+#include "harness/process/declaration.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -7,7 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 
-#include "harness/suite/google_benchmark.h"
+#include "harness/languages/cpp/google_benchmark.h"
 
 namespace harness {
 namespace {

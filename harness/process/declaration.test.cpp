@@ -1,5 +1,5 @@
 // What a declaration may not say is refused when it is read, by name and with what is allowed.
-#include "harness/suite/declaration.h"
+#include "harness/process/declaration.h"
 
 #include <gtest/gtest.h>
 

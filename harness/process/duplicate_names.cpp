@@ -1,4 +1,4 @@
-#include "harness/suite/doubled.h"
+#include "harness/process/duplicate_names.h"
 
 #include <cmath>
 

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "harness/suite/gbench_json.h"
+#include "harness/process/gbench_json.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/suite/file_lock.h"
+#include "harness/process/file_lock.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -6,7 +6,7 @@
 
 #include <cerrno>
 
-#include "harness/suite/interrupt.h"
+#include "harness/process/interrupt.h"
 
 namespace harness {
 

@@ -1,5 +1,5 @@
 // Who finds the lock taken says so, and has it when the other one is done.
-#include "harness/suite/file_lock.h"
+#include "harness/process/file_lock.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <future>
 #include <memory>
 
-#include "harness/suite/suite.h"
+#include "harness/process/suite.h"
 
 namespace harness {
 namespace {

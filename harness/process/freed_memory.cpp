@@ -1,4 +1,4 @@
-#include "harness/suite/freed_memory.h"
+#include "harness/process/freed_memory.h"
 
 #include <cstdlib>
 #include <utility>

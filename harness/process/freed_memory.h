@@ -5,7 +5,7 @@
 // BenchmarkStyle/7/190 of FTXUI takes 0.56 ms in some processes, and 2.7 ms in others.
 #pragma once
 
-#include "harness/suite/process.h"
+#include "harness/process/process.h"
 
 namespace harness {
 

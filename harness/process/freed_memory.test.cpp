@@ -1,10 +1,10 @@
-#include "harness/suite/freed_memory.h"
+#include "harness/process/freed_memory.h"
 
 #include <gtest/gtest.h>
 
 #include <cstdlib>
 
-#include "harness/suite/suite.h"
+#include "harness/process/suite.h"
 
 namespace harness {
 namespace {

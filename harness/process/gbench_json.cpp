@@ -1,4 +1,4 @@
-#include "harness/suite/gbench_json.h"
+#include "harness/process/gbench_json.h"
 
 #include <algorithm>
 #include <iterator>

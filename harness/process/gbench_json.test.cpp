@@ -1,8 +1,8 @@
-#include "harness/suite/gbench_json.h"
+#include "harness/process/gbench_json.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/suite/samples.h"
+#include "harness/process/samples.h"
 
 namespace harness {
 namespace {

@@ -1,6 +1,6 @@
-#include "harness/suite/heap_offset.h"
+#include "harness/process/heap_offset.h"
 
-#include "harness/suite/preloaded.h"
+#include "harness/process/preloaded.h"
 
 namespace harness {
 

@@ -10,11 +10,11 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/suite/process.h"
+#include "harness/process/process.h"
 
 namespace harness {
 
-// Holds a number of bytes below 4096. heap_offset/main.cpp reads it, and so does heap_offset/own_heap.go.
+// Holds a number of bytes below 4096. heap_offset/main.cpp reads it, and so does languages/go/overlay/own_heap.go.
 inline constexpr const char* heap_offset_variable = "SWARMPERF_HEAP_OFFSET";
 
 // Only for programs that tolerate preloaded libraries. `folder` must exist until the command has ended.

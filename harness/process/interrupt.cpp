@@ -1,4 +1,4 @@
-#include "harness/suite/interrupt.h"
+#include "harness/process/interrupt.h"
 
 #include <fcntl.h>
 #include <unistd.h>

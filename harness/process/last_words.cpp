@@ -1,4 +1,4 @@
-#include "harness/suite/last_words.h"
+#include "harness/process/last_words.h"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/suite/terminal_text.h"
+#include "harness/process/terminal_text.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/suite/last_words.h"
+#include "harness/process/last_words.h"
 
 #include <gtest/gtest.h>
 

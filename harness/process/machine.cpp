@@ -1,4 +1,4 @@
-#include "harness/suite/machine.h"
+#include "harness/process/machine.h"
 
 #include <fmt/format.h>
 #include <sched.h>
@@ -13,8 +13,8 @@
 #include <set>
 #include <string>
 
-#include "harness/suite/core_ticks.h"
-#include "harness/suite/cpu_quota.h"
+#include "harness/process/core_ticks.h"
+#include "harness/process/cpu_quota.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/suite/machine_queue.h"
+#include "harness/process/machine_queue.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -17,8 +17,8 @@
 #include <optional>
 #include <thread>
 
-#include "harness/suite/interrupt.h"
-#include "harness/suite/machine.h"
+#include "harness/process/interrupt.h"
+#include "harness/process/machine.h"
 
 namespace harness {
 namespace {

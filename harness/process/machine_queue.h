@@ -16,7 +16,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/file_lock.h"
+#include "harness/process/file_lock.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/suite/machine_queue.h"
+#include "harness/process/machine_queue.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,6 +1,6 @@
 // A seccomp filter stops the process before selected system calls, and ptrace reports them to a tracer, so other calls
 // aren't slowed down. Child processes are traced, too, and are killed when the tracer ends.
-#include "harness/suite/opened_files.h"
+#include "harness/process/opened_files.h"
 
 #include <fcntl.h>
 #include <linux/audit.h>
@@ -38,7 +38,7 @@
 #include <set>
 #include <string_view>
 
-#include "harness/suite/interrupt.h"
+#include "harness/process/interrupt.h"
 
 namespace harness {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/process.h"
+#include "harness/process/process.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/suite/opened_files.h"
+#include "harness/process/opened_files.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,10 +1,10 @@
-#include "harness/suite/preloaded.h"
+#include "harness/process/preloaded.h"
 
 #include <cstdlib>
 #include <filesystem>
 #include <sstream>
 
-#include "harness/suite/machine.h"
+#include "harness/process/machine.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/suite/preloaded.h"
+#include "harness/process/preloaded.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/suite/printed_numbers.h"
+#include "harness/process/printed_numbers.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -12,9 +12,9 @@
 #include <stdexcept>
 
 #include "harness/error.h"
-#include "harness/suite/last_words.h"
-#include "harness/suite/samples.h"
-#include "harness/suite/terminal_text.h"
+#include "harness/process/last_words.h"
+#include "harness/process/samples.h"
+#include "harness/process/terminal_text.h"
 
 namespace harness {
 namespace {

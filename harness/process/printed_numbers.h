@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/process.h"
-#include "harness/suite/suite.h"
+#include "harness/process/process.h"
+#include "harness/process/suite.h"
 
 namespace harness {
 

@@ -1,11 +1,11 @@
-#include "harness/suite/printed_numbers.h"
+#include "harness/process/printed_numbers.h"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 
 #include "harness/error.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

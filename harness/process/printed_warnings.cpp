@@ -1,9 +1,9 @@
-#include "harness/suite/printed_warnings.h"
+#include "harness/process/printed_warnings.h"
 
 #include <algorithm>
 #include <sstream>
 
-#include "harness/suite/last_words.h"
+#include "harness/process/last_words.h"
 
 namespace harness {
 

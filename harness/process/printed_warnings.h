@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/suite/process.h"
+#include "harness/process/process.h"
 
 namespace harness {
 

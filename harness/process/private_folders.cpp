@@ -1,4 +1,4 @@
-#include "harness/suite/own_folders.h"
+#include "harness/process/private_folders.h"
 
 #include <cstdlib>
 #include <filesystem>
@@ -7,9 +7,9 @@
 #include <tuple>
 #include <vector>
 
-#include "harness/suite/last_words.h"
-#include "harness/suite/started_program.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/last_words.h"
+#include "harness/process/started_program.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/suite/process.h"
+#include "harness/process/process.h"
 
 #include <fcntl.h>
 #include <fmt/format.h>
@@ -22,11 +22,11 @@
 #include <sstream>
 
 #include "harness/error.h"
-#include "harness/suite/hidden_variables.h"
-#include "harness/suite/interrupt.h"
-#include "harness/suite/launch/report.h"
-#include "harness/suite/machine.h"
-#include "harness/suite/pipe.h"
+#include "harness/process/hidden_variables.h"
+#include "harness/process/interrupt.h"
+#include "harness/process/launch/report.h"
+#include "harness/process/machine.h"
+#include "harness/process/pipe.h"
 
 extern char** environ;
 

@@ -1,4 +1,4 @@
-#include "harness/suite/process.h"
+#include "harness/process/process.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -12,7 +12,7 @@
 #include <thread>
 #include <vector>
 
-#include "harness/suite/hidden_variables.h"
+#include "harness/process/hidden_variables.h"
 
 namespace harness {
 namespace {

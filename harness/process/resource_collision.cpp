@@ -1,11 +1,11 @@
-#include "harness/suite/collision.h"
+#include "harness/process/resource_collision.h"
 
 #include <algorithm>
 #include <sstream>
 #include <string_view>
 
 #include "harness/lower_case.h"
-#include "harness/suite/last_words.h"
+#include "harness/process/last_words.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/suite/runtime_habits.h"
+#include "harness/process/runtime_traits.h"
 
 #include <algorithm>
 #include <utility>

@@ -4,8 +4,8 @@
 
 #include <functional>
 
-#include "harness/suite/process.h"
-#include "harness/suite/suite.h"
+#include "harness/process/process.h"
+#include "harness/process/suite.h"
 
 namespace harness {
 

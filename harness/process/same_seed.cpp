@@ -1,4 +1,4 @@
-#include "harness/suite/same_seed.h"
+#include "harness/process/same_seed.h"
 
 #include <cstdlib>
 

@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-#include "harness/suite/process.h"
+#include "harness/process/process.h"
 
 namespace harness {
 

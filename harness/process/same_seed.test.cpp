@@ -1,5 +1,5 @@
 // Tests that the values that runtimes randomise at startup are equal within a pair, and differ between pairs.
-#include "harness/suite/same_seed.h"
+#include "harness/process/same_seed.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -9,8 +9,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/suite/suite.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/suite.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

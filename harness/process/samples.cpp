@@ -1,4 +1,4 @@
-#include "harness/suite/samples.h"
+#include "harness/process/samples.h"
 
 #include <cmath>
 #include <map>

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "harness/model.h"
-#include "harness/suite/gbench_json.h"
-#include "harness/suite/suite.h"
+#include "harness/process/gbench_json.h"
+#include "harness/process/suite.h"
 
 namespace harness {
 

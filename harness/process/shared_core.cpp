@@ -1,4 +1,4 @@
-#include "harness/suite/shared_core.h"
+#include "harness/process/shared_core.h"
 
 #include <algorithm>
 #include <cmath>
@@ -6,10 +6,10 @@
 #include <optional>
 #include <vector>
 
-#include "harness/suite/fair_clock/self_check.h"
-#include "harness/suite/fair_clock/summary.h"
-#include "harness/suite/preloaded.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/fair_clock/self_check.h"
+#include "harness/process/fair_clock/summary.h"
+#include "harness/process/preloaded.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

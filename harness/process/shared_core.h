@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "harness/suite/process.h"
-#include "harness/suite/turns_for.h"
+#include "harness/process/no_sharing_reason.h"
+#include "harness/process/process.h"
 
 namespace harness {
 

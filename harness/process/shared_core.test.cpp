@@ -1,4 +1,4 @@
-#include "harness/suite/shared_core.h"
+#include "harness/process/shared_core.h"
 
 #include <gtest/gtest.h>
 
@@ -8,9 +8,9 @@
 #include <tuple>
 
 #include "harness/measuring.test.h"
-#include "harness/suite/fair_clock/summary.h"
-#include "harness/suite/machine.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/fair_clock/summary.h"
+#include "harness/process/machine.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

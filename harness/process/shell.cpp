@@ -1,4 +1,4 @@
-#include "harness/refs/shell.h"
+#include "harness/process/shell.h"
 
 #include <algorithm>
 #include <chrono>
@@ -10,10 +10,10 @@
 #include <mutex>
 #include <thread>
 
-#include "harness/output/build_display.h"
-#include "harness/refs/build_errors.h"
-#include "harness/suite/machine.h"
-#include "harness/suite/machine_queue.h"
+#include "harness/process/build_errors.h"
+#include "harness/process/machine.h"
+#include "harness/process/machine_queue.h"
+#include "harness/terminal/build_display.h"
 
 namespace harness {
 namespace {

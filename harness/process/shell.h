@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
-#include "harness/output/command_line.h"
-#include "harness/suite/process.h"
+#include "harness/process/process.h"
+#include "harness/terminal/command_line.h"
 
 namespace harness {
 

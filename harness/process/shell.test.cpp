@@ -1,12 +1,12 @@
-#include "harness/refs/shell.h"
+#include "harness/process/shell.h"
 
 #include <gtest/gtest.h>
 
 #include <cstdlib>
 #include <fstream>
 
-#include "harness/output/build_display.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
+#include "harness/terminal/build_display.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/suite/started_program.h"
+#include "harness/process/started_program.h"
 
 #include <string_view>
 #include <utility>

@@ -1,5 +1,5 @@
 // Builds, layouts and trials need the program itself, and not the `env` that starts it in its folder.
-#include "harness/suite/started_program.h"
+#include "harness/process/started_program.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/suite/suite.h"
+#include "harness/process/suite.h"
 
 #include <fmt/format.h>
 
@@ -11,21 +11,21 @@
 #include <sstream>
 
 #include "harness/error.h"
-#include "harness/suite/adapter.h"
-#include "harness/suite/collision.h"
-#include "harness/suite/declaration.h"
-#include "harness/suite/doubled.h"
-#include "harness/suite/freed_memory.h"
-#include "harness/suite/google_benchmark.h"
-#include "harness/suite/heap_offset.h"
-#include "harness/suite/last_words.h"
-#include "harness/suite/own_folders.h"
-#include "harness/suite/printed_numbers.h"
-#include "harness/suite/printed_warnings.h"
-#include "harness/suite/same_seed.h"
-#include "harness/suite/samples.h"
-#include "harness/suite/shared_core.h"
-#include "harness/suite/started_program.h"
+#include "harness/languages/cpp/google_benchmark.h"
+#include "harness/process/adapter.h"
+#include "harness/process/declaration.h"
+#include "harness/process/duplicate_names.h"
+#include "harness/process/freed_memory.h"
+#include "harness/process/heap_offset.h"
+#include "harness/process/last_words.h"
+#include "harness/process/printed_numbers.h"
+#include "harness/process/printed_warnings.h"
+#include "harness/process/private_folders.h"
+#include "harness/process/resource_collision.h"
+#include "harness/process/same_seed.h"
+#include "harness/process/samples.h"
+#include "harness/process/shared_core.h"
+#include "harness/process/started_program.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "harness/model.h"
-#include "harness/suite/process.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/process.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 
@@ -93,7 +93,7 @@ struct Benchmark {
   bool twin = false;             // both versions can share a core
   std::string source;
   std::vector<MetricInfo> metrics;
-  std::size_t times = 1;  // how many benchmarks of the suite have this name (doubled.h)
+  std::size_t times = 1;  // how many benchmarks of the suite have this name (duplicate_names.h)
   double about_s = 0;     // how long an operation took while listing; 0 if unknown
 };
 

@@ -1,4 +1,4 @@
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 #include <fcntl.h>
 #include <sys/file.h>

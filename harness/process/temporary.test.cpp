@@ -1,4 +1,4 @@
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 #include <gtest/gtest.h>
 #include <sys/wait.h>

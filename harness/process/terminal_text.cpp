@@ -1,4 +1,4 @@
-#include "harness/suite/terminal_text.h"
+#include "harness/process/terminal_text.h"
 
 #include <algorithm>
 #include <charconv>

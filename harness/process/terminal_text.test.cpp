@@ -1,8 +1,8 @@
-#include "harness/suite/terminal_text.h"
+#include "harness/process/terminal_text.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/suite/last_words.h"
+#include "harness/process/last_words.h"
 
 namespace harness {
 namespace {

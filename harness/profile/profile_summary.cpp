@@ -1,4 +1,4 @@
-#include "harness/session/profile_answer.h"
+#include "harness/profile/profile_summary.h"
 
 #include <fmt/format.h>
 
@@ -8,11 +8,11 @@
 #include <set>
 #include <string_view>
 
-#include "harness/output/quantity.h"
 #include "harness/profile/self_time.h"
-#include "harness/refs/source_functions.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
+#include "harness/terminal/quantity.h"
+#include "harness/versions/git/source_functions.h"
 
 namespace harness {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/session/profiled.h"
+#include "harness/profile/profile_result.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/session/profile_answer.h"
+#include "harness/profile/profile_summary.h"
 
 #include <gtest/gtest.h>
 

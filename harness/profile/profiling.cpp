@@ -1,4 +1,4 @@
-#include "harness/session/profiling.h"
+#include "harness/profile/profiling.h"
 
 #include <fmt/format.h>
 
@@ -6,23 +6,23 @@
 #include <limits>
 #include <memory>
 
+#include "harness/compare/open_session.h"
 #include "harness/error.h"
-#include "harness/launches/all_alone.h"
-#include "harness/launches/pace.h"
+#include "harness/impact/code_comparison.h"
+#include "harness/languages/javascript/script_profile.h"
+#include "harness/languages/python/python_profile.h"
 #include "harness/notices.h"
+#include "harness/pairing/exclusive_runs.h"
+#include "harness/pairing/extrapolation.h"
 #include "harness/profile/call_stacks.h"
-#include "harness/profile/python_profile.h"
-#include "harness/profile/script_profile.h"
+#include "harness/profile/profile_summary.h"
 #include "harness/profile/self_time.h"
-#include "harness/session/open_session.h"
-#include "harness/session/profile_answer.h"
-#include "harness/sides/arms.h"
-#include "harness/sides/one_benchmark.h"
-#include "harness/sides/sides.h"
-#include "harness/sides/this_build.h"
-#include "harness/sides/unlisted.h"
 #include "harness/stats/summary.h"
-#include "harness/unchanged/unchanged.h"
+#include "harness/versions/benchmark_lookup.h"
+#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/local_build.h"
+#include "harness/versions/unlisted_suites.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 namespace {

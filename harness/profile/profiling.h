@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/session/profiled.h"
-#include "harness/sides/request.h"
-#include "harness/sides/tools.h"
+#include "harness/profile/profile_result.h"
+#include "harness/versions/measurement_tools.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

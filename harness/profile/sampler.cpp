@@ -18,7 +18,7 @@
 #include <set>
 
 #include "harness/error.h"
-#include "harness/suite/machine.h"
+#include "harness/process/machine.h"
 
 namespace harness {
 namespace {

@@ -11,7 +11,7 @@
 #include <thread>
 #include <vector>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 #include "harness/profile/perf_map.h"
 
 namespace harness {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/code/called_names.h"
-#include "harness/code/symbols.h"
+#include "harness/impact/binary/call_targets.h"
+#include "harness/impact/binary/symbols.h"
 #include "harness/profile/sampler.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/session/backfill_range.h"
+#include "harness/record/backfill_range.h"
 
 #include <fmt/format.h>
 
@@ -8,19 +8,19 @@
 #include <optional>
 #include <utility>
 
-#include "harness/launches/evenly.h"
-#include "harness/output/number_of.h"
-#include "harness/session/backfill_stored.h"
-#include "harness/session/counting.h"
-#include "harness/session/shared_code.h"
-#include "harness/sides/arms.h"
-#include "harness/sides/doubt.h"
-#include "harness/sides/own_files.h"
-#include "harness/sides/ref_side.h"
-#include "harness/sides/unlisted.h"
-#include "harness/suite/machine.h"
-#include "harness/unchanged/build_code.h"
-#include "harness/unchanged/kept_code.h"
+#include "harness/compare/counting.h"
+#include "harness/impact/benchmark_dependencies.h"
+#include "harness/impact/code_identities.h"
+#include "harness/pairing/evenly.h"
+#include "harness/process/machine.h"
+#include "harness/record/backfill_stored.h"
+#include "harness/record/shared_code.h"
+#include "harness/terminal/plural.h"
+#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/commit_version.h"
+#include "harness/versions/preflight.h"
+#include "harness/versions/unlisted_suites.h"
+#include "harness/versions/version_isolation.h"
 
 namespace harness {
 namespace {

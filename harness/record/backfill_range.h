@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "harness/refs/commits.h"
 #include "harness/runs/summary.h"
-#include "harness/sides/request.h"
-#include "harness/sides/tools.h"
+#include "harness/versions/git/commits.h"
+#include "harness/versions/measurement_tools.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

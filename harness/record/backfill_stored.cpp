@@ -1,11 +1,11 @@
-#include "harness/session/backfill_stored.h"
+#include "harness/record/backfill_stored.h"
 
 #include <algorithm>
 #include <map>
 #include <tuple>
 
+#include "harness/process/machine.h"
 #include "harness/store/liveness.h"
-#include "harness/suite/machine.h"
 
 namespace harness {
 

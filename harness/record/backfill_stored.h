@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
+#include "harness/compare/open_session.h"
 #include "harness/model.h"
-#include "harness/session/open_session.h"
-#include "harness/session/timing.h"
+#include "harness/record/solo_timing.h"
 #include "harness/store/store.h"
 
 namespace harness {

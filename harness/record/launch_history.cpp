@@ -1,10 +1,10 @@
-#include "harness/session/launches_so_far.h"
+#include "harness/record/launch_history.h"
 
 #include <algorithm>
 #include <cmath>
 
-#include "harness/launches/pairs.h"
-#include "harness/stats/level.h"
+#include "harness/pairing/pairs.h"
+#include "harness/stats/small_sample_intervals.h"
 
 namespace harness {
 namespace {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "harness/model.h"
-#include "harness/session/timed_task.h"
+#include "harness/record/timed_task.h"
 
 namespace harness {
 

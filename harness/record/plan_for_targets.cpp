@@ -1,4 +1,4 @@
-#include "harness/session/plan_for_targets.h"
+#include "harness/record/plan_for_targets.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -7,8 +7,8 @@
 #include <iterator>
 #include <set>
 
-#include "harness/budget/gaps.h"
-#include "harness/sides/for_targets.h"
+#include "harness/targets/gaps.h"
+#include "harness/versions/target_suites.h"
 
 namespace harness {
 namespace {

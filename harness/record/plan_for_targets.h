@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/budget/budget.h"
-#include "harness/sides/arms.h"
+#include "harness/targets/budget.h"
+#include "harness/versions/benchmark_selection.h"
 
 namespace harness {
 

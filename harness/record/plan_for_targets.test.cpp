@@ -1,4 +1,4 @@
-#include "harness/session/plan_for_targets.h"
+#include "harness/record/plan_for_targets.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "harness/session/timed_task.h"
+#include "harness/record/timed_task.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/session/shared_code.h"
+#include "harness/record/shared_code.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/session/measurement.h"
+#include "harness/record/single_run.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,22 +10,22 @@
 #include <map>
 #include <set>
 
-#include "harness/budget/gaps.h"
-#include "harness/budget/scorecard.h"
+#include "harness/compare/counting.h"
+#include "harness/compare/open_session.h"
 #include "harness/error.h"
-#include "harness/launches/groups.h"
+#include "harness/impact/code_identities.h"
 #include "harness/notices.h"
-#include "harness/refs/sources.h"
-#include "harness/session/counting.h"
-#include "harness/session/open_session.h"
-#include "harness/session/plan_for_targets.h"
-#include "harness/sides/arms.h"
-#include "harness/sides/for_targets.h"
-#include "harness/sides/in_place.h"
-#include "harness/sides/this_build.h"
-#include "harness/sides/unlisted.h"
-#include "harness/suite/machine.h"
-#include "harness/unchanged/kept_code.h"
+#include "harness/pairing/groups.h"
+#include "harness/process/machine.h"
+#include "harness/record/plan_for_targets.h"
+#include "harness/targets/gaps.h"
+#include "harness/targets/scorecard.h"
+#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/git/sources.h"
+#include "harness/versions/in_place_build.h"
+#include "harness/versions/local_build.h"
+#include "harness/versions/target_suites.h"
+#include "harness/versions/unlisted_suites.h"
 
 namespace harness {
 namespace {

@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
+#include "harness/record/solo_timing.h"
 #include "harness/runs/summary.h"
-#include "harness/session/timing.h"
-#include "harness/sides/request.h"
-#include "harness/sides/tools.h"
+#include "harness/versions/measurement_tools.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

@@ -1,5 +1,5 @@
 // A run in a project with targets, from bench.toml to the stored session. No process is started.
-#include "harness/session/measurement.h"
+#include "harness/record/single_run.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -10,7 +10,7 @@
 #include <set>
 
 #include "harness/error.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/session/timing.h"
+#include "harness/record/solo_timing.h"
 
 #include <fmt/format.h>
 
@@ -13,21 +13,21 @@
 #include <tuple>
 #include <utility>
 
-#include "harness/launches/all_alone.h"
-#include "harness/launches/deferred.h"
-#include "harness/launches/groups.h"
-#include "harness/launches/overlap.h"
-#include "harness/launches/pairs.h"
-#include "harness/launches/side_by_side.h"
-#include "harness/launches/time_left.h"
+#include "harness/compare/calibration_forecast.h"
 #include "harness/notice.h"
-#include "harness/output/number_of.h"
-#include "harness/output/text.h"
-#include "harness/session/launches_so_far.h"
-#include "harness/session/shared_code.h"
-#include "harness/session/trial_pace.h"
+#include "harness/pairing/deferred.h"
+#include "harness/pairing/exclusive_runs.h"
+#include "harness/pairing/groups.h"
+#include "harness/pairing/overlap.h"
+#include "harness/pairing/pairs.h"
+#include "harness/pairing/parallel_for_each.h"
+#include "harness/pairing/time_left.h"
+#include "harness/process/machine.h"
+#include "harness/record/launch_history.h"
+#include "harness/record/shared_code.h"
 #include "harness/stats/summary.h"
-#include "harness/suite/machine.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

@@ -1,6 +1,6 @@
 // Times builds without pairing, for the history: each benchmark is calibrated, and then launched once in every round.
 // Several builds are interleaved, so that drift of the machine doesn't look like a difference between them. Counts
-// don't drift, and are taken by counting.h.
+// don't drift, and are taken by compare/counting.h.
 #pragma once
 
 #include <cstdint>
@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/session/timed_task.h"
-#include "harness/sides/tools.h"
+#include "harness/record/timed_task.h"
+#include "harness/versions/measurement_tools.h"
 
 namespace harness {
 

@@ -1,5 +1,5 @@
 // Tests timing without pairs: which launches are taken, on which core, and which of them count. No process is started.
-#include "harness/session/timing.h"
+#include "harness/record/solo_timing.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -9,8 +9,8 @@
 #include <map>
 #include <mutex>
 
-#include "harness/session/open_session.h"
-#include "harness/suite/temporary.h"
+#include "harness/compare/open_session.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 
 namespace harness {
 

@@ -1,23 +1,23 @@
-#include "harness/page/comparison.h"
+#include "harness/report/comparison.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <cmath>
 
-#include "harness/output/better.h"
-#include "harness/output/command_line.h"
-#include "harness/output/effect.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/page/digits.h"
-#include "harness/page/pairs.h"
-#include "harness/screens/next_steps.h"
-#include "harness/session/control_session.h"
+#include "harness/compare/control_session.h"
+#include "harness/report/fixed_point.h"
+#include "harness/report/json_helpers.h"
+#include "harness/report/pairs.h"
 #include "harness/stats/contrast.h"
+#include "harness/terminal/command_line.h"
+#include "harness/terminal/effect_text.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/screens/next_steps.h"
+#include "harness/terminal/text.h"
 
 namespace page {
 namespace {

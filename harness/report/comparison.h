@@ -1,7 +1,7 @@
 // Adds a comparison of two versions to the report: its verdicts, the pairs behind them, and suggested commands.
 #pragma once
 
-#include "harness/page/subject.h"
+#include "harness/report/report_data.h"
 #include "harness/runs/compare_runs.h"
 
 namespace page {

@@ -1,4 +1,4 @@
-#include "harness/page/facts.h"
+#include "harness/report/facts.h"
 
 #include <fmt/format.h>
 
@@ -6,22 +6,22 @@
 #include <filesystem>
 #include <set>
 
+#include "harness/compare/control_session.h"
 #include "harness/config/policy.h"
-#include "harness/output/command_line.h"
-#include "harness/output/headline.h"
-#include "harness/output/number_of.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/page/comparison.h"
-#include "harness/page/parts.h"
-#include "harness/page/runs.h"
-#include "harness/page/standing.h"
-#include "harness/runs/on_machines.h"
-#include "harness/session/control_session.h"
+#include "harness/report/comparison.h"
+#include "harness/report/history.h"
+#include "harness/report/json_helpers.h"
+#include "harness/report/sections.h"
+#include "harness/report/time_axis.h"
+#include "harness/runs/across_machines.h"
 #include "harness/stats/contrast.h"
 #include "harness/store/liveness.h"
+#include "harness/terminal/command_line.h"
+#include "harness/terminal/headline.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 
 namespace page {
 namespace {

@@ -2,7 +2,7 @@
 // sentence comes from the functions that the terminal output uses; the page's script only draws them.
 #pragma once
 
-#include "harness/page/subject.h"
+#include "harness/report/report_data.h"
 
 namespace page {
 

@@ -1,4 +1,4 @@
-#include "harness/page/digits.h"
+#include "harness/report/fixed_point.h"
 
 #include <algorithm>
 #include <cmath>

@@ -6,7 +6,7 @@
 #include <span>
 #include <string>
 
-#include "harness/output/quantity.h"
+#include "harness/terminal/quantity.h"
 
 namespace page {
 

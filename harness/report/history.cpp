@@ -1,4 +1,4 @@
-#include "harness/page/standing.h"
+#include "harness/report/history.h"
 
 #include <fmt/format.h>
 
@@ -6,17 +6,17 @@
 #include <cstring>
 #include <map>
 
-#include "harness/output/better.h"
-#include "harness/output/command_line.h"
-#include "harness/output/effect.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/page/lines.h"
-#include "harness/runs/on_machines.h"
-#include "harness/session/regression_turns.h"
-#include "harness/trend/edited.h"
+#include "harness/compare/regression_tracker.h"
+#include "harness/report/history_chart.h"
+#include "harness/report/json_helpers.h"
+#include "harness/runs/across_machines.h"
+#include "harness/terminal/command_line.h"
+#include "harness/terminal/effect_text.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/trend/changed_functions.h"
 
 namespace page {
 namespace {

@@ -1,7 +1,7 @@
 // Adds the history to a report: a chart per benchmark, and a block per commit that made some slower or faster.
 #pragma once
 
-#include "harness/page/runs.h"
+#include "harness/report/time_axis.h"
 
 namespace page {
 

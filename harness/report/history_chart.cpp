@@ -1,4 +1,4 @@
-#include "harness/page/lines.h"
+#include "harness/report/history_chart.h"
 
 #include <fmt/format.h>
 
@@ -7,13 +7,13 @@
 #include <limits>
 
 #include "harness/config/policy.h"
-#include "harness/output/better.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/page/digits.h"
+#include "harness/report/fixed_point.h"
+#include "harness/report/json_helpers.h"
 #include "harness/stats/summary.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
 
 namespace page {
 namespace {

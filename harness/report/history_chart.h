@@ -3,7 +3,7 @@
 
 #include <vector>
 
-#include "harness/page/runs.h"
+#include "harness/report/time_axis.h"
 
 namespace page {
 

@@ -1,4 +1,4 @@
-#include "harness/page/html.h"
+#include "harness/report/html.h"
 
 #include <fmt/format.h>
 
@@ -6,8 +6,8 @@
 #include <map>
 
 #include "harness/hash_text.h"
-#include "harness/page/plain.h"
-#include "harness/page/typeset.h"
+#include "harness/report/plain_summary.h"
+#include "harness/report/typeset.h"
 
 namespace page {
 namespace {

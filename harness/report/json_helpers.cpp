@@ -1,4 +1,4 @@
-#include "harness/page/cells.h"
+#include "harness/report/json_helpers.h"
 
 #include <fmt/format.h>
 
@@ -7,9 +7,9 @@
 #include <cstdlib>
 
 #include "harness/hash_text.h"
-#include "harness/output/quantity.h"
-#include "harness/output/visible.h"
-#include "harness/runs/on_machines.h"
+#include "harness/runs/across_machines.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
 
 namespace page {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/history.h"
-#include "harness/page/subject.h"
+#include "harness/report/report_data.h"
 
 namespace page {
 

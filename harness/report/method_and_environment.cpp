@@ -6,14 +6,14 @@
 #include <cmath>
 #include <set>
 
-#include "harness/output/number_of.h"
-#include "harness/output/quantity.h"
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/page/parts.h"
+#include "harness/compare/control_session.h"
+#include "harness/report/json_helpers.h"
+#include "harness/report/sections.h"
 #include "harness/runs/summary.h"
-#include "harness/session/control_session.h"
 #include "harness/stats/summary.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
 
 namespace page {
 namespace {

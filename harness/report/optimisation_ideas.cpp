@@ -4,12 +4,12 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "harness/output/gain_text.h"
-#include "harness/output/number_of.h"
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/page/parts.h"
+#include "harness/report/json_helpers.h"
+#include "harness/report/sections.h"
 #include "harness/store/journal.h"
+#include "harness/terminal/gain_text.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
 
 namespace page {
 namespace {

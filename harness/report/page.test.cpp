@@ -7,14 +7,14 @@
 #include <limits>
 
 #include "harness/error.h"
-#include "harness/output/written_file.h"
-#include "harness/page/digits.h"
-#include "harness/page/facts.h"
-#include "harness/page/html.h"
-#include "harness/page/index.h"
-#include "harness/page/plain.h"
-#include "harness/page/typeset.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
+#include "harness/report/facts.h"
+#include "harness/report/fixed_point.h"
+#include "harness/report/folder_index.h"
+#include "harness/report/html.h"
+#include "harness/report/plain_summary.h"
+#include "harness/report/typeset.h"
+#include "harness/terminal/file_writer.h"
 
 namespace page {
 namespace {

@@ -1,15 +1,15 @@
-#include "harness/page/pairs.h"
+#include "harness/report/pairs.h"
 
 #include <algorithm>
 #include <cmath>
 
-#include "harness/output/better.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/session/runner.h"
+#include "harness/compare/runner.h"
+#include "harness/report/json_helpers.h"
 #include "harness/stats/summary.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
 
 namespace page {
 namespace {

@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "harness/gate/contrast.h"
-#include "harness/page/subject.h"
+#include "harness/report/report_data.h"
 
 namespace page {
 

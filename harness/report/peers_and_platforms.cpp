@@ -7,12 +7,12 @@
 #include <map>
 #include <tuple>
 
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/page/parts.h"
+#include "harness/compare/control_session.h"
+#include "harness/report/json_helpers.h"
+#include "harness/report/sections.h"
 #include "harness/runs/summary.h"
-#include "harness/session/control_session.h"
 #include "harness/stats/rank_sum.h"
+#include "harness/terminal/printable_text.h"
 
 namespace page {
 namespace {

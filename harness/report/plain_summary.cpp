@@ -1,8 +1,8 @@
-#include "harness/page/plain.h"
+#include "harness/report/plain_summary.h"
 
 #include <fmt/format.h>
 
-#include "harness/output/markdown.h"
+#include "harness/terminal/markdown.h"
 
 namespace page {
 namespace {

@@ -1,11 +1,11 @@
 // Shows how far each process of the newest run is from the median, so that a benchmark's stability is easy to see.
 
-#include "harness/output/quantity.h"
-#include "harness/page/cells.h"
-#include "harness/page/digits.h"
-#include "harness/page/parts.h"
+#include "harness/compare/control_session.h"
+#include "harness/report/fixed_point.h"
+#include "harness/report/json_helpers.h"
+#include "harness/report/sections.h"
 #include "harness/runs/summary.h"
-#include "harness/session/control_session.h"
+#include "harness/terminal/quantity.h"
 
 namespace page {
 

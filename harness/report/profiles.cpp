@@ -6,15 +6,15 @@
 #include <optional>
 #include <set>
 
-#include "harness/output/build_text.h"
-#include "harness/output/quantity.h"
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/page/parts.h"
+#include "harness/profile/profiling.h"
 #include "harness/profile/self_time.h"
-#include "harness/session/profiling.h"
+#include "harness/report/json_helpers.h"
+#include "harness/report/sections.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
+#include "harness/terminal/build_label.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
 
 namespace page {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/page/subject.h"
+#include "harness/report/report_data.h"
 
 #include <fmt/format.h>
 

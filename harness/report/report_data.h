@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "harness/store/store.h"
-#include "harness/trend/look.h"
-#include "harness/trend/told.h"
+#include "harness/trend/scan.h"
+#include "harness/trend/summary_text.h"
 
 namespace page {
 

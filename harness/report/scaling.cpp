@@ -8,10 +8,10 @@
 #include <optional>
 #include <utility>
 
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/page/parts.h"
+#include "harness/report/json_helpers.h"
+#include "harness/report/sections.h"
 #include "harness/runs/summary.h"
+#include "harness/terminal/printable_text.h"
 
 namespace page {
 namespace {

@@ -1,7 +1,7 @@
 // Declares the optional sections of a report. Each function adds its keys if there's something to show.
 #pragma once
 
-#include "harness/page/subject.h"
+#include "harness/report/report_data.h"
 
 namespace page {
 

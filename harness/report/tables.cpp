@@ -7,20 +7,20 @@
 #include <map>
 #include <set>
 
+#include "harness/compare/control_session.h"
 #include "harness/config/policy.h"
-#include "harness/output/better.h"
-#include "harness/output/number_of.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/page/parts.h"
+#include "harness/report/json_helpers.h"
+#include "harness/report/sections.h"
+#include "harness/runs/across_machines.h"
 #include "harness/runs/earlier_run.h"
-#include "harness/runs/on_machines.h"
 #include "harness/runs/summary.h"
-#include "harness/session/control_session.h"
 #include "harness/stats/contrast.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 #include "harness/trend/by_machine.h"
 
 namespace page {

@@ -4,15 +4,15 @@
 #include <algorithm>
 #include <optional>
 
-#include "harness/budget/places.h"
-#include "harness/budget/reached.h"
-#include "harness/budget/scorecard.h"
-#include "harness/budget/target.h"
 #include "harness/error.h"
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
-#include "harness/page/parts.h"
-#include "harness/screens/advice.h"
+#include "harness/report/json_helpers.h"
+#include "harness/report/sections.h"
+#include "harness/targets/places.h"
+#include "harness/targets/scorecard.h"
+#include "harness/targets/target.h"
+#include "harness/targets/target_tally.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/screens/advice.h"
 
 namespace page {
 namespace {

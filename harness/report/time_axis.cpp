@@ -1,4 +1,4 @@
-#include "harness/page/runs.h"
+#include "harness/report/time_axis.h"
 
 #include <fmt/format.h>
 
@@ -6,9 +6,9 @@
 #include <set>
 #include <tuple>
 
-#include "harness/output/number_of.h"
-#include "harness/output/visible.h"
-#include "harness/page/cells.h"
+#include "harness/report/json_helpers.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
 
 namespace page {
 

@@ -4,7 +4,7 @@
 #include <map>
 #include <optional>
 
-#include "harness/page/subject.h"
+#include "harness/report/report_data.h"
 
 namespace page {
 

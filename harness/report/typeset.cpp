@@ -1,4 +1,4 @@
-#include "harness/page/typeset.h"
+#include "harness/report/typeset.h"
 
 #include <nlohmann/json.hpp>
 #include <string>

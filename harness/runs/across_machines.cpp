@@ -1,13 +1,13 @@
-#include "harness/runs/on_machines.h"
+#include "harness/runs/across_machines.h"
 
 #include <algorithm>
 #include <map>
 #include <set>
 
-#include "harness/refs/commits.h"
+#include "harness/process/machine.h"
 #include "harness/runs/compare_runs.h"
 #include "harness/runs/same_machine.h"
-#include "harness/suite/machine.h"
+#include "harness/versions/git/commits.h"
 
 namespace harness {
 namespace {

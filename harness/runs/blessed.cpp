@@ -9,7 +9,7 @@
 #include <limits>
 #include <sstream>
 
-#include "harness/config/accepted_entry.h"
+#include "harness/config/acknowledgement_toml.h"
 #include "harness/config/config.h"
 #include "harness/config/toml_reader.h"
 #include "harness/runs/summary.h"

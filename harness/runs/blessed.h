@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "harness/model.h"
-#include "harness/runs/stored.h"
+#include "harness/runs/stored_run.h"
 #include "harness/store/store.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/runs/joined.h"
+#include "harness/runs/combine_runs.h"
 
 #include <fmt/format.h>
 

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/runs/stored.h"
+#include "harness/runs/stored_run.h"
 
 namespace harness {
 

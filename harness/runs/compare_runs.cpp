@@ -8,20 +8,20 @@
 #include <unordered_map>
 #include <unordered_set>
 
-#include "harness/gate/peaks.h"
+#include "harness/gate/peak_memory.h"
 #include "harness/gate/verdict.h"
 #include "harness/notices.h"
-#include "harness/output/better.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
 #include "harness/runs/conditions.h"
 #include "harness/runs/failed_runs.h"
 #include "harness/runs/known_names.h"
-#include "harness/runs/old_work.h"
 #include "harness/runs/same_machine.h"
+#include "harness/runs/work_normalisation.h"
 #include "harness/stats/contrast.h"
-#include "harness/stats/level.h"
 #include "harness/stats/rank_sum.h"
+#include "harness/stats/small_sample_intervals.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

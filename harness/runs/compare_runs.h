@@ -7,7 +7,7 @@
 
 #include "harness/config/filter.h"
 #include "harness/gate/contrast.h"
-#include "harness/runs/stored.h"
+#include "harness/runs/stored_run.h"
 #include "harness/runs/summary.h"
 #include "harness/stats/signed_rank.h"
 

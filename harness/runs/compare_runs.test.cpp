@@ -7,10 +7,10 @@
 
 #include <fstream>
 
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/runs/joined.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
+#include "harness/runs/combine_runs.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

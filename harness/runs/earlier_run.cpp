@@ -6,8 +6,8 @@
 #include <set>
 #include <tuple>
 
-#include "harness/output/number_of.h"
 #include "harness/runs/same_machine.h"
+#include "harness/terminal/plural.h"
 
 namespace harness {
 namespace {

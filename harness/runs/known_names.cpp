@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "harness/output/composed.h"
+#include "harness/terminal/unicode_normalization.h"
 
 namespace harness {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/model.h"
-#include "harness/output/packages.h"
+#include "harness/terminal/benchmark_packages.h"
 
 namespace harness {
 

@@ -5,7 +5,7 @@
 #include <set>
 #include <tuple>
 
-#include "harness/runs/on_machines.h"
+#include "harness/runs/across_machines.h"
 
 namespace harness {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "harness/runs/stored.h"
+#include "harness/runs/stored_run.h"
 
 namespace harness {
 

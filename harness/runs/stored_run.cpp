@@ -1,4 +1,4 @@
-#include "harness/runs/stored.h"
+#include "harness/runs/stored_run.h"
 
 #include <fmt/format.h>
 
@@ -7,11 +7,11 @@
 
 #include "harness/error.h"
 #include "harness/formats/format.h"
-#include "harness/refs/commits.h"
+#include "harness/process/machine.h"
 #include "harness/runs/blessed.h"
 #include "harness/runs/failed_runs.h"
 #include "harness/runs/same_machine.h"
-#include "harness/suite/machine.h"
+#include "harness/versions/git/commits.h"
 
 namespace harness {
 namespace {

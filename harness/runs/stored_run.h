@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/model.h"
-#include "harness/output/packages.h"
 #include "harness/store/store.h"
+#include "harness/terminal/benchmark_packages.h"
 
 namespace harness {
 

@@ -5,7 +5,7 @@
 #include <map>
 #include <tuple>
 
-#include "harness/stats/level.h"
+#include "harness/stats/small_sample_intervals.h"
 
 namespace harness {
 namespace {

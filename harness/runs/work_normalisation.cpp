@@ -1,4 +1,4 @@
-#include "harness/runs/old_work.h"
+#include "harness/runs/work_normalisation.h"
 
 #include <fmt/format.h>
 

@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "harness/gate/work.h"
+#include "harness/gate/work_per_operation.h"
 #include "harness/model.h"
 
 namespace harness {

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <numbers>
 
-#include "harness/stats/level.h"
+#include "harness/stats/small_sample_intervals.h"
 #include "harness/stats/summary.h"
 
 namespace stats {

@@ -1,4 +1,4 @@
-#include "harness/stats/level.h"
+#include "harness/stats/small_sample_intervals.h"
 
 #include <algorithm>
 #include <cmath>

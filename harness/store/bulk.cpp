@@ -3,8 +3,8 @@
 #include <unordered_map>
 
 #include "harness/error.h"
-#include "harness/store/carried_code.h"
 #include "harness/store/connection.h"
+#include "harness/store/exported_code_hashes.h"
 #include "harness/store/ids.h"
 #include "harness/store/sqlite_write.h"
 

@@ -1,4 +1,4 @@
-#include "harness/store/busy.h"
+#include "harness/store/busy_handler.h"
 
 #include <sqlite3.h>
 #include <sys/stat.h>

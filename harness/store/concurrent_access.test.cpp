@@ -5,9 +5,9 @@
 
 #include <filesystem>
 
+#include "harness/process/temporary.h"
 #include "harness/store/connection.h"
 #include "harness/store/liveness.h"
-#include "harness/suite/temporary.h"
 #include "harness/whole_file.h"
 
 namespace harness {

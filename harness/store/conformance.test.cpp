@@ -9,9 +9,9 @@
 #include <map>
 
 #include "harness/error.h"
+#include "harness/process/temporary.h"
 #include "harness/store/liveness.h"
 #include "harness/store/store.h"
-#include "harness/suite/temporary.h"
 
 namespace harness {
 namespace {

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "harness/model.h"
-#include "harness/store/busy.h"
+#include "harness/store/busy_handler.h"
 #include "harness/store/fields.h"
 #include "harness/store/store.h"
 

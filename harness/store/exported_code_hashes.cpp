@@ -1,4 +1,4 @@
-#include "harness/store/carried_code.h"
+#include "harness/store/exported_code_hashes.h"
 
 #include <nlohmann/json.hpp>
 

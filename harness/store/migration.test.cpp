@@ -8,11 +8,11 @@
 #include <filesystem>
 
 #include "harness/error.h"
+#include "harness/process/temporary.h"
 #include "harness/store/journal.h"
 #include "harness/store/maintenance.h"
 #include "harness/store/schema.h"
 #include "harness/store/store.h"
-#include "harness/suite/temporary.h"
 
 namespace harness {
 namespace {

@@ -11,9 +11,9 @@
 #include <map>
 
 #include "harness/error.h"
+#include "harness/process/temporary.h"
 #include "harness/store/connection.h"
 #include "harness/store/schema.h"
-#include "harness/suite/temporary.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/budget/budget.h"
+#include "harness/targets/budget.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,11 +6,11 @@
 #include <algorithm>
 #include <array>
 
-#include "harness/budget/gaps.h"
-#include "harness/budget/places.h"
-#include "harness/budget/score.h"
 #include "harness/error.h"
 #include "harness/stats/summary.h"
+#include "harness/targets/gaps.h"
+#include "harness/targets/places.h"
+#include "harness/targets/score.h"
 
 namespace budget {
 namespace {

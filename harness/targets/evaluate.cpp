@@ -9,15 +9,15 @@
 #include <set>
 #include <tuple>
 
-#include "harness/budget/budget.h"
-#include "harness/budget/places.h"
-#include "harness/budget/target.h"
-#include "harness/output/better.h"
-#include "harness/output/command_line.h"
-#include "harness/output/quantity.h"
-#include "harness/output/text.h"
-#include "harness/stats/level.h"
+#include "harness/stats/small_sample_intervals.h"
 #include "harness/stats/summary.h"
+#include "harness/targets/budget.h"
+#include "harness/targets/places.h"
+#include "harness/targets/target.h"
+#include "harness/terminal/command_line.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/text.h"
 
 namespace budget {
 namespace {

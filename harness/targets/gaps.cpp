@@ -1,4 +1,4 @@
-#include "harness/budget/gaps.h"
+#include "harness/targets/gaps.h"
 
 #include <algorithm>
 #include <iterator>

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/budget/places.h"
 #include "harness/history.h"
+#include "harness/targets/places.h"
 
 namespace budget {
 

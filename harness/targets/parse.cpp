@@ -4,8 +4,8 @@
 #include <set>
 #include <sstream>
 
-#include "harness/budget/budget.h"
 #include "harness/config/toml_reader.h"
+#include "harness/targets/budget.h"
 
 namespace budget {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/budget/places.h"
+#include "harness/targets/places.h"
 
 #include <algorithm>
 #include <sstream>

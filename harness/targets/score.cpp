@@ -1,9 +1,9 @@
-#include "harness/budget/score.h"
+#include "harness/targets/score.h"
 
 #include <algorithm>
 #include <array>
 
-#include "harness/budget/target.h"
+#include "harness/targets/target.h"
 
 namespace budget {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/budget/budget.h"
+#include "harness/targets/budget.h"
 
 namespace budget {
 

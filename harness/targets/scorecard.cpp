@@ -1,4 +1,4 @@
-#include "harness/budget/scorecard.h"
+#include "harness/targets/scorecard.h"
 
 #include <fmt/format.h>
 #include <xxhash.h>
@@ -8,11 +8,11 @@
 #include <nlohmann/json.hpp>
 #include <tuple>
 
-#include "harness/budget/score.h"
 #include "harness/config/config.h"
 #include "harness/error.h"
 #include "harness/stats/binomial.h"
 #include "harness/store/liveness.h"
+#include "harness/targets/score.h"
 #include "harness/whole_file.h"
 
 namespace budget {
@@ -27,7 +27,7 @@ bool is_run(const Session& s) {
 // Finds the benchmarks whose cores other programs used a lot, with the largest share in any launch that counts.
 using OthersShares = std::map<std::tuple<std::string, std::string, std::string>, double>;
 OthersShares others_shares(Store& store, std::int64_t session) {
-  constexpr double much = 0.1;  // as for launches/overlap.h
+  constexpr double much = 0.1;  // as for pairing/overlap.h
   OthersShares shares;
   for (const Launch& launch : store.launches(session)) {
     const bool counts = launch.failure.empty() && launch.side == Side::solo && launch.steal.value_or(0) > much;

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/budget/budget.h"
 #include "harness/history.h"
 #include "harness/store/store.h"
+#include "harness/targets/budget.h"
 
 namespace budget {
 

@@ -1,6 +1,6 @@
 // Targets as the strategy writes them. Sizes count in 1024 where they say KiB and MiB, in 1000 where they say KB and
 // MB.
-#include "harness/budget/target.h"
+#include "harness/targets/target.h"
 
 #include <fmt/format.h>
 
@@ -9,8 +9,8 @@
 #include <cstdlib>
 #include <map>
 
-#include "harness/budget/budget.h"
 #include "harness/error.h"
+#include "harness/targets/budget.h"
 
 namespace budget {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/budget/budget.h"
+#include "harness/targets/budget.h"
 
 namespace budget {
 

@@ -1,8 +1,8 @@
-#include "harness/budget/target.h"
+#include "harness/targets/target.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/budget/score.h"
+#include "harness/targets/score.h"
 
 namespace budget {
 namespace {

@@ -1,8 +1,8 @@
-#include "harness/budget/reached.h"
+#include "harness/targets/target_tally.h"
 
 #include <fmt/format.h>
 
-#include "harness/output/number_of.h"
+#include "harness/terminal/plural.h"
 
 namespace budget {
 

@@ -1,13 +1,13 @@
-#include "harness/output/annotations.h"
+#include "harness/terminal/annotations.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "harness/output/direction.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/output/utf8.h"
+#include "harness/terminal/bidi_control.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
+#include "harness/terminal/utf8.h"
 
 namespace harness {
 namespace {

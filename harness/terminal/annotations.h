@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/output/markdown.h"
+#include "harness/terminal/markdown.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/output/packages.h"
+#include "harness/terminal/benchmark_packages.h"
 
 #include <nlohmann/json.hpp>
 

@@ -1,6 +1,6 @@
-#include "harness/output/build_text.h"
+#include "harness/terminal/build_label.h"
 
-#include "harness/output/visible.h"
+#include "harness/terminal/printable_text.h"
 
 namespace harness {
 

@@ -1,11 +1,11 @@
-#include "harness/output/command_line.h"
+#include "harness/terminal/command_line.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "harness/output/utf8.h"
-#include "harness/output/visible.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/utf8.h"
 
 namespace harness {
 namespace {

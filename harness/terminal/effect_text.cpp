@@ -1,4 +1,4 @@
-#include "harness/output/effect.h"
+#include "harness/terminal/effect_text.h"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 #include <limits>
 #include <optional>
 
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/output/written_file.h"
+#include "harness/terminal/file_writer.h"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>

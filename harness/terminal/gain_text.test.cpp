@@ -1,4 +1,4 @@
-#include "harness/output/gain_text.h"
+#include "harness/terminal/gain_text.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/output/headline.h"
+#include "harness/terminal/headline.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -9,9 +9,9 @@
 #include <set>
 #include <vector>
 
-#include "harness/output/effect.h"
-#include "harness/output/utf8.h"
-#include "harness/output/visible.h"
+#include "harness/terminal/effect_text.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/utf8.h"
 
 namespace harness {
 namespace {

@@ -1,8 +1,8 @@
-#include "harness/output/json.h"
+#include "harness/terminal/json.h"
 
 #include <cmath>
 
-#include "harness/output/text.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

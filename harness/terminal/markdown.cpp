@@ -1,17 +1,17 @@
-#include "harness/output/markdown.h"
+#include "harness/terminal/markdown.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <set>
 
-#include "harness/output/direction.h"
-#include "harness/output/effect.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/same_cause.h"
-#include "harness/output/text.h"
-#include "harness/output/utf8.h"
+#include "harness/terminal/bidi_control.h"
+#include "harness/terminal/effect_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
+#include "harness/terminal/utf8.h"
+#include "harness/terminal/verdict_groups.h"
 
 namespace harness {
 namespace {

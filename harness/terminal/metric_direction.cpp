@@ -1,9 +1,9 @@
-#include "harness/output/better.h"
+#include "harness/terminal/metric_direction.h"
 
 #include <algorithm>
 #include <array>
 
-#include "harness/output/rate.h"
+#include "harness/terminal/rate.h"
 
 namespace harness {
 namespace {

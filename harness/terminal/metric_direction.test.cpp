@@ -1,4 +1,4 @@
-#include "harness/output/better.h"
+#include "harness/terminal/metric_direction.h"
 
 #include <gtest/gtest.h>
 

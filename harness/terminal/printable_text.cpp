@@ -1,11 +1,11 @@
-#include "harness/output/visible.h"
+#include "harness/terminal/printable_text.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "harness/output/direction.h"
-#include "harness/output/text.h"
-#include "harness/output/utf8.h"
+#include "harness/terminal/bidi_control.h"
+#include "harness/terminal/text.h"
+#include "harness/terminal/utf8.h"
 
 namespace harness {
 namespace {

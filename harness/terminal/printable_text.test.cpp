@@ -1,9 +1,9 @@
-#include "harness/output/visible.h"
+#include "harness/terminal/printable_text.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/output/text.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

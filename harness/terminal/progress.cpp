@@ -1,4 +1,4 @@
-#include "harness/output/progress.h"
+#include "harness/terminal/progress.h"
 
 #include <fmt/format.h>
 #include <sys/ioctl.h>
@@ -8,9 +8,9 @@
 #include <cmath>
 #include <cstdio>
 
-#include "harness/output/build_display.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
+#include "harness/terminal/build_display.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

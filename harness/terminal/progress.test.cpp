@@ -1,4 +1,4 @@
-#include "harness/output/progress.h"
+#include "harness/terminal/progress.h"
 
 #include <gtest/gtest.h>
 

@@ -5,12 +5,12 @@
 #include <regex>
 #include <sstream>
 
-#include "harness/output/annotations.h"
-#include "harness/output/effect.h"
-#include "harness/output/headline.h"
-#include "harness/output/markdown.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
+#include "harness/terminal/annotations.h"
+#include "harness/terminal/effect_text.h"
+#include "harness/terminal/headline.h"
+#include "harness/terminal/markdown.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

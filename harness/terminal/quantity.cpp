@@ -1,12 +1,12 @@
-#include "harness/output/quantity.h"
+#include "harness/terminal/quantity.h"
 
 #include <fmt/format.h>
 
 #include <cmath>
 #include <cstdlib>
 
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

@@ -1,10 +1,10 @@
-#include "harness/output/quantity.h"
+#include "harness/terminal/quantity.h"
 
 #include <gtest/gtest.h>
 
 #include <limits>
 
-#include "harness/output/text.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

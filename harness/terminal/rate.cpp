@@ -1,4 +1,4 @@
-#include "harness/output/rate.h"
+#include "harness/terminal/rate.h"
 
 #include <map>
 #include <set>

@@ -6,8 +6,8 @@
 #include <cstdlib>
 #include <numeric>
 
-#include "harness/output/log_output.h"
-#include "harness/output/text.h"
+#include "harness/terminal/log_detection.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {

@@ -4,8 +4,8 @@
 #include <random>
 #include <sstream>
 
-#include "harness/output/text.h"
-#include "harness/output/utf8.h"
+#include "harness/terminal/text.h"
+#include "harness/terminal/utf8.h"
 
 namespace harness {
 namespace {

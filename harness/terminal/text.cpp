@@ -1,4 +1,4 @@
-#include "harness/output/text.h"
+#include "harness/terminal/text.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -6,10 +6,10 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/utf8.h"
-#include "harness/output/visible.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/utf8.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/output/composed.h"
+#include "harness/terminal/unicode_normalization.h"
 
 #include <gtest/gtest.h>
 

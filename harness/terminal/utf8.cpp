@@ -1,4 +1,4 @@
-#include "harness/output/utf8.h"
+#include "harness/terminal/utf8.h"
 
 #include <utf8proc.h>
 

@@ -1,4 +1,4 @@
-#include "harness/output/same_cause.h"
+#include "harness/terminal/verdict_groups.h"
 
 #include <algorithm>
 #include <cctype>

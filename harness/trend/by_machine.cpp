@@ -8,7 +8,7 @@
 
 #include "harness/stats/contrast.h"
 #include "harness/stats/summary.h"
-#include "harness/trend/standing.h"
+#include "harness/trend/current_changes.h"
 
 namespace trend {
 namespace {

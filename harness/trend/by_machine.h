@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "harness/runs/on_machines.h"
-#include "harness/trend/look.h"
+#include "harness/runs/across_machines.h"
+#include "harness/trend/scan.h"
 
 namespace trend {
 

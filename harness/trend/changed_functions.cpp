@@ -1,12 +1,12 @@
-#include "harness/trend/edited.h"
+#include "harness/trend/changed_functions.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-#include "harness/refs/edited_functions.h"
-#include "harness/refs/git.h"
-#include "harness/refs/source_texts.h"
+#include "harness/versions/git/edited_functions.h"
+#include "harness/versions/git/git.h"
+#include "harness/versions/git/native_sources.h"
 
 namespace trend {
 namespace {

@@ -1,9 +1,9 @@
-#include "harness/trend/edited.h"
+#include "harness/trend/changed_functions.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace trend {
 namespace {

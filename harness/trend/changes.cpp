@@ -6,7 +6,7 @@
 #include "harness/stats/summary.h"
 #include "harness/trend/alarm.h"
 #include "harness/trend/drift.h"
-#include "harness/trend/few.h"
+#include "harness/trend/short_series.h"
 #include "harness/trend/spikes.h"
 #include "harness/trend/steps.h"
 #include "harness/trend/variance.h"

@@ -1,4 +1,4 @@
-#include "harness/trend/standing.h"
+#include "harness/trend/current_changes.h"
 
 #include <algorithm>
 #include <cmath>
@@ -6,8 +6,8 @@
 #include <map>
 #include <set>
 
-#include "harness/output/better.h"
-#include "harness/runs/on_machines.h"
+#include "harness/runs/across_machines.h"
+#include "harness/terminal/metric_direction.h"
 
 namespace trend {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/trend/look.h"
+#include "harness/trend/scan.h"
 
 namespace trend {
 

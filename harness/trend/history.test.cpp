@@ -4,9 +4,9 @@
 #include <cmath>
 #include <limits>
 
+#include "harness/trend/current_changes.h"
 #include "harness/trend/life.h"
 #include "harness/trend/located.h"
-#include "harness/trend/standing.h"
 
 namespace trend {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/trend/look.h"
+#include "harness/trend/scan.h"
 
 #include <algorithm>
 #include <cmath>
@@ -7,18 +7,18 @@
 
 #include "harness/config/policy.h"
 #include "harness/notices.h"
-#include "harness/output/better.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/refs/commits.h"
 #include "harness/runs/same_machine.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/summary.h"
 #include "harness/store/code_history.h"
 #include "harness/store/liveness.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 #include "harness/trend/known_noise.h"
 #include "harness/trend/located.h"
-#include "harness/trend/noisy.h"
+#include "harness/trend/sensitivity.h"
+#include "harness/versions/git/commits.h"
 
 namespace trend {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/trend/look.h"
+#include "harness/trend/scan.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,9 +7,9 @@
 #include <filesystem>
 #include <functional>
 
-#include "harness/output/better.h"
 #include "harness/store/bulk.h"
-#include "harness/trend/standing.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/trend/current_changes.h"
 
 namespace trend {
 namespace {

@@ -1,11 +1,11 @@
-#include "harness/trend/noisy.h"
+#include "harness/trend/sensitivity.h"
 
 #include <algorithm>
 #include <cmath>
 #include <vector>
 
 #include "harness/trend/alarm.h"
-#include "harness/trend/few.h"
+#include "harness/trend/short_series.h"
 
 namespace trend {
 namespace {

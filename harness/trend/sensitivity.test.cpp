@@ -1,11 +1,11 @@
-#include "harness/trend/noisy.h"
+#include "harness/trend/sensitivity.h"
 
 #include <gtest/gtest.h>
 
 #include <cmath>
 #include <random>
 
-#include "harness/trend/told.h"
+#include "harness/trend/summary_text.h"
 
 namespace trend {
 namespace {

@@ -1,10 +1,10 @@
-#include "harness/trend/few.h"
+#include "harness/trend/short_series.h"
 
 #include <algorithm>
 #include <cmath>
 #include <limits>
 
-#include "harness/stats/level.h"
+#include "harness/stats/small_sample_intervals.h"
 #include "harness/stats/summary.h"
 #include "harness/trend/alarm.h"
 #include "harness/trend/dependence.h"

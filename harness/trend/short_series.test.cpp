@@ -1,4 +1,4 @@
-#include "harness/trend/few.h"
+#include "harness/trend/short_series.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

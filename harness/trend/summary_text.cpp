@@ -1,4 +1,4 @@
-#include "harness/trend/told.h"
+#include "harness/trend/summary_text.h"
 
 #include <fmt/format.h>
 
@@ -7,10 +7,10 @@
 #include <ctime>
 #include <set>
 
-#include "harness/output/number_of.h"
-#include "harness/output/visible.h"
-#include "harness/refs/commits.h"
 #include "harness/store/commit_names.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/versions/git/commits.h"
 
 namespace trend {
 namespace {

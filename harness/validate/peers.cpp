@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <cmath>
 
-#include "harness/stats/level.h"
 #include "harness/stats/rank_sum.h"
+#include "harness/stats/small_sample_intervals.h"
 #include "harness/stats/summary.h"
 
 namespace validate {

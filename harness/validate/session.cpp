@@ -4,8 +4,8 @@
 #include <memory>
 #include <mutex>
 
-#include "harness/session/runner.h"
-#include "harness/validate/one_benchmark.h"
+#include "harness/compare/runner.h"
+#include "harness/validate/custom_rule_simulation.h"
 
 namespace validate {
 namespace {

@@ -1,4 +1,4 @@
-// Simulated sessions: benchmarks whose true change is known, through the session that gate runs (session/runner.h).
+// Simulated sessions: benchmarks whose true change is known, through the session that gate runs (compare/runner.h).
 // Only the launcher is made up.
 #pragma once
 

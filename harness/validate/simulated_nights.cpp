@@ -1,4 +1,4 @@
-#include "harness/validate/nights.h"
+#include "harness/validate/simulated_nights.h"
 
 #include <fmt/format.h>
 
@@ -6,10 +6,10 @@
 #include <array>
 #include <cmath>
 
-#include "harness/referee/error_share.h"
-#include "harness/referee/referee.h"
+#include "harness/optimise/false_discovery.h"
+#include "harness/optimise/referee.h"
 #include "harness/stats/summary.h"
-#include "harness/validate/one_benchmark.h"
+#include "harness/validate/custom_rule_simulation.h"
 
 namespace validate {
 namespace {

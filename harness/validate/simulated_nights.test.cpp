@@ -1,4 +1,4 @@
-#include "harness/validate/nights.h"
+#include "harness/validate/simulated_nights.h"
 
 #include <gtest/gtest.h>
 

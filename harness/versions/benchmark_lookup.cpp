@@ -1,4 +1,4 @@
-#include "harness/sides/one_benchmark.h"
+#include "harness/versions/benchmark_lookup.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 
 namespace harness {
 

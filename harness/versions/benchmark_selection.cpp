@@ -1,4 +1,4 @@
-#include "harness/sides/arms.h"
+#include "harness/versions/benchmark_selection.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

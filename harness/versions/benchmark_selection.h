@@ -9,8 +9,8 @@
 #include "harness/config/policy.h"
 #include "harness/error.h"
 #include "harness/gate/verdict.h"
-#include "harness/launches/launcher.h"
 #include "harness/model.h"
+#include "harness/pairing/launcher.h"
 
 namespace harness {
 

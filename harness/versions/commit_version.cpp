@@ -1,10 +1,10 @@
-#include "harness/sides/ref_side.h"
+#include "harness/versions/commit_version.h"
 
 #include <filesystem>
 
-#include "harness/sides/footprints.h"
-#include "harness/sides/for_targets.h"
-#include "harness/suite/started_program.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/file_footprints.h"
+#include "harness/versions/target_suites.h"
 
 namespace harness {
 

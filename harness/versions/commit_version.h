@@ -8,10 +8,10 @@
 
 #include "harness/config/config.h"
 #include "harness/error.h"
-#include "harness/launches/launcher.h"
-#include "harness/refs/builder.h"
-#include "harness/refs/repository.h"
-#include "harness/sides/sides.h"
+#include "harness/pairing/launcher.h"
+#include "harness/versions/builds/builder.h"
+#include "harness/versions/git/repository.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

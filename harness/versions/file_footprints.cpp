@@ -1,4 +1,4 @@
-#include "harness/sides/footprints.h"
+#include "harness/versions/file_footprints.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -13,17 +13,17 @@
 #include <string_view>
 
 #include "harness/hash_text.h"
-#include "harness/launches/groups.h"
-#include "harness/launches/side_by_side.h"
-#include "harness/refs/artefacts.h"
-#include "harness/suite/adapter.h"
-#include "harness/suite/machine.h"
-#include "harness/suite/machine_queue.h"
-#include "harness/suite/opened_files.h"
-#include "harness/suite/own_folders.h"
-#include "harness/suite/shared_core.h"
-#include "harness/suite/started_program.h"
-#include "harness/suite/temporary.h"
+#include "harness/pairing/groups.h"
+#include "harness/pairing/parallel_for_each.h"
+#include "harness/process/adapter.h"
+#include "harness/process/machine.h"
+#include "harness/process/machine_queue.h"
+#include "harness/process/opened_files.h"
+#include "harness/process/private_folders.h"
+#include "harness/process/shared_core.h"
+#include "harness/process/started_program.h"
+#include "harness/process/temporary.h"
+#include "harness/versions/builds/artefacts.h"
 #include "harness/whole_file.h"
 
 namespace harness {

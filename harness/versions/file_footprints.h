@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "harness/launches/launcher.h"
 #include "harness/listener.h"
-#include "harness/refs/manifest.h"
+#include "harness/pairing/launcher.h"
+#include "harness/versions/builds/manifest.h"
 
 namespace harness {
 

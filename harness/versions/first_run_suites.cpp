@@ -1,12 +1,12 @@
-#include "harness/sides/first_runs.h"
+#include "harness/versions/first_run_suites.h"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <vector>
 
-#include "harness/sides/footprints.h"
-#include "harness/suite/own_folders.h"
+#include "harness/process/private_folders.h"
+#include "harness/versions/file_footprints.h"
 
 namespace harness {
 namespace {

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "harness/listener.h"
-#include "harness/sides/sides.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/sides/in_place.h"
+#include "harness/versions/in_place_build.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -8,13 +8,13 @@
 
 #include "harness/hash_text.h"
 #include "harness/notices.h"
-#include "harness/refs/artefacts.h"
-#include "harness/refs/commit_names.h"
-#include "harness/refs/commits.h"
-#include "harness/refs/git.h"
-#include "harness/refs/sources.h"
-#include "harness/refs/stale_program.h"
-#include "harness/suite/started_program.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/builds/artefacts.h"
+#include "harness/versions/builds/stale_program.h"
+#include "harness/versions/git/commit_names.h"
+#include "harness/versions/git/commits.h"
+#include "harness/versions/git/git.h"
+#include "harness/versions/git/sources.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "harness/model.h"
+#include "harness/process/suite.h"
 #include "harness/store/store.h"
-#include "harness/suite/suite.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/sides/likely_renames.h"
+#include "harness/versions/likely_renames.h"
 
 #include <algorithm>
 #include <map>

@@ -1,4 +1,4 @@
-#include "harness/sides/this_build.h"
+#include "harness/versions/local_build.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -7,10 +7,10 @@
 
 #include "harness/config/config.h"
 #include "harness/error.h"
-#include "harness/sides/for_targets.h"
-#include "harness/sides/in_place.h"
-#include "harness/suite/process.h"
-#include "harness/suite/started_program.h"
+#include "harness/process/process.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/in_place_build.h"
+#include "harness/versions/target_suites.h"
 
 namespace harness {
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "harness/model.h"
-#include "harness/sides/request.h"
-#include "harness/suite/suite.h"
+#include "harness/process/suite.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

@@ -1,8 +1,8 @@
 // The services that every measurement needs: a store for its results, a launcher, and a listener for its progress.
 #pragma once
 
-#include "harness/launches/launcher.h"
 #include "harness/listener.h"
+#include "harness/pairing/launcher.h"
 #include "harness/store/store.h"
 
 namespace harness {

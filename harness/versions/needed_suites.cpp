@@ -1,4 +1,4 @@
-#include "harness/sides/needed_suites.h"
+#include "harness/versions/needed_suites.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -7,8 +7,8 @@
 #include <utility>
 
 #include "harness/error.h"
-#include "harness/sides/for_targets.h"
-#include "harness/suite/started_program.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/target_suites.h"
 
 namespace harness {
 namespace {

@@ -7,9 +7,9 @@
 #include <string>
 
 #include "harness/config/config.h"
-#include "harness/refs/builder.h"
-#include "harness/sides/request.h"
-#include "harness/sides/tools.h"
+#include "harness/versions/builds/builder.h"
+#include "harness/versions/measurement_tools.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/sides/needed_suites.h"
+#include "harness/versions/needed_suites.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "harness/error.h"
+#include "harness/process/temporary.h"
 #include "harness/store/store.h"
-#include "harness/suite/temporary.h"
 
 namespace harness {
 namespace {

@@ -1,11 +1,11 @@
-#include "harness/sides/doubt.h"
+#include "harness/versions/preflight.h"
 
 #include <fmt/format.h>
 
 #include "harness/error.h"
-#include "harness/sides/arms.h"
-#include "harness/sides/one_benchmark.h"
-#include "harness/sides/this_build.h"
+#include "harness/versions/benchmark_lookup.h"
+#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/local_build.h"
 
 namespace harness {
 

@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "harness/sides/request.h"
-#include "harness/sides/tools.h"
+#include "harness/versions/measurement_tools.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/sides/request.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

@@ -9,8 +9,8 @@
 #include "harness/config/filter.h"
 #include "harness/config/policy.h"
 #include "harness/model.h"
-#include "harness/refs/toolchain.h"
-#include "harness/suite/suite.h"
+#include "harness/process/suite.h"
+#include "harness/versions/builds/toolchain.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/sides/for_targets.h"
+#include "harness/versions/target_suites.h"
 
 #include <algorithm>
 

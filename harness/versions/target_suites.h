@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "harness/suite/suite.h"
+#include "harness/process/suite.h"
 
 namespace harness {
 

@@ -1,10 +1,10 @@
-#include "harness/sides/unlisted.h"
+#include "harness/versions/unlisted_suites.h"
 
 #include <algorithm>
 #include <set>
 
 #include "harness/notices.h"
-#include "harness/sides/one_benchmark.h"
+#include "harness/versions/benchmark_lookup.h"
 
 namespace harness {
 namespace {

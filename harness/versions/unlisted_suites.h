@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "harness/error.h"
-#include "harness/sides/arms.h"
-#include "harness/sides/tools.h"
+#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/measurement_tools.h"
 
 namespace harness {
 

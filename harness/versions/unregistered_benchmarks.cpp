@@ -1,4 +1,4 @@
-#include "harness/sides/unrun.h"
+#include "harness/versions/unregistered_benchmarks.h"
 
 #include <fmt/format.h>
 

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "harness/model.h"
-#include "harness/sides/arms.h"
+#include "harness/versions/benchmark_selection.h"
 
 namespace harness {
 

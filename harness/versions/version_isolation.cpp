@@ -1,4 +1,4 @@
-#include "harness/sides/own_files.h"
+#include "harness/versions/version_isolation.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -15,11 +15,11 @@
 #include <set>
 #include <utility>
 
-#include "harness/refs/artefacts.h"
-#include "harness/refs/build_cache.h"
-#include "harness/refs/file_kinds.h"
-#include "harness/sides/footprints.h"
-#include "harness/suite/opened_files.h"
+#include "harness/process/opened_files.h"
+#include "harness/versions/builds/artefacts.h"
+#include "harness/versions/builds/build_cache.h"
+#include "harness/versions/file_footprints.h"
+#include "harness/versions/git/file_kinds.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -6,10 +6,10 @@
 #include <span>
 
 #include "harness/error.h"
-#include "harness/launches/launcher.h"
-#include "harness/refs/repository.h"
-#include "harness/sides/arms.h"
-#include "harness/sides/sides.h"
+#include "harness/pairing/launcher.h"
+#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/git/repository.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/sides/sides.h"
+#include "harness/versions/version_pair.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -13,20 +13,20 @@
 #include <utility>
 
 #include "harness/gate/policy.h"
+#include "harness/languages/javascript/changed_npm_scripts.h"
+#include "harness/languages/python/python_environments.h"
 #include "harness/notices.h"
-#include "harness/sides/arms.h"
-#include "harness/sides/changed_npm_scripts.h"
-#include "harness/sides/doubt.h"
-#include "harness/sides/first_runs.h"
-#include "harness/sides/in_place.h"
-#include "harness/sides/needed_suites.h"
-#include "harness/sides/own_files.h"
-#include "harness/sides/python_environments.h"
-#include "harness/sides/ref_side.h"
-#include "harness/sides/this_build.h"
-#include "harness/sides/unrun.h"
-#include "harness/suite/opened_files.h"
-#include "harness/suite/started_program.h"
+#include "harness/process/opened_files.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/benchmark_selection.h"
+#include "harness/versions/commit_version.h"
+#include "harness/versions/first_run_suites.h"
+#include "harness/versions/in_place_build.h"
+#include "harness/versions/local_build.h"
+#include "harness/versions/needed_suites.h"
+#include "harness/versions/preflight.h"
+#include "harness/versions/unregistered_benchmarks.h"
+#include "harness/versions/version_isolation.h"
 #include "harness/whole_file.h"
 
 namespace harness {

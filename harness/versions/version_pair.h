@@ -8,10 +8,10 @@
 
 #include "harness/config/config.h"
 #include "harness/model.h"
-#include "harness/refs/edited_functions.h"
-#include "harness/refs/judged_commits.h"
-#include "harness/sides/request.h"
-#include "harness/sides/tools.h"
+#include "harness/versions/git/edited_functions.h"
+#include "harness/versions/git/judged_commits.h"
+#include "harness/versions/measurement_tools.h"
+#include "harness/versions/request.h"
 
 namespace harness {
 

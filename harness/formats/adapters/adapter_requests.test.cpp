@@ -4,9 +4,9 @@
 
 #include <cstdlib>
 
-#include "harness/suite/adapter.h"
-#include "harness/suite/suite.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/adapter.h"
+#include "harness/process/suite.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {
@@ -15,7 +15,7 @@ using testing::HasSubstr;
 
 Listing fixture_listing(SuiteKind kind, SuiteSpec& spec) {
   spec.kind = kind;
-  spec.command = {"python3", SWARMPERF_SOURCES "/harness/formats/suites/fixture/tool.py", spec.kind.text()};
+  spec.command = {"python3", SWARMPERF_SOURCES "/harness/formats/adapters/fixture/tool.py", spec.kind.text()};
   return list_suite(spec);
 }
 

@@ -8,12 +8,12 @@
 #include <fstream>
 
 #include "harness/error.h"
-#include "harness/suite/adapter.h"
-#include "harness/suite/fair_clock/readings.h"
-#include "harness/suite/machine.h"
-#include "harness/suite/runtime_habits.h"
-#include "harness/suite/suite.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/adapter.h"
+#include "harness/process/fair_clock/clock_readings.h"
+#include "harness/process/machine.h"
+#include "harness/process/runtime_traits.h"
+#include "harness/process/suite.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {
@@ -54,7 +54,7 @@ class Adapters : public testing::TestWithParam<ToolCase> {
   Adapters() {
     spec_.name = "tool";
     spec_.kind = GetParam().kind;
-    const std::string fixture = SWARMPERF_SOURCES "/harness/formats/suites/fixture";
+    const std::string fixture = SWARMPERF_SOURCES "/harness/formats/adapters/fixture";
     spec_.command = {"python3", fixture + "/tool.py", spec_.kind.text()};
     if (spec_.kind == SuiteKind::asv) spec_.command = {"env", "PYTHONPATH=" + fixture, "python3", "benchmarks"};
     spec_.tags = {"gate"};
@@ -294,7 +294,7 @@ TEST(Catch2Suites, HaveTheirSamplesFromTheClockOfASharedCore) {
 }
 
 TEST(AsvSuites, MaySkipABenchmarkWhileItRuns) {
-  const std::string fixture = SWARMPERF_SOURCES "/harness/formats/suites/fixture";
+  const std::string fixture = SWARMPERF_SOURCES "/harness/formats/adapters/fixture";
   SuiteSpec spec;
   spec.kind = SuiteKind::asv;
   spec.command = {"env", "PYTHONPATH=" + fixture, "python3", "benchmarks"};
@@ -309,7 +309,7 @@ TEST(AsvSuites, MaySkipABenchmarkWhileItRuns) {
 TEST(AsvSuites, MeasureSeveralBenchmarksWithOneStart) {
   SuiteSpec spec;
   spec.kind = SuiteKind::asv;
-  spec.command = {"env", "PYTHONPATH=" SWARMPERF_SOURCES "/harness/formats/suites/fixture", "python3", "benchmarks"};
+  spec.command = {"env", "PYTHONPATH=" SWARMPERF_SOURCES "/harness/formats/adapters/fixture", "python3", "benchmarks"};
   const Listing listing = list_suite(spec);
   ASSERT_TRUE(listing.takes_several);
   LaunchRequest request;
@@ -385,7 +385,7 @@ TEST(JmhSuites, NameTheMeasuringThread) {
 TEST(JmhSuites, ListAFailingBenchmarkAndReportItsError) {
   SuiteSpec spec;
   spec.kind = SuiteKind::jmh;
-  spec.command = {"python3", SWARMPERF_SOURCES "/harness/formats/suites/fixture/tool.py", "jmh"};
+  spec.command = {"python3", SWARMPERF_SOURCES "/harness/formats/adapters/fixture/tool.py", "jmh"};
   setenv("BROKEN_ALONE", "Parse/large", 1);
   const Listing listing = list_suite(spec);
   const Launch launch = launch_benchmark(spec, listing, listing.benchmarks.at(1));
@@ -458,7 +458,7 @@ TEST(CriterionSuites, UseTheTitlesFromTheList) {
 TEST(AdapterOfScripts, AFailedBenchmarkDoesNotHideOthersInItsProcess) {
   SuiteSpec spec;
   spec.kind = SuiteKind::tinybench;
-  spec.command = {"python3", SWARMPERF_SOURCES "/harness/formats/suites/fixture/tool.py", "tinybench"};
+  spec.command = {"python3", SWARMPERF_SOURCES "/harness/formats/adapters/fixture/tool.py", "tinybench"};
   const Listing listing = list_suite(spec);
   ASSERT_TRUE(listing.takes_several);
   setenv("BROKEN_ALONE", "Parse/large", 1);

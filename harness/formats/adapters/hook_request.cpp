@@ -1,4 +1,4 @@
-#include "harness/formats/suites/hook_question.h"
+#include "harness/formats/adapters/hook_request.h"
 
 #include <algorithm>
 #include <filesystem>

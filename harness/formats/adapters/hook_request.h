@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/suite/adapter.h"
+#include "harness/process/adapter.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/formats/suites/answer.h"
+#include "harness/formats/adapters/tool_results.h"
 
 #include <algorithm>
 #include <numeric>

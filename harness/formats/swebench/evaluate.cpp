@@ -11,8 +11,8 @@
 
 #include "harness/error.h"
 #include "harness/formats/swebench/test_log.h"
-#include "harness/suite/process.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/process.h"
+#include "harness/process/temporary.h"
 
 namespace harness::swebench {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/code/called_names.h"
+#include "harness/impact/binary/call_targets.h"
 
 namespace harness {
 

@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "harness/code/elf_file.h"
+#include "harness/impact/binary/elf_file.h"
 
 namespace harness {
 

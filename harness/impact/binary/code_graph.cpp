@@ -1,4 +1,4 @@
-#include "harness/code/code_graph.h"
+#include "harness/impact/binary/code_graph.h"
 
 #include <fmt/format.h>
 
@@ -8,9 +8,9 @@
 #include <set>
 #include <stdexcept>
 
-#include "harness/code/elf_file.h"
-#include "harness/code/hasher.h"
-#include "harness/code/wasm_object.h"
+#include "harness/impact/binary/elf_file.h"
+#include "harness/impact/binary/hasher.h"
+#include "harness/impact/binary/wasm_object.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/code/code_record.h"
+#include "harness/impact/binary/code_record.h"
 
 #include <fstream>
 #include <stdexcept>

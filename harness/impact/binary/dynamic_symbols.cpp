@@ -1,6 +1,6 @@
-#include "harness/code/dynamic_names.h"
+#include "harness/impact/binary/dynamic_symbols.h"
 
-#include "harness/code/elf_file.h"
+#include "harness/impact/binary/elf_file.h"
 
 namespace harness {
 

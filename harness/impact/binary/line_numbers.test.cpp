@@ -1,4 +1,4 @@
-#include "harness/code/line_numbers.h"
+#include "harness/impact/binary/line_numbers.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

@@ -1,4 +1,4 @@
-#include "harness/code/names.h"
+#include "harness/impact/binary/symbol_roles.h"
 
 #include <algorithm>
 #include <cctype>

@@ -1,4 +1,4 @@
-#include "harness/code/symbols.h"
+#include "harness/impact/binary/symbols.h"
 
 #include <cxxabi.h>
 
@@ -8,8 +8,8 @@
 #include <optional>
 #include <string_view>
 
-#include "harness/code/elf_file.h"
-#include "harness/code/rust_names.h"
+#include "harness/impact/binary/elf_file.h"
+#include "harness/languages/rust/rust_names.h"
 
 namespace harness {
 namespace {

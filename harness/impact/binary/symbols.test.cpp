@@ -1,4 +1,4 @@
-#include "harness/code/symbols.h"
+#include "harness/impact/binary/symbols.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

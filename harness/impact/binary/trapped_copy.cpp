@@ -1,4 +1,4 @@
-#include "harness/code/trapped_copy.h"
+#include "harness/impact/binary/trapped_copy.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "harness/code/symbols.h"
+#include "harness/impact/binary/symbols.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/code/trapped_copy.h"
+#include "harness/impact/binary/trapped_copy.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

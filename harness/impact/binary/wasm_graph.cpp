@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "harness/code/code_graph.h"
-#include "harness/code/hasher.h"
-#include "harness/code/wasm_object.h"
+#include "harness/impact/binary/code_graph.h"
+#include "harness/impact/binary/hasher.h"
+#include "harness/impact/binary/wasm_object.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/code/wasm_object.h"
+#include "harness/impact/binary/wasm_object.h"
 
 #include <algorithm>
 #include <stdexcept>

@@ -1,4 +1,4 @@
-#include "harness/launches/benchmark_loop.h"
+#include "harness/languages/cpp/benchmark_loop.h"
 
 #include <stdexcept>
 

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "harness/launches/callgrind.h"
+#include "harness/pairing/callgrind.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/suite/google_benchmark.h"
+#include "harness/languages/cpp/google_benchmark.h"
 
 #include "harness/model.h"
 

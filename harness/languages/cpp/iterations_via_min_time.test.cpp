@@ -3,8 +3,8 @@
 
 #include <fstream>
 
-#include "harness/suite/suite.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/suite.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

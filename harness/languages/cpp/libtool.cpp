@@ -1,4 +1,4 @@
-#include "harness/refs/libtool.h"
+#include "harness/languages/cpp/libtool.h"
 
 #include <filesystem>
 #include <fstream>
@@ -6,8 +6,8 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/refs/artefacts.h"
-#include "harness/refs/shell.h"
+#include "harness/process/shell.h"
+#include "harness/versions/builds/artefacts.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -1,8 +1,8 @@
-#include "harness/launches/real_time.h"
+#include "harness/languages/cpp/real_time_fallback.h"
 
 #include <algorithm>
 
-#include "harness/launches/pairs.h"
+#include "harness/pairing/pairs.h"
 #include "harness/stats/summary.h"
 
 namespace harness {

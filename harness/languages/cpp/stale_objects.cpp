@@ -1,4 +1,4 @@
-#include "harness/refs/earlier_objects.h"
+#include "harness/languages/cpp/stale_objects.h"
 
 #include <algorithm>
 

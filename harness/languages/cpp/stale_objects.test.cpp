@@ -1,6 +1,6 @@
-#include "harness/refs/earlier_objects.h"
+#include "harness/languages/cpp/stale_objects.h"
 
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/suite/go_clock.h"
+#include "harness/languages/go/go_clock.h"
 
 #include <fstream>
 #include <map>
@@ -6,9 +6,9 @@
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "harness/suite/fair_clock/go/sources.h"
-#include "harness/suite/process.h"
-#include "harness/suite/temporary.h"
+#include "harness/languages/go/overlay/sources.h"
+#include "harness/process/process.h"
+#include "harness/process/temporary.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/suite/go_clock.h"
+#include "harness/languages/go/go_clock.h"
 
 #include <gtest/gtest.h>
 
@@ -8,10 +8,10 @@
 #include <fstream>
 #include <regex>
 
-#include "harness/suite/fair_clock/summary.h"
-#include "harness/suite/machine.h"
-#include "harness/suite/process.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/fair_clock/summary.h"
+#include "harness/process/machine.h"
+#include "harness/process/process.h"
+#include "harness/process/temporary.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/refs/go_code.h"
+#include "harness/languages/go/go_code.h"
 
 #include <fmt/format.h>
 
@@ -7,12 +7,12 @@
 #include <regex>
 #include <set>
 
-#include "harness/code/hasher.h"
-#include "harness/code/names.h"
-#include "harness/code/symbols.h"
 #include "harness/hash_text.h"
-#include "harness/refs/go_symbols.h"
-#include "harness/refs/shell.h"
+#include "harness/impact/binary/hasher.h"
+#include "harness/impact/binary/symbol_roles.h"
+#include "harness/impact/binary/symbols.h"
+#include "harness/languages/go/go_symbols.h"
+#include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
 namespace harness {

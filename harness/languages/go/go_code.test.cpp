@@ -1,5 +1,5 @@
 // Tests how the listing of Go's compiler is matched with the functions of a program.
-#include "harness/refs/go_code.h"
+#include "harness/languages/go/go_code.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/refs/go_symbols.h"
+#include "harness/languages/go/go_symbols.h"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,8 @@
-#include "harness/unchanged/jar_entries.h"
+#include "harness/languages/java/jar_entries.h"
 
 #include <stdexcept>
 
-#include "harness/inflated.h"
+#include "harness/inflate.h"
 
 namespace harness {
 namespace {

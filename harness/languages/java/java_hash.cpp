@@ -1,4 +1,4 @@
-#include "harness/unchanged/java_code.h"
+#include "harness/languages/java/java_hash.h"
 
 #include <map>
 #include <set>
@@ -6,8 +6,8 @@
 #include <stdexcept>
 
 #include "harness/hash_text.h"
+#include "harness/languages/java/jar_entries.h"
 #include "harness/lower_case.h"
-#include "harness/unchanged/jar_entries.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/unchanged/java_code.h"
+#include "harness/languages/java/java_hash.h"
 
 #include <gtest/gtest.h>
 
@@ -6,8 +6,8 @@
 #include <fstream>
 #include <set>
 
-#include "harness/refs/shell.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/shell.h"
+#include "harness/process/temporary.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/sides/changed_npm_scripts.h"
+#include "harness/languages/javascript/changed_npm_scripts.h"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "harness/error.h"
-#include "harness/suite/started_program.h"
+#include "harness/process/started_program.h"
 #include "harness/whole_file.h"
 
 namespace harness {

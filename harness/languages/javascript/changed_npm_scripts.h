@@ -2,7 +2,7 @@
 // add, such as a flag in package.json, each version has to run with the command of its own npm script.
 #pragma once
 
-#include "harness/sides/sides.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

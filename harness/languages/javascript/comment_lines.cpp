@@ -1,4 +1,4 @@
-#include "harness/unchanged/comment_lines.h"
+#include "harness/languages/javascript/comment_lines.h"
 
 #include <algorithm>
 #include <string_view>

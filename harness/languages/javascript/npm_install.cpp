@@ -1,4 +1,4 @@
-#include "harness/refs/npm_install.h"
+#include "harness/languages/javascript/npm_install.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -6,7 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/hash_text.h"
-#include "harness/refs/shell.h"
+#include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
 namespace harness {

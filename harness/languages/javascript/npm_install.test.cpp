@@ -1,8 +1,8 @@
-#include "harness/refs/npm_install.h"
+#include "harness/languages/javascript/npm_install.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace harness {
 namespace {

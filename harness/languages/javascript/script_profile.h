@@ -1,13 +1,13 @@
-// Profiles JavaScript suites with the engine's own profiler. formats/suites/node/profile.mjs writes the samples to the
-// file that ScriptProfile names.
+// Profiles JavaScript suites with the engine's own profiler. languages/javascript/hooks/profile.mjs writes the samples
+// to the file that ScriptProfile names.
 #pragma once
 
 #include <map>
 #include <string>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
+#include "harness/process/temporary.h"
 #include "harness/profile/self_time.h"
-#include "harness/suite/temporary.h"
 
 namespace harness {
 

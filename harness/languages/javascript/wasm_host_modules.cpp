@@ -1,4 +1,4 @@
-#include "harness/unchanged/host_scripts.h"
+#include "harness/languages/javascript/wasm_host_modules.h"
 
 #include <cctype>
 #include <filesystem>

@@ -1,4 +1,4 @@
-#include "harness/sides/python_environments.h"
+#include "harness/languages/python/python_environments.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -16,11 +16,11 @@
 #include <sstream>
 
 #include "harness/config/toml_reader.h"
-#include "harness/formats/suites/python/sources.h"
-#include "harness/refs/build_errors.h"
-#include "harness/refs/shell.h"
-#include "harness/suite/started_program.h"
-#include "harness/suite/temporary.h"
+#include "harness/languages/python/hooks/sources.h"
+#include "harness/process/build_errors.h"
+#include "harness/process/shell.h"
+#include "harness/process/started_program.h"
+#include "harness/process/temporary.h"
 #include "harness/whole_file.h"
 
 namespace harness {

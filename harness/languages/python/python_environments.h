@@ -1,10 +1,10 @@
 // Dependencies belong to the version: if two commits declare different Python packages, each gets an environment of its
-// own. formats/suites/python/swarmperf_environment.py reads the declarations and installs them.
+// own. languages/python/hooks/swarmperf_environment.py reads the declarations and installs them.
 #pragma once
 
 #include "harness/listener.h"
-#include "harness/refs/repository.h"
-#include "harness/sides/sides.h"
+#include "harness/versions/git/repository.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/profile/python_profile.h"
+#include "harness/languages/python/python_profile.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,14 +1,14 @@
 // Profiles Python programs with py-spy, which reads the stack from the interpreter's memory and supports all versions.
-// Without py-spy, Python 3.12 and newer can name their functions in a perf map (perf_map.h).
+// Without py-spy, Python 3.12 and newer can name their functions in a perf map (profile/perf_map.h).
 #pragma once
 
 #include <optional>
 #include <string>
 
-#include "harness/launches/launcher.h"
+#include "harness/languages/javascript/script_profile.h"
+#include "harness/pairing/launcher.h"
+#include "harness/process/temporary.h"
 #include "harness/profile/sampler.h"
-#include "harness/profile/script_profile.h"
-#include "harness/suite/temporary.h"
 
 namespace harness {
 

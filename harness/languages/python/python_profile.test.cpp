@@ -1,4 +1,4 @@
-#include "harness/profile/python_profile.h"
+#include "harness/languages/python/python_profile.h"
 
 #include <gtest/gtest.h>
 

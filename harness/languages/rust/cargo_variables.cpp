@@ -1,4 +1,4 @@
-#include "harness/config/cargo_variables.h"
+#include "harness/languages/rust/cargo_variables.h"
 
 #include <cstdlib>
 #include <set>

@@ -1,10 +1,10 @@
-#include "harness/config/cargo_variables.h"
+#include "harness/languages/rust/cargo_variables.h"
 
 #include <gtest/gtest.h>
 
 #include <fstream>
 
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/code/rust_names.h"
+#include "harness/languages/rust/rust_names.h"
 
 #include <algorithm>
 #include <cctype>

@@ -1,10 +1,10 @@
-#include "harness/code/rust_names.h"
+#include "harness/languages/rust/rust_names.h"
 
 #include <gtest/gtest.h>
 
 #include <utility>
 
-#include "harness/code/symbols.h"
+#include "harness/impact/binary/symbols.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/suite/fair_clock/check_waits.h"
+#include "harness/process/fair_clock/check_waits.h"
 
 #include <dlfcn.h>
 #include <pthread.h>
@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <csignal>
 
-#include "harness/suite/fair_clock/thread_time.h"
+#include "harness/process/fair_clock/thread_time.h"
 
 // Finds the symbol version that programs use. This library links with no other, so direct calls could get an older one.
 #define RESOLVED(function) reinterpret_cast<decltype(&function)>(dlsym(RTLD_DEFAULT, #function))

@@ -3,8 +3,8 @@
 // unchanged.
 #include <ctime>
 
-#include "harness/suite/fair_clock/readings.h"
-#include "harness/suite/fair_clock/thread_time.h"
+#include "harness/process/fair_clock/clock_readings.h"
+#include "harness/process/fair_clock/thread_time.h"
 
 extern "C" __attribute__((visibility("default"))) int clock_gettime(clockid_t clock, timespec* time) noexcept {
   const int result = fair_clock::kernel_clock(clock, time);

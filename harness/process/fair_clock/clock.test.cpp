@@ -8,11 +8,11 @@
 #include <sstream>
 
 #include "harness/measuring.test.h"
-#include "harness/suite/fair_clock/readings.h"
-#include "harness/suite/fair_clock/self_check.h"
-#include "harness/suite/machine.h"
-#include "harness/suite/process.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/fair_clock/clock_readings.h"
+#include "harness/process/fair_clock/self_check.h"
+#include "harness/process/machine.h"
+#include "harness/process/process.h"
+#include "harness/process/temporary.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -1,12 +1,12 @@
-#include "harness/suite/fair_clock/readings.h"
+#include "harness/process/fair_clock/clock_readings.h"
 
 #include <fcntl.h>
 
 #include <cstddef>
 #include <cstdlib>
 
-#include "harness/suite/fair_clock/system_call.h"
-#include "harness/suite/fair_clock/thread_time.h"
+#include "harness/process/fair_clock/system_call.h"
+#include "harness/process/fair_clock/thread_time.h"
 
 namespace fair_clock {
 

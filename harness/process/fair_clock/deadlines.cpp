@@ -18,8 +18,8 @@
 #include <cerrno>
 #include <ctime>
 
-#include "harness/suite/fair_clock/next.h"
-#include "harness/suite/fair_clock/thread_time.h"
+#include "harness/process/fair_clock/next.h"
+#include "harness/process/fair_clock/thread_time.h"
 
 namespace {
 

@@ -1,8 +1,8 @@
-#include "harness/suite/fair_clock/line.h"
+#include "harness/process/fair_clock/line.h"
 
 #include <fcntl.h>
 
-#include "harness/suite/fair_clock/system_call.h"
+#include "harness/process/fair_clock/system_call.h"
 
 namespace fair_clock {
 namespace {

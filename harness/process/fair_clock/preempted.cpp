@@ -1,4 +1,4 @@
-#include "harness/suite/fair_clock/preempted.h"
+#include "harness/process/fair_clock/preempted.h"
 
 // Defines a struct rseq_cs: version, flags, start, length and abort address. The abort address must follow the
 // signature that glibc registers (sys/rseq.h), because the kernel checks it whenever it inspects a critical section.

@@ -1,11 +1,11 @@
-#include "harness/suite/fair_clock/self_check.h"
+#include "harness/process/fair_clock/self_check.h"
 
 #include <cstdlib>
 #include <ctime>
 
-#include "harness/suite/fair_clock/check_waits.h"
-#include "harness/suite/fair_clock/line.h"
-#include "harness/suite/fair_clock/thread_time.h"
+#include "harness/process/fair_clock/check_waits.h"
+#include "harness/process/fair_clock/line.h"
+#include "harness/process/fair_clock/thread_time.h"
 
 namespace fair_clock {
 namespace {

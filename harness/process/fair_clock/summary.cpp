@@ -1,4 +1,4 @@
-#include "harness/suite/fair_clock/summary.h"
+#include "harness/process/fair_clock/summary.h"
 
 #include <dlfcn.h>
 #include <sys/prctl.h>
@@ -9,9 +9,9 @@
 #include <cstdlib>
 #include <cstring>
 
-#include "harness/suite/fair_clock/line.h"
-#include "harness/suite/fair_clock/system_call.h"
-#include "harness/suite/fair_clock/thread_time.h"
+#include "harness/process/fair_clock/line.h"
+#include "harness/process/fair_clock/system_call.h"
+#include "harness/process/fair_clock/thread_time.h"
 
 namespace fair_clock {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/suite/fair_clock/thread_time.h"
+#include "harness/process/fair_clock/thread_time.h"
 
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "harness/suite/fair_clock/preempted.h"
-#include "harness/suite/fair_clock/summary.h"
-#include "harness/suite/fair_clock/system_call.h"
+#include "harness/process/fair_clock/preempted.h"
+#include "harness/process/fair_clock/summary.h"
+#include "harness/process/fair_clock/system_call.h"
 
 namespace fair_clock {
 namespace {

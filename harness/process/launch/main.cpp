@@ -17,10 +17,10 @@
 #include <cstdint>
 #include <ctime>
 
-#include "harness/suite/fair_clock/line.h"
-#include "harness/suite/fair_clock/summary.h"
-#include "harness/suite/fair_clock/system_call.h"
-#include "harness/suite/launch/report.h"
+#include "harness/process/fair_clock/line.h"
+#include "harness/process/fair_clock/summary.h"
+#include "harness/process/fair_clock/system_call.h"
+#include "harness/process/launch/report.h"
 
 namespace {
 

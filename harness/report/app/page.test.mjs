@@ -60,7 +60,7 @@ function run() {
       {id: "values", title: "Values of the newest run", note: "", columns: [["Benchmark", "name"], ["Median", "number"]], rows: [[["b", null, "", "b"], ["9 µs", 9e-6]], ["a", ["10 µs", 1e-5]], ["c", ["800 ns", 8e-7]]], more: ""}]});
 }
 
-// Joins the files as harness/page/html.cpp does.
+// Joins the files as harness/report/html.cpp does.
 function write(name, facts) {
   const joined = (ending) => readdirSync(here).filter((file) => file.endsWith(ending)).sort().map((file) => readFileSync(join(here, file), "utf8")).join("\n");
   const marks = {title: facts.title, nonce: "n1", style: joined(".css"), script: joined(".js"), facts: JSON.stringify(facts).replaceAll("<", "\\u003c"),

@@ -1,4 +1,4 @@
-#include "harness/screens/live/local_server.h"
+#include "harness/report/live/local_server.h"
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
@@ -14,7 +14,7 @@
 
 #include "harness/error.h"
 #include "harness/lower_case.h"
-#include "harness/suite/interrupt.h"
+#include "harness/process/interrupt.h"
 
 namespace live {
 namespace {

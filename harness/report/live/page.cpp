@@ -1,4 +1,4 @@
-#include "harness/screens/live/page.h"
+#include "harness/report/live/page.h"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "harness/store/shared/cells.h"
+#include "harness/store/shared/copy_format.h"
 
 #include <fmt/format.h>
 
@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "harness/error.h"
-#include "harness/output/utf8.h"
+#include "harness/terminal/utf8.h"
 
 namespace harness {
 namespace {

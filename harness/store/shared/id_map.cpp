@@ -1,11 +1,11 @@
-#include "harness/store/shared/things.h"
+#include "harness/store/shared/id_map.h"
 
 #include <fmt/format.h>
 #include <xxhash.h>
 
 #include <algorithm>
 
-#include "harness/store/shared/cells.h"
+#include "harness/store/shared/copy_format.h"
 
 namespace harness {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "harness/hash_text.h"
-#include "harness/store/shared/cells.h"
+#include "harness/store/shared/copy_format.h"
 
 namespace harness {
 namespace {

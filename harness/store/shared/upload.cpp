@@ -9,12 +9,12 @@
 #include <set>
 
 #include "harness/store/ids.h"
-#include "harness/store/shared/cells.h"
-#include "harness/store/shared/exchange.h"
+#include "harness/store/shared/copy_format.h"
+#include "harness/store/shared/id_map.h"
 #include "harness/store/shared/long_text.h"
-#include "harness/store/shared/sent.h"
 #include "harness/store/shared/store_on_server.h"
-#include "harness/store/shared/things.h"
+#include "harness/store/shared/transfer.h"
+#include "harness/store/shared/upload_state.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/store/shared/sent.h"
+#include "harness/store/shared/upload_state.h"
 
 #include <gtest/gtest.h>
 #include <unistd.h>

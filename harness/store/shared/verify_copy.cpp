@@ -1,4 +1,4 @@
-#include "harness/store/shared/contents.h"
+#include "harness/store/shared/verify_copy.h"
 
 #include <fmt/format.h>
 

@@ -1,10 +1,10 @@
-#include "harness/screens/advice.h"
+#include "harness/terminal/screens/advice.h"
 
 #include <fmt/format.h>
 
-#include "harness/budget/places.h"
-#include "harness/output/command_line.h"
-#include "harness/output/text.h"
+#include "harness/targets/places.h"
+#include "harness/terminal/command_line.h"
+#include "harness/terminal/text.h"
 
 namespace screens {
 namespace {

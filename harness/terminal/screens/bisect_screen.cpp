@@ -1,19 +1,19 @@
-#include "harness/screens/bisect_screen.h"
+#include "harness/terminal/screens/bisect_screen.h"
 
 #include <fmt/format.h>
 
 #include <nlohmann/json.hpp>
 
 #include "harness/gate/unsure.h"
-#include "harness/output/command_line.h"
-#include "harness/output/effect.h"
-#include "harness/output/json.h"
-#include "harness/output/number_of.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
-#include "harness/refs/lasting_name.h"
+#include "harness/terminal/command_line.h"
+#include "harness/terminal/effect_text.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
+#include "harness/versions/git/stable_commit_name.h"
 
 namespace screens {
 namespace {

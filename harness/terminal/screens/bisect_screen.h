@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/session/bisected.h"
+#include "harness/bisect/bisected.h"
 
 namespace screens {
 

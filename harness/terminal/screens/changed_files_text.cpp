@@ -1,8 +1,8 @@
-#include "harness/screens/changed_files_text.h"
+#include "harness/terminal/screens/changed_files_text.h"
 
 #include <fmt/format.h>
 
-#include "harness/output/visible.h"
+#include "harness/terminal/printable_text.h"
 
 namespace screens {
 namespace {

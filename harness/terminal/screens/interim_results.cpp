@@ -1,15 +1,15 @@
-#include "harness/screens/so_far.h"
+#include "harness/terminal/screens/interim_results.h"
 
 #include <algorithm>
 #include <map>
 #include <tuple>
 
+#include "harness/compare/control_session.h"
 #include "harness/gate/verdict.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/session/control_session.h"
 #include "harness/stats/summary.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 
 namespace screens {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/screens/machines_table.h"
+#include "harness/terminal/screens/machines_table.h"
 
 #include <fmt/format.h>
 
@@ -8,10 +8,10 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "harness/output/better.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 
 namespace screens {
 namespace {

@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "harness/runs/on_machines.h"
+#include "harness/runs/across_machines.h"
 
 namespace screens {
 

@@ -1,4 +1,4 @@
-#include "harness/screens/next_steps.h"
+#include "harness/terminal/screens/next_steps.h"
 
 #include <fmt/format.h>
 
@@ -7,8 +7,8 @@
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 
-#include "harness/output/command_line.h"
-#include "harness/refs/lasting_name.h"
+#include "harness/terminal/command_line.h"
+#include "harness/versions/git/stable_commit_name.h"
 
 namespace screens {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/screens/profile_screen.h"
+#include "harness/terminal/screens/profile_screen.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -8,16 +8,16 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "harness/output/build_text.h"
-#include "harness/output/json.h"
-#include "harness/output/number_of.h"
-#include "harness/output/quantity.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
+#include "harness/profile/profile_summary.h"
 #include "harness/profile/self_time.h"
-#include "harness/session/profile_answer.h"
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
+#include "harness/terminal/build_label.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/text.h"
 
 namespace screens {
 namespace {

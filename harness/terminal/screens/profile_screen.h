@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/session/profiling.h"
+#include "harness/profile/profiling.h"
 
 namespace screens {
 

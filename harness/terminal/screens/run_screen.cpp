@@ -1,4 +1,4 @@
-#include "harness/screens/run_screen.h"
+#include "harness/terminal/screens/run_screen.h"
 
 #include <fmt/format.h>
 
@@ -7,17 +7,17 @@
 #include <set>
 #include <span>
 
-#include "harness/budget/budget.h"
-#include "harness/budget/reached.h"
-#include "harness/budget/target.h"
-#include "harness/output/command_line.h"
-#include "harness/output/number_of.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
-#include "harness/screens/advice.h"
-#include "harness/screens/summary_table.h"
+#include "harness/targets/budget.h"
+#include "harness/targets/target.h"
+#include "harness/targets/target_tally.h"
+#include "harness/terminal/command_line.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/screens/advice.h"
+#include "harness/terminal/screens/summary_table.h"
+#include "harness/terminal/text.h"
 
 namespace screens {
 namespace {

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "harness/budget/scorecard.h"
+#include "harness/record/single_run.h"
 #include "harness/runs/earlier_run.h"
-#include "harness/session/measurement.h"
+#include "harness/targets/scorecard.h"
 
 namespace screens {
 

@@ -1,4 +1,4 @@
-#include "harness/screens/run_screen.h"
+#include "harness/terminal/screens/run_screen.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -6,9 +6,9 @@
 
 #include <filesystem>
 
-#include "harness/output/written_file.h"
+#include "harness/process/temporary.h"
 #include "harness/store/store.h"
-#include "harness/suite/temporary.h"
+#include "harness/terminal/file_writer.h"
 
 namespace screens {
 namespace {

@@ -1,15 +1,15 @@
-#include "harness/screens/screen_files.h"
+#include "harness/terminal/screens/screen_files.h"
 
 #include <fmt/format.h>
 
 #include <filesystem>
 
+#include "harness/compare/conclusion.h"
 #include "harness/formats/format.h"
-#include "harness/output/annotations.h"
-#include "harness/output/headline.h"
-#include "harness/output/written_file.h"
-#include "harness/screens/verdict_screen.h"
-#include "harness/session/conclusion.h"
+#include "harness/terminal/annotations.h"
+#include "harness/terminal/file_writer.h"
+#include "harness/terminal/headline.h"
+#include "harness/terminal/screens/verdict_screen.h"
 
 namespace screens {
 namespace {

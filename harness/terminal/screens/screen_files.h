@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
+#include "harness/compare/comparison_result.h"
 #include "harness/error.h"
-#include "harness/session/compared.h"
 
 namespace screens {
 

@@ -1,9 +1,9 @@
-#include "harness/screens/summary_table.h"
+#include "harness/terminal/screens/summary_table.h"
 
 #include <fmt/format.h>
 
-#include "harness/output/quantity.h"
-#include "harness/output/text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/text.h"
 
 namespace screens {
 

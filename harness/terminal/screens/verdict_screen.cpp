@@ -1,4 +1,4 @@
-#include "harness/screens/verdict_screen.h"
+#include "harness/terminal/screens/verdict_screen.h"
 
 #include <fmt/format.h>
 
@@ -9,21 +9,21 @@
 #include <set>
 #include <utility>
 
+#include "harness/compare/conclusion.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
-#include "harness/output/build_text.h"
-#include "harness/output/effect.h"
-#include "harness/output/headline.h"
-#include "harness/output/json.h"
-#include "harness/output/log_output.h"
-#include "harness/output/number_of.h"
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/same_cause.h"
-#include "harness/output/text.h"
-#include "harness/output/visible.h"
-#include "harness/screens/next_steps.h"
-#include "harness/session/conclusion.h"
+#include "harness/terminal/build_label.h"
+#include "harness/terminal/effect_text.h"
+#include "harness/terminal/headline.h"
+#include "harness/terminal/json.h"
+#include "harness/terminal/log_detection.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/printable_text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/screens/next_steps.h"
+#include "harness/terminal/text.h"
+#include "harness/terminal/verdict_groups.h"
 
 namespace screens {
 namespace {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/output/markdown.h"
-#include "harness/session/compared.h"
+#include "harness/compare/comparison_result.h"
+#include "harness/terminal/markdown.h"
 
 namespace screens {
 

@@ -1,5 +1,5 @@
 // Tests that many rows with the same reason, and notes that differ only in their numbers, are folded into one line.
-#include "harness/screens/verdict_screen.h"
+#include "harness/terminal/screens/verdict_screen.h"
 
 #include <fmt/format.h>
 #include <gmock/gmock.h>
@@ -8,9 +8,9 @@
 #include <cstdlib>
 
 #include "harness/notices.h"
-#include "harness/output/headline.h"
-#include "harness/output/log_output.h"
-#include "harness/screens/versions_screen.h"
+#include "harness/terminal/headline.h"
+#include "harness/terminal/log_detection.h"
+#include "harness/terminal/screens/versions_screen.h"
 
 namespace screens {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/session/compared.h"
+#include "harness/compare/comparison_result.h"
 
 namespace screens {
 

@@ -1,10 +1,10 @@
-#include "harness/screens/versions_table.h"
+#include "harness/terminal/screens/versions_table.h"
 
 #include <cmath>
 
-#include "harness/output/quantity.h"
-#include "harness/output/rate.h"
-#include "harness/output/text.h"
+#include "harness/terminal/quantity.h"
+#include "harness/terminal/rate.h"
+#include "harness/terminal/text.h"
 
 namespace screens {
 

@@ -6,8 +6,8 @@
 
 #include "harness/error.h"
 #include "harness/gate/judge.h"
-#include "harness/launches/controls.h"
-#include "harness/launches/pairs.h"
+#include "harness/pairing/controls.h"
+#include "harness/pairing/pairs.h"
 #include "harness/stats/summary.h"
 #include "harness/validate/measured/study.h"
 

@@ -5,10 +5,10 @@
 #include <memory>
 
 #include "harness/error.h"
-#include "harness/launches/controls.h"
-#include "harness/launches/deferred.h"
-#include "harness/suite/process.h"
-#include "harness/suite/started_program.h"
+#include "harness/pairing/controls.h"
+#include "harness/pairing/deferred.h"
+#include "harness/process/process.h"
+#include "harness/process/started_program.h"
 #include "harness/validate/measured/study.h"
 
 namespace study {

@@ -5,9 +5,9 @@
 #include <cmath>
 #include <memory>
 
+#include "harness/compare/runner.h"
 #include "harness/error.h"
-#include "harness/launches/controls.h"
-#include "harness/session/runner.h"
+#include "harness/pairing/controls.h"
 #include "harness/validate/measured/study.h"
 #include "harness/validate/peers.h"
 

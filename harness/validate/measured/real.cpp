@@ -4,12 +4,12 @@
 #include <filesystem>
 #include <limits>
 
+#include "harness/compare/open_session.h"
 #include "harness/error.h"
-#include "harness/launches/processes.h"
-#include "harness/session/open_session.h"
-#include "harness/sides/in_place.h"
-#include "harness/suite/temporary.h"
+#include "harness/pairing/process_launcher.h"
+#include "harness/process/temporary.h"
 #include "harness/validate/measured/eaters.h"
+#include "harness/versions/in_place_build.h"
 
 namespace study {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/launches/launcher.h"
+#include "harness/pairing/launcher.h"
 #include "harness/stats/signed_rank.h"
 
 namespace study {

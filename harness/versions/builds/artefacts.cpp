@@ -1,8 +1,8 @@
-#include "harness/refs/artefacts.h"
+#include "harness/versions/builds/artefacts.h"
 
 #include <glob.h>
 
-#include "harness/refs/detached_copy.h"
+#include "harness/versions/builds/detached_copy.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/refs/build_cache.h"
+#include "harness/versions/builds/build_cache.h"
 
 #include <fcntl.h>
 #include <sys/file.h>
@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "harness/refs/builder.h"
-#include "harness/refs/manifest.h"
-#include "harness/suite/opened_files.h"
+#include "harness/process/opened_files.h"
+#include "harness/versions/builds/builder.h"
+#include "harness/versions/builds/manifest.h"
 
 namespace harness {
 namespace {

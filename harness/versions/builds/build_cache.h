@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "harness/refs/repository.h"
+#include "harness/versions/git/repository.h"
 
 namespace harness {
 

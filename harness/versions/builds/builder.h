@@ -9,8 +9,8 @@
 #include "harness/config/config.h"
 #include "harness/error.h"
 #include "harness/model.h"
-#include "harness/refs/repository.h"
-#include "harness/refs/toolchain.h"
+#include "harness/versions/builds/toolchain.h"
+#include "harness/versions/git/repository.h"
 
 namespace harness {
 

@@ -1,14 +1,14 @@
 // Tests that a commit's build depends neither on earlier builds in the same folder nor on committed programs.
-#include "harness/refs/builder.h"
+#include "harness/versions/builds/builder.h"
 
 #include <gmock/gmock.h>
 
-#include "harness/code/code_record.h"
 #include "harness/error.h"
-#include "harness/refs/build_cache.h"
-#include "harness/refs/manifest.h"
-#include "harness/refs/testing.h"
-#include "harness/suite/file_lock.h"
+#include "harness/impact/binary/code_record.h"
+#include "harness/process/file_lock.h"
+#include "harness/versions/builds/build_cache.h"
+#include "harness/versions/builds/manifest.h"
+#include "harness/versions/git/testing.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/refs/checkout_copy.h"
+#include "harness/versions/builds/checkout_copy.h"
 
 #include <fcntl.h>
 #include <linux/fs.h>
@@ -7,9 +7,9 @@
 
 #include <set>
 
-#include "harness/refs/artefacts.h"
-#include "harness/refs/committed_programs.h"
-#include "harness/refs/libraries.h"
+#include "harness/versions/builds/artefacts.h"
+#include "harness/versions/builds/committed_programs.h"
+#include "harness/versions/layouts/libraries.h"
 
 namespace harness {
 namespace {

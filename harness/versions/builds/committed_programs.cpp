@@ -1,4 +1,4 @@
-#include "harness/refs/committed_programs.h"
+#include "harness/versions/builds/committed_programs.h"
 
 #include <algorithm>
 #include <array>

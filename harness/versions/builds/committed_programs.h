@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/refs/artefacts.h"
+#include "harness/versions/builds/artefacts.h"
 
 namespace harness {
 

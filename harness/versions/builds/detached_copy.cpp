@@ -1,9 +1,9 @@
-#include "harness/refs/detached_copy.h"
+#include "harness/versions/builds/detached_copy.h"
 
 #include <algorithm>
 #include <vector>
 
-#include "harness/refs/artefacts.h"
+#include "harness/versions/builds/artefacts.h"
 
 namespace harness {
 namespace {

@@ -1,9 +1,9 @@
-#include "harness/refs/detached_copy.h"
+#include "harness/versions/builds/detached_copy.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/refs/artefacts.h"
-#include "harness/refs/testing.h"
+#include "harness/versions/builds/artefacts.h"
+#include "harness/versions/git/testing.h"
 #include "harness/whole_file.h"
 
 namespace harness {

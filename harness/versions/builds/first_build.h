@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/refs/repository.h"
+#include "harness/versions/git/repository.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/refs/manifest.h"
+#include "harness/versions/builds/manifest.h"
 
 #include <fmt/format.h>
 #include <sys/stat.h>

@@ -1,4 +1,4 @@
-#include "harness/refs/moved_outputs.h"
+#include "harness/versions/builds/relocated_outputs.h"
 
 #include <algorithm>
 #include <cstring>
@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/refs/committed_programs.h"
+#include "harness/versions/builds/committed_programs.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "harness/refs/manifest.h"
+#include "harness/versions/builds/manifest.h"
 
 namespace harness {
 

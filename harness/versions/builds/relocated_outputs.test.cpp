@@ -1,4 +1,4 @@
-#include "harness/refs/moved_outputs.h"
+#include "harness/versions/builds/relocated_outputs.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "harness/refs/stale_outputs.h"
+#include "harness/versions/builds/stale_outputs.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -10,7 +10,7 @@
 
 #include "harness/hash_text.h"
 #include "harness/lower_case.h"
-#include "harness/refs/file_kinds.h"
+#include "harness/versions/git/file_kinds.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "harness/refs/manifest.h"
+#include "harness/versions/builds/manifest.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/refs/stale_program.h"
+#include "harness/versions/builds/stale_program.h"
 
 #include <fmt/format.h>
 #include <sys/stat.h>
@@ -11,9 +11,9 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/refs/git.h"
-#include "harness/refs/linked_code.h"
-#include "harness/refs/ninja_folder.h"
+#include "harness/versions/git/git.h"
+#include "harness/versions/layouts/linked_code.h"
+#include "harness/versions/layouts/ninja_folder.h"
 #include "harness/whole_file.h"
 
 namespace harness {

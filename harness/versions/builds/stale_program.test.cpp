@@ -1,10 +1,10 @@
-#include "harness/refs/stale_program.h"
+#include "harness/versions/builds/stale_program.h"
 
 #include <gtest/gtest.h>
 
 #include <chrono>
 
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace harness {
 namespace {

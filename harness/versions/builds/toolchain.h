@@ -12,7 +12,8 @@ namespace harness {
 // flags and order.
 enum class Layout { shuffled, as_built };
 
-// These flags make a program that has only one layout steadier. layout_flags.h has those that Layout::shuffled adds.
+// These flags make a program that has only one layout steadier. versions/layouts/layout_flags.h has those that
+// Layout::shuffled adds.
 inline constexpr const char* alignment_flags = "-falign-functions=64 -ffunction-sections -fdata-sections";
 
 // Those of the variables that are set, with the flags that the layout adds.

@@ -1,4 +1,4 @@
-#include "harness/refs/toolchain.h"
+#include "harness/versions/builds/toolchain.h"
 
 #include <gtest/gtest.h>
 

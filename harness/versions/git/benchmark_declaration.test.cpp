@@ -1,8 +1,8 @@
-#include "harness/refs/declaration.h"
+#include "harness/versions/git/benchmark_declaration.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace harness {
 namespace {

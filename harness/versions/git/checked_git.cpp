@@ -1,4 +1,4 @@
-#include "harness/refs/checked_git.h"
+#include "harness/versions/git/checked_git.h"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include <fstream>
 
 #include "harness/error.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

@@ -1,10 +1,10 @@
-#include "harness/refs/commit_names.h"
+#include "harness/versions/git/commit_names.h"
 
 #include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "harness/refs/git.h"
+#include "harness/versions/git/git.h"
 
 namespace harness {
 namespace {

@@ -1,8 +1,8 @@
-#include "harness/refs/commit_names.h"
+#include "harness/versions/git/commit_names.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace harness {
 namespace {

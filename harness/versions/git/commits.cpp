@@ -1,4 +1,4 @@
-#include "harness/refs/commits.h"
+#include "harness/versions/git/commits.h"
 
 #include <fmt/format.h>
 
@@ -11,7 +11,7 @@
 
 #include "harness/error.h"
 #include "harness/model.h"
-#include "harness/refs/git.h"
+#include "harness/versions/git/git.h"
 
 namespace harness {
 namespace {

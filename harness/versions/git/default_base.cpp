@@ -1,4 +1,4 @@
-#include "harness/refs/default_base.h"
+#include "harness/versions/git/default_base.h"
 
 #include <fmt/format.h>
 
@@ -12,9 +12,9 @@
 
 #include "harness/error.h"
 #include "harness/model.h"
-#include "harness/refs/git.h"
-#include "harness/refs/sources.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
+#include "harness/versions/git/git.h"
+#include "harness/versions/git/sources.h"
 
 namespace harness {
 namespace {

@@ -1,11 +1,11 @@
-#include "harness/refs/default_base.h"
+#include "harness/versions/git/default_base.h"
 
 #include <gtest/gtest.h>
 
 #include <cstdlib>
 
 #include "harness/error.h"
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/refs/git.h"
+#include "harness/versions/git/git.h"
 
 #include <fmt/format.h>
 

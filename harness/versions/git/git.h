@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/refs/shell.h"
+#include "harness/process/shell.h"
 
 namespace harness {
 

@@ -1,5 +1,5 @@
 // Tests that commits are found and checked out as in the user's clone, however git is configured.
-#include "harness/refs/git.h"
+#include "harness/versions/git/git.h"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
@@ -7,9 +7,9 @@
 #include <cstdlib>
 
 #include "harness/error.h"
-#include "harness/refs/commits.h"
-#include "harness/refs/sources.h"
-#include "harness/refs/testing.h"
+#include "harness/versions/git/commits.h"
+#include "harness/versions/git/sources.h"
+#include "harness/versions/git/testing.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -1,4 +1,4 @@
-#include "harness/refs/ignored_files.h"
+#include "harness/versions/git/ignored_files.h"
 
 #include <filesystem>
 #include <fstream>
@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "harness/error.h"
-#include "harness/refs/checked_git.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
+#include "harness/versions/git/checked_git.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -1,9 +1,9 @@
-#include "harness/refs/judged_commits.h"
+#include "harness/versions/git/judged_commits.h"
 
 #include <nlohmann/json.hpp>
 #include <sstream>
 
-#include "harness/refs/git.h"
+#include "harness/versions/git/git.h"
 
 namespace harness {
 namespace {

@@ -1,8 +1,8 @@
-#include "harness/refs/judged_commits.h"
+#include "harness/versions/git/judged_commits.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace harness {
 namespace {

@@ -1,8 +1,8 @@
-#include "harness/refs/source_texts.h"
+#include "harness/versions/git/native_sources.h"
 
 #include <algorithm>
 
-#include "harness/refs/shell.h"
+#include "harness/process/shell.h"
 
 namespace harness {
 namespace {

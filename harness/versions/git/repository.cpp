@@ -1,4 +1,4 @@
-#include "harness/refs/repository.h"
+#include "harness/versions/git/repository.h"
 
 #include <fmt/format.h>
 #include <xxhash.h>
@@ -12,10 +12,10 @@
 
 #include "harness/error.h"
 #include "harness/model.h"
-#include "harness/refs/shell.h"
-#include "harness/refs/source_texts.h"
-#include "harness/refs/sources.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/shell.h"
+#include "harness/process/temporary.h"
+#include "harness/versions/git/native_sources.h"
+#include "harness/versions/git/sources.h"
 
 namespace harness {
 namespace {

@@ -9,9 +9,9 @@
 #include <string>
 #include <vector>
 
-#include "harness/refs/default_base.h"
-#include "harness/refs/git.h"
-#include "harness/refs/submodules.h"
+#include "harness/versions/git/default_base.h"
+#include "harness/versions/git/git.h"
+#include "harness/versions/git/submodules.h"
 
 namespace harness {
 

@@ -1,10 +1,10 @@
 // A repository may have any name, and files of any length; what stands in the way is said.
-#include "harness/refs/repository.h"
+#include "harness/versions/git/repository.h"
 
 #include <gtest/gtest.h>
 
 #include "harness/error.h"
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace harness {
 namespace {

@@ -1,10 +1,10 @@
-#include "harness/refs/sources.h"
+#include "harness/versions/git/sources.h"
 
 #include <filesystem>
 #include <fstream>
 #include <sstream>
 
-#include "harness/refs/git.h"
+#include "harness/versions/git/git.h"
 
 namespace harness {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/refs/git.h"
+#include "harness/versions/git/git.h"
 
 namespace harness {
 

@@ -1,9 +1,9 @@
 // What counts as a change of a work tree, and what a picture of it holds.
-#include "harness/refs/sources.h"
+#include "harness/versions/git/sources.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 
 namespace harness {
 namespace {

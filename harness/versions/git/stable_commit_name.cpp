@@ -1,9 +1,9 @@
-#include "harness/refs/lasting_name.h"
+#include "harness/versions/git/stable_commit_name.h"
 
 #include <map>
 
 #include "harness/model.h"
-#include "harness/refs/commits.h"
+#include "harness/versions/git/commits.h"
 
 namespace harness {
 

@@ -1,4 +1,4 @@
-#include "harness/refs/submodules.h"
+#include "harness/versions/git/submodules.h"
 
 #include <fmt/format.h>
 

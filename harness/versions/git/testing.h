@@ -7,9 +7,9 @@
 #include <fstream>
 #include <string>
 
-#include "harness/refs/repository.h"
-#include "harness/refs/shell.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/shell.h"
+#include "harness/process/temporary.h"
+#include "harness/versions/git/repository.h"
 
 namespace harness {
 

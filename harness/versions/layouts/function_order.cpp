@@ -1,4 +1,4 @@
-#include "harness/refs/function_order.h"
+#include "harness/versions/layouts/function_order.h"
 
 #include <fmt/format.h>
 
@@ -10,10 +10,10 @@
 #include <set>
 #include <utility>
 
-#include "harness/code/elf_file.h"
 #include "harness/error.h"
 #include "harness/hash_text.h"
-#include "harness/refs/layouts.h"
+#include "harness/impact/binary/elf_file.h"
+#include "harness/versions/layouts/layouts.h"
 
 namespace harness {
 namespace {

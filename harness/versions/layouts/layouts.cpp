@@ -1,4 +1,4 @@
-#include "harness/refs/layouts.h"
+#include "harness/versions/layouts/layouts.h"
 
 #include <fmt/format.h>
 
@@ -8,14 +8,14 @@
 #include <regex>
 
 #include "harness/error.h"
-#include "harness/refs/function_order.h"
-#include "harness/refs/libraries.h"
-#include "harness/refs/linked_code.h"
-#include "harness/refs/ninja_folder.h"
-#include "harness/refs/pack_link.h"
-#include "harness/refs/shell.h"
-#include "harness/suite/process.h"
-#include "harness/suite/temporary.h"
+#include "harness/process/process.h"
+#include "harness/process/shell.h"
+#include "harness/process/temporary.h"
+#include "harness/versions/layouts/function_order.h"
+#include "harness/versions/layouts/libraries.h"
+#include "harness/versions/layouts/linked_code.h"
+#include "harness/versions/layouts/ninja_folder.h"
+#include "harness/versions/layouts/pack_link.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -28,7 +28,7 @@ std::string keep_link(const std::string& named, const std::string& kept, const s
 void remove_layouts(const std::string& kept);
 
 // Where the linker's input is kept for the program at `kept`: a tar file that lld wrote itself, or a folder with what
-// Go's linker read (link_watch.h).
+// Go's linker read (link_recorder.h).
 enum class Linker { lld, go };
 std::string link_inputs_of(const std::string& kept, Linker linker);
 

@@ -1,12 +1,12 @@
-#include "harness/refs/layouts.h"
+#include "harness/versions/layouts/layouts.h"
 
 #include <gtest/gtest.h>
 
 #include <set>
 
-#include "harness/refs/function_order.h"
-#include "harness/refs/libraries.h"
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
+#include "harness/versions/layouts/function_order.h"
+#include "harness/versions/layouts/libraries.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/refs/libraries.h"
+#include "harness/versions/layouts/libraries.h"
 
 #include <elf.h>
 #include <fmt/format.h>
@@ -8,10 +8,10 @@
 #include <fstream>
 #include <vector>
 
-#include "harness/code/elf_file.h"
 #include "harness/error.h"
-#include "harness/refs/artefacts.h"
-#include "harness/refs/linked_code.h"
+#include "harness/impact/binary/elf_file.h"
+#include "harness/versions/builds/artefacts.h"
+#include "harness/versions/layouts/linked_code.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/refs/link_watch.h"
+#include "harness/versions/layouts/link_recorder.h"
 
 #include <algorithm>
 #include <fstream>
@@ -7,12 +7,12 @@
 #include <sstream>
 
 #include "harness/config/config.h"
-#include "harness/refs/layout_flags.h"
-#include "harness/refs/layouts.h"
-#include "harness/refs/linked_code.h"
-#include "harness/refs/pack_link.h"
-#include "harness/refs/shell.h"
-#include "harness/suite/started_program.h"
+#include "harness/process/shell.h"
+#include "harness/process/started_program.h"
+#include "harness/versions/layouts/layout_flags.h"
+#include "harness/versions/layouts/layouts.h"
+#include "harness/versions/layouts/linked_code.h"
+#include "harness/versions/layouts/pack_link.h"
 
 namespace harness {
 namespace {

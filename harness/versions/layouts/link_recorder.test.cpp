@@ -1,11 +1,11 @@
-#include "harness/refs/link_watch.h"
+#include "harness/versions/layouts/link_recorder.h"
 
 #include <gtest/gtest.h>
 
 #include "harness/config/config.h"
-#include "harness/refs/layout_flags.h"
-#include "harness/refs/layouts.h"
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
+#include "harness/versions/layouts/layout_flags.h"
+#include "harness/versions/layouts/layouts.h"
 #include "harness/whole_file.h"
 
 namespace harness {

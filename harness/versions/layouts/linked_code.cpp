@@ -1,4 +1,4 @@
-#include "harness/refs/linked_code.h"
+#include "harness/versions/layouts/linked_code.h"
 
 #include <fmt/format.h>
 
@@ -10,14 +10,14 @@
 #include <sstream>
 #include <vector>
 
-#include "harness/code/dynamic_names.h"
-#include "harness/code/elf_file.h"
 #include "harness/hash_text.h"
-#include "harness/refs/artefacts.h"
-#include "harness/refs/ninja_folder.h"
-#include "harness/refs/shell.h"
-#include "harness/refs/tar_files.h"
-#include "harness/suite/process.h"
+#include "harness/impact/binary/dynamic_symbols.h"
+#include "harness/impact/binary/elf_file.h"
+#include "harness/process/process.h"
+#include "harness/process/shell.h"
+#include "harness/versions/builds/artefacts.h"
+#include "harness/versions/layouts/ninja_folder.h"
+#include "harness/versions/layouts/tar_reader.h"
 #include "harness/whole_file.h"
 
 namespace harness {

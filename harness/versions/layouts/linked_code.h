@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/code/code_record.h"
+#include "harness/impact/binary/code_record.h"
 
 namespace harness {
 

@@ -1,12 +1,12 @@
-#include "harness/refs/linked_code.h"
+#include "harness/versions/layouts/linked_code.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "harness/refs/layouts.h"
-#include "harness/refs/link_watch.h"
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
+#include "harness/versions/layouts/layouts.h"
+#include "harness/versions/layouts/link_recorder.h"
 
 namespace harness {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/refs/tar_files.h"
+#include "harness/versions/layouts/tar_reader.h"
 
 #include <algorithm>
 #include <charconv>

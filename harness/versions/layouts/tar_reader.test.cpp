@@ -1,8 +1,8 @@
-#include "harness/refs/tar_files.h"
+#include "harness/versions/layouts/tar_reader.h"
 
 #include <gtest/gtest.h>
 
-#include "harness/refs/testing.h"
+#include "harness/versions/git/testing.h"
 #include "harness/whole_file.h"
 
 namespace harness {

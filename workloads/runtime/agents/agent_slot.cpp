@@ -1,5 +1,5 @@
 // Dispatches messages to the agent in a slot, and handles its failures, restarts and end.
-#include "workloads/runtime/agents/seat.h"
+#include "workloads/runtime/agents/agent_slot.h"
 
 #include <unistd.h>
 

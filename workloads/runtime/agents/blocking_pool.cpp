@@ -1,4 +1,4 @@
-#include "workloads/runtime/agents/helpers.h"
+#include "workloads/runtime/agents/blocking_pool.h"
 
 #include <system_error>
 #include <thread>

@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "workloads/runtime/agents/agent_slot.h"
+#include "workloads/runtime/agents/blocking_pool.h"
 #include "workloads/runtime/agents/core.h"
-#include "workloads/runtime/agents/helpers.h"
-#include "workloads/runtime/agents/seat.h"
 #include "workloads/runtime/latency.h"
 
 namespace workloads::agents {

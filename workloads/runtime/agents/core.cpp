@@ -7,7 +7,7 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "workloads/runtime/agents/seat.h"
+#include "workloads/runtime/agents/agent_slot.h"
 #include "workloads/runtime/latency.h"
 
 namespace workloads::agents {

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "workloads/runtime/agents/alarms.h"
+#include "workloads/runtime/agents/hang_detector.h"
 #include "workloads/runtime/agents/system.h"
-#include "workloads/runtime/agents/turn_watch.h"
 #include "workloads/runtime/scheduler/coordinator.h"
 
 namespace workloads::agents {

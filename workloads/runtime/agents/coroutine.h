@@ -15,7 +15,7 @@
 #include <optional>
 #include <utility>
 
-#include "workloads/runtime/agents/braces.h"
+#include "workloads/runtime/agents/gcc12_workaround.h"
 
 namespace workloads::agents {
 

@@ -1,4 +1,4 @@
-#include "workloads/runtime/agents/time_left.h"
+#include "workloads/runtime/agents/deadline.h"
 
 #include <gtest/gtest.h>
 

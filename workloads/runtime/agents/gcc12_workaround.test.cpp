@@ -1,5 +1,5 @@
 // Tests temporaries inside co_await expressions, especially braced ones, on every compiler. Sanitizers detect more.
-#include "workloads/runtime/agents/braces.h"
+#include "workloads/runtime/agents/gcc12_workaround.h"
 
 #include <gmock/gmock.h>
 

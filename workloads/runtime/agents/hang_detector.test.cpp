@@ -1,4 +1,4 @@
-#include "workloads/runtime/agents/turn_watch.h"
+#include "workloads/runtime/agents/hang_detector.h"
 
 #include <gtest/gtest.h>
 

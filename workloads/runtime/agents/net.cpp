@@ -8,7 +8,7 @@
 #include <thread>
 
 #include "workloads/runtime/agents/core.h"
-#include "workloads/runtime/agents/time_left.h"
+#include "workloads/runtime/agents/deadline.h"
 
 namespace workloads::agents {
 namespace {

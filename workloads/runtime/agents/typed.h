@@ -29,7 +29,7 @@
 #include <utility>
 #include <vector>
 
-#include "workloads/runtime/agents/braces.h"
+#include "workloads/runtime/agents/gcc12_workaround.h"
 
 namespace workloads::agents {
 

@@ -1,4 +1,4 @@
-#include "workloads/runtime/llm/answers.h"
+#include "workloads/runtime/llm/answer_cache.h"
 
 #include <algorithm>
 

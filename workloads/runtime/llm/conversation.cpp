@@ -4,9 +4,9 @@
 #include <nlohmann/json.hpp>
 #include <random>
 
+#include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/agents/records.h"
-#include "workloads/runtime/agents/time_left.h"
-#include "workloads/runtime/llm/server_json.h"
+#include "workloads/runtime/llm/lenient_json.h"
 #include "workloads/runtime/llm/tool_calls.h"
 
 namespace workloads::agents {

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cctype>
 
-#include "workloads/runtime/agents/time_left.h"
+#include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/latency.h"
 
 namespace workloads::agents {

@@ -4,12 +4,12 @@
 #include <random>
 #include <regex>
 
-#include "workloads/runtime/agents/time_left.h"
-#include "workloads/runtime/llm/answer_reader.h"
-#include "workloads/runtime/llm/answers.h"
+#include "workloads/runtime/agents/deadline.h"
+#include "workloads/runtime/llm/answer_cache.h"
 #include "workloads/runtime/llm/http.h"
+#include "workloads/runtime/llm/rate_limiter.h"
 #include "workloads/runtime/llm/request_body.h"
-#include "workloads/runtime/llm/turns.h"
+#include "workloads/runtime/llm/response_parser.h"
 
 namespace workloads::agents {
 

@@ -9,7 +9,7 @@
 
 #include "workloads/runtime/agents/net.h"
 #include "workloads/runtime/llm/answer_file.h"
-#include "workloads/runtime/llm/answer_reader.h"
+#include "workloads/runtime/llm/response_parser.h"
 #include "workloads/runtime/llm/testing.h"
 #include "workloads/runtime/testing.h"
 

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "workloads/runtime/agents/time_left.h"
+#include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/llm/http.h"
-#include "workloads/runtime/llm/mcp_program.h"
+#include "workloads/runtime/llm/lenient_json.h"
+#include "workloads/runtime/llm/mcp_process.h"
 #include "workloads/runtime/llm/request_body.h"
-#include "workloads/runtime/llm/server_json.h"
 
 namespace workloads::agents {
 namespace {

@@ -8,7 +8,7 @@
 #include <map>
 
 #include "workloads/runtime/llm/http.h"
-#include "workloads/runtime/llm/mcp_program.h"
+#include "workloads/runtime/llm/mcp_process.h"
 #include "workloads/runtime/llm/testing.h"
 #include "workloads/runtime/testing.h"
 

@@ -1,4 +1,4 @@
-#include "workloads/runtime/llm/mcp_program.h"
+#include "workloads/runtime/llm/mcp_process.h"
 
 #include <poll.h>
 #include <signal.h>
@@ -11,8 +11,8 @@
 #include <cstring>
 #include <thread>
 
-#include "workloads/runtime/agents/time_left.h"
-#include "workloads/runtime/llm/server_json.h"
+#include "workloads/runtime/agents/deadline.h"
+#include "workloads/runtime/llm/lenient_json.h"
 
 extern char** environ;
 

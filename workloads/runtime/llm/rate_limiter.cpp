@@ -1,4 +1,4 @@
-#include "workloads/runtime/llm/turns.h"
+#include "workloads/runtime/llm/rate_limiter.h"
 
 #include "workloads/runtime/latency.h"
 

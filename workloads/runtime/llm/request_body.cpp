@@ -9,8 +9,8 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "workloads/runtime/llm/answer_reader.h"
-#include "workloads/runtime/llm/server_json.h"
+#include "workloads/runtime/llm/lenient_json.h"
+#include "workloads/runtime/llm/response_parser.h"
 
 namespace workloads::agents {
 namespace {

@@ -1,10 +1,10 @@
-#include "workloads/runtime/llm/answer_reader.h"
+#include "workloads/runtime/llm/response_parser.h"
 
 #include <algorithm>
 #include <initializer_list>
 #include <utility>
 
-#include "workloads/runtime/llm/server_json.h"
+#include "workloads/runtime/llm/lenient_json.h"
 
 namespace workloads::agents {
 namespace {

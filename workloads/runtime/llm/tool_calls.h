@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "workloads/runtime/agents/time_left.h"
+#include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/llm/tool.h"
 
 namespace workloads::agents {

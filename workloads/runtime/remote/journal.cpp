@@ -5,7 +5,7 @@
 #include <limits>
 #include <nlohmann/json.hpp>
 
-#include "workloads/runtime/agents/time_left.h"
+#include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/remote/link.h"
 
 namespace workloads::agents {

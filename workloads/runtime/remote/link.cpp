@@ -16,7 +16,7 @@
 
 #include "workloads/runtime/latency.h"
 #include "workloads/runtime/remote/directory.h"
-#include "workloads/runtime/remote/questions.h"
+#include "workloads/runtime/remote/question_tracker.h"
 
 namespace workloads::agents {
 namespace {

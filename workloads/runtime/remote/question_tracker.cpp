@@ -1,4 +1,4 @@
-#include "workloads/runtime/remote/questions.h"
+#include "workloads/runtime/remote/question_tracker.h"
 
 #include <algorithm>
 #include <set>

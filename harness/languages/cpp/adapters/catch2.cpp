@@ -10,12 +10,12 @@
 #include <set>
 #include <span>
 
+#include "harness/formats/adapters/tool_results.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/formats/suites/answer.h"
 #include "harness/formats/xml.h"
-#include "harness/suite/adapter.h"
-#include "harness/suite/fair_clock/readings.h"
+#include "harness/process/adapter.h"
+#include "harness/process/fair_clock/clock_readings.h"
 #include "harness/whole_file.h"
 
 namespace harness::catch2_suite {

@@ -1,9 +1,9 @@
 // The adapter for nanobench. Its programs have no standard arguments, so a launch runs the whole program. The results
 // are parsed from its output, preferring JSON to the table.
+#include "harness/formats/adapters/tool_results.h"
 #include "harness/formats/means.h"
-#include "harness/formats/suites/answer.h"
-#include "harness/suite/adapter.h"
-#include "harness/suite/runtime_habits.h"
+#include "harness/process/adapter.h"
+#include "harness/process/runtime_traits.h"
 
 namespace harness::nanobench_suite {
 namespace {

@@ -6,8 +6,8 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/formats/left_out.h"
-#include "harness/formats/repeated.h"
+#include "harness/formats/repeated_names.h"
+#include "harness/formats/skipped_records.h"
 #include "harness/formats/xml.h"
 
 namespace harness::catch2_format {

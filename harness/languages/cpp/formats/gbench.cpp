@@ -8,12 +8,12 @@
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
-#include "harness/formats/left_out.h"
-#include "harness/formats/repeated.h"
+#include "harness/formats/repeated_names.h"
+#include "harness/formats/skipped_records.h"
+#include "harness/languages/cpp/google_benchmark.h"
 #include "harness/notices.h"
-#include "harness/suite/gbench_json.h"
-#include "harness/suite/google_benchmark.h"
-#include "harness/suite/samples.h"
+#include "harness/process/gbench_json.h"
+#include "harness/process/samples.h"
 
 namespace harness::gbench_format {
 namespace {

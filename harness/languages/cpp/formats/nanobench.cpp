@@ -10,10 +10,10 @@
 #include "harness/formats/decimals.h"
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
-#include "harness/formats/left_out.h"
 #include "harness/formats/means.h"
-#include "harness/formats/repeated.h"
-#include "harness/suite/terminal_text.h"
+#include "harness/formats/repeated_names.h"
+#include "harness/formats/skipped_records.h"
+#include "harness/process/terminal_text.h"
 
 namespace harness::nanobench_format {
 namespace {

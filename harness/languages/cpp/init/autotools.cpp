@@ -6,13 +6,13 @@
 #include <filesystem>
 #include <regex>
 
-#include "harness/refs/shell.h"
-#include "harness/setup/ecosystem.h"
-#include "harness/setup/make_dry_run.h"
-#include "harness/setup/make_targets.h"
-#include "harness/setup/programs.h"
-#include "harness/setup/project_files.h"
-#include "harness/setup/trial_build.h"
+#include "harness/init/benchmark_programs.h"
+#include "harness/init/ecosystem.h"
+#include "harness/init/project_files.h"
+#include "harness/init/trial_build.h"
+#include "harness/languages/cpp/init/make_dry_run.h"
+#include "harness/languages/cpp/init/make_targets.h"
+#include "harness/process/shell.h"
 
 namespace setup::autotools_ecosystem {
 namespace {

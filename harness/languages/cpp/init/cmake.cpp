@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "harness/refs/shell.h"
-#include "harness/setup/build_folder.h"
-#include "harness/setup/cmake_benchmarks.h"
-#include "harness/setup/cmake_suites.h"
-#include "harness/setup/ecosystem.h"
-#include "harness/setup/trial_build.h"
+#include "harness/init/build_folder.h"
+#include "harness/init/ecosystem.h"
+#include "harness/init/trial_build.h"
+#include "harness/languages/cpp/init/cmake_benchmarks.h"
+#include "harness/languages/cpp/init/cmake_suites.h"
+#include "harness/process/shell.h"
 
 namespace setup::cmake_ecosystem {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/setup/cmake_api.h"
+#include "harness/languages/cpp/init/cmake_api.h"
 
 #include <fmt/format.h>
 
@@ -9,10 +9,10 @@
 #include <sstream>
 #include <string_view>
 
-#include "harness/output/written_file.h"
-#include "harness/refs/artefacts.h"
-#include "harness/refs/shell.h"
-#include "harness/setup/trial_build.h"
+#include "harness/init/trial_build.h"
+#include "harness/process/shell.h"
+#include "harness/terminal/file_writer.h"
+#include "harness/versions/builds/artefacts.h"
 #include "harness/whole_file.h"
 
 namespace setup {

@@ -1,11 +1,11 @@
-#include "harness/setup/cmake_benchmarks.h"
+#include "harness/languages/cpp/init/cmake_benchmarks.h"
 
 #include <algorithm>
 #include <filesystem>
 #include <regex>
 #include <sstream>
 
-#include "harness/suite/suite.h"
+#include "harness/process/suite.h"
 #include "harness/whole_file.h"
 
 namespace setup {

@@ -1,4 +1,4 @@
-#include "harness/setup/cmake_options.h"
+#include "harness/languages/cpp/init/cmake_options.h"
 
 #include <algorithm>
 #include <array>

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/setup/cmake_api.h"
+#include "harness/languages/cpp/init/cmake_api.h"
 
 namespace setup {
 

@@ -1,4 +1,4 @@
-#include "harness/setup/cmake_suites.h"
+#include "harness/languages/cpp/init/cmake_suites.h"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -12,10 +12,10 @@
 #include <string_view>
 #include <utility>
 
-#include "harness/refs/shell.h"
-#include "harness/setup/cmake_options.h"
-#include "harness/setup/programs.h"
-#include "harness/setup/trial_build.h"
+#include "harness/init/benchmark_programs.h"
+#include "harness/init/trial_build.h"
+#include "harness/languages/cpp/init/cmake_options.h"
+#include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
 namespace setup {

@@ -5,8 +5,8 @@
 #include <string>
 #include <vector>
 
-#include "harness/setup/cmake_api.h"
-#include "harness/setup/ecosystem.h"
+#include "harness/init/ecosystem.h"
+#include "harness/languages/cpp/init/cmake_api.h"
 
 namespace setup {
 

@@ -1,9 +1,9 @@
-#include "harness/setup/make_dry_run.h"
+#include "harness/languages/cpp/init/make_dry_run.h"
 
 #include <fmt/format.h>
 
-#include "harness/setup/shell_effects.h"
-#include "harness/setup/trial_build.h"
+#include "harness/init/shell_effects.h"
+#include "harness/init/trial_build.h"
 
 namespace setup {
 namespace {

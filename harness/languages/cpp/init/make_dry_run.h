@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "harness/refs/shell.h"
+#include "harness/process/shell.h"
 
 namespace setup {
 

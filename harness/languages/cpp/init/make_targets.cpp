@@ -1,12 +1,12 @@
-#include "harness/setup/make_targets.h"
+#include "harness/languages/cpp/init/make_targets.h"
 
 #include <algorithm>
 #include <filesystem>
 #include <set>
 #include <sstream>
 
-#include "harness/setup/make_dry_run.h"
-#include "harness/setup/programs.h"
+#include "harness/init/benchmark_programs.h"
+#include "harness/languages/cpp/init/make_dry_run.h"
 
 namespace setup {
 namespace {

@@ -6,11 +6,11 @@
 #include <nlohmann/json.hpp>
 #include <regex>
 
-#include "harness/refs/shell.h"
-#include "harness/setup/build_folder.h"
-#include "harness/setup/ecosystem.h"
-#include "harness/setup/programs.h"
-#include "harness/setup/trial_build.h"
+#include "harness/init/benchmark_programs.h"
+#include "harness/init/build_folder.h"
+#include "harness/init/ecosystem.h"
+#include "harness/init/trial_build.h"
+#include "harness/process/shell.h"
 
 namespace setup::meson_ecosystem {
 namespace {

@@ -9,12 +9,12 @@
 #include <regex>
 #include <sstream>
 
-#include "harness/formats/suites/answer.h"
-#include "harness/suite/adapter.h"
-#include "harness/suite/go_clock.h"
-#include "harness/suite/last_words.h"
-#include "harness/suite/machine.h"
-#include "harness/suite/runtime_habits.h"
+#include "harness/formats/adapters/tool_results.h"
+#include "harness/languages/go/go_clock.h"
+#include "harness/process/adapter.h"
+#include "harness/process/last_words.h"
+#include "harness/process/machine.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/whole_file.h"
 
 namespace harness::go_suite {

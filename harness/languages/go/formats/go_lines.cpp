@@ -1,4 +1,4 @@
-#include "harness/formats/go_lines.h"
+#include "harness/languages/go/formats/go_lines.h"
 
 #include <algorithm>
 #include <cctype>

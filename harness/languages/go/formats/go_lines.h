@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "harness/formats/settings.h"
+#include "harness/formats/settings_in_names.h"
 #include "harness/model.h"
 
 namespace harness {

@@ -8,13 +8,13 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/formats/go_lines.h"
 #include "harness/formats/json_records.h"
-#include "harness/formats/left_out.h"
 #include "harness/formats/log_lines.h"
-#include "harness/formats/settings.h"
-#include "harness/output/packages.h"
-#include "harness/output/rate.h"
+#include "harness/formats/settings_in_names.h"
+#include "harness/formats/skipped_records.h"
+#include "harness/languages/go/formats/go_lines.h"
+#include "harness/terminal/benchmark_packages.h"
+#include "harness/terminal/rate.h"
 
 namespace harness::go_text_format {
 namespace {

@@ -7,12 +7,12 @@
 #include <regex>
 #include <sstream>
 
+#include "harness/formats/adapters/tool_results.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/formats/suites/answer.h"
-#include "harness/suite/adapter.h"
-#include "harness/suite/fair_clock/summary.h"
-#include "harness/suite/runtime_habits.h"
+#include "harness/process/adapter.h"
+#include "harness/process/fair_clock/summary.h"
+#include "harness/process/runtime_traits.h"
 
 namespace harness::jmh_suite {
 namespace {

@@ -8,10 +8,10 @@
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
-#include "harness/formats/left_out.h"
-#include "harness/formats/settings.h"
+#include "harness/formats/settings_in_names.h"
+#include "harness/formats/skipped_records.h"
 #include "harness/notices.h"
-#include "harness/output/rate.h"
+#include "harness/terminal/rate.h"
 
 namespace harness::jmh_format {
 namespace {

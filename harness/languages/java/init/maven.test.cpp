@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "harness/setup/ecosystem.h"
-#include "harness/suite/temporary.h"
+#include "harness/init/ecosystem.h"
+#include "harness/process/temporary.h"
 
 namespace setup {
 namespace {

@@ -1,4 +1,4 @@
-#include "harness/formats/suites/node_hook.h"
+#include "harness/languages/javascript/adapters/node_hook.h"
 
 #include <fmt/format.h>
 
@@ -8,12 +8,12 @@
 #include <fstream>
 #include <sstream>
 
+#include "harness/formats/adapters/hook_request.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/json_records.h"
-#include "harness/formats/suites/hook_question.h"
-#include "harness/formats/suites/node/sources.h"
-#include "harness/formats/suites/node_options.h"
-#include "harness/suite/started_program.h"
+#include "harness/languages/javascript/adapters/node_options.h"
+#include "harness/languages/javascript/hooks/sources.h"
+#include "harness/process/started_program.h"
 #include "harness/whole_file.h"
 
 namespace harness {

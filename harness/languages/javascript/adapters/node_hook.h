@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/adapter.h"
+#include "harness/process/adapter.h"
 
 namespace harness {
 

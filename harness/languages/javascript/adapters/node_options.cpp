@@ -1,4 +1,4 @@
-#include "harness/formats/suites/node_options.h"
+#include "harness/languages/javascript/adapters/node_options.h"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "harness/suite/temporary.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {

@@ -20,8 +20,8 @@
 
 #include <cstdint>
 
-#include "harness/suite/adapter.h"
-#include "harness/suite/process.h"
+#include "harness/process/adapter.h"
+#include "harness/process/process.h"
 
 namespace harness {
 

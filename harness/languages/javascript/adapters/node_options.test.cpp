@@ -1,4 +1,4 @@
-#include "harness/formats/suites/node_options.h"
+#include "harness/languages/javascript/adapters/node_options.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // The adapters for tinybench, mitata and benchmark.js: `node bench/parse.js`, or any command that starts such a script.
 // These scripts have no standard arguments, so hooks inside the tool select the benchmarks.
-#include "harness/formats/suites/node_hook.h"
-#include "harness/formats/suites/node_options.h"
+#include "harness/languages/javascript/adapters/node_hook.h"
+#include "harness/languages/javascript/adapters/node_options.h"
 
 namespace harness::node_scripts {
 namespace {

@@ -4,12 +4,12 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "harness/formats/adapters/hook_request.h"
 #include "harness/formats/json_records.h"
-#include "harness/formats/suites/hook_question.h"
-#include "harness/formats/suites/node_hook.h"
-#include "harness/formats/suites/node_options.h"
-#include "harness/suite/last_words.h"
-#include "harness/suite/started_program.h"
+#include "harness/languages/javascript/adapters/node_hook.h"
+#include "harness/languages/javascript/adapters/node_options.h"
+#include "harness/process/last_words.h"
+#include "harness/process/started_program.h"
 #include "harness/whole_file.h"
 
 namespace harness::vitest_suite {

@@ -8,12 +8,12 @@
 #include <regex>
 #include <set>
 
-#include "harness/refs/shell.h"
-#include "harness/setup/ecosystem.h"
-#include "harness/setup/ecosystems/npm_package.h"
-#include "harness/setup/npm_scripts.h"
-#include "harness/setup/project_files.h"
-#include "harness/setup/trial_build.h"
+#include "harness/init/ecosystem.h"
+#include "harness/init/project_files.h"
+#include "harness/init/trial_build.h"
+#include "harness/languages/javascript/init/npm_package.h"
+#include "harness/languages/javascript/init/npm_scripts.h"
+#include "harness/process/shell.h"
 
 namespace setup::npm_ecosystem {
 namespace {

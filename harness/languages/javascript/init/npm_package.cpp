@@ -1,4 +1,4 @@
-#include "harness/setup/ecosystems/npm_package.h"
+#include "harness/languages/javascript/init/npm_package.h"
 
 #include <fmt/format.h>
 #include <fnmatch.h>
@@ -8,10 +8,10 @@
 #include <nlohmann/json.hpp>
 #include <regex>
 
-#include "harness/refs/shell.h"
-#include "harness/setup/project_files.h"
-#include "harness/setup/shell_effects.h"
-#include "harness/setup/trial_build.h"
+#include "harness/init/project_files.h"
+#include "harness/init/shell_effects.h"
+#include "harness/init/trial_build.h"
+#include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
 namespace setup {

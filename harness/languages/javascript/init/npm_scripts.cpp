@@ -1,4 +1,4 @@
-#include "harness/setup/npm_scripts.h"
+#include "harness/languages/javascript/init/npm_scripts.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -6,10 +6,10 @@
 #include <optional>
 #include <regex>
 
-#include "harness/refs/shell.h"
-#include "harness/setup/ecosystems/npm_package.h"
-#include "harness/setup/project_files.h"
-#include "harness/suite/started_program.h"
+#include "harness/init/project_files.h"
+#include "harness/languages/javascript/init/npm_package.h"
+#include "harness/process/shell.h"
+#include "harness/process/started_program.h"
 #include "harness/whole_file.h"
 
 namespace setup {

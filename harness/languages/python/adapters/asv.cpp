@@ -5,11 +5,11 @@
 #include <filesystem>
 #include <sstream>
 
+#include "harness/formats/adapters/hook_request.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/json_records.h"
-#include "harness/formats/suites/hook_question.h"
-#include "harness/formats/suites/python/sources.h"
-#include "harness/suite/adapter.h"
+#include "harness/languages/python/hooks/sources.h"
+#include "harness/process/adapter.h"
 #include "harness/whole_file.h"
 
 namespace harness::asv_suite {

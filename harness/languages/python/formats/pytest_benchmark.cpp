@@ -5,7 +5,7 @@
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
-#include "harness/formats/left_out.h"
+#include "harness/formats/skipped_records.h"
 
 namespace harness::pytest_benchmark_format {
 namespace {

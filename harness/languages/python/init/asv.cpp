@@ -5,11 +5,11 @@
 #include <filesystem>
 #include <regex>
 
-#include "harness/refs/shell.h"
-#include "harness/setup/ecosystem.h"
-#include "harness/setup/ecosystems/python_package.h"
-#include "harness/setup/project_files.h"
-#include "harness/setup/trial_build.h"
+#include "harness/init/ecosystem.h"
+#include "harness/init/project_files.h"
+#include "harness/init/trial_build.h"
+#include "harness/languages/python/init/python_package.h"
+#include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
 namespace setup::asv_ecosystem {

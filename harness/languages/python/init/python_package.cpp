@@ -1,4 +1,4 @@
-#include "harness/setup/ecosystems/python_package.h"
+#include "harness/languages/python/init/python_package.h"
 
 #include <fmt/format.h>
 
@@ -9,8 +9,8 @@
 #include <set>
 #include <utility>
 
-#include "harness/refs/shell.h"
-#include "harness/setup/project_files.h"
+#include "harness/init/project_files.h"
+#include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
 namespace setup {

@@ -1,9 +1,9 @@
-#include "harness/formats/suites/cargo_program.h"
+#include "harness/languages/rust/adapters/cargo_program.h"
 
 #include <algorithm>
 #include <cctype>
 
-#include "harness/config/cargo_variables.h"
+#include "harness/languages/rust/cargo_variables.h"
 #include "harness/whole_file.h"
 
 namespace harness {

@@ -10,11 +10,11 @@
 #include <regex>
 #include <sstream>
 
+#include "harness/formats/adapters/tool_results.h"
 #include "harness/formats/means.h"
-#include "harness/formats/suites/answer.h"
-#include "harness/formats/suites/cargo_program.h"
-#include "harness/suite/adapter.h"
-#include "harness/suite/last_words.h"
+#include "harness/languages/rust/adapters/cargo_program.h"
+#include "harness/process/adapter.h"
+#include "harness/process/last_words.h"
 #include "harness/whole_file.h"
 
 namespace harness::criterion_suite {

@@ -6,10 +6,10 @@
 #include <set>
 #include <string_view>
 
+#include "harness/formats/adapters/tool_results.h"
 #include "harness/formats/means.h"
-#include "harness/formats/suites/answer.h"
-#include "harness/formats/suites/cargo_program.h"
-#include "harness/suite/adapter.h"
+#include "harness/languages/rust/adapters/cargo_program.h"
+#include "harness/process/adapter.h"
 
 namespace harness::divan_suite {
 namespace {

@@ -12,10 +12,10 @@
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
-#include "harness/formats/left_out.h"
 #include "harness/formats/means.h"
+#include "harness/formats/skipped_records.h"
 #include "harness/notices.h"
-#include "harness/output/text.h"
+#include "harness/terminal/text.h"
 #include "harness/whole_file.h"
 
 namespace harness::criterion_format {

@@ -9,10 +9,10 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
-#include "harness/formats/left_out.h"
 #include "harness/formats/means.h"
-#include "harness/formats/repeated.h"
-#include "harness/suite/terminal_text.h"
+#include "harness/formats/repeated_names.h"
+#include "harness/formats/skipped_records.h"
+#include "harness/process/terminal_text.h"
 
 namespace harness::divan_format {
 namespace {
