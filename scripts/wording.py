@@ -1,13 +1,15 @@
 #!/usr/bin/env python3
 """Habits of wording that stop a native reader, looked for in text that is new since the main branch.
 
-Old text is left alone until somebody edits its line. tidy.py runs the rule; `scripts/wording.py FILE ...` checks whole files.
+It reads the manual, the messages of the harness, and the comments of the files that lint.py counts as new. Old text is left alone
+until somebody edits its line, even if its file moves. tidy.py runs the rule; `scripts/wording.py FILE ...` checks whole files.
 """
 import re
 import sys
 from pathlib import Path
 
 from affected import git
+from lint import new_files
 
 # What is written, and what an English writer uses instead.
 HABITS = {
@@ -24,6 +26,12 @@ HABITS = {
 PATTERNS = [(re.compile(pattern), advice) for pattern, advice in HABITS.items()]
 PROSE = re.compile(r"^(README|CONTRIBUTING)\.md$|^docs/.*\.md$|^harness/(?!.*\.test\.).*\.(cpp|h)$")
 LITERAL = re.compile(r'"((?:[^"\\]|\\.)*)"')
+SOURCE = re.compile(r"^(?!(.*/)?(fixtures?|seeds|stranger)/).*\.(cpp|h|py|mjs|js)$")
+# Strings are matched too, so that a comment sign inside one isn't taken for a comment.
+STRING = r'"(?:[^"\\\n]|\\.)*"|' + r"(?<!\d)'(?:[^'\\\n]|\\.)*'"
+C_COMMENT = re.compile(r'(?P<comment>//[^\n]*(?:\n[ \t]*//[^\n]*)*|/\*.*?\*/)|R"(\w*)\(.*?\)\2"|`[^`]*`|' + STRING, re.DOTALL)
+PYTHON_COMMENT = re.compile(r'(?P<comment>#[^\n]*(?:\n[ \t]*#[^\n]*)*|^[ \t]*"{3}.*?"{3})|("{3}|\'{3}).*?\2|' + STRING, re.DOTALL | re.MULTILINE)
+NO_SUBJECT = re.compile(r"(Of|What|Who|Where|As long as)\b", re.IGNORECASE)
 
 
 def prose_of(path: str, line: str) -> list[str]:
@@ -39,12 +47,31 @@ def habits(path: str, line: str) -> list[str]:
             for text in prose_of(path, line) for pattern, advice in PATTERNS if (found := pattern.search(text))]
 
 
+def comment_habits(path: str, source: str) -> list[tuple[int, str]]:
+    """Returns the line number and description of each problem in the comments and docstrings of a source file."""
+    problems = []
+    for match in (PYTHON_COMMENT if path.endswith(".py") else C_COMMENT).finditer(source):
+        if not match["comment"]:
+            continue
+        is_first, previous = True, ""
+        for number, line in enumerate(match["comment"].splitlines(), source.count("\n", 0, match.start()) + 1):
+            text = re.sub(r"`[^`]*`", "_", line.lstrip(' \t/*#"'))
+            if is_first and (found := NO_SUBJECT.match(text)):
+                problems.append((number, f"'{found[0]}': begin a comment with its subject, or with a verb such as Returns"))
+            else:
+                # The line before is context, because `there` may end it and `is no` begin this one.
+                problems += [(number, f"'{found[0].strip()}': {advice}") for pattern, advice in PATTERNS
+                             if (found := pattern.search(previous + text, len(previous)))]
+            is_first, previous = is_first and not text, text + " " if text else ""
+    return problems
+
+
 def new_lines(root: Path) -> list[tuple[str, int, str]]:
     """Path, number and text of each line that was added since the main branch; on that branch, since the last commit."""
     bases = (git(root, "merge-base", "HEAD", branch) for branch in ("origin/HEAD", "origin/main", "main"))
     since = next((base[0] for base in bases if base), "HEAD")
     lines, path, number = [], "", 0
-    for line in git(root, "diff", "--unified=0", "--no-color", "--no-ext-diff", since, "--"):
+    for line in git(root, "diff", "--find-renames", "-l5000", "--unified=0", "--no-color", "--no-ext-diff", since, "--"):
         if line.startswith("+++ "):
             path = line[6:]
         elif hunk := re.match(r"@@ -\S+ \+(\d+)", line):
@@ -52,19 +79,38 @@ def new_lines(root: Path) -> list[tuple[str, int, str]]:
         elif line.startswith("+"):
             lines.append((path, number, line[1:]))
             number += 1
-    for path in git(root, "ls-files", "--others", "--exclude-standard", "--", "*.md", "harness"):
+    for path in git(root, "ls-files", "--others", "--exclude-standard", "--", "*.md", "*.cpp", "*.h", "*.py", "*.mjs", "*.js"):
         lines += [(path, at, text) for at, text in enumerate((root / path).read_text(errors="replace").splitlines(), 1)]
     return lines
 
 
+def new_comments(root: Path, lines: list[tuple[str, int, str]]) -> list[str]:
+    """Returns the problems of the comments in these lines, except in files that lint.py counts as old."""
+    added = {(path, number) for path, number, _ in lines}
+    problems = [(path, number, problem) for path in sorted({path for path, _ in added if SOURCE.search(path)})
+                for number, problem in comment_habits(path, (root / path).read_text(errors="replace")) if (path, number) in added]
+    try:
+        new = set(new_files(root)) if problems else set()
+    except LookupError:  # A shallow clone has no history to distinguish new files from old ones.
+        return []
+    return [f"{path}:{number}: {problem}" for path, number, problem in problems if path in new]
+
+
 def wording(tree) -> list[str]:
     """New text has none of the habits that scripts/wording.py lists."""
-    return [f"{path}:{number}: {problem}" for path, number, line in new_lines(tree.root) if PROSE.search(path)
-            for problem in habits(path, line)]
+    lines = new_lines(tree.root)
+    return [f"{path}:{number}: {problem}" for path, number, line in lines if PROSE.search(path)
+            for problem in habits(path, line)] + new_comments(tree.root, lines)
+
+
+def file_habits(path: str) -> list[tuple[int, str]]:
+    """Returns the line number and description of each problem in a whole file."""
+    text = Path(path).read_text()
+    problems = [(number, problem) for number, line in enumerate(text.splitlines(), 1) for problem in habits(path, line)]
+    return sorted({*problems, *(comment_habits(path, text) if SOURCE.search(path) else [])})
 
 
 if __name__ == "__main__":
-    found = [f"{path}:{number}: {problem}" for path in sys.argv[1:]
-             for number, line in enumerate(Path(path).read_text().splitlines(), 1) for problem in habits(path, line)]
+    found = [f"{path}:{number}: {problem}" for path in sys.argv[1:] for number, problem in file_habits(path)]
     print("\n".join(found) or "no habit found")
     sys.exit(1 if found else 0)
