@@ -21,7 +21,7 @@ GIT = "git -c user.name=study -c user.email=study@example.org -c commit.gpgsign=
 
 
 class BrokenCase(Exception):
-    """The study couldn't set up or run a case, so the case is no evidence about swarmperf."""
+    """The study couldn't set up or run a case, so the case proves nothing about swarmperf."""
 
 
 class Repository:

@@ -22,7 +22,7 @@ constexpr std::size_t most_long_pairs = 4, disagreeing_long_pairs = 3;
 constexpr double least_long_run_margin = 0.02;
 // A large change is rarely of exactly the same size in both kinds of runs.
 constexpr double margin_share_of_change = 0.15;
-// Below this fraction of real time, CPU time is no substitute for it.
+// Below this fraction of real time, CPU time can't replace it.
 constexpr double least_long_run_cpu_share = 0.97;
 // Runs that replace the short pairs are longer, so that they include a rare cost often enough to get its size right.
 constexpr double replacing_length = 1.4;

@@ -1,6 +1,6 @@
 // Finds out how many bytes or items an operation handles. Benchmarks report a rate along with their time (Go's
 // SetBytes, criterion's Throughput, Google Benchmark's SetBytesProcessed), and the amount is their product. If a change
-// makes each operation handle twice as much, taking twice as long is no slowdown.
+// makes each operation handle twice as much, taking twice as long isn't a slowdown.
 #pragma once
 
 #include <map>

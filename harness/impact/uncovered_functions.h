@@ -1,4 +1,4 @@
-// Finds the edited functions that no benchmark runs. A passing gate is no evidence about their speed.
+// Finds the edited functions that no benchmark runs. A passing gate proves nothing about their speed.
 #pragma once
 
 #include <span>

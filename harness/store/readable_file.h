@@ -11,7 +11,7 @@ namespace harness {
 // Returns `path`, or the path of the temporary copy. Throws Error(store) if there's no room for the copy.
 std::string readable_file(const std::string& path);
 
-// Returns whether the file exists, but this process may not write to it or to its folder, where the journal goes.
+// Returns whether the file exists, but this process may not write to it or to the folder of its journal.
 bool is_read_only(const std::string& path);
 
 // For commands that store their result if they can, and still show it if they can't.

@@ -10,7 +10,7 @@ namespace harness {
 // Returns the phrase that follows the name of a slower or faster benchmark.
 std::string effect_text(const Verdict& verdict);
 
-// Ranks changes by size: 1 is no change, and the ratios 2 and 0.5 both give 2. A change without a ratio is infinite.
+// Ranks changes by size: 1 means unchanged, and the ratios 2 and 0.5 both give 2. A change without a ratio is infinite.
 double size_of_effect(const Verdict& verdict);
 
 // Returns the number of pairs behind a verdict: "8", or "8 + 12" if the confirmation took 12 more.

@@ -1,4 +1,4 @@
-// Detects steps in short series, and at the ends of a long history, where there are too few points to estimate the
+// Detects steps in short series, and at the ends of a long history. Those have too few points to estimate the
 // distribution of the noise. The levels must then be far apart compared with the noise. The noise is estimated from the
 // points, with `noise` as a lower bound, because a handful of points can agree by chance. Sources: Student, "The
 // probable error of a mean", 1908; R. Bellman, "On the approximation of curves by line segments using dynamic

@@ -100,7 +100,7 @@ const char* conclusion(const std::vector<Exit>& exits) {
   }
 }
 
-// Formats the line that people read first. It's printed at the end, where the terminal stops scrolling. `ab` only
+// Formats the line that people read first. It's printed last, so that it stays on the screen. `ab` only
 // answers a question, so it neither passes nor fails.
 std::string answer_text(const ComparisonResult& result) {
   const Conclusion ended = conclusion_of(result);

@@ -28,7 +28,7 @@ using Manifest = std::map<std::string, ManifestEntry>;
 Manifest scan_checkout(const std::filesystem::path& root, const std::set<std::string>& tracked,
                        const Manifest& earlier);
 
-// A folder's manifest is stored next to it, where no benchmark will come across it.
+// A folder's manifest is stored next to it, so that no benchmark comes across it.
 std::string manifest_file(const std::filesystem::path& folder);
 void write_manifest(const Manifest& manifest, const std::filesystem::path& folder);
 std::optional<Manifest> read_manifest(const std::filesystem::path& folder);

@@ -14,7 +14,7 @@ namespace {
 
 std::string describe_hang(const SystemOptions& options) {
   return "kept its worker for " + format_duration(options.turn_limit) +
-         " (Plan::turn_limit); let it await something in between, and call what blocks through elsewhere()";
+         " (SystemOptions::turn_limit); let it await something in between, and call what blocks through elsewhere()";
 }
 
 }  // namespace

@@ -23,12 +23,14 @@ inline constexpr Duration forever = Duration::max();
 
 // Thrown by spawn() if the limit SystemOptions::agents has been reached.
 struct TooManyAgents : std::runtime_error {
-  TooManyAgents() : std::runtime_error("every place for an agent is taken; Plan::agents sets how many there are") {}
+  TooManyAgents()
+      : std::runtime_error("every place for an agent is taken; SystemOptions::agents sets how many there are") {}
 };
 
 // Thrown by send() if the recipient already has the maximum number of unread messages (SystemOptions::letters).
 struct MailboxFull : std::runtime_error {
-  MailboxFull() : std::runtime_error("the message's addressee has as many unread ones as Plan::letters allows") {}
+  MailboxFull()
+      : std::runtime_error("the message's addressee has as many unread ones as SystemOptions::letters allows") {}
 };
 
 // An awaitable that suspends an agent until a message with the given ticket arrives, or the timeout `within` expires.

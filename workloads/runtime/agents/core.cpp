@@ -81,7 +81,7 @@ Core::Core(SystemOptions options)
       running_(std::size_t(worker_count(plan_))),
       vacant_(running_.size()) {
   if (plan_.agents < 1 || plan_.agents >= swarm::Coordinator::most_agents)
-    throw std::invalid_argument("Plan::agents is at least 1 and below " +
+    throw std::invalid_argument("SystemOptions::agents is at least 1 and below " +
                                 std::to_string(swarm::Coordinator::most_agents));
   for (std::size_t i = 0; i < plan_.agents; ++i) {
     auto slot = std::make_unique<AgentSlot>(*this);

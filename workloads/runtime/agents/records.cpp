@@ -6,7 +6,7 @@ namespace {
 const std::string& require_record(const std::string& record) {
   if (record.empty())
     throw std::logic_error(
-        "an agent saves its state by the name Care::record, and this one has none; start it with "
+        "an agent saves its state by the name SpawnOptions::record, and this one has none; start it with "
         "spawn({.record = \"orders\"}, ...)");
   return record;
 }
@@ -16,7 +16,7 @@ const std::string& require_record(const std::string& record) {
 Records::Records(Core& core) : core_(core), store_(core.plan().records) {
   if (core.plan().records.empty())
     throw std::runtime_error(
-        "Plan::records names no file for agents' state; make the system with System system({.records = "
+        "SystemOptions::records names no file for agents' state; make the system with System system({.records = "
         "\"agents.db\"})");
   if (!store_.problem().empty()) throw std::runtime_error(store_.problem());
   thread_ = std::thread([this] { run(); });
@@ -38,7 +38,7 @@ void Records::want(Wanted request) {
     Address& owner = owners_.try_emplace(record, request.agent).first->second;
     if (owner != request.agent && core_.lives(owner))
       throw std::logic_error("another agent saves its state as record " + record +
-                             "; give each agent a Care::record of its own");
+                             "; give each agent a SpawnOptions::record of its own");
     owner = request.agent;
     wanted_.push_back(std::move(request));
   }

@@ -57,8 +57,8 @@ TEST_F(Records, ReportMissingSettings) {
   attempt({}, {.record = 1});
   attempt({.records = folder_.path + "/no/such/folder"}, {.record = 1});
   ASSERT_EQ(reasons.size(), 3u);
-  EXPECT_THAT(reasons[0], testing::HasSubstr("Care::record"));
-  EXPECT_THAT(reasons[1], testing::HasSubstr("Plan::records"));
+  EXPECT_THAT(reasons[0], testing::HasSubstr("SpawnOptions::record"));
+  EXPECT_THAT(reasons[1], testing::HasSubstr("SystemOptions::records"));
   EXPECT_THAT(reasons[2], testing::HasSubstr("cannot be opened"));
 }
 

@@ -364,7 +364,7 @@ Task<std::string> Conversation::answer(std::string question, Limits limits) {
     }
     if (completion.is_cut)
       throw LimitReached("the answer is longer than " + std::to_string(p.prompt.tokens) +
-                         " tokens; set ConversationPlan::answer_tokens higher");
+                         " tokens; set ConversationOptions::answer_tokens higher");
     Step answer_step;
     answer_step.kind = Step::answer;
     answer_step.tokens = completion.prompt_tokens + completion.answer_tokens;

@@ -331,7 +331,7 @@ TEST_F(Conversations, RejectTruncatedAnswers) {
     Conversation conversation(self, model, {.answer_tokens = 6});
     co_await conversation.ask("?");
   });
-  EXPECT_THAT(problem, HasSubstr("longer than 6 tokens; set ConversationPlan::answer_tokens higher"));
+  EXPECT_THAT(problem, HasSubstr("longer than 6 tokens; set ConversationOptions::answer_tokens higher"));
 }
 
 TEST_F(Conversations, ContinueAfterAMalformedResponse) {

@@ -133,7 +133,7 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelOp
     const std::optional<Duration> wait = turn.wait(ticket);
     if (!wait) break;
     co_await Interruptible(self, ticket, std::min(*wait, deadline.left()));
-    deadline.check("the question waited for its turn (ModelPlan::calls and tokens_per_minute)");
+    deadline.check("the question waited for its turn (ModelOptions::calls and tokens_per_minute)");
   }
 
   std::string reason;
@@ -232,13 +232,13 @@ LanguageModel::LanguageModel(System& system, ModelOptions options) {
   while (!options.url.empty() && options.url.back() == '/') options.url.pop_back();
   const bool is_secure = options.url.rfind("https://", 0) == 0;
   if (!is_secure && options.url.rfind("http://", 0) != 0)
-    throw std::invalid_argument("ModelPlan::url is https://host/v1 or the like, and not '" + options.url + "'");
+    throw std::invalid_argument("ModelOptions::url is https://host/v1 or the like, and not '" + options.url + "'");
   if (!is_secure && !options.key.empty() && !is_loopback_url(options.url))
     throw std::invalid_argument("all could read the key on its way to " + options.url + "; use https://");
   if (options.key.find_first_of("\r\n") != std::string::npos)
-    throw std::invalid_argument("ModelPlan::key has a line break; remove it");
+    throw std::invalid_argument("ModelOptions::key has a line break; remove it");
   if (options.calls == 0 || options.tries < 1)
-    throw std::invalid_argument("ModelPlan::calls and ::tries are at least 1");
+    throw std::invalid_argument("ModelOptions::calls and ::tries are at least 1");
   turns_ = std::make_shared<RateLimiter>(system.core(), options.calls, options.tokens_per_minute);
   refused_ = std::make_shared<RejectedFields>();
   if (!options.answers.empty())

@@ -12,7 +12,7 @@ namespace {
 using nlohmann::json;
 
 constexpr std::size_t max_error_bytes = 300;
-constexpr const char* token_limit_hint = "; set Prompt::tokens higher, or ConversationPlan::answer_tokens";
+constexpr const char* token_limit_hint = "; set Prompt::tokens higher, or ConversationOptions::answer_tokens";
 
 bool is_one_of(std::initializer_list<std::string_view> words, std::string_view word) {
   return std::find(words.begin(), words.end(), word) != words.end();

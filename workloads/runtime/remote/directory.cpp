@@ -15,7 +15,7 @@ constexpr std::size_t names_min = 1024;
 // The last slot index isn't used, because it belongs to the address `nobody`.
 Directory::Directory(std::size_t first_place) : first_sender_(first_place), first_name_(first_place + senders_max) {
   if (first_name_ + names_min >= Coordinator::most_agents)
-    throw std::length_error("Plan::agents leaves no addresses for agents of other processes; at most " +
+    throw std::length_error("SystemOptions::agents leaves no addresses for agents of other processes; at most " +
                             std::to_string(Coordinator::most_agents - senders_max - names_min - 2) + " do");
 }
 

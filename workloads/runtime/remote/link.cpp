@@ -291,7 +291,8 @@ class NatsLink : public Link, QuestionTracker::Transport {
     if (!is_question) kind = Kind::message;
     if (core_.send(std::make_unique<TextMessage>(kind, from, to, ticket, std::string(incoming.body())))) return;
     server_->tell(
-        "a message from another process was refused: its addressee has as many unread ones as Plan::letters allows");
+        "a message from another process was refused: its addressee has as many unread ones as SystemOptions::letters "
+        "allows");
   }
 
   void answer(const Incoming& incoming, Address from, Address to, std::uint64_t ticket) {

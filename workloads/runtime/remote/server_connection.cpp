@@ -50,7 +50,7 @@ std::string describe_connect_error(natsStatus status, const RemoteOptions& optio
       return server + " offers no TLS, which tls:// demands; set it up there";
     case NATS_SSL_ERROR: {
       const char* why = nats_GetLastError(nullptr);
-      return server + " does not prove who it is; RemotePlan::authorities names a file of certificates to trust (" +
+      return server + " does not prove who it is; RemoteOptions::authorities names a file of certificates to trust (" +
              (why != nullptr ? why : "TLS failed") + ")";
     }
     default:
@@ -231,7 +231,7 @@ class ServerConnection::Library {
     if (is_secure_) check(natsOptions_SetSecure(raw, true), "TLS cannot be used");
     if (!options_.authorities.empty())
       check(natsOptions_LoadCATrustedCertificates(raw, options_.authorities.c_str()),
-            options_.authorities + ", which RemotePlan::authorities names, has no certificates that can be read");
+            options_.authorities + ", which RemoteOptions::authorities names, has no certificates that can be read");
     natsConnection* connection = nullptr;
     const natsStatus status = natsConnection_Connect(&connection, raw);
     if (status != NATS_OK) throw RemoteError(describe_connect_error(status, options_));

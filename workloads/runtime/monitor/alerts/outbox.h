@@ -32,7 +32,7 @@ class Outbox : public Channel {
   // Waits for a delivery in progress. The other records stay in the file.
   ~Outbox() override;
 
-  // Returns whether the record was stored in the file, where it survives a kill. A record is a JSON object with at
+  // Returns whether the record was stored in the file, so that it survives a kill. A record is a JSON object with at
   // least one key, such as record_of() returns. This never waits for the receiver.
   bool send(const std::string& record) override;
 
