@@ -20,6 +20,7 @@
 #include "harness/report/html.h"
 #include "harness/report/live/local_server.h"
 #include "harness/report/live/page.h"
+#include "harness/runs/session_details.h"
 #include "harness/store/liveness.h"
 #include "harness/store/store.h"
 #include "harness/terminal/json.h"
@@ -84,9 +85,7 @@ struct Seen {
 };
 
 double tolerance_of(const Session& session) {
-  const nlohmann::json details = nlohmann::json::parse(session.details, nullptr, false);
-  const bool is_said = details.is_object() && details.contains("tolerance") && details["tolerance"].is_number();
-  return is_said ? details["tolerance"].get<double>() : Policy().tolerance;
+  return parse_session_details(session).tolerance.value_or(Policy().tolerance);
 }
 
 std::optional<double> left_of(const Session& session) {

@@ -13,6 +13,7 @@
 #include "harness/gate/unsure.h"
 #include "harness/notices.h"
 #include "harness/pairing/shuffled_launcher.h"
+#include "harness/runs/session_details.h"
 #include "harness/terminal/plural.h"
 #include "harness/versions/preflight.h"
 
@@ -24,16 +25,12 @@ using SeriesKey = std::tuple<std::string, std::string, std::string>;  // benchma
 // Returns the shard that a session measured, or nothing if it measured everything.
 std::optional<Shard> shard_of(const Session& session) {
   if (session.kind != SessionKind::gate || session.parent) return std::nullopt;
-  const auto details = nlohmann::json::parse(session.details, nullptr, false);
-  if (!details.is_object() || !details.contains("shard")) return std::nullopt;
-  return parse_shard(details.at("shard").get<std::string>());
+  const std::optional<std::string> shard = parse_session_details(session).shard;
+  if (!shard) return std::nullopt;
+  return parse_shard(*shard);
 }
 
-// Whether the session's policy allowed no unsure benchmark.
-bool was_strict(const Session& session) {
-  const auto details = nlohmann::json::parse(session.details, nullptr, false);
-  return details.is_object() && details.value("strict", false);
-}
+bool was_strict(const Session& session) { return parse_session_details(session).is_strict; }
 
 bool is_same(const Build& l, const Build& r) {
   return l.commit == r.commit && l.dirty == r.dirty && (!l.commit.empty() || l.key == r.key);
@@ -160,9 +157,9 @@ ReleaseShards release_shards_of(Store& store, const std::vector<Session>& parts)
                                [](const Finding& f) { return f.code == notices::release_lost.code; });
     for (const Session& s : all) {
       if (s.parent != part.id || s.kind != SessionKind::gate || s.state != SessionState::done) continue;
-      const auto details = nlohmann::json::parse(s.details, nullptr, false);
-      if (!details.is_object() || !details.contains("release")) continue;
-      out.release = details.at("release").get<std::string>();
+      const std::optional<std::string> release = parse_session_details(s).release;
+      if (!release) continue;
+      out.release = *release;
       out.parts.push_back(s);
     }
   }

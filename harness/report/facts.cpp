@@ -14,6 +14,7 @@
 #include "harness/report/sections.h"
 #include "harness/report/time_axis.h"
 #include "harness/runs/across_machines.h"
+#include "harness/runs/session_details.h"
 #include "harness/stats/contrast.h"
 #include "harness/store/liveness.h"
 #include "harness/terminal/command_line.h"
@@ -68,20 +69,14 @@ std::string name_of(const std::optional<Build>& build) {
 
 // Describes one commit by its subject, and several by their count, since none of them is known to be the cause.
 std::string judged_text(const Session& s) {
-  const json details = json::parse(s.details, nullptr, false);
-  const json judged = details.is_object() ? details.value("judged", json()) : json();
+  const SessionDetails details = parse_session_details(s);
   std::string text = name_of(s.head);
-  if (judged.is_object()) {
-    const json branch = judged.value("branch", json()), commit = judged.value("commit", json()),
-               count = judged.value("commits", json());
-    if (branch.is_string() && branch != "")
-      text = branch.get<std::string>() + (s.head && s.head->dirty ? " with uncommitted changes" : "");
-    if (commit.is_object() && commit.value("subject", "") != "") {
-      text += fmt::format(": “{}”", commit.value("subject", ""));
-      if (const std::string author = commit.value("author", ""); !author.empty()) text += " by " + author;
-    } else if (count.is_number_unsigned() && count > 0) {
-      text += ": " + number_of(count.get<std::size_t>(), "commit");
-    }
+  if (!details.branch.empty()) text = details.branch + (s.head && s.head->dirty ? " with uncommitted changes" : "");
+  if (!details.commit_subject.empty()) {
+    text += fmt::format(": “{}”", details.commit_subject);
+    if (!details.commit_author.empty()) text += " by " + details.commit_author;
+  } else if (details.commits > 0) {
+    text += ": " + number_of(details.commits, "commit");
   }
   if (!s.base) return text;
   const std::string base = name_of(s.base), commit = short_commit(s.base->commit).substr(0, 7);
@@ -211,10 +206,9 @@ std::vector<Verdict> provisional_verdicts(std::vector<Verdict> verdicts) {
 
 // Returns a sentence such as "The change edits `spelling`."
 std::string edits_text(const Session& s) {
-  const json details = json::parse(s.details, nullptr, false);
-  const json names = details.is_object() ? details.value("edited", json()) : json();
-  if (!names.is_array() || names.empty() || !names[0].is_string()) return "";
-  const std::string first = "The change edits `" + visible(names[0].get<std::string>()) + "`";
+  const std::vector<std::string> names = parse_session_details(s).edited_functions;
+  if (names.empty()) return "";
+  const std::string first = "The change edits `" + visible(names[0]) + "`";
   return first + (names.size() == 1 ? "." : fmt::format(" and {}.", number_of(names.size() - 1, "more function")));
 }
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
-#include <nlohmann/json.hpp>
 
+#include "harness/runs/session_details.h"
 #include "harness/terminal/command_line.h"
 #include "harness/versions/git/stable_commit_name.h"
 
@@ -74,10 +74,7 @@ NextStep accept_step(const std::vector<const Verdict*>& slowdowns) {
 
 }  // namespace
 
-std::size_t commits_judged(const Session& session) {
-  const nlohmann::json details = nlohmann::json::parse(session.details, nullptr, false);
-  return details.is_object() ? details.value(nlohmann::json::json_pointer("/judged/commits"), std::size_t{0}) : 0;
-}
+std::size_t commits_judged(const Session& session) { return parse_session_details(session).commits; }
 
 bool are_refs(const ComparisonResult& compared) {
   return !compared.base.commit.empty() && !compared.base.key.starts_with("in-place");

@@ -12,6 +12,7 @@
 #include "harness/compare/conclusion.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
+#include "harness/runs/session_details.h"
 #include "harness/terminal/build_label.h"
 #include "harness/terminal/effect_text.h"
 #include "harness/terminal/headline.h"
@@ -32,16 +33,12 @@ using namespace harness;
 
 // Returns ", 1 commit: Mix the high bits (Mei)", ", 3 commits" or "". Naming one of several would wrongly blame it.
 std::string commits_text(const Session& session) {
-  const nlohmann::json details = nlohmann::json::parse(session.details, nullptr, false);
-  const nlohmann::json judged = details.is_object() ? details.value("judged", nlohmann::json()) : nlohmann::json();
-  const bool is_known = judged.is_object() && judged.contains("commits") && judged["commits"].is_number_unsigned();
-  if (!is_known) return "";
-  const std::string count = ", " + number_of(judged["commits"].get<std::size_t>(), "commit");
-  const nlohmann::json only = judged.value("commit", nlohmann::json());
-  const std::string subject = only.is_object() ? only.value("subject", "") : "";
-  if (subject.empty()) return count;
-  const std::string author = only.value("author", "");
-  return count + ": " + visible(subject) + (author.empty() ? "" : " (" + visible(author) + ")");
+  const SessionDetails details = parse_session_details(session);
+  if (details.commits == 0) return "";
+  const std::string count = ", " + number_of(details.commits, "commit");
+  if (details.commit_subject.empty()) return count;
+  const std::string& author = details.commit_author;
+  return count + ": " + visible(details.commit_subject) + (author.empty() ? "" : " (" + visible(author) + ")");
 }
 
 // Returns "head   feature  1b38e833af, 1 commit: ...", wrapped if the commit's subject is long.

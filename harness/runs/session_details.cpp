@@ -1,0 +1,39 @@
+#include "harness/runs/session_details.h"
+
+#include <nlohmann/json.hpp>
+
+namespace harness {
+
+SessionDetails parse_session_details(const Session& session) {
+  const nlohmann::json stored = nlohmann::json::parse(session.details, nullptr, false);
+  const auto member = [](const nlohmann::json& object, const char* key) {
+    return object.is_object() ? object.value(key, nlohmann::json()) : nlohmann::json();
+  };
+  const auto text = [&](const nlohmann::json& object, const char* key) -> std::optional<std::string> {
+    const nlohmann::json value = member(object, key);
+    if (!value.is_string()) return std::nullopt;
+    return value.get<std::string>();
+  };
+
+  SessionDetails details;
+  if (const nlohmann::json tolerance = member(stored, "tolerance"); tolerance.is_number())
+    details.tolerance = tolerance.get<double>();
+  details.is_strict = member(stored, "strict") == true;
+  details.shard = text(stored, "shard");
+  details.release = text(stored, "release");
+  if (const nlohmann::json edited = member(stored, "edited"); edited.is_array()) {
+    for (const nlohmann::json& name : edited) {
+      if (name.is_string()) details.edited_functions.push_back(name.get<std::string>());
+    }
+  }
+
+  const nlohmann::json judged = member(stored, "judged"), commit = member(judged, "commit");
+  details.branch = text(judged, "branch").value_or("");
+  if (const nlohmann::json count = member(judged, "commits"); count.is_number_unsigned())
+    details.commits = count.get<std::size_t>();
+  details.commit_subject = text(commit, "subject").value_or("");
+  details.commit_author = text(commit, "author").value_or("");
+  return details;
+}
+
+}  // namespace harness

@@ -1,0 +1,27 @@
+// Reads the facts that a comparison stores in `Session::details`, so that other code needs no JSON keys.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "harness/model.h"
+
+namespace harness {
+
+struct SessionDetails {
+  std::optional<double> tolerance = {};
+  bool is_strict = false;                   // the policy allowed no unsure benchmark
+  std::optional<std::string> shard = {};    // such as "2/4"
+  std::optional<std::string> release = {};  // set if the base is this release
+  std::vector<std::string> edited_functions = {};
+  std::string branch = {};                              // head's branch
+  std::size_t commits = 0;                              // in head but not in base; 0 if that's unknown
+  std::string commit_subject = {}, commit_author = {};  // set if there is exactly one commit
+};
+
+// A fact that is missing or malformed keeps its default, because older and imported sessions don't have them all.
+SessionDetails parse_session_details(const Session& session);
+
+}  // namespace harness
