@@ -13,8 +13,6 @@ namespace {
 // The injected slowdown is twice the tolerance. The control suite takes whole per cents, up to 1000.
 int injected_percent_for(double tolerance) { return int(std::ceil(std::clamp(200 * tolerance - 1e-9, 1.0, 1000.0))); }
 
-std::string name_of(const BenchmarkState& state) { return state.measured.task.base.name; }
-
 }  // namespace
 
 std::vector<Task> control_tasks(double tolerance, Launcher& launcher, std::vector<std::unique_ptr<Arm>>& arms) {
@@ -54,7 +52,7 @@ std::vector<Finding> unfinished_controls(std::span<const BenchmarkState> states)
   for (const BenchmarkState& state : states) {
     const std::size_t pairs = state.measured.pairs.size(), wanted = gate::looks.front().pairs;
     if (!state.is_control || !state.measured.failure.empty() || pairs >= wanted) continue;
-    found.push_back(notices::self_check_unfinished("control", name_of(state), pairs, wanted));
+    found.push_back(notices::self_check_unfinished("control", state.name(), pairs, wanted));
   }
   return found;
 }

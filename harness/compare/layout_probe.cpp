@@ -63,7 +63,7 @@ std::vector<Finding> probe_layouts(std::span<BenchmarkState> states, Launcher& l
       if (launch.failure.empty()) set_aside(launch, Aside::apart, "taken to see what layouts do");
     }
     keep(apart);
-    listener.show(done, left_s, task.task.base.name);
+    listener.show(done, left_s, task.name());
   };
   const Deadline end = after(launcher, limit_s);
   take_pairs(all, launcher, random, end, progress_callback(all, on_pair, &launcher, end));

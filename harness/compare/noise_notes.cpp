@@ -38,7 +38,7 @@ double unequal_batches(const PairedTask& task) {
 
 std::vector<Finding> findings_of(const PairedTask& task) {
   std::vector<Finding> findings;
-  const std::string& name = task.task.base.name;
+  const std::string& name = task.name();
   if (task.disturbed > 0) {
     const bool could_take_turns = task.task.pairing == Pairing::twin && can_pair(task.task, Pairing::lockstep);
     const auto& notice = could_take_turns ? notices::disturbed_together : notices::disturbed;

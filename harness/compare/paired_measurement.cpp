@@ -74,11 +74,11 @@ void measure(std::span<BenchmarkState> states, const ComparisonContext& context,
   const auto on_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     buffer.add((confirmation_session ? *confirmation_session : context.session).id(), pair);
     tools.launcher.will_take(left_s);
-    tools.listener.show(done, left_s, task.task.base.name + change_so_far(task));
+    tools.listener.show(done, left_s, task.name() + change_so_far(task));
   };
   const auto will_recheck = [&](std::span<BenchmarkState* const> suspects) {
     tools.listener.say(fmt::format("confirm  measuring {} again", suspects.size() == 1
-                                                                      ? suspects[0]->measured.task.base.name
+                                                                      ? suspects[0]->name()
                                                                       : fmt::format("{} benchmarks", suspects.size())));
     NewSession confirm = context.wanted;
     confirm.kind = SessionKind::confirm;
@@ -156,7 +156,7 @@ PairedResults measure_peak_memory(std::vector<Task> tasks, const ComparisonConte
   const Deadline end = after(tools.launcher, limit.left_s());
   const PairEvent on_pair = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     tools.store.add(context.session.id(), pair);
-    tools.listener.show(done, left_s, task.task.base.name);
+    tools.listener.show(done, left_s, task.name());
   };
   take_pairs(programs, tools.launcher, context.random, end, progress_callback(programs, on_pair, &tools.launcher, end));
   return results;

@@ -34,6 +34,8 @@ struct BenchmarkState {
   PairedTask long_pairs = {};
   bool needs_long_run = false;  // long pairs haven't yet agreed with the others, or replaced them
   std::string long_run_note = {};
+
+  const std::string& name() const { return measured.name(); }
 };
 
 struct SessionRule {

@@ -56,16 +56,16 @@ void settle_by_counts(std::span<BenchmarkState> states, const CountingContext& c
   if (context.limit_s <= 0 || !context.tools.launcher.counting_obstacle().empty()) return;
   const std::vector<BenchmarkState*> undecided = countable_undecided(states, context.limit_s, policy, today);
   if (undecided.empty()) return;
-  context.tools.listener.say(fmt::format(
-      "count  the instructions of {}, because times alone don't settle {}",
-      undecided.size() == 1 ? undecided[0]->measured.task.base.name : fmt::format("{} benchmarks", undecided.size()),
-      undecided.size() == 1 ? "it" : "them"));
+  context.tools.listener.say(
+      fmt::format("count  the instructions of {}, because times alone don't settle {}",
+                  undecided.size() == 1 ? undecided[0]->name() : fmt::format("{} benchmarks", undecided.size()),
+                  undecided.size() == 1 ? "it" : "them"));
   const Deadline start = context.tools.launcher.now();
   for (std::size_t i = 0; i < undecided.size(); ++i) {
     const double spent_s = seconds_since(context.tools.launcher, start);
     if (spent_s >= context.limit_s) return;
     context.tools.listener.show(double(i) / double(undecided.size()), extrapolate_left_s(spent_s, i, undecided.size()),
-                                "counting " + undecided[i]->measured.task.base.name);
+                                "counting " + undecided[i]->name());
     undecided[i]->does_same_work = does_same_work(*undecided[i], context, context.limit_s - spent_s);
   }
 }

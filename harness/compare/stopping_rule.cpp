@@ -123,7 +123,7 @@ PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& 
   const PairEvent on_progress = [&](const PairedTask& task, std::span<const Launch> pair, double done, double left_s) {
     buffer.add(context.session.id(), pair);
     tools.launcher.will_take(left_s);
-    tools.listener.show(done, left_s, task.task.base.name);
+    tools.listener.show(done, left_s, task.name());
   };
   Deferred storing;
   storing.set([&] { buffer.store(); });

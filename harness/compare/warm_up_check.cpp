@@ -30,7 +30,7 @@ std::optional<Finding> never_steady(const PairedTask& task) {
     unsteady += std::size_t(std::count_if(pair.begin(), pair.end(), is_unsteady));
   }
   if (double(unsteady) <= max_unsteady_fraction * double(processes)) return std::nullopt;
-  return still_changing(task.task.base.name, unsteady, processes);
+  return still_changing(task.name(), unsteady, processes);
 }
 
 }  // namespace harness

@@ -33,6 +33,8 @@ struct PairedTask {
   std::size_t cores = 1;                          // how many such pairs run at once
   double pace = 1;                                // actual duration divided by planned duration
   bool may_have_collided = false;                 // a version that worked before failed while other processes ran
+
+  const std::string& name() const { return task.base.name; }
 };
 
 // Called for every pair, in order, with both launches: while the next one runs, or before take_pairs() returns or
