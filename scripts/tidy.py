@@ -21,7 +21,7 @@ SOURCES = {".cpp", ".h", ".py", ".mjs", ".cmake", ".sql", ".sh"}
 # Who may include whom, inside the project; a folder may always include itself. The longest prefix counts.
 # In harness/, a subfolder with a row of its own isn't part of the folder above it.
 VOCABULARY = ["harness/changed_file.h", "harness/error.h", "harness/model.h", "harness/words.h", "harness/history.h", "harness/whole_file.h", "harness/hash_text.h",
-              "harness/inflate.h", "harness/lower_case.h", "harness/measuring.test.h",
+              "harness/inflate.h", "harness/lower_case.h", "harness/trimmed.h", "harness/measuring.test.h",
               "harness/listener.h", "harness/outcome.h", "harness/notice.h", "harness/notices.h"]
 KERNEL_TOOLS = ["kernels/buffers.h", "kernels/testing.h", "kernels/bad_input.test.h"]  # inputs of benchmarks and tests
 # The runtime is what users link: it includes kernels and itself, in this order.
@@ -65,7 +65,7 @@ MAY_INCLUDE = {
     "harness/pairing": [*VOCABULARY, "harness/languages/cpp/benchmark_loop.h", "harness/languages/cpp/real_time_fallback.h", "harness/process",
                         "harness/stats", "harness/versions/layouts/layouts.h"],  # a code layout is linked when it is launched
     "harness/gate": [*VOCABULARY, "harness/stats", "harness/config/policy.h"],  # what the project decided
-    "harness/store": [*VOCABULARY, "harness/process/temporary.h"],
+    "harness/store": [*VOCABULARY, "harness/process/temporary.h", "harness/stats/summary.h"],
     "harness/store/shared": [*VOCABULARY, "harness/store", "harness/terminal/utf8.h"],  # a server takes no other text
     "harness/terminal": VOCABULARY,
     "harness/formats": [*VOCABULARY, "harness/process", "harness/stats", "harness/store/fields.h", "harness/terminal"],  # our JSON has what is stored
@@ -250,6 +250,8 @@ def layers(tree: Tree) -> list[str]:
         # The folder that has the others inside owns only the files that lie in it directly.
         if owner in ("harness", "kernels"):
             allowed[0] = str(Path(path).parent) + "/" + Path(header).name
+        if TEST.search(path) and within(path, "harness"):
+            allowed.append("harness/process/temporary.h")
         if not any(covers(place, header) for place in allowed):
             problems.append(f"{path}:{number}: {owner} may not include {header}")
     return problems

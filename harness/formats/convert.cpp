@@ -13,14 +13,10 @@
 #include "harness/lower_case.h"
 #include "harness/stats/summary.h"
 #include "harness/terminal/rate.h"
+#include "harness/trimmed.h"
 
 namespace harness {
 namespace {
-
-std::string trimmed(const std::string& text) {
-  const std::size_t begin = text.find_first_not_of(" \t");
-  return begin == std::string::npos ? "" : text.substr(begin, text.find_last_not_of(" \t") - begin + 1);
-}
 
 const std::map<std::string, double> sizes = {{"b", 1},
                                              {"byte", 1},
@@ -56,12 +52,12 @@ bool are_bits(const std::string& written) {
 }  // namespace
 
 ForeignUnit foreign_unit(const std::string& text) {
-  const std::string written = trimmed(text);
+  const std::string written = trimmed(text, " \t");
   const std::string word = lower_case(written);
   const std::size_t slash = word.rfind('/');
-  const std::string top = trimmed(word.substr(0, slash));
+  const std::string top = trimmed(word.substr(0, slash), " \t");
   std::optional<Seconds> per;
-  if (slash != std::string::npos) per = seconds_in(trimmed(word.substr(slash + 1)));
+  if (slash != std::string::npos) per = seconds_in(trimmed(word.substr(slash + 1), " \t"));
   const auto time = seconds_in(top);
   const auto size = sizes.find(top);
   if (!per) {  // alone, or of one operation, frame, request
@@ -69,7 +65,7 @@ ForeignUnit foreign_unit(const std::string& text) {
     if (size != sizes.end()) return {"B", MetricKind::bytes, Better::less, size->second};
     if (word == "%" || word == "percent") return {"1", MetricKind::share, Better::less, 1, 100};
   } else if (!time) {
-    if (size != sizes.end() && !are_bits(trimmed(written.substr(0, slash))))
+    if (size != sizes.end() && !are_bits(trimmed(written.substr(0, slash), " \t")))
       return {"B/s", MetricKind::count, Better::more, size->second * per->by, per->times};
     if (const auto pieces = work_in(top))
       return {"1/s", MetricKind::count, Better::more, *pieces * per->by, per->times};

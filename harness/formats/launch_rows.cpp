@@ -18,6 +18,7 @@
 #include "harness/lower_case.h"
 #include "harness/notices.h"
 #include "harness/terminal/rate.h"
+#include "harness/trimmed.h"
 
 namespace harness {
 namespace {
@@ -43,11 +44,6 @@ constexpr std::array<const char*, columns> names = {"benchmark", "impl",   "lane
                                                     "kind",      "better", "clock",      "version", "primary",
                                                     "side",      "round",  "iterations", "value"};
 
-std::string trimmed(const std::string& text) {
-  const std::size_t begin = text.find_first_not_of(' ');
-  return begin == std::string::npos ? "" : text.substr(begin, text.find_last_not_of(' ') - begin + 1);
-}
-
 }  // namespace
 
 class LaunchRows::Rows {
@@ -63,7 +59,7 @@ class LaunchRows::Rows {
     }
     seen_.resize(columns, absent);
     for (std::size_t i = 0; i < row.fields.size(); ++i) {
-      const auto* const known = std::find(names.begin(), names.end(), lower_case(trimmed(row.fields[i])));
+      const auto* const known = std::find(names.begin(), names.end(), lower_case(trimmed(row.fields[i], " ")));
       if (known != names.end()) seen_[std::size_t(known - names.begin())] = i;
     }
   }
@@ -76,7 +72,7 @@ class LaunchRows::Rows {
     if (row.fields.size() != given_)
       refuse(fmt::format("{} fields, but the first line has {}", row.fields.size(), given_));
     for (const std::size_t i : unnamed_) {
-      if (!trimmed(row.fields[i]).empty())
+      if (!trimmed(row.fields[i], " ").empty())
         refuse(fmt::format("column {} has a value but no name in the first line", i + 1));
     }
     const Series series = read_series(row);
@@ -132,7 +128,7 @@ class LaunchRows::Rows {
   void take_header(const CsvRow& row) {
     position_.fill(absent);
     for (std::size_t i = 0; i < row.fields.size(); ++i) {
-      const std::string name = lower_case(trimmed(row.fields[i]));
+      const std::string name = lower_case(trimmed(row.fields[i], " "));
       if (name.empty()) {  // as spreadsheets leave them behind
         unnamed_.push_back(i);
         continue;
@@ -155,7 +151,7 @@ class LaunchRows::Rows {
   }
 
   std::string field(const CsvRow& row, Field column) const {
-    return has(column) ? trimmed(row.fields[position_[column]]) : "";
+    return has(column) ? trimmed(row.fields[position_[column]], " ") : "";
   }
 
   std::string one_of(const CsvRow& row, Field column, std::initializer_list<const char*> words,
@@ -236,7 +232,7 @@ class LaunchRows::Rows {
   }
 
   std::string seen(const CsvRow& row, Field column) const {
-    return seen_[column] < row.fields.size() ? trimmed(row.fields[seen_[column]]) : "";
+    return seen_[column] < row.fields.size() ? trimmed(row.fields[seen_[column]], " ") : "";
   }
   std::string group_of(const CsvRow& row) const { return seen(row, metric) + "\n" + seen(row, unit); }
 

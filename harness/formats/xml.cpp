@@ -6,21 +6,16 @@
 #include <pugixml.hpp>
 
 #include "harness/formats/format.h"
+#include "harness/trimmed.h"
 
 namespace harness {
 namespace {
 
 constexpr int max_xml_depth = 100;  // no tool nests deeper, and more could overflow the stack
 
-std::string trimmed(const std::string& text) {
-  constexpr const char* blanks = " \t\r\n";
-  const std::size_t begin = text.find_first_not_of(blanks);
-  return begin == std::string::npos ? "" : text.substr(begin, text.find_last_not_of(blanks) - begin + 1);
-}
-
 XmlElement element_of(const pugi::xml_node& node, int depth) {
   if (depth > max_xml_depth) throw BadFormat(fmt::format("the XML is nested more than {} levels deep", max_xml_depth));
-  XmlElement element{.name = node.name(), .text = trimmed(node.child_value())};
+  XmlElement element{.name = node.name(), .text = trimmed(node.child_value(), " \t\r\n")};
   for (const pugi::xml_attribute& attribute : node.attributes())
     element.attributes[attribute.name()] = attribute.value();
   for (const pugi::xml_node& child : node.children()) {

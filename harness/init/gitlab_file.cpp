@@ -6,6 +6,7 @@
 #include <sstream>
 #include <vector>
 
+#include "harness/trimmed.h"
 #include "harness/whole_file.h"
 
 namespace setup {
@@ -21,20 +22,17 @@ struct YamlSection {
   bool is_ours() const { return key == job || key == swarmperf_build_job; }
 };
 
-std::string trimmed(const std::string& text) {
-  constexpr const char* padding = " \t\r\n\"'";
-  const std::size_t first = text.find_first_not_of(padding);
-  return first == text.npos ? "" : text.substr(first, text.find_last_not_of(padding) - first + 1);
-}
+constexpr std::string_view yaml_padding = " \t\r\n\"'";
 
 // Splits the text into sections, each from one top-level key to the next.
 std::vector<YamlSection> yaml_sections(const std::string& text) {
   std::vector<YamlSection> sections;
   std::istringstream lines(text);
   for (std::string line; std::getline(lines, line);) {
-    const bool begins = !trimmed(line).empty() && std::string_view(" \t-").find(line[0]) == std::string_view::npos;
+    const bool begins = !harness::trimmed(line, yaml_padding).empty() &&
+                        std::string_view(" \t-").find(line[0]) == std::string_view::npos;
     if (begins || sections.empty())
-      sections.push_back({line[0] == '#' ? "" : trimmed(line.substr(0, line.find(':'))), ""});
+      sections.push_back({line[0] == '#' ? "" : harness::trimmed(line.substr(0, line.find(':')), yaml_padding), ""});
     sections.back().text += line + "\n";
   }
   return sections;
@@ -65,8 +63,8 @@ std::vector<std::string> stages_in(const std::string& text) {
   std::vector<std::string> stages;
   std::istringstream lines(list);
   for (std::string line; std::getline(lines, line);) {
-    line = trimmed(line.substr(0, line.find('#')));
-    if (line.starts_with("- ")) line = trimmed(line.substr(2));
+    line = harness::trimmed(line.substr(0, line.find('#')), yaml_padding);
+    if (line.starts_with("- ")) line = harness::trimmed(line.substr(2), yaml_padding);
     if (!line.empty()) stages.push_back(line);
   }
   return stages;

@@ -15,14 +15,10 @@
 #include "harness/process/last_words.h"
 #include "harness/process/samples.h"
 #include "harness/process/terminal_text.h"
+#include "harness/trimmed.h"
 
 namespace harness {
 namespace {
-
-std::string trimmed(const std::string& text) {
-  const std::size_t begin = text.find_first_not_of(" \t\r");
-  return begin == std::string::npos ? "" : text.substr(begin, text.find_last_not_of(" \t\r") + 1 - begin);
-}
 
 // A suite's two streams arrive in order as `output`. If the caller kept them apart, stdout comes last, so it wins.
 std::vector<std::string> printed_lines(const Outcome& outcome) {
@@ -49,9 +45,9 @@ std::optional<PrintedMetric> metric_in(const std::string& line) {
   constexpr std::string_view mark = "METRIC ";
   const std::size_t at = line.rfind(mark), equals = line.find('=', at);
   if (equals == std::string::npos) return std::nullopt;
-  const std::string name = trimmed(line.substr(at + mark.size(), equals - at - mark.size()));
+  const std::string name = trimmed(line.substr(at + mark.size(), equals - at - mark.size()), " \t\r");
   if (name.empty() || name.find(' ') != std::string::npos) return std::nullopt;
-  const std::string value = trimmed(line.substr(equals + 1));
+  const std::string value = trimmed(line.substr(equals + 1), " \t\r");
   if (at == line.find_first_not_of(" \t")) return PrintedMetric{name, value};
   const bool ends_a_word = (line[at - 1] >= 'A' && line[at - 1] <= 'Z') || line[at - 1] == '_';  // as in BIOMETRIC
   return !ends_a_word && begins_with_number(value) ? std::optional(PrintedMetric{name, value}) : std::nullopt;
@@ -74,7 +70,7 @@ std::optional<std::string> last_match(const std::string& line, const std::regex&
       const auto at = std::size_t((number.matched ? number : whole).first - text);
       if (at < begin || (at >= end && end < line.size()) || (value && number.length() == 0)) continue;
       // The pattern "loss: (\S+)" means the first number of "loss: 0.5 val_loss: 0.7".
-      if (!value || !follows_a_letter(line, std::size_t(whole.first - text))) value = trimmed(number.str());
+      if (!value || !follows_a_letter(line, std::size_t(whole.first - text))) value = trimmed(number.str(), " \t\r");
     }
     if (value) return value;
     end = begin;
@@ -85,7 +81,7 @@ std::optional<std::string> last_match(const std::string& line, const std::regex&
 double number_in(const std::string& text, const std::string& what) {
   char* end = nullptr;
   const double value = std::strtod(text.c_str(), &end);
-  const std::string rest = trimmed(end);
+  const std::string rest = trimmed(end, " \t\r");
   if (end == text.c_str()) throw std::runtime_error(fmt::format("{} is '{}', which isn't a number", what, text));
   if (!rest.empty()) {
     throw std::runtime_error(fmt::format(

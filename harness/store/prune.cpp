@@ -10,17 +10,12 @@
 #include <tuple>
 
 #include "harness/error.h"
+#include "harness/stats/summary.h"
 #include "harness/store/connection.h"
 #include "harness/store/maintenance.h"
 
 namespace harness {
 namespace {
-
-double median_of(std::vector<double> values) {
-  std::sort(values.begin(), values.end());
-  const std::size_t n = values.size();
-  return 0.5 * (values[(n - 1) / 2] + values[n / 2]);
-}
 
 // How long others have to wait for one step, but for the last: SQLite gives the space back in one go. They ask for
 // their turn every 10 ms.
@@ -48,7 +43,7 @@ void thin(Connection& c, std::int64_t session) {
     if (values.empty()) continue;
     auto& [build, out] = medians[{row.getColumn(0).getInt64(), text(row.getColumn(1))}];
     build = row.getColumn(2).getInt64();
-    out.push_back(median_of(values));
+    out.push_back(stats::median(values));
   }
   for (const auto& [key, value] : medians) {
     SQLite::Statement& insert =

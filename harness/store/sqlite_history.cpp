@@ -7,16 +7,10 @@
 #include <sstream>
 #include <tuple>
 
+#include "harness/stats/summary.h"
+
 namespace harness {
 namespace {
-
-double median_of(std::vector<double> values) {
-  if (values.empty()) return 0;
-  const std::size_t half = values.size() / 2;
-  std::nth_element(values.begin(), values.begin() + long(half), values.end());
-  if (values.size() % 2 == 1) return values[half];
-  return 0.5 * (values[half] + *std::max_element(values.begin(), values.begin() + long(half)));
-}
 
 // In the order of commits; a session without one stands where its clock put it.
 auto order_of(const Point& p) {
@@ -70,12 +64,12 @@ std::vector<Point> SqliteHistory::read_points(SQLite::Statement& row) {
       point.dirty = row.getColumn(6).getInt() != 0;
       out.push_back(std::move(point));
     }
-    std::vector<double> values = doubles(row.getColumn(8));
+    const std::vector<double> values = doubles(row.getColumn(8));
     std::vector<double>& launches = out.back().launches;
     if (row.getColumn(7).getInt() != 0) {
       launches.insert(launches.end(), values.begin(), values.end());
     } else if (!values.empty()) {
-      launches.push_back(median_of(std::move(values)));
+      launches.push_back(stats::median(values));
     }
   }
   std::erase_if(out, [](const Point& p) { return p.launches.empty() || p.state == SessionState::running; });
