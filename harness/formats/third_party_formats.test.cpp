@@ -2,7 +2,6 @@
 #include <fmt/ranges.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <chrono>
 #include <filesystem>
@@ -11,6 +10,7 @@
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {
@@ -21,8 +21,6 @@ using testing::HasSubstr;
 // Imports a file, and returns a line for each series: "benchmark metric unit better: values". Also sets `findings`.
 class FormatsForeign : public testing::Test {
  protected:
-  void TearDown() override { std::filesystem::remove(path_); }
-
   std::vector<std::string> read(const std::string& text) {
     std::ofstream(path_, std::ios::binary) << text;
     findings.clear();
@@ -53,7 +51,8 @@ class FormatsForeign : public testing::Test {
   }
 
   std::string findings;
-  std::string path_ = (std::filesystem::temp_directory_path() / ("foreign-test-" + std::to_string(getpid()))).string();
+  const TemporaryFolder temporary_;
+  std::string path_ = temporary_.path + "/foreign-test";
 };
 
 std::string jmh(const std::string& mode, const std::string& unit, const std::string& data,
@@ -398,7 +397,6 @@ TEST_F(FormatsForeign, SkipsStaleCriterionResults) {
   };
   put("decode", 30 * 24), put("encode", 0), put("morning", 5);
   const std::vector<Record> records = read_records(folder, "");
-  std::filesystem::remove_all(folder);
   EXPECT_THAT(records[0].launches[0].benchmarks, ElementsAre("encode", "morning"));
   ASSERT_EQ(records[0].findings.size(), 2u);
   EXPECT_THAT(records[0].findings[0].text + records[0].findings[1].text,

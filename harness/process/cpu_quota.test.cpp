@@ -1,11 +1,12 @@
 #include "harness/process/cpu_quota.h"
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
 #include <map>
+
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {
@@ -36,13 +37,13 @@ TEST(CpuQuota, TheTightestLimitCounts) {
        std::nullopt},
   };
   for (const Case& c : cases) {
-    const fs::path root = fs::temp_directory_path() / ("cpu-quota-" + std::to_string(getpid()));
+    const TemporaryFolder temporary;
+    const fs::path root = temporary.path;
     for (const auto& [path, text] : c.files) {
       fs::create_directories((root / path).parent_path());
       std::ofstream(root / path) << text;
     }
     EXPECT_EQ(cpu_quota(root), c.quota) << c.name;
-    fs::remove_all(root);
   }
 }
 

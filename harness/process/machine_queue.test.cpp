@@ -13,6 +13,8 @@
 #include <set>
 #include <thread>
 
+#include "harness/process/temporary.h"
+
 namespace harness {
 namespace {
 
@@ -95,16 +97,10 @@ TEST(MachineQueue, RepeatsAMessageOnlyAfterAMinute) {
 class MachineClaims : public testing::Test {
  protected:
   MachineClaims() { setenv("SWARMPERF_LOCK", (folder_ / "lock").c_str(), 1); }
-  ~MachineClaims() override {
-    unsetenv("SWARMPERF_LOCK");
-    std::filesystem::remove_all(folder_);
-  }
+  ~MachineClaims() override { unsetenv("SWARMPERF_LOCK"); }
 
-  const std::filesystem::path folder_ = [] {
-    auto folder = std::filesystem::temp_directory_path() / ("queue-" + std::to_string(getpid()));
-    std::filesystem::create_directories(folder);
-    return folder;
-  }();
+  const TemporaryFolder temporary_;
+  const std::filesystem::path folder_ = temporary_.path;
   std::string messages_;
   const MachineClaim::Say say_ = [this](const std::string& line) { messages_ += line + "\n"; };
 };

@@ -2,10 +2,11 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
+
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {
@@ -19,7 +20,6 @@ class OpenedFiles : public testing::Test {
     for (const char* name : {"/a", "/b", "/site-packages/slug/c.py"}) std::ofstream(folder_ + name) << "x";
     std::filesystem::create_symlink(folder_ + "/b", folder_ + "/link");
   }
-  ~OpenedFiles() override { std::filesystem::remove_all(folder_); }
 
   std::vector<std::string> files_opened_by_script(const std::string& script, const std::vector<std::string>& folders,
                                                   double limit_s = 60) {
@@ -29,8 +29,8 @@ class OpenedFiles : public testing::Test {
     return files_opened_by(command, limit_s, folders);
   }
 
-  std::string folder_ =
-      std::filesystem::canonical(std::filesystem::temp_directory_path()) / ("opened-" + std::to_string(getpid()));
+  const TemporaryFolder temporary_;
+  std::string folder_ = std::filesystem::canonical(temporary_.path);
 };
 
 TEST_F(OpenedFiles, IncludeReadsOfChildProcesses) {

@@ -7,17 +7,15 @@
 
 #include <chrono>
 #include <csignal>
-#include <filesystem>
 #include <fstream>
 #include <thread>
 #include <vector>
 
 #include "harness/process/hidden_variables.h"
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {
-
-namespace fs = std::filesystem;
 
 Command script(const std::string& text, bool measured = true) {
   Command command;
@@ -91,13 +89,13 @@ bool comes(What what) {
 // Where a script writes the number of a process that it leaves.
 class LeftBehind : public testing::Test {
  protected:
-  ~LeftBehind() override { fs::remove(file_); }
   int number() const {
     int found = 0;
     std::ifstream(file_) >> found;
     return found;
   }
-  const std::string file_ = (fs::temp_directory_path() / ("process-test-" + std::to_string(getpid()))).string();
+  const TemporaryFolder temporary_;
+  const std::string file_ = temporary_.path + "/process-test";
 };
 
 TEST_F(LeftBehind, IsEndedAtTheLimit) {

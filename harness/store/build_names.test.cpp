@@ -1,22 +1,16 @@
 #include "harness/store/build_names.h"
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
-#include <filesystem>
-
+#include "harness/process/temporary.h"
 #include "harness/store/bulk.h"
 #include "harness/store/store.h"
 
 namespace harness {
 namespace {
 
-namespace fs = std::filesystem;
-
 class BuildNames : public testing::Test {
  protected:
-  ~BuildNames() override { fs::remove(path_); }
-
   // Returns a comparison whose two builds always have the same keys.
   static Session comparison(const std::string& uuid, const Build& base, const Build& head) {
     Session s;
@@ -29,7 +23,8 @@ class BuildNames : public testing::Test {
     return s;
   }
 
-  const std::string path_ = fs::temp_directory_path() / ("build-names-" + std::to_string(getpid()) + ".db");
+  const TemporaryFolder temporary_;
+  const std::string path_ = temporary_.path + "/build-names.db";
   const Build main_{"", "main", "1111", 10, false, "{}"}, tree_{"", "work tree", "1111", 10, true, R"({"branch":"x"})"},
       commit_{"", "HEAD", "2222", 20, false, "{}"};
 };

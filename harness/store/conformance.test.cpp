@@ -3,7 +3,6 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include <filesystem>
 #include <fstream>
 #include <functional>
 #include <map>
@@ -15,8 +14,6 @@
 
 namespace harness {
 namespace {
-
-namespace fs = std::filesystem;
 
 struct Backend {
   const char* name;
@@ -326,8 +323,8 @@ INSTANTIATE_TEST_SUITE_P(Stores, Conformance, testing::ValuesIn(backends), [](co
 // SQLite's own refusals: each names the file and ends with exit code 7.
 class Refusal : public testing::Test {
  protected:
-  std::string path_ = (fs::temp_directory_path() / ("store-refusal-" + std::to_string(getpid()) + ".db")).string();
-  void TearDown() override { fs::remove(path_); }
+  const TemporaryFolder temporary_;
+  std::string path_ = temporary_.path + "/store-refusal.db";
   void expect(Access access, const std::string& part) {
     try {
       open_sqlite(path_, access);

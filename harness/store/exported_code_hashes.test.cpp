@@ -1,10 +1,8 @@
 #include "harness/store/exported_code_hashes.h"
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
-#include <filesystem>
-
+#include "harness/process/temporary.h"
 #include "harness/store/bulk.h"
 #include "harness/store/store.h"
 
@@ -27,8 +25,8 @@ TEST(ExportedCodeHashes, SurviveARoundTrip) {
 }
 
 TEST(ExportedCodeHashes, AreImportedWithTheirBuild) {
-  const std::string path =
-      (std::filesystem::temp_directory_path() / ("carried-" + std::to_string(getpid()) + ".db")).string();
+  const TemporaryFolder temporary;
+  const std::string path = temporary.path + "/exported.db";
   Record record;
   record.session.uuid = "one";
   record.session.kind = SessionKind::run;
@@ -39,7 +37,6 @@ TEST(ExportedCodeHashes, AreImportedWithTheirBuild) {
   const auto store = open_sqlite(path, Access::read);
   EXPECT_EQ(code_history(store->history()).code_of("key"), code);
   EXPECT_EQ(store->sessions().at(0).head->details, "{}");
-  std::filesystem::remove(path);
 }
 
 }  // namespace

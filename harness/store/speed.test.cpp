@@ -8,6 +8,7 @@
 #include <cstdlib>
 #include <filesystem>
 
+#include "harness/process/temporary.h"
 #include "harness/store/liveness.h"
 #include "harness/store/store.h"
 
@@ -50,8 +51,8 @@ TEST(StoreAtSize, KeepsALongHistoryAndFindsASeriesInIt) {
   const int launches = wanted != nullptr ? std::atoi(wanted) : 20'000;
   constexpr int benchmarks = 100, rounds = 10, per_session = benchmarks * rounds;
   const int sessions = launches / per_session;
-  const std::string path =
-      given != nullptr ? given : (fs::temp_directory_path() / fmt::format("store-speed-{}.db", getpid())).string();
+  const TemporaryFolder temporary;
+  const std::string path = given != nullptr ? given : temporary.path + "/store-speed.db";
   fs::remove(path);
   double inserting_s = 0;
   {
@@ -108,7 +109,6 @@ TEST(StoreAtSize, KeepsALongHistoryAndFindsASeriesInIt) {
       "{:.0f} bytes per launch\n",
       launches, launches / inserting_s, listing_s * 1e3, history_s * 1e3, last_s * 1e3, newest_s * 1e3,
       double(bytes) / launches);
-  if (given == nullptr) fs::remove(path);
 }
 
 }  // namespace

@@ -9,6 +9,7 @@
 #include <future>
 
 #include "harness/error.h"
+#include "harness/process/temporary.h"
 #include "harness/whole_file.h"
 
 namespace harness {
@@ -18,14 +19,13 @@ namespace fs = std::filesystem;
 
 class FileWriting : public testing::Test {
  protected:
-  FileWriting() { fs::create_directory(folder_); }
-  ~FileWriting() override { fs::remove_all(folder_); }
   // Creates a private device node with this minor number. Returns false if that isn't permitted.
   bool create_device(const std::string& path, unsigned minor) const {
     return mknod(path.c_str(), S_IFCHR | 0666, makedev(1, minor)) == 0 && std::ofstream(path).good();
   }
 
-  const std::string folder_ = fs::temp_directory_path() / ("written-test-" + std::to_string(getpid()));
+  const TemporaryFolder temporary_;
+  const std::string folder_ = temporary_.path;
   const std::string file_ = folder_ + "/file";
 };
 

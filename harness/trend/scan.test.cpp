@@ -2,11 +2,11 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <filesystem>
 #include <functional>
 
+#include "harness/process/temporary.h"
 #include "harness/store/bulk.h"
 #include "harness/terminal/metric_direction.h"
 #include "harness/trend/current_changes.h"
@@ -58,7 +58,8 @@ class TrendScan : public testing::Test {
   }
 
  private:
-  const fs::path folder_ = fs::temp_directory_path() / ("look-test-" + std::to_string(getpid()));
+  const harness::TemporaryFolder temporary_;
+  const fs::path folder_ = temporary_.path + "/scan";
   const std::string path_ = (folder_ / "x.db").string();
   std::int64_t day_ = 0;
 };

@@ -1,11 +1,11 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include <filesystem>
 #include <fstream>
 
 #include "harness/formats/swebench/report.h"
 #include "harness/formats/swebench/test_log.h"
+#include "harness/process/temporary.h"
 
 namespace harness::swebench {
 namespace {
@@ -43,14 +43,14 @@ Report report(const std::vector<std::pair<std::string, Resolution>>& outcomes) {
 }
 
 TEST(Report, ComesBackFromItsFile) {
-  const std::string path = std::filesystem::temp_directory_path() / ("report" + std::to_string(getpid()) + ".json");
+  const harness::TemporaryFolder temporary;
+  const std::string path = temporary.path + "/report.json";
   const Report written = report({{"a", Resolution::resolved},
                                  {"b", Resolution::unresolved},
                                  {"c", Resolution::empty_patch},
                                  {"d", Resolution::error}});
   std::ofstream(path) << report_text(written);
   const Report read = read_report(path);
-  std::filesystem::remove(path);
   EXPECT_EQ(read.total, 9);
   EXPECT_THAT(read.submitted, ElementsAre("a", "b", "c", "d"));
   EXPECT_THAT(read.resolved, ElementsAre("a"));

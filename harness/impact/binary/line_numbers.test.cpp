@@ -1,17 +1,17 @@
 #include "harness/impact/binary/line_numbers.h"
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <filesystem>
 #include <fstream>
+
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {
 
 class LineNumbers : public testing::Test {
  protected:
-  ~LineNumbers() override { std::filesystem::remove(file_); }
   void write(const std::string& text) const { std::ofstream(file_) << text; }
   // The code is: mov $line, %edx; lea path(%rip), %rsi, with the path at byte 8; call __assert_fail; mov $line, %eax.
   std::string normalised(char line, const std::vector<std::uint64_t>& calls = {12}) const {
@@ -21,8 +21,8 @@ class LineNumbers : public testing::Test {
     SourceLines lines(file_.parent_path());
     return code_without_lines(code, {{8, file_.filename()}}, lines, calls);
   }
-  const std::filesystem::path file_ =
-      std::filesystem::temp_directory_path() / ("lines-" + std::to_string(getpid()) + ".cpp");
+  const TemporaryFolder temporary_;
+  const std::filesystem::path file_ = temporary_.path + "/lines.cpp";
 };
 
 TEST_F(LineNumbers, AreReplacedOnlyInAssertionCalls) {

@@ -1,12 +1,13 @@
 #include "harness/impact/binary/symbols.h"
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <random>
+
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {
@@ -54,13 +55,12 @@ TEST(Symbols, OfAnExecutableAreFoundByTheirPlaceInTheFile) {
 
 class DamagedFile : public testing::Test {
  protected:
-  void SetUp() override { fs::create_directories(folder_); }
-  void TearDown() override { fs::remove_all(folder_); }
   Symbols of(const std::string& bytes) {
     std::ofstream(path_, std::ios::binary) << bytes;
     return Symbols(path_);
   }
-  const std::string folder_ = (fs::temp_directory_path() / ("symbols-" + std::to_string(getpid()))).string();
+  const TemporaryFolder temporary_;
+  const std::string folder_ = temporary_.path;
   const std::string path_ = folder_ + "/file";
 };
 

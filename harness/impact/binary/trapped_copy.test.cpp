@@ -1,10 +1,10 @@
 #include "harness/impact/binary/trapped_copy.h"
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <cstdlib>
-#include <filesystem>
+
+#include "harness/process/temporary.h"
 
 namespace harness {
 namespace {
@@ -13,7 +13,8 @@ namespace {
 
 TEST(TrappedCopy, ExitsWhenItEntersATrappedFunction) {
   const std::string original = SWARMPERF_BINARIES "/swarmperf-control";
-  const std::string copy = std::filesystem::temp_directory_path() / ("trapped-" + std::to_string(getpid()));
+  const TemporaryFolder temporary;
+  const std::string copy = temporary.path + "/trapped";
   const auto exit_of = [&](const std::set<std::string>& functions) {
     EXPECT_TRUE(write_trapped(original, functions, copy));
     return WEXITSTATUS(std::system(("'" + copy + "' --benchmark_list_tests=true > /dev/null 2>&1").c_str()));
@@ -23,7 +24,6 @@ TEST(TrappedCopy, ExitsWhenItEntersATrappedFunction) {
   EXPECT_FALSE(write_trapped(original, {"main", "no such function"}, copy)) << "it could be anywhere";
   EXPECT_FALSE(write_trapped("/no/such/file", {"main"}, copy));
   EXPECT_FALSE(write_trapped("/dev/null", {"main"}, copy));
-  std::filesystem::remove(copy);
 }
 
 #endif

@@ -1,10 +1,10 @@
 #include "harness/store/shared/upload_state.h"
 
 #include <gtest/gtest.h>
-#include <unistd.h>
 
 #include <filesystem>
 
+#include "harness/process/temporary.h"
 #include "harness/store/bulk.h"
 
 namespace harness {
@@ -13,8 +13,8 @@ namespace {
 namespace fs = std::filesystem;
 
 TEST(UploadState, ExcludedSessionsStayExcludedOnANewServer) {
-  const fs::path folder = fs::temp_directory_path() / ("sent-test-" + std::to_string(getpid()));
-  fs::create_directories(folder);
+  const TemporaryFolder temporary;
+  const fs::path folder = temporary.path;
   std::vector<Record> records(2);
   for (Record& record : records) {
     record.session.kind = "run";
@@ -35,7 +35,6 @@ TEST(UploadState, ExcludedSessionsStayExcludedOnANewServer) {
     ASSERT_EQ(state.waiting("session").size(), 1u);
     EXPECT_EQ(state.waiting("session")[0].id, all[1].id);
   }
-  fs::remove_all(folder);
 }
 
 }  // namespace
