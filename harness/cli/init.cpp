@@ -4,10 +4,15 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <functional>
 #include <memory>
+#include <string>
+#include <utility>
+#include <vector>
 
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
+#include "harness/error.h"
 #include "harness/init/agent_skill.h"
 #include "harness/init/ecosystem.h"
 #include "harness/init/gitignore.h"
@@ -15,13 +20,14 @@
 #include "harness/init/project_files.h"
 #include "harness/init/project_tests.h"
 #include "harness/init/releases.h"
-#include "harness/init/shared_build.h"
 #include "harness/init/user_suite.h"
 #include "harness/init/workflow.h"
 #include "harness/process/started_program.h"
 #include "harness/terminal/file_writer.h"
 #include "harness/terminal/progress.h"
+#include "harness/versions/builds/builder.h"
 #include "harness/versions/builds/committed_programs.h"
+#include "harness/versions/builds/first_build.h"
 #include "harness/versions/git/git.h"
 #include "harness/whole_file.h"
 
@@ -31,6 +37,62 @@ namespace {
 using namespace harness;
 using namespace setup;
 namespace fs = std::filesystem;
+
+// Runs the builds of `init` in the cache, so that the first gate doesn't repeat them. The work tree gets a copy of the
+// programs, for `list` and `run`.
+class SharedBuild {
+ public:
+  explicit SharedBuild(std::function<void(const std::string&)> say);
+
+  // Returns whether the work tree now has the `products` of these commands. If not, the caller has to run them there:
+  // for example, if there's no commit yet, if the build needs ignored files, or if the products are there already.
+  bool run(const std::vector<std::string>& commands, const std::vector<std::string>& products);
+
+  // Call this at the end, with the commands that init has found for bench.toml.
+  void keep_for(const std::vector<std::string>& commands);
+
+ private:
+  bool attempt(const std::function<bool()>& step);
+
+  std::function<void(const std::string&)> say_;
+  std::unique_ptr<harness::FirstBuild> build_;
+  bool has_begun_ = false;
+};
+
+SharedBuild::SharedBuild(std::function<void(const std::string&)> say) : say_(std::move(say)) {}
+
+// Errors are ignored, because init works without a repository or a cache. The gate reports such problems later.
+bool SharedBuild::attempt(const std::function<bool()>& step) {
+  try {
+    return step();
+  } catch (const Error& error) {
+    if (error.is_interrupt()) throw;
+    build_.reset();
+  } catch (const std::filesystem::filesystem_error&) {
+    build_.reset();
+  }
+  return false;
+}
+
+bool SharedBuild::run(const std::vector<std::string>& commands, const std::vector<std::string>& products) {
+  const auto exists = [](const std::string& path) { return std::filesystem::exists(path); };
+  return attempt([&] {
+    if (std::ranges::any_of(products, exists)) return false;
+    if (!std::exchange(has_begun_, true)) build_ = begin_first_build({".", cache_folder(), "swarmperf.db"}, say_);
+    if (!build_) return false;
+    if (build_->run(commands) && std::ranges::all_of(products, exists)) return true;
+    say_("the build in the cache can't be used in your folder; building there");
+    return false;
+  });
+}
+
+void SharedBuild::keep_for(const std::vector<std::string>& commands) {
+  attempt([&] {
+    if (build_) build_->keep_for(commands);
+    return true;
+  });
+  build_.reset();
+}
 
 constexpr const char* config_file = "bench.toml";
 constexpr const char* ignore_file = ".gitignore";

@@ -5,16 +5,21 @@
 
 #include <algorithm>
 #include <cmath>
+#include <filesystem>
+#include <limits>
 #include <map>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <set>
+#include <string>
 #include <unordered_map>
+#include <vector>
 
-#include "harness/cli/trend_files.h"
 #include "harness/cli/trend_screen.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
+#include "harness/error.h"
+#include "harness/process/gbench_json.h"
 #include "harness/process/machine.h"
 #include "harness/runs/across_machines.h"
 #include "harness/store/liveness.h"
@@ -26,13 +31,115 @@
 #include "harness/terminal/screens/machines_table.h"
 #include "harness/terminal/text.h"
 #include "harness/trend/by_machine.h"
+#include "harness/trend/changes.h"
 #include "harness/trend/scan.h"
 #include "harness/versions/git/commits.h"
+#include "harness/whole_file.h"
 
 namespace cli::trend_verb {
 namespace {
 
 using namespace harness;
+using nlohmann::json;
+using SeriesByName = std::map<std::string, std::vector<double>>;
+
+[[noreturn]] void refuse(const std::string& file, const std::string& why) {
+  throw Error(
+      Exit::usage,
+      fmt::format(
+          "cannot read {}: {}; expected {{\"name\": ..., \"values\": [...]}}, a list of these, or TCPD's series[0].raw",
+          file, why));
+}
+
+void add_series(const std::string& file, const json& from, SeriesByName& series) {
+  if (!from.is_object()) refuse(file, "it holds no series");
+  const json* values = nullptr;
+  if (const auto found = from.find("values"); found != from.end()) values = &*found;
+  if (const auto found = from.find("series"); values == nullptr && found != from.end() && found->is_array()) {
+    if (found->size() != 1 || !(*found)[0].is_object() || !(*found)[0].contains("raw"))
+      refuse(file, fmt::format("it has {} series with values, and one was expected", found->size()));
+    values = &(*found)[0]["raw"];
+  }
+  if (values == nullptr || !values->is_array()) refuse(file, "it has no list of values");
+  const std::string name = from.contains("name") && from["name"].is_string()
+                               ? from["name"].get<std::string>()
+                               : std::filesystem::path(file).stem().string();
+  std::vector<double> numbers;
+  for (const json& value : *values) {
+    if (!value.is_number() && !value.is_null()) refuse(file, fmt::format("'{}' is not a number", value.dump()));
+    numbers.push_back(value.is_null() ? std::numeric_limits<double>::quiet_NaN() : value.get<double>());
+  }
+  if (!series.emplace(name, std::move(numbers)).second) refuse(file, fmt::format("two series are called '{}'", name));
+}
+
+SeriesByName read_series(const std::vector<std::string>& files) {
+  SeriesByName series;
+  for (const std::string& file : files) {
+    const auto text = whole_file(file);
+    if (!text) refuse(file, "the file cannot be opened");
+    json document;
+    try {
+      document = json::parse(*text);
+    } catch (const json::exception&) {
+      try {
+        document = json::parse(without_bare_numbers(*text));  // Python writes NaN and Infinity
+      } catch (const json::exception& error) {
+        refuse(file, error.what());
+      }
+    }
+    if (document.is_array()) {
+      for (const json& one : document) add_series(file, one, series);
+    } else {
+      add_series(file, document, series);
+    }
+  }
+  return series;
+}
+
+// trend --input: bare series from files, and only their change points; nothing is stored.
+// Files hold {"name", "values": [...]}, {"name", "series": [{"raw": [...]}]} or a list of such; null is a gap.
+// With `as_json` prints {name: [first index of each new segment, ...]}, and with `classes` a "classes" key that holds
+// {name: {"step": [...], "spike": [...], "drift": [[first, last], ...], "variance": [...]}}. Throws Error(usage).
+Exit trend_of_files(const std::vector<std::string>& files, bool as_json, bool classes) {
+  const SeriesByName series = read_series(files);
+  json out = json::object(), all = json::object();
+  std::vector<std::vector<std::string>> rows;
+  for (const auto& [name, values] : series) {
+    json steps = json::array();
+    json of_class = {
+        {"step", json::array()}, {"spike", json::array()}, {"drift", json::array()}, {"variance", json::array()}};
+    for (const trend::Change& c : trend::find_changes(values)) {
+      const std::string kind(trend::name_of(c.kind));
+      if (c.kind == trend::Class::step) steps.push_back(c.position);
+      of_class[kind].push_back(c.kind == trend::Class::drift ? json{c.position, c.end - 1} : json(c.position));
+      if (!classes && c.kind != trend::Class::step) continue;
+      const bool ratio = c.before > 0 && c.after > 0;
+      rows.push_back({name, kind, std::to_string(c.position), fmt::format("{} .. {}", c.lo, c.hi),
+                      ratio ? fmt::format("{:+.1f} %", 100 * (c.after / c.before - 1))
+                            : fmt::format("{:+.4g}", c.after - c.before),
+                      c.kind == trend::Class::spike ? "" : fmt::format("{:.1g}", c.p)});
+    }
+    out[name] = steps;
+    all[name] = of_class;
+  }
+  if (classes) {
+    if (out.contains("classes"))
+      throw Error(Exit::usage, "a series is called 'classes', which --classes uses for its own output; rename it");
+    out["classes"] = all;
+  }
+  if (as_json) {
+    fmt::print("{}\n", out.dump(-1, ' ', false, json::error_handler_t::replace));
+  } else if (rows.empty()) {
+    fmt::print("{} series, no change found\n", series.size());
+  } else {
+    fmt::print(
+        "{}",
+        table({{"series"}, {"kind", false, true}, {"first at", true}, {"range", true}, {"change", true}, {"p", true}},
+              rows));
+  }
+  return Exit::ok;
+}
+
 constexpr std::string_view no_reference = "none";  // the word for it
 
 struct Options {

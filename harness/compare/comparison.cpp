@@ -1,13 +1,21 @@
 #include "harness/compare/comparison.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
+#include <cctype>
+#include <cmath>
 #include <iterator>
 #include <limits>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <set>
 #include <span>
+#include <sstream>
+#include <string>
+#include <vector>
 
 #include "harness/compare/alignment_note.h"
 #include "harness/compare/conclusion.h"
@@ -16,23 +24,195 @@
 #include "harness/compare/paired_measurement.h"
 #include "harness/compare/regression_tracker.h"
 #include "harness/compare/resume.h"
-#include "harness/compare/selected_benchmarks.h"
 #include "harness/compare/stopping_rule.h"
-#include "harness/compare/suspicious_speedup.h"
+#include "harness/config/policy.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/policy.h"
 #include "harness/gate/unsure.h"
+#include "harness/gate/verdict.h"
 #include "harness/impact/changed_files.h"
 #include "harness/impact/code_identities.h"
+#include "harness/impact/entered_functions.h"
 #include "harness/impact/impact_analysis.h"
 #include "harness/impact/uncovered_functions.h"
+#include "harness/notice.h"
 #include "harness/notices.h"
+#include "harness/pairing/launcher.h"
 #include "harness/pairing/layout_deck.h"
 #include "harness/process/started_program.h"
+#include "harness/versions/benchmark_selection.h"
 #include "harness/versions/git/benchmark_declaration.h"
+#include "harness/versions/likely_renames.h"
+#include "harness/versions/unlisted_suites.h"
+#include "harness/versions/unregistered_benchmarks.h"
+#include "harness/versions/version_pair.h"
 
 namespace harness {
 namespace {
+
+struct SelectedBenchmarks {
+  Selection selection;
+  std::vector<std::unique_ptr<Arm>> base_arms = {}, head_arms = {};
+  MatchedBenchmarks matched = {};      // points into these arms
+  std::vector<Finding> findings = {};  // about both sides, and about the matching
+};
+
+// Applies the pairing that the user requested. Throws if any benchmark doesn't support it.
+void override_pairing(std::vector<Task>& tasks, Pairing pairing) {
+  for (Task& task : tasks) {
+    if (!can_pair(task, pairing)) {
+      throw Error(Exit::usage,
+                  fmt::format("{}: {} does not support this pairing; choose another, or leave the benchmark out; "
+                              "swarmperf list shows the pairings",
+                              text_of(pairing), task.base.name),
+                  Setting::pairing);
+    }
+    task.pairing = pairing;
+  }
+}
+
+constexpr Notice<std::size_t, std::string> several_may_be_renamed{
+    "P409",
+    "{} benchmarks may have new names: {}; if they're the same ones, add this to bench.toml, so that they're compared: "
+    "a [[rename]] with from and to for each",
+    {"benchmarks", "renames"}};
+
+// Returns one finding for each likely rename, or a single one if there are many.
+std::vector<Finding> rename_findings(const std::vector<gate::Evidence>& unmatched) {
+  constexpr std::size_t most_separate = 2, most_named = 10;
+  std::vector<std::string> gone, added;
+  for (const gate::Evidence& e : unmatched) {
+    const VerdictKind kind = e.obstacle ? e.obstacle->kind : VerdictKind::same;
+    if (kind == VerdictKind::missing) gone.push_back(e.contrast.series.benchmark);
+    if (kind == VerdictKind::added) added.push_back(e.contrast.series.benchmark);
+  }
+  const std::vector<Rename> renames = likely_renames(gone, added);
+  std::vector<Finding> findings;
+  std::string all;
+  for (std::size_t i = 0; i < renames.size(); ++i) {
+    if (renames.size() <= most_separate)
+      findings.push_back(notices::may_be_renamed("", renames[i].from, renames[i].to));
+    if (i < most_named) all += fmt::format("{}{} is now {}", i == 0 ? "" : ", ", renames[i].from, renames[i].to);
+  }
+  if (renames.size() <= most_separate) return findings;
+  if (renames.size() > most_named) all += fmt::format(" and {} more", renames.size() - most_named);
+  return {several_may_be_renamed("", renames.size(), all)};
+}
+
+// Lists the benchmarks of both sides, and selects those that the request asks for. `policy` is the effective one.
+// Throws Error(usage) if none matches, if one doesn't support the requested pairing, or if there is nothing to measure.
+SelectedBenchmarks select_benchmarks(const Request& request, const VersionPair& sides, const Policy& policy,
+                                     Launcher& launcher) {
+  std::vector<UnlistedSuite> not_in_base, not_in_head;
+  SelectedBenchmarks benchmarks{selection_of(request, sides)};
+  benchmarks.base_arms = arms_of(launcher, sides.base.suites, request.measuring.lanes, &not_in_base);
+  benchmarks.head_arms = arms_of(launcher, sides.head.suites, request.measuring.lanes, &not_in_head);
+  benchmarks.matched =
+      match_listed(benchmarks.base_arms, not_in_base, benchmarks.head_arms, not_in_head, benchmarks.selection);
+  const std::vector<Task>& tasks = benchmarks.matched.tasks;
+  if (request.pairing) override_pairing(benchmarks.matched.tasks, *request.pairing);
+
+  const auto add = [&](const std::vector<Finding>& more) {
+    std::ranges::copy(more, std::back_inserter(benchmarks.findings));
+  };
+  if (measures_time(policy.metrics) && !sides.unlike_layouts.empty())  // counts don't depend on layout
+    add({notices::layouts_differ("", sides.unlike_layouts)});
+  add(sides.findings);
+  add(benchmarks.matched.findings);
+  if (not_in_head.empty()) add(find_unregistered_benchmarks(sides.added_benchmarks, benchmarks.head_arms));
+  add(competitor_findings(benchmarks.base_arms));
+  add(competitor_findings(benchmarks.head_arms));
+  add(duplicate_name_findings(tasks));
+  if (measures_memory(policy.metrics) && std::ranges::none_of(tasks, is_program)) {
+    const Finding finding = notices::no_program_to_weigh("");
+    const bool is_only_metric =
+        std::ranges::all_of(policy.metrics, [](Metric metric) { return metric == Metric::memory; });
+    if (is_only_metric) throw Error(Exit::usage, finding.text, Setting::metrics);
+    add({finding});
+  }
+  add(rename_findings(benchmarks.matched.unmatched));
+  return benchmarks;
+}
+
+constexpr double suspicious_speedup = 5;
+
+// The referee of `try` looks for the fact "suspicious_speedup".
+constexpr Notice<double, std::string> enters_fewer_functions{
+    "W132",
+    "it's {:.0f} times as fast, and no longer enters {}; check that it still does its work",
+    {"suspicious_speedup", "functions"}};
+constexpr Notice<double, std::string> prints_new_warning{
+    "W133", "it's {:.0f} times as fast, and only the new version prints: {}", {"suspicious_speedup", "warning"}};
+
+// Numbers and paths differ between any two runs.
+std::string wording_of(const std::string& warning) {
+  std::istringstream words(warning);
+  std::string wording;
+  for (std::string word; words >> word;) {
+    const bool varies = std::ranges::any_of(word, [](unsigned char c) { return c == '/' || std::isdigit(c) != 0; });
+    if (!varies) wording += word + ' ';
+  }
+  return wording;
+}
+
+std::vector<std::string> warnings_only_in(const std::string& now, const std::string& before) {
+  std::set<std::string> known;
+  std::istringstream old_lines(before), new_lines(now);
+  for (std::string line; std::getline(old_lines, line);) known.insert(wording_of(line));
+  std::vector<std::string> fresh;
+  for (std::string line; std::getline(new_lines, line);) {
+    if (known.insert(wording_of(line)).second) fresh.push_back(line);
+  }
+  return fresh;
+}
+
+std::vector<std::string> new_warnings(const Task& task, std::span<const std::array<Launch, 2>> pairs,
+                                      Launcher& launcher) {
+  std::string before, now;
+  for (const auto& [base, head] : pairs) {
+    before += base.printed_errors;
+    now += head.printed_errors;
+  }
+  if (warnings_only_in(now, before).empty() || !launcher.measures()) return {};
+  // Those processes may have run other benchmarks, too.
+  Task alone;
+  alone.base = task.head;
+  alone.base_arm = task.head_arm;
+  Random random;
+  return warnings_only_in(launcher.alone(alone, -1, random, {}).printed_errors, before);
+}
+
+// A benchmark that has become five times as fast may no longer do its work. This reports functions of the project that
+// it no longer enters (W132), and warnings that only the new version prints (W133).
+// If the new version is faster and leaves coroutines that never run, the evidence becomes `incomparable`. `pairs` are
+// those that were measured.
+std::vector<Finding> check_suspicious_speedup(gate::Evidence& evidence, const Task& task,
+                                              std::span<const std::array<Launch, 2>> pairs, const VersionPair& sides,
+                                              const Policy& policy, Launcher& launcher) {
+  constexpr std::size_t most_named = 3;
+  const Verdict verdict = gate::decide(evidence, policy, today());
+  if (verdict.verdict != VerdictKind::faster || verdict.series.kind != MetricKind::time || !verdict.change) return {};
+  const double speedup = std::exp(-*verdict.change);
+  std::vector<std::string> warnings = new_warnings(task, pairs, launcher);
+  const auto unawaited = std::ranges::find_if(
+      warnings, [](const std::string& warning) { return warning.find("was never awaited") != std::string::npos; });
+  const bool skips_work = unawaited != warnings.end();
+  if (skips_work) {
+    evidence = unmeasured(task, {VerdictKind::incomparable, "the new version doesn't do the work: " + *unawaited});
+    warnings = {*unawaited};
+  }
+  if (speedup < suspicious_speedup && !skips_work) return {};
+  std::vector<Finding> findings;
+  if (std::vector<std::string> lost = functions_no_longer_entered(task, sides.base, sides.head); !lost.empty()) {
+    const std::string others = lost.size() > most_named ? fmt::format(" and {} more", lost.size() - most_named) : "";
+    lost.resize(std::min(lost.size(), most_named));
+    findings.push_back(
+        enters_fewer_functions(task.base.name, speedup, fmt::format("{}{}", fmt::join(lost, ", "), others)));
+  }
+  warnings.resize(std::min(warnings.size(), most_named));
+  for (const std::string& warning : warnings) findings.push_back(prints_new_warning(task.base.name, speedup, warning));
+  return findings;
+}
 
 // If other programs use more than this fraction of the CPU time, a gate without a verdict mentions that.
 constexpr double busy_share = 0.25;

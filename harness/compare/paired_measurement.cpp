@@ -3,29 +3,161 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
 #include <iterator>
+#include <map>
 #include <optional>
+#include <span>
+#include <string>
+#include <vector>
 
 #include "harness/compare/control_session.h"
 #include "harness/compare/core_sharing_notes.h"
 #include "harness/compare/launch_buffer.h"
 #include "harness/compare/layout_probe.h"
 #include "harness/compare/long_runs.h"
-#include "harness/compare/noise_notes.h"
-#include "harness/compare/plan_text.h"
 #include "harness/compare/remembered.h"
 #include "harness/compare/resume.h"
+#include "harness/compare/runner.h"
 #include "harness/compare/sequential_test.h"
 #include "harness/compare/settled_by_counts.h"
+#include "harness/compare/warm_up_check.h"
+#include "harness/gate/notes.h"
 #include "harness/notices.h"
 #include "harness/pairing/batch_length.h"
 #include "harness/pairing/deferred.h"
+#include "harness/pairing/overlap.h"
+#include "harness/pairing/time_left.h"
 #include "harness/process/background_load.h"
+#include "harness/process/private_folders.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/stats/summary.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/text.h"
 
 namespace harness {
 namespace {
+
+// "both versions share a core, 4 pairs at once (7 of them), or run one after the other (2 of them)"
+std::string pairings_text(std::span<const BenchmarkState> states, Launcher& launcher) {
+  std::map<Pairing, std::size_t> by_pairing;
+  for (const BenchmarkState& state : states) ++by_pairing[state.measured.task.pairing];
+  const std::size_t cores = launcher.places().size();
+  std::string ways;
+  for (const auto& [pairing, way] :
+       {std::pair{Pairing::twin, cores == 1 ? fmt::format("share core {}", launcher.core())
+                                            : fmt::format("share a core, {} pairs at once", cores)},
+        {Pairing::lockstep, "take turns, batch by batch"},
+        {Pairing::alternate, "run one after the other"}}) {
+    if (!by_pairing.contains(pairing)) continue;
+    ways += (ways.empty() ? "; both versions " : ", or ") + way;
+    if (by_pairing.size() > 1) ways += fmt::format(" ({} of them)", by_pairing.at(pairing));
+  }
+  return ways;
+}
+
+std::string limit_text(double estimate_s, const TimeForPairs& time) {
+  if (estimate_s > time.longest_s) return "more than the limit of " + duration_text(time.longest_s);
+  if (estimate_s > time.planned_s || time.planned_s == time.longest_s)
+    return "at most " + duration_text(time.longest_s);
+  return fmt::format("at most {}, or {} on a busy machine", duration_text(time.planned_s),
+                     duration_text(time.longest_s));
+}
+
+// Describes the plan of a comparison in one line.
+// "plan   3 benchmarks and 2 self-checks; ...; about 40 s if nothing changed, at most 5 min; seed 7". The estimate uses
+// earlier comparisons on this kind of machine. If preparing data takes most of the time, the line mentions that.
+std::string plan_text(std::span<const BenchmarkState> states, const TimeForPairs& time, std::uint64_t seed,
+                      Launcher& launcher) {
+  std::vector<RemainingWork> pairs;
+  std::size_t known = 0, controls = 0;
+  double all_s = 0, preparing_s = 0;
+  for (const BenchmarkState& state : states) {
+    const PairedTask& measured = state.measured;
+    known += state.usual_pairs > 0;
+    controls += state.is_control;
+    const double total_pairs = std::max(state.usual_pairs, double(first_look_of(measured.task)));
+    const double more = std::max(0.0, total_pairs - double(measured.pairs.size()));
+    pairs.push_back(remaining_work(measured, more));
+    if (state.needs_long_run) pairs.push_back(remaining_work(state.long_pairs, 1));
+    all_s += more * measured.pair_s;
+    preparing_s += more * 2 * measured.task.prepared_s / double(measured.cores);
+  }
+  const double estimate_s = time_left(pairs, true);
+  return fmt::format(
+      "plan   {} and {}{}; about {} if nothing changed{}{}, {}; seed {}",
+      number_of(states.size() - controls, "benchmark"), number_of(controls, "self-check"),
+      pairings_text(states, launcher), duration_text(estimate_s), known > 0 ? " (judging by earlier sessions)" : "",
+      preparing_s > 0.5 * all_s ? ", most of it to prepare data (W125)" : "", limit_text(estimate_s, time), seed);
+}
+
+constexpr Notice<std::string, std::string> keeps_files{
+    "W128",
+    "it left {} for its later runs, so work that it caches there wasn't measured; to start each run without it, add to "
+    "its [[suite]]: prepare = 'rm -rf \"{}\"'",
+    {"file", "removed"}};
+
+std::vector<std::vector<double>> batches_of(const PairedTask& task, std::size_t side) {
+  std::vector<std::vector<double>> batches;
+  for (const auto& pair : task.pairs) batches.push_back(primary_sample(pair[side]).values);
+  return batches;
+}
+
+// Returns the ratio of the two versions' batch durations, at least 1. Iterations aren't compared, because a slower
+// version needs fewer of them for the same time.
+double unequal_batches(const PairedTask& task) {
+  std::vector<double> ratios;
+  for (const auto& [base, head] : task.pairs) {
+    if (batch_s(base) > 0 && batch_s(head) > 0) ratios.push_back(batch_s(head) / batch_s(base));
+  }
+  if (ratios.empty()) return 1;
+  const double middle = stats::median(ratios);
+  return std::max(middle, 1 / middle);
+}
+
+std::vector<Finding> findings_of(const PairedTask& task) {
+  std::vector<Finding> findings;
+  const std::string& name = task.name();
+  if (task.disturbed > 0) {
+    const bool could_take_turns = task.task.pairing == Pairing::twin && can_pair(task.task, Pairing::lockstep);
+    const auto& notice = could_take_turns ? notices::disturbed_together : notices::disturbed;
+    findings.push_back(notice(name, task.disturbed, task.pairs.size(), task.disturbance, task.repeated));
+  }
+  if (const std::optional<Finding> changing = never_steady(task)) findings.push_back(*changing);
+  const bool is_program = task.task.base_arm != nullptr && is_whole_program(task.task.base_arm->suite.kind);
+  // Plain runs are long enough for warm caches, and a version that waits measures less on purpose.
+  const bool should_be_equal = task.task.iterations == 0 && !is_program && !task.task.is_plain && !task.task.cpu_shares;
+  if (const double ratio = unequal_batches(task); should_be_equal && ratio > 2)
+    findings.push_back(notices::unequal_iterations(name, ratio));
+  if (is_program && task.task.head_arm != nullptr && task.task.head_arm->suite.prepare.empty()) {
+    if (const std::string file = left_in_own_folders(task.task.head_arm->suite); !file.empty())
+      findings.push_back(keeps_files(name, file, file));
+  }
+  return findings;
+}
+
+// Notes for each benchmark whether a small change is real, where its noise comes from, and whether other programs
+// slowed it. Returns findings about disturbed pairs. With `is_one_build`, every difference is noise.
+std::vector<Finding> add_noise_notes(std::span<BenchmarkState> states, bool is_one_build) {
+  std::vector<Finding> findings;
+  std::vector<BenchmarkState*> judged;
+  std::vector<gate::Judged> all;
+  for (BenchmarkState& state : states) {
+    if (state.is_control || state.measured.pairs.empty() || !state.measured.failure.empty()) continue;
+    std::ranges::copy(findings_of(state.measured), std::back_inserter(findings));
+    judged.push_back(&state);
+    all.push_back(state.judged);
+  }
+  const std::vector<bool> real = gate::small_changes(all);
+  for (std::size_t i = 0; i < judged.size(); ++i) {
+    const PairedTask& task = judged[i]->measured;
+    judged[i]->remark = real[i] && !is_one_build ? "a real change, but within the tolerance"
+                                                 : gate::noise_note(all[i], batches_of(task, 0), batches_of(task, 1));
+    if (const std::string note = gate::load_note(all[i], contrast_of(task)); !note.empty())
+      judged[i]->remark += (judged[i]->remark.empty() ? "" : "; ") + note;
+  }
+  return findings;
+}
 
 // Most benchmarks are decided by short batches, for which it pays to share a process. The long pair checks them.
 void plan_rounds(BenchmarkState& state) {

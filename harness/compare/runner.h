@@ -1,7 +1,7 @@
 // Runs a session: it measures pairs until each benchmark is decided or time is over, and then measures new pairs of
 // those that look slower or faster. gate, ab, bisect, comparisons of files and the simulations of validate all use this
 // code, each with its own launcher. docs/judging.md explains the rule, and sequential_test.h, long_runs.h and
-// confirmation.h have its parts. time_budget.h rations the time, and progress_forecast.h predicts how much is left.
+// confirmation.h have its parts. time_budget.h rations the time.
 #pragma once
 
 #include <functional>

@@ -23,7 +23,7 @@ struct ProbeResults {
 };
 
 // Runs each benchmark of the new version once, on up to `max_cores`. Nothing is timed, so no core has to be claimed.
-// No run begins after `limit_s`. Commits use full_trials.h instead, which also traces files.
+// No run begins after `limit_s`. Commits use the full trials of impact_analysis.h, which also trace files.
 ProbeResults run_breakpoint_probes(const std::vector<ProbeCandidate>& candidates, Tools& tools, Random& random,
                                    double limit_s, std::size_t max_cores);
 

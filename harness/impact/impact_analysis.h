@@ -23,7 +23,7 @@ class ImpactAnalysis {
   // Removes the tasks that can't reach a change, and need no full trial to show it. For the others, it records what
   // changed, or reports why that's unknown.
   std::vector<Finding> leave_out(std::vector<Task>& tasks, CodeComparison code);
-  // The second step runs the missing trials (full_trials.h), and removes the tasks that met no change. It reports how
+  // The second step runs the missing trials, and removes the tasks that met no change. It reports how
   // many trials there was no time for.
   std::vector<Finding> leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random, double limit_s,
                                            std::size_t max_cores);

@@ -4,12 +4,15 @@
 
 #include <filesystem>
 #include <map>
+#include <string>
+#include <tuple>
+#include <vector>
 
 #include "harness/error.h"
+#include "harness/model.h"
 #include "harness/store/connection.h"
 #include "harness/store/ids.h"
 #include "harness/store/liveness.h"
-#include "harness/store/replaced_pairs.h"
 #include "harness/store/sqlite_history.h"
 #include "harness/store/sqlite_read.h"
 #include "harness/store/sqlite_write.h"
@@ -17,6 +20,29 @@
 
 namespace harness {
 namespace {
+
+// If long runs disagree with a benchmark's short batches, the session measures it again, from round 0. Stored launches
+// never change, so the replaced ones are set aside here, when they're read.
+// Takes the launches of one session, in the order in which they were added.
+std::vector<Launch> with_replaced_set_aside(std::vector<Launch> launches) {
+  struct Earlier {
+    std::vector<Launch*> counted;
+    bool has_long_run = false;
+  };
+  std::map<std::tuple<std::string, std::string, std::string, bool>, Earlier> by_benchmark;
+  for (Launch& launch : launches) {
+    if (launch.side == Side::solo || launch.mode != Mode::time || launch.benchmarks.size() != 1) continue;
+    Earlier& earlier = by_benchmark[{launch.lane, launch.impl, launch.benchmarks[0], launch.side == Side::head}];
+    earlier.has_long_run |= launch.aside == Aside::apart;
+    if (!launch.failure.empty()) continue;
+    if (launch.round == 0 && earlier.has_long_run) {
+      for (Launch* replaced : earlier.counted) set_aside(*replaced, Aside::apart, "replaced by long runs");
+      earlier.counted.clear();
+    }
+    earlier.counted.push_back(&launch);
+  }
+  return launches;
+}
 
 class SqliteStore final : public Store {
  public:
