@@ -135,6 +135,21 @@ def test_states(tmp_path, line, found):
 
 
 @pytest.mark.parametrize("path, line, found", [
+    ("harness/gate/a.cpp", "if (kind == SuiteKind::jmh) {", 1),
+    ("harness/gate/a.cpp", "if (kind == SuiteKind::benchmarkjs) {", 1),
+    ("harness/gate/a.cpp", "if (kind == SuiteKind::benchmark || kind == SuiteKind::metric) {", 0),
+    ("harness/gate/a.cpp", 'if (series.lane.starts_with("native")) {', 1),
+    ("harness/gate/a.cpp", 'if (launch.lane != "process") {', 1),
+    ("harness/gate/a.cpp", 'if (named.first == "native/avx2") {', 1),
+    ("harness/gate/a.cpp", 'if (is_native_platform(series.lane) || program == "node") {', 0),
+    ("harness/gate/a.test.cpp", "suite.kind = SuiteKind::jmh;", 0),
+    ("harness/languages/java/a.cpp", 'if (kind == SuiteKind::jmh && lane == "jvm") {', 0),
+    ("compat/a.h", "if (kind == SuiteKind::jmh) {", 0)])
+def test_languages(tmp_path, path, line, found):
+    assert len(tidy.languages(tree(tmp_path, {path: HEAD + line + "\n"}))) == found
+
+
+@pytest.mark.parametrize("path, line, found", [
     ("harness/gate/a.cpp", 'if (v.note.find("accepted") == 0) {', 1),
     ("harness/terminal/screens/a.cpp", 'if (f.code == "W160") {', 1),
     ("harness/terminal/screens/a.cpp", 'if (f.urgency == Urgency::withholds) {', 0),

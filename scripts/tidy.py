@@ -22,7 +22,9 @@ SOURCES = {".cpp", ".h", ".py", ".mjs", ".cmake", ".sql", ".sh"}
 # In harness/, a subfolder with a row of its own isn't part of the folder above it.
 VOCABULARY = ["harness/changed_file.h", "harness/error.h", "harness/model.h", "harness/words.h", "harness/history.h", "harness/whole_file.h", "harness/hash_text.h",
               "harness/inflate.h", "harness/lower_case.h", "harness/trimmed.h", "harness/measuring.test.h",
-              "harness/listener.h", "harness/outcome.h", "harness/notice.h", "harness/notices.h"]
+              "harness/listener.h", "harness/outcome.h", "harness/notice.h", "harness/notices.h",
+              "harness/languages/language.h", "harness/languages/platforms.h", "harness/languages/cpp/c_files.h",
+              "harness/languages/javascript/script_files.h"]
 KERNEL_TOOLS = ["kernels/buffers.h", "kernels/testing.h", "kernels/bad_input.test.h"]  # inputs of benchmarks and tests
 # The runtime is what users link: it includes kernels and itself, in this order.
 RUNTIME = {
@@ -46,7 +48,7 @@ SESSION = [*VOCABULARY, *BUILDS, "harness/config", "harness/gate", "harness/impa
            "harness/store", "harness/terminal", "harness/versions"]  # for the commands that measure
 FORMATS = [*VOCABULARY, "harness/formats", "harness/process", "harness/terminal"]
 INIT = [*VOCABULARY, *BUILDS, "harness/process", "harness/terminal/build_display.h", "harness/terminal/file_writer.h"]
-LANGUAGES = ["cpp", "go", "java", "javascript", "python", "rust"]
+LANGUAGES = sorted(folder.name for folder in (ROOT / "harness/languages").iterdir() if folder.is_dir())
 MAY_INCLUDE = {
     "harness/bench": [],
     "harness/stats": VOCABULARY,
@@ -70,7 +72,8 @@ MAY_INCLUDE = {
     "harness/terminal": VOCABULARY,
     "harness/formats": [*VOCABULARY, "harness/process", "harness/stats", "harness/store/fields.h", "harness/terminal"],  # our JSON has what is stored
     "harness/versions": [*VOCABULARY, "harness/config", "harness/gate", "harness/languages/javascript/changed_npm_scripts.h",
-                         "harness/languages/python/python_environments.h", "harness/pairing", "harness/process", "harness/store", *BUILDS],
+                         "harness/languages/python/python_environments.h", "harness/languages/rust/cargo_runner.h", "harness/pairing",
+                         "harness/process", "harness/store", *BUILDS],
     "harness/impact": [*VOCABULARY, "harness/config", "harness/gate", "harness/impact/binary", "harness/languages/go/go_code.h",
                        "harness/languages/java/java_hash.h", "harness/languages/javascript/comment_lines.h",
                        "harness/languages/javascript/wasm_host_modules.h", "harness/languages/rust/rust_names.h", "harness/pairing", "harness/process",
@@ -105,16 +108,18 @@ MAY_INCLUDE = {
     **{f"harness/languages/{language}/{kind}": [*rights, *more, f"harness/languages/{language}"] for language in LANGUAGES
        for kind, rights, more in [("adapters", FORMATS, [f"harness/languages/{language}/formats"]), ("formats", FORMATS, []),
                                   ("init", INIT, ["harness/init", "harness/languages/python/init/python_package.h"])]},
+    "harness/languages": [*VOCABULARY, "harness/process/suite.h"],
+    **{f"harness/languages/{language}": [*VOCABULARY, "harness/process"] for language in LANGUAGES},  # unless it has a row below
     "harness/languages/cpp": [*VOCABULARY, "harness/pairing", "harness/process", "harness/stats", "harness/versions/builds/artefacts.h",
                               "harness/versions/git/testing.h"],
     "harness/languages/go": [*VOCABULARY, "harness/impact/binary", "harness/process"],
-    "harness/languages/java": [*VOCABULARY, *COMMANDS],
     "harness/languages/javascript": [*VOCABULARY, *COMMANDS, "harness/pairing/launcher.h", "harness/profile/self_time.h",
                                      "harness/versions/git/testing.h", "harness/versions/version_pair.h"],
     "harness/languages/python": [*VOCABULARY, *COMMANDS, "harness/config/toml_reader.h", "harness/languages/javascript/script_profile.h",
                                  "harness/pairing/launcher.h", "harness/process/build_errors.h", "harness/profile/sampler.h",
                                  "harness/versions/git/repository.h", "harness/versions/version_pair.h"],
-    "harness/languages/rust": [*VOCABULARY, "harness/config/toml_reader.h", "harness/impact/binary", "harness/process/temporary.h"],
+    "harness/languages/rust": [*VOCABULARY, "harness/config/toml_reader.h", "harness/impact/binary", *COMMANDS,
+                               "harness/versions/git/repository.h", "harness/versions/version_pair.h"],
     # A command parses, asks the engine and prints: what measures lies behind engine.h.
     "harness/cli": [*VOCABULARY, "harness/engine.h", "harness/compare/comparison_result.h", "harness/compare/conclusion.h", "harness/compare/open_session.h",
                     "harness/compare/recorded_pairs.h", "harness/compare/regression_tracker.h", "harness/compare/shards.h", "harness/config",
@@ -264,6 +269,18 @@ def states(tree: Tree) -> list[str]:
     return [f"{path}:{number}: {match[1]} is compared with a text; name the enumerator"
             for path, text in tree.sources(".cpp", ".h").items() if path.startswith("harness/") and not TEST.search(path)
             for number, line in enumerate(text.splitlines(), 1) if (match := compared.search(line))]
+
+
+def languages(tree: Tree) -> list[str]:
+    """Only harness/languages/ names a tool's SuiteKind or tests the text of a platform; other code asks language.h and platforms.h.
+    Any program can be of the kinds `benchmark`, `command` and `metric`, so they belong to no language."""
+    named = re.compile(r"\bSuiteKind::(?!(?:benchmark|command|metric)\b)\w+"
+                       r'|(?:lane|platform)(?:\(\))?(?: [=!]= |\.(?:starts_with|ends_with|r?find|compare)\()"[^"]+"'
+                       r'|(?:[=!]= |starts_with\()"(?:native|jvm|(?:native|node|chromium)/\w*)"')
+    return [f"{path}:{number}: {match[0]} belongs in harness/languages/; ask language.h or platforms.h"
+            for path, text in tree.sources(".cpp", ".h").items()
+            if within(path, "harness") and not within(path, "harness/languages") and not TEST.search(path) and not path.endswith("/testing.h")
+            for number, line in enumerate(text.splitlines(), 1) if (match := named.search(line.split("//")[0]))]
 
 
 def sentences(tree: Tree) -> list[str]:
@@ -439,7 +456,8 @@ def owners(tree: Tree) -> list[str]:
     return problems
 
 
-RULES = {rule.__name__: rule for rule in (layers, installed, states, sentences, flags, doors, sizes, heads, words, expectations, pages, format, owners, wording)}
+RULES = {rule.__name__: rule for rule in (layers, installed, states, languages, sentences, flags, doors, sizes, heads, words, expectations,
+                                          pages, format, owners, wording)}
 
 
 def main() -> int:

@@ -7,6 +7,7 @@
 #include <cmath>
 #include <set>
 
+#include "harness/languages/platforms.h"
 #include "harness/stats/summary.h"
 #include "harness/terminal/command_line.h"
 #include "harness/terminal/metric_direction.h"
@@ -152,7 +153,7 @@ std::string next_step(const Block& block, const std::string& project) {
   if (can_be_bisected(series, block.commit_before, block.commit_after, project))
     return fmt::format("Find the commit:  swarmperf bisect --regression {}", found->regression);
   const bool is_one = commits_between(project, block.commit_before, block.commit_after, 1).size() == 1;
-  if (!is_one || !series.lane.starts_with("native") || series.mode != Mode::time) return "";
+  if (!is_one || !is_native_platform(series.lane) || series.mode != Mode::time) return "";
   return "Find the function:  " + command_line("swarmperf profile", {series.benchmark},
                                                command_line({"--base", short_commit(block.commit_before), "--head",
                                                              short_commit(block.commit_after)}));

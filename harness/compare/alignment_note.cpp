@@ -7,6 +7,7 @@
 #include <cstddef>
 
 #include "harness/notices.h"
+#include "harness/process/runtime_traits.h"
 #include "harness/stats/summary.h"
 #include "harness/versions/layouts/layouts.h"
 
@@ -49,8 +50,8 @@ double spread_of_alignments(const PairedTask& task, bool is_head) {
 
 std::optional<Finding> alignment_note(const BenchmarkState& state, const std::vector<std::string>& changed_functions) {
   const Task& task = state.measured.task;
-  // Go's layout numbers are unrelated to alignment.
-  if (task.base_arm->suite.kind == SuiteKind::go) return std::nullopt;
+  // In such suites, as in Go's, layout numbers are unrelated to alignment.
+  if (has_random_alignment(task.base_arm->suite.kind)) return std::nullopt;
   const PairedTask& pairs = state.fresh.pairs.size() > state.measured.pairs.size() ? state.fresh : state.measured;
   const double spread = std::max(spread_of_alignments(pairs, false), spread_of_alignments(pairs, true));
   if (spread == 0) return std::nullopt;

@@ -13,6 +13,7 @@
 #include "harness/compare/unmeasured_reasons.h"
 #include "harness/gate/decide.h"
 #include "harness/gate/policy.h"
+#include "harness/languages/platforms.h"
 #include "harness/notices.h"
 #include "harness/pairing/callgrind.h"
 #include "harness/pairing/counted.h"
@@ -41,9 +42,9 @@ std::vector<std::string> countable_lanes(Launcher& launcher, const std::vector<S
     const std::string& lane = arm->listing.lane;
     const auto& all = arm->listing.lanes;
     const bool has_avx2 =
-        std::any_of(all.begin(), all.end(), [](const auto& named) { return named.first == "native/avx2"; });
-    if (lane.starts_with("native") || lane == "process")
-      lanes.insert(lane == "native/avx512" && has_avx2 ? "native/avx2" : lane);
+        std::any_of(all.begin(), all.end(), [](const auto& named) { return named.first == avx2_platform; });
+    if (is_native_platform(lane) || lane == process_platform)
+      lanes.insert(lane == avx512_platform && has_avx2 ? avx2_platform : lane);
   }
   if (lanes.empty()) {
     throw Error(Exit::usage,

@@ -10,6 +10,7 @@
 #include "harness/formats/format.h"
 #include "harness/formats/json_records.h"
 #include "harness/formats/skipped_records.h"
+#include "harness/languages/platforms.h"
 #include "harness/notices.h"
 #include "harness/stats/summary.h"
 #include "harness/terminal/printable_text.h"
@@ -117,7 +118,7 @@ std::string write(const std::vector<Record>& records) {
         const Series& s = sample.series;
         if (s.metric == "time" && !s.primary) continue;  // the other clock
         const std::string name =
-            s.benchmark + (s.lane == "native" ? "" : " " + s.lane) + (s.impl == own_impl ? "" : " " + s.impl);
+            s.benchmark + (s.lane == native_platform ? "" : " " + s.lane) + (s.impl == own_impl ? "" : " " + s.impl);
         Values& values = found[{visible(name), measure_name(s)}];
         values.series = s;
         values.per_launch.push_back(stats::median(sample.values));

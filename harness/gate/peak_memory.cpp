@@ -6,6 +6,7 @@
 #include <cstddef>
 
 #include "harness/gate/policy.h"
+#include "harness/languages/platforms.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/multiple.h"
 #include "harness/stats/planning.h"
@@ -41,7 +42,8 @@ Judgement judgement_of(const stats::Interval& shift, double tolerance, std::size
 }  // namespace
 
 std::optional<harness::Sample> peak_of(const harness::Launch& launch) {
-  if (launch.lane != "process" || launch.benchmarks.size() != 1 || launch.peak_rss_bytes <= 0) return std::nullopt;
+  if (launch.lane != harness::process_platform || launch.benchmarks.size() != 1 || launch.peak_rss_bytes <= 0)
+    return std::nullopt;
   harness::Sample peak;
   peak.series = {.benchmark = launch.benchmarks[0],
                  .metric = text_of(harness::Metric::memory),

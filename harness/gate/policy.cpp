@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "harness/languages/platforms.h"
 #include "harness/notices.h"
 #include "harness/stats/summary.h"
 
@@ -68,7 +69,8 @@ Tolerance tolerance_of(const Policy& policy, const Series& series, std::span<con
   const double typical = base.empty() ? 0 : stats::median(base);
   // Instructions, allocations and declared sizes keep their stricter defaults, because `init` writes a tolerance for
   // times into every bench.toml. A suite of the kind `metric` has nothing else that the tolerance could be meant for.
-  const bool is_printed = series.lane == "process" && series.mode == Mode::time && series.primary && series.exact;
+  const bool is_printed =
+      series.lane == process_platform && series.mode == Mode::time && series.primary && series.exact;
   return {o.minimum && typical > 0 ? std::max(tolerance, o.minimum->value / typical) : tolerance,
           o.tolerance.has_value() || (is_printed && policy.is_tolerance_written)};
 }

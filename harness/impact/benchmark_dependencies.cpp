@@ -8,6 +8,7 @@
 #include "harness/hash_text.h"
 #include "harness/impact/binary/code_record.h"
 #include "harness/impact/touched_files.h"
+#include "harness/languages/language.h"
 #include "harness/process/adapter.h"
 #include "harness/process/started_program.h"
 #include "harness/versions/builds/toolchain.h"
@@ -105,9 +106,10 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
     } else if (is_file && code.functions != nullptr && file.ends_with(".py")) {
       code.inputs.push_back({"", file + '\n' + entry.hash, false, file, entry.hash});
     } else if (!is_file || is_native || !is_module(file) || !add_module(file, benchmark, code)) {
-      code.inputs.push_back({file + " differs, and the benchmark uses it",
-                             is_file && suite.kind == SuiteKind::jmh ? files_.hash_for_java(file) : entry.hash, false,
-                             file});
+      code.inputs.push_back(
+          {file + " differs, and the benchmark uses it",
+           is_file && language_of(suite.kind).hash != nullptr ? files_.hash_for(suite.kind, file) : entry.hash, false,
+           file});
     }
   }
   add_scripts(suite, scripts, code);
@@ -148,8 +150,7 @@ void BuildCode::add_listed(const Arm& arm, const Benchmark& benchmark, Benchmark
     if (known != nullptr && known->libraries.contains(file)) continue;
     if (std::find(handled_modules.begin(), handled_modules.end(), file) != handled_modules.end()) continue;
     code.inputs.push_back({fmt::format("{} differs, which suites may {}", file, is_library(file) ? "load" : "read"),
-                           suite.kind == SuiteKind::jmh ? files_.hash_for_java(file) : files_.hash_of(file), false,
-                           file});
+                           files_.hash_for(suite.kind, file), false, file});
   }
   if (is_native) {
     add_program(arm, benchmark, code);

@@ -11,7 +11,9 @@
 #include "harness/impact/binary/trapped_copy.h"
 #include "harness/languages/java/java_hash.h"
 #include "harness/languages/javascript/comment_lines.h"
+#include "harness/languages/javascript/script_files.h"
 #include "harness/languages/javascript/wasm_host_modules.h"
+#include "harness/languages/language.h"
 #include "harness/process/started_program.h"
 #include "harness/versions/builds/artefacts.h"
 #include "harness/versions/builds/committed_programs.h"
@@ -124,9 +126,7 @@ std::string without_package_metadata(const std::string& text) {
   return package.dump();
 }
 
-bool is_for_node(const std::string& file) {
-  return is_script(file) || file.ends_with(".ts") || file.ends_with(".mts") || file.ends_with(".cts");
-}
+bool is_for_node(const std::string& file) { return is_script(file) || is_typescript_file(file); }
 
 }  // namespace
 
@@ -143,9 +143,7 @@ bool names_file(const std::string& text, const std::string& name) {
 }
 
 bool is_module(const std::string& path) { return path.ends_with(".wasm"); }
-bool is_script(const std::string& path) {
-  return path.ends_with(".js") || path.ends_with(".mjs") || path.ends_with(".cjs");
-}
+bool is_script(const std::string& path) { return is_javascript_file(path); }
 
 bool is_library(const std::string& path) {
   const std::string name = fs::path(path).filename();
@@ -288,12 +286,16 @@ const std::string& SuiteFiles::hash_for_node(const std::string& file) {
   return found->second;
 }
 
-const std::string& SuiteFiles::hash_for_java(const std::string& file) {
-  if (!file.ends_with(".jar") && !file.ends_with(".class") && !file.ends_with(".MF")) return hash_of(file);
-  const auto [found, is_new] = hashes_for_java_.try_emplace(file);
-  if (is_new) found->second = java_hash(file, whole_file(folder_ + "/" + file).value_or(""));
+const std::string& SuiteFiles::hash_for(SuiteKind kind, const std::string& file) {
+  const Language& language = language_of(kind);
+  if (std::ranges::none_of(language.hashed_endings, [&](std::string_view ending) { return file.ends_with(ending); }))
+    return hash_of(file);
+  const auto [found, is_new] = hashes_by_language_.try_emplace(file);
+  if (is_new) found->second = language.hash(file, whole_file(folder_ + "/" + file).value_or(""));
   return found->second;
 }
+
+const std::string& SuiteFiles::hash_for_java(const std::string& file) { return hash_for(java_suite_kind, file); }
 
 bool SuiteFiles::is_own_script(const std::string& file) {
   return is_for_node(file) && file.find("node_modules/") == std::string::npos;

@@ -33,7 +33,9 @@ class SuiteFiles {
   // Hashes a file that Node runs. It ignores JavaScript and TypeScript comments (languages/javascript/comment_lines.h),
   // and the fields of package.json that are meant for people and package managers, such as "scripts".
   const std::string& hash_for_node(const std::string& file);
-  // Hashes a file on Java's class path (java_hash.h).
+  // Hashes a file as the language of that kind of suite does, or else like hash_of().
+  const std::string& hash_for(SuiteKind kind, const std::string& file);
+  // The same for a file on Java's class path (languages/java/java_hash.h).
   const std::string& hash_for_java(const std::string& file);
   // Whether the command may run scripts of package.json, as "npm run bench" does.
   static bool may_run_package_scripts(const SuiteSpec& suite);
@@ -60,7 +62,7 @@ class SuiteFiles {
   std::set<std::string> files_;     // relative to folder_
   std::set<std::string> programs_;  // the files that suites start
   bool starts_others_ = false;      // whether a suite starts some other program, such as an interpreter
-  std::map<std::string, std::string> hashes_, hashes_for_java_, hashes_for_node_, texts_;
+  std::map<std::string, std::string> hashes_, hashes_by_language_, hashes_for_node_, texts_;
   std::map<std::string, bool> reads_text_;
   std::map<std::string, Uses> uses_;                                                  // by program or library
   std::map<std::vector<std::string>, std::vector<std::string>> read_;                 // by the command of the suite

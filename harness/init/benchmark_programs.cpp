@@ -12,6 +12,7 @@
 #include "harness/hash_text.h"
 #include "harness/init/project_files.h"
 #include "harness/init/trial_build.h"
+#include "harness/languages/language.h"
 #include "harness/process/last_words.h"
 #include "harness/process/process.h"
 #include "harness/process/shell.h"
@@ -31,7 +32,7 @@ constexpr double busy_machine_factor = 6;  // wall time may be this many times t
 bool is_executable(const fs::path& path) {
   std::error_code ignored_error;
   const fs::file_status status = fs::status(path, ignored_error);
-  return fs::is_regular_file(status) && (status.permissions() & fs::perms::owner_exec) != fs::perms::ignored_error;
+  return fs::is_regular_file(status) && (status.permissions() & fs::perms::owner_exec) != fs::perms::none;
 }
 
 std::string program_contents(const fs::path& path) {
@@ -106,10 +107,12 @@ bool is_machine_code(const fs::path& path) {
 
 std::optional<SuiteKind> framework_of(const std::string& path) {
   const std::string text = program_contents(path);
-  const auto has = [&](const char* words) { return text.find(words) != std::string::npos; };
-  if (has("benchmark_list_tests") || has("libbenchmark.so")) return SuiteKind::benchmark;
-  if (has("benchmark-samples")) return SuiteKind::catch2;
-  if (has("9nanobench")) return SuiteKind::nanobench;  // the mangled form of ankerl::nanobench
+  const auto has = [&](std::string_view words) { return text.find(words) != std::string::npos; };
+  for (const harness::Language& language : harness::all_languages()) {
+    for (const harness::BenchmarkTool& tool : language.tools) {
+      if (std::ranges::any_of(tool.texts_in_executable, has)) return tool.kind;
+    }
+  }
   return std::nullopt;
 }
 
@@ -173,7 +176,7 @@ void add_programs(const std::vector<Program>& programs, Search& search, Recipe& 
     search.say("asking " + suite[0].name);
     if (!kind) suite[0].problem = problem_of_program(suite[0]);
     list_benchmarks_of(suite, search.taken);
-    if (kind == SuiteKind::catch2 && !is_benchmark && !suite[0].problem.empty()) continue;
+    if (kind && harness::tool_of(*kind).is_test_framework && !is_benchmark && !suite[0].problem.empty()) continue;
     recipe.suites.push_back(suite[0]);
   }
 }

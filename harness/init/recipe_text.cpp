@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "harness/init/recipe.h"
+#include "harness/languages/language.h"
 
 namespace setup {
 namespace {
@@ -98,15 +99,13 @@ std::string checks_text(const OwnTests& tests) {
   return (tests.problem.empty() ? "" : fmt::format("# Left out: {}\n", in_one_line(tests.problem))) + commented(entry);
 }
 
-// Returns whether swarmperf can randomise the suite's code layout for each process.
-bool is_compiled(const FoundSuite& suite) {
-  return suite.kind == SuiteKind::benchmark || suite.kind == SuiteKind::catch2 || suite.kind == SuiteKind::nanobench;
-}
+bool takes_compiler_flags(const FoundSuite& suite) { return harness::language_of(suite.kind).takes_compiler_flags; }
 
 std::string build_text(const Recipe& recipe) {
   if (recipe.commands.empty() && recipe.artefacts.empty()) return "# [build]\n# commands = [\"make\"]\n";
-  std::string text =
-      std::ranges::any_of(recipe.suites, is_compiled) ? "# They add compiler flags that align functions.\n" : "";
+  std::string text = std::ranges::any_of(recipe.suites, takes_compiler_flags)
+                         ? "# They add compiler flags that align functions.\n"
+                         : "";
   text += "[build]\ncommands = " + toml_list(recipe.commands) + "\n";
   return recipe.artefacts.empty() ? text : text + "artefacts = " + toml_list(recipe.artefacts) + "\n";
 }

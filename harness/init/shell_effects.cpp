@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "harness/languages/cpp/c_files.h"
 #include "harness/versions/builds/artefacts.h"
 #include "harness/versions/git/git.h"
 
@@ -69,7 +70,7 @@ bool is_compiler_call(const std::string& program, const ShellWords& words) {
   if (is_listed(program, {"c++", "cc", "clang", "clang++", "cmake", "g++", "gcc", "meson", "ninja"})) return true;
   // Compilers have many names, but the same arguments.
   return has_listed(words, {"-c", "-o"}) && std::ranges::any_of(words, [](const std::string& word) {
-           return is_listed(fs::path(word).extension().string(), {".C", ".c", ".cc", ".cpp", ".cxx", ".o"});
+           return harness::is_c_translation_unit(word) || fs::path(word).extension() == ".o";
          });
 }
 

@@ -18,13 +18,13 @@
 #include "harness/init/trial_build.h"
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/javascript/init/npm_scripts.h"
+#include "harness/languages/language.h"
 #include "harness/languages/python/init/python_package.h"
 #include "harness/process/adapter.h"
 #include "harness/process/last_words.h"
 #include "harness/process/printed_numbers.h"
 #include "harness/process/process.h"
 #include "harness/versions/builds/committed_programs.h"
-#include "harness/whole_file.h"
 
 namespace setup {
 namespace {
@@ -43,9 +43,9 @@ std::string variables_of(const std::string& command) {
   return env_prefix.empty() ? "" : "env" + env_prefix + " ";
 }
 
-// `cargo bench` also runs divan benches.
+// For example, `cargo bench` also runs divan benches.
 bool tool_runs_suite(SuiteKind tool, SuiteKind suite) {
-  return suite == tool || (tool == SuiteKind::criterion && suite == SuiteKind::divan);
+  return suite == tool || (tool_of(tool).command_compiles && &language_of(tool) == &language_of(suite));
 }
 
 // Returns the options that affect the build. init builds the programs itself, without these options.
@@ -80,12 +80,6 @@ std::string unknown_build_message(const std::string& program, const std::string&
       program, harness::quoted(command));
 }
 
-// Returns whether the word starts JMH: it's the main class, or a jar with the list from JMH's annotation processor.
-bool starts_jmh(const std::string& word) {
-  return word == "org.openjdk.jmh.Main" ||
-         (word.ends_with(".jar") && whole_file(word).value_or("").find("META-INF/BenchmarkList") != std::string::npos);
-}
-
 // Returns the recipe for a command that starts a known benchmark tool. The project's needs are taken from the suites
 // that init finds itself. cargo and go compile as they run, so the programs that they build are started instead.
 Recipe recipe_for_tool(const std::string& command, SuiteKind kind, Search& search) {
@@ -95,8 +89,8 @@ Recipe recipe_for_tool(const std::string& command, SuiteKind kind, Search& searc
   Recipe recipe = recipe_here(search);
   std::erase_if(recipe.suites,
                 [&](const FoundSuite& suite) { return !tool_runs_suite(kind, suite.kind) || !suite.problem.empty(); });
-  const bool builds = kind == SuiteKind::criterion || kind == SuiteKind::go;
-  if (builds && !recipe.suites.empty()) {
+  const BenchmarkTool& tool = tool_of(kind);
+  if (tool.command_compiles && !recipe.suites.empty()) {
     std::vector<FoundSuite> selected = recipe.suites;
     std::erase_if(selected, [&](const FoundSuite& suite) { return !is_selected_by(suite, words); });
     if (!selected.empty()) recipe.suites = std::move(selected);
@@ -105,22 +99,20 @@ Recipe recipe_for_tool(const std::string& command, SuiteKind kind, Search& searc
           "the benchmarks are built without {}; if they need that, add it to [build] commands in bench.toml", options));
     return recipe;
   }
-  // For these libraries, the command names a script that loads them. Other tools are started by their own names.
-  const bool is_loaded = kind == SuiteKind::tinybench || kind == SuiteKind::mitata || kind == SuiteKind::benchmarkjs;
   std::string env_prefix;
   if (recipe.suites.empty()) {
     recipe = {.what = "a project", .has_build = false};
-    if (is_loaded || kind == SuiteKind::vitest) add_package(search, recipe);
+    if (language_of(kind).needs_npm_package) add_package(search, recipe);
   } else {
     env_prefix = variables_of(recipe.suites[0].command);
   }
-  recipe.suites = {{is_loaded ? suite_name_from_command(words) : std::string(text_of(kind)),
+  recipe.suites = {{tool.is_loaded_by_script ? suite_name_from_command(words) : std::string(text_of(kind)),
                     (words[0] == "env" ? "" : env_prefix) + command, "", kind}};
   search.say("running it once, to see what it measures");
   list_benchmarks_of(recipe.suites);
   if (!recipe.suites[0].problem.empty()) throw Error(Exit::usage, "--suite: " + recipe.suites[0].problem);
   for (const std::string& word : words) {
-    if (kind != SuiteKind::jmh || !word.ends_with(".jar") || !fs::is_regular_file(word)) continue;
+    if (tool.built_ending.empty() || !word.ends_with(tool.built_ending) || !fs::is_regular_file(word)) continue;
     if (recipe.commands.empty()) recipe.remarks.push_back(unknown_build_message(word, command));
   }
   return recipe;
@@ -154,6 +146,19 @@ bool lists_benchmarks(const std::string& command) {
   return without_numbers(listed.output) != without_numbers(filtered.output);
 }
 
+std::optional<SuiteKind> tool_that_printed(const Outcome& outcome) {
+  for (const Language& language : all_languages()) {
+    for (const BenchmarkTool& tool : language.tools) {
+      try {
+        if (tool.is_recognised_by_output && !adapter_of(tool.kind).read({}, outcome).empty()) return tool.kind;
+      } catch (const std::runtime_error&) {
+        // The output isn't this tool's.
+      }
+    }
+  }
+  return std::nullopt;
+}
+
 // Runs the suite once to detect its kind, as far as the output shows it. Throws Error(usage) if it fails.
 void detect_kind_by_running(FoundSuite& suite, const std::string& program) {
   const std::string& command = suite.command;
@@ -164,13 +169,9 @@ void detect_kind_by_running(FoundSuite& suite, const std::string& program) {
   if (const std::string ended = how_it_ended(outcome); !ended.empty())
     throw Error(Exit::usage, fmt::format("--suite: {} fails: {}; if it needs arguments, give them, too: --suite {}",
                                          command, ended, harness::quoted(command + " 1000")));
-  try {
-    if (!adapter_of(SuiteKind::nanobench).read({}, outcome).empty()) {
-      suite.kind = SuiteKind::nanobench;
-      return;
-    }
-  } catch (const std::runtime_error&) {
-    // The output isn't nanobench's.
+  if (const auto kind = tool_that_printed(outcome)) {
+    suite.kind = *kind;
+    return;
   }
   for (const std::string& name : metric_names(outcome)) suite.numbers.push_back({name, better_by_name(name)});
   if (!suite.numbers.empty()) {
@@ -235,15 +236,11 @@ std::optional<Better> better_by_name(const std::string& number) {
 }
 
 std::optional<SuiteKind> tool_in(const std::vector<std::string>& words) {
-  const auto has = [&](const char* name) {
-    return std::any_of(words.begin(), words.end(),
-                       [&](const std::string& word) { return fs::path(word).filename() == name; });
-  };
-  if (has("pytest")) return SuiteKind::pytest;
-  if (has("vitest")) return SuiteKind::vitest;
-  if (has("cargo") && has("bench")) return SuiteKind::criterion;
-  if (has("go") && has("test")) return SuiteKind::go;
-  if (std::any_of(words.begin(), words.end(), starts_jmh)) return SuiteKind::jmh;
+  for (const Language& language : all_languages()) {
+    for (const BenchmarkTool& tool : language.tools) {
+      if (tool.is_started_by != nullptr && tool.is_started_by(words)) return tool.kind;
+    }
+  }
   std::set<std::string> files;
   for (const std::string& word : words) {
     if (fs::is_regular_file(word)) files.insert(word);

@@ -9,6 +9,7 @@
 #include <optional>
 #include <set>
 
+#include "harness/languages/language.h"
 #include "harness/optimise/command_files.h"
 #include "harness/versions/git/checked_git.h"
 
@@ -16,40 +17,22 @@ namespace referee {
 namespace {
 
 namespace fs = std::filesystem;
+using harness::Language;
 using harness::quoted;
 using harness::SuiteKind;
 using Names = std::set<std::string>;
 
 constexpr const char* review_activity = "looking at what the idea changes";
 
-struct BenchmarkLanguage {
-  Names extensions;
-  const char* marker;  // an extended regular expression that matches only lines of benchmarks
-};
-
-const std::vector<BenchmarkLanguage>& benchmark_languages() {
-  static const std::vector<BenchmarkLanguage> all = {
-      {{".c", ".cc", ".cpp", ".cxx", ".h", ".hh", ".hpp", ".hxx", ".inc", ".inl", ".ipp"},
-       R"(^[[:space:]]*BENCHMARK[A-Z0-9_]* *\(|benchmark::(State|RegisterBenchmark)|nanobench::|^BENCH[ {(])"},
-      {{".go"}, R"(\*testing\.B[,)])"},
-      {{".rs"}, R"(criterion_(group|main)!|\.bench_(function|with_input)\(|#\[(divan::)?bench|divan::main)"},
-      {{".py"},
-       R"(mark\.benchmark|def test.*[(, ]benchmark[,:)]|^ +benchmark(,$|: *Benchmark|\.pedantic\()|pytest_(benchmark|codspeed))"},
-      {{".java", ".kt", ".scala"}, R"(org\.openjdk\.jmh|^[[:space:]]*@Benchmark)"},
-      {{".js", ".mjs", ".cjs", ".jsx", ".ts", ".mts", ".cts", ".tsx"},
-       R"((from|require|import)[ (]*["'](tinybench|mitata|benchmark)["']|^[[:space:]]*bench\(["'`])"}};
-  return all;
-}
-
 bool is_shell_script(const fs::path& path) { return path.extension() == ".sh" || path.extension() == ".bash"; }
 
 bool is_source_code(const fs::path& path) {
-  static const Names others = {".S", ".s",  ".asm", ".awk", ".cs",  ".cu",    ".jl",   ".lua", ".php", ".pl",
-                               ".R", ".rb", ".pyx", ".sql", ".wat", ".swift", ".wasm", ".zig", ".jq",  ".sed"};
+  static const Names others = {".S",  ".s",   ".asm", ".awk", ".cs",    ".jl",   ".lua", ".php", ".pl", ".R",
+                               ".rb", ".pyx", ".sql", ".wat", ".swift", ".wasm", ".zig", ".jq",  ".sed"};
   const std::string extension = path.extension();
   return is_shell_script(path) || others.contains(extension) ||
-         std::ranges::any_of(benchmark_languages(),
-                             [&](const auto& language) { return language.extensions.contains(extension); });
+         std::ranges::any_of(harness::all_languages(),
+                             [&](const Language& language) { return language.is_source_or_header(path); });
 }
 
 bool is_prose(const fs::path& path) {
@@ -149,10 +132,6 @@ class EditReview {
     return versions_.file_of(commit, path).value_or("");
   }
 
-  bool has_suite(SuiteKind kind) const {
-    return std::ranges::any_of(rules_.suites, [&](const harness::SuiteCommand& suite) { return suite.kind == kind; });
-  }
-
   // A shell script that starts another program of the project only defines how that program is measured.
   bool starts_project_program(const std::string& script, const std::string& folder) const {
     return std::ranges::any_of(simple_commands(text_in(best_, script), folder), [&](const SimpleCommand& command) {
@@ -218,9 +197,11 @@ class EditReview {
   }
 
   // Returns the files of the best version that use a benchmarking library.
-  Names files_with_marker(const BenchmarkLanguage& language) const {
-    std::string arguments = fmt::format("grep -l -z -I -E -e {} {} --", quoted(language.marker), best_);
-    for (const std::string& extension : language.extensions) arguments += " " + quoted("*" + extension);
+  Names files_with_marker(const Language& language, std::string_view marker) const {
+    std::string arguments = fmt::format("grep -l -z -I -E -e {} {} --", quoted(std::string(marker)), best_);
+    for (const auto* endings : {&language.source_endings, &language.header_endings}) {
+      for (const std::string_view ending : *endings) arguments += " " + harness::quoted("*" + std::string(ending));
+    }
     const harness::ShellResult found =
         harness::git(arguments, versions_.root(), {{"LC_ALL", "C"}}, 3600, harness::Command::Keep::whole);
     if (found.exit == 1 && found.errors.empty()) return {};
@@ -231,9 +212,9 @@ class EditReview {
     return paths;
   }
 
-  const Names& declaring_files(const BenchmarkLanguage& language) {
-    const auto [entry, is_new] = declaring_.try_emplace(&language);
-    if (is_new) entry->second = files_with_marker(language);
+  const Names& declaring_files(const Language& language, std::string_view marker) {
+    const auto [entry, is_new] = declaring_.try_emplace(marker);
+    if (is_new) entry->second = files_with_marker(language, marker);
     return entry->second;
   }
 
@@ -241,8 +222,9 @@ class EditReview {
   bool is_input_of_benchmark(const fs::path& path) {
     if (!benchmark_sources_) {
       benchmark_sources_.emplace();
-      for (const BenchmarkLanguage& language : benchmark_languages()) {
-        for (const std::string& file : declaring_files(language)) *benchmark_sources_ += text_in(best_, file);
+      for (const Language& language : harness::all_languages()) {
+        for (const std::string& file : declaring_files(language, language.marker))
+          *benchmark_sources_ += text_in(best_, file);
       }
       std::ranges::replace_if(
           *benchmark_sources_, [](char c) { return c == '\'' || c == '`'; }, '"');
@@ -258,21 +240,27 @@ class EditReview {
     const std::string name = file.filename();
     if (benchmark_files_.contains(path)) return true;
     if (is_prose(file)) return false;
-    if (has_suite(SuiteKind::pytest) && (name == "conftest.py" || name == "pytest.ini")) return true;
-    const bool is_in_go_suite = has_suite(SuiteKind::go) && name.ends_with("_test.go");
-    if (!files_.contains(path)) {
-      // A new file can change a benchmark only if a tool loads it automatically.
-      if (!is_in_go_suite) return is_source_code(file) && is_named_like_benchmark(file.parent_path());
-      const std::string text = text_in(idea_, path);
-      return text.find("func init(") != std::string::npos || text.find("func TestMain(") != std::string::npos;
+    const bool is_new = !files_.contains(path);
+    for (const harness::SuiteCommand& suite : rules_.suites) {
+      const Language& language = harness::language_of(suite.kind);
+      const harness::ToolFiles& own = harness::tool_of(suite.kind).files;
+      if (std::ranges::count(own.loaded, std::string_view(name)) > 0) return true;
+      if (!language.benchmark_ending.empty() && name.ends_with(language.benchmark_ending)) {
+        if (!is_new) return true;
+        const std::string text = text_in(idea_, path);
+        return std::ranges::any_of(own.startup_code,
+                                   [&](std::string_view code) { return text.find(code) != std::string::npos; });
+      }
+      if (is_new) continue;
+      if (!own.data_folder.empty() && has_path_word(file.parent_path(), {std::string(own.data_folder)})) return true;
+      if (!own.settings_prefix.empty() && name.starts_with(own.settings_prefix)) return true;
+      if (!own.marker.empty() && declaring_files(language, own.marker).contains(path)) return true;
     }
-    if (is_in_go_suite || is_named_like_benchmark(file)) return true;
-    if (has_suite(SuiteKind::go) && has_path_word(file.parent_path(), {"testdata"})) return true;
-    if (has_suite(SuiteKind::vitest) && name.starts_with("vitest.")) return true;
-    if (has_suite(SuiteKind::asv) && name.starts_with("asv.conf.")) return true;
-    if (has_suite(SuiteKind::asv) && declaring_files(asv_).contains(path)) return true;
-    for (const BenchmarkLanguage& language : benchmark_languages()) {
-      if (language.extensions.contains(file.extension())) return declaring_files(language).contains(path);
+    // A new file can change a benchmark only if a tool loads it automatically.
+    if (is_new) return is_source_code(file) && is_named_like_benchmark(file.parent_path());
+    if (is_named_like_benchmark(file)) return true;
+    for (const Language& language : harness::all_languages()) {
+      if (language.is_source_or_header(file)) return declaring_files(language, language.marker).contains(path);
     }
     return !is_source_code(file) && is_input_of_benchmark(file);
   }
@@ -291,11 +279,10 @@ class EditReview {
   const std::string project_;
   const harness::LoopRules& rules_;
   const std::string best_, idea_;
-  const fs::path project_folder_;  // the project's folder
-  const BenchmarkLanguage asv_ = {{".py"}, R"(^ *def (time|timeraw|track|mem|peakmem)_)"};
+  const fs::path project_folder_;                        // the project's folder
   Names files_;                                          // all files of the best version
   Names benchmark_files_, check_files_, suite_scripts_;  // named by the commands in bench.toml
-  std::map<const BenchmarkLanguage*, Names> declaring_;
+  std::map<std::string_view, Names> declaring_;          // by marker
   std::optional<std::string> benchmark_sources_;
 };
 

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/languages/language.h"
 #include "harness/pairing/groups.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/stats/summary.h"
@@ -100,7 +101,7 @@ void join_sample(Sample& sample, std::span<const Launch> parts, std::vector<doub
 
 }  // namespace
 
-bool measures_as_long_as_asked(SuiteKind kind) { return kind == SuiteKind::benchmark || kind == SuiteKind::go; }
+bool measures_as_long_as_asked(SuiteKind kind) { return tool_of(kind).measures_as_long_as_asked; }
 
 void split(Task& task, const Launch& calibration) {
   if (task.head_arm == nullptr || task.parts > 1 || task.seen) return;

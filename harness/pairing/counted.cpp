@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "harness/languages/cpp/benchmark_loop.h"
+#include "harness/languages/platforms.h"
 #include "harness/pairing/exclusive_runs.h"
 
 namespace harness {
@@ -143,8 +144,8 @@ std::string uncountable(const Task& task) {
     if (arm->suite.kind != SuiteKind::benchmark)
       return fmt::format("valgrind cannot see what suites of kind = \"{}\" time", arm->suite.kind.text());
     if (!benchmark->twin) return "it uses threads or the wall clock";
-    if (!arm->listing.lane.starts_with("native")) return arm->listing.lane + " is not native code";
-    if (arm->listing.lane == "native/avx512") return "valgrind does not support AVX-512";
+    if (!is_native_platform(arm->listing.lane)) return arm->listing.lane + " is not native code";
+    if (arm->listing.lane == avx512_platform) return "valgrind does not support AVX-512";
     if (!is_google_benchmark(*arm) && !(arm->listing.fixed_iterations && arm->listing.marks_batches)) {
       return "its suite does not mark what it times, as the suite protocol describes";
     }

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "harness/languages/language.h"
+
 namespace harness {
 namespace {
 
@@ -16,7 +18,9 @@ double measured_s(const Task& task) {
 
 // Catch2 runs whole test cases, and gives all benchmarks of a process the same number of samples. A long run therefore
 // has a process for each test case. Otherwise, slow benchmarks of other cases would leave a quick one few samples.
-bool runs_by_test_case(const Task& task) { return task.is_plain && task.base_arm->suite.kind == SuiteKind::catch2; }
+bool runs_by_test_case(const Task& task) {
+  return task.is_plain && tool_of(task.base_arm->suite.kind).is_test_framework;
+}
 
 std::string test_case_of(const Task& task) { return task.base.suite_name.substr(0, task.base.suite_name.find('/')); }
 

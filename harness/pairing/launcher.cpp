@@ -11,6 +11,7 @@
 
 #include "harness/error.h"
 #include "harness/languages/cpp/real_time_fallback.h"
+#include "harness/languages/platforms.h"
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/overlap.h"
@@ -341,7 +342,7 @@ std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, in
   const std::optional<double> by_others = taken.share(1e-9 * double(outcome.user_ns + outcome.system_ns));
   std::vector<Launch> launches = prepared.finish_each(outcome);
   // A browser doesn't wait for all processes that it starts, and their time would count as that of others.
-  if (arm.listing.lane.starts_with("chromium/")) return launches;
+  if (is_browser_platform(arm.listing.lane)) return launches;
   for (Launch& launch : launches) launch.steal = by_others;
   return launches;
 }

@@ -35,8 +35,8 @@ double first_share(SuiteKind kind) {
 }
 
 bool has_random_alignment(SuiteKind kind) {
-  const RuntimeTraits* habits = habits_of(kind);
-  return habits != nullptr && habits->has_random_alignment;
+  const RuntimeTraits* traits = runtime_traits_of(kind);
+  return traits != nullptr && traits->has_random_alignment;
 }
 
 void let_spread(SuiteKind kind, Command& command) {

@@ -10,6 +10,8 @@
 #include "harness/error.h"
 #include "harness/impact/code_comparison.h"
 #include "harness/languages/javascript/script_profile.h"
+#include "harness/languages/language.h"
+#include "harness/languages/platforms.h"
 #include "harness/languages/python/python_profile.h"
 #include "harness/notices.h"
 #include "harness/pairing/exclusive_runs.h"
@@ -32,9 +34,7 @@ constexpr double most_lost = 0.05;     // losing a larger fraction of the sample
 constexpr Effort long_launches{.batch_s = 0.005, .batches = 200};  // one second, or 1000 samples
 
 // Script code is compiled at run time, and only the JavaScript engine knows its names.
-bool runs_scripts(const Task& task) { return task.base_arm->listing.lane == "node"; }
-
-bool is_webassembly(std::string_view lane) { return lane.starts_with("node/") || lane.starts_with("chromium/"); }
+bool runs_scripts(const Task& task) { return is_self_profiling(task.base_arm->listing.lane); }
 
 [[noreturn]] void refuse_webassembly(const std::string& lane) {
   throw Error(Exit::usage, fmt::format("{} is WebAssembly, which profile cannot read; choose a native platform", lane));

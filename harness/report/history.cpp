@@ -7,6 +7,7 @@
 #include <map>
 
 #include "harness/compare/regression_tracker.h"
+#include "harness/languages/platforms.h"
 #include "harness/report/history_chart.h"
 #include "harness/report/json_helpers.h"
 #include "harness/runs/across_machines.h"
@@ -51,7 +52,7 @@ json steps_of(const Block& block, const trend::BlockName& name, const CurrentCha
   const std::string before = short_commit(block.commit_before), after = short_commit(block.commit_after);
   if (!block.is_drift && !before.empty() && !after.empty() && before != after) {
     const std::string sides = command_line({"--base", before, "--head", after});
-    if (series.lane.starts_with("native") && series.mode == Mode::time)
+    if (is_native_platform(series.lane) && series.mode == Mode::time)
       steps.push_back(pair("Find the function", command_line("swarmperf profile", {series.benchmark}, sides)));
     if (name.commit.id.empty())
       steps.push_back(pair("Find the commit", command_line("swarmperf bisect", {series.benchmark, before, after}, "")));

@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "harness/compare/control_session.h"
+#include "harness/languages/platforms.h"
 #include "harness/report/json_helpers.h"
 #include "harness/report/sections.h"
 #include "harness/runs/summary.h"
@@ -92,7 +93,7 @@ void add_platforms(const ReportData& report, json& page) {
   for (SeriesSummary& s : times_of(report)) {
     if (s.series.impl != own_impl) continue;
     // A program would use the faster of native/scalar and native/avx2.
-    const std::string kind = s.series.lane.substr(0, s.series.lane.find('/'));
+    const std::string kind = platform_family(s.series.lane);
     auto& kinds = cases[{s.series.benchmark, s.series.clock, s.series.version}];
     const auto fastest = kinds.find(kind);
     if (fastest == kinds.end() || s.median < fastest->second.median) kinds.insert_or_assign(kind, std::move(s));
@@ -101,7 +102,7 @@ void add_platforms(const ReportData& report, json& page) {
   for (const auto& [key, kinds] : cases) {
     if (kinds.size() < 2) continue;
     const auto is_faster = [](const auto& a, const auto& b) { return a.second.median < b.second.median; };
-    const auto native = kinds.find("native");
+    const auto native = kinds.find(native_platform);
     const SeriesSummary& reference =
         native != kinds.end() ? native->second : std::min_element(kinds.begin(), kinds.end(), is_faster)->second;
     const double ratio = std::max_element(kinds.begin(), kinds.end(), is_faster)->second.median / reference.median;
@@ -112,8 +113,9 @@ void add_platforms(const ReportData& report, json& page) {
     for (const auto& [kind, s] : kinds)
       values.push_back({visible(kind), value_text(s.median, "s"), rounded(s.median / reference.median)});
     // The reference comes first.
-    std::stable_sort(values.begin(), values.end(),
-                     [](const json& a, const json& b) { return (a[0] == "native") > (b[0] == "native"); });
+    std::stable_sort(values.begin(), values.end(), [](const json& a, const json& b) {
+      return (a[0] == native_platform) > (b[0] == native_platform);
+    });
     entry = {{"name", visible(family_of(reference.series.benchmark))},
              {"case", visible(reference.series.benchmark)},
              {"id", address_of(reference.series)},

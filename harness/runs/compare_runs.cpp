@@ -10,6 +10,7 @@
 
 #include "harness/gate/peak_memory.h"
 #include "harness/gate/verdict.h"
+#include "harness/languages/platforms.h"
 #include "harness/notices.h"
 #include "harness/runs/conditions.h"
 #include "harness/runs/failed_runs.h"
@@ -36,7 +37,7 @@ std::string key_of(const Series& s) {
 
 // Returns whether a benchmark is judged by this metric: the primary one, counts, or a whole program's peak memory.
 bool is_main(const Series& s) {
-  const bool is_peak = s.lane == "process" && s.metric == text_of(Metric::memory);
+  const bool is_peak = s.lane == process_platform && s.metric == text_of(Metric::memory);
   return s.primary || is_peak || s.mode == Mode::insn;
 }
 

@@ -9,6 +9,7 @@
 #include <set>
 #include <tuple>
 
+#include "harness/languages/platforms.h"
 #include "harness/stats/small_sample_intervals.h"
 #include "harness/stats/summary.h"
 #include "harness/targets/budget.h"
@@ -257,7 +258,7 @@ std::optional<Measured> measure(const Budget& b, const StoredSeries& s, const Po
     if (!theirs) {
       std::string why = fmt::format("{} is measured, {} is not", s.series.benchmark, arm);
       // A lane of another engine is another suite's.
-      const std::string engine = wanted.lane.substr(0, wanted.lane.find('/'));
+      const std::string engine = harness::platform_family(wanted.lane);
       if (wanted.lane != s.series.lane && s.series.lane.starts_with(engine + "/")) {
         why += fmt::format("; one run of {} in both lanes, {} and {}, measures it", b.benchmark, s.series.lane,
                            wanted.lane);

@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "harness/hash_text.h"
+#include "harness/languages/language.h"
 #include "harness/pairing/groups.h"
 #include "harness/pairing/parallel_for_each.h"
 #include "harness/process/adapter.h"
@@ -245,12 +246,13 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
   for (const std::string& file : run.files) classify(source_of(file), footprint.read);
   for (const std::string& folder : run.folders) classify(folder, footprint.listed);
   for (const std::string& path : run.probed) classify(source_of(path), footprint.probed);
-  if (arm.suite.kind == SuiteKind::criterion || arm.suite.kind == SuiteKind::divan) {
-    // swarmperf reads these on cargo's behalf, for their [env] table (cargo_variables.h).
+  if (const Language& language = language_of(arm.suite.kind); !language.settings_files.empty()) {
     fs::path folder = (arm.suite.folder / without_env_prefix(arm.suite.command).entered).lexically_normal();
-    for (; lies_in(folders.root, folder / ".cargo"); folder = folder.parent_path()) {
-      for (const char* name : {".cargo/config.toml", ".cargo/config"})
-        classify(folder / name, fs::exists(folder / name) ? footprint.read : footprint.probed);
+    for (; lies_in(folders.root, folder / language.settings_folder); folder = folder.parent_path()) {
+      for (const std::string_view name : language.settings_files) {
+        const fs::path file = folder / language.settings_folder / name;
+        classify(file, fs::exists(file) ? footprint.read : footprint.probed);
+      }
     }
   }
   footprint.has_timed_out = run.has_timed_out;

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <regex>
 
+#include "harness/languages/language.h"
 #include "harness/notices.h"
 
 namespace harness {
@@ -15,20 +16,20 @@ namespace {
 // The syntax of a benchmark declaration in files with these extensions.
 struct BenchmarkSyntax {
   std::vector<std::string> endings;
-  std::vector<std::string> words;  // The first line contains one of these.
+  DeclarationSyntax declaration;
   std::regex name;
 };
 
 const std::vector<BenchmarkSyntax>& benchmark_syntaxes() {
-  static const std::vector<BenchmarkSyntax> all = {
-      {{"_test.go"}, {"func Benchmark"}, std::regex(R"(\bfunc (Benchmark(?:[^a-z(]\w*)?)\()")},
-      {{".py"}, {"def test"}, std::regex(R"(\bdef (test\w*)\s*\([^)]*\bbenchmark\b)")},
-      {{".rs"}, {"bench_"}, std::regex(R"re(\bbench_(?:function|with_input)\(\s*"([^"]+)")re")},
-      {{".java", ".kt", ".scala"}, {"@Benchmark"}, std::regex(R"(@Benchmark\b[^(;]*?(\w+)\s*\()")},
-      {{".js", ".mjs", ".cjs", ".ts", ".mts"},
-       {"bench(", "add("},
-       std::regex(R"re(\b(?:bench|add)\(\s*['"`]([^'"`$]+)['"`])re")},
-      {{".c", ".cc", ".cpp", ".cxx"}, {"BENCHMARK"}, std::regex(R"(\bBENCHMARK(?:_F|_CAPTURE|_TEMPLATE)?\(\s*(\w+))")}};
+  static const std::vector<BenchmarkSyntax> all = [] {
+    std::vector<BenchmarkSyntax> syntaxes;
+    for (const Language& language : all_languages()) {
+      std::vector<std::string> endings(language.source_endings.begin(), language.source_endings.end());
+      if (!language.benchmark_ending.empty()) endings = {std::string(language.benchmark_ending)};
+      syntaxes.push_back({endings, language.declaration, std::regex(std::string(language.declaration.name))});
+    }
+    return syntaxes;
+  }();
   return all;
 }
 
@@ -36,9 +37,7 @@ const BenchmarkSyntax* benchmark_syntax_for(const std::string& file) {
   for (const BenchmarkSyntax& syntax : benchmark_syntaxes()) {
     if (std::ranges::none_of(syntax.endings, [&](const std::string& ending) { return file.ends_with(ending); }))
       continue;
-    // Ordinary scripts also call functions named bench() or add(), so the path must contain "bench".
-    const bool is_script = syntax.endings[0] == ".js";
-    return is_script && file.find("bench") == std::string::npos ? nullptr : &syntax;
+    return syntax.declaration.needs_bench_in_path && file.find("bench") == std::string::npos ? nullptr : &syntax;
   }
   return nullptr;
 }
@@ -48,7 +47,8 @@ const BenchmarkSyntax* benchmark_syntax_for(const std::string& file) {
 std::string declared_at(const std::string& text, std::size_t begin, const BenchmarkSyntax& syntax) {
   constexpr std::size_t max_length = 600;
   const std::string line = text.substr(begin, std::min(text.find('\n', begin) - begin, max_length));
-  if (std::ranges::none_of(syntax.words, [&](const std::string& word) { return line.find(word) != std::string::npos; }))
+  if (std::ranges::none_of(syntax.declaration.words,
+                           [&](std::string_view word) { return line.find(word) != std::string::npos; }))
     return "";
   const std::string rest = text.substr(begin, max_length);
   std::smatch match;

@@ -15,6 +15,8 @@
 #include <set>
 #include <utility>
 
+#include "harness/languages/javascript/script_files.h"
+#include "harness/languages/python/python_environments.h"
 #include "harness/process/opened_files.h"
 #include "harness/versions/builds/artefacts.h"
 #include "harness/versions/builds/build_cache.h"
@@ -41,8 +43,8 @@ bool ends_with_any(const std::string& path, std::initializer_list<std::string_vi
 bool is_python(const std::string& path) { return path.ends_with(".py"); }
 
 bool is_code(const std::string& path) {
-  return is_python(path) || path.find(".so") != std::string::npos ||
-         ends_with_any(path, {".pyc", ".jar", ".class", ".js", ".mjs", ".cjs", ".wasm", ".rb", ".sh"}) ||
+  return is_python(path) || path.find(".so") != std::string::npos || is_javascript_file(path) ||
+         ends_with_any(path, {".pyc", ".jar", ".class", ".wasm", ".rb", ".sh"}) ||
          whole_file(path).value_or("").starts_with(
              "\x7f"
              "ELF");
@@ -53,13 +55,6 @@ std::string below(const std::string& folder, const std::string& path) {
 }
 std::string without_first_component(const std::string& path) {
   return path.substr(std::min(path.find('/'), path.size() - 1) + 1);
-}
-
-bool runs_python(const SuiteSpec& suite) {
-  return suite.kind == SuiteKind::pytest || suite.kind == SuiteKind::asv ||
-         std::ranges::any_of(suite.command, [](const fs::path& word) {
-           return word.filename().string().starts_with("python") || word.extension() == ".py";
-         });
 }
 
 // Puts the folders in front of the command's own PYTHONPATH, or of the inherited one.
@@ -283,7 +278,7 @@ class IsolationCheck {
 // Without ptrace, each version has its own build folder, but Python can also find packages elsewhere.
 void refuse_untraced_python(std::span<const BuiltCommit> commits) {
   const Version &first = *commits.front().version, &last = *commits.back().version;
-  const auto suite = std::ranges::find_if(last.suites, runs_python);
+  const auto suite = std::ranges::find_if(last.suites, suite_runs_python);
   if (suite == last.suites.end()) return;
   for (const std::string& path : differing_paths(first.footprints->manifest(), last.footprints->manifest())) {
     if (!ends_with_any(path, {".py", ".so"})) continue;

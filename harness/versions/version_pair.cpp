@@ -9,12 +9,13 @@
 #include <functional>
 #include <optional>
 #include <set>
-#include <sstream>
 #include <utility>
 
 #include "harness/gate/policy.h"
 #include "harness/languages/javascript/changed_npm_scripts.h"
+#include "harness/languages/language.h"
 #include "harness/languages/python/python_environments.h"
+#include "harness/languages/rust/cargo_runner.h"
 #include "harness/notices.h"
 #include "harness/process/opened_files.h"
 #include "harness/process/started_program.h"
@@ -45,12 +46,7 @@ bool any_shuffled(const Version& side) {
                      [](const SuiteSpec& suite) { return !suite.layouts.empty(); });
 }
 
-// Whether the measured code comes from a linker, rather than being interpreted or compiled at run time.
-bool is_linked(const SuiteSpec& suite) {
-  constexpr SuiteKind others[] = {SuiteKind::asv,    SuiteKind::benchmarkjs, SuiteKind::jmh,   SuiteKind::mitata,
-                                  SuiteKind::pytest, SuiteKind::tinybench,   SuiteKind::vitest};
-  return std::find(std::begin(others), std::end(others), suite.kind) == std::end(others);
-}
+bool is_linked(const SuiteSpec& suite) { return language_of(suite.kind).is_linked; }
 
 // Warns about executables that should have been linked in several orders, but weren't.
 void warn_if_unshuffled(const Version& side, std::vector<Finding>& findings) {
@@ -183,31 +179,6 @@ Version built_without_new_suites(Repository& repository, const Checkout& base, C
       }
       config = std::move(*remaining);
     }
-  }
-}
-
-// `cargo bench` starts a benchmark through the runner that its settings name. A suite that starts the executable
-// doesn't.
-void refuse_changed_cargo_runner(const Version& version, Repository& repository, const Checkout& base,
-                                 const Checkout& head) {
-  const auto suite = std::ranges::find_if(version.suites, [](const SuiteSpec& one) {
-    return (one.kind == SuiteKind::criterion || one.kind == SuiteKind::divan) && program_path(one.command) != "cargo";
-  });
-  if (suite == version.suites.end()) return;
-  for (const char* file : {".cargo/config.toml", ".cargo/config"}) {
-    const auto runners_of = [&](const Checkout& checkout) {
-      std::istringstream lines(repository.file_of(checkout, file).value_or(""));
-      std::string runners;
-      for (std::string line; std::getline(lines, line);) {
-        if (line.substr(0, line.find_first_of("=#")).find("runner") != std::string::npos) runners += line;
-      }
-      return runners;
-    };
-    if (runners_of(base) == runners_of(head)) continue;
-    throw Error(Exit::no_verdict,
-                fmt::format("this change alters the runner in {}, but suite {} starts its executable without cargo; "
-                            "write this into the suite in bench.toml: command = \"cargo bench --bench NAME\"",
-                            file, suite->name));
   }
 }
 

@@ -162,6 +162,7 @@ std::multimap<std::size_t, ExceptionTableRange> exception_tables_of(const Object
 bool is_source_path(std::string_view text) {
   const std::size_t dot = text.rfind('.');
   if (dot == std::string_view::npos) return false;
+  // This list isn't the one in c_files.h, because each further ending could hide a change to a string.
   for (const std::string_view ending :
        {".cpp", ".cc", ".cxx", ".c", ".C", ".c++", ".h", ".hpp", ".hh", ".hxx", ".inc"}) {
     if (text.substr(dot) == ending) return true;

@@ -8,8 +8,11 @@
 #include <vector>
 
 #include "harness/impact/binary/code_record.h"
+#include "harness/process/suite.h"
 
 namespace harness {
+
+inline bool is_go_suite(const SuiteSpec& suite) { return suite.kind == SuiteKind::go; }
 
 struct GoListing {
   std::string text = {};      // the compiler's output; "" if it's unavailable

@@ -5,7 +5,11 @@
 #include <string>
 #include <string_view>
 
+#include "harness/process/suite.h"
+
 namespace harness {
+
+inline constexpr SuiteKind java_suite_kind = SuiteKind::jmh;
 
 // Returns the hash of a file on a class path. It leaves out the line numbers of classes, the times and the order of the
 // files in a jar, the copy of pom.xml there, and the attributes of a manifest that the virtual machine doesn't act on.

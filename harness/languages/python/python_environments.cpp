@@ -251,6 +251,13 @@ class PythonEnvironments {
 
 }  // namespace
 
+bool suite_runs_python(const SuiteSpec& suite) {
+  return suite.kind == SuiteKind::pytest || suite.kind == SuiteKind::asv ||
+         std::ranges::any_of(suite.command, [](const fs::path& word) {
+           return word.filename().string().starts_with("python") || word.extension() == ".py";
+         });
+}
+
 void use_own_python_packages(VersionPair& sides, Repository& repository, const Checkout& base, const Checkout& head,
                              Listener& listener) {
   PythonEnvironments(sides, repository, listener).use({&base, &head});

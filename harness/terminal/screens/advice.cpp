@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "harness/languages/platforms.h"
 #include "harness/targets/places.h"
 #include "harness/terminal/command_line.h"
 #include "harness/terminal/text.h"
@@ -26,7 +27,7 @@ Place place_of(const BudgetResult& r) {
 std::string next_step(const Budget& b, const BudgetResult& r) {
   const Place place = place_of(r);
   if (b.benchmark.empty() || place.lane.empty()) return "";
-  if (b.metric.empty() && place.lane.starts_with("native/"))
+  if (b.metric.empty() && names_instruction_set(place.lane))
     return " To see which functions take the time: " +
            command_line("swarmperf profile", {place.benchmark}, command_line({"--lanes", place.lane}));
   return " To test a change: " +

@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "harness/gate/unsure.h"
+#include "harness/languages/platforms.h"
 #include "harness/terminal/command_line.h"
 #include "harness/terminal/effect_text.h"
 #include "harness/terminal/json.h"
@@ -58,7 +59,7 @@ std::string next_command_text(const Bisected& result) {
     if (is_counted) options.insert(options.begin(), {"--metric", ends.series.metric});
     return command_line("swarmperf bisect", {name, from, to}, command_line(options));
   };
-  const bool is_native = ends.series.lane.starts_with("native");
+  const bool is_native = is_native_platform(ends.series.lane);
   if (!result.ends.why.empty()) {
     if (gate::more_time_helps(ends))
       return fmt::format("to measure longer: {}\n", bisect(good, bad, {"--budget", "10m"}));

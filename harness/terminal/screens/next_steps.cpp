@@ -6,6 +6,7 @@
 #include <cmath>
 #include <cstdlib>
 
+#include "harness/languages/platforms.h"
 #include "harness/runs/session_details.h"
 #include "harness/terminal/command_line.h"
 #include "harness/versions/git/stable_commit_name.h"
@@ -38,7 +39,7 @@ void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bo
   const bool is_merged_here = for_pull_request && head.label == "HEAD" && std::getenv("CI") != nullptr;
   const std::string to = head.dirty || is_merged_here ? "" : stable_commit_name(head.label, head.commit);
   const bool is_counted = worst.series.mode == Mode::insn;
-  if (worst.series.lane.starts_with("native") && !is_counted) {
+  if (is_native_platform(worst.series.lane) && !is_counted) {
     std::vector<std::string> options = {"--base", from};
     if (!to.empty()) options.insert(options.end(), {"--head", to});
     steps.push_back({"Find the function", command_line("swarmperf profile", {name}, command_line(options))});

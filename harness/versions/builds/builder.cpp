@@ -48,9 +48,7 @@ constexpr const char* obstacle_ending = ".no-layouts";
 // Part of a build's key: an older swarmperf used other flags, and neither make nor cargo would notice that.
 constexpr const char* watched_links = "links are watched, and scripts add our flags, also for Rust and Go";
 
-bool has_go(const Config& config) {
-  return std::ranges::any_of(config.suites, [](const SuiteSpec& suite) { return suite.kind == SuiteKind::go; });
-}
+bool has_go(const Config& config) { return std::ranges::any_of(config.suites, is_go_suite); }
 
 // A path in the work tree would be the same program on both sides, whatever was built.
 void refuse_work_tree(const std::vector<SuiteSpec>& suites, const fs::path& root) {
@@ -371,7 +369,7 @@ struct Job {
       CodeRecord record =
           links && fs::exists(inputs) ? code_in(inputs, built, source.root) : code_of(built, source.root);
       const bool is_go = std::any_of(config.suites.begin(), config.suites.end(), [&](const SuiteSpec& suite) {
-        return suite.kind == SuiteKind::go && program_path(suite.command) == executable;
+        return is_go_suite(suite) && program_path(suite.command) == executable;
       });
       if (is_go && !go.text.empty()) record = go_code_of(kept.folder / executable, go);
       write_code(record, kept.folder / executable);

@@ -1,20 +1,20 @@
 // Classifies files by their names.
 #pragma once
 
+#include <algorithm>
 #include <filesystem>
 #include <set>
 #include <string>
 
+#include "harness/languages/cpp/c_files.h"
+#include "harness/languages/language.h"
+
 namespace harness {
 
-inline bool is_c_source(const std::filesystem::path& file) {
-  static const std::set<std::string> endings = {".c",  ".c++", ".cc",  ".cpp", ".cu",  ".cuh", ".cxx", ".h",
-                                                ".hh", ".hpp", ".hxx", ".inc", ".inl", ".ipp", ".tcc", ".tpp"};
-  return endings.contains(file.extension());
-}
-
 inline bool is_compiled_source(const std::filesystem::path& file) {
-  return is_c_source(file) || file.extension() == ".rs" || file.extension() == ".go";
+  return std::ranges::any_of(all_languages(), [&](const Language& language) {
+    return language.is_linked && language.is_source_or_header(file);
+  });
 }
 
 inline bool is_document(const std::filesystem::path& file) {

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "harness/config/config.h"
+#include "harness/languages/language.h"
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
 #include "harness/versions/layouts/layout_flags.h"
@@ -161,11 +162,8 @@ bool exposes_link_commands(const std::vector<std::string>& commands, const std::
 
 // Whether the suite starts an interpreter or a script, which have no layouts.
 bool starts_interpreter(const SuiteSpec& suite) {
-  constexpr SuiteKind interpreted[] = {SuiteKind::asv,    SuiteKind::benchmarkjs, SuiteKind::jmh,   SuiteKind::mitata,
-                                       SuiteKind::pytest, SuiteKind::tinybench,   SuiteKind::vitest};
   static const std::regex script(R"([^/]*|/.*|.*\.(sh|py|m?js))");
-  return std::count(std::begin(interpreted), std::end(interpreted), suite.kind) > 0 ||
-         std::regex_match(program_path(suite.command), script);
+  return !language_of(suite.kind).is_linked || std::regex_match(program_path(suite.command), script);
 }
 
 }  // namespace

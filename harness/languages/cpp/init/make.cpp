@@ -9,6 +9,7 @@
 #include "harness/init/ecosystem.h"
 #include "harness/init/project_files.h"
 #include "harness/init/trial_build.h"
+#include "harness/languages/cpp/c_files.h"
 #include "harness/languages/cpp/init/make_dry_run.h"
 #include "harness/languages/cpp/init/make_targets.h"
 #include "harness/languages/python/init/python_package.h"
@@ -20,10 +21,7 @@ namespace {
 using harness::SuiteKind;
 namespace fs = std::filesystem;
 
-bool is_c(const std::string& file) {
-  const std::string ending = fs::path(file).extension();
-  return ending == ".c" || ending == ".cc" || ending == ".cpp" || ending == ".cxx" || ending == ".C";
-}
+bool is_c(const std::string& file) { return harness::is_c_translation_unit(file); }
 
 // autotools.cpp handles autoconf's scripts. A script may overwrite a committed Makefile, so it only runs if the
 // Makefile mentions it, as in FFmpeg and zlib, which can't be built without it.

@@ -8,6 +8,7 @@
 
 #include "harness/init/project_files.h"
 #include "harness/languages/javascript/init/npm_package.h"
+#include "harness/languages/javascript/script_files.h"
 #include "harness/process/shell.h"
 #include "harness/process/started_program.h"
 #include "harness/whole_file.h"
@@ -18,14 +19,8 @@ namespace {
 using harness::SuiteKind;
 namespace fs = std::filesystem;
 
-bool is_typescript(const std::string& file) {
-  const std::string extension = fs::path(file).extension();
-  return extension == ".ts" || extension == ".mts" || extension == ".cts";
-}
-
 bool is_script(const std::string& file) {
-  const std::string extension = fs::path(file).extension();
-  return is_typescript(file) || extension == ".js" || extension == ".mjs" || extension == ".cjs";
+  return harness::is_javascript_file(file) || harness::is_typescript_file(file);
 }
 
 // Node can run TypeScript from version 22.18 on.
@@ -132,7 +127,7 @@ FoundSuite suite_of(const Script& script, bool has_tsx) {
       return suite;
     }
   }
-  if (is_typescript(script.file) && (has_tsx || !runs_typescript())) {
+  if (harness::is_typescript_file(script.file) && (has_tsx || !runs_typescript())) {
     suite.command = installed_program("tsx", folder_of(script.file)) + " " + harness::quoted(script.file);
     if (!has_tsx)
       suite.problem = "this Node can't run TypeScript: npm install --save-dev tsx; or use Node 22.18 or newer";

@@ -1,0 +1,33 @@
+// Describes Java, the other languages of its virtual machine, and JMH.
+#include <algorithm>
+
+#include "harness/languages/java/java_hash.h"
+#include "harness/languages/language.h"
+#include "harness/whole_file.h"
+
+namespace harness {
+namespace {
+
+// The command names JMH's main class, or a jar with the list from JMH's annotation processor.
+bool starts_jmh(const std::vector<std::string>& words) {
+  return std::ranges::any_of(words, [](const std::string& word) {
+    return word == "org.openjdk.jmh.Main" ||
+           (word.ends_with(".jar") &&
+            whole_file(word).value_or("").find("META-INF/BenchmarkList") != std::string::npos);
+  });
+}
+
+}  // namespace
+
+Language describe_java() {
+  return {.name = "Java",
+          .tools = {{.kind = SuiteKind::jmh, .title = "JMH", .is_started_by = starts_jmh, .built_ending = ".jar"}},
+          .source_endings = {".java", ".kt", ".scala"},
+          .marker = R"(org\.openjdk\.jmh|^[[:space:]]*@Benchmark)",
+          .declaration = {.words = {"@Benchmark"}, .name = R"(@Benchmark\b[^(;]*?(\w+)\s*\()"},
+          .is_linked = false,
+          .hashed_endings = {".jar", ".class", ".MF"},
+          .hash = [](const std::string& file, const std::string& bytes) { return java_hash(file, bytes); }};
+}
+
+}  // namespace harness

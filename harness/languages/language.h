@@ -1,0 +1,90 @@
+// Describes the supported languages and their benchmarking tools. Code outside languages/ asks these descriptions, and
+// never names a tool. harness/README.md says how to add a language.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/process/suite.h"
+
+namespace harness {
+
+// The files that an optimisation loop mustn't change if the project has a suite of a tool.
+struct ToolFiles {
+  std::vector<std::string_view> loaded = {};  // names of files that the tool loads automatically, even new ones
+  std::string_view settings_prefix = {};      // the beginning of the names of its settings files
+  std::string_view data_folder = {};          // the conventional name of folders with inputs
+  std::string_view marker = {};               // like Language::marker, but too general for projects without the tool
+  // The tool compiles all files with Language::benchmark_ending. A new one takes effect if it has one of these texts.
+  std::vector<std::string_view> startup_code = {};
+};
+
+struct BenchmarkTool {
+  SuiteKind kind = SuiteKind::command;
+  std::string_view title = {};  // as in the list of tools in README.md
+
+  bool measures_as_long_as_asked = false;
+  bool is_test_framework = false;  // Its programs may have no benchmarks, and always run whole test cases.
+
+  // `init` recognises the tool by a command, by a text in an executable, or by whether its adapter can read the output.
+  bool (*is_started_by)(const std::vector<std::string>& words) = nullptr;
+  std::vector<std::string_view> texts_in_executable = {};
+  bool is_recognised_by_output = false;
+  bool command_compiles = false;       // That command builds and runs the suites of all tools of the language.
+  bool is_loaded_by_script = false;    // The command names a script, and not the tool.
+  std::string_view built_ending = {};  // A file with this ending in the command has to be built first.
+
+  ToolFiles files = {};
+};
+
+// The syntax of a benchmark's declaration, with which a diff is searched for new benchmarks.
+struct DeclarationSyntax {
+  std::vector<std::string_view> words = {};  // The first line contains one of these.
+  std::string_view name = {};                // an ECMAScript regular expression whose first group is the name
+  bool needs_bench_in_path = false;          // Ordinary code uses the same words.
+};
+
+struct Language {
+  std::string_view name = {};
+  std::vector<BenchmarkTool> tools = {};
+
+  // In a linked language, files with these endings only affect a benchmark through the executable, so an ending too
+  // many could hide a change.
+  std::vector<std::string_view> source_endings = {};
+  std::vector<std::string_view> header_endings = {};
+  std::string_view benchmark_ending = {};  // If it's set, only files with this ending can declare benchmarks.
+  std::string_view marker = {};            // an extended regular expression that matches only lines of benchmarks
+  DeclarationSyntax declaration = {};
+
+  bool is_linked = true;  // The measured code comes from a linker, and isn't interpreted or compiled at run time.
+  bool takes_compiler_flags = false;  // Builds get flags that align functions, which `init` mentions in bench.toml.
+  bool needs_npm_package = false;
+
+  // swarmperf reads these files on behalf of the build tool, in a suite's folder and in all folders above it.
+  std::string_view settings_folder = {};
+  std::vector<std::string_view> settings_files = {};  // inside settings_folder
+  // Hashes a build output with one of these endings, without the parts that differ between builds of the same code.
+  std::vector<std::string_view> hashed_endings = {};
+  std::string (*hash)(const std::string& file, const std::string& bytes) = nullptr;
+
+  // On this platform, only the engine knows the names of functions, so `profile` uses the engine's own profiler.
+  std::string_view self_profiling_platform = {};
+
+  bool is_source_or_header(const std::filesystem::path& file) const;
+};
+
+// The order decides which tool wins if a command names several.
+const std::vector<Language>& all_languages();
+
+// The kinds `command` and `metric` belong to no language, and get descriptions with the defaults.
+const Language& language_of(SuiteKind kind);
+const BenchmarkTool& tool_of(SuiteKind kind);
+
+bool is_self_profiling(std::string_view platform);
+
+// Returns whether a word of the command is this program, with or without a folder.
+bool names_program(const std::vector<std::string>& words, std::string_view program);
+
+}  // namespace harness

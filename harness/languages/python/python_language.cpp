@@ -1,0 +1,28 @@
+// Describes Python and its benchmarking tools.
+#include "harness/languages/language.h"
+
+namespace harness {
+namespace {
+
+bool starts_pytest(const std::vector<std::string>& words) { return names_program(words, "pytest"); }
+
+}  // namespace
+
+Language describe_python() {
+  return {
+      .name = "Python",
+      .tools = {{.kind = SuiteKind::pytest,
+                 .title = "pytest-benchmark",
+                 .is_started_by = starts_pytest,
+                 .files = {.loaded = {"conftest.py", "pytest.ini"}}},
+                {.kind = SuiteKind::asv,
+                 .title = "asv",
+                 .files = {.settings_prefix = "asv.conf.", .marker = R"(^ *def (time|timeraw|track|mem|peakmem)_)"}}},
+      .source_endings = {".py"},
+      .marker =
+          R"(mark\.benchmark|def test.*[(, ]benchmark[,:)]|^ +benchmark(,$|: *Benchmark|\.pedantic\()|pytest_(benchmark|codspeed))",
+      .declaration = {.words = {"def test"}, .name = R"(\bdef (test\w*)\s*\([^)]*\bbenchmark\b)"},
+      .is_linked = false};
+}
+
+}  // namespace harness

@@ -1,0 +1,14 @@
+// `cargo bench` starts a benchmark through the runner that its settings name. A suite that starts the executable
+// doesn't, so it would miss a change to the runner.
+#pragma once
+
+#include "harness/versions/git/repository.h"
+#include "harness/versions/version_pair.h"
+
+namespace harness {
+
+// Throws Error(no_verdict) if the two commits name different runners, and the version has such a suite.
+void refuse_changed_cargo_runner(const Version& version, Repository& repository, const Checkout& base,
+                                 const Checkout& head);
+
+}  // namespace harness

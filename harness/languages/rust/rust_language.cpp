@@ -1,0 +1,27 @@
+// Describes Rust and its benchmarking tools.
+#include "harness/languages/language.h"
+
+namespace harness {
+namespace {
+
+bool starts_cargo_bench(const std::vector<std::string>& words) {
+  return names_program(words, "cargo") && names_program(words, "bench");
+}
+
+}  // namespace
+
+Language describe_rust() {
+  return {.name = "Rust",
+          .tools = {{.kind = SuiteKind::criterion,
+                     .title = "criterion",
+                     .is_started_by = starts_cargo_bench,
+                     .command_compiles = true},
+                    {.kind = SuiteKind::divan, .title = "divan"}},
+          .source_endings = {".rs"},
+          .marker = R"(criterion_(group|main)!|\.bench_(function|with_input)\(|#\[(divan::)?bench|divan::main)",
+          .declaration = {.words = {"bench_"}, .name = R"re(\bbench_(?:function|with_input)\(\s*"([^"]+)")re"},
+          .settings_folder = ".cargo",
+          .settings_files = {"config.toml", "config"}};  // for their [env] table (cargo_variables.h)
+}
+
+}  // namespace harness
