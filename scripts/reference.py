@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """The tables of the manual that the code knows best. harness/e2e/test_pages.py fails until the pages agree with it.
 
-`scripts/reference.py` writes the commands and exit codes of docs/commands.md again. The keys of bench.toml are read from
-harness/config/; their meaning is written by hand.
+`scripts/reference.py` writes the commands and exit codes of docs/commands.md again, and the list of tools in README.md. The keys of
+bench.toml are read from harness/config/; their meaning is written by hand.
 """
 import re
 import subprocess
@@ -47,6 +47,21 @@ def page(program: Path, text: str) -> str:
     return text
 
 
+def languages() -> dict[str, dict[str, str]]:
+    """The kinds and titles of each language's tools, from the descriptions in harness/languages/."""
+    texts = [path.read_text() for path in ROOT.glob("harness/languages/*/*_language.cpp")]
+    return dict(sorted((re.search(r'\{\s*\.name = "(.*?)"', text)[1], dict(re.findall(r'\.kind = SuiteKind::(\w+),\s+\.title = "(.*?)"', text)))
+                       for text in texts))
+
+
+def readme(text: str) -> str:
+    """README.md with the list of tools as the descriptions have it."""
+    rows = "".join(f"| {name} | {', '.join(tools.values())} |\n" for name, tools in languages().items())
+    rows = rows.replace("Google Benchmark", "[Google Benchmark](https://github.com/google/benchmark)")
+    before, header, rest = text.partition("| language | benchmarks that `init` finds |\n|---|---|\n")
+    return before + header + rows + rest[rest.index("\n\n") + 1:]
+
+
 KINDS = {"text": "string", "texts": "strings", "flag": "true or false", "parse_share": "share", "parse_seconds": "time", "parse_minimum": "size"}
 
 
@@ -78,4 +93,5 @@ def keys() -> dict[str, tuple[str, str]]:
 
 
 if __name__ == "__main__":
+    (ROOT / "README.md").write_text(readme((ROOT / "README.md").read_text()))
     PAGE.write_text(page(Path(sys.argv[1] if len(sys.argv) > 1 else ROOT / "build/release/swarmperf"), PAGE.read_text()))
