@@ -2,10 +2,12 @@
 """Does the gate let a large slowdown pass? Each case is a small project that one commit slows down three times or more, in a way that's easy to overlook.
 
 Target: no case passes, and 95 % of the others are found rather than refused.
+A short --budget is a quicker check for passes. A case is then "unconfirmed" if time ran out after its first pairs had shown the slowdown.
 """
 from __future__ import annotations
 
 import argparse
+import json
 import shutil
 import sys
 import time
@@ -60,6 +62,12 @@ class Project(Repository):
         return times_in(self.shell(self.case.by_hand or self.language.by_hand, clone), self.language.time_pattern)[-1][1]
 
 
+def shows_slowdown(output: str) -> bool:
+    """Returns whether a gate that ran out of time had measured at least twice the time by then."""
+    results = json.loads(output).get("results", []) if output.startswith("{") else []
+    return any((result["ratio"] or 0) >= 2 for result in results)
+
+
 def run_gate(options: argparse.Namespace, project: Project) -> dict[str, object]:
     code, out, err, _ = study.called(options, project.folder, "init", "--no-ci", "--quiet", **project.environment)
     if code != 0:
@@ -67,9 +75,10 @@ def run_gate(options: argparse.Namespace, project: Project) -> dict[str, object]
     project.commit("Set up swarmperf")
     project.commit_slowdown()
     # The slowdowns are large, so a wide tolerance finds them with few pairs.
-    code, out, err, _ = study.called(options, project.folder, "gate", "--quiet", "--tolerance", "50%", "--cores", "1", "--budget", options.budget,
-                                     **project.environment)
-    return {"outcome": {0: "PASSED", 1: "found"}.get(code, "refused"), "step": "gate", "code": code, "output": "" if code == 1 else out + err}
+    code, out, err, _ = study.called(options, project.folder, "gate", "--quiet", "--json", "--tolerance", "50%", "--cores", "1",
+                                     "--budget", options.budget, **project.environment)
+    outcome = {0: "PASSED", 1: "found"}.get(code, "unconfirmed" if shows_slowdown(out) else "refused")
+    return {"outcome": outcome, "step": "gate", "code": code, "output": "" if code == 1 else out + err}
 
 
 def run_by_hand(project: Project) -> dict[str, object]:
@@ -92,7 +101,7 @@ def run_case(options: argparse.Namespace, name: str, work: Path) -> dict[str, ob
 
 def print_table(outcomes: dict[str, str], by_hand: bool) -> bool:
     """Returns whether the targets are met."""
-    columns = ["slower", "NOT SLOWER", "broken"] if by_hand else ["found", "refused", "PASSED", "broken"]
+    columns = ["slower", "NOT SLOWER", "broken"] if by_hand else ["found", "unconfirmed", "refused", "PASSED", "broken"]
     print(f"\n| language | {' | '.join(columns)} |\n|---|{'--:|' * len(columns)}")
     for language in [*LANGUAGES, "all"]:
         counts = Counter(outcome for name, outcome in outcomes.items() if language in ("all", name.split("/")[0]))
