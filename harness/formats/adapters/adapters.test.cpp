@@ -263,7 +263,7 @@ TEST(Catch2Suites, HaveTheirSamplesFromTheClockOfASharedCore) {
 
   // Catch2 reads the clock again and again to warm up, then before and after each sample.
   std::ofstream file(question.answer, std::ios::binary);
-  fair_clock::Intervals intervals;
+  fair_clock::IntervalFilter intervals;
   std::int64_t now_ns = 0;
   const auto read_clock_after = [&](std::int64_t ns) {
     const std::int64_t kept_ns = intervals.until(now_ns += ns);

@@ -40,8 +40,8 @@ std::string with_blanks(std::string text) {
 // Returns the units of the objects that Ninja links into the program.
 std::vector<CompilationUnit> units_of_ninja(const std::string& folder, const fs::path& program) {
   const std::string target = quoted(program.lexically_relative(folder).string()), in = "ninja -C " + quoted(folder);
-  const ShellResult commands = shell(in + " -t commands " + target, "", {}, 60, Command::Keep::full_path);
-  const ShellResult known = shell(in + " -t deps", "", {}, 60, Command::Keep::full_path);
+  const ShellResult commands = shell(in + " -t commands " + target, "", {}, 60, Command::Keep::whole);
+  const ShellResult known = shell(in + " -t deps", "", {}, 60, Command::Keep::whole);
   if (commands.exit != 0 || known.exit != 0) return {};
   std::vector<CompilationUnit> units;
   bool is_linked = false;
@@ -112,7 +112,7 @@ class StalenessCheck {
   std::string changed() {
     const std::int64_t built_ns = changed_ns(program_);
     const ShellResult listed =
-        git("ls-files -z --cached --others --exclude-standard", root_, {}, 60, Command::Keep::full_path);
+        git("ls-files -z --cached --others --exclude-standard", root_, {}, 60, Command::Keep::whole);
     for (const std::string& path : split_at_nul(listed.output)) {
       const std::int64_t changed = changed_ns(fs::path(root_) / path);
       if (changed > built_ns && is_built_from(path, changed) && !was_only_rewritten(path, built_ns)) return path;

@@ -77,8 +77,8 @@ std::string installed_version(const std::string& package, const std::string& fol
   while (at != at.root_path()) {
     at = at.parent_path();
     const auto text = whole_file((at / "node_modules" / package / "package.json").string());
-    const json package = json::parse(text.value_or(""), nullptr, false);
-    if (package.is_object()) return package.value("version", "");
+    const json manifest = json::parse(text.value_or(""), nullptr, false);
+    if (manifest.is_object()) return manifest.value("version", "");
   }
   return "";
 }
