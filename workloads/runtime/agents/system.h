@@ -24,6 +24,8 @@ struct AgentExit {
   std::string why;        // The exception's message.
   bool restarts = false;  // Whether the agent will be restarted.
   std::string name = {};  // SpawnOptions::name
+
+  static constexpr const char* packed_name = "workloads::agents::Ended";  // It's in saved state (typed.h).
 };
 
 struct SystemOptions {

@@ -31,6 +31,8 @@ struct HttpResponse {
   std::string headers;  // The raw headers, one on each line.
   // Returns a header's value, or "" if it's missing. Names are case-insensitive.
   std::string header(std::string_view name) const;
+
+  static constexpr const char* packed_name = "workloads::agents::HttpAnswer";  // It's in saved state (typed.h).
 };
 // Thrown if there is no response, or an incomplete one.
 struct HttpError : std::runtime_error {

@@ -34,6 +34,8 @@ struct ModelOptions {
   std::string answers = {};
   std::uint64_t answers_bytes = 1 << 30;  // Above this size, the oldest answers are evicted.
   ApiFormat form = ApiFormat::openai;
+
+  static constexpr const char* packed_name = "workloads::agents::ModelPlan";  // It's in saved state (typed.h).
 };
 
 // A model's request to call a tool. `arguments` is a JSON object.
@@ -52,6 +54,8 @@ struct ChatMessage {
   std::string call_id = {};          // For "tool": the ID of the call.
   bool is_failure = false;           // For "tool": whether the call failed.
   std::string thoughts = {};         // For "assistant": Completion::thoughts, which servers expect back.
+
+  static constexpr const char* packed_name = "workloads::agents::Said";  // It's in saved state (typed.h).
 };
 struct Prompt {
   std::vector<ChatMessage> said;  // The messages so far, oldest first.
@@ -73,6 +77,8 @@ struct Completion {
 struct CacheStats {
   std::uint64_t questions = 0, from_file = 0, asked_together = 0;
   std::uint64_t tokens = 0;  // The tokens that didn't have to be computed.
+
+  static constexpr const char* packed_name = "workloads::agents::Saved";  // It's in saved state (typed.h).
 };
 
 // Thrown if there is no answer, and a retry wouldn't help or would come too late. Refusals, answers that a content

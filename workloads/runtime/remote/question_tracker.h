@@ -21,6 +21,8 @@ struct RemoteAgent {
   ProcessId process = 0;
   Address agent = nobody;
   bool operator==(const RemoteAgent&) const = default;
+
+  static constexpr const char* packed_name = "workloads::agents::Member";  // It's in saved state (typed.h).
 };
 
 class QuestionTracker {
