@@ -1,4 +1,4 @@
-// What was in namespace cli before the engine was a library.
+// Restores the names that were in namespace cli before the engine was a library.
 #pragma once
 
 namespace harness {}

@@ -31,7 +31,7 @@ class TimeBudget {
   // The clock starts now.
   TimeBudget(const Launcher& launcher, const SessionRule& rule);
 
-  // Returns nothing once the time for looks is over. The rest is kept for confirmations if there `are_suspects`.
+  // Returns nothing once the time for measuring is over. The rest is kept for confirmations if there `are_suspects`.
   std::optional<TimeGrant> grant(const std::vector<PairRequest>& requests, bool are_suspects);
 
   // Returns when the last pair has to be done, if first looks take `needed_s` more. Only a first look that turns out to

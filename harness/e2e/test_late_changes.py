@@ -1,4 +1,4 @@
-"""Tests that a benchmark is only skipped if a coverage probe, as long as its long pair, reaches no change."""
+"""Tests that a benchmark is only skipped if it reaches no change in a trial that lasts as long as a long pair."""
 import json
 import shutil
 import sys

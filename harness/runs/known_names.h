@@ -19,7 +19,7 @@ class KnownNames {
   void add(const std::vector<Launch>& launches);
   void add(const Packages& packages);  // if a name changed, the later one wins
 
-  // Gives each known benchmark its known name. A benchmark of another package whose name collides with a known one gets
+  // Renames benchmarks to their stored names. A benchmark of another package whose name collides with a known one gets
   // its package as a prefix.
   void rename(std::vector<Launch>& launches, Packages& packages) const;
 

@@ -1,5 +1,6 @@
 // Handles suites that fail to list their benchmarks because they need an argument, crash, or aren't suites at all. Each
-// is reported, and the others are still measured. If it may have contained a requested benchmark, head fails.
+// is reported, and the others are still measured. If it may have contained a requested benchmark, that counts as a
+// failure of the new version.
 #pragma once
 
 #include <array>
@@ -13,7 +14,7 @@
 
 namespace harness {
 
-// Returns W123 for each suite. `side` may be empty.
+// Returns a warning (W123) for each suite. `side` may be empty.
 std::vector<Finding> findings_of(const std::vector<UnlistedSuite>& unlisted, const std::string& side);
 
 // Lists the suites in order to find one benchmark by its name, or a part of it. A suite that can't be listed is

@@ -1,4 +1,4 @@
-// The package's ledger, which wraps Tokens from economics.mjs.
+// The public token ledger, which wraps Tokens from economics.mjs.
 import {assertOptions} from "./arrays.mjs";
 import {closing} from "./closing.mjs";
 import {Tokens} from "./economics.mjs";
