@@ -134,7 +134,7 @@ def consume(way: str, components: str, **settings) -> Path:
     shutil.copytree(ROOT / "packaging/fixture/consumer", folder / "source")
     defined = [f"-D{name}={value}" for name, value in settings.items()]
     result = run("cmake", "-G", "Ninja", "-S", folder / "source", "-B", folder / "build", f"-DWAY={way}", f"-DCOMPONENTS={components}", *defined,
-               env=os.environ | CACHED)
+                 env=os.environ | CACHED)
     assert result.returncode == 0, result.stderr
     result = run("cmake", "--build", folder / "build", "--parallel", "2", env=os.environ | CACHED)
     assert result.returncode == 0, result.stdout
@@ -165,7 +165,7 @@ def test_agents_alone(package, way):
 def test_a_project_may_have_targets_of_the_same_names(tmp_path):
     """fixture/consumer has its own `agents`, `bench`, `kernels`, `runtime` and `workloads`."""
     result = run("cmake", "-G", "Ninja", "-S", ROOT / "packaging/fixture/consumer", "-B", tmp_path, "-DWAY=subdirectory",
-               f"-DSOURCE={ROOT}", "-DSWARMPERF_PARTS=agents;bench;runtime")
+                 f"-DSOURCE={ROOT}", "-DSWARMPERF_PARTS=agents;bench;runtime")
     assert result.returncode == 0, result.stderr
 
 

@@ -50,7 +50,7 @@ def page(program: Path, text: str) -> str:
 def languages() -> dict[str, dict[str, str]]:
     """The kinds and titles of each language's tools, from the descriptions in harness/languages/."""
     texts = [path.read_text() for path in ROOT.glob("harness/languages/*/*_language.cpp")]
-    return dict(sorted((re.search(r'\{\s*\.name = "(.*?)"', text)[1], dict(re.findall(r'\.kind = SuiteKind::(\w+),\s+\.title = "(.*?)"', text)))
+    return dict(sorted((re.findall(r'\{\s*\.name = "(.*?)"', text)[0], dict(re.findall(r'\.kind = SuiteKind::(\w+),\s+\.title = "(.*?)"', text)))
                        for text in texts))
 
 

@@ -67,7 +67,7 @@ def main() -> int:
         for command in ("init -q", "add -A", "-c user.name=study -c user.email=study@example.org commit -qm start"):
             subprocess.run(["git", *command.split()], cwd=folder, check=True)
         environment = dict(SWARMPERF_CACHE=str(folder / ".git/cache"), SWARMPERF_DB=str(folder / ".git/store.db"), GIT_AUTHOR_NAME="study",
-                   GIT_AUTHOR_EMAIL="study@example.org", GIT_COMMITTER_NAME="study", GIT_COMMITTER_EMAIL="study@example.org")
+                           GIT_AUTHOR_EMAIL="study@example.org", GIT_COMMITTER_NAME="study", GIT_COMMITTER_EMAIL="study@example.org")
         left = list(enumerate(ideas(options.empty, options.gains)))[len(read(options)):]
         for idea, gain in left:
             (folder / "work.c").write_text(program(steps * (1 - gain), idea))

@@ -37,7 +37,7 @@ class Repository:
 
     def shell(self, command: str, folder: Path | None = None) -> str:
         process = subprocess.run(command, shell=True, cwd=folder or self.folder, env=os.environ | self.environment, text=True, errors="replace",
-                              stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+                                 stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
         if process.returncode != 0:
             raise BrokenCase(f"`{command}` ended with {process.returncode}:\n{process.stdout[-3000:]}")
         return process.stdout

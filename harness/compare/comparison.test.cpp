@@ -63,20 +63,26 @@ TEST_F(EditedCode, ClaimsNoCoresIfNoBenchmarkRunsIt) {
   EXPECT_EQ(launcher_.pairs, 3u * 8) << "of one benchmark, and of two self-checks";
 }
 
-TEST_F(EditedCode, GetsItsFullTimeAfterProbingAndWaiting) {
+TEST_F(EditedCode, LosesNoTimeByWaitingForOtherMeasurements) {
   launcher_.run_changes = {"BM_b"};
-  launcher_.probes_s = 100;
+  launcher_.probes_s = 10;
   launcher_.waits_s = 1000;
   EXPECT_EQ(compare(100).exits, std::vector{Exit::ok});
 }
 
 TEST_F(EditedCode, IsMeasuredAndNamedIfTheTrialsTakeTooLong) {
   launcher_.probes_s = 130;
-  const ComparisonResult result = compare(100);
+  const ComparisonResult result = compare(200);
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
   EXPECT_EQ(launcher_.pairs, 5u * 8);
   EXPECT_EQ(result.findings.at(0).text,
             "3 benchmarks are measured although the code may be unchanged: time ran out before a trial could show it");
+}
+
+TEST_F(EditedCode, HasLessTimeForPairsAfterLongTrials) {
+  launcher_.probes_s = 130;
+  EXPECT_EQ(compare(100).exits, std::vector{Exit::no_verdict});
+  EXPECT_LT(launcher_.pairs, 5u * 8);
 }
 
 // If one processor lacks instructions that the other one has, benchmarks run different functions there.

@@ -19,7 +19,7 @@ def test_the_page_follows_the_current_contents_of_the_store(tmp_path):
     db = tmp_path / "store.db"
     history(db, "a machine", lambda i: 1, runs=12)
     server = subprocess.Popen([BINARIES / "swarmperf", "serve", "--port", "0", "--db", db], cwd=tmp_path, stdout=subprocess.PIPE,
-                               stderr=subprocess.PIPE, text=True)
+                              stderr=subprocess.PIPE, text=True)
     try:
         port = int(re.search(r"http://127\.0\.0\.1:(\d+)/", server.stdout.readline())[1])
         status, page = http_get(port, "/")

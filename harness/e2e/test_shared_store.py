@@ -207,7 +207,7 @@ def test_an_interrupted_upload_is_rolled_back_and_repeated(server, database, tmp
     history(source, "a machine", lambda i: 1)
     # The connection ends in the middle of the transaction, after the process runs.
     server.query(database, "CREATE FUNCTION swarmperf.cut() RETURNS trigger LANGUAGE plpgsql AS "
-                         "$$ BEGIN PERFORM pg_terminate_backend(pg_backend_pid()); RETURN NEW; END $$; "
+                 "$$ BEGIN PERFORM pg_terminate_backend(pg_backend_pid()); RETURN NEW; END $$; "
                          "CREATE TRIGGER cut BEFORE INSERT ON swarmperf.session EXECUTE FUNCTION swarmperf.cut()")
     broken = call("db", "copy", source, address, cache=tmp_path)
     assert broken.returncode == 7 and len(broken.stderr.splitlines()) == 1 and PASSWORD not in broken.stderr
@@ -246,7 +246,7 @@ def test_names_of_any_length_are_shared(server, database, tmp_path):
     server.query(database, "UPDATE swarmperf.code_identity SET benchmark = whole FROM swarmperf.long_text WHERE short = benchmark AND length(whole) = 2500")
     # Users who can read the other tables can read this one, too.
     server.query(database, f"CREATE ROLE {database}_reader LOGIN PASSWORD '{PASSWORD}'; GRANT USAGE ON SCHEMA swarmperf TO {database}_reader; "
-                         f"GRANT SELECT ON ALL TABLES IN SCHEMA swarmperf TO {database}_reader; DROP TABLE swarmperf.long_text")
+                 f"GRANT SELECT ON ALL TABLES IN SCHEMA swarmperf TO {database}_reader; DROP TABLE swarmperf.long_text")
     checked_output(call("db", "copy", source, address, cache=tmp_path))
     with sqlite3.connect(source) as store:
         store.execute("UPDATE session SET uuid = 'new-' || uuid")
@@ -299,7 +299,7 @@ def test_another_unit_stops_neither_uploads_nor_commands(server, database, tmp_p
     assert result.returncode == 4 and "copied 3 sessions" in result.stdout and "another version" in result.stderr
     # If the server's results don't fit those of this machine, commands continue with this machine's.
     server.query(database, "UPDATE swarmperf.store SET revision = revision + 1; UPDATE swarmperf.series SET unit = 'B', kind = 'bytes', "
-                         "revision = (SELECT revision FROM swarmperf.store)")
+                 "revision = (SELECT revision FROM swarmperf.store)")
     result = call("log", "--db", address, cache=tmp_path / "one")
     assert result.returncode == 0 and "move that file away" in result.stderr and str(copy) in result.stderr
 

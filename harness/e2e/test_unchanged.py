@@ -350,7 +350,7 @@ def test_a_go_program_is_compared_by_its_functions(project):
     total = "\n//go:noinline\nfunc (p *Pair) Total() int { return p.A + p.B }\n"
     # Go generates an equality function for the keys, with spaces in its name.
     total_test = ("\nfunc TestTotal(t *testing.T) {\n\tfor key, total := range map[struct{ Name string; B int }]int{{\"three\", 2}: 3} {\n"
-                "\t\tif p := (&Pair{1, key.B}); p.Total() != total {\n\t\t\tt.Error(key.Name)\n\t\t}\n\t}\n}\n")
+                  "\t\tif p := (&Pair{1, key.B}); p.Total() != total {\n\t\t\tt.Error(key.Name)\n\t\t}\n\t}\n}\n")
     for subject, files, measured in (("change Count", {"words.go": words.replace("n % 10", "n % 12")}, {"BenchmarkCount"}),
                                      ("change Fail", {"words.go": words.replace("n - 10", "n - 12")}, set()),
                                      ("add Total", {"words.go": words + total, "words_test.go": tests + total_test}, set()),

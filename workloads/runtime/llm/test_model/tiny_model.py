@@ -63,7 +63,7 @@ def matrices() -> dict[str, tuple[list[int], array]]:
         tensors |= {part + "attn_norm.weight": ones, part + "ffn_norm.weight": ones}
         tensors |= {f"{part}attn_{name}.weight": normal(0.05, WIDTH, WIDTH) for name in ("q", "k", "v", "output")}
         tensors |= {part + "ffn_gate.weight": normal(0.05, WIDTH, INNER), part + "ffn_up.weight": normal(0.05, WIDTH, INNER),
-                  part + "ffn_down.weight": normal(0.05, INNER, WIDTH)}
+                    part + "ffn_down.weight": normal(0.05, INNER, WIDTH)}
     return tensors
 
 
