@@ -134,6 +134,17 @@ TEST(GoSuites, SelectEachBenchmarkByAnAlternative) {
   unsetenv("OLD_GO");
 }
 
+// Otherwise, the only sample would be the first call, with all lazy initialisation.
+TEST(DivanSuites, GetSeveralSamplesEvenIfDivanStartsSlowly) {
+  std::vector<Benchmark> benchmarks = benchmarks_named({"m::a"});
+  benchmarks[0].about_s = 0.005;
+  EXPECT_THAT(arguments_for(SuiteKind::divan, {.benchmarks = benchmarks, .seconds = 0.01}),
+              HasSubstr(" --max-time=1.5100 --sample-count=3 "));
+  benchmarks[0].about_s = 1;
+  EXPECT_THAT(arguments_for(SuiteKind::divan, {.benchmarks = benchmarks, .seconds = 0.01}),
+              HasSubstr(" --max-time=0.0700 "));
+}
+
 TEST(DivanSuites, SetTheThreadsOnlyIfAllNamesGiveThem) {
   const auto arguments_with = [](const std::vector<std::string>& names) {
     return arguments_for(SuiteKind::divan, {.benchmarks = benchmarks_named(names), .seconds = 0.01});

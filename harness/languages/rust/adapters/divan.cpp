@@ -17,6 +17,10 @@ namespace {
 constexpr std::string_view threads_begin = "::t=";
 // divan spends about this long on measuring its overhead, once per process, out of the first benchmark's time.
 constexpr double calibration_s = 0.02;
+// It takes up to this long if divan is built without optimisation.
+constexpr double longest_calibration_s = 1.5;
+// A call that takes this long is hardly slower when it's the first one, and repeating it would be expensive.
+constexpr double slow_call_s = 0.25;
 
 // Returns the number of threads in "benches::parse::t=2", or "".
 std::string threads_in(const std::string& name) {
@@ -39,7 +43,8 @@ void limit_time(const AdapterRequest& request, Command& command) {
   for (const Benchmark& b : request.benchmarks) slowest_s = std::max(slowest_s, b.about_s);
   const double least_s = request.seconds + (request.benchmarks.size() == 1 ? calibration_s : 0);
   add_option(command, "--min-time", fmt::format("{:.4f}", least_s));
-  add_option(command, "--max-time", fmt::format("{:.4f}", request.seconds + 3 * calibration_s));
+  const double spare_s = slowest_s < slow_call_s ? longest_calibration_s : 3 * calibration_s;
+  add_option(command, "--max-time", fmt::format("{:.4f}", request.seconds + spare_s));
   add_option(command, "--sample-count", fmt::format("{:.0f}", std::max(fewest_samples, request.seconds / slowest_s)));
 }
 
