@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Does the gate find work that's added to a random function of a public project? There's one project for each language.
 
-The study tries the project's functions in a seeded, random order, until the project's own tool shows in two plain runs that a benchmark takes
+The study tries the project's functions in a seeded, random order, until the project's own tool shows in three plain runs that a benchmark takes
 three times as long. swarmperf has no part in that choice. Target: no commit passes, and 95 % are found rather than refused.
 """
 from __future__ import annotations
@@ -72,8 +72,8 @@ def plant(repository: Repository, project: Project, seed: int) -> None:
     def times() -> list[float]:
         return [ns for _, ns in times_in(repository.shell(project.run, plain), project.time_pattern)]
 
-    def largest_ratio() -> float:
-        return max(after / usual for after, usual in zip(times(), before) if usual > 0)
+    def slower_benchmarks() -> set[int]:
+        return {i for i, (after, usual) in enumerate(zip(times(), before)) if after >= LEAST_RATIO * usual > 0}
 
     before = times()
     functions = [(path, match) for path in repository.shell(f"git ls-files {project.files}").split()
@@ -83,7 +83,9 @@ def plant(repository: Repository, project: Project, seed: int) -> None:
         edited = match.string[:match.end()] + match.expand(project.work) + "\n" + match.string[match.end():]
         (plain / path).write_text(edited)
         try:
-            is_slower = largest_ratio() >= LEAST_RATIO and largest_ratio() >= LEAST_RATIO
+            # On a busy machine, some benchmark or other is slow in most runs, so it has to be the same one each time.
+            slower = slower_benchmarks()
+            is_slower = bool(slower and slower & slower_benchmarks() & slower_benchmarks())
         except BrokenCase:
             is_slower = False  # The pattern also matches places where no statement can be.
         (plain / path).write_text(match.string)
