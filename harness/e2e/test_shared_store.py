@@ -208,7 +208,7 @@ def test_an_interrupted_upload_is_rolled_back_and_repeated(server, database, tmp
     # The connection ends in the middle of the transaction, after the process runs.
     server.query(database, "CREATE FUNCTION swarmperf.cut() RETURNS trigger LANGUAGE plpgsql AS "
                  "$$ BEGIN PERFORM pg_terminate_backend(pg_backend_pid()); RETURN NEW; END $$; "
-                         "CREATE TRIGGER cut BEFORE INSERT ON swarmperf.session EXECUTE FUNCTION swarmperf.cut()")
+                 "CREATE TRIGGER cut BEFORE INSERT ON swarmperf.session EXECUTE FUNCTION swarmperf.cut()")
     broken = call("db", "copy", source, address, cache=tmp_path)
     assert broken.returncode == 7 and len(broken.stderr.splitlines()) == 1 and PASSWORD not in broken.stderr
     assert server.query(database, "SELECT count(*) FROM swarmperf.launch") == "1"
