@@ -38,7 +38,7 @@ std::string queue_folder() {
 class LockedQueueFolder {
  public:
   LockedQueueFolder() : path_(queue_folder()) {
-    // As in /tmp itself, all users may add files, but remove only their own.
+    // The sticky bit lets all users add files, but remove only their own.
     if (mkdir(path_.c_str(), 0777) == 0) chmod(path_.c_str(), 01777);
     fd_ = open(path_.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
     if (fd_ >= 0) flock(fd_, LOCK_EX);
