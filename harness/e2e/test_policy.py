@@ -104,10 +104,10 @@ def test_a_tag_that_comes_or_goes_makes_no_benchmark_new_or_missing(project, tag
 
 @pytest.mark.parametrize("where", ["command line", "policy"])
 def test_strict_makes_no_verdict_of_one_unsure(project, where):
-    # Eleven of twelve are the same; the twelfth is 3 % slower on average. Its launches scatter so much that no number of
-    # pairs puts it on either side of 5 %. Two of five are faster: a busy machine may cost one of them, never both.
+    # Eleven of twelve are the same. The twelfth is 7 % slower in two launches of three, and much faster in the third. Its interval includes both 0
+    # and the tolerance as long as the fast launches are between an eighth and a half, so it doesn't matter which pairs a busy machine repeats.
     base_times = {f"calm{i}": 1000 for i in range(11)} | {"edge": 1000}
-    head_times = base_times | {"edge": "1000 -2,8,-1,9,3"}
+    head_times = base_times | {"edge": "1000 7,-40,7"}
     more = "[gate]\nstrict = true\n" if where == "policy" else ""
     base = commit(project, base_times, more)
     commit(project, head_times, more)
