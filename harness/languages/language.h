@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -10,6 +11,8 @@
 #include "harness/process/suite.h"
 
 namespace harness {
+
+class StackSampler;
 
 // The files that an optimisation loop mustn't change if the project has a suite of a tool.
 struct ToolFiles {
@@ -71,6 +74,10 @@ struct Language {
 
   // On this platform, only the engine knows the names of functions, so `profile` uses the engine's own profiler.
   std::string_view self_profiling_platform = {};
+  // Makes the sampler that finds the cause of a slowdown (profile/stack_sampler.h). Without one, the kernel samples.
+  std::unique_ptr<StackSampler> (*make_stack_sampler)() = nullptr;
+  // A source file whose path contains one of these texts belongs to a library, and not to the project.
+  std::vector<std::string_view> library_paths = {};
 
   bool is_source_or_header(const std::filesystem::path& file) const;
 };

@@ -54,6 +54,7 @@ struct Request {
   std::vector<std::string> head_files = {};  // paths that base takes from head, such as new benchmarks; for refs
   std::size_t versions = 1;  // number of requests that compare with this base; they share the error rate
   std::string pair = {};     // "old,new": two benchmarks of base that are compared with each other; head is base
+  bool find_causes = false;  // profile the worst confirmed slowdowns, and report their causes as findings
 };
 
 // Returns the policy with the changes of the request. A tolerance replaces all others, even those for patterns.

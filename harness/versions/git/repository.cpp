@@ -231,6 +231,15 @@ std::string Repository::additions(const Checkout& base, const Checkout& head, co
   return changes.exit == 0 ? changes.output : "";
 }
 
+std::string Repository::line_changes(const Checkout& base, const Checkout& head, double most_s) {
+  const ShellResult changes =
+      git("-c core.quotePath=false diff --no-ext-diff --no-textconv --no-color --no-relative --find-renames "
+          "--ignore-space-change --inter-hunk-context=0 --src-prefix=a/ --dst-prefix=b/ -U0 " +
+              base.tree + " " + head.tree,
+          root_, borrowing(clone_, objects_), most_s, Command::Keep::whole);
+  return changes.exit == 0 ? changes.output : "";
+}
+
 std::string Repository::sources_with(const Checkout& what, const std::vector<std::string>& words) {
   return harness::sources_with(root_, what.tree, words, borrowing(clone_, objects_));
 }

@@ -66,6 +66,8 @@ class Repository {
   // The diff, without context, of the files that match these git patterns, which are quoted for the shell. "" if it's
   // larger than 16 MiB.
   std::string additions(const Checkout& base, const Checkout& head, const std::string& patterns);
+  // The diff of all files without context, for changed_lines.h. It ignores white space, and is "" if git fails.
+  std::string line_changes(const Checkout& base, const Checkout& head, double most_s);
   // Text of such sources that name one of these words, one after the other.
   std::string sources_with(const Checkout& what, const std::vector<std::string>& words);
   // The paths of all files of a tree, from the root.
