@@ -11,7 +11,7 @@
 namespace harness {
 
 // Absolute values can only be compared within a machine class: the CPU model, cores, memory to the nearest GiB, system,
-// and the limit of a container, if any.
+// the limit of a container, if any, and the kind of core that measures, if the processor has several.
 Machine this_machine();
 
 // The cores this process may use, ascending.
@@ -20,13 +20,14 @@ std::vector<int> allowed_cores();
 // Returns the path of a file in the folder of the running program, or "" if there is none.
 std::string beside_this_executable(const std::string& name);
 
-// Returns the last allowed core, because interrupts and other programs mostly use the first ones.
+// Returns the last allowed core, because interrupts and other programs mostly use the first ones. If the processor has
+// several kinds of cores, this and the next function only use the fastest kind that's allowed.
 int measuring_core();
 // Returns the cores on which comparisons may measure at the same time, ascending: one for each physical core, up to the
 // limit of a container. If there are three or more, one is left to the system.
 std::vector<int> measuring_cores();
 
-// Moves the harness itself off the measuring cores, if there are others.
+// Moves the harness itself off the measuring cores and their sibling threads, if there are others.
 void leave_cores(std::span<const int> cores);
 void leave_core(int core);
 

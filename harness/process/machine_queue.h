@@ -26,9 +26,10 @@ struct MachineUser {
   std::int64_t process = 0;
   std::string command = {};  // such as "gate"
   std::string folder = {};
-  bool alone = false;           // whether it needs the whole machine
-  std::vector<int> cores = {};  // the cores that it measures on; empty while it waits
-  std::int64_t until_s = 0;     // its expected end in Unix time; 0 if unknown
+  bool alone = false;              // whether it needs the whole machine
+  std::vector<int> cores = {};     // the cores that it measures on; empty while it waits
+  std::int64_t until_s = 0;        // its expected end in Unix time; 0 if unknown
+  std::vector<int> siblings = {};  // the other hardware threads of its cores
 };
 
 // Returns up to `max_cores` of `cores` for `queue[self]`, or none if it has to wait. Nobody overtakes, and a user with
@@ -36,7 +37,8 @@ struct MachineUser {
 std::vector<int> granted_cores(std::span<const MachineUser> queue, std::size_t self, std::span<const int> cores,
                                std::size_t max_cores);
 
-// Returns those of `cores` on which nobody measures.
+// Returns those of `cores` on which nobody measures. The siblings of measuring cores are left out, too, unless nothing
+// else remains.
 std::vector<int> unclaimed(std::span<const MachineUser> queue, std::vector<int> cores);
 
 // Chooses cores for work that isn't timed, and so doesn't queue: the `measuring` cores that nobody has claimed, or else

@@ -32,12 +32,12 @@ struct WatchedRun {
 };
 WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders);
 
-// An executable of x86-64 in which some bytes were replaced by int3.
+// An executable in which some instructions were replaced by breakpoints: int3 on x86-64, or brk on arm64.
 struct Breakpoints {
   std::string file = {};                         // a canonical path
-  std::map<std::uint64_t, char> originals = {};  // by offset in the file
+  std::map<std::uint64_t, char> originals = {};  // each replaced byte, by its offset in the file
 };
-// The same, but a process that hits a breakpoint gets the original byte back, and goes on.
+// The same, but a process that hits a breakpoint gets the original instruction back, and goes on.
 WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders,
                        const Breakpoints& breakpoints);
 

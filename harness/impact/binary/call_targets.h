@@ -1,5 +1,5 @@
 // Resolves calls into shared libraries to their dynamic symbols. This names functions such as memcpy(), whose code has
-// no symbol in a stripped libc. Only x86-64 is supported.
+// no symbol in a stripped libc. It reads the code of x86-64 and arm64.
 #pragma once
 
 #include <cstdint>

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstring>
 #include <filesystem>
+#include <optional>
 #include <sstream>
 #include <system_error>
 
@@ -63,15 +64,44 @@ std::size_t length_of_other_argument(std::string_view code) {
   return (second == rsp ? 4U : 3U) + (mode == 1 ? 1U : mode == 2 || second == rbp ? 4U : 0U);
 }
 
-// Whether the instruction at `at` sets the third argument of the call, and nothing else uses that number.
-bool sets_third_argument(std::string_view code, std::size_t at, std::size_t call) {
-  if (code[at] != '\xba') return false;  // mov $number, %edx
-  for (at += 5; at < call;) {
-    const std::size_t length = length_of_other_argument(code.substr(at));
-    if (length == 0) return false;
-    at += length;
+struct ThirdArgument {
+  std::uint32_t value;
+  std::size_t offset;  // of the four bytes that contain it
+};
+
+// Returns the number that the instruction at `at` sets as the third argument of the call, if nothing else uses it.
+std::optional<ThirdArgument> x86_third_argument(std::string_view code, std::size_t at, std::size_t call) {
+  if (code[at] != '\xba') return std::nullopt;  // mov $number, %edx
+  std::size_t next = at + 5;
+  while (next < call) {
+    const std::size_t length = length_of_other_argument(code.substr(next));
+    if (length == 0) return std::nullopt;
+    next += length;
   }
-  return at == call;
+  if (next != call) return std::nullopt;
+  return ThirdArgument{number_at(code, at + 1), at + 1};
+}
+
+// Whether an arm64 instruction is one that compilers put before a call, and neither reads nor writes x2.
+bool leaves_x2_alone(std::uint32_t instruction) {
+  const auto is = [&](std::uint32_t mask, std::uint32_t bits) { return (instruction & mask) == bits; };
+  const auto is_other = [&](int first_bit) { return (instruction >> first_bit & 31) != 2; };
+  if (is(0xffffffff, 0xd503233f)) return true;                                       // paciasp
+  if (is(0x1f000000, 0x10000000) || is(0x1f800000, 0x12800000)) return is_other(0);  // adr, adrp; mov of a number
+  if (is(0x3f800000, 0x11000000)) return is_other(0) && is_other(5);                 // add or sub of a number
+  if (is(0x7fe0ffe0, 0x2a0003e0)) return is_other(0) && is_other(16);                // mov of a register
+  return is(0xfe400000, 0xa8000000) && is_other(0) && is_other(5) && is_other(10);   // stp
+}
+
+// The same for arm64, where the number is a part of the instruction.
+std::optional<ThirdArgument> arm64_third_argument(std::string_view code, std::size_t at, std::size_t call) {
+  if ((call - at) % 4 != 0) return std::nullopt;
+  const std::uint32_t instruction = number_at(code, at);
+  if ((instruction & 0xffe0001f) != 0x52800002) return std::nullopt;  // mov w2, #number
+  for (std::size_t next = at + 4; next < call; next += 4) {
+    if (!leaves_x2_alone(number_at(code, next))) return std::nullopt;
+  }
+  return ThirdArgument{instruction >> 5 & 0xffff, at};
 }
 
 void write_text_hash(std::string& bytes, std::size_t at, std::string_view text) {
@@ -126,15 +156,17 @@ bool takes_line_number(std::string_view symbol) {
 }
 
 std::string code_without_lines(std::string_view code, const std::vector<PathReference>& paths, SourceLines& lines,
-                               const std::vector<std::uint64_t>& calls) {
+                               const std::vector<std::uint64_t>& calls, std::uint16_t machine) {
+  const auto third_argument = machine == EM_AARCH64 ? arm64_third_argument : x86_third_argument;
   std::string normalised(code);
   for (const std::uint64_t call : calls) {
     for (const PathReference& reference : paths) {
       if (reference.offset > call || reference.offset + max_setup_bytes < call) continue;
-      for (std::size_t at = call > max_setup_bytes ? call - max_setup_bytes : 0; at + 5 <= call; ++at) {
-        if (!sets_third_argument(code, at, call)) continue;
-        const std::string_view text = lines.asking_by_macro(reference.path, number_at(code, at + 1));
-        if (!text.empty()) write_text_hash(normalised, at + 1, text);
+      for (std::size_t at = call > max_setup_bytes ? call - max_setup_bytes : 0; at < call; ++at) {
+        const std::optional<ThirdArgument> line = third_argument(code, at, call);
+        if (!line) continue;
+        const std::string_view text = lines.asking_by_macro(reference.path, line->value);
+        if (!text.empty()) write_text_hash(normalised, line->offset, text);
       }
     }
   }

@@ -3,6 +3,8 @@
 // by a hash of that line's text. Rust embeds a line and a column for each operation that may panic; both are zeroed.
 #pragma once
 
+#include <elf.h>
+
 #include <cstdint>
 #include <map>
 #include <string>
@@ -43,10 +45,10 @@ struct PathReference {
 // glog and Abseil.
 bool takes_line_number(std::string_view symbol);
 
-// Normalises x86-64 machine code. `calls` are the offsets of calls to such functions. All other numbers are kept, even
-// next to a path, because they may be constants that matter.
+// Normalises the code of `machine`, which is x86-64 or arm64. `calls` are the offsets of calls to such functions. All
+// other numbers are kept, even next to a path, because they may be constants that matter.
 std::string code_without_lines(std::string_view code, const std::vector<PathReference>& paths, SourceLines& lines,
-                               const std::vector<std::uint64_t>& calls = {});
+                               const std::vector<std::uint64_t>& calls = {}, std::uint16_t machine = EM_X86_64);
 // Normalises data. A std::source_location consists of a path, a function name, a line and a column. Rust's
 // core::panic::Location has the path's length instead of the name.
 std::string data_without_lines(std::string_view data, const std::vector<PathReference>& paths, SourceLines& lines);
