@@ -97,6 +97,8 @@ struct CoreSharingCheck {
   std::vector<Launch> base = {}, head = {};  // one for each task; none if the version wasn't launched, or can't share
 };
 
+struct AllocationRound;  // allocation_round.h
+
 using Deadline = std::chrono::steady_clock::time_point;
 
 // Supplies a session's measurements: from real processes (process_launcher.h), from a simulation, or from a file.
@@ -123,6 +125,9 @@ class Launcher {
   // that takes longer than `limit_s` fails.
   virtual std::vector<CountedLaunch> counted(const Task& task, std::int64_t round, std::int64_t operations,
                                              Misses misses, double limit_s);
+  // Launches both arms to count their allocations, and fills in the round's results. Returns false if this launcher
+  // can't count them. Call it on one of untimed_places().
+  virtual bool count_allocations(AllocationRound& /*round*/) { return false; }
   // All deadlines use this clock.
   virtual Deadline now() const { return Deadline::clock::now(); }
   // Returns false if no more can be measured, as with a file.
