@@ -27,6 +27,15 @@ bool is_framework(const std::string& function) {
   return function == "main" || function == "_start";
 }
 
+// On arm64, a function may sign its return address, and libdw doesn't remove the signature. Unsigned addresses stay as
+// they are, and a processor that can't sign ignores the instruction.
+std::uint64_t without_signature(std::uint64_t address) {
+#ifdef __aarch64__
+  asm("mov x30, %0\n\thint #7\n\tmov %0, x30" : "+r"(address) : : "x30");  // The hint is xpaclri.
+#endif
+  return address;
+}
+
 // Unwinds copied stacks with the tables for C++ exceptions, so programs don't need frame pointers. Like Linux perf, it
 // reads the tables with libdw from elfutils.
 class Unwinder {
@@ -86,10 +95,12 @@ class Unwinder {
     const std::uint64_t at = address - copy.address;
     if (at > copy.bytes.size() || copy.bytes.size() - at < sizeof *value) return false;
     std::memcpy(value, copy.bytes.data() + at, sizeof *value);
+    *value = without_signature(*value);
     return true;
   }
   static bool read_registers(Dwfl_Thread* thread, void* self) {
-    const std::vector<std::uint64_t>& registers = static_cast<Unwinder*>(self)->copy_->registers;
+    std::vector<std::uint64_t> registers = static_cast<Unwinder*>(self)->copy_->registers;
+    for (std::uint64_t& value : registers) value = without_signature(value);
     dwfl_thread_state_register_pc(thread, registers.back());
     return dwfl_thread_state_registers(thread, 0, unsigned(registers.size() - 1), registers.data());
   }

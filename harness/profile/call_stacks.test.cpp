@@ -11,7 +11,7 @@
 namespace harness {
 namespace {
 
-#ifdef __x86_64__  // copy_of_this() only supports x86-64 registers.
+#if defined(__x86_64__) || defined(__aarch64__)  // copy_of_this() only knows their registers.
 
 std::vector<Mapping> mappings_of_this_process() {
   std::vector<Mapping> found;
@@ -42,11 +42,17 @@ std::uint64_t end_of_stack() {
 [[gnu::noinline]] StackCopy copy_of_this(std::vector<void*>& expected) {
   StackCopy copy;
   std::uint64_t stack = 0, frame = 0, here = 0;
+#ifdef __aarch64__
+  asm volatile("mov %0, sp\n\tmov %1, x29\n\tadr %2, ." : "=r"(stack), "=r"(frame), "=r"(here));
+  copy.registers.resize(29);
+  copy.registers.insert(copy.registers.end(), {frame, 0, stack, here});
+#else
   asm volatile("mov %%rsp, %0\n\tmov %%rbp, %1\n\tlea 0(%%rip), %2" : "=r"(stack), "=r"(frame), "=r"(here));
   std::uint64_t b = 0, r12 = 0, r13 = 0, r14 = 0, r15 = 0;
   asm volatile("mov %%rbx, %0\n\tmov %%r12, %1\n\tmov %%r13, %2" : "=m"(b), "=m"(r12), "=m"(r13));
   asm volatile("mov %%r14, %0\n\tmov %%r15, %1" : "=m"(r14), "=m"(r15));
   copy.registers = {0, 0, 0, b, 0, 0, frame, stack, 0, 0, 0, 0, r12, r13, r14, r15, here};
+#endif
   copy.address = stack;
   // NOLINTNEXTLINE(performance-no-int-to-ptr): registers hold numbers
   copy.bytes.assign(reinterpret_cast<const char*>(stack), std::min<std::uint64_t>(8 << 10, end_of_stack() - stack));
