@@ -82,7 +82,8 @@ function(unity target)
   if(NOT SWARMPERF_UNITY)
     return()
   endif()
-  if(with_tests OR SWARMPERF_PARTS STREQUAL "tool")  # where nobody measures what this builds. Both share the compiler's cache
+  # scripts/try, scripts/bench and scripts/test must use the same options, or they can't share objects through the compiler's cache.
+  if(with_suites OR SWARMPERF_PARTS STREQUAL "tool")
     target_compile_options(${target} PRIVATE $<$<CONFIG:Release>:-O1>)
   endif()
   target_compile_options(${target} PRIVATE -Wno-shadow)  # by a variable, of what another source's header has

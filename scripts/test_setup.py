@@ -85,6 +85,25 @@ def test_packages_need_no_browser(machine):
     assert not any(word in done.stderr for word in ("chromium", "valgrind", "libeigen3-dev"))
 
 
+def test_the_benchmarks_need_no_tests_or_linters(machine):
+    says(machine, "dpkg-query", "echo 'un '")
+    wanted = set(run_setup(machine, "bench")[0].stderr.split())
+    assert {"g++", "ccache", "libsodium-dev", "emscripten", "chromium", "libeigen3-dev", "libopenblas-pthread-dev", "nats-server"} <= wanted
+    assert not {"libgtest-dev", "clang-tidy-14", "mypy", "python3-pytest", "python3-scipy", "valgrind", "fish", "zsh"} & wanted
+
+
+def test_the_benchmarks_get_their_own_npm_packages_and_the_tests_all(machine):
+    (machine / "package-lock.json").write_text('{"changed": true}')
+    (machine / "package.json").write_text("all\n")
+    (machine / ".npmrc").touch()
+    says(machine, "npm", f"cat package.json >> '{machine}/called'; mkdir -p node_modules")
+    for part in "bench", "bench", "all", "bench":
+        done, (first, *later) = run_setup(machine, part)
+        assert done.returncode == 0, done.stderr
+    assert later == ["all"]
+    assert set(json.loads(first)["devDependencies"]) < set(json.loads((SCRIPTS.parent / "package.json").read_text())["devDependencies"])
+
+
 def test_a_missing_compiler_is_named(machine):
     for name in "bash", "dirname":
         (machine / "bin" / name).symlink_to(shutil.which(name))
