@@ -18,20 +18,41 @@ LANGUAGES = {"cpp": "google", "go": "go", "python": "pytest", "javascript": "tin
 CALL_NS = 20_000
 
 
-def rare_cost(slot: int, every_ms: int) -> tuple[int, str]:
-    """The cost comes after a number of calls, so it adds 30 % on any machine, but the time between two of them is only roughly `every_ms`."""
-    work_ns = every_ms * 1_000_000
-    return CALL_NS, f"rare({slot}, {work_ns // CALL_NS}, {work_ns * 3 // 10})"
+def versions(slowness: float) -> dict[str, tuple[str, str]]:
+    """Returns each benchmark's expression without and with its cost, for a machine on which spin(n) takes n times `slowness` nanoseconds."""
+    def steps(ns: float) -> int:
+        return round(ns / slowness)
+
+    def rare_cost(slot: int, every_ms: int) -> tuple[int, str]:
+        """The cost comes after a number of calls, so it adds 30 % whatever the machine's speed is."""
+        work_ns = every_ms * 1_000_000
+        return CALL_NS, f"rare({slot}, {work_ns // CALL_NS}, {steps(0.3 * work_ns)})"
+
+    costs = {"every_2ms": rare_cost(0, 2), "every_20ms": rare_cost(1, 20), "every_200ms": rare_cost(2, 200), "a_sleep": (1_000_000, "nap()"),
+             "a_thread": (1_000_000, f"in_thread({steps(400_000)})"), "a_child": (1_000_000, "child()"), "page_faults": (300_000, "fault_pages()"),
+             "more_garbage": (50_000, "make_garbage()")}
+    return {name: (f"spin({steps(ns)})", f"spin({steps(ns)}) + {cost}") for name, (ns, cost) in costs.items()}
 
 
-# Each benchmark computes for so many nanoseconds, and the commit adds the expression.
-COSTS = {"every_2ms": rare_cost(0, 2), "every_20ms": rare_cost(1, 20), "every_200ms": rare_cost(2, 200), "a_sleep": (1_000_000, "nap()"),
-         "a_thread": (1_000_000, "in_thread(400000)"), "a_child": (1_000_000, "child()"), "page_faults": (300_000, "fault_pages()"),
-         "more_garbage": (50_000, "make_garbage()")}
+def measure_slowness(options: argparse.Namespace, language: str) -> float:
+    """Without this, a cost that's meant to come every 200 ms comes every 600 ms in Python on a slow machine."""
+    with work_folder(options, f"costs/{language}_calibration") as work:
+        kept = work / "slowness"
+        if not kept.exists():
+            project = Project(work, TOOLS[LANGUAGES[language]], {"calibration": (f"spin({CALL_NS})", f"spin({CALL_NS + 1})")})
+            project.prepare(options, "main")
+            kept.write_text(f"{project.plain_means('main')['calibration'] / CALL_NS:.2g}")
+        return float(kept.read_text())
+
+
+def plain_means(project: Project, runs: int) -> list[dict[str, float]]:
+    """Runs the two versions in turns. A busy host only adds time, so each benchmark's smallest mean counts."""
+    means = [[project.plain_means(branch) for branch in ("main", "change")] for _ in range(runs)]
+    return [{name: min(run[side][name] for run in means) for name in project.names} for side in (0, 1)]
 
 
 def measure(options: argparse.Namespace, language: str, project: Project) -> None:
-    before, after = project.plain_means("main"), project.plain_means("change")
+    before, after = plain_means(project, options.plain_runs)
     added, removed = (project.gate(options, *versions) for versions in (("main", "change"), ("change", "main")))
 
     def judged(answer: dict, name: str) -> tuple[str, float | None]:
@@ -39,7 +60,7 @@ def measure(options: argparse.Namespace, language: str, project: Project) -> Non
         return row["verdict"], row["ratio"]
 
     costs = {name: {"plain": round(after[name] / before[name], 3), "call_ns": round(before[name]), "added": judged(added, name),
-                    "removed": judged(removed, name)} for name in COSTS}
+                    "removed": judged(removed, name)} for name in project.names}
     study.keep(options, kind=language, costs=costs, seconds=[added["seconds"], removed["seconds"]], error=added.get("error") or removed.get("error"))
 
 
@@ -59,12 +80,13 @@ def print_table(runs: list[dict]) -> bool:
 
 
 def main() -> int:
-    options = arguments(__doc__, LANGUAGES).parse_args()
-    versions = {name: (f"spin({ns})", f"spin({ns}) + {cost}") for name, (ns, cost) in COSTS.items()}
+    parser = arguments(__doc__, LANGUAGES)
+    parser.add_argument("--plain-runs", type=int, default=3, help="runs of each version by the plain tool")
+    options = parser.parse_args()
     for language in options.only:
         for _ in study.runs_left(options, language):
             with work_folder(options, f"costs/{language}") as work:
-                project = Project(work, TOOLS[LANGUAGES[language]], versions)
+                project = Project(work, TOOLS[LANGUAGES[language]], versions(measure_slowness(options, language)))
                 project.prepare(options, "main", "change")
                 if not options.prepare:
                     measure(options, language, project)
