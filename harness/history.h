@@ -117,6 +117,9 @@ struct BudgetResult {
   std::optional<double> farthest;  // from the target, of all values that fit, even unproven ones: for the score
   std::vector<Origin> origins;     // of the value; two if it compares arms of two sessions
   std::string doubt;               // why it's unsure although its interval reaches the target, or ""
+  // Why a missed target can't be reached here, such as "limited by memory: as fast as copying", or "". `note` begins
+  // with it.
+  std::string limited_by = {};
 };
 
 struct MetricValue {
