@@ -41,9 +41,10 @@ struct Common {
   std::vector<std::string> filter, lanes;
   std::string budget, limit;
   std::string kind = harness::text_of(harness::SuiteKind::benchmark);  // for a suite that the user types as a command
-  std::vector<std::string> better;    // which way is better, for the numbers that it prints
-  std::string prepare;                // a shell command that runs before each of its processes
-  std::optional<std::uint64_t> seed;  // default: random, and printed
+  std::vector<std::string> better;            // which way is better, for the numbers that it prints
+  std::string prepare;                        // a shell command that runs before each of its processes
+  std::string load, ready, pattern, warm_up;  // for a server
+  std::optional<std::uint64_t> seed;          // default: random, and printed
 
   void add_store(App app);
   void add_repository(App app);

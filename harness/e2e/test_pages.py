@@ -130,6 +130,6 @@ def test_the_manual_lists_the_tools_of_all_languages():
     assert reference.readme(text) == text, "run scripts/reference.py"
     described = {kind for tools in reference.languages().values() for kind in tools}
     enumerators = (reference.ROOT / "harness/process/suite.h").read_text().split("enum class SuiteKind {")[1].split("}")[0]
-    assert described | {"command", "metric"} == set(enumerators.replace(",", " ").split())
+    assert described | {"command", "metric", "server"} == set(enumerators.replace(",", " ").split())
     kinds = (reference.ROOT / "docs/bench-toml.md").read_text().split("## Kinds of suites")[1].split("\n\n")[1]
     assert [kind for kind in described if f"`{kind}`" not in kinds] == []

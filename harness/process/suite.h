@@ -14,7 +14,8 @@
 namespace harness {
 
 // `benchmark` suites take Google Benchmark's flags. `command` is any program, timed as a process, and `metric` any
-// program that prints its own numbers. The others are tools that need an adapter (adapter.h).
+// program that prints its own numbers. A `server` runs while another command sends it requests. The others are tools
+// that need an adapter (adapter.h).
 enum class SuiteKind {
   benchmark,
   command,
@@ -30,15 +31,18 @@ enum class SuiteKind {
   vitest,
   asv,
   divan,
-  metric
+  metric,
+  server
 };
-constexpr std::array<std::string_view, 15> words_of(SuiteKind) {
-  return {"benchmark", "command", "benchmarkjs", "catch2", "criterion", "go",    "jmh",   "mitata",
-          "nanobench", "pytest",  "tinybench",   "vitest", "asv",       "divan", "metric"};
+constexpr std::array<std::string_view, 16> words_of(SuiteKind) {
+  return {"benchmark", "command", "benchmarkjs", "catch2", "criterion", "go",    "jmh",    "mitata",
+          "nanobench", "pytest",  "tinybench",   "vitest", "asv",       "divan", "metric", "server"};
 }
 
 // Whether a suite is a program that's measured as a whole: it can't be told what to run, and may start other programs.
-constexpr bool is_whole_program(SuiteKind kind) { return kind == SuiteKind::command || kind == SuiteKind::metric; }
+constexpr bool is_whole_program(SuiteKind kind) {
+  return kind == SuiteKind::command || kind == SuiteKind::metric || kind == SuiteKind::server;
+}
 
 // What a suite of the kind `metric` prints (printed_numbers.h).
 struct PrintedNumbers {
@@ -50,6 +54,18 @@ struct PrintedNumbers {
   std::string pattern = {};  // a regular expression for one number, which is its first group; "": METRIC lines
   std::string unit = "1";
   bool is_exact = false;  // each run of a version prints the same
+};
+
+// How a suite of the kind `server` is loaded (docs/servers.md). In its commands, {port} stands for the server's port.
+struct ServerSettings {
+  struct Load {
+    std::string name = {};  // "" if there's only one
+    std::vector<std::string> command = {};
+  };
+  std::vector<Load> loads = {};
+  std::vector<std::string> ready = {};  // succeeds once the server is ready; without it, an open port is enough
+  std::string pattern = {};             // a regular expression whose first group is a load's number of requests
+  double warm_up_s = 0;                 // the least time for which each server is loaded before it's measured
 };
 
 // How to start a suite.
@@ -67,6 +83,7 @@ struct SuiteSpec {
   std::string prefix = {};   // added to the stored names of its benchmarks
   std::string prepare = {};  // a shell command that runs before each process, untimed
   double long_run_s = 0.5;   // how long a plain run of a benchmark lasts, so that it includes rare costs
+  ServerSettings server = {};
 
   void limit_to(double seconds) {
     limit_s = seconds;

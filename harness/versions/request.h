@@ -25,6 +25,7 @@ struct MeasurementOptions {
   Word<SuiteKind> suite_kind = {};            // for a suite that's given as a command, not in bench.toml
   PrintedNumbers numbers = {};                // printed by such a suite of the kind `metric`
   std::string prepare = {};                   // a shell command that runs before each process of such a suite
+  ServerSettings server = {};                 // for such a suite of the kind `server`
 };
 
 // One side of a comparison, as the user named it.
