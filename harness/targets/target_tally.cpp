@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "harness/terminal/plural.h"
 
 namespace budget {
@@ -26,14 +28,26 @@ std::string TargetTally::open() const {
   return text + (text.empty() ? "" : ", and ") + others + " can't be measured here.";
 }
 
+std::vector<const BudgetResult*> missed_must_haves(const Scorecard& card) {
+  std::vector<const BudgetResult*> missed;
+  for (const BudgetResult& r : card.budgets) {
+    if (r.status != TargetStatus::missed || r.tier != 1) continue;
+    const bool is_listed = std::ranges::any_of(missed, [&](const BudgetResult* earlier) {
+      return !r.benchmark.empty() && earlier->benchmark == r.benchmark && earlier->value == r.value;
+    });
+    if (!is_listed) missed.push_back(&r);
+  }
+  return missed;
+}
+
 std::optional<TargetTally> reached(const Scorecard& card) {
   TargetTally tally;
+  tally.missed_musts = missed_must_haves(card).size();
   bool has_benchmark_result = false;
   for (const BudgetResult& r : card.budgets) {
     const TargetStatus status = r.status;
     tally.met += status == TargetStatus::met;
     tally.measured += status == TargetStatus::met || status == TargetStatus::missed || status == TargetStatus::unsure;
-    tally.missed_musts += status == TargetStatus::missed && r.tier == 1;
     tally.unmeasured += status == TargetStatus::unmeasured;
     tally.unmeasurable += status == TargetStatus::unmeasurable;
     has_benchmark_result = has_benchmark_result || (r.value && !r.benchmark.empty());

@@ -63,10 +63,8 @@ double miss_factor(const BudgetResult* r) {
 // Lists the must-haves that are missed, the farthest from its target first.
 std::string missed_text(const RunContext& context, const ScreenLimits& limits) {
   if (!context.card) return "";
-  std::vector<const BudgetResult*> missed;
-  for (const BudgetResult& r : context.card->budgets) {
-    if (r.status == TargetStatus::missed && r.tier == 1 && r.value) missed.push_back(&r);
-  }
+  std::vector<const BudgetResult*> missed = budget::missed_must_haves(*context.card);
+  std::erase_if(missed, [](const BudgetResult* r) { return !r->value; });
   if (missed.empty()) return "";
   std::ranges::stable_sort(missed, std::greater<>(), miss_factor);
   std::vector<std::vector<std::string>> rows;
