@@ -3,11 +3,14 @@
 
 Both versions are built again in fresh clones, with the project's own flags. Each is linked in eight orders, and they run in turns with the tool's
 defaults. Target: 95 % of the results have the same sign, and are within a third of the plain size or 3 percentage points.
+
+On a busy host, two such runs of one program can differ by a factor of two. There, use --together, which starts both versions at once on one core.
 """
 from __future__ import annotations
 
 import argparse
 import json
+import os
 import re
 import shlex
 import shutil
@@ -31,17 +34,27 @@ def build(repository: Repository, clone: Path, config: dict, programs: list[str]
             shutil.copy(clone / program, clone / f"{program}.{order}")
 
 
-def plain_times(repository: Repository, clone: Path, suite: dict, order: int, rows: list[dict]) -> dict[str, float]:
-    """Returns the time in nanoseconds of each gate result that belongs to this suite, by the clock that the gate used."""
-    prefix = suite.get("prefix", "")
-    clocks = {row["benchmark"]: "cpu_time" if row["metric"] == "cpu_time" else "real_time" for row in rows}
-    pattern = "|".join(re.sub(r"[][\\.^$*+?(){}|]", r"\\\g<0>", name.removeprefix(prefix)) for name in clocks)
+def plain_times(repository: Repository, clones: list[Path], suite: dict, order: int, row: dict, together: bool) -> list[float]:
+    """Returns the nanoseconds of a gate result in both versions, or nothing if it belongs to another suite."""
+    pattern = re.sub(r"[][\\.^$*+?(){}|]", r"\\\g<0>", row["benchmark"].removeprefix(suite.get("prefix", "")))
     program, *arguments = shlex.split(suite["command"])
-    report = repository.work / "report.json"
-    report.write_text("")  # It stays empty if no benchmark matches.
-    repository.shell(shlex.join([f"./{program}.{order}", *arguments, f"--benchmark_filter=^({pattern})$", f"--benchmark_out={report}"]), clone)
-    runs = {prefix + run["name"]: run for run in json.loads(report.read_text() or "{}").get("benchmarks", [])}
-    return {name: runs[name][clock] * NANOSECONDS[runs[name]["time_unit"]] for name, clock in clocks.items() if name in runs}
+    core = ["taskset", "--cpu-list", str(max(os.sched_getaffinity(0)))] if together else []
+    reports, commands = [repository.work / f"{clone.name}.json" for clone in clones], []
+    for clone, report in zip(clones, reports):
+        report.write_text("")  # It stays empty if no benchmark matches.
+        run = [*core, f"./{program}.{order}", *arguments, f"--benchmark_filter=^{pattern}$", f"--benchmark_out={report}"]
+        commands.append(f"(cd {shlex.quote(str(clone))} && {shlex.join(run)})")
+    repository.shell((" & " if together else " && ").join(commands[::1 if order % 2 else -1]) + " && wait")
+    clock = "cpu_time" if together or row["metric"] == "cpu_time" else "real_time"
+    runs = [run for report in reports for run in json.loads(report.read_text() or "{}").get("benchmarks", [])[:1]]
+    return [round(run[clock] * NANOSECONDS[run["time_unit"]], 3) for run in runs] if len(runs) == 2 else []
+
+
+def compare_plainly(options: argparse.Namespace, repository: Repository, clones: list[Path], suites: list[dict], row: dict) -> dict:
+    """Returns the times of a gate result in each link order of each version."""
+    orders = range(1, options.orders + 1)
+    pairs = [pair for order in orders for suite in suites if (pair := plain_times(repository, clones, suite, order, row, options.together))]
+    return {"benchmark": row["benchmark"], "gate": row["ratio"], "base": [base for base, _ in pairs], "head": [head for _, head in pairs]}
 
 
 def measure_again(options: argparse.Namespace, repository: Repository, project: commits.Project, commit: str, rows: list[dict]) -> list[dict]:
@@ -52,13 +65,7 @@ def measure_again(options: argparse.Namespace, repository: Repository, project: 
     for clone in clones:
         commits.add_submodules(options.sources, clone)
         build(repository, clone, config, [shlex.split(suite["command"])[0] for suite in config["suite"]], options.orders)
-    times: list[dict[str, list[float]]] = [{row["benchmark"]: [] for row in rows} for _ in clones]
-    for order in range(1, options.orders + 1):
-        for suite in config["suite"]:
-            for side in (order % 2, 1 - order % 2):
-                for name, ns in plain_times(repository, clones[side], suite, order, rows).items():
-                    times[side][name].append(round(ns, 3))
-    return [{"benchmark": row["benchmark"], "gate": row["ratio"], "base": times[0][row["benchmark"]], "head": times[1][row["benchmark"]]} for row in rows]
+    return [compare_plainly(options, repository, clones, config["suite"], row) for row in rows]
 
 
 def run_commit(options: argparse.Namespace, project: commits.Project, commit: str, work: Path) -> None:
@@ -98,6 +105,7 @@ def main() -> int:
     parser.add_argument("--commits", nargs="+", help="these alone, instead of all that describe a change of speed")
     parser.add_argument("--cmake", action="append", default=[], help="one more argument for CMake")
     parser.add_argument("--orders", type=int, default=8, help="link orders of each version")
+    parser.add_argument("--together", action="store_true", help="run both versions at once on one core, and compare their CPU times")
     parser.add_argument("--work", type=Path, help="keep the clones in this folder")
     options = parser.parse_args()
     done, is_complete = {run["commit"] for run in study.read(options)}, True
