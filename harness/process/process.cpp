@@ -5,6 +5,7 @@
 #include <poll.h>
 #include <sched.h>
 #include <sys/ioctl.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sys/syscall.h>
@@ -22,6 +23,8 @@
 #include <sstream>
 
 #include "harness/error.h"
+#include "harness/process/background_process.h"
+#include "harness/process/file_descriptor.h"
 #include "harness/process/hidden_variables.h"
 #include "harness/process/interrupt.h"
 #include "harness/process/launch/report.h"
@@ -63,7 +66,8 @@ const std::string& launcher() {
 // One started child; ends its whole group when it goes out of scope.
 class Child {
  public:
-  explicit Child(const Command& command) : command_(command) {
+  // If `log` is a file descriptor, it gets stdout and stderr.
+  explicit Child(const Command& command, int log = -1) : command_(command), log_(log) {
     std::vector<char*> arguments;
     std::string report = std::to_string(report_.write_end()),
                 file = launched() ? found_in_path(command.arguments[0]) : "";
@@ -102,6 +106,7 @@ class Child {
     if (handle_ >= 0) close(handle_);
   }
 
+  pid_t id() const { return process_; }
   bool done() const { return reaped_; }
   bool ending() const { return reaped_ || !outcome_.failure.empty(); }
   void add_to(std::vector<pollfd>& watched) const {
@@ -145,6 +150,7 @@ class Child {
     outcome_.system_ns = used.ru_stime.tv_sec * 1'000'000'000LL + used.ru_stime.tv_usec * 1000LL;
     outcome_.switches = used.ru_nivcsw;
   }
+  const Outcome& outcome() const { return outcome_; }
   Outcome take() { return std::move(outcome_); }
 
  private:
@@ -167,6 +173,10 @@ class Child {
     dup2(nothing, STDIN_FILENO);
     dup2(command_.output != Command::Keep::nothing ? output_.write_end() : nothing, STDOUT_FILENO);
     dup2(joins_streams() ? output_.write_end() : errors_.write_end(), STDERR_FILENO);
+    if (log_ >= 0) {
+      dup2(log_, STDOUT_FILENO);
+      dup2(log_, STDERR_FILENO);
+    }
     LaunchReport failed{.error = 0, .status = not_started};
     for (const int fd : command_.inherited) fcntl(fd, F_SETFD, 0);
     if (launched()) fcntl(report_.write_end(), F_SETFD, 0);
@@ -186,7 +196,10 @@ class Child {
   void end_group() {
     kill(-process_, SIGTERM);
     pollfd ended = {handle_, POLLIN, 0};
-    poll(&ended, 1, grace_ms);
+    if (poll(&ended, 1, grace_ms) <= 0 && launched()) {
+      kill(process_, kill_tree_signal);  // only the launcher finds those that have left the group
+      poll(&ended, 1, grace_ms);
+    }
     kill(-process_, SIGKILL);
   }
 
@@ -214,6 +227,7 @@ class Child {
   }
 
   const Command& command_;
+  const int log_;
   Pipe output_, errors_, report_;
   pid_t process_ = -1;
   int handle_ = -1;
@@ -295,6 +309,55 @@ std::vector<Outcome> run_all(const std::vector<Command>& commands, const std::ve
 
 Outcome run(const Command& command, const Limits& limits, const std::function<void()>& started) {
   return std::move(run_all({command}, {limits}, started)[0]);
+}
+
+struct BackgroundProcess::State {
+  explicit State(Command started) : command(std::move(started)), log(open_log()), child(command, log.get()) {}
+
+  static int open_log() {
+    const int file = memfd_create("output", MFD_CLOEXEC);
+    if (file < 0) throw Error(Exit::internal, std::string("memfd_create: ") + std::strerror(errno));
+    fcntl(file, F_SETFL, O_APPEND);
+    return file;
+  }
+
+  const Command command;
+  const FileDescriptor log;
+  Child child;
+  std::string earlier_output;
+};
+
+BackgroundProcess::BackgroundProcess(Command command) : state_(std::make_unique<State>(std::move(command))) {}
+BackgroundProcess::~BackgroundProcess() = default;
+
+int BackgroundProcess::id() const { return state_->child.id(); }
+
+void BackgroundProcess::ask_to_end() {
+  if (!state_->child.done()) kill(-id(), SIGTERM);
+}
+
+bool BackgroundProcess::has_ended(int wait_ms) {
+  Child& child = state_->child;
+  const auto deadline = Clock::now() + std::chrono::milliseconds(wait_ms);
+  for (child.progress(); !child.done() && Clock::now() < deadline; child.progress()) {
+    std::vector<pollfd> watched = {{interrupt_fd(), POLLIN, 0}};
+    child.add_to(watched);
+    poll(watched.data(), watched.size(), wait_ms);
+    throw_if_interrupted();
+  }
+  return child.done();
+}
+
+Outcome BackgroundProcess::outcome() const { return state_->child.outcome(); }
+
+std::string BackgroundProcess::output() {
+  const int log = state_->log.get();
+  const off_t size = lseek(log, 0, SEEK_END), start = std::max<off_t>(0, size - off_t(end_limit_bytes));
+  std::string text(std::size_t(size - start), 0);
+  text.resize(std::size_t(std::max<ssize_t>(0, pread(log, text.data(), text.size(), start))));
+  if (start == 0) return state_->earlier_output + text;
+  if (ftruncate(log, 0) == 0) state_->earlier_output = text;
+  return text;
 }
 
 std::vector<std::string> split_arguments(const std::string& line) {

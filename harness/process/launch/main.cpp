@@ -2,7 +2,7 @@
 // descriptor REPORT. ARGUMENTS begin with the program's name. On Linux, a process's peak memory is at least what its
 // parent held when it was started, because fork() inherits the high-water mark and exec() keeps it. So programs
 // are started by this one, which is smaller than all of them, and not by the harness, which is larger than most. It
-// also kills any daemons that a program leaves behind.
+// also kills any daemons that a program leaves behind, and the program with all its descendants if the harness dies.
 //
 // It runs for every launch, so it avoids the C library, whose startup queries the CPU's features. In a virtual machine
 // that takes 0.5 ms, four times as long as this whole program. It therefore supports only Linux on x86-64 and aarch64.
@@ -38,14 +38,14 @@ asm(".globl _start\n_start: mov %rsp, %rdi\n and $-16, %rsp\n call launch\n");
   while (true) system_call(SYS_exit_group, code);
 }
 
-// The kernel's struct sigaction. Only SIG_IGN and SIG_DFL are used here.
+// The kernel's struct sigaction.
 struct SignalAction {
   std::uintptr_t handler, flags, restorer, mask;
 };
 
 // These are static, so that they're zeroed without a memset().
 harness::LaunchReport report;
-SignalAction ignore_action, original_action;
+SignalAction ignore_action, original_action, kill_tree_action;
 
 std::int64_t now_ns() {
   timespec now;
@@ -119,6 +119,22 @@ void kill_daemons() {
   }
 }
 
+[[noreturn]] void kill_tree(int /*signal*/) {
+  kill_daemons();
+  system_call(SYS_kill, -system_call(SYS_getpid), SIGKILL);  // the group, in case the kernel doesn't list children
+  end(128 + SIGKILL);
+}
+
+// The harness asked for SIGKILL at its death, which would leave the program's children running.
+void kill_tree_with_harness() {
+  constexpr std::uintptr_t has_restorer = 0x04000000;  // x86-64 requires one, although the handler never returns
+  kill_tree_action.handler = kill_tree_action.restorer = reinterpret_cast<std::uintptr_t>(&kill_tree);
+  kill_tree_action.flags = has_restorer;
+  system_call(SYS_rt_sigaction, harness::kill_tree_signal, address_of(&kill_tree_action), 0,
+              sizeof kill_tree_action.mask);
+  system_call(SYS_prctl, PR_SET_PDEATHSIG, harness::kill_tree_signal);
+}
+
 void write_report(int report_fd) { system_call(SYS_write, report_fd, address_of(&report), sizeof report); }
 
 [[noreturn]] void exec_program(int report_fd, const char** command, char** environment, long launcher) {
@@ -152,6 +168,7 @@ extern "C" [[noreturn]] void launch(long* stack) {
   system_call(SYS_rt_sigaction, SIGTERM, address_of(&ignore_action), address_of(&original_action),
               sizeof ignore_action.mask);
   system_call(SYS_prctl, PR_SET_CHILD_SUBREAPER, 1);
+  kill_tree_with_harness();
   const long launcher = system_call(SYS_getpid);
   const std::int64_t started_ns = now_ns();
   const long process = fork_process();
