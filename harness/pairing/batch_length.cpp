@@ -5,6 +5,7 @@
 
 #include "harness/pairing/alignment_parts.h"
 #include "harness/pairing/groups.h"
+#include "harness/pairing/server_turns.h"
 
 namespace harness {
 namespace {
@@ -39,6 +40,7 @@ Task shortened(Task task, double share) {
 }
 
 bool has_plain_run(const Task& usual) {
+  if (is_server(usual)) return true;
   const bool has_own_metric = std::ranges::any_of(usual.base.metrics, &MetricInfo::primary);
   return !is_whole_program(usual.base_arm->suite.kind) && usual.operation_s > 0 && !usual.seen && !has_own_metric;
 }

@@ -9,9 +9,12 @@
 
 namespace harness {
 
-// A suite's `prepare` counts, too, because it may reset something that all its processes use.
+// A suite's `prepare` counts, too, because it may reset something that all its processes use. Servers are both
+// prepared before either starts, and no other pair runs meanwhile.
 inline bool needs_exclusive_run(const Task& task) {
-  const auto prepares = [](const Arm* arm) { return arm != nullptr && !arm->suite.prepare.empty(); };
+  const auto prepares = [](const Arm* arm) {
+    return arm != nullptr && !arm->suite.prepare.empty() && arm->suite.kind != SuiteKind::server;
+  };
   return task.turns_for == NoSharingReason::collision || prepares(task.base_arm) || prepares(task.head_arm);
 }
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "harness/languages/language.h"
+#include "harness/pairing/server_turns.h"
 
 namespace harness {
 namespace {
@@ -30,6 +31,7 @@ bool is_worth_joining(const Task& task) {
 }
 
 bool can_join(const Task& task) {
+  if (is_server(task)) return !task.held_layouts;
   const bool takes_several =
       task.base_arm->listing.takes_several && (task.head_arm == nullptr || task.head_arm->listing.takes_several);
   return takes_several && is_worth_joining(task) && task.pairing != Pairing::lockstep && !task.held_layouts &&
@@ -39,6 +41,8 @@ bool can_join(const Task& task) {
 // Whether one command line can run both tasks.
 bool can_share_launch(const Task& a, const Task& b) {
   if (runs_by_test_case(a) && test_case_of(a) != test_case_of(b)) return false;
+  if (is_server(a))  // one launch measures both clocks
+    return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && a.is_plain == b.is_plain;
   const bool on_one_core =
       (a.base.clock == wall_clock) == (b.base.clock == wall_clock) && fits_one_core(a) == fits_one_core(b);
   // A group uses its first task's batches. That's better than another slow start.

@@ -16,6 +16,7 @@
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/pairs.h"
+#include "harness/pairing/server_turns.h"
 #include "harness/process/background_load.h"
 #include "harness/process/machine.h"
 #include "harness/process/pipe.h"
@@ -113,7 +114,7 @@ Meanwhile notifying_taps(std::vector<Tap*> taps, const Meanwhile& meanwhile) {
 }  // namespace
 
 bool fits_one_core(const Task& task) {
-  return !needs_exclusive_run(task) && has_own_core(task, false) &&
+  return !needs_exclusive_run(task) && !is_server(task) && has_own_core(task, false) &&
          (task.head_arm == nullptr || has_own_core(task, true));
 }
 
@@ -208,7 +209,7 @@ void apply_calibration(Task& task, Launch& launch, const Effort& effort, Launche
   if (primary.series.exact) task.seen = stats::median(primary.values);
   if (is_whole_program(task.base_arm->suite.kind)) {  // its duration can't be adjusted
     task.batches = 1;
-    task.measured_s = 0;
+    task.measured_s = is_server(task) ? server_measuring_s : 0;
     return;
   }
   const Sample& first = launch.samples.at(0);
@@ -280,10 +281,11 @@ std::vector<Launch> calibrate_or_split_group(std::span<Task* const> tasks, const
   const std::vector<const Task*> const_tasks(tasks.begin(), tasks.end());
   if (launches.empty()) launches = launcher.alone_together(const_tasks, random);
   for (std::size_t i = 0; i < tasks.size(); ++i) {
-    // A crashing benchmark makes the whole group fail, so each failed one is calibrated again alone.
-    if (launches[i].failure.empty()) {
+    // A crashing benchmark makes the whole group fail, so each failed one is calibrated again alone. The loads of a
+    // server don't share processes.
+    if (launches[i].failure.empty() || is_server(*tasks[i])) {
       apply_calibration(*tasks[i], launches[i], effort, launcher, random);
-      split(*tasks[i], launches[i]);
+      if (launches[i].failure.empty()) split(*tasks[i], launches[i]);
     } else {
       launches[i] = calibrate(*tasks[i], effort, launcher, random);
     }
@@ -334,6 +336,7 @@ Launch launch_alone(const Task& task, std::int64_t round, int core, Random& rand
 
 std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, int core, Random& random,
                                           const Meanwhile& meanwhile, Tap* tap) {
+  if (is_server(*tasks[0])) return launch_server_alone(tasks, core, random, meanwhile, tap);
   const Arm& arm = *tasks[0]->base_arm;
   const PreparedLaunch prepared(arm.suite, arm.listing, request_for(tasks, false, core, random));
   const CoreContention taken(has_own_core(*tasks[0], false) ? std::vector{core} : allowed_cores());
@@ -468,6 +471,7 @@ std::array<Launch, 2> launch_pair(const Task& task, std::int64_t round, int core
 
 std::vector<std::array<Launch, 2>> launch_pair_together(std::span<const Task* const> tasks, int core, Random& random,
                                                         const Meanwhile& meanwhile, std::array<Tap*, 2> taps) {
+  if (is_server(*tasks[0])) return launch_server_pair(tasks, core, random, meanwhile, taps);
   PairOfProcesses pair(tasks, core, random);
   pair.run(meanwhile, taps);
   std::vector<Launch> base = pair.prepared(false).finish_each(pair.outcome(false)),

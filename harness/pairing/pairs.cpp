@@ -10,6 +10,7 @@
 #include "harness/pairing/groups.h"
 #include "harness/pairing/overlap.h"
 #include "harness/pairing/parallel_for_each.h"
+#include "harness/pairing/server_turns.h"
 #include "harness/pairing/time_left.h"
 #include "harness/stats/summary.h"
 
@@ -89,7 +90,9 @@ GroupPairs measure_group_pairs(const Group& group, Launcher& launcher, Random& r
   GroupPairs measured{launcher.pair_together(tasks, random, meanwhile), 0};
   measured.pair_s = seconds_since(launcher, start) / double(group.size());
   for (std::size_t i = 0; i < group.size(); ++i) {
-    if (failed_launch_of(measured.pairs[i]) != nullptr)
+    // The loads of a server don't share processes, and another try would hide one that only fails now and then.
+    const bool is_own_failure = is_server(group[i]->task) && !both_failed(measured.pairs[i]);
+    if (failed_launch_of(measured.pairs[i]) != nullptr && !is_own_failure)
       measured.pairs[i] = std::move(measure_single_pair(*group[i], launcher, random, {}).pairs[0]);
   }
   return measured;

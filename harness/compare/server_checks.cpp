@@ -1,0 +1,151 @@
+#include "harness/compare/server_checks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <iterator>
+#include <string>
+
+#include "harness/notice.h"
+#include "harness/pairing/server_turns.h"
+#include "harness/stats/summary.h"
+#include "harness/terminal/text.h"
+#include "harness/versions/benchmark_selection.h"
+
+namespace harness {
+namespace {
+
+constexpr Notice<std::string, std::string> responses_differ{
+    "W190",
+    "the old version sends {} and the new one {} for the same requests; check that its responses are right",
+    {"base", "head"}};
+constexpr Notice<> responses_uncounted{
+    "W191",
+    "it's faster, but the size of its responses couldn't be counted, so only the load's own checks show that they're "
+    "right",
+    {}};
+constexpr Notice<double> load_is_bottleneck{
+    "W192",
+    "the load itself computes for {:.0f} % of its time, so its wall time says little about the server; use a lighter "
+    "tool, or more expensive requests",
+    {"percent"}};
+constexpr Notice<double> load_is_long{
+    "W193",
+    "one run of the load takes {:.1f} s; with fewer requests, about 0.05 s, the result is quicker and more exact",
+    {"seconds"}};
+constexpr Notice<> server_ignores_children{"W194",
+                                           "the server ignores SIGCHLD, so the CPU time of children that exit is lost, "
+                                           "and only the wall time shows their work",
+                                           {}};
+constexpr Notice<> server_is_reachable{
+    "W195", "the server listens on all interfaces, so other machines can reach it; let it listen on 127.0.0.1", {}};
+
+// Returns the metric's values in the launches of one version that have it.
+std::vector<double> server_metric(const PairedTask& measured, std::size_t side, std::string_view metric) {
+  std::vector<double> values;
+  for (const auto& pair : measured.pairs) {
+    for (const Sample& sample : pair[side].samples) {
+      if (sample.series.metric == metric) values.push_back(sample.values[0]);
+    }
+  }
+  return values;
+}
+
+// Returns the durations of all turns of one version.
+std::vector<double> turn_durations_s(const PairedTask& measured, std::size_t side) {
+  std::vector<double> durations;
+  for (const auto& pair : measured.pairs) {
+    for (const Launch::Batch& turn : pair[side].batches) durations.push_back(turn.end_s - turn.start_s);
+  }
+  return durations;
+}
+
+// Returns the distance between the first and the last decile, as a fraction of the median.
+double relative_range(const std::vector<double>& values) {
+  return (stats::quantile(values, 0.9) - stats::quantile(values, 0.1)) / stats::median(values);
+}
+
+// A script doesn't say how many requests it sent. If their bytes vary far more than its duration, it stops by the
+// clock.
+bool seems_to_run_for_fixed_time(const PairedTask& measured) {
+  constexpr double least_range = 0.05, clearly_more = 3;
+  const Launch& first = measured.pairs[0][0];
+  const Sample& time = primary_sample(first);
+  const bool counts_requests = time.iterations * std::ssize(time.values) > std::ssize(first.batches);
+  if (counts_requests) return false;
+  std::vector<double> bytes, durations;
+  for (const std::size_t side : {0u, 1u}) {
+    std::ranges::copy(server_metric(measured, side, server_metrics::request_bytes), std::back_inserter(bytes));
+    std::ranges::copy(turn_durations_s(measured, side), std::back_inserter(durations));
+  }
+  if (bytes.empty() || durations.empty() || stats::median(bytes) <= 0) return false;
+  return relative_range(bytes) > std::max(least_range, clearly_more * relative_range(durations));
+}
+
+std::string peak_memory_note(const PairedTask& measured) {
+  std::array<std::vector<double>, 2> peaks;
+  for (const auto& pair : measured.pairs) {
+    for (const std::size_t side : {0u, 1u}) peaks[side].push_back(double(pair[side].peak_rss_bytes));
+  }
+  return fmt::format("peak memory {} before, {} now", with_unit(stats::median(peaks[0]), "B"),
+                     with_unit(stats::median(peaks[1]), "B"));
+}
+
+// These apply to both benchmarks of a load, and are reported once.
+std::vector<Finding> setup_findings(const PairedTask& measured, const std::string& load) {
+  constexpr double long_turn_s = 1;
+  std::vector<Finding> findings;
+  const auto applies = [&](std::string_view metric) { return !server_metric(measured, 1, metric).empty(); };
+  if (const std::vector<double> turns = turn_durations_s(measured, 0);
+      !turns.empty() && stats::median(turns) > long_turn_s && measured.task.base.clock != wall_clock)
+    findings.push_back(load_is_long(load, stats::median(turns)));
+  if (applies(server_metrics::ignores_children)) findings.push_back(server_ignores_children(load));
+  if (applies(server_metrics::listens_beyond_loopback))
+    findings.push_back(server_is_reachable(measured.task.head_arm->suite.name));
+  return findings;
+}
+
+}  // namespace
+
+std::vector<Finding> check_server(gate::Evidence& evidence, const PairedTask& measured, const Policy& policy) {
+  constexpr double much_more = 1.2, bottleneck_share = 0.9;
+  const Task& task = measured.task;
+  if (!is_server(task) || !measured.failure.empty() || measured.pairs.empty()) return {};
+  const std::string load = task.head.name.substr(0, task.head.name.rfind('/'));
+  std::vector<Finding> findings = setup_findings(measured, load);
+  if (task.base.clock != wall_clock) {
+    evidence.remark += (evidence.remark.empty() ? "" : "; ") + peak_memory_note(measured);
+  } else if (const auto shares = server_metric(measured, 1, server_metrics::load_cpu_share);
+             !shares.empty() && stats::median(shares) > bottleneck_share && !task.is_plain) {
+    findings.push_back(load_is_bottleneck(task.head.name, 100 * std::min(1.0, stats::median(shares))));
+  }
+  const VerdictKind verdict = gate::decide(evidence, policy, today()).verdict;
+  if (verdict != VerdictKind::slower && seems_to_run_for_fixed_time(measured)) {
+    evidence = unmeasured(task, {VerdictKind::incomparable,
+                                 "the load seems to run for a fixed time; give it a fixed number of requests, or add a "
+                                 "pattern that reads the number from its output"});
+    return findings;
+  }
+  const std::vector<double> base = server_metric(measured, 0, server_metrics::response_bytes),
+                            head = server_metric(measured, 1, server_metrics::response_bytes);
+  if (base.empty() || head.empty()) {
+    if (verdict == VerdictKind::faster) findings.push_back(responses_uncounted(load));
+    return findings;
+  }
+  const double before = stats::median(base), now = stats::median(head);
+  if (std::max(before, now) <= much_more * std::min(before, now)) return findings;
+  if (verdict != VerdictKind::faster) {
+    if (task.base.clock != wall_clock)
+      findings.push_back(responses_differ(load, with_unit(before, "B"), with_unit(now, "B")));
+    return findings;
+  }
+  evidence = unmeasured(
+      task, {VerdictKind::incomparable,
+             fmt::format("it takes less time, but sends {} instead of {}, so it may answer with errors: swarmperf "
+                         "explain W190",
+                         with_unit(now, "B"), with_unit(before, "B"))});
+  return findings;
+}
+
+}  // namespace harness

@@ -1,0 +1,97 @@
+#include "harness/compare/server_checks.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <string>
+#include <vector>
+
+#include "harness/compare/runner.h"
+#include "harness/pairing/server_turns.h"
+
+namespace harness {
+namespace {
+
+struct ScriptedServer {
+  double time_s = 0.05, request_bytes = 100, response_bytes = 1000;  // no bytes: they weren't counted
+  std::int64_t requests = 1;
+};
+
+// Returns pairs of scripted servers in place of real ones.
+class ScriptedServers final : public Launcher {
+ public:
+  std::array<ScriptedServer, 2> versions;
+
+  Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
+  Launch alone(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
+  std::array<Launch, 2> pair(const Task& task, std::int64_t, Random& random, const Meanwhile&) override {
+    std::array<Launch, 2> launches;
+    for (const std::size_t side : {0u, 1u}) {
+      const ScriptedServer& server = versions[side];
+      const double time_s = server.time_s * (1 + 1e-5 * double(random() % 100));
+      Launch& launch = launches[side];
+      launch.samples = {{series_of(task.base, "process"), server.requests, {time_s}}};
+      launch.batches = {{0, time_s}};
+      launch.peak_rss_bytes = std::int64_t(side + 1) << 20;
+      if (server.response_bytes == 0) continue;
+      for (const auto& [metric, bytes] : {std::pair(server_metrics::request_bytes, server.request_bytes),
+                                          {server_metrics::response_bytes, server.response_bytes}})
+        launch.samples.push_back(
+            {{.benchmark = "api/cpu", .metric = std::string(metric), .primary = false}, 1, {bytes}});
+    }
+    return launches;
+  }
+};
+
+// Returns the verdict, the codes of the findings, and the note.
+std::string checked_server_verdict(const ScriptedServer& base, const ScriptedServer& head) {
+  Arm arm;
+  arm.suite.kind = SuiteKind::server;
+  BenchmarkState state;
+  Task& task = state.measured.task;
+  task.base.name = "api/cpu";
+  task.base.clock = process_cpu_clock;
+  task.head = task.base;
+  task.base_arm = task.head_arm = &arm;
+  task.pairing = Pairing::lockstep;
+  ScriptedServers launcher;
+  launcher.versions = {base, head};
+  Random random;
+  const Policy policy;
+  run_session(std::span(&state, 1), launcher, random, {.policy = policy});
+  gate::Evidence evidence = evidence_of(state);
+  std::string codes;
+  for (const Finding& finding : check_server(evidence, state.measured, policy)) codes += " " + finding.code;
+  const Verdict verdict = gate::decide(evidence, policy, today());
+  return verdict.verdict.text() + codes + ": " + verdict.note;
+}
+
+TEST(ServerChecks, ShowThePeakMemory) {
+  EXPECT_THAT(checked_server_verdict({}, {.time_s = 0.02}),
+              testing::AllOf(testing::StartsWith("faster: "), testing::HasSubstr("1.000 MiB before, 2.000 MiB now")));
+}
+
+TEST(ServerChecks, RefuseASpeedUpIfTheResponsesDiffer) {
+  for (const double bytes : {100, 5000}) {
+    EXPECT_THAT(checked_server_verdict({}, {.time_s = 0.02, .response_bytes = bytes}),
+                testing::StartsWith("incomparable: it takes less time, but sends"));
+  }
+  EXPECT_THAT(checked_server_verdict({}, {.time_s = 0.1, .response_bytes = 100}), testing::StartsWith("slower W190"));
+  EXPECT_THAT(checked_server_verdict({}, {.time_s = 0.02, .response_bytes = 0}), testing::StartsWith("faster W191"));
+}
+
+TEST(ServerChecks, RefuseAScriptThatSendsLessInTheSameTime) {
+  EXPECT_THAT(checked_server_verdict({}, {.request_bytes = 90, .response_bytes = 900}),
+              testing::StartsWith("incomparable: the load seems to run for a fixed time"));
+  EXPECT_THAT(checked_server_verdict({.requests = 200}, {.request_bytes = 90, .requests = 200}),
+              testing::StartsWith("same: "));
+}
+
+TEST(ServerWarmUp, LastsWhileTheTimesFall) {
+  EXPECT_FALSE(is_warmed_up(std::vector{1.0, 1.0}));
+  EXPECT_FALSE(is_warmed_up(std::vector{9.0, 5.0, 3.0, 2.8, 2.6, 2.5}));
+  EXPECT_TRUE(is_warmed_up(std::vector{9.0, 5.0, 2.0, 2.1, 2.0, 2.0}));
+}
+
+}  // namespace
+}  // namespace harness

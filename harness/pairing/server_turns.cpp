@@ -1,0 +1,335 @@
+#include "harness/pairing/server_turns.h"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <string>
+#include <utility>
+
+#include "harness/process/adapter.h"
+#include "harness/process/background_load.h"
+#include "harness/process/machine.h"
+#include "harness/process/machine_queue.h"
+#include "harness/process/private_folders.h"
+#include "harness/process/same_seed.h"
+#include "harness/process/server/running_server.h"
+#include "harness/process/server/server_suite.h"
+#include "harness/process/started_program.h"
+#include "harness/stats/summary.h"
+
+namespace harness {
+namespace {
+
+// All times are for one version.
+constexpr double least_warm_up_s = 0.15, most_warm_up_s = 3, least_plain_run_s = 1;
+// A median needs three turns, but slow loads can't afford them.
+constexpr std::size_t least_turns = 3;
+constexpr double least_turns_limit_s = 1.5;
+
+struct ServerCores {
+  std::vector<int> server, load;
+};
+
+// A lock only costs time if threads run in parallel, so a plain run gives the server several cores.
+ServerCores cores_for_server(int core, bool is_plain) {
+  const std::vector<int> all = allowed_cores();
+  if (is_plain) {
+    const auto middle = all.begin() + std::ptrdiff_t(all.size() / 2);
+    return all.size() < 4 ? ServerCores{all, all} : ServerCores{{middle, all.end()}, {all.begin(), middle}};
+  }
+  // Measuring cores come first, because none of them is another's hyperthread.
+  const std::vector<MachineUser> users = machine_users();
+  for (std::vector<int> cores : {unclaimed(users, measuring_cores()), unclaimed(users, all), measuring_cores(), all}) {
+    std::erase(cores, core);
+    if (!cores.empty()) return {{core}, {cores.back()}};
+  }
+  return {{core}, {core}};
+}
+
+// Both versions get the new version's load, so that a change of the load can't look like a change of the server.
+ServerLoad load_for_version(const Task& task, bool is_head) {
+  const bool uses_head = is_head || (task.head_arm != nullptr && task.head.suite_name == task.base.suite_name);
+  return uses_head ? load_of(task.head_arm->suite, task.head) : load_of(task.base_arm->suite, task.base);
+}
+
+// One version's server in a launch, and everything that was measured.
+struct ServerRun {
+  const Arm* arm = nullptr;
+  ServerLoad load = {};
+  Tap* tap = nullptr;
+  bool is_head = false;
+  std::optional<RunningServer> server = {};
+  Launch launch = {};  // without samples
+  std::vector<ServerTurn> turns = {};
+  std::optional<Traffic> traffic = {};
+  bool is_steady = true, listens_beyond_loopback = false, ignores_children = false;
+  double all_cpu_s = 0;  // of the server and all its loads
+
+  bool has_steady_times() const {
+    std::vector<double> cpu_s;
+    cpu_s.reserve(turns.size());
+    for (const ServerTurn& turn : turns) cpu_s.push_back(turn.cpu_s / double(turn.requests));
+    return is_warmed_up(cpu_s);
+  }
+};
+
+// Measures one or two servers that run at the same time. If one fails, the other one goes on.
+class ServerSchedule {
+ public:
+  ServerSchedule(std::vector<ServerRun*> runs, const Task& task, const ServerCores& cores)
+      : runs_(std::move(runs)), task_(task), cores_(cores) {}
+
+  void measure(std::optional<std::uint32_t> same_seed, const Meanwhile& meanwhile) {
+    const auto begun = std::chrono::steady_clock::now();
+    const auto started = std::chrono::system_clock::now().time_since_epoch();
+    // Every `prepare` comes first, because it may reset a database that the other server would already be using.
+    for_each_run([&](ServerRun& run) { run.server.emplace(run.arm->suite); });
+    for_each_run([&](ServerRun& run) { start(run, same_seed); });
+    if (meanwhile) meanwhile();
+    for_each_run([&](ServerRun& run) { run.server->wait_until_ready(); });
+    for_each_run([&](ServerRun& run) { run.traffic = run.server->count_traffic(run.load, cores_.load); });
+    warm_up();
+    const double wanted_s = task_.is_plain ? std::max(task_.min_time_s, least_plain_run_s) : server_measuring_s;
+    while (take_turns() && (loaded_s_ < wanted_s || (rounds_ < least_turns && loaded_s_ < least_turns_limit_s)))
+      continue;
+    for_each_run([&](ServerRun& run) {
+      run.launch.peak_rss_bytes = run.server->peak_memory_bytes();
+      run.launch.user_ns = run.server->usage().cpu_ns;
+      run.all_cpu_s += 1e-9 * double(run.launch.user_ns);
+      run.listens_beyond_loopback = run.server->listens_beyond_loopback();
+      run.ignores_children = run.server->usage().ignores_children;
+      run.server->ask_to_end();
+    });
+    for (ServerRun* run : runs_) run->server.reset();
+    const std::chrono::nanoseconds elapsed = std::chrono::steady_clock::now() - begun;
+    for (ServerRun* run : runs_) {
+      run->launch.started_ns = std::chrono::nanoseconds(started).count();
+      run->launch.elapsed_ns = elapsed.count() / std::ssize(runs_);
+    }
+  }
+
+ private:
+  // Returns how many servers are left.
+  std::size_t for_each_run(const std::function<void(ServerRun&)>& step) {
+    std::size_t left = 0;
+    for (ServerRun* run : runs_) {
+      if (!run->launch.failure.empty()) continue;
+      try {
+        step(*run);
+        ++left;
+      } catch (const ServerFailure& failure) {
+        run->launch.failure = failure.what();
+        run->server.reset();
+      }
+    }
+    return left;
+  }
+
+  void start(ServerRun& run, std::optional<std::uint32_t> same_seed) const {
+    const SuiteSpec& suite = run.arm->suite;
+    Command& command = run.server->command();
+    command.cores = cores_.server;
+    if (cores_.server.size() == 1) run.launch.core = cores_.server[0];
+    if (task_.held_layouts && !suite.layouts.empty()) {
+      const std::size_t layout = (*task_.held_layouts)[run.is_head];
+      command.arguments[program_index(suite.command)] = suite.layouts.at(layout);
+      run.launch.layout_seed = std::int64_t(layout) + 1;
+    }
+    if (same_seed) set_hash_seeds(command, *same_seed);
+    if (run.is_head && command.added["TMPDIR"] == server_command(task_.base_arm->suite, 0).added["TMPDIR"])
+      command.added["TMPDIR"] = second_temporary_folder(suite);
+    if (run.tap != nullptr) command = run.tap->instead_of(command);
+    run.server->start();
+    if (run.tap != nullptr) run.tap->started();
+  }
+
+  // Gives each server one turn, and returns false if none is left. Only their average time decides how many follow.
+  bool take_turns() {
+    double sum_s = 0;
+    const std::size_t left = for_each_run([&](ServerRun& run) {
+      const ServerTurn& turn = run.turns.emplace_back(run.server->take_turn(run.load, cores_.load));
+      sum_s += turn.wall_s;
+      run.all_cpu_s += turn.load_cpu_s;
+    });
+    ++rounds_;
+    if (left > 0) loaded_s_ += sum_s / double(left);
+    return left > 0;
+  }
+
+  // Both versions get the same number of requests, so that their caches and heaps are equally full.
+  void warm_up() {
+    const double least_s = std::max(least_warm_up_s, runs_[0]->load.suite->server.warm_up_s);
+    std::size_t next_check = least_turns;
+    while (take_turns()) {
+      if (loaded_s_ < least_s) continue;
+      if (rounds_ >= next_check) {
+        for_each_run([](ServerRun& run) { run.is_steady = run.has_steady_times(); });
+        const auto is_done = [](const ServerRun* run) { return run->is_steady || !run->launch.failure.empty(); };
+        if (std::ranges::all_of(runs_, is_done)) break;
+        next_check = rounds_ + rounds_ / 2;  // frequent checks would end it by chance
+      }
+      if (loaded_s_ >= most_warm_up_s) break;
+    }
+    for (ServerRun* run : runs_) run->turns.clear();
+    rounds_ = 0;
+    loaded_s_ = 0;
+  }
+
+  const std::vector<ServerRun*> runs_;  // in the order of their turns
+  const Task& task_;
+  const ServerCores& cores_;
+  std::size_t rounds_ = 0;
+  double loaded_s_ = 0;
+};
+
+// Returns the time per request: one value for each turn, or only their mean if single turns would mislead.
+Sample time_of_turns(const Series& series, std::span<const ServerTurn> turns, bool is_plain) {
+  Sample sample{series, turns[0].requests, {}};
+  const bool is_wall = series.clock == wall_clock;
+  double all_s = 0;
+  std::int64_t requests = 0;
+  for (const ServerTurn& turn : turns) {
+    const double turn_s = is_wall ? turn.wall_s : turn.cpu_s;
+    sample.values.push_back(turn_s / double(turn.requests));
+    all_s += turn_s;
+    requests += turn.requests;
+  }
+  if (!is_plain && (is_wall || std::ranges::none_of(turns, &ServerTurn::is_cpu_coarse))) return sample;
+  return {series, requests, {all_s / double(requests)}};
+}
+
+// `benchmarks` share the run, and each gets its part of the time.
+Launch launch_of_server(const ServerRun& run, const Benchmark& benchmark, std::int64_t benchmarks, bool is_plain) {
+  Launch launch = run.launch;
+  launch.lane = run.arm->listing.lane;
+  launch.benchmarks = {benchmark.name};
+  launch.elapsed_ns /= benchmarks;
+  launch.user_ns /= benchmarks;
+  if (benchmark.clock == wall_clock) launch.peak_rss_bytes = 0;  // so that the server's memory is judged once
+  if (!launch.failure.empty()) return launch;
+  const Series series = series_of(benchmark, launch.lane);
+  Sample time = time_of_turns(series, run.turns, is_plain);
+  if (time.values[0] <= 0) {
+    launch.failure = "the server used no CPU time under load; check that the load sends its requests to {port}";
+    return launch;
+  }
+  launch.samples = {std::move(time)};
+  const auto add = [&](std::string_view metric, MetricKind kind, double value) {
+    Sample& sample = launch.samples.emplace_back(Sample{series, 1, {value}});
+    sample.series.metric = metric;
+    sample.series.kind = kind;
+    sample.series.unit = kind == MetricKind::bytes ? "B" : "1";
+    sample.series.primary = sample.series.judged = false;
+  };
+  if (const std::optional<Traffic>& traffic = run.traffic) {
+    add(server_metrics::request_bytes, MetricKind::bytes, double(traffic->request_bytes) / double(traffic->requests));
+    add(server_metrics::response_bytes, MetricKind::bytes, double(traffic->response_bytes) / double(traffic->requests));
+  }
+  double load_cpu_s = 0, wall_s = 0;
+  for (const ServerTurn& turn : run.turns) {
+    launch.batches.push_back(turn.when);
+    load_cpu_s += turn.load_cpu_s;
+    wall_s += turn.wall_s;
+  }
+  add(server_metrics::load_cpu_share, MetricKind::share, load_cpu_s / wall_s);
+  if (!run.is_steady) add(unsteady_times, MetricKind::count, 1);
+  if (run.listens_beyond_loopback) add(server_metrics::listens_beyond_loopback, MetricKind::count, 1);
+  if (run.ignores_children) add(server_metrics::ignores_children, MetricKind::count, 1);
+  return launch;
+}
+
+// Measures tasks that have the same load, and returns the launches of base, and of head if `is_pair`, for each.
+std::vector<std::array<Launch, 2>> launch_one_load(std::span<const Task* const> tasks, bool is_pair, int core,
+                                                   Random& random, const Meanwhile& meanwhile,
+                                                   std::array<Tap*, 2> taps) {
+  const Task& first = *tasks[0];
+  const ServerCores cores = cores_for_server(core, first.is_plain);
+  std::array<ServerRun, 2> runs;
+  std::vector<ServerRun*> order;
+  for (const bool is_head : {false, true}) {
+    if (is_head && !is_pair) break;
+    ServerRun& run = runs[is_head];
+    run.arm = is_head ? first.head_arm : first.base_arm;
+    run.load = load_for_version(first, is_head);
+    run.tap = taps[is_head];
+    run.is_head = is_head;
+    order.push_back(&run);
+  }
+  if (is_pair) {
+    if ((random() >> 63) != 0) std::swap(order[0], order[1]);  // a fair coin makes the test exact
+    const auto same_seed = std::uint32_t(1 + random() % 0x7ffffffe);
+    const StealMeter steal(core);
+    if (first.pairing == Pairing::alternate) {
+      for (ServerRun* run : order)
+        ServerSchedule({run}, first, cores).measure(same_seed, run == order[0] ? meanwhile : Meanwhile());
+    } else {
+      ServerSchedule(order, first, cores).measure(same_seed, meanwhile);
+    }
+    for (ServerRun* run : order) {
+      run->launch.side = run->is_head ? Side::head : Side::base;
+      run->launch.slot = run == order[0] ? 0 : 1;
+      run->launch.pairing = first.pairing;
+      run->launch.seed = same_seed;
+      run->launch.steal = steal.share();
+    }
+  } else {
+    const CoreContention others(cores.server == cores.load ? cores.load : std::vector{cores.server[0], cores.load[0]});
+    ServerSchedule(order, first, cores).measure(std::nullopt, meanwhile);
+    runs[0].launch.steal = others.share(runs[0].all_cpu_s);
+  }
+  std::vector<std::array<Launch, 2>> launches(tasks.size());
+  for (std::size_t i = 0; i < tasks.size(); ++i) {
+    for (const ServerRun* run : order) {
+      launches[i][run->is_head] =
+          launch_of_server(*run, run->is_head ? tasks[i]->head : tasks[i]->base, std::ssize(tasks), first.is_plain);
+    }
+  }
+  return launches;
+}
+
+// Each load gets new servers, so that its result doesn't depend on which others are still being measured.
+std::vector<std::array<Launch, 2>> launch_each_load(std::span<const Task* const> tasks, bool is_pair, int core,
+                                                    Random& random, const Meanwhile& meanwhile,
+                                                    std::array<Tap*, 2> taps) {
+  const auto loads_of = [&](const Task* task) {
+    return std::pair(load_for_version(*task, false), load_for_version(*task, is_pair));
+  };
+  std::vector<std::array<Launch, 2>> launches(tasks.size());
+  for (std::size_t i = 0; i < tasks.size(); ++i) {
+    if (!launches[i][0].benchmarks.empty()) continue;
+    std::vector<const Task*> alike;
+    std::vector<std::size_t> positions;
+    for (std::size_t other = i; other < tasks.size(); ++other) {
+      if (loads_of(tasks[other]) != loads_of(tasks[i])) continue;
+      alike.push_back(tasks[other]);
+      positions.push_back(other);
+    }
+    auto measured = launch_one_load(alike, is_pair, core, random, i == 0 ? meanwhile : Meanwhile(), taps);
+    for (std::size_t k = 0; k < alike.size(); ++k) launches[positions[k]] = std::move(measured[k]);
+  }
+  return launches;
+}
+
+}  // namespace
+
+bool is_warmed_up(std::span<const double> cpu_s) {
+  constexpr double clearly_quicker = 0.95;
+  const std::size_t third = cpu_s.size() / 3;
+  if (third == 0) return false;
+  return stats::median(cpu_s.last(third)) >= clearly_quicker * stats::median(cpu_s.last(2 * third).first(third));
+}
+
+std::vector<Launch> launch_server_alone(std::span<const Task* const> tasks, int core, Random& random,
+                                        const Meanwhile& meanwhile, Tap* tap) {
+  std::vector<Launch> launches;
+  for (auto& each : launch_each_load(tasks, false, core, random, meanwhile, {tap, nullptr}))
+    launches.push_back(std::move(each[0]));
+  return launches;
+}
+
+std::vector<std::array<Launch, 2>> launch_server_pair(std::span<const Task* const> tasks, int core, Random& random,
+                                                      const Meanwhile& meanwhile, std::array<Tap*, 2> taps) {
+  return launch_each_load(tasks, true, core, random, meanwhile, taps);
+}
+
+}  // namespace harness

@@ -1,0 +1,40 @@
+// Launches servers (docs/servers.md). For each load, the versions are started afresh on one core, warmed up, and then
+// loaded in short turns from another core. Each turn is a batch of the launch.
+#pragma once
+
+#include <array>
+#include <span>
+#include <string_view>
+#include <vector>
+
+#include "harness/pairing/launcher.h"
+
+namespace harness {
+
+// A server's launches have these metrics beside their time. They aren't judged.
+namespace server_metrics {
+inline constexpr std::string_view request_bytes = "request_bytes", response_bytes = "response_bytes";  // if known
+inline constexpr std::string_view load_cpu_share = "load_cpu_share";  // the load's own CPU time, of its wall time
+// These two are only there if they apply.
+inline constexpr std::string_view listens_beyond_loopback = "listens_beyond_loopback";
+inline constexpr std::string_view ignores_children = "ignores_children";
+}  // namespace server_metrics
+
+// The turns of a launch take about this long for each version, unless it's a plain run.
+inline constexpr double server_measuring_s = 0.4;
+
+inline bool is_server(const Task& task) {
+  return task.base_arm != nullptr && task.base_arm->suite.kind == SuiteKind::server;
+}
+
+// Whether the server's CPU time per request has stopped falling: the last third of the turns isn't clearly quicker than
+// the third before. The longer the warm-up has lasted, the slower a decline this notices.
+bool is_warmed_up(std::span<const double> cpu_s);
+
+// These work like launch_alone_together() and launch_pair_together().
+std::vector<Launch> launch_server_alone(std::span<const Task* const> tasks, int core, Random& random,
+                                        const Meanwhile& meanwhile, Tap* tap);
+std::vector<std::array<Launch, 2>> launch_server_pair(std::span<const Task* const> tasks, int core, Random& random,
+                                                      const Meanwhile& meanwhile, std::array<Tap*, 2> taps);
+
+}  // namespace harness

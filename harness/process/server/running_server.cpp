@@ -1,0 +1,239 @@
+#include "harness/process/server/running_server.h"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <chrono>
+#include <sstream>
+#include <utility>
+
+#include "harness/process/last_words.h"
+#include "harness/process/private_folders.h"
+#include "harness/process/server/load_tools.h"
+
+namespace harness {
+namespace {
+
+constexpr const char* use_the_port = "use {port} in its command, or let it read PORT from the environment";
+
+double monotonic_s() {
+  return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count();
+}
+
+std::string with_each_replaced(std::string text, const std::string& from, const std::string& to) {
+  for (std::size_t at = 0; (at = text.find(from, at)) != std::string::npos; at += to.size())
+    text.replace(at, from.size(), to);
+  return text;
+}
+
+// Returns the last three lines, or the one that names the error if a stack follows it.
+std::string last_output_lines(const std::string& output) {
+  constexpr std::size_t most_lines = 3, longest_line = 200;
+  std::vector<std::string> lines;
+  std::istringstream text(output);
+  for (std::string line; std::getline(text, line);) {
+    line = without_escapes(line);
+    if (line.find_first_not_of(" \t") != std::string::npos) lines.push_back(std::move(line));
+  }
+  if (const std::string error = last_words(output); !error.empty() && !lines.empty() && error != lines.back())
+    lines = {error};
+  lines.erase(lines.begin(), lines.end() - std::ptrdiff_t(std::min(lines.size(), most_lines)));
+  for (std::string& line : lines) line = line.substr(line.find_first_not_of(" \t"), longest_line);
+  return fmt::format("{}", fmt::join(lines, " | "));
+}
+
+// Returns why the command failed, or "".
+std::string client_failure(Outcome outcome) {
+  const std::string lines = last_output_lines(std::exchange(outcome.errors, ""));
+  const std::string ended = how_it_ended(outcome);
+  return ended.empty() || lines.empty() ? ended : ended + ": " + lines;
+}
+
+Outcome run_load(const ServerLoad& load, int port, const std::vector<int>& cores) {
+  Command command = client_command(*load.suite, load.load->command, port);
+  command.cores = cores;
+  return run(command, {.seconds = load.suite->limit_s, .watched_file = "", .from = load.suite->limit_from});
+}
+
+Command command_with_port(const SuiteSpec& suite, const std::vector<std::string>& arguments, int port) {
+  Command command;
+  for (const std::string& word : arguments)
+    command.arguments.push_back(with_each_replaced(word, "{port}", std::to_string(port)));
+  command.folder = suite.folder;
+  command.added["PORT"] = std::to_string(port);
+  command.measured = command.without_terminal = true;
+  return command;
+}
+
+}  // namespace
+
+Command server_command(const SuiteSpec& suite, int port) {
+  Command command = command_with_port(suite, suite.command, port);
+  use_own_folders(command, suite);
+  return command;
+}
+
+Command client_command(const SuiteSpec& suite, const std::vector<std::string>& arguments, int port) {
+  Command command = command_with_port(suite, arguments, port);
+  command.output = Command::Keep::with_errors;
+  return command;
+}
+
+std::optional<Loopback> open_address(int port) {
+  for (const Loopback address : {Loopback::ipv4, Loopback::ipv6}) {
+    if (accepts_connections(address, port)) return address;
+  }
+  return std::nullopt;
+}
+
+RunningServer::RunningServer(const SuiteSpec& suite) : suite_(suite), command_(server_command(suite, port_.number())) {
+  if (const std::string failure = run_prepare(suite, command_); !failure.empty()) fail(failure, false);
+}
+
+void RunningServer::fail(std::string why, bool with_output) {
+  if (const std::string lines = with_output ? last_output_lines(process_->output()) : ""; !lines.empty())
+    why += "; the server's last output: " + lines;
+  throw ServerFailure(with_each_replaced(std::move(why), std::to_string(port_.number()), "{port}"));
+}
+
+void RunningServer::fail_if_ended(const char* when, int wait_ms) {
+  if (!process_->has_ended(wait_ms)) return;
+  const Outcome outcome = process_->outcome();
+  if (!outcome.failure.empty()) fail(outcome.failure);
+  if (outcome.exit < 0) fail(fmt::format("the server was ended by {} {}", signal_name(-outcome.exit), when));
+  fail(fmt::format("the server exited with code {} {}{}", outcome.exit, when,
+                   outcome.exit == 0 ? "; it has to stay in the foreground, and not become a daemon" : ""));
+}
+
+RunningServer::OwnPorts RunningServer::own_ports() const {
+  const std::vector<ListeningSocket> listening = listening_sockets();
+  const auto inodes = sockets_of_tree(process_->id());
+  OwnPorts ports;
+  for (const ListeningSocket& socket : listening) {
+    const bool is_own = inodes && inodes->contains(socket.inode);
+    if (socket.port == port_.number()) {
+      (is_own || !inodes ? ports.has_given : ports.is_given_foreign) = true;
+      ports.is_given_public |= !socket.is_loopback;
+    } else if (is_own && std::ranges::count(ports.others, socket.port) == 0) {
+      ports.others.push_back(socket.port);
+    }
+  }
+  return ports;
+}
+
+void RunningServer::fail_for_other_port(const OwnPorts& ports) {
+  fail(fmt::format("the server listens on port {}, and not on the one that swarmperf chose; {}",
+                   fmt::join(ports.others, " and "), use_the_port),
+       false);
+}
+
+void RunningServer::wait_until_ready() {
+  // A server may open other ports first. It has probably finished starting once it has been idle for this long.
+  constexpr double check_s = 3, idle_cpu_s = 0.02;
+  const std::vector<std::string>& ready = suite_.server.ready;
+  const double start_s = monotonic_s();
+  double checked_s = start_s;
+  std::string not_ready;
+  while (true) {
+    const double left_s = start_s + suite_.limit_s - monotonic_s();
+    if (!ready.empty()) {
+      const Outcome outcome =
+          run(client_command(suite_, ready, port_.number()), {.seconds = std::max(1.0, left_s), .watched_file = ""});
+      if (!outcome.failure.empty() && !outcome.took_too_long) fail("its ready command: " + outcome.failure, false);
+      not_ready = client_failure(outcome);
+    }
+    address_ = open_address(port_.number());
+    if (ready.empty() ? address_.has_value() : not_ready.empty()) break;
+    fail_if_ended("before it was ready", ready.empty() ? 5 : 50);
+    if (left_s > 0 && monotonic_s() < checked_s + check_s) continue;
+    checked_s = monotonic_s();
+    process_->output();
+    const TreeUsage before = std::exchange(usage_, usage_of_tree(process_->id()));
+    const bool is_idle = !usage_.is_busy && 1e-9 * double(usage_.cpu_ns - before.cpu_ns) < idle_cpu_s;
+    const OwnPorts ports = own_ports();
+    if ((is_idle || left_s <= 0) && !ports.has_given && !ports.others.empty()) fail_for_other_port(ports);
+    if (left_s > 0) continue;
+    const std::string within = fmt::format("within {:g} s ({})", suite_.limit_s, suite_.limit_from);
+    if (!ready.empty()) fail(fmt::format("its ready command didn't succeed {}: {}", within, not_ready));
+    fail(fmt::format("the server didn't listen on 127.0.0.1:{{port}} {}; {}", within, use_the_port));
+  }
+  fail_if_ended("before it was ready");
+  const OwnPorts ports = own_ports();
+  if (ports.is_given_foreign && !ports.has_given) {
+    fail(
+        "a process that its command didn't start listens on {port}, so the server's CPU time can't be measured; start "
+        "the server directly, not in a container or as a service",
+        false);
+  }
+  if (!ports.has_given && !address_ && !ports.others.empty()) fail_for_other_port(ports);
+  listens_beyond_loopback_ = ports.is_given_public;
+}
+
+void RunningServer::wait_until_idle(double limit_s) {
+  const double end_s = monotonic_s() + limit_s;
+  int wait_ms = 1;
+  while ((usage_ = usage_of_tree(process_->id())).is_busy && monotonic_s() < end_s) {
+    fail_if_ended("under load", wait_ms);
+    wait_ms = std::min(2 * wait_ms, 16);  // on a single core, each look takes time from the server
+  }
+  fail_if_ended("under load");
+  process_->output();
+}
+
+std::optional<Traffic> RunningServer::count_traffic(const ServerLoad& load, const std::vector<int>& cores) {
+  std::optional<Traffic> traffic;
+  if (address_) {
+    TrafficCounter counter(*address_, port_.number());
+    const Outcome outcome = run_load(load, counter.port(), cores);
+    traffic = counter.finish();
+    if (outcome.took_too_long) fail("the load failed: " + outcome.failure + "; let it send fewer requests");
+    const LoadReport report = read_load_output(outcome.output, load.suite->server.pattern);
+    // A failure may be due to the other port. If it isn't, the next turn reports it.
+    const bool has_worked = outcome.exit == 0 && report.errors.empty() && traffic->is_complete;
+    was_missed_by_load_ = traffic->connections == 0 && traffic->is_complete && outcome.failure.empty();
+    if (has_worked && was_missed_by_load_)
+      fail(fmt::format("the load never connected to the server; {}", use_the_port), false);
+    traffic->requests = std::max<std::int64_t>(1, report.requests);
+    if (!has_worked) traffic.reset();
+  }
+  wait_until_idle(0.1);
+  return traffic;
+}
+
+ServerTurn RunningServer::take_turn(const ServerLoad& load, const std::vector<int>& cores) {
+  constexpr int exit_wait_ms = 300;  // a server that crashes closes its connections before it's seen to have ended
+  const TreeUsage before = usage_;
+  const double start_s = monotonic_s();
+  const Outcome outcome = run_load(load, port_.number(), cores);
+  const std::string& pattern = load.suite->server.pattern;
+  const LoadReport report = read_load_output(outcome.output, pattern);
+  if (const std::string failure = client_failure(outcome); !failure.empty() || !report.errors.empty()) {
+    fail_if_ended("under load", exit_wait_ms);
+    const std::string why =
+        failure.empty() ? "the load reports errors: " + report.errors : "the load failed: " + failure;
+    fail(was_missed_by_load_ ? fmt::format("{}; it never connected to 127.0.0.1:{{port}}", why) : why);
+  }
+  if (!pattern.empty() && report.requests <= 0)
+    fail("the pattern finds no number of requests in the load's output: " + last_output_lines(outcome.errors), false);
+  if (pattern.empty() && std::exchange(requests_, report.requests).value_or(report.requests) != report.requests) {
+    fail(
+        "the load sends another number of requests each time, as if it ran for a fixed time; give it a fixed number, "
+        "or add a pattern that reads the number from its output",
+        false);
+  }
+  const double wall_s = 1e-9 * double(outcome.elapsed_ns);
+  wait_until_idle(std::clamp(wall_s, 0.02, 1.0));
+  return {.wall_s = wall_s,
+          .cpu_s = 1e-9 * double(usage_.cpu_ns - before.cpu_ns),
+          .is_cpu_coarse = usage_.reaped_ns != before.reaped_ns || usage_.cpu_ns <= before.cpu_ns,
+          .load_cpu_s = 1e-9 * double(outcome.user_ns + outcome.system_ns),
+          .requests = std::max<std::int64_t>(1, report.requests),
+          .when = {start_s, monotonic_s()}};
+}
+
+void RunningServer::ask_to_end() {
+  if (process_) process_->ask_to_end();
+}
+
+}  // namespace harness
