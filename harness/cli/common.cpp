@@ -5,6 +5,8 @@
 #include "harness/cli/shared_store.h"
 #include "harness/cli/verb.h"
 #include "harness/config/config.h"
+#include "harness/config/number_pattern.h"
+#include "harness/config/server_settings.h"
 #include "harness/optimise/loop_repository.h"
 #include "harness/process/printed_numbers.h"
 #include "harness/store/shared/address.h"
@@ -54,7 +56,8 @@ void Common::add_kind(App app) {
   constexpr auto kinds = words_of(harness::SuiteKind{});
   app.add_option("--kind", kind,
                  "how to measure the commands that you give: as a Google Benchmark executable (benchmark; default), by "
-                 "timing the whole program (command), by numbers that it prints (metric), or by the tool that runs the "
+                 "timing the whole program (command), by numbers that it prints (metric), as a server under load "
+                 "(server), or by the tool that runs the "
                  "benchmarks, such as go or pytest")
       .one_of({kinds.begin(), kinds.end()});
   app.add_option(
@@ -64,6 +67,15 @@ void Common::add_kind(App app) {
   app.add_option("--prepare", prepare,
                  "shell command that runs before each process of the commands that you give, untimed, such as 'rm -rf "
                  "out'; the processes then run one after the other");
+  app.add_option("--load", load,
+                 "with --kind server, a command that sends a fixed number of requests, such as 'hey -n 200 "
+                 "http://127.0.0.1:{port}/'");
+  app.add_option("--ready", ready,
+                 "with --kind server, a command that succeeds once the server is ready (default: its port is open)");
+  app.add_option("--pattern", pattern,
+                 "with --kind server, a regular expression that finds the number of requests in the load's output");
+  app.add_option("--warm-up", warm_up,
+                 "with --kind server, load each server at least this long before measuring it, such as 10s");
 }
 
 harness::MeasurementOptions Common::measuring() const {
@@ -71,6 +83,18 @@ harness::MeasurementOptions Common::measuring() const {
     throw harness::Error(harness::Exit::usage,
                          "--better needs --kind metric. For a suite of bench.toml, write better = \"less\" or "
                          "better = \"more\" there");
+  const bool is_server = kind == harness::text_of(harness::SuiteKind::server);
+  if (!is_server && !(load + ready + pattern + warm_up).empty())
+    throw harness::Error(harness::Exit::usage,
+                         "--load, --ready, --pattern and --warm-up need --kind server. For a suite of bench.toml, "
+                         "write them there");
+  const std::vector<std::string> load_command = harness::split_arguments(load);
+  if (is_server && load_command.empty())
+    throw harness::Error(
+        harness::Exit::usage,
+        "a server needs a command that sends it requests: --load 'hey -n 200 http://127.0.0.1:{port}/'");
+  if (const std::string problem = harness::pattern_problem(pattern, harness::request_pattern_example); !problem.empty())
+    throw harness::Error(harness::Exit::usage, "--pattern " + problem);
   const auto seconds = [](const std::string& text, const char* option) {
     return text.empty() ? std::nullopt : std::optional(harness::parse_seconds(text, option));
   };
@@ -81,7 +105,11 @@ harness::MeasurementOptions Common::measuring() const {
           .seed = seed,
           .suite_kind = harness::Word<harness::SuiteKind>(kind),
           .numbers = {.all = harness::parse_number_directions(better)},
-          .prepare = prepare};
+          .prepare = prepare,
+          .server = {.loads = {{.command = load_command}},
+                     .ready = harness::split_arguments(ready),
+                     .pattern = pattern,
+                     .warm_up_s = seconds(warm_up, "--warm-up").value_or(0)}};
 }
 
 namespace {

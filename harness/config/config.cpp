@@ -8,6 +8,7 @@
 #include <set>
 
 #include "harness/config/loop_rules.h"
+#include "harness/config/server_settings.h"
 #include "harness/config/toml_reader.h"
 #include "harness/error.h"
 #include "harness/whole_file.h"
@@ -17,11 +18,18 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Which of these keys need another kind, or "".
+// Says which key needs another kind, or returns "".
 std::string misplaced_key(TomlReader& reader, SuiteKind kind) {
-  for (const char* key : {"better", "exact", "pattern", "unit"}) {
-    if (kind != SuiteKind::metric && reader.find(key) != nullptr) return key;
+  for (const char* key : {"better", "exact", "unit"}) {
+    if (kind != SuiteKind::metric && reader.find(key) != nullptr)
+      return fmt::format(R"({} works only with kind = "metric")", key);
   }
+  for (const char* key : {"load", "ready", "warm_up"}) {
+    if (kind != SuiteKind::server && reader.find(key) != nullptr)
+      return fmt::format(R"({} works only with kind = "server")", key);
+  }
+  if (kind != SuiteKind::metric && kind != SuiteKind::server && reader.find("pattern") != nullptr)
+    return R"(pattern works only with kind = "metric" or "server")";
   return "";
 }
 
@@ -40,8 +48,9 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
     reader.fail_here(
         fmt::format("suite {}: clock works only with kind = \"command\"; remove it, benchmarks choose their own clock",
                     suite.name));
-  if (const std::string key = misplaced_key(reader, suite.kind); !key.empty())
-    reader.fail_here(fmt::format("suite {}: {} works only with kind = \"metric\"", suite.name, key));
+  if (const std::string why = misplaced_key(reader, suite.kind); !why.empty())
+    reader.fail_here(fmt::format("suite {}: {}", suite.name, why));
+  if (suite.kind == SuiteKind::server) suite.server = read_server_settings(reader);
   if (suite.kind == SuiteKind::metric) suite.numbers = read_printed_numbers(reader);
   suite.clock = reader.text("clock", "wall");
   suite.tags = reader.texts("tags", {});

@@ -23,8 +23,12 @@ LoopRules parse_loop_rules(const std::string& text, const std::string& shown_as)
   TomlReader top(shown_as, document, "bench.toml");
   auto section = top.section("try");
   LoopRules rules = section ? read_loop_rules(*section) : LoopRules();
-  for (const SuiteSpec& suite : config.suites)
+  for (const SuiteSpec& suite : config.suites) {
     rules.suites.push_back({suite.kind, fmt::format("{}", fmt::join(suite.command, " "))});
+    // A load only measures, as a benchmark's program does, so all files that it names are protected.
+    for (const ServerSettings::Load& load : suite.server.loads)
+      rules.suites.push_back({SuiteKind::benchmark, fmt::format("{}", fmt::join(load.command, " "))});
+  }
   return rules;
 }
 

@@ -1,6 +1,5 @@
 // Reads a [[suite]] with kind = "metric": which printed numbers are compared, and whether less or more is better.
-#include <regex>
-
+#include "harness/config/number_pattern.h"
 #include "harness/config/toml_reader.h"
 
 namespace harness {
@@ -16,15 +15,6 @@ Better better_of(const TomlReader& reader, const toml::node& node) {
   return *better;
 }
 
-void check_pattern(const TomlReader& reader, const toml::node& node, const std::string& pattern) {
-  try {
-    if (std::regex(pattern).mark_count() > 0) return;
-  } catch (const std::regex_error& error) {
-    reader.fail(node.source(), fmt::format("pattern isn't a regular expression: {}", error.what()));
-  }
-  reader.fail(node.source(), "pattern needs parentheses around the number, such as 'loss: (\\S+)'");
-}
-
 }  // namespace
 
 PrintedNumbers read_printed_numbers(TomlReader& reader) {
@@ -32,7 +22,8 @@ PrintedNumbers read_printed_numbers(TomlReader& reader) {
   numbers.unit = reader.text("unit", numbers.unit);
   numbers.is_exact = reader.flag("exact", false);
   numbers.pattern = reader.text("pattern", "");
-  if (!numbers.pattern.empty()) check_pattern(reader, *reader.find("pattern"), numbers.pattern);
+  if (const std::string problem = pattern_problem(numbers.pattern, "loss: (\\S+)"); !problem.empty())
+    reader.fail(reader.find("pattern")->source(), "pattern " + problem);
   const toml::node* better = reader.find("better");
   if (better == nullptr) return numbers;
   const toml::table* per_number = better->as_table();

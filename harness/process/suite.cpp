@@ -24,6 +24,7 @@
 #include "harness/process/resource_collision.h"
 #include "harness/process/same_seed.h"
 #include "harness/process/samples.h"
+#include "harness/process/server/server_suite.h"
 #include "harness/process/shared_core.h"
 #include "harness/process/started_program.h"
 #include "harness/whole_file.h"
@@ -187,6 +188,7 @@ Listing own_listing(const SuiteSpec& suite, const std::vector<std::string>& lane
     listing.takes_several = listing.measures_all = true;
     return listing;
   }
+  if (suite.kind == SuiteKind::server) return list_server(suite);
   // Many tools run their benchmarks to list them.
   if (const std::string failure = run_prepare(suite, start_of(suite, {})); !failure.empty())
     throw Error(Exit::benchmark, fmt::format("suite {}: {}", suite.name, failure));
@@ -270,7 +272,8 @@ bool takes_iterations(const SuiteSpec& suite, const std::vector<std::string>& la
 PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, LaunchRequest request)
     : suite_(suite), listing_(listing), request_(std::move(request)) {
   command_ = start_of(suite, request_.lane_arguments);
-  prepare_failure_ = run_prepare(suite, command_);
+  prepare_failure_ =
+      suite.kind == SuiteKind::server ? "a server can't run without its load" : run_prepare(suite, command_);
   if (!prepare_failure_.empty()) {
     command_.arguments = {"false"};  // the program isn't started in a state that it doesn't expect
     return;

@@ -47,6 +47,7 @@ SuiteSpec suite_of(const std::string& command, const char* whose, const Measurem
   suite.name = is_whole_program(suite.kind) ? command : "suite";  // which is what the one benchmark is called
   suite.numbers = measuring.numbers;
   suite.prepare = measuring.prepare;
+  suite.server = measuring.server;
   suite.command = split_arguments(command);
   if (suite.command.empty())
     throw Error(Exit::usage, fmt::format("the {} command is empty; give one, such as './my_bench'", whose),

@@ -74,6 +74,7 @@ Version from_command(const std::string& line, const char* side, const Measuremen
 
 // A command is a single benchmark that is named after it, but two commands need a common name to be compared.
 void give_common_name(SuiteSpec& base, SuiteSpec& head) {
+  if (base.kind == SuiteKind::server) base.name = head.name = "server";  // it's followed by /cpu and /wall
   if (base.name != head.name) base.name = head.name = base.name + " -> " + head.name;
 }
 
