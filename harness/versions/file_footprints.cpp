@@ -21,6 +21,7 @@
 #include "harness/process/machine_queue.h"
 #include "harness/process/opened_files.h"
 #include "harness/process/private_folders.h"
+#include "harness/process/server/server_suite.h"
 #include "harness/process/shared_core.h"
 #include "harness/process/started_program.h"
 #include "harness/process/temporary.h"
@@ -69,6 +70,14 @@ void avoid_measurements(Command& command) {
 
 WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, const VersionFolders& folders,
                       Footprint& footprint) {
+  std::vector<std::string> watched = {folders.root, folders.cache, folders.checkout};
+  std::erase(watched, "");
+  if (arm.suite.kind == SuiteKind::server) {
+    return trace_server(arm.suite, benchmarks, [&](Command server) {
+      avoid_measurements(server);
+      return watched_run(server, arm.suite.limit_s, watched);
+    });
+  }
   const TemporaryFolder temporary;
   const std::string functions = temporary.path + "/functions", answer = temporary.path + "/answer";
   const Adapter* const adapter = adapter_with_parts(arm.suite);
@@ -106,8 +115,6 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
   } else {
     command.output = Command::Keep::nothing;
   }
-  std::vector<std::string> watched = {folders.root, folders.cache, folders.checkout};
-  std::erase(watched, "");
   WatchedRun run = watched_run(command, limit_s, watched);
   if (adapter != nullptr && !has_all_results(*adapter, answer, footprint.benchmarks)) run.has_succeeded = false;
   if (run.has_succeeded && is_long && prepared) run.has_succeeded = has_run_all(*prepared, run);
@@ -261,6 +268,9 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
     footprint.blind_spot = "it runs too long for a trial that shows which files it reads";
   } else if (footprint.has_failed) {
     footprint.blind_spot = "the trial that shows which files it reads failed";
+  } else if (arm.suite.kind == SuiteKind::server) {
+    // The trial still shows whether the server runs code of another version.
+    footprint.blind_spot = "a server may read any file later than a trial lasts, and so may its load";
   } else if (!arm.suite.prepare.empty() && arm.suite.prepare != empty_own_folders) {
     footprint.blind_spot = "the suite's prepare command may read changed files";
   } else if (run.has_connected && is_whole_program(arm.suite.kind)) {
