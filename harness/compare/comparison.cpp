@@ -24,6 +24,7 @@
 #include "harness/compare/paired_measurement.h"
 #include "harness/compare/regression_tracker.h"
 #include "harness/compare/resume.h"
+#include "harness/compare/server_checks.h"
 #include "harness/compare/stopping_rule.h"
 #include "harness/config/policy.h"
 #include "harness/gate/decide.h"
@@ -369,6 +370,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
     collected.evidence.push_back(evidence_of(state));
     collected.evidence.back().changed_functions =
         sides.edited.likeliest_first(untouched.changed_functions(state.measured.task));
+    collected.diagnostics.add(check_server(collected.evidence.back(), state.measured, policy));
     collected.diagnostics.add(check_suspicious_speedup(collected.evidence.back(), state.measured.task,
                                                        state.measured.pairs, sides, policy, tools.launcher));
     if (const auto note = alignment_note(state, collected.evidence.back().changed_functions))

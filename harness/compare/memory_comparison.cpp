@@ -7,7 +7,8 @@
 namespace harness {
 
 bool is_program(const Task& task) {
-  return task.base_arm->suite.kind == SuiteKind::command && task.head_arm->suite.kind == SuiteKind::command;
+  const auto has_peak = [](SuiteKind kind) { return kind == SuiteKind::command || kind == SuiteKind::server; };
+  return has_peak(task.base_arm->suite.kind) && has_peak(task.head_arm->suite.kind);
 }
 
 std::vector<gate::Evidence> judge_memory(std::span<const BenchmarkState> states, const Policy& policy) {
