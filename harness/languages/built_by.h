@@ -1,0 +1,27 @@
+// Expands `built_by` of a suite in bench.toml. Cargo and Gradle decide themselves where their outputs go, so the user
+// only writes the tool's own command, and swarmperf adds what copies the outputs to a fixed place.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "harness/process/suite.h"
+
+namespace harness {
+
+struct BuiltBy {
+  std::string suite;
+  std::string command;       // such as "cargo bench --bench parse"; the benchmark gets the arguments after "--"
+  std::string folder = ".";  // The tool and the benchmark start in this folder, which is relative to bench.toml.
+};
+
+struct SuiteCommands {
+  std::vector<std::string> build;  // shell commands for the folder of bench.toml
+  std::string start;               // the equivalent of the suite's `command`
+  std::string output;              // The build makes this file or folder, which is relative to bench.toml.
+};
+
+// Throws Error(usage) if the command doesn't suit this kind of suite.
+SuiteCommands expand_built_by(SuiteKind kind, const BuiltBy& built_by);
+
+}  // namespace harness
