@@ -24,7 +24,7 @@ VOCABULARY = ["harness/changed_file.h", "harness/error.h", "harness/model.h", "h
               "harness/inflate.h", "harness/lower_case.h", "harness/trimmed.h", "harness/measuring.test.h",
               "harness/listener.h", "harness/outcome.h", "harness/notice.h", "harness/notices.h",
               "harness/languages/language.h", "harness/languages/platforms.h", "harness/languages/cpp/c_files.h",
-              "harness/languages/javascript/script_files.h"]
+              "harness/languages/javascript/script_files.h", "harness/languages/built_by.h", "harness/languages/warm_up.h"]
 KERNEL_TOOLS = ["kernels/buffers.h", "kernels/testing.h", "kernels/bad_input.test.h"]  # inputs of benchmarks and tests
 # The runtime is what users link: it includes kernels and itself, in this order.
 RUNTIME = {
@@ -107,8 +107,9 @@ MAY_INCLUDE = {
     # The subfolders of a language have the rights of the folder whose work they do. Its other files are part of the engine.
     **{f"harness/languages/{language}/{kind}": [*rights, *more, f"harness/languages/{language}"] for language in LANGUAGES
        for kind, rights, more in [("adapters", FORMATS, [f"harness/languages/{language}/formats"]), ("formats", FORMATS, []),
-                                  ("init", INIT, ["harness/init", "harness/languages/python/init/python_package.h"])]},
-    "harness/languages": [*VOCABULARY, "harness/process/suite.h"],
+                                  ("init", INIT, ["harness/init", "harness/languages/python/init/python_package.h", "harness/config/toml_reader.h"])]},
+    "harness/languages": [*VOCABULARY, "harness/process/suite.h", "harness/process/shell.h", "harness/languages/java/gradle_task.h",
+                          "harness/languages/rust/cargo_bench.h"],
     **{f"harness/languages/{language}": [*VOCABULARY, "harness/process"] for language in LANGUAGES},  # unless it has a row below
     "harness/languages/cpp": [*VOCABULARY, "harness/pairing", "harness/process", "harness/stats", "harness/versions/builds/artefacts.h",
                               "harness/versions/git/testing.h"],

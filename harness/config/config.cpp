@@ -11,6 +11,7 @@
 #include "harness/config/server_settings.h"
 #include "harness/config/toml_reader.h"
 #include "harness/error.h"
+#include "harness/languages/built_by.h"
 #include "harness/whole_file.h"
 
 namespace harness {
@@ -43,7 +44,8 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
   const std::string kind = reader.text("kind", text_of(SuiteKind::benchmark));
   const std::optional<SuiteKind> known_kind = Word<SuiteKind>::find(kind);
   if (known_kind) suite.kind = *known_kind;
-  const std::string command = reader.text("command", "");
+  std::string command = reader.text("command", "");
+  const BuiltBy built_by = {suite.name, reader.text("built_by", ""), reader.text("folder", ".")};
   if (suite.kind != SuiteKind::command && reader.find("clock") != nullptr)
     reader.fail_here(
         fmt::format("suite {}: clock works only with kind = \"command\"; remove it, benchmarks choose their own clock",
@@ -72,6 +74,20 @@ SuiteSpec read_suite(TomlReader reader, const std::string& folder, BuildRecipe& 
   }
   if (suite.clock != wall_clock && suite.clock != cpu_clock) {
     reader.fail_here(fmt::format("suite {}: clock has to be 'wall' or 'cpu', not '{}'", suite.name, suite.clock));
+  }
+  if (!built_by.command.empty()) {
+    if (!command.empty())
+      reader.fail_here(fmt::format("suite {}: built_by replaces command; remove one of them", suite.name));
+    try {
+      const SuiteCommands commands = expand_built_by(suite.kind, built_by);
+      build.commands.insert(build.commands.end(), commands.build.begin(), commands.build.end());
+      command = commands.start;
+    } catch (const Error& error) {
+      reader.fail_here(fmt::format("suite {}: {}", suite.name, error.what()));
+    }
+  } else if (reader.find("folder") != nullptr) {
+    reader.fail_here(
+        fmt::format("suite {}: folder works only with built_by; begin the command with env -C FOLDER", suite.name));
   }
   suite.command = split_arguments(command);
   if (suite.command.empty()) reader.fail_here(fmt::format("suite {} needs a command", suite.name));
