@@ -12,9 +12,11 @@
 #include "harness/terminal/json.h"
 #include "harness/terminal/plural.h"
 #include "harness/terminal/printable_text.h"
+#include "harness/terminal/progress.h"
 #include "harness/terminal/text.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/local_build.h"
+#include "harness/versions/local_rebuild.h"
 #include "harness/versions/unlisted_suites.h"
 
 namespace cli::list_verb {
@@ -23,6 +25,10 @@ namespace {
 using namespace harness;
 
 Exit list_verb(const Common& common, const std::string& command) {
+  {
+    Progress progress(common.quiet);
+    rebuild_suites_here(command, Rebuild::if_missing, progress);
+  }
   ProcessLauncher launcher;
   std::vector<UnlistedSuite> unlisted;
   const auto arms = arms_of(launcher, suites_here(command, common.measuring()), common.lanes, &unlisted);

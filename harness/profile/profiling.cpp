@@ -23,6 +23,7 @@
 #include "harness/versions/benchmark_lookup.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/local_build.h"
+#include "harness/versions/local_rebuild.h"
 #include "harness/versions/unlisted_suites.h"
 #include "harness/versions/version_pair.h"
 
@@ -78,6 +79,7 @@ class Profiling {
   }
 
   Task one_build(NewSession& wanted) {
+    rebuild_suites_here(request_.suite, Rebuild::always, tools_.listener);
     suites_ = suites_here(request_.suite, request_.measuring);
     limit_launches(request_.measuring, suites_);
     base_arms_ = arms_for(benchmark_, tools_, suites_, request_.measuring.lanes);

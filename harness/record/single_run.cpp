@@ -24,6 +24,7 @@
 #include "harness/versions/git/sources.h"
 #include "harness/versions/in_place_build.h"
 #include "harness/versions/local_build.h"
+#include "harness/versions/local_rebuild.h"
 #include "harness/versions/target_suites.h"
 #include "harness/versions/unlisted_suites.h"
 
@@ -130,6 +131,7 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
   double limit_s = measuring.time_limit_s.value_or(0);  // 0: no limit
   Selection selection;
   selection.filter = measuring.filter;
+  rebuild_suites_here(request.suite, Rebuild::always, tools.listener);
   auto suites = suites_here(request.suite, measuring);
   limit_launches(measuring, suites);
   std::vector<std::string> lanes = measuring.lanes;
