@@ -9,6 +9,7 @@
 #include <set>
 #include <vector>
 
+#include "harness/languages/warm_up.h"
 #include "harness/terminal/effect_text.h"
 #include "harness/terminal/printable_text.h"
 #include "harness/terminal/utf8.h"
@@ -76,6 +77,7 @@ bool seems_changed(const Verdict& v) {
   constexpr double min_ratio_without_interval = 1.5;
   const bool is_refuted = v.confirmed == false && !v.lacks_pairs;
   if (shown_as(v) != Shown::unsure || !v.change || is_refuted) return false;
+  if (*v.change < 0 && may_not_be_warm(v.series.lane)) return false;  // A possible slowdown is still worth a warning.
   const bool has_interval = v.lo && v.hi, is_one_sided = has_interval && *v.lo * *v.hi > 0;
   return has_interval ? is_one_sided && size_of_effect(v) >= 1 + 2 * v.tolerance
                       : size_of_effect(v) >= min_ratio_without_interval;

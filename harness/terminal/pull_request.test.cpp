@@ -190,6 +190,8 @@ TEST(Headline, OfAComparisonThatFailsNothing) {
     v.pairs = 1;
     return v;
   };
+  Verdict cold_jvm = one_pair(0.64);
+  cold_jvm.series.lane = "jvm";
   Verdict refuted = verdict("unsure", "b");  // by new pairs
   refuted.confirmed = false;
   const struct {
@@ -209,6 +211,7 @@ TEST(Headline, OfAComparisonThatFailsNothing) {
       {{verdict("unsure", "a", 0.02), verdict("unsure", "b", 0.02)}, "No answer: all 2 benchmarks are unsure"},
       {{verdict("same", "a"), one_pair(4)}, "b takes 4.0 times as long (not confirmed), 1 of 2 benchmarks is unsure"},
       {{verdict("same", "a"), one_pair(1.3)}, "No change was found, but 1 of 2 benchmarks is unsure"},
+      {{verdict("same", "a"), cold_jvm}, "No change was found, but 1 of 2 benchmarks is unsure"},
       {{verdict("same", "a"), refuted}, "No change was found, but 1 of 2 benchmarks is unsure"},
       {{}, "Nothing was compared"},
   };
