@@ -110,7 +110,8 @@ struct Job {
     remove_files(built, source);
     remove_untraced_objects(source.root);
     const auto installs = [](const std::string& command) {
-      return command.find("npm ") != std::string::npos || command.find("yarn") != std::string::npos;
+      return command.find("npm ") != std::string::npos || command.find("yarn") != std::string::npos ||
+             command.find("bun ") != std::string::npos;
     };
     if (std::ranges::any_of(config.build.commands, installs)) remove_packed(source.root.string());
   }

@@ -86,7 +86,7 @@ std::string versions_for(const std::vector<std::string>& commands) {
   static const std::pair<std::regex, const char*> asked[] = {
       {std::regex(R"(\bcargo\b)"), "rustc --version"},
       {std::regex(R"(\bgo (build|test)\b)"), "go version"},
-      {std::regex(R"(\b(npm|npx|node|pnpm|yarn)\b)"), "node --version"},
+      {std::regex(R"(\b(bun|npm|npx|node|pnpm|yarn)\b)"), "node --version"},
       {std::regex(R"(\b(mvn|gradle|gradlew|javac)\b)"), "javac -version"},
       {std::regex(R"(\b(python3?|pip3?)\b)"), "python3 --version"}};
   std::string line;
