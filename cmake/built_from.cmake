@@ -22,7 +22,12 @@ elseif(address MATCHES "^([^/:]*@)?([^/:]+\\.[^/:]+):/*([^/].*)$")  # git@exampl
 else()
   set(address)
 endif()
-if(inside OR NOT commit OR NOT address MATCHES "^https?://[A-Za-z0-9._~:/%+-]+$" OR address MATCHES "^https?://(localhost|127\\.[0-9.]+)[:/]")
+if(NOT address MATCHES "^https?://[A-Za-z0-9._~:/%+-]+$" OR address MATCHES "^https?://(localhost|127\\.[0-9.]+)[:/]")
+  set(address)
+endif()
+# A clone of a local repository still knows its commit, so that `init --sources` only needs an address.
+ask(fetched for-each-ref --count=1 refs/remotes/origin)
+if(inside OR NOT commit OR (NOT address AND NOT fetched))
   set(address)
   set(commit)
 else()

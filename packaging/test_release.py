@@ -121,3 +121,4 @@ def test_a_build_names_a_commit_that_others_can_fetch(clone):
     run("git", "-C", folder, "update-ref", "refs/remotes/origin/main", published)
     commit()
     assert recorded_origin("https://example.org/a/b") == ["https://example.org/a/b", published]
+    assert recorded_origin("/a/path") == ["", published]
