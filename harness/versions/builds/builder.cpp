@@ -27,14 +27,17 @@
 #include "harness/process/temporary.h"
 #include "harness/versions/builds/artefacts.h"
 #include "harness/versions/builds/build_cache.h"
+#include "harness/versions/builds/build_time.h"
 #include "harness/versions/builds/checkout_copy.h"
 #include "harness/versions/builds/committed_programs.h"
 #include "harness/versions/builds/first_build.h"
+#include "harness/versions/builds/line_tables_note.h"
 #include "harness/versions/builds/relocated_outputs.h"
 #include "harness/versions/builds/stale_outputs.h"
 #include "harness/versions/git/commit_names.h"
 #include "harness/versions/git/file_kinds.h"
 #include "harness/versions/layouts/layouts.h"
+#include "harness/versions/layouts/line_tables.h"
 #include "harness/versions/layouts/link_recorder.h"
 #include "harness/versions/layouts/linked_code.h"
 #include "harness/whole_file.h"
@@ -120,6 +123,7 @@ struct Job {
   std::map<std::string, std::string> all_variables(const std::string& command = "") const {
     std::map<std::string, std::string> all = variables;
     align_unless_relinked(all, config);
+    if (may_measure_file_sizes(config) || builds_webassembly(command)) remove_line_tables(all);
     if (const std::string flags = has_go(config) ? go_flags(source.folder) : ""; !flags.empty()) all["GOFLAGS"] = flags;
     if (!go_macro.empty()) {
       const auto append = [&](const char* name, const std::string& flag) {
@@ -318,7 +322,7 @@ struct Job {
       std::vector<fs::path> committed;
       if (!commands.empty()) committed = committed_programs(tracked, wanted(), source);
       const std::string rules = hash_of_rules(tracked, committed);
-      if (!afresh && whole_file(note) != rules) continue;
+      if (!afresh && (whole_file(note) != rules || has_other_line_tables(source.root, previous, config))) continue;
       if (!afresh) remove_stale_outputs();
       if (std::exchange(is_new, false) && take_compiled_crates(rules)) {
         remove_earlier();
@@ -327,6 +331,7 @@ struct Job {
       }
       go_macro = macro_for_go();
       std::ofstream(note) << rules;
+      write_line_tables_note(source.root, config);
       const auto [problem, unbuilt] = make(outdate(committed));
       if (problem.empty()) break;
       if (!afresh) continue;
@@ -437,6 +442,7 @@ void build_and_keep(Job& job, Layout layout, const std::string& folder,
   job.previous = read_manifest(job.source.root).value_or(Manifest());
   fs::remove(manifest_file(job.source.root));  // It's untrue as soon as the build begins.
   job.say = say;
+  const auto start = std::chrono::steady_clock::now();
   job.build();
   const std::string parts = folder + ".part";
   for (const std::string& left_over : {parts, folder}) fs::remove_all(left_over);
@@ -448,6 +454,8 @@ void build_and_keep(Job& job, Layout layout, const std::string& folder,
   write_manifest(manifest, folder);
   fs::rename(parts, folder);
   claim_build(folder);
+  const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - start;
+  record_build_time(job.repository, elapsed.count());
   prune_builds(job.repository);
 }
 
@@ -549,6 +557,7 @@ Built build_ref(Repository& repository, const Checkout& checkout, const Config& 
   }
   // Builds that an older version kept have only one layout.
   if (watches_links(layout, recipe)) identity += watched_links;
+  identity += line_tables_note(config);
   if (has_go(config)) identity += go_additions();  // another version of swarmperf may have added other code
 
   Built built;

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "harness/impact/binary/debug_sections.h"
 #include "harness/versions/builds/committed_programs.h"
 #include "harness/whole_file.h"
 
@@ -98,16 +99,26 @@ std::optional<std::string> with_moved_root(std::string bytes, const fs::path& fr
   const bool is_text = bytes.find('\0') == std::string::npos, is_linked = bytes.starts_with("\177ELF");
   const bool fits = is_text || new_root.size() <= old_root.size();
   if (!is_text) new_root.resize(old_root.size(), '/');
+  // A path that stays in the debug information can't make the program use the old folder.
+  const auto debug_ranges = debug_sections(bytes);
+  const auto is_in_debug_information = [&](std::size_t at) {
+    return std::ranges::any_of(debug_ranges, [&](const auto& range) { return at >= range.first && at < range.second; });
+  };
   for (std::size_t at = 0; (at = find_bytes(bytes, old_root, at)) != std::string::npos; at += new_root.size()) {
     // A linker may store a short string, such as "0", as the tail of a longer one.
     const bool may_share_its_end = is_linked && bytes[at + old_root.size()] == '\0';
-    if (!fits || may_share_its_end) return std::nullopt;
-    bytes.replace(at, old_root.size(), new_root);
+    if (fits && !may_share_its_end) {
+      bytes.replace(at, old_root.size(), new_root);
+    } else if (!is_in_debug_information(at)) {
+      return std::nullopt;
+    }
   }
   // Compilers split some strings into pieces of 8 bytes or more. One of these parts of the hash then stays intact.
   constexpr std::size_t piece = 8;
   for (std::size_t begin = 0; begin < piece && begin + piece <= hash.size(); ++begin) {
-    if (find_bytes(bytes, hash.substr(begin, piece)) != std::string::npos) return std::nullopt;
+    for (std::size_t at = 0; (at = find_bytes(bytes, hash.substr(begin, piece), at)) != std::string::npos; ++at) {
+      if (!is_in_debug_information(at)) return std::nullopt;
+    }
   }
   return bytes;
 }

@@ -63,6 +63,7 @@ std::map<std::string, std::string> build_variables(Layout layout) {
   for (const char* name : {"CFLAGS", "CXXFLAGS"}) {
     std::string& flags = variables[name];
     flags += (flags.empty() ? "" : " ") + std::string(has_lld ? section_flags : fixed_alignment_flags);
+    flags.insert(0, line_tables_flag);
   }
   return variables;
 }

@@ -10,4 +10,8 @@ inline constexpr const char* section_flags = "-ffunction-sections -fdata-section
 // their cache lines.
 inline constexpr const char* fixed_alignment_flags = "-ffunction-sections -fdata-sections -falign-functions=64";
 
+// Line tables lead from a slowdown to its source line, and don't change the code. The flag comes first, so that the
+// project's own -g or -g0 wins.
+inline constexpr const char* line_tables_flag = "-g1 ";
+
 }  // namespace harness

@@ -66,7 +66,7 @@ std::string why_not_by_ninja(const fs::path& executable) {
 std::string layout_name(const std::string& kept, int number) { return fmt::format("{}.layout-{:02}", kept, number); }
 
 // The shell's commands that link once more, where the inputs lie. $0 is the number of the order, and $1 the new file.
-constexpr const char* by_lld = R"(exec ld.lld @response.txt "@layout-$0" -o "$1")";
+constexpr const char* by_lld = R"(exec ld.lld --strip-debug @response.txt "@layout-$0" -o "$1")";
 constexpr const char* by_go =
     R"(export order="$0" to="$1"; exec xargs -0 -a arguments sh -c 'exec "$0" "$@" "-randlayout=$order" -o "$to" -importcfg importcfg main.a')";
 

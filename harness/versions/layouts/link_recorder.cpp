@@ -98,11 +98,17 @@ exit 0
 )";
 
 // Cargo calls Rust's compiler through this script, and through the user's own wrapper, such as sccache. RUSTFLAGS would
-// replace the flags in a project's .cargo/config.toml.
+// replace the flags in a project's .cargo/config.toml. Only the project's own crates get line tables, and not if they
+// have debug information already, are stripped, or only serve the build. Cargo strips debug information by default.
 constexpr const char* rust_script = R"(#!/bin/sh
 case $SWARMPERF_CFLAGS:$* in
   *align-all-functions*) ;;
   *-falign-functions=64:*) set -- "$@" -C llvm-args=-align-all-functions=6 ;;  # 64 bytes
+esac
+case $SWARMPERF_CFLAGS:$CARGO_MANIFEST_DIR:" $* " in
+  *::" "* | */registry/src/*:" "* | */git/checkouts/*:" "* | *" debuginfo="[!0]* | *" strip=symbols "*) ;;
+  *" build_script_"* | *"-type proc-macro "* | *"--target wasm"*) ;;
+  "-g1 "*) set -- "$@" -C debuginfo=1 -C strip=none ;;
 esac
 exec ${SWARMPERF_RUSTC_WRAPPER:+"$SWARMPERF_RUSTC_WRAPPER"} "$@"
 )";
@@ -208,8 +214,9 @@ void LinkRecorder::add_to(std::map<std::string, std::string>& variables, const s
   }
   if (!has_compilers_ || calls_cmake_or_meson(command)) return;
   variables["PATH"] = (folder_ / "bin").string() + ":" + std::getenv("PATH");
-  variables["SWARMPERF_CFLAGS"] =
-      variables["CFLAGS"].ends_with(fixed_alignment_flags) ? fixed_alignment_flags : section_flags;
+  const std::string& flags = variables["CFLAGS"];
+  variables["SWARMPERF_CFLAGS"] = std::string(flags.starts_with(line_tables_flag) ? line_tables_flag : "") +
+                                  (flags.ends_with(fixed_alignment_flags) ? fixed_alignment_flags : section_flags);
   if (const char* const user_wrapper = std::getenv("RUSTC_WRAPPER"))
     variables["SWARMPERF_RUSTC_WRAPPER"] = user_wrapper;
   variables["RUSTC_WRAPPER"] = folder_ / "rustc";

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "harness/hash_text.h"
+#include "harness/impact/binary/debug_sections.h"
 #include "harness/impact/binary/dynamic_symbols.h"
 #include "harness/impact/binary/elf_file.h"
 #include "harness/process/process.h"
@@ -69,7 +70,8 @@ void finish_record(CodeRecord& record, const std::string& executable, const std:
   record.graph.join(called_back(executable, libraries));
   for (const fs::path& path : libraries) {
     if (lies_in(root, path))
-      record.libraries[path.lexically_relative(root)] = hash_text(whole_file(path.string()).value_or(""));
+      record.libraries[path.lexically_relative(root)] =
+          hash_without_debug_information(whole_file(path.string()).value_or(""));
   }
 }
 

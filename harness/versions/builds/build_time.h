@@ -1,0 +1,26 @@
+// Remembers how long the newest build of a repository took, which predicts the next ones.
+#pragma once
+
+#include <filesystem>
+#include <fstream>
+
+#include "harness/versions/git/repository.h"
+
+namespace harness {
+
+inline std::filesystem::path build_time_file(const Repository& repository) {
+  return std::filesystem::path(repository.lock_file()).replace_filename("last-build-seconds");
+}
+
+inline void record_build_time(const Repository& repository, double seconds) {
+  std::ofstream(build_time_file(repository)) << seconds;
+}
+
+// Returns 0 if it's unknown.
+inline double last_build_s(const Repository& repository) {
+  double seconds = 0;
+  std::ifstream(build_time_file(repository)) >> seconds;
+  return seconds;
+}
+
+}  // namespace harness

@@ -1,0 +1,36 @@
+// Notes beside a checkout whether it was built with line tables. Build tools don't notice that this flag changes, and
+// objects with and without them would give the versions different sizes.
+#pragma once
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <string>
+
+#include "harness/versions/builds/committed_programs.h"
+#include "harness/versions/builds/manifest.h"
+#include "harness/versions/layouts/line_tables.h"
+#include "harness/whole_file.h"
+
+namespace harness {
+
+inline std::string line_tables_note(const Config& config) {
+  return may_measure_file_sizes(config) ? "without line tables" : "";
+}
+
+inline void write_line_tables_note(const std::filesystem::path& checkout, const Config& config) {
+  std::ofstream(checkout.string() + ".line-tables") << line_tables_note(config);
+}
+
+// Whether the last build, whose files are `built`, left machine code with line tables although `config` wants none, or
+// the other way round.
+inline bool has_other_line_tables(const std::filesystem::path& checkout, const Manifest& built, const Config& config) {
+  if (whole_file(checkout.string() + ".line-tables").value_or("") == line_tables_note(config)) return false;
+  const auto is_compiled = [&](const auto& entry) {
+    const auto& [path, file] = entry;
+    return !file.is_tracked && path.find("node_modules/") == std::string::npos && is_machine_code(checkout / path);
+  };
+  return built.empty() || std::ranges::any_of(built, is_compiled);
+}
+
+}  // namespace harness
