@@ -7,6 +7,7 @@
 #include <set>
 
 #include "harness/bisect/bisect_stored.h"
+#include "harness/bisect/limited_bisection.h"
 #include "harness/compare/comparison.h"
 #include "harness/gate/bisection.h"
 #include "harness/impact/benchmark_dependencies.h"
@@ -49,8 +50,9 @@ class DeduplicatingListener final : public Listener {
 
 class BisectSearch {
  public:
-  BisectSearch(const BisectRequest& request, Tools& tools)
+  BisectSearch(const BisectRequest& request, Tools& tools, const BisectionLimits& limits)
       : request_(request),
+        limits_(limits),
         listener_without_repeats_(tools.listener),
         tools_{tools.store, tools.launcher, listener_without_repeats_} {}
 
@@ -68,7 +70,12 @@ class BisectSearch {
         "bisect  {} to {}: {}{}", request_.good, request_.bad, number_of(result_.line.size(), "commit"),
         between == 0 ? ""
                      : fmt::format("; compares both ends, then about {} between them", number_of(between, "commit"))));
-    result_.ends = compare(request_.good, result_.line.size() - 1, request_.tolerance);
+    if (limits_.known_ends) {
+      result_.ends.position = result_.line.size() - 1;
+      result_.ends.verdict = limits_.known_ends;
+    } else {
+      result_.ends = compare(request_.good, result_.line.size() - 1, request_.tolerance);
+    }
     refuse_without_values(result_.ends);
     result_.last = result_.line.size() - 1;
     if (result_.ends.why.empty() && changed(*result_.ends.verdict)) narrow(search);
@@ -125,6 +132,13 @@ class BisectSearch {
     if (holds && result_.first == result_.last) result_.exit = Exit::ok;
   }
 
+  void limit_to_time_left(Request& paired) const {
+    if (!limits_.total_limit_s) return;
+    const double left_s = *limits_.total_limit_s - seconds_since(tools_.launcher, start_);
+    if (left_s <= 0) throw Error(Exit::no_verdict, "the time for the bisection has run out");
+    paired.measuring.time_limit_s = left_s;
+  }
+
   // Compares the commit at `position` with `base`. If that gives no answer, the step's `why` has the reason.
   BisectStep compare(const std::string& base, std::size_t position, std::optional<double> tolerance) {
     Request paired;
@@ -136,6 +150,7 @@ class BisectSearch {
     paired.tolerance = tolerance;
     paired.base.text = base;
     paired.head.text = position + 1 == result_.line.size() ? request_.bad : short_commit(result_.line[position].id);
+    limit_to_time_left(paired);
     BisectStep step;
     step.position = position;
     bool is_built = false;
@@ -157,6 +172,7 @@ class BisectSearch {
         return step;
       }
       paired.resume = request_.resume && is_unfinished(tools_.store, sides);
+      limit_to_time_left(paired);
       measure(step, paired, sides);
       if (step.why.empty()) cached_verdicts_.push_back({base_code, head_code, step.session, *step.verdict});
     } catch (const Error& error) {
@@ -222,8 +238,10 @@ class BisectSearch {
   }
 
   const BisectRequest& request_;
+  const BisectionLimits& limits_;
   DeduplicatingListener listener_without_repeats_;
   Tools tools_;
+  const Deadline start_ = tools_.launcher.now();
   Bisected result_;
   // A verdict on two builds also holds for any other two that run the same code.
   struct CachedVerdict {
@@ -236,6 +254,10 @@ class BisectSearch {
 
 }  // namespace
 
-Bisected bisect(const BisectRequest& request, Tools& tools) { return BisectSearch(request, tools).run(); }
+Bisected bisect(const BisectRequest& request, Tools& tools) { return bisect(request, tools, {}); }
+
+Bisected bisect(const BisectRequest& request, Tools& tools, const BisectionLimits& limits) {
+  return BisectSearch(request, tools, limits).run();
+}
 
 }  // namespace harness

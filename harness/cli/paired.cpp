@@ -62,6 +62,7 @@ void PairedOptions::add(App app) {
                  "(one after the other) (default: the best that each benchmark allows)")
       .one_of({"auto", "twin", "lockstep", "alternate"});
   app.add_flag("--all", all, "for commits: also measure benchmarks whose code did not change");
+  app.add_flag("--no-cause", no_cause, "don't look for the function, line and commit that caused a slowdown");
   app.add_flag("--resume", resume, "continue the last interrupted comparison of these two versions");
   app.add_option("--cores", cores,
                  "measure on at most so many cores at once (default: all, or all but one if there are three or more)");
@@ -75,7 +76,7 @@ void PairedOptions::add_files(App app) {
   app.add_option("--markdown", files.markdown, "write a comment for the pull request (Markdown) to this file");
   app.add_option("--annotations", files.annotations, "write GitHub annotations to this file");
   app.add_option("--junit", files.junit, "write JUnit XML to this file, one test case per benchmark");
-  app.add_option("--sarif", files.sarif, "write SARIF to this file, with the source lines of the benchmarks");
+  app.add_option("--sarif", files.sarif, "write SARIF to this file, with the source lines of causes and benchmarks");
   app.add_option("--summary", files.summary, "append a Markdown summary to this file, such as $GITHUB_STEP_SUMMARY");
 }
 
@@ -137,7 +138,8 @@ Request PairedOptions::request() const {
                   .resume = resume,
                   .own_only = own_only,
                   .head_files = head_files,
-                  .pair = pair};
+                  .pair = pair,
+                  .find_causes = !no_cause};
   request.measuring.cores = cores;
   if (!layout.empty()) request.layout = layout == as_built ? Layout::as_built : Layout::shuffled;
   if (!metrics.empty()) request.metrics = parse_metrics(metrics, "--metrics: ");
@@ -149,6 +151,7 @@ Exit compare_versions(const std::vector<PairedOptions>& versions, const std::vec
   for (const PairedOptions& version : versions) {  // wrong input is told before anything is measured
     Request& request = requests.emplace_back(version.request());
     request.versions = versions.size();
+    request.find_causes = false;  // The table of several versions has no place for them.
     if (request.measuring.time_limit_s) *request.measuring.time_limit_s /= double(versions.size());
   }
   const Common& common = versions[0].common;

@@ -11,6 +11,7 @@
 #include <limits>
 #include <memory>
 #include <nlohmann/json.hpp>
+#include <optional>
 #include <set>
 #include <span>
 #include <sstream>
@@ -41,6 +42,7 @@
 #include "harness/pairing/launcher.h"
 #include "harness/pairing/layout_deck.h"
 #include "harness/process/started_program.h"
+#include "harness/profile/cause_search.h"
 #include "harness/versions/benchmark_selection.h"
 #include "harness/versions/git/benchmark_declaration.h"
 #include "harness/versions/likely_renames.h"
@@ -299,8 +301,16 @@ struct ComparisonEvidence {
   std::vector<Finding> coverage_notes = {};
 };
 
+// The search for causes needs these parts of the measurement.
+struct MeasuredBenchmarks {
+  std::vector<PairedTask> tasks = {};
+  std::unique_ptr<const FileLock> claim = {};
+  double measuring_s = 0;
+  std::optional<Deadline> end = {};  // The user's time limit ends here, if there is one.
+};
+
 ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard, bool counts,
-                           SelectedBenchmarks benchmarks, const StoppingRule* rule) {
+                           SelectedBenchmarks& benchmarks, const StoppingRule* rule, MeasuredBenchmarks& measured) {
   const auto& [request, sides, policy, tools, random, wanted, session] = context;
   const bool timed = measures_time(policy.metrics), compares_memory = measures_memory(policy.metrics);
   std::vector<Task> tasks = std::move(benchmarks.matched.tasks);
@@ -335,13 +345,15 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
     collected.diagnostics.add(collected.coverage_notes);
   }
   // If no benchmark runs changed code, there's no need to wait for other measurements.
-  std::unique_ptr<const FileLock> claim;
   if (counts || !tasks.empty())
-    claim = tools.launcher.claim_cores(std::min(most_cores, cores_for(tasks)),
-                                       [&listener = tools.listener](const std::string& line) { listener.say(line); });
+    measured.claim =
+        tools.launcher.claim_cores(std::min(most_cores, cores_for(tasks)),
+                                   [&listener = tools.listener](const std::string& line) { listener.say(line); });
 
   collected.diagnostics.add(check_layouts(tasks, benchmarks));  // like the builds, this comes before the time limit
   const TimeLimit limit(budget_s, tools.launcher);
+  const Deadline measuring_start = tools.launcher.now();
+  if (budget_s) measured.end = after(tools.launcher, *budget_s);
   CountResults counted;
   if (counts) {
     const Effort effort;
@@ -380,7 +392,39 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
   add(untouched.evidence());
   add(std::move(counted.evidence));
   locate(collected.evidence, benchmarks.head_arms, sides.renames);
+  measured.measuring_s = seconds_since(tools.launcher, measuring_start);
+  for (BenchmarkState& state : paired.states) {
+    if (!state.is_control && !state.measured.pairs.empty()) measured.tasks.push_back(std::move(state.measured));
+  }
   return collected;
+}
+
+// Adds findings about the causes of the worst slowdowns, and then gives the cores back. The comparison has taken
+// `spent_s` so far.
+void add_causes(ComparisonResult& result, const ComparisonContext& context, const ComparisonOptions& options,
+                MeasuredBenchmarks measured, double spent_s) {
+  Launcher& launcher = context.tools.launcher;
+  const bool is_wanted = context.request.find_causes && context.request.pair.empty() && options.release.empty();
+  if (!is_wanted || result.session.conclusion.self_check == SelfCheck::failed) return;
+  std::vector<Slowdown> slowdowns;
+  for (const Verdict& verdict : result.verdicts) {
+    if (!needs_cause(verdict)) continue;
+    const auto task = std::ranges::find_if(measured.tasks, [&](const PairedTask& paired) {
+      const Series& series = primary_sample(paired.pairs.back()[1]).series;
+      return paired.failure.empty() && series.lane == verdict.series.lane && series.impl == own_impl &&
+             (series.benchmark == verdict.series.benchmark || paired.name() == verdict.series.benchmark);
+    });
+    if (task != measured.tasks.end()) slowdowns.push_back({&verdict, &*task});
+  }
+  if (slowdowns.empty()) return;
+  const Deadline allowed = after(launcher, cause_allowance_s(spent_s)), end = measured.end.value_or(allowed);
+  const double profiling_s = seconds_until(launcher, std::min(allowed, end));
+  for (const Cause& cause : find_causes(slowdowns, context.sides, context.tools, profiling_s))
+    result.findings.push_back(finding_of(cause));
+  measured.claim.reset();
+  // A bisection may use all that is left of a limit that the user has set.
+  if (options.find_commits)
+    options.find_commits(result, measured.measuring_s / double(measured.tasks.size()), seconds_until(launcher, end));
 }
 
 // Finds the source lines that declare changed benchmarks, so that CI can show each verdict next to the code.
@@ -446,6 +490,7 @@ ComparisonResult compare(const Request& request, const VersionPair& sides, Tools
   NewSession wanted{request.kind, options.parent, sides.base.build, sides.head.build,
                     request.measuring.seed.value_or(drawn_seed())};
   Random random(wanted.seed);
+  const Deadline start = tools.launcher.now();
   std::unique_ptr<OpenSession> session;
   try {
     const bool counts = counts_something(tools.launcher, policy.metrics);
@@ -455,9 +500,11 @@ ComparisonResult compare(const Request& request, const VersionPair& sides, Tools
                                    tools.store, reopen_newest(tools.store, request.kind, *wanted.base, *wanted.head))
                              : std::make_unique<OpenSession>(tools.store, wanted);
     const ComparisonContext context{request, sides, policy, tools, random, wanted, *session};
-    ComparisonResult result =
-        judge(context, shard.of > 1, measure(context, shard, counts, std::move(benchmarks), rule));
+    MeasuredBenchmarks measured;
+    ComparisonResult result = judge(context, shard.of > 1, measure(context, shard, counts, benchmarks, rule, measured));
     const std::size_t stored = result.findings.size();
+    add_causes(result, context, options, std::move(measured),
+               options.prepared_s + seconds_since(tools.launcher, start));
     if (options.then) options.then(result);
     tools.store.add(session->id(), std::span<const Finding>(result.findings).subspan(stored));
     if (shard.of == 1) {

@@ -18,6 +18,9 @@ struct ComparisonOptions {
   // May add to the result before the session is concluded.
   std::function<void(ComparisonResult&)> then = {};
   Shard shard = {};
+  double prepared_s = 0;  // how long building the versions took
+  // May add commits to the findings of causes. It gets the time that measuring one benchmark took, and its own limit.
+  std::function<void(ComparisonResult&, double measuring_s, double limit_s)> find_commits = {};
 };
 
 ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools,

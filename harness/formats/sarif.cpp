@@ -1,12 +1,15 @@
-// SARIF 2.1.0, for code scanning: a result per verdict that somebody should look at, placed where head declares the
-// benchmark. GitHub refuses a file with a result that is nowhere: a benchmark whose suite does not say where has none.
+// SARIF 2.1.0, for code scanning: a result per verdict that somebody should look at, placed at the line that caused it,
+// or else where head declares the benchmark. GitHub refuses a file with a result that is nowhere: a benchmark whose
+// suite does not say where has none.
 #include <fmt/format.h>
 
 #include <cstdlib>
 #include <nlohmann/json.hpp>
+#include <optional>
 
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
+#include "harness/terminal/cause_finding.h"
 #include "harness/terminal/printable_text.h"
 #include "harness/terminal/rate.h"
 #include "harness/terminal/text.h"
@@ -75,7 +78,11 @@ std::string write(const std::vector<Record>& records) {
   json results = json::array(), known = json::array();
   for (const Rule& rule : rules) known.push_back({{"id", rule.id}, {"shortDescription", {{"text", rule.text}}}});
   for (const Record& record : records) {
-    for (const Verdict& v : record.verdicts) {
+    for (Verdict v : record.verdicts) {
+      if (const std::optional<Cause> cause = cause_for(v, record.findings)) {
+        if (cause->line > 0) v.source = location_text(*cause);
+        v.note += (v.note.empty() ? "" : "; ") + cause_text(*cause);
+      }
       if (const Rule* rule = rule_of(v); rule != nullptr && !location_of(v).is_null())
         results.push_back(result_of(v, *rule));
     }

@@ -12,6 +12,7 @@
 #include "harness/stats/signed_rank.h"
 #include "harness/stats/summary.h"
 #include "harness/terminal/quantity.h"
+#include "harness/terminal/short_names.h"
 #include "harness/versions/git/source_functions.h"
 
 namespace harness {
@@ -117,6 +118,8 @@ std::string cause_of(const Functions& functions, const std::vector<std::string>&
 
 std::string time_text(double seconds, bool utf8) { return quantity(std::abs(seconds), "s", utf8).text(); }
 
+std::string shown_name(const std::string& function) { return short_function_names({function})[0]; }
+
 template <class Size>
 const std::pair<const std::string, Times>* largest_by(const std::map<std::string, Times>& times, Size size) {
   const auto found = std::max_element(times.begin(), times.end(),
@@ -133,18 +136,19 @@ std::string difference(const ProfileResult& result, const Functions& functions, 
   if (cause.empty()) {
     const auto* const largest = largest_by(functions.self, part);
     return fmt::format("It takes {} {}{}.", time_text(change, utf8), direction,
-                       largest == nullptr
-                           ? ""
-                           : fmt::format(", {} of it in {}", time_text(part(largest->second), utf8), largest->first));
+                       largest == nullptr ? ""
+                                          : fmt::format(", {} of it in {}", time_text(part(largest->second), utf8),
+                                                        shown_name(largest->first)));
   }
   const double inclusive = functions.inclusive.at(cause).change();
   const auto* const inside = largest_by(functions.self_within.at(cause), part);
-  if (inside->first == cause) return fmt::format("{} takes {} {}.", cause, time_text(inclusive, utf8), direction);
+  if (inside->first == cause)
+    return fmt::format("{} takes {} {}.", shown_name(cause), time_text(inclusive, utf8), direction);
   const double most_inside = part(inside->second);
-  return fmt::format("{} and what it calls take {} {}{}.", cause, time_text(inclusive, utf8), direction,
+  return fmt::format("{} and what it calls take {} {}{}.", shown_name(cause), time_text(inclusive, utf8), direction,
                      most_inside < majority_share * std::abs(inclusive)
                          ? ""
-                         : fmt::format(", {} of it in {}", time_text(most_inside, utf8), inside->first));
+                         : fmt::format(", {} of it in {}", time_text(most_inside, utf8), shown_name(inside->first)));
 }
 
 }  // namespace
@@ -156,7 +160,7 @@ std::string profile_summary(const ProfileResult& result, bool utf8) {
   if (is_pair) return difference(result, functions, utf8);
   const auto* const largest = largest_by(functions.self, [](const Times& times) { return stats::median(times.head); });
   if (largest == nullptr) return "";
-  return fmt::format("{} takes {:.0f} % of the time, without what it calls.", largest->first,
+  return fmt::format("{} takes {:.0f} % of the time, without what it calls.", shown_name(largest->first),
                      100 * stats::median(largest->second.head) / stats::median(functions.all.head));
 }
 

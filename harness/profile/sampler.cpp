@@ -24,7 +24,8 @@ namespace harness {
 namespace {
 
 const std::string refusal = "cannot take a profile: ";
-constexpr std::uint64_t period_ns = 1'000'000;
+constexpr auto period_ns = std::uint64_t(1e9 * sample_period_s);
+constexpr unsigned preempted_flag = 1U << 14;   // PERF_RECORD_MISC_SWITCH_OUT_PREEMPT, since Linux 4.17
 constexpr std::size_t ring_bytes = 512 << 10;   // what every user may lock for each core
 constexpr std::uint32_t stack_bytes = 8 << 10;  // what `perf record --call-graph dwarf` copies, too
 constexpr std::size_t most_stacks = 2048;       // of a launch, 16 MB; a usual one has 1000 samples
@@ -67,6 +68,7 @@ perf_event_attr wanted(bool with_kernel) {
   attributes.sample_stack_user = stack_bytes;
   attributes.disabled = attributes.enable_on_exec = attributes.inherit = 1;
   attributes.mmap = attributes.mmap2 = attributes.task = 1;
+  attributes.context_switch = attributes.sample_id_all = 1;
   attributes.exclude_kernel = attributes.exclude_hv = !with_kernel;
   attributes.use_clockid = 1;
   attributes.clockid = CLOCK_MONOTONIC;
@@ -140,6 +142,8 @@ class Sampler::Ring {
       } else if (header.type == PERF_RECORD_FORK) {  // or a thread, whose parent is its own process
         const auto started = value<int>(at_ + 8), parent = value<int>(at_ + 12);
         if (started != parent) watched.parents[started] = parent;
+      } else if (header.type == PERF_RECORD_SWITCH || header.type == PERF_RECORD_EXIT) {
+        add_switch(watched, header);
       } else if (header.type == PERF_RECORD_LOST) {
         watched.lost += value<std::uint64_t>(at_ + 16);
       }
@@ -189,6 +193,13 @@ class Sampler::Ring {
     if (watched.stacks.size() < most_stacks) return;
     stride_ *= 2;
     std::erase_if(watched.stacks, [this](const StackCopy& s) { return s.hit % stride_ != 0; });
+  }
+  // Each record but a sample ends with the process, the thread and the time.
+  void add_switch(Watched& watched, const perf_event_header& header) const {
+    const std::uint64_t end = at_ + header.size;
+    const bool is_blocked = (header.misc & PERF_RECORD_MISC_SWITCH_OUT) != 0 && (header.misc & preempted_flag) == 0;
+    watched.switches.push_back({double(value<std::uint64_t>(end - 8)) * 1e-9, value<int>(end - 12),
+                                header.type == PERF_RECORD_SWITCH && !is_blocked});
   }
   // After the header: process and thread, then where, how long, offset; 32 bytes on, the name of the file.
   Mapping mapping(std::uint64_t at, std::size_t size) const {

@@ -16,6 +16,8 @@
 
 namespace harness {
 
+inline constexpr double sample_period_s = 0.001;  // of processor time
+
 // One sample.
 struct Hit {
   std::uint64_t address = 0;
@@ -41,6 +43,13 @@ struct StackCopy {
   std::vector<std::uint64_t> calls = {};  // once they are followed
 };
 
+// A thread got or lost a processor, or ended. One that was only preempted stays runnable.
+struct ThreadSwitch {
+  double at_s = 0;  // CLOCK_MONOTONIC
+  int thread = 0;
+  bool is_runnable = false;
+};
+
 struct Watched {
   std::vector<Hit> hits;
   std::vector<Mapping> mappings;
@@ -48,6 +57,7 @@ struct Watched {
   std::size_t lost = 0;                // samples that the kernel had no room for
   std::map<int, int> parents = {};     // of the processes that were started meanwhile
   std::map<int, PerfMap> made = {};    // code that each process made while it ran, where that has names
+  std::vector<ThreadSwitch> switches = {};
 };
 
 class Sampler final : public Tap {

@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "harness/terminal/bidi_control.h"
+#include "harness/terminal/cause_finding.h"
 #include "harness/terminal/rate.h"
 #include "harness/terminal/text.h"
 #include "harness/terminal/utf8.h"
@@ -61,10 +63,12 @@ const char* kind_of(const Verdict& v) {
   }
 }
 
-std::string annotation(const char* kind, const Verdict& v) {
+std::string annotation(const char* kind, const Verdict& v, const std::optional<Cause>& cause) {
   std::string text = v.change ? fmt::format("{} {}", change_text(*v.change, v), interval_text(v)) : "";
   if (!v.note.empty()) text += (text.empty() ? "" : "; ") + v.note;
-  return command(kind, location(v.source), fmt::format("{}: {} ({})", shown_as(v), v.series.benchmark, v.series.lane),
+  if (cause) text += "; " + cause_text(*cause);
+  const std::string source = cause && cause->line > 0 ? location_text(*cause) : v.source;
+  return command(kind, location(source), fmt::format("{}: {} ({})", shown_as(v), v.series.benchmark, v.series.lane),
                  text.empty() ? shown_as(v).text() : text);
 }
 
@@ -83,7 +87,7 @@ std::string annotations(const GatePage& page) {
     }
     for (const Verdict& v : page.verdicts) {
       const char* its = kind_of(v);
-      if (its != nullptr && kind == its) lines.push_back(annotation(its, v));
+      if (its != nullptr && kind == its) lines.push_back(annotation(its, v, cause_for(v, page.findings)));
     }
     const std::size_t told = std::min(lines.size(), annotations_of_a_kind);
     for (std::size_t i = 0; i < told; ++i) out += lines[i];

@@ -1,5 +1,6 @@
-// What a gate found, as GitHub's workflow commands: each puts a line beside the code where a benchmark is declared.
-// GitHub shows at most ten of a kind per step, so the worst nine are told and the rest is counted.
+// What a gate found, as GitHub's workflow commands: each puts a note beside the line that caused a slowdown, or else
+// where the benchmark is declared. GitHub shows at most ten of a kind per step, so the worst nine are told and the rest
+// is counted.
 #pragma once
 
 #include <string>

@@ -3,9 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
+#include <optional>
 #include <set>
 
 #include "harness/terminal/bidi_control.h"
+#include "harness/terminal/cause_finding.h"
 #include "harness/terminal/effect_text.h"
 #include "harness/terminal/quantity.h"
 #include "harness/terminal/rate.h"
@@ -52,24 +55,43 @@ std::string change_of(const Verdict& v) {
 
 // What somebody wants to see before merging: few columns, because a phone shows no more of a table.
 struct ChangedTable {
-  bool has_lanes = false, has_functions = false;
+  bool has_lanes = false;
 
-  std::string head() const {
-    return fmt::format("| | Benchmark | Change | Before → after |{}\n|---|---|--:|--:|{}\n",
-                       has_functions ? " Changed function |" : "", has_functions ? "---|" : "");
-  }
+  static std::string head() { return "| | Benchmark | Change | Before → after |\n|---|---|--:|--:|\n"; }
   std::string row(const Verdict& v) const {
     const std::string change = change_of(v);
-    std::string text = fmt::format("| {} | {}{} | {} | {} |", verdict_word(shown_as(v), true), name_of(v),
-                                   has_lanes ? " " + code(v.series.lane) : "",
-                                   shown_as(v) == Shown::slower ? "**" + change + "**" : change, before_after(v));
-    if (!has_functions) return text + "\n";
-    const std::vector<std::string>& functions = v.changed_functions;
-    if (!functions.empty()) text += " " + code(functions[0]);
-    if (functions.size() > 1) text += fmt::format(" and {} more", functions.size() - 1);
-    return text + " |\n";
+    return fmt::format("| {} | {}{} | {} | {} |\n", verdict_word(shown_as(v), true), name_of(v),
+                       has_lanes ? " " + code(v.series.lane) : "",
+                       shown_as(v) == Shown::slower ? "**" + change + "**" : change, before_after(v));
   }
 };
+
+// Returns a paragraph for each cause. One that several benchmarks share is shown once.
+std::string cause_paragraphs(const std::vector<Finding>& findings) {
+  constexpr std::size_t most_shown = 6;  // Each shard of a gate may have three.
+  std::string text;
+  std::map<std::string, std::string> benchmark_by_place;
+  std::size_t shown = 0;
+  for (const Finding& finding : findings) {
+    const std::optional<Cause> cause = cause_in(finding);
+    if (!cause || ++shown > most_shown) continue;
+    text += code(cause->benchmark) + ": ";
+    if (cause->function.empty()) {
+      text += markdown_text(cause_text(*cause), 2 * note_characters) + "\n\n";
+      continue;
+    }
+    const std::string place = "**" + code(cause->function) + "**, " + code(location_text(*cause));
+    if (const auto [first, is_new] = benchmark_by_place.try_emplace(place, cause->benchmark); !is_new) {
+      text += "the same cause as for " + code(first->second) + "\n\n";
+      continue;
+    }
+    text += share_text(*cause) + " " + place;
+    if (!cause->line_text.empty()) text += "<br>" + code(cause->line_text);
+    if (cause->commit) text += "<br>" + markdown_text(commit_text(*cause), note_characters);
+    text += "\n\n";
+  }
+  return text;
+}
 
 bool is_changed(const Verdict& v) {
   const Shown word = shown_as(v);
@@ -172,23 +194,25 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
     const Shown word = shown_as(v);
     if (word == Shown::failed || word == Shown::missing || word == Shown::incomparable) obstacles.push_back(v);
     lanes.insert(v.series.lane);
-    if (!is_changed(v)) continue;
-    changed.push_back(v);
-    shown.has_functions = shown.has_functions || !v.changed_functions.empty();
+    if (is_changed(v)) changed.push_back(v);
   }
   shown.has_lanes = lanes.size() > 1;
   std::vector<Finding> urgent, others;
-  for (const Finding& f : page.findings) (f.urgency == Urgency::note ? others : urgent).push_back(f);
+  for (const Finding& f : page.findings) {
+    if (!cause_in(f)) (f.urgency == Urgency::note ? others : urgent).push_back(f);
+  }
   const std::string next = commands(page), end = details_end(page);
   const std::size_t limit = limit_bytes - std::min(limit_bytes, next.size() + end.size() + 3 * note_room_bytes);
 
   std::string text =
       fmt::format("{}\n### {}\n\n{}\n\n", markdown_marker, markdown_text(page.headline, note_characters), page.grounds);
   if (!changed.empty()) {
-    text += shown.head();
+    text += ChangedTable::head();
     // Room is kept for findings: a change to the policy must not drown in rows.
     add_lines(text, changed, limit - limit / 2, "changed rows", [&](const Verdict& v) { return shown.row(v); });
     text += "\n";
+    const std::string causes = cause_paragraphs(page.findings);
+    if (text.size() + causes.size() <= limit - limit / 3) text += causes;
   }
   add_lines(text, grouped_by_cause(obstacles), limit - limit / 3, "benchmarks", obstacle_line);
   add_lines(text, urgent, limit - limit / 4, "findings", line);

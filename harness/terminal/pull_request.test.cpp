@@ -101,15 +101,15 @@ TEST(Markdown, ShowsTheFirstOfSeveralCommandsAndFoldsTheOthers) {
   EXPECT_THAT(text, HasSubstr("| 8 + 12 |")) << "of both measurements";
 }
 
-TEST(Markdown, WhatBecameFasterIsNewsTooAndFunctionsAreNamed) {
+TEST(Markdown, WhatBecameFasterIsNewsTooAndNoFunctionIsGuessed) {
   Verdict slower = verdict("slower", "BM_CountVowels"), faster = verdict("faster", "BM_Split", -0.4);
   slower.changed_functions = {"count_vowels", "std::string::~string"};
   GatePage page = page_with({slower, faster, verdict("same", "calm", 0)});
   page.headline = "Gate failed: BM_CountVowels takes 2.9 times as long @ann <b>";
   const std::string text = markdown(page, comment_limit_bytes);
   EXPECT_THAT(text, HasSubstr("### Gate failed: BM_CountVowels takes 2.9 times as long &#64;&#8203;ann &#60;b&#62;\n"));
-  EXPECT_THAT(text, HasSubstr("| <code>count_vowels</code> and 1 more |\n"));
-  EXPECT_THAT(text, HasSubstr("| ▼ faster | <code>BM_Split</code> | -33.0 % | 1.000 → 1.200 µs | |\n"));
+  EXPECT_THAT(text, testing::Not(HasSubstr("count_vowels")));
+  EXPECT_THAT(text, HasSubstr("| ▼ faster | <code>BM_Split</code> | -33.0 % | 1.000 → 1.200 µs |\n"));
   EXPECT_LT(text.find("BM_Split"), text.find("<details>"));
 }
 

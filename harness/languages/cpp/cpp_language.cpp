@@ -25,7 +25,8 @@ Language describe_cpp() {
       .header_endings = std::vector(std::begin(c_header_endings), std::end(c_header_endings)),
       .marker = R"(^[[:space:]]*BENCHMARK[A-Z0-9_]* *\(|benchmark::(State|RegisterBenchmark)|nanobench::|^BENCH[ {(])",
       .declaration = {.words = {"BENCHMARK"}, .name = R"(\bBENCHMARK(?:_F|_CAPTURE|_TEMPLATE)?\(\s*(\w+))"},
-      .takes_compiler_flags = true};
+      .takes_compiler_flags = true,
+      .library_paths = {"/usr/include/", "/usr/lib/", "/usr/local/include/", "/include/c++/", "/_deps/", "/sysdeps/"}};
 }
 
 }  // namespace harness

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "harness/languages/java/java_hash.h"
+#include "harness/languages/java/java_profile.h"
 #include "harness/languages/language.h"
 #include "harness/whole_file.h"
 
@@ -27,7 +28,9 @@ Language describe_java() {
           .declaration = {.words = {"@Benchmark"}, .name = R"(@Benchmark\b[^(;]*?(\w+)\s*\()"},
           .is_linked = false,
           .hashed_endings = {".jar", ".class", ".MF"},
-          .hash = [](const std::string& file, const std::string& bytes) { return java_hash(file, bytes); }};
+          .hash = [](const std::string& file, const std::string& bytes) { return java_hash(file, bytes); },
+          .make_stack_sampler = make_java_stack_sampler,
+          .library_paths = {"java/lang/", "java/util/", "java/io/", "java/nio/", "jdk/internal/", "org/openjdk/jmh/"}};
 }
 
 }  // namespace harness

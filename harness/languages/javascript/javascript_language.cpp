@@ -1,5 +1,6 @@
 // Describes JavaScript and TypeScript, and their benchmarking tools.
 #include "harness/languages/javascript/script_files.h"
+#include "harness/languages/javascript/script_profile.h"
 #include "harness/languages/language.h"
 
 namespace harness {
@@ -28,7 +29,9 @@ Language describe_javascript() {
                           .needs_bench_in_path = true},
           .is_linked = false,
           .needs_npm_package = true,
-          .self_profiling_platform = "node"};
+          .self_profiling_platform = "node",
+          .make_stack_sampler = make_script_stack_sampler,
+          .library_paths = {"/node_modules/"}};
 }
 
 }  // namespace harness

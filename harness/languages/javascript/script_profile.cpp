@@ -2,6 +2,7 @@
 
 #include <sstream>
 
+#include "harness/profile/stack_sampler.h"
 #include "harness/whole_file.h"
 
 namespace harness {
@@ -16,7 +17,22 @@ void enable_concurrent_compilation(std::string& options) {
   if (at != std::string::npos) options.replace(at, on_this_thread.size(), by_default);
 }
 
+Command with_concurrent_compilation(Command command) {
+  for (std::string& argument : command.arguments) enable_concurrent_compilation(argument);
+  enable_concurrent_compilation(command.added["SWARMPERF_NODE_OPTIONS"]);
+  return command;
+}
+
+class ScriptStackSampler final : public HookStackSampler {
+ public:
+  Command instead_of(const Command& command) override {
+    return HookStackSampler::instead_of(with_concurrent_compilation(command));
+  }
+};
+
 }  // namespace
+
+std::unique_ptr<StackSampler> make_script_stack_sampler() { return std::make_unique<ScriptStackSampler>(); }
 
 const std::string& ScriptNames::of(const std::string& name) {
   const std::size_t colon = name.rfind(':');
@@ -47,10 +63,8 @@ ScriptTime script_time(const std::string& lines, ScriptNames& names) {
 }
 
 Command ScriptProfile::instead_of(const Command& command) {
-  Command profiled = command;
+  Command profiled = with_concurrent_compilation(command);
   profiled.added["SWARMPERF_PROFILE"] = folder_.path + "/profile";
-  for (std::string& argument : profiled.arguments) enable_concurrent_compilation(argument);
-  enable_concurrent_compilation(profiled.added["SWARMPERF_NODE_OPTIONS"]);
   return profiled;
 }
 

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <string>
 
 #include "harness/pairing/launcher.h"
@@ -39,5 +40,8 @@ class ScriptProfile final : public Tap {
  private:
   const TemporaryFolder folder_;
 };
+
+class StackSampler;
+std::unique_ptr<StackSampler> make_script_stack_sampler();
 
 }  // namespace harness

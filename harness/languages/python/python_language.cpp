@@ -1,10 +1,16 @@
 // Describes Python and its benchmarking tools.
+#include <memory>
+
 #include "harness/languages/language.h"
+#include "harness/profile/stack_sampler.h"
 
 namespace harness {
 namespace {
 
 bool starts_pytest(const std::vector<std::string>& words) { return names_program(words, "pytest"); }
+
+// The hook is hooks/swarmperf_stacks.py.
+std::unique_ptr<StackSampler> make_python_stack_sampler() { return std::make_unique<HookStackSampler>(); }
 
 }  // namespace
 
@@ -22,7 +28,9 @@ Language describe_python() {
       .marker =
           R"(mark\.benchmark|def test.*[(, ]benchmark[,:)]|^ +benchmark(,$|: *Benchmark|\.pedantic\()|pytest_(benchmark|codspeed))",
       .declaration = {.words = {"def test"}, .name = R"(\bdef (test\w*)\s*\([^)]*\bbenchmark\b)"},
-      .is_linked = false};
+      .is_linked = false,
+      .make_stack_sampler = make_python_stack_sampler,
+      .library_paths = {"/lib/python", "/lib64/python"}};
 }
 
 }  // namespace harness

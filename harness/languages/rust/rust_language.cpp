@@ -21,7 +21,8 @@ Language describe_rust() {
           .marker = R"(criterion_(group|main)!|\.bench_(function|with_input)\(|#\[(divan::)?bench|divan::main)",
           .declaration = {.words = {"bench_"}, .name = R"re(\bbench_(?:function|with_input)\(\s*"([^"]+)")re"},
           .settings_folder = ".cargo",
-          .settings_files = {"config.toml", "config"}};  // for their [env] table (cargo_variables.h)
+          .settings_files = {"config.toml", "config"},  // for their [env] table (cargo_variables.h)
+          .library_paths = {"/rustc/", "/rust/deps/", "/rustlib/", "/registry/src/", "/git/checkouts/"}};
 }
 
 }  // namespace harness

@@ -8,6 +8,7 @@
 
 #include "harness/languages/platforms.h"
 #include "harness/runs/session_details.h"
+#include "harness/terminal/cause_finding.h"
 #include "harness/terminal/command_line.h"
 #include "harness/versions/git/stable_commit_name.h"
 
@@ -27,7 +28,8 @@ std::vector<const Verdict*> confirmed_slowdowns(const std::vector<Verdict>& verd
   return slowdowns;
 }
 
-// Suggests `profile` and `bisect`. Both need refs, so that the versions can be built again.
+// Suggests `profile` and `bisect`, unless the comparison has found their answers. Both need refs, so that the versions
+// can be built again.
 void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bool for_pull_request,
                       std::vector<NextStep>& steps) {
   const Build &base = compared.base, &head = compared.head;
@@ -39,12 +41,14 @@ void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bo
   const bool is_merged_here = for_pull_request && head.label == "HEAD" && std::getenv("CI") != nullptr;
   const std::string to = head.dirty || is_merged_here ? "" : stable_commit_name(head.label, head.commit);
   const bool is_counted = worst.series.mode == Mode::insn;
-  if (is_native_platform(worst.series.lane) && !is_counted) {
+  const Cause cause = cause_for(worst, compared.findings).value_or(Cause());
+  if (is_native_platform(worst.series.lane) && !is_counted && cause.function.empty()) {
     std::vector<std::string> options = {"--base", from};
     if (!to.empty()) options.insert(options.end(), {"--head", to});
     steps.push_back({"Find the function", command_line("swarmperf profile", {name}, command_line(options))});
   }
-  if (head.dirty || commits_judged(compared.session) == 1) return;  // a single commit needs no bisection
+  if (head.dirty || cause.commit || commits_judged(compared.session) == 1)
+    return;  // a single commit needs no bisection
   std::vector<std::string> words = {name, from};
   if (!to.empty()) words.push_back(to);
   const std::string options = is_counted ? command_line({"--metric", worst.series.metric}) : "";

@@ -17,6 +17,7 @@
 #include "harness/terminal/plural.h"
 #include "harness/terminal/printable_text.h"
 #include "harness/terminal/quantity.h"
+#include "harness/terminal/short_names.h"
 #include "harness/terminal/text.h"
 
 namespace screens {
@@ -125,8 +126,8 @@ std::string changes(const ProfileResult& s) {
   if (s.changed_functions.empty()) return "";
   const std::size_t shown = std::min(most_named, s.changed_functions.size()),
                     others = s.changed_functions.size() - shown;
-  return fmt::format("changed  {}{}\n",
-                     fmt::join(s.changed_functions.begin(), s.changed_functions.begin() + long(shown), ", "),
+  const std::vector<std::string> names(s.changed_functions.begin(), s.changed_functions.begin() + long(shown));
+  return fmt::format("changed  {}{}\n", fmt::join(short_function_names(names), ", "),
                      others == 0 ? "" : fmt::format(" and {} more", others));
 }
 
@@ -168,6 +169,11 @@ std::string as_text(const ProfileResult& s) {
   const Table found = table_of(s);
   std::vector<std::vector<std::string>> rows;
   for (const Row& row : found.rows) rows.push_back(cells(row, found.all));
+  std::vector<std::string> names;
+  names.reserve(rows.size());
+  for (const Row& row : found.rows) names.push_back(row.function);
+  names = short_function_names(names);
+  for (std::size_t i = 0; i < rows.size(); ++i) rows[i][0] = names[i];
   rows.push_back(cells(found.all, found.all));
   std::vector<Column> columns =
       found.all.paired()

@@ -72,10 +72,11 @@ void ScreenFiles::prepare() const {
   write_for_option("--summary", files.summary, "", append_to_file);
 }
 
-void ScreenFiles::put_verdicts(std::vector<Verdict> verdicts) const {
+void ScreenFiles::put_verdicts(std::vector<Verdict> verdicts, const std::vector<Finding>& findings) const {
   Record record;
   record.verdicts = std::move(verdicts);
   if (!junit.empty()) write_for_option("--junit", junit, export_format("junit").write({record}));
+  record.findings = findings;  // They include the causes.
   if (!sarif.empty()) write_for_option("--sarif", sarif, export_format("sarif").write({record}));
 }
 
@@ -85,7 +86,7 @@ void ScreenFiles::write(const ComparisonResult& result) const {
   write_for_option("--annotations", annotations, harness::annotations(page));
   std::vector<Verdict> verdicts = page.verdicts;
   for (Verdict& v : other_gate_failures(result)) verdicts.push_back(std::move(v));
-  put_verdicts(std::move(verdicts));
+  put_verdicts(std::move(verdicts), result.findings);
   write_for_option("--summary", summary, harness::markdown(page, summary_limit_bytes), append_to_file);
 }
 

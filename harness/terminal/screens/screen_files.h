@@ -19,7 +19,7 @@ struct ScreenFiles {
   void write(const harness::Error& error) const;
 
  private:
-  void put_verdicts(std::vector<harness::Verdict> verdicts) const;
+  void put_verdicts(std::vector<harness::Verdict> verdicts, const std::vector<harness::Finding>& findings = {}) const;
 };
 
 }  // namespace screens

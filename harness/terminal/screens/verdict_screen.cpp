@@ -14,6 +14,7 @@
 #include "harness/gate/unsure.h"
 #include "harness/runs/session_details.h"
 #include "harness/terminal/build_label.h"
+#include "harness/terminal/cause_finding.h"
 #include "harness/terminal/effect_text.h"
 #include "harness/terminal/headline.h"
 #include "harness/terminal/json.h"
@@ -206,6 +207,28 @@ class FoldedRows {
   std::map<Shown, std::size_t> counts_;
 };
 
+// Shows the function, line and commit of each slowdown that has any. A cause that several share is printed once.
+std::string causes_text(const std::vector<Finding>& findings) {
+  std::string out;
+  std::map<std::string, std::string> benchmark_by_place;
+  for (const Finding& finding : findings) {
+    const std::optional<Cause> cause = cause_in(finding);
+    if (!cause || cause->function.empty()) continue;
+    const std::string name = visible_name(cause->benchmark);
+    const std::string place = visible(cause->function + ", " + location_text(*cause));
+    const auto [first, is_new] = benchmark_by_place.try_emplace(place, name);
+    if (!is_new) {
+      out += fmt::format("Cause of {}: the same as of {}\n\n", name, first->second);
+      continue;
+    }
+    out += fmt::format("Cause of {}:\n    {} {}\n", name, share_text(*cause), place);
+    if (!cause->line_text.empty()) out += "        " + visible(cause->line_text) + "\n";
+    if (cause->commit) out += "    " + visible(commit_text(*cause)) + "\n";
+    out += "\n";
+  }
+  return out;
+}
+
 std::string hints_for_unsure(const std::vector<Verdict>& verdicts) {
   if (std::any_of(verdicts.begin(), verdicts.end(), gate::more_time_helps))
     return "to measure longer: --budget 10m; to leave a benchmark out: --filter '!NAME'\n";
@@ -225,7 +248,9 @@ std::vector<Finding> merge_similar_findings(const std::vector<Finding>& findings
     }
     return key;
   };
-  const auto is_mergeable = [](const Finding& f) { return f.urgency == Urgency::note && !f.subject.empty(); };
+  const auto is_mergeable = [](const Finding& f) {
+    return f.urgency == Urgency::note && !f.subject.empty() && !cause_in(f);
+  };
   std::map<std::string, std::size_t> occurrences;
   for (const Finding& f : findings) occurrences[key_of(f)] += is_mergeable(f);
   std::set<std::string> seen_keys;
@@ -274,9 +299,11 @@ std::string as_text(const ComparisonResult& result) {
                   {""}},
                  rows) +
            "\n";
-  out += folded.text(result.session.id != 0) + unchanged_names(verdicts);
+  out += causes_text(result.findings) + folded.text(result.session.id != 0) + unchanged_names(verdicts);
   std::string coverage_text;
-  for (const Finding& f : other_findings(result)) out += finding_line(f);
+  for (const Finding& f : other_findings(result)) {
+    if (const std::optional<Cause> cause = cause_in(f); !cause || cause->function.empty()) out += finding_line(f);
+  }
   for (const Finding& f : result.coverage_notes) {
     const std::size_t indent = result.session.kind == SessionKind::gate ? 6 : 0;
     for (const std::string& line : wrapped(visible(f.text), screen_width() - indent))
@@ -305,7 +332,10 @@ nlohmann::json json_of(const ComparisonResult& result) {
     out[name] = {{"label", build->label}, {"commit", build->commit}, {"dirty", build->dirty}};
   }
   out["results"] = nlohmann::json::array();
-  for (const Verdict& v : worst_first(result.verdicts)) out["results"].push_back(json_of(v));
+  for (const Verdict& v : worst_first(result.verdicts)) {
+    const std::optional<Cause> cause = cause_for(v, result.findings);
+    out["results"].emplace_back(json_of(v))["cause"] = cause ? json_of(*cause) : nlohmann::json(nullptr);
+  }
   out["findings"] = json_of(result.findings);
   out["changed_files"] = nlohmann::json::array();
   for (const ChangedFile& file : result.changed_files)

@@ -1,15 +1,18 @@
 // Profiles a benchmark, if swarmperf asks for that. V8 only takes samples while batches are measured. Each line of the output
-// has a number of samples and a call stack, outermost frame first.
+// has a number of samples and a call stack, outermost frame first. The search for a slowdown's cause asks for stacks with
+// source lines instead (harness/profile/stack_sampler.h).
 import {appendFileSync} from "node:fs";
 import {SourceMap, createRequire} from "node:module";
 import {dirname, relative, resolve} from "node:path";
 import {fileURLToPath} from "node:url";
 import {setFlagsFromString} from "node:v8";
 
-const file = process.env.SWARMPERF_PROFILE;
+const stacksFile = process.env.SWARMPERF_STACKS;
+const file = stacksFile ?? process.env.SWARMPERF_PROFILE;
 const interval = 500;  // microseconds
 // V8 inlines small functions into their callers, which would be blamed for them.
 if (file) for (const engine of ["turbo", "maglev"]) setFlagsFromString(`--no-${engine}-inlining`);
+const longestLine = 400;  // A longer one holds more than one statement of the source.
 const ownFolder = new URL(".", import.meta.url).href;
 // Matches these hooks and the tool that they wrap.
 const isFramework = ({url}) => url.slice(0, url.lastIndexOf("/") + 1) === ownFolder || url.includes("observed-by-swarmperf");
@@ -32,6 +35,16 @@ class Places {
     const script = pathOf(url), entry = this.#mapOf(scriptId)?.findEntry(lineNumber, columnNumber);
     if (entry?.originalSource === undefined) return [relative(".", script), lineNumber + 1];
     return [relative(".", resolve(dirname(script), pathOf(entry.originalSource))), entry.originalLine + 1];
+  }
+
+  // Returns the original file and line of a line of a script. The line is 0 if it's unknown, as in minified code.
+  ofLine(frame, line, text) {
+    const map = this.#mapOf(frame.scriptId), [source] = this.of(frame);
+    if (!map || line === 0) return [resolve(source), text.length > longestLine ? 0 : line];
+    const entries = [Math.max(text.search(/\S/), 0), text.length].map((column) => map.findEntry(line - 1, column));
+    const [first, last = first] = entries.filter((entry) => entry.generatedLine === line - 1);
+    const isOneLine = first && first.originalSource === last.originalSource && text.length <= longestLine;
+    return [resolve(source), isOneLine ? first.originalLine + 1 : 0];
   }
 
   #mapOf(scriptId) {
@@ -93,6 +106,47 @@ function write(session, {nodes}) {
   appendFileSync(file, [...hits].map(([chain, count]) => `${count} ${chain}\n`).join(""));
 }
 
+// V8 only knows the line in the innermost function. A caller's line is the only one of its body that names the callee, or else 0.
+function lineOfCall(lines, caller, callee) {
+  const name = callee.functionName.split(/[. ]/).at(-1), start = lines[caller.lineNumber] ?? "";
+  if (!/^[\w$]+$/.test(name)) return 0;
+  if (!/[{(,>]\s*$/.test(start)) return start.includes(name) ? caller.lineNumber + 1 : 0;  // The function has only this line.
+  const call = new RegExp(`(?<![\\w$])${name.replaceAll("$", "\\$")}(?![\\w$])`), indentation = start.search(/\S/), found = [];
+  for (let at = caller.lineNumber + 1; at < lines.length; ++at) {
+    const own = lines[at].search(/\S/);
+    if (own >= 0 && own <= indentation && !/[{(,>]\s*$/.test(lines[at])) break;
+    const isDefinition = callee.scriptId === caller.scriptId && at === callee.lineNumber;
+    if (call.test(lines[at]) && !isDefinition && !/^\s*(\/\/|\/?\*)/.test(lines[at])) found.push(at + 1);
+  }
+  return found.length === 1 ? found[0] : 0;
+}
+
+function writeStacks(session, {nodes}) {
+  const parents = new Map(), places = new Places(session), scripts = new Map(), stacks = [];
+  for (const node of nodes) for (const child of node.children ?? []) parents.set(child, node);
+  session.post("Debugger.enable");
+  const linesOf = ({scriptId}) => {
+    if (!scripts.has(scriptId))
+      session.post("Debugger.getScriptSource", {scriptId}, (error, result) => scripts.set(scriptId, error ? [] : result.scriptSource.split("\n")));
+    return scripts.get(scriptId) ?? [];
+  };
+  const isScript = (frame) => frame.url !== "" && !frame.url.startsWith("node:") && !isFramework(frame);
+  const frameAt = (frame, line) => [frame.functionName || "an anonymous function", ...places.ofLine(frame, line, linesOf(frame)[line - 1] ?? "")];
+  for (const node of nodes) {
+    if (!node.hitCount) continue;
+    const callers = [];
+    for (let callee = node, at = parents.get(node.id); at && !isFramework(at.callFrame); callee = at, at = parents.get(at.id)) {
+      if (isScript(at.callFrame)) callers.push(frameAt(at.callFrame, lineOfCall(linesOf(at.callFrame), at.callFrame, callee.callFrame)));
+    }
+    const known = node.positionTicks ?? [], others = node.hitCount - known.reduce((sum, {ticks}) => sum + ticks, 0);
+    for (const {line, ticks} of others > 0 ? [...known, {line: 0, ticks: others}] : known) {
+      const frames = isScript(node.callFrame) ? [frameAt(node.callFrame, line), ...callers] : callers;
+      stacks.push(JSON.stringify({seconds: ticks * interval / 1e6, count: ticks, frames}) + "\n");
+    }
+  }
+  appendFileSync(file, stacks.join(""));
+}
+
 // Starts the profiler, and returns a function that stops it.
 export function startProfile() {
   if (!file) return () => {};
@@ -104,7 +158,7 @@ export function startProfile() {
   session.post("Profiler.start");
   return () => {
     session.post("Profiler.stop", (error, result) => {
-      if (!error) write(session, result.profile);
+      if (!error) (stacksFile ? writeStacks : write)(session, result.profile);
     });
     session.disconnect();
   };

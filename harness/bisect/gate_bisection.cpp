@@ -1,0 +1,83 @@
+#include "harness/bisect/gate_bisection.h"
+
+#include <algorithm>
+#include <bit>
+#include <memory>
+#include <optional>
+#include <span>
+
+#include "harness/bisect/limited_bisection.h"
+#include "harness/process/temporary.h"
+#include "harness/store/store.h"
+#include "harness/terminal/cause_finding.h"
+#include "harness/versions/builds/build_time.h"
+#include "harness/versions/builds/builder.h"
+#include "harness/versions/git/git.h"
+#include "harness/versions/git/line_history.h"
+
+namespace harness {
+namespace {
+
+std::optional<CauseCommit> bisected_commit(const ComparisonResult& result, const Verdict& verdict,
+                                           const Request& request, Tools& tools, double measuring_s, double limit_s) {
+  const Repository repository = repository_here(tools.store.path());
+  const std::vector<std::string> commits = branch_commits(repository.root(), result.base.commit, result.head.commit);
+  if (commits.size() < 2) return std::nullopt;
+  MeasurementOptions measuring = request.measuring;
+  measuring.filter = {};
+  measuring.lanes = {verdict.series.lane};
+  BisectRequest wanted{.measuring = measuring,
+                       .benchmark = verdict.series.benchmark,
+                       .good = result.base.commit,
+                       .bad = result.head.commit,
+                       .tolerance = verdict.tolerance};
+  BisectionLimits limits{verdict, limit_s};
+  // The last step compares the commit with its parent, and both are built by then.
+  std::size_t builds = std::size_t(std::bit_width(commits.size() - 1)), comparisons = builds + 1;
+  // CI tests a pull request as a merge into the base, so the commits of the branch are behind the second parent.
+  const std::vector<LineCommit> line = line_between(repository.root(), wanted.good, wanted.bad);
+  if (line.size() == 1 && !line[0].merged.empty()) {
+    wanted.bad = line[0].merged;
+    wanted.good = git("merge-base " + result.base.commit + " " + wanted.bad, repository.root()).output;
+    limits.known_ends.reset();
+    builds += 2;
+    ++comparisons;
+  }
+  if (double(builds) * last_build_s(repository) + double(comparisons) * measuring_s > limit_s) return std::nullopt;
+
+  // In the user's database, the last step would hide the gate as the newest comparison.
+  const TemporaryFolder folder;
+  const std::unique_ptr<Store> store = open_sqlite(folder.path + "/steps.db", Access::write);
+  Tools own_tools{*store, tools.launcher, tools.listener};
+  const Bisected found = bisect(wanted, own_tools, limits);
+  if (found.exit != Exit::ok || !found.ends.verdict || found.ends.verdict->verdict != VerdictKind::slower)
+    return std::nullopt;
+  const LineCommit& commit = found.line[found.last];
+  const auto position = std::ranges::find(commits, commit.id);
+  if (position == commits.end()) return std::nullopt;  // It's a merge.
+  return CauseCommit{commit.id, commit.subject, std::size_t(position - commits.begin()) + 1, commits.size(), true};
+}
+
+}  // namespace
+
+void bisect_worst_cause(ComparisonResult& result, const Request& request, Tools& tools, double measuring_s,
+                        double limit_s) {
+  // `bisect` builds commits in the usual way, and can't take files from another version.
+  if (request.base.kind != Source::Kind::ref || request.layout || result.base.dirty || result.head.dirty) return;
+  for (Finding& finding : result.findings) {
+    std::optional<Cause> cause = cause_in(finding);
+    if (!cause || cause->commit) continue;
+    const auto verdict = std::ranges::find_if(
+        result.verdicts, [&](const Verdict& v) { return cause_for(v, std::span(&finding, 1)).has_value(); });
+    if (verdict == result.verdicts.end()) continue;
+    try {
+      cause->commit = bisected_commit(result, *verdict, request, tools, measuring_s, limit_s);
+    } catch (const Error& error) {
+      if (error.is_interrupt()) throw;  // Otherwise, the user gets the command instead.
+    }
+    finding = finding_of(*cause);
+    return;
+  }
+}
+
+}  // namespace harness

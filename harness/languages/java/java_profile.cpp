@@ -1,0 +1,126 @@
+#include "harness/languages/java/java_profile.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "harness/error.h"
+#include "harness/process/started_program.h"
+#include "harness/trimmed.h"
+
+namespace harness {
+namespace {
+
+constexpr const char* flight_settings = R"(<?xml version="1.0" encoding="UTF-8"?>
+<configuration version="2.0">
+  <event name="jdk.ExecutionSample">
+    <setting name="enabled">true</setting>
+    <setting name="period">2 ms</setting>
+  </event>
+</configuration>
+)";
+
+// Parses "org.example.Parser$Token.parse(String) line: 12".
+SourceFrame parse_flight_frame(const std::string& line) {
+  const std::string name = line.substr(0, line.find('('));
+  const std::size_t method = name.rfind('.'), type = name.rfind('.', method - 1) + 1, number = line.rfind("line: ");
+  std::string file = name.substr(0, std::min(name.find('$', type), method));
+  std::ranges::replace(file, '.', '/');
+  std::string function = name.substr(type);
+  if (function.ends_with(".<init>")) function.resize(method - type);
+  return {function, file + ".java",
+          number == std::string::npos ? 0 : int(std::strtol(line.c_str() + number + 6, nullptr, 10))};
+}
+
+class FlightRecorder final : public StackSampler {
+ public:
+  // An option on JMH's command line would replace those of the benchmark's @Fork, so all JVMs get ours by a variable.
+  Command instead_of(const Command& command) override {
+    const std::filesystem::path started = started_program(command).program;
+    java_ = started.has_parent_path() ? std::filesystem::path(command.folder) / started
+                                      : std::filesystem::path(found_in_path(started));
+    std::ofstream(folder_.path + "/settings.jfc") << flight_settings;
+    std::filesystem::create_directory(folder_.path + "/recordings");
+    Command recorded = command;
+    constexpr const char* variable = "JAVA_TOOL_OPTIONS";
+    const char* const inherited = std::getenv(variable);
+    recorded.added.try_emplace(variable, inherited == nullptr ? "" : inherited).first->second += fmt::format(
+        " -XX:+IgnoreUnrecognizedVMOptions -XX:+UnlockDiagnosticVMOptions -XX:+DebugNonSafepoints "
+        "\"-XX:StartFlightRecording=settings={0}/settings.jfc,filename={0}/recordings,dumponexit=true\"",
+        folder_.path);
+    return recorded;
+  }
+  void started() override {}
+
+  StackProfile take(const Launch&, double) override {
+    // JMH's own JVM only waits for the one that it forked, so its recording ends last.
+    std::vector<std::filesystem::directory_entry> recordings(
+        std::filesystem::directory_iterator(folder_.path + "/recordings"), {});
+    if (recordings.empty()) throw Error(Exit::no_verdict, "Java wrote no flight recording; use a JDK 11 or newer");
+    const auto first =
+        std::ranges::min_element(recordings, {}, [](const auto& file) { return file.last_write_time(); });
+    StackProfile profile{.samples = parse_flight_samples(print(first->path()))};
+    // The recorder misses threads that wait or run native code. Both versions run equally long, so fewer samples show
+    // it.
+    profile.seen_share = double(std::max<std::size_t>(profile.samples.size(), 1));
+    // The first samples are those of the interpreter.
+    profile.samples.erase(profile.samples.begin(),
+                          profile.samples.begin() + std::ptrdiff_t(profile.samples.size() / 4));
+    return profile;
+  }
+
+ private:
+  std::string print(const std::string& recording) const {
+    std::error_code ignored;
+    const std::filesystem::path sibling = std::filesystem::canonical(java_, ignored).parent_path() / "jfr";
+    Command command;
+    command.arguments = {std::filesystem::exists(sibling, ignored) ? sibling.string() : "jfr",
+                         "-J-XX:TieredStopAtLevel=1",
+                         "print",
+                         "--events",
+                         "jdk.ExecutionSample",
+                         "--stack-depth",
+                         "64",
+                         recording};
+    command.output = Command::Keep::whole;
+    const Outcome outcome = run(command, Limits());
+    if (outcome.exit != 0 || !outcome.failure.empty())
+      throw Error(Exit::no_verdict, "the JDK's program jfr couldn't read the recording; use a JDK 11 or newer");
+    return outcome.output;
+  }
+
+  const TemporaryFolder folder_;
+  std::filesystem::path java_;
+};
+
+}  // namespace
+
+std::vector<StackSample> parse_flight_samples(const std::string& printed) {
+  std::vector<StackSample> samples;
+  StackSample sample;
+  bool is_in_stack = false;
+  std::istringstream lines(printed);
+  for (std::string line; std::getline(lines, line);) {
+    line = trimmed(line, " \r");
+    if (line == "stackTrace = [") {
+      is_in_stack = true;
+      sample = {};
+    } else if (is_in_stack && line.find("_jmhStub(") != std::string::npos) {
+      samples.push_back(sample);
+      is_in_stack = false;
+    } else if (is_in_stack && line.find('(') != std::string::npos) {
+      sample.frames.push_back(parse_flight_frame(line));
+    } else {
+      is_in_stack = false;
+    }
+  }
+  return samples;
+}
+
+std::unique_ptr<StackSampler> make_java_stack_sampler() { return std::make_unique<FlightRecorder>(); }
+
+}  // namespace harness

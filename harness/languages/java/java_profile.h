@@ -1,0 +1,18 @@
+// Samples the stacks of a JMH benchmark with the JDK's Flight Recorder, which sees through inlining.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "harness/profile/stack_sampler.h"
+
+namespace harness {
+
+std::unique_ptr<StackSampler> make_java_stack_sampler();
+
+// Parses the output of `jfr print`, and keeps the stacks that are inside JMH's loop. A frame's file is derived from its
+// class, as in "org/example/Parser.java".
+std::vector<StackSample> parse_flight_samples(const std::string& printed);
+
+}  // namespace harness

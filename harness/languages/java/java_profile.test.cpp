@@ -1,0 +1,34 @@
+#include "harness/languages/java/java_profile.h"
+
+#include <gtest/gtest.h>
+
+namespace harness {
+namespace {
+
+TEST(FlightSamples, AreThoseInsideTheBenchmarksLoop) {
+  const std::vector<StackSample> samples = parse_flight_samples(R"(jdk.ExecutionSample {
+  sampledThread = "worker-1" (javaThreadId = 14)
+  stackTrace = [
+    org.example.Parser$Token.read(String, int) line: 12
+    Main.parse() line: 7
+    org.example.jmh_generated.Main_parse_jmhTest.parse_avgt_jmhStub(InfraControl) line: 190
+    java.lang.Thread.run() line: 840
+  ]
+}
+
+jdk.ExecutionSample {
+  stackTrace = [
+    Main.setup() line: 3
+  ]
+}
+)");
+  ASSERT_EQ(samples.size(), 1U);
+  ASSERT_EQ(samples[0].frames.size(), 2U);
+  EXPECT_EQ(samples[0].frames[0].function, "Parser$Token.read");
+  EXPECT_EQ(samples[0].frames[0].file, "org/example/Parser.java");
+  EXPECT_EQ(samples[0].frames[0].line, 12);
+  EXPECT_EQ(samples[0].frames[1].file, "Main.java");
+}
+
+}  // namespace
+}  // namespace harness

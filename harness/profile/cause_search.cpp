@@ -1,0 +1,322 @@
+#include "harness/profile/cause_search.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <filesystem>
+#include <iterator>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <numeric>
+#include <optional>
+#include <set>
+#include <utility>
+
+#include "harness/error.h"
+#include "harness/impact/binary/debug_sections.h"
+#include "harness/impact/binary/elf_file.h"
+#include "harness/languages/language.h"
+#include "harness/languages/platforms.h"
+#include "harness/pairing/batch_length.h"
+#include "harness/process/started_program.h"
+#include "harness/profile/extra_time.h"
+#include "harness/profile/native_stack_sampler.h"
+#include "harness/profile/project_sources.h"
+#include "harness/stats/summary.h"
+#include "harness/terminal/utf8.h"
+#include "harness/trimmed.h"
+#include "harness/versions/builds/builder.h"
+#include "harness/versions/file_footprints.h"
+#include "harness/versions/git/line_history.h"
+
+namespace harness {
+namespace {
+
+constexpr std::size_t most_causes = 3;
+constexpr std::size_t most_samples_of_cause = 3000;  // for each version
+constexpr std::int64_t most_rounds_of_cause = 60;    // Whole programs may give only a few samples each.
+constexpr std::size_t longest_line_text = 120;
+
+double timed_seconds_of(const Launch& launch) {
+  const Sample& sample = primary_sample(launch);
+  return double(sample.iterations) * std::accumulate(sample.values.begin(), sample.values.end(), 0.0);
+}
+
+// A suite of the protocol may only pass on numbers from elsewhere. It then always reports a single operation that is
+// either longer than its own process, or too short to be sampled.
+bool only_reports_times(const PairedTask& measured) {
+  if (measured.task.head_arm->suite.kind != SuiteKind::benchmark) return false;
+  const auto is_implausible = [](const Launch& launch) {
+    const double timed_s = timed_seconds_of(launch);
+    return primary_sample(launch).iterations == 1 &&
+           (timed_s < 5 * sample_period_s || timed_s > 2e-9 * double(launch.elapsed_ns));
+  };
+  return std::ranges::all_of(measured.pairs, [&](const std::array<Launch, 2>& pair) {
+    return is_implausible(pair[0]) && is_implausible(pair[1]);
+  });
+}
+
+// Benchmarks that differ only in their parameters, or that reach only one and the same changed function, have a common
+// cause.
+bool have_common_cause(const Verdict& a, const Verdict& b) {
+  const auto family_of = [](const std::string& name) {
+    const std::size_t test = name.rfind("::", name.find('['));  // The path of a test's file contains slashes, too.
+    const std::size_t bracket = name.find_first_of("[(<");
+    if (bracket != std::string::npos || test != std::string::npos) return name.substr(0, bracket);
+    return name.substr(0, name.rfind('/'));
+  };
+  return family_of(a.series.benchmark) == family_of(b.series.benchmark) ||
+         (a.changed_functions.size() == 1 && a.changed_functions == b.changed_functions);
+}
+
+// Sets the reason, and returns true, if this file is machine code without line numbers.
+bool lacks_line_numbers(const std::filesystem::path& file, Cause& cause) {
+  const DebugLevel level = debug_level(bytes_of(file));
+  if (level == DebugLevel::unknown || level == DebugLevel::lines) return false;
+  cause.missing = level == DebugLevel::stripped ? NoCause::stripped : NoCause::no_debug_information;
+  cause.detail = file.filename();
+  return true;
+}
+
+ProjectSources project_sources_of(const Version& version) {
+  if (!version.footprints) return {};
+  std::vector<std::string> tracked;
+  for (const auto& [path, entry] : version.footprints->manifest()) {
+    if (entry.is_tracked) tracked.push_back(path);
+  }
+  const VersionFolders& folders = version.footprints->folders();
+  return {folders.root, folders.cache + "/source", tracked};
+}
+
+class CauseSearch {
+ public:
+  CauseSearch(const VersionPair& sides, Tools& tools, double limit_s)
+      : sides_(sides), tools_(tools), end_(after(tools.launcher, limit_s)) {}
+
+  Cause find(const Slowdown& slowdown) {
+    const Series& series = slowdown.verdict->series;
+    Cause cause{.benchmark = series.benchmark, .lane = series.lane};
+    try {
+      if (can_sample(slowdown.measured->task, cause)) profile(slowdown, cause);
+    } catch (const std::exception& error) {
+      const auto* const own = dynamic_cast<const Error*>(&error);
+      if (own != nullptr && own->is_interrupt()) throw;
+      const std::string message = error.what();
+      cause = {series.benchmark, series.lane, NoCause::failed, message.substr(0, message.find('\n'))};
+    }
+    const CommitName& only = sides_.commits.only;
+    if (sides_.commits.count == 1 && is_committed() && is_descendant()) cause.commit = {only.id, only.subject, 1, 1};
+    return cause;
+  }
+
+ private:
+  double left_s() const { return seconds_until(tools_.launcher, end_); }
+  bool is_committed() const { return !sides_.base.build.dirty && !sides_.head.build.dirty; }
+  std::string checkout() const { return sides_.head.footprints->folders().checkout; }
+
+  // If base has commits that head lacks, their absence may be the cause.
+  bool is_descendant() const {
+    return branch_commits(checkout(), sides_.head.build.commit, sides_.base.build.commit).empty();
+  }
+
+  static bool can_sample(const Task& task, Cause& cause) {
+    if (is_webassembly(cause.lane)) {
+      cause.missing = NoCause::webassembly;
+      return false;
+    }
+    if (language_of(task.head_arm->suite.kind).make_stack_sampler != nullptr) return true;
+    for (const Arm* arm : {task.head_arm, task.base_arm}) {
+      // A program from PATH, such as a shell or a build tool, may start the real one.
+      const std::string program = program_path(arm->suite.command);
+      const bool is_own = program.find('/') != std::string::npos && !program.starts_with("/usr/bin/");
+      if (is_own && lacks_line_numbers(std::filesystem::path(arm->suite.folder) / program, cause)) return false;
+    }
+    cause.detail = Sampler::obstacle();
+    if (!cause.detail.empty()) cause.missing = NoCause::no_permission;
+    return cause.detail.empty();
+  }
+
+  void read_change() {
+    if (std::exchange(has_read_change_, true) || !sides_.base.footprints || !sides_.head.footprints) return;
+    sources_ = {project_sources_of(sides_.base), project_sources_of(sides_.head)};
+    const auto checkout_of = [](const Version& version) {
+      Checkout tree;
+      tree.tree = nlohmann::json::parse(version.build.details).at("tree").get<std::string>();
+      return tree;
+    };
+    changes_ = ChangedLines(repository_here(tools_.store.path())
+                                .line_changes(checkout_of(sides_.base), checkout_of(sides_.head), left_s()));
+  }
+
+  void profile(const Slowdown& slowdown, Cause& cause) {
+    ComparedProfiles profiles{.ratio = std::exp(slowdown.verdict->change.value_or(0))};
+    profiles.lines_of = [this](bool is_head, const std::string& file) -> const std::vector<std::string>& {
+      return sources_[is_head].lines_of(file);
+    };
+    const double run_s = profiles.ratio >= 1.5 ? 0.3 : 0.6;  // A large share needs fewer samples.
+    Task task = slowdown.measured->task;
+    task.pilot_ratio = 2 * profiles.ratio;  // With fixed iterations, the new version then runs at most twice as long.
+    if (has_plain_run(task)) task = as_plain_run(task, run_s);
+    if (task.pairing == Pairing::lockstep) task.pairing = Pairing::alternate;  // It supports no taps.
+    // Only the program as it was built has debug information; its copies with other layouts don't.
+    std::array<Arm, 2> arms = {*task.base_arm, *task.head_arm};
+    for (Arm& arm : arms) arm.suite.layouts.clear();
+    task.base_arm = &arms[0];
+    task.head_arm = &arms[1];
+    task.held_layouts.reset();
+
+    double round_s = start_cost_s(*slowdown.measured) + 2 * task.measured_s;
+    ExtraTime found{.missing = NoCause::no_time, .needs_more_samples = true};
+    if (round_s < left_s()) {
+      tools_.listener.say("cause    profiling " + cause.benchmark);
+      read_change();
+    }
+    for (std::int64_t round = 0; found.needs_more_samples && round < most_rounds_of_cause; ++round) {
+      if (round_s >= left_s() || count_samples(profiles.head) >= most_samples_of_cause) break;
+      const Deadline start = tools_.launcher.now();
+      for (Arm& arm : arms) arm.suite.limit_s = left_s() / (task.pairing == Pairing::twin ? 1 : 2);
+      if (!take_round(task, round, profiles)) break;
+      if (lacks_project_samples(profiles, cause)) return;
+      found = locate_extra_time(profiles, changes_);
+      round_s = seconds_since(tools_.launcher, start);
+    }
+    describe(found, cause);
+  }
+
+  // Returns false if time ran out.
+  bool take_round(const Task& task, std::int64_t round, ComparedProfiles& profiles) {
+    const SuiteSpec& suite = task.head_arm->suite;
+    const auto make_sampler = [&]() -> std::unique_ptr<StackSampler> {
+      if (const auto make = language_of(suite.kind).make_stack_sampler) return make();
+      return std::make_unique<NativeStackSampler>(debug_files_, is_whole_program(suite.kind));
+    };
+    const std::array<std::unique_ptr<StackSampler>, 2> samplers = {make_sampler(), make_sampler()};
+    const std::vector<Launch> launches =
+        tools_.launcher.watched(task, round, random_, {samplers[0].get(), samplers[1].get()});
+    for (const Launch& launch : launches) {
+      if (launch.failure.empty()) continue;
+      if (1e-9 * double(launch.elapsed_ns) >= 0.9 * suite.limit_s) return false;
+      throw Error(Exit::benchmark, launch.failure);
+    }
+    for (const bool is_head : {false, true}) {
+      // Some tools don't report how many operations they timed.
+      const double least_s = task.iterations > 0 ? 0 : 0.6 * task.min_time_s;
+      const double timed_s = std::max(timed_seconds_of(launches[is_head]), least_s);
+      add_round(samplers[is_head]->take(launches[is_head], timed_s), round, is_head, profiles);
+    }
+    const auto operation_s = [&](bool is_head) { return stats::median(primary_sample(launches[is_head]).values); };
+    log_ratios_ = (round == 0 ? 0 : log_ratios_) + std::log(operation_s(true) / operation_s(false));
+    profiles.is_reproduced = log_ratios_ / double(round + 1) >= std::log(profiles.ratio) / 3;
+    return true;
+  }
+
+  void add_round(StackProfile taken, std::int64_t round, bool is_head, ComparedProfiles& profiles) {
+    for (StackSample& sample : taken.samples) {
+      for (SourceFrame& frame : sample.frames) {
+        const std::string& path = sources_[is_head].path_of(frame.file);
+        frame.file = is_head ? path : changes_.new_path(path);
+      }
+      std::erase_if(sample.frames,
+                    [](const SourceFrame& frame) { return frame.file.empty() || frame.function.empty(); });
+    }
+    StackProfile& all = is_head ? profiles.head : profiles.base;
+    std::ranges::move(taken.samples, std::back_inserter(all.samples));
+    all.seen_share = (all.seen_share * double(round) + taken.seen_share) / double(round + 1);
+    all.has_untimed_work |= taken.has_untimed_work;
+    all.program = std::move(taken.program);
+  }
+
+  // If only the new version had frames, all of its time would look new.
+  static bool lacks_project_samples(const ComparedProfiles& profiles, Cause& cause) {
+    const auto is_own = [](const StackSample& sample) { return !sample.frames.empty(); };
+    for (const StackProfile* profile : {&profiles.head, &profiles.base}) {
+      if (std::ranges::any_of(profile->samples, is_own)) continue;
+      if (lacks_line_numbers(profile->program, cause)) return true;
+      if (profile == &profiles.base && !profile->samples.empty()) continue;  // It may do next to nothing.
+      cause.missing = NoCause::no_samples;
+      return true;
+    }
+    return false;
+  }
+
+  void describe(const ExtraTime& found, Cause& cause) {
+    cause.missing = found.missing;
+    cause.function = found.function;
+    cause.file = found.file;
+    cause.share = found.share;
+    const std::vector<std::string>& lines = sources_[1].lines_of(found.file);
+    if (found.line < 1 || std::size_t(found.line) > lines.size()) return;
+    cause.line = found.line;
+    const std::string text = trimmed(lines[std::size_t(found.line - 1)], " \t\r");
+    cause.line_text = first_columns(text, longest_line_text);
+    if (cause.line_text.size() < text.size()) cause.line_text += " ...";
+    if (sides_.commits.count > 1 && is_committed()) cause.commit = commit_of_lines(found.changed_lines);
+  }
+
+  // If several commits edit these lines, only a bisection can tell which one matters.
+  std::optional<CauseCommit> commit_of_lines(const std::vector<std::pair<std::string, int>>& lines) const {
+    const std::string &base = sides_.base.build.commit, &head = sides_.head.build.commit;
+    std::set<std::string> editors;
+    for (const auto& [file, line] : lines) {
+      const auto ids = commits_editing_line(checkout(), base, head, file, line, std::max(1.0, left_s()));
+      if (ids.empty()) return std::nullopt;
+      editors.insert(ids.begin(), ids.end());
+    }
+    if (editors.size() != 1) return std::nullopt;
+    const std::vector<std::string> all = branch_commits(checkout(), base, head);
+    const auto position = std::ranges::find(all, *editors.begin());
+    const std::vector<CommitName> names = commit_names(checkout(), {*editors.begin()});
+    if (position == all.end() || names.empty()) return std::nullopt;
+    return CauseCommit{names[0].id, names[0].subject, std::size_t(position - all.begin()) + 1, all.size()};
+  }
+
+  const VersionPair& sides_;
+  Tools& tools_;
+  const Deadline end_;
+  Random random_;
+  bool has_read_change_ = false;
+  ChangedLines changes_;
+  std::array<ProjectSources, 2> sources_;  // base, head
+  SourceFramesByFile debug_files_;
+  double log_ratios_ = 0;  // the sum over the rounds of the current profile
+};
+
+}  // namespace
+
+bool needs_cause(const Verdict& verdict) {
+  const Series& series = verdict.series;
+  return shown_as(verdict) == Shown::slower && verdict.confirmed.value_or(false) && verdict.change.value_or(0) > 0 &&
+         series.kind == MetricKind::time && series.primary && series.impl == own_impl;
+}
+
+double cause_allowance_s(double spent_s) {
+  constexpr double share = 0.2, least_s = 10;
+  return std::max(share * spent_s, least_s);
+}
+
+std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools,
+                               double limit_s) {
+  // A number that a program prints may be the time of any part of it.
+  std::erase_if(slowdowns, [](const Slowdown& slowdown) {
+    return slowdown.measured->task.head_arm->suite.kind == SuiteKind::metric || only_reports_times(*slowdown.measured);
+  });
+  std::ranges::stable_sort(slowdowns, std::greater(), [](const Slowdown& s) { return s.verdict->change.value_or(0); });
+  CauseSearch search(sides, tools, limit_s);
+  std::vector<Cause> causes;
+  std::vector<const Verdict*> searched;
+  for (const Slowdown& slowdown : slowdowns) {
+    const auto is_related = [&](const Verdict* other) { return have_common_cause(*other, *slowdown.verdict); };
+    if (searched.size() == most_causes || std::ranges::any_of(searched, is_related)) continue;
+    searched.push_back(slowdown.verdict);
+    Cause cause = search.find(slowdown);
+    // One line is enough for an obstacle that several benchmarks share.
+    const auto has_same_obstacle = [&](const Cause& other) {
+      return NoCause(cause.missing) > NoCause::unclear && other.missing == cause.missing &&
+             other.detail == cause.detail;
+    };
+    if (std::ranges::none_of(causes, has_same_obstacle)) causes.push_back(std::move(cause));
+  }
+  return causes;
+}
+
+}  // namespace harness

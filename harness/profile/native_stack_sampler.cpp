@@ -1,0 +1,94 @@
+#include "harness/profile/native_stack_sampler.h"
+
+#include <algorithm>
+#include <limits>
+#include <set>
+#include <utility>
+#include <vector>
+
+#include "harness/profile/call_stacks.h"
+#include "harness/profile/self_time.h"
+
+namespace harness {
+namespace {
+
+// Returns the hits that fell into the measurement, oldest first. If the suite doesn't say when that was, they're the
+// last ones that add up to its time, which leaves out the start of the program and the benchmark's setup.
+std::vector<const Hit*> timed_hits(const Watched& watched, const Launch& launch, double timed_s, bool is_all_timed) {
+  std::vector<const Hit*> hits;
+  for (const Hit& hit : watched.hits) {
+    if (is_timed(hit, launch.batches)) hits.push_back(&hit);
+  }
+  std::ranges::sort(hits, {}, [](const Hit* hit) { return hit->at_s; });
+  const auto most = std::size_t(timed_s / sample_period_s) + 1;
+  if (!is_all_timed && launch.batches.empty() && hits.size() > most)
+    hits.erase(hits.begin(), hits.end() - std::ptrdiff_t(most));
+  return hits;
+}
+
+template <class Key>
+Key most_frequent_key(const std::map<Key, std::size_t>& counts) {
+  const auto most = std::ranges::max_element(counts, {}, [](const auto& entry) { return entry.second; });
+  return most == counts.end() ? Key() : most->first;
+}
+
+}  // namespace
+
+double blocked_s(std::vector<ThreadSwitch> switches, double from_s, double until_s) {
+  std::ranges::stable_sort(switches, {}, &ThreadSwitch::at_s);
+  std::set<int> runnable;
+  double blocked = 0;
+  for (std::size_t i = 0; i + 1 < switches.size(); ++i) {
+    if (switches[i].is_runnable) {
+      runnable.insert(switches[i].thread);
+    } else {
+      runnable.erase(switches[i].thread);
+    }
+    const double overlap_s = std::min(switches[i + 1].at_s, until_s) - std::max(switches[i].at_s, from_s);
+    if (runnable.empty() && overlap_s > 0) blocked += overlap_s;
+  }
+  return blocked;
+}
+
+StackProfile NativeStackSampler::take(const Launch& launch, double timed_s) {
+  Watched watched = sampler_.take();
+  const std::vector<const Hit*> hits = timed_hits(watched, launch, timed_s, is_all_timed_);
+  if (hits.empty()) return {};
+  const std::set<const Hit*> wanted(hits.begin(), hits.end());
+  std::erase_if(watched.stacks, [&](const StackCopy& copy) { return !wanted.contains(&watched.hits[copy.hit]); });
+  FunctionNames names;
+  CallStacks(names).name_by_calls(watched);  // This unwinds the stacks.
+
+  StackProfile profile;
+  std::map<std::string, std::size_t> by_file;
+  std::map<int, std::size_t> by_process;
+  for (const StackCopy& copy : watched.stacks) {
+    const int process = watched.hits[copy.hit].process;
+    ++by_process[process];
+    StackSample& sample = profile.samples.emplace_back();
+    std::set<std::string> on_stack;
+    for (const std::uint64_t address : copy.calls) {
+      const Mapping* const mapping = mapping_of({.address = address, .process = process}, watched);
+      if (mapping == nullptr || !mapping->file.starts_with('/') || mapping->file.starts_with("//")) continue;
+      SourceFrames& file = files_.try_emplace(mapping->file, mapping->file).first->second;
+      const std::vector<SourceFrame>& frames = file.at(address - mapping->start + mapping->offset);
+      sample.frames.insert(sample.frames.end(), frames.begin(), frames.end());
+      // The C library is on every stack, because it calls main.
+      const bool is_system_library = mapping->file.starts_with("/usr/lib") || mapping->file.starts_with("/lib");
+      if (!is_system_library && on_stack.insert(mapping->file).second) ++by_file[mapping->file];
+    }
+  }
+  profile.program = most_frequent_key(by_file);
+
+  const double computed_s = double(hits.size()) * sample_period_s;
+  const double from_s = is_all_timed_ ? 0 : hits.front()->at_s;
+  const double until_s = is_all_timed_ ? std::numeric_limits<double>::infinity() : hits.back()->at_s;
+  if (time_sample(launch).series.clock == wall_clock)
+    profile.seen_share = computed_s / (computed_s + blocked_s(std::move(watched.switches), from_s, until_s));
+  const auto of_process = std::ranges::count(watched.hits, most_frequent_key(by_process), &Hit::process);
+  profile.has_untimed_work =
+      launch.batches.empty() && double(of_process) > most_sampled_per_timed * double(hits.size());
+  return profile;
+}
+
+}  // namespace harness

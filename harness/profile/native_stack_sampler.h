@@ -1,0 +1,34 @@
+// Samples the call stacks of machine code through the kernel, and reads their lines from the debug information.
+#pragma once
+
+#include <map>
+#include <string>
+
+#include "harness/profile/sampler.h"
+#include "harness/profile/source_frames.h"
+#include "harness/profile/stack_sampler.h"
+
+namespace harness {
+
+// The debug information of each file, which is read once for all launches.
+using SourceFramesByFile = std::map<std::string, SourceFrames>;
+
+class NativeStackSampler final : public StackSampler {
+ public:
+  // If `is_all_timed`, the whole process is measured. Otherwise, the benchmark is assumed to come last in it.
+  NativeStackSampler(SourceFramesByFile& files, bool is_all_timed) : files_(files), is_all_timed_(is_all_timed) {}
+
+  Command instead_of(const Command& command) override { return sampler_.instead_of(command); }
+  void started() override { sampler_.started(); }
+  StackProfile take(const Launch& launch, double timed_s) override;
+
+ private:
+  SourceFramesByFile& files_;
+  const bool is_all_timed_;
+  Sampler sampler_;
+};
+
+// Returns for how many seconds between two moments all threads were blocked. Waiting for a processor doesn't count.
+double blocked_s(std::vector<ThreadSwitch> switches, double from_s, double until_s);
+
+}  // namespace harness

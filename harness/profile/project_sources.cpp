@@ -1,0 +1,71 @@
+#include "harness/profile/project_sources.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <utility>
+
+#include "harness/languages/language.h"
+#include "harness/whole_file.h"
+
+namespace harness {
+namespace {
+
+bool is_path_of_library(const std::string& path) {
+  return std::ranges::any_of(all_languages(), [&](const Language& language) {
+    return std::ranges::any_of(language.library_paths,
+                               [&](std::string_view part) { return path.find(part) != std::string::npos; });
+  });
+}
+
+// A relative path may begin with the name of a module, such as example.org/parser. Without a domain in that place, it's
+// a file of a standard library whose name the project happens to use, too.
+bool may_name_tracked_file(const std::string& reported, const std::string& tracked) {
+  if (tracked == reported || tracked.ends_with('/' + reported)) return true;
+  return reported.ends_with('/' + tracked) && (reported[0] == '/' || reported.find('.') < reported.find('/'));
+}
+
+}  // namespace
+
+ProjectSources::ProjectSources(std::string root, std::string builds, const std::vector<std::string>& tracked)
+    : root_(std::move(root)), builds_(std::move(builds)) {
+  for (const std::string& path : tracked) by_name_.emplace(std::filesystem::path(path).filename(), path);
+}
+
+const std::string& ProjectSources::path_of(const std::string& reported) {
+  const auto [found, is_new] = paths_.try_emplace(reported);
+  if (is_new && !reported.empty()) found->second = find_path(std::filesystem::path(reported).lexically_normal());
+  return found->second;
+}
+
+std::string ProjectSources::find_path(const std::string& reported) const {
+  const std::string name = std::filesystem::path(reported).filename();
+  if (root_.empty()) return is_path_of_library(reported) ? "" : name;
+  std::string inside;
+  if (reported.starts_with(root_ + '/')) inside = reported.substr(root_.size() + 1);
+  if (reported.starts_with(builds_ + '/')) inside = reported.substr(reported.find('/', builds_.size() + 1) + 1);
+  const auto [first, last] = by_name_.equal_range(name);
+  if (std::any_of(first, last, [&](const auto& entry) { return entry.second == inside; })) return inside;
+  // A build may copy or install a file of the project. The folder of the build may hold another version by now.
+  const std::string on_disk = inside.empty() ? reported : root_ + '/' + inside;
+  const auto content = on_disk.starts_with('/') && first != last ? whole_file(on_disk) : std::nullopt;
+  if (!content && (!inside.empty() || is_path_of_library(reported))) return "";
+  std::vector<std::string> matches;
+  for (auto entry = first; entry != last; ++entry) {
+    if (content ? whole_file(root_ + '/' + entry->second) == content : may_name_tracked_file(reported, entry->second))
+      matches.push_back(entry->second);
+  }
+  if (std::ranges::count(matches, reported) > 0) return reported;
+  return matches.size() == 1 ? matches[0] : "";
+}
+
+const std::vector<std::string>& ProjectSources::lines_of(const std::string& path) {
+  const auto [found, is_new] = lines_.try_emplace(path);
+  if (is_new && !root_.empty()) {
+    std::ifstream file(root_ + '/' + path);
+    for (std::string line; std::getline(file, line);) found->second.push_back(line);
+  }
+  return found->second;
+}
+
+}  // namespace harness

@@ -1,0 +1,58 @@
+// Samples call stacks with their source lines while a benchmark runs. Each language has a sampler (language.h), and all
+// of them deliver the same kind of profile, which extra_time.h compares.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include "harness/pairing/launcher.h"
+#include "harness/process/temporary.h"
+
+namespace harness {
+
+// An inlined function has a frame of its own.
+struct SourceFrame {
+  std::string function = {};
+  std::string file = {};  // as the compiler or runtime names it; "" if unknown
+  int line = 0;           // 0 if unknown
+};
+
+// Equal samples may share an entry.
+struct StackSample {
+  std::vector<SourceFrame> frames = {};  // innermost first
+  double weight = 1;                     // proportional to the time that it stands for
+  std::size_t count = 1;
+};
+
+struct StackProfile {
+  std::vector<StackSample> samples = {};
+  // The samples stand for this fraction of the measured time. A sampler that can't know it gives a proportional number.
+  double seen_share = 1;
+  bool has_untimed_work = false;  // A large part of the samples may come from preparing the benchmark.
+  std::string program = {};       // the file of machine code that has most samples, if any
+};
+
+class StackSampler : public Tap {
+ public:
+  // Returns the profile once the launch has ended. The benchmark was timed for about `timed_s`.
+  virtual StackProfile take(const Launch& launch, double timed_s) = 0;
+};
+
+// Asks a hook inside the suite to sample, by setting SWARMPERF_STACKS to the name of a file. The hook appends a line of
+// JSON for each stack: {"seconds": 0.004, "count": 4, "frames": [["parse", "/src/a.py", 12], ...]}.
+class HookStackSampler : public StackSampler {
+ public:
+  Command instead_of(const Command& command) override;
+  void started() override {}
+  StackProfile take(const Launch& launch, double timed_s) override;
+
+ private:
+  const TemporaryFolder folder_;
+};
+
+// Warming up and searching for the number of iterations can double the time of a run. More than this factor means that
+// the process does other work, too.
+inline constexpr double most_sampled_per_timed = 2.5;
+
+}  // namespace harness

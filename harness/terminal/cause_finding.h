@@ -1,0 +1,69 @@
+// The cause of a slowdown. It's stored as the facts of a finding, from which screens, comments and files read it back.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <nlohmann/json_fwd.hpp>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "harness/model.h"
+
+namespace harness {
+
+// The reason why no function is named. The first three are results of a profile, and the others prevented one.
+enum class NoCause {
+  none,
+  spread_out,
+  waiting,
+  unclear,
+  no_debug_information,
+  stripped,
+  no_permission,
+  no_time,
+  no_samples,
+  webassembly,
+  failed
+};
+constexpr std::array<std::string_view, 11> words_of(NoCause) {
+  return {"",        "spread out", "waiting",     "unclear", "no debug information", "stripped", "no permission",
+          "no time", "no samples", "webassembly", "failed"};
+}
+
+struct CauseCommit {
+  std::string id = {}, subject = {};
+  std::size_t position = 0, count = 0;  // It's number `position` of the branch's `count` commits.
+  bool is_bisected = false;             // Otherwise, it's the only commit of the branch that edits the line.
+};
+
+struct Cause {
+  std::string benchmark = {}, lane = {};
+  Word<NoCause> missing = {};
+  std::string detail = {};               // the program without debug information, or the text of an error
+  std::string function = {}, file = {};  // The file's path begins at the root of the repository, if there is one.
+  double share = 0;                      // The function has this fraction of the extra time.
+  int line = 0;                          // the changed line that is responsible, or 0
+  std::string line_text = {};
+  std::optional<CauseCommit> commit = {};
+};
+
+Finding finding_of(const Cause& cause);
+// Returns nothing if the finding is about something else.
+std::optional<Cause> cause_in(const Finding& finding);
+// Returns the cause of a verdict, if one was searched for.
+std::optional<Cause> cause_for(const Verdict& verdict, std::span<const Finding> findings);
+
+// Returns "lexer.go:114", or the file alone if no line is known.
+std::string location_text(const Cause& cause);
+// Returns "91 % of the extra time is in", which the function's name follows.
+std::string share_text(const Cause& cause);
+// Returns `came with 4f2a1c9e01 "Copy tokens" (3 of 7 commits)`, or "" if the commit is unknown.
+std::string commit_text(const Cause& cause);
+// Returns all that is known in one line, without the text of the changed line.
+std::string cause_text(const Cause& cause);
+
+nlohmann::json json_of(const Cause& cause);
+
+}  // namespace harness

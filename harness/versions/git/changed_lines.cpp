@@ -1,0 +1,101 @@
+#include "harness/versions/git/changed_lines.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <set>
+#include <sstream>
+
+#include "harness/trimmed.h"
+
+namespace harness {
+namespace {
+
+// Reads the path of a line such as "+++ b/src/a.cpp". git ends it with a tab if it contains a space.
+std::string path_in_diff_header(const std::string& line, std::string_view prefix) {
+  return line.starts_with(prefix) ? trimmed(std::string_view(line).substr(prefix.size()), "\t") : "";
+}
+
+// Returns the Sørensen-Dice coefficient of the pairs of characters: 1 for equal texts, 0 for unrelated ones.
+double similarity_of_lines(const std::string& a, const std::string& b) {
+  const auto pairs_of = [](std::string_view text) {
+    std::set<std::string_view> pairs;
+    for (std::size_t i = 0; i + 1 < text.size(); ++i) pairs.insert(text.substr(i, 2));
+    return pairs;
+  };
+  const std::set<std::string_view> first = pairs_of(a), second = pairs_of(b);
+  const auto common = std::ranges::count_if(first, [&](std::string_view pair) { return second.contains(pair); });
+  return common == 0 ? 0 : 2 * double(common) / double(first.size() + second.size());
+}
+
+}  // namespace
+
+ChangedLines::ChangedLines(std::string_view diff) {
+  std::istringstream lines{std::string(diff)};
+  std::string old_path, path;
+  std::size_t hunks = 0;
+  Hunk* hunk = nullptr;  // Inside a hunk, "--- a/x" is a removed line.
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("diff ")) {
+      hunk = nullptr;
+    } else if (line.starts_with("@@ -")) {
+      const auto number_at = [&](std::size_t at) { return int(std::strtol(line.c_str() + at, nullptr, 10)); };
+      hunk = &files_[path].emplace_back(Hunk{hunks++, number_at(4), number_at(line.find('+') + 1)});
+    } else if (hunk != nullptr) {
+      if (line.starts_with('-') || line.starts_with('+'))
+        (line[0] == '-' ? hunk->removed : hunk->added).push_back(trimmed(std::string_view(line).substr(1), " \t\r"));
+    } else if (line.starts_with("rename from ")) {
+      old_path = path_in_diff_header(line, "rename from ");
+    } else if (line.starts_with("rename to ")) {
+      renamed_[old_path] = path_in_diff_header(line, "rename to ");
+    } else if (line.starts_with("--- ")) {
+      old_path = path_in_diff_header(line, "--- a/");
+    } else if (line.starts_with("+++ ")) {
+      path = line == "+++ /dev/null" ? old_path : path_in_diff_header(line, "+++ b/");
+    }
+  }
+}
+
+const std::string& ChangedLines::new_path(const std::string& old_path) const {
+  const auto found = renamed_.find(old_path);
+  return found == renamed_.end() ? old_path : found->second;
+}
+
+const std::vector<ChangedLines::Hunk>& ChangedLines::hunks_of(const std::string& file) const {
+  static const std::vector<Hunk> none;
+  const auto found = files_.find(file);
+  return found == files_.end() ? none : found->second;
+}
+
+std::optional<ChangedLines::Line> ChangedLines::added(const std::string& file, int number) const {
+  for (const Hunk& hunk : hunks_of(file)) {
+    if (number >= hunk.new_first && number < hunk.new_first + int(hunk.added.size())) return Line{hunk.id, number};
+  }
+  return std::nullopt;
+}
+
+std::optional<ChangedLines::Line> ChangedLines::replacement_of(const std::string& file, int old_number) const {
+  constexpr std::size_t shortest_moved = 8;  // Braces and the like occur everywhere.
+  constexpr double least_similarity = 0.3;
+  const std::vector<Hunk>& hunks = hunks_of(file);
+  const auto own = std::ranges::find_if(hunks, [&](const Hunk& hunk) {
+    return old_number >= hunk.old_first && old_number < hunk.old_first + int(hunk.removed.size());
+  });
+  if (own == hunks.end()) return std::nullopt;
+  const std::string& text = own->removed[std::size_t(old_number - own->old_first)];
+  Line best{own->id, 0};
+  double best_similarity = least_similarity;
+  for (std::size_t i = 0; i < own->added.size(); ++i) {
+    const double similarity = similarity_of_lines(text, own->added[i]);
+    if (similarity <= best_similarity) continue;
+    best_similarity = similarity;
+    best.number = own->new_first + int(i);
+  }
+  if (best_similarity == 1 || text.size() < shortest_moved) return best;
+  for (const Hunk& hunk : hunks) {
+    const auto moved = std::ranges::find(hunk.added, text);
+    if (moved != hunk.added.end()) return Line{hunk.id, hunk.new_first + int(moved - hunk.added.begin())};
+  }
+  return best;
+}
+
+}  // namespace harness

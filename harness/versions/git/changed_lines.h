@@ -1,0 +1,46 @@
+// The lines that a change edits, read from its diff.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace harness {
+
+// Paths are those of the new version, from the root of the repository.
+class ChangedLines {
+ public:
+  struct Line {
+    std::size_t hunk = 0;  // identifies a block of adjacent changed lines
+    int number = 0;        // in the new version; 0 for a removed line that nothing replaces
+  };
+
+  ChangedLines() = default;
+  // `diff` comes from Repository::line_changes().
+  explicit ChangedLines(std::string_view diff);
+
+  // Returns the path that a file of the old version has now.
+  const std::string& new_path(const std::string& old_path) const;
+  // Returns nothing if the change didn't write this line of the new version.
+  std::optional<Line> added(const std::string& file, int number) const;
+  // Returns the line that took the place of a line of the old version: the same text elsewhere in the file, or else the
+  // most similar line of its hunk. Returns nothing if the change kept the line.
+  std::optional<Line> replacement_of(const std::string& file, int old_number) const;
+  std::size_t count_hunks(const std::string& file) const { return hunks_of(file).size(); }
+
+ private:
+  struct Hunk {
+    std::size_t id = 0;
+    int old_first = 0, new_first = 0;
+    std::vector<std::string> removed = {}, added = {};  // without indentation
+  };
+  const std::vector<Hunk>& hunks_of(const std::string& file) const;
+
+  std::map<std::string, std::vector<Hunk>> files_;
+  std::map<std::string, std::string> renamed_;
+};
+
+}  // namespace harness
