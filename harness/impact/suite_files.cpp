@@ -7,6 +7,7 @@
 
 #include "harness/hash_text.h"
 #include "harness/impact/binary/code_record.h"
+#include "harness/impact/binary/debug_sections.h"
 #include "harness/impact/binary/elf_file.h"
 #include "harness/impact/binary/trapped_copy.h"
 #include "harness/languages/java/java_hash.h"
@@ -269,8 +270,10 @@ const std::string& SuiteFiles::hash_of(const std::string& file) {
     const fs::path path = folder_ + "/" + file;
     std::error_code ignored;
     const bool is_linked_folder = fs::is_directory(path, ignored);
-    found->second =
-        hash_text(is_linked_folder ? fs::read_symlink(path, ignored).string() : whole_file(path).value_or(""));
+    // Moving a line changes the debug information.
+    const std::string bytes =
+        is_linked_folder ? fs::read_symlink(path, ignored).string() : whole_file(path).value_or("");
+    found->second = hash_without_debug_information(bytes);
   }
   return found->second;
 }
@@ -287,6 +290,11 @@ const std::string& SuiteFiles::hash_for_node(const std::string& file) {
 }
 
 const std::string& SuiteFiles::hash_for(SuiteKind kind, const std::string& file) {
+  if (kind == SuiteKind::metric) {  // It may report the file's size, which includes the debug information.
+    const auto [whole, is_first] = hashes_by_language_.try_emplace(file + '\0');
+    if (is_first) whole->second = hash_of(file) + hash_text(bytes_of(folder_ + "/" + file));
+    return whole->second;
+  }
   const Language& language = language_of(kind);
   if (std::ranges::none_of(language.hashed_endings, [&](std::string_view ending) { return file.ends_with(ending); }))
     return hash_of(file);
