@@ -1,5 +1,6 @@
 #include "harness/engine.h"
 
+#include "harness/bisect/gate_bisection.h"
 #include "harness/compare/comparison.h"
 #include "harness/compare/conclusion.h"
 #include "harness/compare/release_comparison.h"
@@ -44,6 +45,7 @@ ComparisonResult Engine::compare(const Request& request) { return compare(reques
 ComparisonResult Engine::compare(const Request& request, const StoppingRule& rule) { return compare(request, &rule); }
 
 ComparisonResult Engine::compare(const Request& request, const StoppingRule* rule) {
+  const Deadline start = tools_.launcher.now();
   const BuiltVersions versions = [&] {
     try {
       return harness::build_versions(request, tools_);
@@ -53,7 +55,10 @@ ComparisonResult Engine::compare(const Request& request, const StoppingRule* rul
     }
   }();
   if (rule != nullptr) return harness::compare(request, versions.sides, tools_, *rule);
-  ComparisonOptions options;
+  ComparisonOptions options{.prepared_s = seconds_since(tools_.launcher, start)};
+  options.find_commits = [&](ComparisonResult& result, double measuring_s, double limit_s) {
+    bisect_worst_cause(result, request, tools_, measuring_s, limit_s);
+  };
   if (versions.release)
     options.then = [&](ComparisonResult& result) { compare_with_release(*versions.release, tools_, result); };
   return harness::compare(request, versions.sides, tools_, options);

@@ -16,6 +16,7 @@
 #include "harness/store/shared/address.h"
 #include "harness/store/store.h"
 #include "harness/terminal/build_label.h"
+#include "harness/terminal/cause_finding.h"
 #include "harness/terminal/command_line.h"
 #include "harness/terminal/effect_text.h"
 #include "harness/terminal/headline.h"
@@ -23,7 +24,6 @@
 #include "harness/terminal/plural.h"
 #include "harness/terminal/screens/next_steps.h"
 #include "harness/terminal/text.h"
-#include "harness/trend/changed_functions.h"
 
 namespace cli::log_verb {
 namespace {
@@ -73,22 +73,20 @@ std::string next_step(const std::vector<Session>& sessions, Store& store) {
                                   .base = *newest->base,
                                   .head = *newest->head,
                                   .verdicts = store.verdicts(newest->id),
-                                  .findings = {},
+                                  .findings = store.findings(newest->id),
                                   .doubts = {},
                                   .exits = {}};
   const std::vector<screens::NextStep> steps = screens::next_steps(compared, compared.verdicts, true);
   return steps.empty() ? "" : fmt::format("\n{}: {}\n", steps[0].title, steps[0].command);
 }
 
-// "; changed function: parse" of the worst slowdown.
-std::string cause_in(const std::vector<Verdict>& verdicts) {
-  const Verdict* worst = nullptr;
-  for (const Verdict& v : verdicts) {
-    if (shown_as(v) == Shown::slower && !v.changed_functions.empty() &&
-        (worst == nullptr || size_of_effect(v) > size_of_effect(*worst)))
-      worst = &v;
+// Returns "; cause: parse" for the worst slowdown whose function was found.
+std::string cause_remark(const std::vector<Finding>& findings) {
+  for (const Finding& finding : findings) {
+    const std::optional<Cause> cause = cause_in(finding);
+    if (cause && !cause->function.empty()) return "; cause: " + cause->function;
   }
-  return worst == nullptr ? "" : "; " + trend::edited_text(worst->changed_functions);
+  return "";
 }
 
 // "BM_Parse is 69 % slower: Ignore upper and lower case (Ann)". Of several commits none is to be blamed unseen.
@@ -159,7 +157,7 @@ Exit log_verb(const LogOptions& options) {
     rows.push_back({fmt::format("#{}", s.id), date_of(s.started_ns), s.kind,
                     s.state == SessionState::done ? "" : s.state.text(), name_of(s.base), name_of(s.head),
                     s.machine.machine_class, s.conclusion.result,
-                    remark_of(s, found_in(verdicts), commits) + cause_in(verdicts)});
+                    remark_of(s, found_in(verdicts), commits) + cause_remark(store->findings(s.id))});
     machines.insert(s.machine.machine_class);
   }
   if (machines.size() == 1) {

@@ -31,8 +31,8 @@ BENCHMARK(b_first)->Name("first");
 BENCHMARK(b_second)->Name("second");
 BENCHMARK_MAIN();
 """
-# The tests build the same few states again and again.
-COMMANDS = """ "ccache c++ -O1 $CXXFLAGS -c bench.cpp", "c++ bench.o -lbenchmark -lpthread -o 'the suite'" """.strip()
+# The tests build the same few states again and again. ccache only knows them if their debug information names no folder.
+COMMANDS = r""" "ccache c++ -O1 $CXXFLAGS -fdebug-prefix-map=\"$PWD\"=. -c bench.cpp", "c++ bench.o -lbenchmark -lpthread -o 'the suite'" """.strip()
 BENCH_TOML = f"""schema = 1
 [build]
 commands = [{COMMANDS}]

@@ -30,7 +30,7 @@ def test_one_slowed_one_sped_up_each_named(project):
     assert 1.7 < rows["first"]["ratio"] < 2.3
     assert rows["second"]["verdict"] == "faster"
     assert result.json["exits"] == [1]
-    told = project.call("ab", "--base", base, "--head", "HEAD", "--filter", "first")
+    told = project.call("ab", "--base", base, "--head", "HEAD", "--filter", "first", "--no-cause")
     assert told.code == 0, "for ab a regression is an answer"
     head = project.git("rev-parse", "HEAD")
     assert f"swarmperf profile first --base {base[:10]} --head {head[:10]}\n" in told.out, "HEAD is another commit later"

@@ -11,7 +11,7 @@ import scripted
 
 NINJA = """
 rule cc
-  command = ccache c++ -O1 $$CXXFLAGS -c $in -o $out
+  command = ccache c++ -O1 $$CXXFLAGS -fdebug-prefix-map="$$PWD"=. -c $in -o $out
 rule link
   command = c++ $in -o $out -lbenchmark -lpthread
 build bench.o: cc bench.cpp
@@ -170,7 +170,7 @@ def test_readers_of_a_variable_that_a_removed_constructor_set_are_measured(linke
     assert {name for name, row in rows.items() if row["reason"] == "unchanged code"} == {"BM_print"}
 
 
-def test_a_measured_benchmark_names_the_changed_function(linked):
+def test_a_measured_benchmark_lists_the_changed_function(linked):
     linked.shares_machine = False
     linked.write(**{"parse.cpp": PARSE.replace("int digit(int n) { return n % 10; }",
                                                "__attribute__((noinline)) int digit(int n) { volatile int x = n; return x % 7; }")})
@@ -178,7 +178,7 @@ def test_a_measured_benchmark_names_the_changed_function(linked):
     result, rows = gate(linked, rules=())
     assert rows["BM_print"]["reason"] == "unchanged code"
     assert rows["BM_parse/1000"]["reason"] is None and "digit" in rows["BM_parse/1000"]["changed_functions"]
-    assert rows["BM_parse/1000"]["verdict"] == "slower" and "changed function" in rows["BM_parse/1000"]["note"]
+    assert rows["BM_parse/1000"]["verdict"] == "slower"
     assert result.code == 1
 
 

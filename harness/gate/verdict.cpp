@@ -152,14 +152,6 @@ Verdict verdict_for_unchanged_code(const Evidence& e) {
   return v;
 }
 
-// Names the likeliest cause, unless the verdict is `same`.
-std::string cause_of(const Verdict& v) {
-  if (v.verdict == VerdictKind::same || v.changed_functions.empty()) return "";
-  const std::size_t others = v.changed_functions.size() - 1;
-  return others == 0 ? "changed function: " + v.changed_functions[0]
-                     : fmt::format("changed functions: {} and {} more", v.changed_functions[0], others);
-}
-
 // Uses the confirmation's pairs if there are any, and otherwise the first ones.
 bool shows_no_change(const Evidence& e, const Verdict& v) {
   const Judgement& first = e.judged.judgement;
@@ -298,7 +290,6 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
   if (e.lacks_long_run && v.verdict == VerdictKind::unsure) v.hi.reset();
   apply_policy(policy, today, v);
   v.changed_functions = e.changed_functions;
-  v.note = joined(v.note, cause_of(v));
   return v;
 }
 
