@@ -18,6 +18,7 @@ given_environment = dict(os.environ)  # the modules below remove their variables
 
 from swarmperf_beside import wait_for_other  # noqa: E402
 from swarmperf_functions import recorder  # noqa: E402
+from swarmperf_stacks import sampling_stacks  # noqa: E402
 from swarmperf_threads import descendants_of, let_threads_rest, threads_of, watching_threads  # noqa: E402
 from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, plain_run, with_waiting  # noqa: E402
 
@@ -92,7 +93,7 @@ def measure(name: str) -> Dict[str, Any]:
     let_threads_rest()
     wait_for_other()
     try:
-        with recorder.benchmark(name), watching_threads():
+        with recorder.benchmark(name), watching_threads(), sampling_stacks():
             result = benchmark.do_run()
     except SkipNotImplemented as error:
         return {"skipped": str(error) or "it skips itself"}

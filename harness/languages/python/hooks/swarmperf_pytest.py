@@ -15,6 +15,7 @@ import pytest
 from _pytest.runner import runtestprotocol
 from swarmperf_beside import wait_for_other
 from swarmperf_functions import recorder
+from swarmperf_stacks import sampling_stacks
 from swarmperf_threads import let_threads_rest, watching_threads
 from swarmperf_timing import HAS_JIT, SHORTEST_JIT_RUN_S, Timer, plain_run, with_waiting
 
@@ -34,7 +35,7 @@ def measuring() -> Iterator[None]:
     """Surrounds the calls of the benchmark itself, without its test's preparations and checks."""
     let_threads_rest()
     wait_for_other()
-    with watching_threads():
+    with watching_threads(), sampling_stacks():
         yield
 
 
