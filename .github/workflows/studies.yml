@@ -43,6 +43,7 @@ jobs:
           - {name: planted_by_hand, command: planted/slowdowns.py --by-hand}
           - {name: planted_slowdowns, command: planted/slowdowns.py}
           - {name: public_slowdowns, command: "planted/public_slowdowns.py --sources https://github.com"}
+          - {name: planted_causes, command: "planted/causes.py --sources https://github.com"}
           - {name: costs, command: generated/costs.py}
           - {name: gate_time, command: generated/gate_time.py}
           - {name: kept_builds, command: "kept_builds.py --sources https://github.com"}
