@@ -6,7 +6,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <chrono>
+#include <ctime>
 #include <thread>
+#include <vector>
 
 #include "harness/process/machine.h"
 
@@ -37,6 +40,18 @@ TEST(BackgroundLoad, MeasuresAnotherProcess) {
   ASSERT_TRUE(by_others);
   EXPECT_GT(*by_others, 0.8);
   EXPECT_EQ(taken.share(1e9), 0) << "the process itself used more than there is";
+}
+
+TEST(CoreContention, LeavesOutThisProgram) {
+  const std::vector<int> cores = allowed_cores();
+  const auto start = std::chrono::steady_clock::now();
+  const CoreContention taken(cores);
+  const std::clock_t before = std::clock();
+  while (std::clock() - before < CLOCKS_PER_SEC / 2) continue;
+  const double share = taken.share(0).value_or(0);
+  const double all_s =
+      std::chrono::duration<double>(std::chrono::steady_clock::now() - start).count() * double(cores.size());
+  EXPECT_LT(share, 1 - 0.3 / all_s) << "of the half second that this program used, at least 0.3 s are left out";
 }
 
 }  // namespace
