@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cmath>
 #include <map>
 #include <set>
 #include <tuple>
@@ -11,6 +13,9 @@
 
 namespace harness {
 namespace {
+
+constexpr double earlier_run_tolerance = 0.05;
+constexpr std::size_t many_benchmarks = 20;  // from this number on, some of them differ by chance in every run
 
 // Drops benchmarks timed by fewer than three processes. On a virtual machine, single processes can differ by 50 %.
 StoredRun only_repeated_benchmarks(StoredRun run) {
@@ -25,11 +30,56 @@ StoredRun only_repeated_benchmarks(StoredRun run) {
   return run;
 }
 
+bool is_measured_time(const ComparedSeries& row) {
+  return row.head.series.kind == MetricKind::time && !row.head.series.exact;
+}
+
+// Returns the logarithm of the change that this machine makes by itself, or 0 if there are too few benchmarks to tell.
+// Two things show it: how far the processes of one benchmark are apart, and how far the reference implementations
+// moved, whose code doesn't change. It takes the 95th percentile of either, whichever is larger.
+double machine_noise(const ComparedRuns& compared) {
+  std::vector<double> ranges, references;
+  for (const ComparedSeries& row : compared.rows) {
+    if (!is_measured_time(row)) continue;
+    if (row.head.series.impl != own_impl) {
+      references.push_back(std::abs(row.change.estimate));
+      continue;
+    }
+    const auto range = [](const SeriesSummary& side) {
+      const auto [least, most] = std::ranges::minmax(side.per_launch);
+      return std::log(most / least);
+    };
+    ranges.push_back(std::max(range(row.base), range(row.head)));
+  }
+  const auto near_largest = [](std::vector<double> values) {
+    if (values.size() < many_benchmarks) return 0.0;
+    std::ranges::sort(values);
+    return values[(values.size() - 1) * 95 / 100];
+  };
+  return std::max(near_largest(std::move(ranges)), near_largest(std::move(references)));
+}
+
+// With many benchmarks, they share the 5 % chance of an error (Bonferroni), and a change has to exceed the noise.
+ComparedRuns compare_beyond_noise(StoredRun base, const StoredRun& head) {
+  std::set<std::pair<std::vector<std::string>, std::string>> own;
+  for (const Launch& launch : head.launches) {
+    if (launch.impl == own_impl) own.emplace(launch.benchmarks, launch.lane);
+  }
+  ComparedRuns compared = compare_runs(std::move(base), head, Filter(), earlier_run_tolerance,
+                                       own.size() < many_benchmarks ? 1 : own.size());
+  const double noise = machine_noise(compared);
+  for (ComparedSeries& row : compared.rows) {
+    const bool has_changed = row.verdict == VerdictKind::slower || row.verdict == VerdictKind::faster;
+    if (has_changed && is_measured_time(row) && std::abs(row.change.estimate) <= noise)
+      row.verdict = VerdictKind::unsure;
+  }
+  return compared;
+}
+
 }  // namespace
 
 std::optional<ComparedRuns> compare_with_earlier(const Session& run, Store& store) {
   constexpr int max_candidates = 5;  // a filtered run may have no benchmark in common with this one
-  constexpr double tolerance = 0.05;
   const std::string machine = without_clock_rate(run.machine.machine_class);
   const std::vector<Session> sessions = store.sessions();
   std::optional<StoredRun> head;
@@ -39,7 +89,7 @@ std::optional<ComparedRuns> compare_with_earlier(const Session& run, Store& stor
     if (!is_earlier || without_clock_rate(s->machine.machine_class) != machine) continue;
     ++tried;
     if (!head) head = only_repeated_benchmarks(stored_run(store, run));
-    ComparedRuns compared = compare_runs(only_repeated_benchmarks(stored_run(store, *s)), *head, Filter(), tolerance);
+    ComparedRuns compared = compare_beyond_noise(only_repeated_benchmarks(stored_run(store, *s)), *head);
     if (!compared.rows.empty()) return compared;
   }
   return std::nullopt;
@@ -64,12 +114,15 @@ std::string changes_since(const ComparedRuns& compared) {
   const std::string before =
       " than in run " + label.substr(0, label.find(' ')) + (commit.empty() ? "" : " (" + short_commit(commit) + ")");
   const auto verb = [](std::size_t number) { return number == 1 ? "looks" : "look"; };
-  if (slower + faster == 0) return "No benchmark looks slower or faster" + before;
+  const double noise = std::expm1(machine_noise(compared));
+  const std::string caveat =
+      noise > earlier_run_tolerance ? fmt::format("; noise hides changes below {:.0f} %", 100 * noise) : "";
+  if (slower + faster == 0) return "No benchmark looks slower or faster" + before + caveat;
   const std::size_t first = slower > 0 ? slower : faster;
   std::string text =
       fmt::format("{} {} {}{}", number_of(first, "benchmark"), verb(first), slower > 0 ? "slower" : "faster", before);
   if (slower > 0 && faster > 0) text += fmt::format(", and {} {} faster", faster, verb(faster));
-  return text;
+  return text + caveat;
 }
 
 }  // namespace harness
