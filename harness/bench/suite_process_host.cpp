@@ -1,4 +1,5 @@
 // Implements suite_process.h.
+#include <algorithm>
 #include <charconv>
 #include <ctime>
 #include <fstream>
@@ -44,8 +45,12 @@ double monotonic_s() {
 bool Runner::prepare(std::int64_t batch_iterations) {
   if (!problem_.empty()) return false;
   work_ = case_.spec->make(case_.params);
-  work_->run(1);
-  if (!checked()) return false;
+  // An operation that takes seconds needs no warm-up, and the check after its last batch still covers it.
+  const std::vector<std::string>& tags = case_.spec->tags;
+  if (std::find(tags.begin(), tags.end(), "no-warm-up") == tags.end()) {
+    work_->run(1);
+    if (!checked()) return false;
+  }
   if (options_.iterations > 1) work_->run(batch_iterations);  // an untimed warm-up batch
   if (options_.token.shared()) pin_threads();
   return true;
