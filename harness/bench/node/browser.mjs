@@ -23,6 +23,7 @@ const launchMs = 30_000;  // half of what a launch of a suite is given
 const windowMs = 50;  // of a look at whether the browser has come to rest
 const impatient = 10;  // windows at most, once it hasn't
 let patience;
+const tabsAtRest = new WeakSet();  // one calm window shows that such a tab still is
 const isolated = {"Cross-Origin-Opener-Policy": "same-origin", "Cross-Origin-Embedder-Policy": "require-corp"};
 const types = {mjs: "text/javascript", wasm: "application/wasm"};
 
@@ -123,8 +124,12 @@ function benchmarkIn(theTab, declaration, index) {
         ...made,
         async settle() {
           // Nobody waits for it again and again on a machine that is busy.
-          patience = await untilAtRest(() => tab.evaluate((ms) => suite.lostShare(ms), windowMs), patience) ? undefined : impatient;
-          if (!patience) return;
+          const look = () => tab.evaluate((ms) => suite.lostShare(ms), windowMs);
+          patience = await untilAtRest(look, patience, tabsAtRest.has(tab) ? 1 : undefined) ? undefined : impatient;
+          if (!patience) {
+            tabsAtRest.add(tab);
+            return;
+          }
           console.error(`${declaration.name}: others kept running on the page's core; its times include them`);
         },
         run: async (n) => ({...await tab.evaluate((count) => suite.run(count), n), cpuNs: undefined}),

@@ -51,7 +51,7 @@ async function timeBatch(work, n, clock, batch = 0) {
   return {...times, elapsedNs: times.realNs, ...own};
 }
 
-// Returns how many operations fill `targetNs`, by growing batches that nobody records.
+// Returns how many operations fill `targetNs`, by growing batches that nobody records. The last one has that many.
 async function fill(work, targetNs, clock) {
   for (let n = 1;;) {
     const {elapsedNs} = await timeBatch(work, n, clock);
@@ -70,6 +70,32 @@ async function warmUp(work, tier, clock) {
     const {realNs, elapsedNs} = await timeBatch(work, n, clock);
     if (steady.add(realNs, elapsedNs)) return;
     await turnEventLoop();
+  }
+}
+
+// Checks the first result, warms up, and returns the number of operations in a batch.
+async function prepare(work, benchmark, options, tier) {
+  const {clock} = benchmark.declaration;
+  const first = await timeBatch(work, 1, clock);
+  await check(work);
+  await work.settle?.();
+  const targetNs = options.minTimeSeconds * 1e9;
+  if (first.elapsedNs >= longNs && !benchmark.script) return options.iterations || Math.ceil(targetNs / first.elapsedNs);
+  // Flags that leave WebAssembly one tier leave JavaScript all of its own. With one tier, filling a batch is warm-up enough.
+  const ownTier = benchmark.script ? "dynamic" : tier;
+  if (!benchmark.freshProcess && (ownTier === "dynamic" || options.iterations > 0)) await warmUp(work, ownTier, clock);
+  if (!options.iterations) return fill(work, targetNs, clock);
+  await timeBatch(work, options.iterations, clock);
+  return options.iterations;
+}
+
+// In lockstep, all work waits for its turn, because a browser's wall clock would count what the other process does.
+async function inTurn(token, work) {
+  token.wait();
+  try {
+    return await work();
+  } finally {
+    token.pass();
   }
 }
 
@@ -99,37 +125,31 @@ export async function measure(benchmark, index, options, tier) {
   const {name, clock} = benchmark.declaration;
   let work;
   try {
-    work = await benchmark.make();
-    const first = await timeBatch(work, 1, clock);
-    await check(work);
-    const isWarm = first.elapsedNs >= longNs && !benchmark.script;
     const token = tokenOf(options.lockstep);
-    if (work.settle) {
-      token.wait();  // two that looked for rest at once would not find it
-      await work.settle();
-      token.pass();
-    }
-    let n = options.iterations;
-    // Flags that leave WebAssembly one tier leave JavaScript all of its own.
-    if (!benchmark.freshProcess && !isWarm) await warmUp(work, benchmark.script ? "dynamic" : tier, clock);
-    n ||= isWarm ? Math.ceil(options.minTimeSeconds * 1e9 / first.elapsedNs) : await fill(work, options.minTimeSeconds * 1e9, clock);
-    if (!isWarm) await timeBatch(work, n, clock);
+    const n = await inTurn(token, async () => {
+      work = await benchmark.make();
+      return prepare(work, benchmark, options, tier);
+    });
 
     const entries = [];
     for (let batch = 0; batch < options.batches; ++batch) {
-      token.wait();
-      const batch_start_s = monotonicSeconds();
-      const {realNs, cpuNs} = await timeBatch(work, n, clock, batch);
-      const batch_end_s = monotonicSeconds();
-      token.pass();
+      let batch_start_s, batch_end_s;
+      const {realNs, cpuNs} = await inTurn(token, async () => {
+        batch_start_s = monotonicSeconds();
+        const times = await timeBatch(work, n, clock, batch);
+        batch_end_s = monotonicSeconds();
+        return times;
+      });
       entries.push({
         ...entry(name, index, options), repetition_index: batch, iterations: n, real_time: realNs / n,
         ...(cpuNs === undefined ? {} : {cpu_time: cpuNs / n}), time_unit: "ns", ...rates(work, (clock === "wall" ? realNs : cpuNs) / n),
         ...(options.iterations > 0 ? {batch_start_s, batch_end_s} : {}),
       });
     }
-    await check(work);
-    Object.assign(entries.at(-1), await metrics(work));
+    await inTurn(token, async () => {
+      await check(work);
+      Object.assign(entries.at(-1), await metrics(work));
+    });
     return entries;
   } catch (error) {
     // A trap in the module, an exception of a benchmark, a wrong result: it costs this benchmark and nothing else.

@@ -47,7 +47,7 @@ test("without a number of operations, batches fill the time asked for", async ()
   assert.ok(entry.iterations >= 100 && entry.iterations <= 120, `${entry.iterations} operations of 10 µs for 1 ms`);
 });
 
-test("it settles once, before anything is warmed up, in a turn of its own", async (t) => {
+test("it settles once, before anything is warmed up, and does all its work in turns", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "turns-"));
   t.after(() => rmSync(folder, {recursive: true}));
   const turns = async (over) => {
@@ -59,9 +59,10 @@ test("it settles once, before anything is warmed up, in a turn of its own", asyn
     return readFileSync(join(folder, "out")).length;
   };
   let before;
-  assert.equal(await turns((calls) => ({async settle() { before = [...calls]; }})), 4);
+  assert.equal(await turns((calls) => ({async settle() { before = [...calls]; }})), 5);
   assert.deepEqual(before, [1], "after the first operation and its check");
-  assert.equal(await turns(() => ({})), 3);
+  assert.equal(await turns(() => ({})), 5, "a browser and Node stay in step");
+  assert.equal(await turns(() => ({check: () => "off by one"})), 1, "a failure passes the turn on");
 });
 
 test("an operation that times itself is believed", async () => {
