@@ -45,7 +45,19 @@ def bench(tmp_path):
 ], ids=["its own", "environment", "option", "option in a word"])
 def test_what_was_measured_is_reported(bench, arguments, environment, store):
     assert bench(*arguments, **environment) == (0, [f"run {store}", f"report {store}"])
-    assert (bench.folder / "run.txt").read_text() == "".join(f"<{word}>\n" for word in arguments)
+    assert (bench.folder / "run.txt").read_text() == "".join(f"<{word}>\n" for word in ["--targets", *arguments])
+
+
+@pytest.mark.parametrize("arguments, passed", [
+    (["--everything", "-q"], ["-q"]),
+    (["-f", "core/dot"], ["-f", "core/dot"]),
+    (["--lanes=node/simd"], ["--lanes=node/simd"]),
+    (["--targets", "-f", "core/dot"], ["--targets", "-f", "core/dot"]),
+    (["--budget", "5m"], ["--targets", "--budget", "5m"]),
+])
+def test_it_measures_for_the_targets_unless_told_otherwise(bench, arguments, passed):
+    assert bench(*arguments)[0] == 0
+    assert (bench.folder / "run.txt").read_text() == "".join(f"<{word}>\n" for word in passed)
 
 
 @pytest.mark.parametrize("code, reported", [(2, False), (5, True), (130, False)])
@@ -57,7 +69,7 @@ def test_the_exit_code_is_that_of_the_run(bench, code, reported):
 def test_an_option_that_run_has_not_is_named_before_anything_is_built(bench):
     for word in ("--bogus", "--filtre=x"):
         assert bench("--budget", "60s", word) == (2, "not built")
-        assert bench.said.startswith(f"bench: '{word}': no such option; there are --all --better --budget --db --filter ")
+        assert bench.said.startswith(f"bench: '{word}': no such option; there are --all --better --budget --db --everything --filter ")
 
 
 def test_every_option_of_run_is_known_to_it(bench):

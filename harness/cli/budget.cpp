@@ -55,6 +55,13 @@ std::string interval_of(const BudgetResult& r) {
   return r.lo && r.hi ? fmt::format("[{}, {}]", value_text(*r.lo, r.unit), value_text(*r.hi, r.unit)) : "";
 }
 
+// The reason why a target can't be reached comes first, even before the benchmark.
+std::string measured_by(const BudgetResult& r) {
+  if (!r.value) return r.note;
+  if (!r.limited_by.empty()) return r.note + "; " + r.benchmark;
+  return r.benchmark + (r.note.empty() ? "" : " (" + r.note + ")");
+}
+
 std::string score_text(const ScorePart& s) {
   return s.value ? fmt::format("{:.1f}", *s.value) : fmt::format("{:.0f} .. {:.0f}", s.lo, s.hi);
 }
@@ -82,7 +89,7 @@ void print_text(const Looked& c) {
                     coloured(word, r.status == TargetStatus::missed ? Direction::worse
                                    : r.status == TargetStatus::met  ? Direction::better
                                                                     : Direction::none),
-                    r.value ? r.benchmark + (r.note.empty() ? "" : " (" + r.note + ")") : r.note});
+                    measured_by(r)});
   }
   fmt::print("machine   {}\nrun       {}\n\n",
              c.card.machine_class.empty() ? "none: no run is stored yet" : c.card.machine_class,
@@ -137,6 +144,7 @@ void print_json(const Looked& c) {
                               {"unit", r.unit},
                               {"benchmark", r.benchmark},
                               {"note", r.note},
+                              {"limited_by", r.limited_by},
                               {"measured_in", measured_in},
                               {"recommendation", advice(c.budgets[i], r)}});
   }

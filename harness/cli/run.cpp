@@ -73,6 +73,14 @@ Exit run_verb(RunOptions options) {
   if (request.gaps && options.metrics != std::vector<std::string>{"time"})
     throw Error(Exit::usage, "--gaps measures time only; leave out --metrics");
   request.measuring = options.common.measuring();
+  const bool selects_otherwise = request.gaps || !request.suite.empty() || request.launches > 0 ||
+                                 !request.measuring.lanes.empty() ||
+                                 options.metrics != std::vector<std::string>{"time"};
+  if (request.is_for_targets && selects_otherwise)
+    throw Error(
+        Exit::usage,
+        "--targets chooses what to measure, and how often; leave out --suite, --lanes, --launches, --metrics and "
+        "--gaps");
   Progress progress(options.common.quiet);
   const auto store = open_store_for_writing(options.common);
   const RunResult ran = Engine(*store, progress).run(request);
@@ -93,6 +101,8 @@ VERB("run", "Measure your last build and store the result", [](App app) {
   app.add_option("--metrics", options->metrics,
                  "what to measure: time, instructions, allocations, memory (default: time)")
       .list();
+  app.add_flag("--targets", options->request.is_for_targets,
+               "only what targets and the report's charts use, and each target only until it is decided");
   app.add_flag("--gaps", options->request.gaps,
                "only benchmarks whose target (swarmperf targets) is not measured yet or unsure");
   app.add_flag("--all", options->all, "print every value, however many there are");

@@ -7,20 +7,43 @@
 #include <iterator>
 #include <set>
 
+#include "harness/languages/platforms.h"
 #include "harness/targets/gaps.h"
+#include "harness/targets/target_tally.h"
 #include "harness/versions/target_suites.h"
 
 namespace harness {
 namespace {
 
-budget::Place planned_place_of(const Task& task) {
-  return {task.base.name, task.base.impl, task.base_arm->listing.lane};
-}
-
 // Whether the task runs on its suite's default platform.
 bool is_best(const Task& task) { return task.base_arm->lane_arguments.empty(); }
 
-bool is_on_demand(const Task& task) { return std::ranges::count(task.base.tags, "on-demand") > 0; }
+// A page's clock has steps of 5 microseconds, so the latencies that a benchmark measures itself may be 0 there.
+bool needs_finer_clock(const Task& task) {
+  return is_browser_platform(task.base_arm->listing.lane) &&
+         std::ranges::any_of(task.base.metrics,
+                             [](const MetricInfo& metric) { return metric.kind == MetricKind::time; });
+}
+
+struct OfferedPlaces {
+  std::vector<budget::Place> all = {};
+  std::vector<budget::Place> quick = {};   // a browser takes seconds to start, so must-haves that need one come later
+  std::set<std::string> best = {};         // the default platforms of the project's own suites
+  std::set<std::string> for_targets = {};  // the platforms of suites that exist only for targets
+};
+
+OfferedPlaces offered_places(std::span<const budget::Budget> targets, std::span<const Task> offered) {
+  OfferedPlaces places;
+  for (const Task& task : offered) {
+    const bool is_named = is_best(task) && std::ranges::count(targets, task.base.name, &budget::Budget::benchmark) > 0;
+    const bool is_extra = is_for_targets(task.base_arm->suite);
+    if (!is_on_demand(task) || is_named) places.all.push_back(place_of_task(task));
+    if (!is_on_demand(task) && !is_extra) places.quick.push_back(place_of_task(task));
+    if (is_best(task) && !is_extra) places.best.insert(task.base_arm->listing.lane);
+    if (is_extra) places.for_targets.insert(task.base_arm->listing.lane);
+  }
+  return places;
+}
 
 budget::Gaps needed_by(const std::vector<budget::Budget>& targets, const std::vector<budget::Place>& offered,
                        const std::set<std::string>& best) {
@@ -28,30 +51,78 @@ budget::Gaps needed_by(const std::vector<budget::Budget>& targets, const std::ve
   return budget::gaps_of(targets, unmeasured, offered, best);
 }
 
+std::vector<budget::Place> places_on(const std::set<std::string>& lanes, std::vector<budget::Place> places) {
+  std::erase_if(places, [&](const budget::Place& place) { return !lanes.contains(place.lane); });
+  return places;
+}
+
+// Returns what the target or row uses, if our side is among `own`.
+std::vector<Need> needs_at(const budget::Budget& b, const std::vector<budget::Place>& own,
+                           const std::vector<budget::Place>& offered, bool is_for_chart) {
+  std::vector<Need> needs;
+  const bool compares = !budget::compared_with(b).empty(), has_bound = b.bound.find('=') != std::string::npos;
+  const std::vector<budget::Place> places = budget::places_of(b, own, offered);
+  for (std::size_t i = 0; i < places.size(); i += compares ? 2 : 1) {
+    needs.push_back({places[i], compares ? std::optional(places[i + 1]) : std::nullopt, is_for_chart});
+    const budget::Place bound = has_bound ? budget::arm_of(places[i], b.bound) : places[i];
+    if (bound != places[i] && std::ranges::count(offered, bound) > 0) needs.push_back({places[i], bound, is_for_chart});
+  }
+  return needs;
+}
+
 }  // namespace
 
-PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
-                                const Selection& selection) {
-  std::vector<budget::Place> places, quick;  // a browser takes seconds to start, so must-haves that need one come later
-  std::set<std::string> best;
-  for (const Task& task : offered) {
-    const bool is_named = is_best(task) && std::ranges::count(targets, task.base.name, &budget::Budget::benchmark) > 0;
-    if (!is_on_demand(task) || is_named) places.push_back(planned_place_of(task));
-    if (!is_on_demand(task) && !is_for_targets(task.base_arm->suite)) quick.push_back(planned_place_of(task));
-    if (is_best(task) && !is_for_targets(task.base_arm->suite)) best.insert(task.base_arm->listing.lane);
+budget::Place place_of_task(const Task& task) { return {task.base.name, task.base.impl, task.base_arm->listing.lane}; }
+
+bool is_on_demand(const Task& task) { return std::ranges::count(task.base.tags, "on-demand") > 0; }
+
+bool has_own_history(const Task& task) {
+  return task.base.impl == own_impl && is_best(task) && !is_for_targets(task.base_arm->suite);
+}
+
+std::vector<Need> needs_of(std::span<const budget::Budget> targets, std::span<const budget::Budget> chart_rows,
+                           std::span<const Task> offered) {
+  const OfferedPlaces places = offered_places(targets, offered);
+  const std::vector<budget::Place> on_best = places_on(places.best, places.all);
+  std::vector<Need> needs;
+  for (const budget::Budget& target : targets) {
+    if (target.benchmark.empty()) continue;
+    std::vector<Need> found = needs_at(target, on_best, places.all, false);
+    if (found.empty()) found = needs_at(target, places.all, places.all, false);
+    std::ranges::move(found, std::back_inserter(needs));
   }
+  std::set<std::string> chart_lanes = places.best;
+  for (const Need& need : needs) {
+    for (const std::string& lane : {need.own.lane, need.other.value_or(need.own).lane}) {
+      if (places.for_targets.contains(lane)) chart_lanes.insert(lane);
+    }
+  }
+  std::vector<budget::Place> on_chart_lanes = places_on(chart_lanes, places.all);
+  for (const Task& task : offered) {
+    if (needs_finer_clock(task)) std::erase(on_chart_lanes, place_of_task(task));
+  }
+  for (const budget::Budget& row : chart_rows)
+    std::ranges::move(needs_at(row, on_chart_lanes, places.all, true), std::back_inserter(needs));
+  return needs;
+}
+
+PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
+                                const Selection& selection, std::span<const budget::Budget> chart_rows) {
+  const OfferedPlaces places = offered_places(targets, offered);
   std::vector<budget::Budget> musts;
   std::ranges::copy_if(targets, std::back_inserter(musts), [](const budget::Budget& b) { return b.tier == must_have; });
-  const std::set<budget::Place> must_have_places = needed_by(musts, quick, best).places;
-  const budget::Gaps needed = needed_by(targets, places, best);
+  const std::set<budget::Place> must_have_places = needed_by(musts, places.quick, places.best).places;
+  std::set<budget::Place> needed;
+  for (const Need& need : needs_of(targets, chart_rows, offered))
+    needed.insert({need.own, need.other.value_or(need.own)});
 
-  PlanForTargets plan{.beyond = needed.beyond};
+  PlanForTargets plan{.beyond = needed_by(targets, places.all, places.best).beyond};
   for (Task& task : offered) {
     const bool is_usual =
         is_best(task) && !is_for_targets(task.base_arm->suite) && selected(*task.base_arm, task.base, selection);
-    if (must_have_places.contains(planned_place_of(task))) {
+    if (must_have_places.contains(place_of_task(task))) {
       plan.first.push_back(std::move(task));
-    } else if (is_usual || needed.places.contains(planned_place_of(task))) {
+    } else if (is_usual || needed.contains(place_of_task(task))) {
       plan.then.push_back(std::move(task));
     }
   }
@@ -61,13 +132,14 @@ PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std:
 std::string must_haves_summary(const std::vector<budget::Budget>& targets, const Scorecard& card) {
   std::size_t reached = 0, all = 0;
   std::vector<std::string> missed, unsure;
+  const std::vector<const BudgetResult*> distinct = budget::missed_must_haves(card);
   for (std::size_t i = 0; i < targets.size(); ++i) {
     const BudgetResult& result = card.budgets[i];
     if (targets[i].tier != must_have || !result.value) continue;
     ++all;
     reached += result.status == TargetStatus::met;
     const std::string text = fmt::format("{} ({})", result.title, result.target);
-    if (result.status == TargetStatus::missed) missed.push_back(text);
+    if (std::ranges::count(distinct, &result) > 0) missed.push_back(text);
     if (result.status == TargetStatus::unsure) unsure.push_back(text);
   }
   std::string line = fmt::format("must-haves  {} of {} are reached", reached, all);

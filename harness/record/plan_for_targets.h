@@ -1,12 +1,15 @@
-// Plans a run that answers every target. It adds the platforms that targets compare with, suites that exist only for
-// targets, and on-demand benchmarks that a target names. The must-haves are measured first.
+// Plans a run that answers every target and fills every chart. It adds the platforms that targets compare with, suites
+// that exist only for targets, and on-demand benchmarks that a target names. The must-haves are measured first.
 #pragma once
 
 #include <memory>
+#include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "harness/targets/budget.h"
+#include "harness/targets/places.h"
 #include "harness/versions/benchmark_selection.h"
 
 namespace harness {
@@ -18,9 +21,26 @@ struct PlanForTargets {
   std::vector<std::string> beyond = {};  // ids of targets that nothing here can measure
 };
 
-// Picks from `offered` the tasks that `selection` includes anyway, and those that the targets need.
+budget::Place place_of_task(const Task& task);
+bool is_on_demand(const Task& task);
+// Whether `run` reports the change since the previous run. Other benchmarks are only measured for targets and charts.
+bool has_own_history(const Task& task);
+
+// A value, or a ratio of two, that a target or a row of a chart uses.
+struct Need {
+  budget::Place own;
+  std::optional<budget::Place> other = {};
+  bool is_for_chart = false;
+};
+
+// Returns all that targets and charts use of the offered tasks, with their bounds. A need may occur several times.
+// Charts take the best platform of each suite, and a platform of a suite for targets if a target needs that anyway.
+std::vector<Need> needs_of(std::span<const budget::Budget> targets, std::span<const budget::Budget> chart_rows,
+                           std::span<const Task> offered);
+
+// Picks from `offered` the tasks that `selection` includes anyway, and those that targets and charts need.
 PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
-                                const Selection& selection);
+                                const Selection& selection, std::span<const budget::Budget> chart_rows = {});
 
 // Returns one line on the must-haves: how many are reached, and which are missed or unsure, with their values.
 std::string must_haves_summary(const std::vector<budget::Budget>& targets, const Scorecard& card);

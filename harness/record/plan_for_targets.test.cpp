@@ -62,6 +62,25 @@ TEST(PlanForTargets, StartsABrowserOnlyForWhatIsComparedWithIt) {
               UnorderedElementsAre("dot native/avx2", "relu native/avx2", "agents native/avx2", "dot chromium/simd"));
 }
 
+TEST(PlanForTargets, ChartsTakeTheBestPlatformAndABrowserThatTargetsStartAnyway) {
+  Platforms platforms;
+  const std::vector<budget::Budget> rows = {target("row", "agents", 3)};
+  std::vector<budget::Budget> targets = {target("alike", "dot", 1)};
+  const auto chart_lanes = [&] {
+    std::vector<std::string> lanes;
+    for (const Need& need : needs_of(targets, rows, platforms.offered)) {
+      if (need.is_for_chart) lanes.push_back(need.own.lane);
+    }
+    return lanes;
+  };
+  targets[0].versus = "lane=native/scalar";
+  EXPECT_THAT(chart_lanes(), ElementsAre("native/avx2"));
+  targets[0].versus = "lane=chromium/simd";
+  EXPECT_THAT(chart_lanes(), ElementsAre("native/avx2", "chromium/simd"));
+  platforms.offered.back().base.metrics = {{.name = "latency_p50_ns", .kind = MetricKind::time}};
+  EXPECT_THAT(chart_lanes(), ElementsAre("native/avx2")) << "a page's clock is too coarse";
+}
+
 TEST(PlanForTargets, IncludesOnDemandBenchmarksByNameButNotByPattern) {
   const Platforms platforms;
   const PlanForTargets by_name = plan_for_targets({target("size", "huge", 3)}, platforms.offered, {});

@@ -18,6 +18,8 @@
 #include "harness/pairing/groups.h"
 #include "harness/process/machine.h"
 #include "harness/record/plan_for_targets.h"
+#include "harness/record/round_timing.h"
+#include "harness/targets/charts.h"
 #include "harness/targets/gaps.h"
 #include "harness/targets/scorecard.h"
 #include "harness/versions/benchmark_selection.h"
@@ -31,8 +33,6 @@
 namespace harness {
 namespace {
 
-budget::Place target_place_of(const Task& t) { return {t.base.name, t.base.impl, t.base_arm->listing.lane}; }
-
 // Keeps only the tasks that this machine's scorecard lacks.
 void keep_gaps(std::vector<Task>& tasks, Tools& tools) {
   const budget::Targets targets = budget::read_targets("");
@@ -40,11 +40,11 @@ void keep_gaps(std::vector<Task>& tasks, Tools& tools) {
   std::vector<budget::Place> offered;
   std::set<std::string> best;  // a suite's best lane is the one that it takes without arguments
   for (const Task& task : tasks) {
-    offered.push_back(target_place_of(task));
+    offered.push_back(place_of_task(task));
     if (task.base_arm->lane_arguments.empty()) best.insert(task.base_arm->listing.lane);
   }
   const budget::Gaps gaps = budget::gaps_of(targets.budgets, card.budgets, offered, best);
-  std::erase_if(tasks, [&](const Task& task) { return !gaps.places.contains(target_place_of(task)); });
+  std::erase_if(tasks, [&](const Task& task) { return !gaps.places.contains(place_of_task(task)); });
   if (!gaps.beyond.empty())
     tools.listener.remark(
         fmt::format("skipped, because they belong to other suites or platforms, or run on demand only: {}",
@@ -64,24 +64,34 @@ bool has_targets() {
                               std::filesystem::exists(project + "/" + budget::budgets_path));
 }
 
-// Returns the arms of suites that exist only for targets. It's no failure if one can't be listed, for instance because
-// this machine has no browser.
-std::vector<std::unique_ptr<Arm>> arms_for_targets(Tools& tools, std::vector<UnlistedSuite>& unlisted) {
+// Returns the suite's default platform, and those that a target names. Listing any other could take seconds.
+std::vector<std::string> named_lanes(const Listing& listing, const std::vector<budget::Budget>& targets) {
+  std::vector<std::string> lanes = {listing.lane};
+  for (const auto& lane : listing.lanes) {
+    const bool is_named = std::ranges::any_of(targets, [&](const budget::Budget& b) {
+      return (b.lane + " " + budget::compared_with(b)).find(lane.first) != std::string::npos;
+    });
+    if (is_named) lanes.push_back(lane.first);
+  }
+  return lanes;
+}
+
+// Returns the arms of suites that exist only for targets: all, or those that `named_by` needs. It's no failure if one
+// can't be listed, for instance because this machine has no browser.
+std::vector<std::unique_ptr<Arm>> arms_for_targets(Tools& tools, std::vector<UnlistedSuite>& unlisted,
+                                                   const std::vector<budget::Budget>* named_by) {
   std::vector<std::unique_ptr<Arm>> arms;
   for (const SuiteSpec& suite : suites_for_targets()) {
     try {
-      std::ranges::move(arms_of(tools.launcher, {suite}, {"*"}), std::back_inserter(arms));
+      const std::vector<std::string> lanes =
+          named_by == nullptr ? std::vector<std::string>{"*"} : named_lanes(tools.launcher.list(suite, {}), *named_by);
+      std::ranges::move(arms_of(tools.launcher, {suite}, lanes), std::back_inserter(arms));
     } catch (const Error& error) {
       if (error.exit != Exit::benchmark) throw;
       unlisted.push_back({suite.name, error});
     }
   }
   return arms;
-}
-
-// Whether `run` reports the change since the previous run. Other benchmarks are only measured for targets.
-bool has_own_history(const Task& task) {
-  return task.base.impl == own_impl && task.base_arm->lane_arguments.empty() && !is_for_targets(task.base_arm->suite);
 }
 
 // Node and browsers start slowly, so they start once for several benchmarks if a rough answer suffices. Nobody compares
@@ -101,6 +111,35 @@ class GroupingArms {
  private:
   std::map<const Arm*, Arm> arms_;  // keyed by the original arm
 };
+
+struct NeededTasks {
+  std::vector<Need> needs = {};
+  std::vector<Task> in_rounds = {};  // for the needs
+  std::vector<Task> alone = {};      // a suite without a declaration can't be told to measure briefly, or to take turns
+};
+
+NeededTasks needed_tasks(const std::vector<budget::Budget>& targets, const std::vector<budget::Budget>& chart_rows,
+                         const std::vector<Task>& offered) {
+  std::set<budget::Place> declared, in_rounds, alone;
+  for (const Task& task : offered) {
+    if (task.base_arm->listing.declared) declared.insert(place_of_task(task));
+  }
+  NeededTasks needed;
+  for (const Need& need : needs_of(targets, chart_rows, offered)) {
+    const budget::Place other = need.other.value_or(need.own);
+    const bool is_declared = declared.contains(need.own) && declared.contains(other);
+    (is_declared ? in_rounds : alone).insert({need.own, other});
+    if (is_declared) needed.needs.push_back(need);
+  }
+  if (in_rounds.empty() && alone.empty())
+    throw Error(Exit::usage,
+                "nothing to measure: no target or chart uses these benchmarks; list the targets: swarmperf targets");
+  for (const Task& task : offered) {
+    if (in_rounds.contains(place_of_task(task))) needed.in_rounds.push_back(task);
+    if (alone.contains(place_of_task(task))) needed.alone.push_back(task);
+  }
+  return needed;
+}
 
 Finding no_time_for(const std::vector<std::string>& benchmarks) {
   return (benchmarks.size() == 1 ? notices::no_time_for_one : notices::no_time_for_some)("", benchmarks.size(),
@@ -135,21 +174,34 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
   auto suites = suites_here(request.suite, measuring);
   limit_launches(measuring, suites);
   std::vector<std::string> lanes = measuring.lanes;
-  const bool is_for_all =
-      timed && request.suite.empty() && lanes.empty() && !selection.filter.includes() && has_targets();
+  const bool is_for_all = request.is_for_targets || (timed && request.suite.empty() && lanes.empty() &&
+                                                     !selection.filter.includes() && has_targets());
   if (lanes.empty() && (request.gaps || is_for_all)) lanes = {"*"};
+  const bool follows_targets = is_for_all && !request.gaps;
+  const budget::Targets targets = follows_targets ? budget::read_targets("") : budget::Targets();
   std::vector<UnlistedSuite> unlisted, unlisted_for_targets;
   auto arms = arms_of(tools.launcher, suites, lanes, &unlisted);
-  if (is_for_all) std::ranges::move(arms_for_targets(tools, unlisted_for_targets), std::back_inserter(arms));
+  if (is_for_all) {
+    std::ranges::move(
+        arms_for_targets(tools, unlisted_for_targets, request.is_for_targets ? &targets.budgets : nullptr),
+        std::back_inserter(arms));
+  }
   std::vector<Task> tasks, first;
-  budget::Targets targets;
-  if (is_for_all && !request.gaps) {
-    targets = budget::read_targets("");
+  NeededTasks needed;
+  if (follows_targets) {
+    const std::string project = find_project(".");
+    const std::vector<budget::Budget> chart_rows =
+        budget::chart_rows(budget::charts_of(project.empty() ? "." : project));
     Selection every = selection;
     every.on_demand = true;
-    PlanForTargets plan = plan_for_targets(targets.budgets, tasks_of(arms, every), selection);
-    first = std::move(plan.first);
-    tasks = std::move(plan.then);
+    if (request.is_for_targets) {
+      needed = needed_tasks(targets.budgets, chart_rows, tasks_of(arms, every));
+      tasks = std::move(needed.alone);
+    } else {
+      PlanForTargets plan = plan_for_targets(targets.budgets, tasks_of(arms, every), selection, chart_rows);
+      first = std::move(plan.first);
+      tasks = std::move(plan.then);
+    }
   } else {
     tasks = tasks_of(arms, selection);
   }
@@ -162,7 +214,8 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
   warn_about_untracked_files(build, tools);
   OpenSession session(tools.store, {SessionKind::run, std::nullopt, std::nullopt, build, seed, "{}"});
   BuildCode code = code_in_place({build, suites});
-  for (const std::vector<Task>* batch : {&first, &tasks}) keep_code(tools.store, build, code, *batch, Side::solo);
+  for (const std::vector<Task>* batch : {&needed.in_rounds, &first, &tasks})
+    keep_code(tools.store, build, code, *batch, Side::solo);
   RunResult result;
   SoloCountResults counted;
   if (counts) {
@@ -201,7 +254,7 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
       std::erase_if(asked, [](const budget::Budget& b) { return b.tier != must_have; });
     }
     const std::set<budget::Place> places = budget::deciding_places(asked, results);
-    return [places](const Task& task) { return places.contains(target_place_of(task)); };
+    return [places](const Task& task) { return places.contains(place_of_task(task)); };
   };
   const auto time = [&](std::vector<Task>& batch, double most_s) {
     std::vector<TimedTask> timed_tasks;
@@ -219,6 +272,13 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
     std::ranges::move(timing.failures, std::back_inserter(result.failures));
     if (!timing.left_out.empty()) tools.store.add(session.id(), no_time_for(timing.left_out));
   };
+  if (!needed.needs.empty()) {
+    const Deadline start = tools.launcher.now();
+    std::ranges::move(
+        time_in_rounds({tools, random, seed, session.id(), targets.budgets, limit_s}, needed.in_rounds, needed.needs),
+        std::back_inserter(result.failures));
+    if (limit_s > 0) limit_s = std::max(1.0, limit_s - seconds_since(tools.launcher, start));
+  }
   if (timed && !first.empty()) {
     time(first, limit_s * double(first.size()) / double(first.size() + tasks.size()));
     tools.listener.say(must_haves_summary(targets.budgets, scorecard()));

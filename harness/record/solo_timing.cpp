@@ -14,7 +14,6 @@
 #include <utility>
 
 #include "harness/compare/calibration_forecast.h"
-#include "harness/notice.h"
 #include "harness/pairing/deferred.h"
 #include "harness/pairing/exclusive_runs.h"
 #include "harness/pairing/groups.h"
@@ -24,6 +23,7 @@
 #include "harness/pairing/time_left.h"
 #include "harness/process/machine.h"
 #include "harness/record/launch_history.h"
+#include "harness/record/launch_rules.h"
 #include "harness/record/shared_code.h"
 #include "harness/stats/summary.h"
 #include "harness/terminal/plural.h"
@@ -46,15 +46,6 @@ struct SoloProgress {
   std::int64_t repeated = 0;  // launches that were repeated after a disturbance
   std::optional<Launch> calibration = {};
 };
-
-// The first disturbed benchmark is the finding's subject.
-constexpr Notice<> disturbed{
-    "W127", "other programs used its cores, so its times may be too long; measure again when those have ended"};
-constexpr Notice<std::size_t> several_disturbed{
-    "W127",
-    "other programs used its cores and those of {} more, so their times may be too long; measure again when "
-    "those have ended",
-    {"more"}};
 
 Key benchmark_of(const TimedTask& t) { return {t.task.base.name, t.task.base.impl, t.task.base_arm->listing.lane}; }
 
@@ -108,8 +99,7 @@ class SoloTiming {
     });
     if (!disturbed_.empty()) {
       const auto& [session, first] = *disturbed_.begin();
-      const std::size_t more = disturbed_.size() - 1;
-      context_.tools.store.add(session, more == 0 ? disturbed(first) : several_disturbed(first, more));
+      context_.tools.store.add(session, disturbed_finding(first, disturbed_.size() - 1));
     }
     return {failures_, left_out_};
   }
@@ -333,7 +323,7 @@ class SoloTiming {
     t.launch_s = other.launch_s;
     t.together = other.together;
     if (launch.failure.empty()) return;
-    context_.tools.store.add(t.session, std::span(&launch, 1));
+    store_launches(context_.tools.store, t.session, std::span(&launch, 1));
     failures_.push_back(failed(t.session, t.task, launch));
   }
 
@@ -341,7 +331,7 @@ class SoloTiming {
     double measured_s = std::max(context_.effort.batch_s * double(context_.effort.batches), t.task.measured_s);
     if (!launch.failure.empty()) {
       // Store the failed calibration, because the session has no other record of this benchmark.
-      context_.tools.store.add(t.session, std::span(&launch, 1));
+      store_launches(context_.tools.store, t.session, std::span(&launch, 1));
       failures_.push_back(failed(t.session, t.task, launch));
     } else {
       // An operation that is longer than a batch ran once, and will run once in each batch.
@@ -358,13 +348,6 @@ class SoloTiming {
     progress_of(t).calibration = launch;
     if (const std::optional<Launch> calibration = confirmed_calibration(t))
       context_.tools.store.add(t.session, std::span(&*calibration, 1));
-  }
-
-  // Calibration is shorter than a launch. That only matters for per-process metrics, such as a 99th percentile.
-  static bool can_count_as_launch(const Launch& calibration) {
-    return calibration.failure.empty() && std::ranges::all_of(calibration.samples, [](const Sample& sample) {
-             return !sample.series.judged || sample.series.exact || sample.series.metric == "time";
-           });
   }
 
   // Returns the calibration launch once another value agrees with it. It then counts, which saves one process start.
@@ -457,8 +440,9 @@ class SoloTiming {
             show(group);
             storing.now();
             const std::int64_t session = group[0]->session;  // a group has one arm, and so one build
-            storing.set(
-                [this, session, launches = std::move(launches)] { context_.tools.store.add(session, launches); });
+            storing.set([this, session, launches = std::move(launches)] {
+              store_launches(context_.tools.store, session, launches);
+            });
           });
     };
     const bool are_done = take_all(Group(wanted.begin(), split), true) && take_all(Group(split, wanted.end()), false);

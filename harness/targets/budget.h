@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <span>
 #include <string>
@@ -48,6 +49,8 @@ struct Budget {
   std::string source;        // instead of a benchmark: launches_ok | open_regressions
   std::string missing;       // what is missing to measure it, where no benchmark does
   std::string unmeasurable;  // why it cannot be measured here
+  // Words for the row if even `bound` misses the target: the resource ("memory"), and what that arm does ("copying").
+  std::string limited_by = {}, bound_title = {};
 };
 
 // baselines/targets.toml from its text. Throws Error(usage): strict keys, line and column.
@@ -61,9 +64,12 @@ struct Measured {
   std::optional<double> lo, hi;
   std::string benchmark, note;
   std::vector<harness::Origin> origins;
-  std::string doubt;  // the newest try of what it is of failed, and how; "" where none did
-  std::string bound;  // what the machine allows at most, where that was measured
+  std::string doubt;            // the newest try of what it is of failed, and how; "" where none did
+  std::string bound;            // what the machine allows at most, where that was measured
+  std::string limited_by = {};  // why the target can't be reached here, or ""
 };
+
+using ValuesByRound = std::map<std::int64_t, double>;
 
 // Where values come from: the newest launches of a series (none: never measured on this machine class), and numbers
 // that are not series.
@@ -76,6 +82,9 @@ struct Sources {
   // Returns the share of the cores' time that other programs used during this measurement. Without it: none.
   std::function<double(const harness::Series&, std::int64_t session)> others = {};
   int cores = 0;  // of the machine; 0: nobody knows
+  // Returns the values that were measured as halves of pairs. Without it, the halves of a ratio count as independent.
+  std::function<ValuesByRound(const harness::Series&, std::int64_t session)> pairs = {};
+  std::vector<harness::FailedLaunch> skipped = {};  // by their suites, in the newest run
 };
 
 harness::BudgetResult evaluate(const Budget& budget, const Sources& sources);

@@ -170,6 +170,8 @@ TEST(Evaluate, WhatOthersMayHaveSlowedDownMissesNothing) {
   Fake store;
   store.add("x", around(1.5));
   store.others["x own"] = 0.5;
+  EXPECT_EQ(evaluate(budget_of("< 1 s", "x"), store.sources()).status, "missed") << "CPU time leaves them out";
+  store.series[0].series.clock = harness::wall_clock;
   const auto r = evaluate(budget_of("< 1 s", "x"), store.sources());
   EXPECT_EQ(r.status, "unsure");
   EXPECT_THAT(r.note, testing::HasSubstr("other programs took 50 % of the cores"));
@@ -177,12 +179,46 @@ TEST(Evaluate, WhatOthersMayHaveSlowedDownMissesNothing) {
   EXPECT_EQ(evaluate(budget_of("< 0.5 s", "x"), store.sources()).status, "missed") << "three times as long is ours";
 
   store.add("x", around(12), "naive");
+  store.series[1].series.clock = harness::wall_clock;
   Budget ratio = budget_of(">= 6x", "x");
   ratio.versus = "impl=naive";
   store.others = {{"x naive", 0.5}};
   EXPECT_EQ(evaluate(ratio, store.sources()).status, "unsure") << "the plain loop may take half of that";
   store.others.clear();
   EXPECT_EQ(evaluate(ratio, store.sources()).status, "met");
+}
+
+TEST(Evaluate, ComparesCpuTimeWithABrowserThatHasOnlyTheWallClock) {
+  Fake store;
+  store.add("x", around(1), "own", "node/simd");
+  store.add("x", around(2), "own", "chromium/simd");
+  store.series[1].series.clock = harness::wall_clock;
+  Budget b = budget_of("< 10 %", "x");
+  b.lane = "node/simd";
+  b.differs_from = "lane=chromium/simd";
+  EXPECT_NEAR(evaluate(b, store.sources()).value.value_or(0), 0.5, 0.01);
+}
+
+TEST(Evaluate, SaysFirstWhyATargetIsOutOfReach) {
+  Fake store;
+  store.add("relu", around(2));
+  store.add("relu", around(4), "naive");
+  store.add("relu", around(1.9), "copy_limit");
+  store.add("relu", around(1), "read_limit");
+  Budget b = budget_of(">= 6x", "relu");
+  b.versus = "impl=naive";
+  b.bound = "impl=copy_limit";
+  b.limited_by = "memory";
+  b.bound_title = "copying";
+  const auto r = evaluate(b, store.sources());
+  EXPECT_EQ(r.status, "missed");
+  EXPECT_EQ(r.limited_by, "limited by memory: as fast as copying");
+  EXPECT_THAT(r.note, testing::StartsWith(r.limited_by));
+  b.bound = "impl=read_limit";
+  b.bound_title = "reading";
+  EXPECT_EQ(evaluate(b, store.sources()).limited_by, "limited by memory: even reading is too slow");
+  b.target = parse_target(">= 3x", "target");
+  EXPECT_EQ(evaluate(b, store.sources()).limited_by, "") << "the machine would allow 4x";
 }
 
 TEST(Evaluate, AMissedTargetSaysWhatTheMachineAllows) {

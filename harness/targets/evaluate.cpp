@@ -10,11 +10,13 @@
 #include <tuple>
 
 #include "harness/languages/platforms.h"
+#include "harness/stats/signed_rank.h"
 #include "harness/stats/small_sample_intervals.h"
 #include "harness/stats/summary.h"
 #include "harness/targets/budget.h"
 #include "harness/targets/places.h"
 #include "harness/targets/target.h"
+#include "harness/targets/undecided_places.h"
 #include "harness/terminal/command_line.h"
 #include "harness/terminal/metric_direction.h"
 #include "harness/terminal/quantity.h"
@@ -46,14 +48,19 @@ Series arm_of(Series wanted, const std::string& arm) {
   return wanted;
 }
 
+// Prefers the same clock. A browser has only the wall clock, so its primary time stands in for CPU time.
 const StoredSeries* find_series(const std::vector<StoredSeries>& all, const Series& wanted) {
-  const auto found = std::find_if(all.begin(), all.end(), [&](const StoredSeries& s) {
+  const StoredSeries* by_other_clock = nullptr;
+  for (const StoredSeries& s : all) {
+    if (s.series.benchmark != wanted.benchmark) continue;
     Series other = s.series;
     other.primary = wanted.primary;
     other.judged = wanted.judged;
-    return other == wanted;
-  });
-  return found == all.end() ? nullptr : &*found;
+    if (other == wanted) return &s;
+    other.clock = wanted.clock;
+    if (other == wanted && s.series.primary == wanted.primary) by_other_clock = &s;
+  }
+  return by_other_clock;
 }
 
 // Another version of a benchmark measures something else, and only the newest is what the project has.
@@ -99,6 +106,68 @@ std::optional<Measured> ratio(const Point& ours, const Point& theirs, bool more_
     m.hi = std::exp(shift.hi);
   }
   return m;
+}
+
+// The newest values of a series.
+struct Newest {
+  const Series& series;
+  const Point& point;
+};
+
+// Returns the logarithm of theirs over ours for each pair of launches, or nothing if there are too few pairs.
+std::vector<double> paired_log_ratios(const Newest& ours, const Newest& theirs, const Sources& sources) {
+  constexpr std::size_t fewest_pairs = 3;
+  if (!sources.pairs || ours.point.session != theirs.point.session) return {};
+  const ValuesByRound their_values = sources.pairs(theirs.series, theirs.point.session);
+  std::vector<double> logs;
+  for (const auto& [round, value] : sources.pairs(ours.series, ours.point.session)) {
+    const auto other = their_values.find(round);
+    if (other == their_values.end()) continue;
+    if (value <= 0 || other->second <= 0) return {};
+    logs.push_back(std::log(other->second / value));
+  }
+  return logs.size() < fewest_pairs ? std::vector<double>() : logs;
+}
+
+struct Ratio {
+  Measured measured;
+  std::size_t launches;  // the number of pairs, or of launches on the side that has fewer
+};
+
+// Returns how many times as good ours is. Both halves of a pair met the same machine, so its noise cancels. The
+// interval is that of a comparison (docs/judging.md), or Student's if there are too few pairs for that.
+std::optional<Ratio> ratio_of(const Newest& ours, const Newest& theirs, const Sources& sources) {
+  const bool more_is_better = harness::with_direction(ours.series).better == harness::Better::more;
+  std::vector<double> logs = paired_log_ratios(ours, theirs, sources);
+  if (logs.empty()) {
+    const std::optional<Measured> unpaired = ratio(ours.point, theirs.point, more_is_better);
+    if (!unpaired) return std::nullopt;
+    return Ratio{*unpaired, std::min(ours.point.launches.size(), theirs.point.launches.size())};
+  }
+  for (double& log : logs) log = more_is_better ? -log : log;
+  const stats::Interval ranked = stats::signed_rank_interval(logs, interval_error);
+  Measured m;
+  m.value = std::exp(ranked.estimate);
+  if (std::isfinite(ranked.lo) && std::isfinite(ranked.hi)) {
+    m.lo = std::exp(ranked.lo);
+    m.hi = std::exp(ranked.hi);
+    return Ratio{m, logs.size()};
+  }
+  std::vector<double> ratios = logs;
+  for (double& value : ratios) value = std::exp(value);
+  if (const auto interval = stats::level_interval(ratios, 1 - 2 * interval_error)) {
+    m.lo = std::min(interval->lo, m.value);
+    m.hi = std::max(interval->hi, m.value);
+  }
+  return Ratio{m, logs.size()};
+}
+
+// Widens the interval by the margin of undecided_places(). On a virtual machine, one process can be off by half.
+void add_margin(Measured& m, std::size_t launches) {
+  if (!m.lo || !m.hi || *m.lo == *m.hi) return;
+  const double margin = launches < 2 ? 1.5 : launches < 3 ? 1.25 : launches < 6 ? 1.1 : 1.02;
+  m.lo = std::min(*m.lo * margin, *m.lo / margin);
+  m.hi = std::max(*m.hi * margin, *m.hi / margin);
 }
 
 // The value and its interval by a function that only rises or only falls.
@@ -199,6 +268,15 @@ std::string text_of(const FailedLaunch& failed) {
                      failed.impl == harness::own_impl ? "" : " impl=" + failed.impl, failed.session, failed.why);
 }
 
+// Returns why the newest run has no value for a benchmark that `matches`, if its suite skipped it, or else "".
+std::string skip_text(const Sources& sources, const std::function<bool(const Place&)>& matches) {
+  for (const FailedLaunch& skipped : sources.skipped) {
+    if (matches({skipped.benchmark, skipped.impl, skipped.lane}))
+      return fmt::format("{} was skipped: {}", skipped.benchmark, skipped.why);
+  }
+  return "";
+}
+
 void add_origin(Measured& m, const Sources& sources, const Place& place, const Point& point) {
   const Origin origin{point.session, point.commit};
   if (m.origins.empty() || m.origins.back() != origin) m.origins.push_back(origin);
@@ -220,7 +298,9 @@ std::string origins_text(const std::vector<Origin>& origins, const Origin& newes
 
 // Others who used the cores can be the whole reason why a time is so long. The other way round they change nothing.
 double slowed_by_others(const Sources& sources, const Series& series, const Point& point, Measured& m) {
-  const bool minds = !series.exact && series.kind != harness::MetricKind::bytes;
+  // A thread's CPU time stands still while others have its core. The benchmark's own metrics may read any clock.
+  const bool is_cpu_time = series.clock == harness::cpu_clock && series.metric == Series().metric;
+  const bool minds = !series.exact && series.kind != harness::MetricKind::bytes && !is_cpu_time;
   const double share = minds && sources.others ? sources.others(series, point.session) : 0;
   if (share > 0)
     m.note =
@@ -228,27 +308,53 @@ double slowed_by_others(const Sources& sources, const Series& series, const Poin
   return 1 / (1 - std::min(share, 0.95));
 }
 
-// Says why the target can't be reached: in the target's own words, or by the best value that the machine allows.
-std::string bound_text(const Budget& b, const StoredSeries& s, const std::optional<Point>& theirs,
-                       const Sources& sources) {
-  if (b.bound.find('=') == std::string::npos) return b.bound;  // the reason in words
-  const StoredSeries* limit = find_series(sources.series, arm_of(s.series, b.bound));
-  const std::optional<Point> point = limit == nullptr ? std::nullopt : sources.newest(limit->id);
-  if (!point) return "";
-  const double least = stats::median(point->launches);
-  const std::string possible = theirs ? fmt::format("{:.1f} times", stats::median(theirs->launches) / least)
-                                      : harness::with_unit(least, harness::shown_unit(s.series));
-  return fmt::format("this machine allows {} at best, as {} shows", possible, b.bound);
+// Turns a benchmark's value, or a ratio, into the quantity that the target limits.
+Measured as_target_value(const Budget& b, Measured m) {
+  if (!b.differs_from.empty()) return difference(std::move(m), b.target.lo.has_value());
+  // 1 - ours / theirs, and ours / theirs - 1, which turns the interval round.
+  if (!b.reduction_of.empty()) return mapped(std::move(m), [](double times) { return 1 - 1 / times; });
+  if (!b.overhead_over.empty()) return mapped(std::move(m), [](double times) { return 1 / times - 1; });
+  if (b.reach) return mapped(std::move(m), [&b](double value) { return std::min(1.0, *b.reach->hi / value); });
+  return m;
 }
 
+// Adds the best value that the machine allows, and the reason if even that misses the target. `m` is still the
+// benchmark's value, or the ratio.
+void add_bound(Measured& m, const Budget& b, const Newest& ours, const Sources& sources) {
+  constexpr double as_fast = 1.15;  // ours takes at most this many times as long
+  if (b.bound.find('=') == std::string::npos) {
+    m.limited_by = b.bound;  // the reason in words
+    return;
+  }
+  const StoredSeries* limit = find_series(sources.series, arm_of(ours.series, b.bound));
+  const std::optional<Point> point = limit == nullptr ? std::nullopt : sources.newest(limit->id);
+  const std::optional<Ratio> gain = point ? ratio_of({limit->series, *point}, ours, sources) : std::nullopt;
+  if (!gain) return;
+  const double factor = std::max(1.0, gain->measured.value);
+  const bool compares = !compared_with(b).empty();
+  Measured best;
+  best.value = compares || harness::with_direction(ours.series).better == harness::Better::more ? m.value * factor
+                                                                                                : m.value / factor;
+  m.bound = fmt::format("this machine allows {} at best, as {} shows",
+                        compares ? fmt::format("{:.1f} times", best.value)
+                                 : harness::with_unit(best.value, harness::shown_unit(ours.series)),
+                        b.bound);
+  if (shortfall(b.target, as_target_value(b, best)) <= 0) return;
+  const std::string& title = b.bound_title.empty() ? b.bound : b.bound_title;
+  m.limited_by = fmt::format("limited by {}: {}", b.limited_by.empty() ? "this machine" : b.limited_by,
+                             factor <= as_fast ? "as fast as " + title : "even " + title + " is too slow");
+}
+
+enum class Margin { none, for_stopping };
+
 std::optional<Measured> measure(const Budget& b, const StoredSeries& s, const Point& ours, const Sources& sources,
-                                Incomparable& left) {
+                                Incomparable& left, Margin margin) {
   const bool more_is_better = harness::with_direction(s.series).better == harness::Better::more;
   std::optional<Measured> m = direct(ours, s.series);
+  std::size_t launches = ours.launches.size();
   const double slowed = slowed_by_others(sources, s.series, ours, *m);
   if (m->lo) *(more_is_better ? m->hi : m->lo) *= more_is_better ? slowed : 1 / slowed;
   add_origin(*m, sources, place_of(s.series), ours);
-  m->bound = bound_text(b, s, std::nullopt, sources);
   const std::string arm = compared_with(b);
   if (!arm.empty()) {
     const Series wanted = arm_of(s.series, arm);
@@ -270,27 +376,27 @@ std::optional<Measured> measure(const Budget& b, const StoredSeries& s, const Po
         why = fmt::format("{} is measured in version {}, {} in another version: {}", s.series.benchmark, wanted.version,
                           arm, known->version);
       }
-      left.add(fails ? text_of(*failed) : why, fails || known != nullptr);
+      const std::string skip = skip_text(sources, [&](const Place& place) { return place == place_of(wanted); });
+      left.add(fails ? text_of(*failed) : skip.empty() ? why : skip, fails || known != nullptr);
       return std::nullopt;
     }
     const std::string note = m->note;
-    m = ratio(ours, *theirs, more_is_better);
-    if (!m) {
+    const std::optional<Ratio> times = ratio_of({s.series, ours}, {other->series, *theirs}, sources);
+    if (!times) {
       left.add(s.series.benchmark + ": one of the values is 0 or less, so there is no ratio", true);
       return std::nullopt;
     }
+    m = times->measured;
+    launches = times->launches;
     m->note = note;
-    m->bound = bound_text(b, s, theirs, sources);
-    const double other_slowed = slowed_by_others(sources, wanted, *theirs, *m);
+    const double other_slowed = slowed_by_others(sources, other->series, *theirs, *m);
     if (m->lo) m->hi = *m->hi * slowed, m->lo = *m->lo / other_slowed;
     add_origin(*m, sources, place_of(s.series), ours);
     add_origin(*m, sources, place_of(wanted), *theirs);
-    if (!b.differs_from.empty()) m = difference(*m, b.target.lo.has_value());
-    // 1 - ours / theirs, and ours / theirs - 1, which turns the interval round.
-    if (!b.reduction_of.empty()) m = mapped(*m, [](double times) { return 1 - 1 / times; });
-    if (!b.overhead_over.empty()) m = mapped(*m, [](double times) { return 1 / times - 1; });
   }
-  if (b.reach) m = mapped(*m, [&b](double value) { return std::min(1.0, *b.reach->hi / value); });
+  add_bound(*m, b, {s.series, ours}, sources);
+  if (margin == Margin::for_stopping) add_margin(*m, launches);
+  m = as_target_value(b, *m);
   m->benchmark = s.series.benchmark + " " + s.series.lane;
   if (!m->lo && m->origins.size() == 1 && m->note.empty()) m->note = "one process is too few for an interval";
   return m;
@@ -310,6 +416,7 @@ void fill(BudgetResult& r, const Budget& b, const Measured& m, const Origin& new
   r.origins = m.origins;
   r.doubt = r.status == harness::TargetStatus::unsure ? m.doubt : "";
   const bool is_bound = r.status == harness::TargetStatus::missed;
+  r.limited_by = is_bound ? m.limited_by : "";
   r.note = joined({is_bound ? m.bound : "", m.note, origins_text(m.origins, newest_run), m.doubt});
 }
 
@@ -379,7 +486,7 @@ BudgetResult evaluate(const Budget& written, const Sources& sources) {
     const std::optional<Point> point = sources.newest(s.id);
     if (!point) continue;
     places.insert(place_of(s.series));
-    const std::optional<Measured> m = measure(b, s, *point, sources, left);
+    const std::optional<Measured> m = measure(b, s, *point, sources, left, Margin::none);
     if (!m) continue;
     ++measured;
     elsewhere += m->origins != std::vector{sources.newest_run};
@@ -388,27 +495,50 @@ BudgetResult evaluate(const Budget& written, const Sources& sources) {
   }
   add_what_only_fails(b, sources, places, left);
   if (!worst) {
+    if (left.why.empty()) left.why = skip_text(sources, [&](const Place& place) { return fits(b, place); });
     r.note = !left.why.empty() ? left.why
                                : fmt::format("{} was never measured on this machine: {}", b.benchmark,
                                              harness::command_line({"swarmperf", "run", "-f", b.benchmark}));
     return r;
   }
   fill(r, b, *worst, sources.newest_run);
-  if (sources.cores > 0 && b.cores > sources.cores && r.status != harness::TargetStatus::met)
-    r.note =
-        joined({fmt::format("it takes {} cores or more, and this machine has {}", b.cores, sources.cores), r.note});
+  if (sources.cores > 0 && b.cores > sources.cores && r.status != harness::TargetStatus::met) {
+    const std::string few_cores =
+        fmt::format("it takes {} cores or more, and this machine has {}", b.cores, sources.cores);
+    if (r.status == harness::TargetStatus::missed) {
+      r.limited_by = few_cores;
+    } else {
+      r.note = joined({few_cores, r.note});
+    }
+  }
   r.farthest = finite(farthest->value);
   std::string of_many = measured > 1 ? fmt::format("worst of {}", measured) : "";
   if (measured > 1 && elsewhere > 0) of_many += fmt::format(", {} of other sessions", elsewhere);
   const std::string others = left.count == 0 ? ""
                              : left.has_hole ? left.why
                                              : fmt::format("{} more without {}", left.count, compared_with(b));
-  r.note = joined({of_many, r.note, others});
+  r.note = joined({r.limited_by, of_many, r.note, others});
   if (left.has_hole && r.status == harness::TargetStatus::met) {
     r.status = harness::TargetStatus::unsure;
     r.doubt = left.why;
   }
   return r;
+}
+
+std::vector<Place> undecided_places(const Budget& budget, const Sources& sources) {
+  const Budget b = in_unit_of_benchmark(budget, sources);
+  std::vector<Place> undecided;
+  Incomparable left;
+  for (const StoredSeries& s : sources.series) {
+    if (!fits(b, s.series) || base_unit(b, s.series) != b.target.unit) continue;
+    const std::optional<Point> point = sources.newest(s.id);
+    const std::optional<Measured> m = point ? measure(b, s, *point, sources, left, Margin::for_stopping) : std::nullopt;
+    if (!m) continue;
+    const harness::TargetStatus status = status_of(b.target, *m);
+    if (status == harness::TargetStatus::missed) return {};
+    if (status == harness::TargetStatus::unsure) undecided.push_back(place_of(s.series));
+  }
+  return undecided;
 }
 
 }  // namespace budget

@@ -30,10 +30,11 @@ void check_arm(TomlReader& reader, const char* key, const std::string& value) {
 Budget read_one(TomlReader& reader) {
   Budget b;
   // All keys are known before any complaint, so that a misspelt one is called unknown, and its neighbour not missing.
-  for (const char* key : {"id",       "section", "title",        "definition",   "method",        "group",
-                          "strategy", "tier",    "target",       "benchmark",    "lane",          "impl",
-                          "metric",   "versus",  "reduction_of", "differs_from", "overhead_over", "reach",
-                          "source",   "missing", "unmeasurable", "bound",        "cores"})
+  for (const char* key :
+       {"id",           "section",      "title",         "definition", "method", "group",   "strategy",
+        "tier",         "target",       "benchmark",     "lane",       "impl",   "metric",  "versus",
+        "reduction_of", "differs_from", "overhead_over", "reach",      "source", "missing", "unmeasurable",
+        "bound",        "cores",        "limited_by",    "bound_title"})
     reader.find(key);
   reader.refuse_unknown_keys();
   b.id = reader.text("id", "");
@@ -75,6 +76,8 @@ Budget read_one(TomlReader& reader) {
         fmt::format("'{}' may have only one of versus, reduction_of, differs_from, overhead_over and reach", b.id));
   b.bound = reader.text("bound", "");
   if (b.bound.find('=') != std::string::npos) check_arm(reader, "bound", b.bound);
+  b.limited_by = reader.text("limited_by", "");
+  b.bound_title = reader.text("bound_title", "");
   if (const toml::node* cores = reader.find("cores"); cores != nullptr) {
     b.cores = int(cores->value_or(std::int64_t{0}));
     if (b.cores < 2) reader.fail(cores->source(), "cores has to be the number that the target takes, from 2 on");

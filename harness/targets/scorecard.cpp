@@ -6,13 +6,14 @@
 #include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
-#include <tuple>
 
 #include "harness/config/config.h"
 #include "harness/error.h"
 #include "harness/stats/binomial.h"
 #include "harness/store/liveness.h"
 #include "harness/targets/score.h"
+#include "harness/targets/session_values.h"
+#include "harness/targets/skipped_benchmarks.h"
 #include "harness/whole_file.h"
 
 namespace budget {
@@ -22,22 +23,6 @@ using namespace harness;
 
 bool is_run(const Session& s) {
   return (s.kind == SessionKind::run || s.kind == SessionKind::import) && s.state != SessionState::running;
-}
-
-// Finds the benchmarks whose cores other programs used a lot, with the largest share in any launch that counts.
-using OthersShares = std::map<std::tuple<std::string, std::string, std::string>, double>;
-OthersShares others_shares(Store& store, std::int64_t session) {
-  constexpr double much = 0.1;  // as for pairing/overlap.h
-  OthersShares shares;
-  for (const Launch& launch : store.launches(session)) {
-    const bool counts = launch.failure.empty() && launch.side == Side::solo && launch.steal.value_or(0) > much;
-    if (!counts) continue;
-    for (const std::string& benchmark : launch.benchmarks) {
-      double& share = shares[{benchmark, launch.impl, launch.lane}];
-      share = std::max(share, *launch.steal);
-    }
-  }
-  return shares;
 }
 
 // Of the newest run: what was imported says nothing of checks that were made.
@@ -142,18 +127,20 @@ Scorecard scorecard(const Targets& targets, Store& store, const std::string& mac
     const nlohmann::json details = nlohmann::json::parse(newest->machine.details, nullptr, false);
     if (details.is_object()) sources.cores = details.value("cores", 0);
     sources.failures = store.history().failures(machine_class);
+    sources.skipped = skipped_benchmarks(store.findings(newest->id));
     for (StoredSeries& s : store.history().series()) {
       if (s.series.machine_class == machine_class) sources.series.push_back(std::move(s));
     }
   }
   sources.newest = [&](std::int64_t id) { return store.history().newest(id); };
-  std::map<std::int64_t, OthersShares> taken;  // by session
-  sources.others = [&](const Series& series, std::int64_t session) {
-    const auto [found, is_new] = taken.try_emplace(session);
-    if (is_new) found->second = others_shares(store, session);
-    const auto share = found->second.find({series.benchmark, series.impl, series.lane});
-    return share == found->second.end() ? 0 : share->second;
+  std::map<std::int64_t, SessionValues> by_session;
+  const auto values_of = [&](std::int64_t session) -> const SessionValues& {
+    const auto [found, is_new] = by_session.try_emplace(session);
+    if (is_new) found->second.add(store.launches(session));
+    return found->second;
   };
+  sources.others = [&](const Series& s, std::int64_t session) { return values_of(session).share_of_others(s); };
+  sources.pairs = [&](const Series& s, std::int64_t session) { return values_of(session).pairs(s); };
   sources.other = [&](const std::string& name) {
     return name == "open_regressions" ? open_regressions(store, machine_class, sources.series)
                                       : launches_ok(store, machine_class);

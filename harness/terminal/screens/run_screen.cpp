@@ -8,6 +8,7 @@
 #include <span>
 
 #include "harness/targets/budget.h"
+#include "harness/targets/skipped_benchmarks.h"
 #include "harness/targets/target.h"
 #include "harness/targets/target_tally.h"
 #include "harness/terminal/command_line.h"
@@ -47,6 +48,7 @@ std::string failures_text(const std::vector<BenchmarkFailure>& failures, const S
 }
 
 std::string findings_text(std::vector<Finding> findings, const ScreenLimits& limits) {
+  std::erase_if(findings, [](const Finding& f) { return f.code == budget::skipped_code; });  // listed with the failures
   std::stable_partition(findings.begin(), findings.end(), [](const Finding& f) { return f.urgency != Urgency::note; });
   std::string out;
   for (std::size_t i = 0; i < std::min(limits.rows, findings.size()); ++i) out += finding_line(findings[i]);
@@ -68,8 +70,10 @@ std::string missed_text(const RunContext& context, const ScreenLimits& limits) {
   if (missed.empty()) return "";
   std::ranges::stable_sort(missed, std::greater<>(), miss_factor);
   std::vector<std::vector<std::string>> rows;
-  for (const BudgetResult* r : std::span(missed).first(std::min(missed.size(), limits.rows)))
-    rows.push_back({r->title, coloured(value_text(*r->value, r->unit), Direction::worse), r->target, r->benchmark});
+  for (const BudgetResult* r : std::span(missed).first(std::min(missed.size(), limits.rows))) {
+    rows.push_back({r->title, coloured(value_text(*r->value, r->unit), Direction::worse), r->target,
+                    r->limited_by.empty() ? r->benchmark : r->limited_by + "; " + r->benchmark});
+  }
   return table({{"missed must-have"}, {"measured", true}, {"target", true}, {"by"}}, rows) +
          more_text(missed.size(), limits.rows) + "\n";
 }
@@ -195,14 +199,15 @@ nlohmann::json json_of(const RunContext& context) {
   nlohmann::json out = {{"targets", nullptr}, {"earlier", nullptr}};
   if (const auto reached = context.card ? budget::reached(*context.card) : std::nullopt) {
     nlohmann::json missed = nlohmann::json::array();
-    for (const BudgetResult& r : context.card->budgets) {
-      if (r.status == TargetStatus::missed && r.tier == 1 && r.value)
-        missed.push_back({{"budget", r.budget},
-                          {"title", r.title},
-                          {"target", r.target},
-                          {"value", *r.value},
-                          {"unit", r.unit},
-                          {"benchmark", r.benchmark}});
+    for (const BudgetResult* r : budget::missed_must_haves(*context.card)) {
+      if (!r->value) continue;
+      missed.push_back({{"budget", r->budget},
+                        {"title", r->title},
+                        {"target", r->target},
+                        {"value", *r->value},
+                        {"unit", r->unit},
+                        {"benchmark", r->benchmark},
+                        {"limited_by", r->limited_by}});
     }
     out["targets"] = {{"met", reached->met}, {"measured", reached->measured}, {"missed_must_haves", std::move(missed)}};
   }

@@ -20,7 +20,7 @@ using ::testing::Not;
 // Provides a store for synthetic runs, in which each benchmark takes a given number of seconds.
 class RunScreen : public ::testing::Test {
  protected:
-  RunResult run(const std::map<std::string, double>& benchmarks, int processes = 6) {
+  RunResult run(const std::map<std::string, double>& benchmarks, int processes = 6, double step = 0.001) {
     ++number_;
     Session session{.uuid = fmt::format("{:08x}", number_),
                     .kind = SessionKind::run,
@@ -44,7 +44,8 @@ class RunScreen : public ::testing::Test {
         l.lane = "native";
         l.benchmarks = {name};
         Series series{.benchmark = name, .lane = "native", .machine_class = "a machine"};
-        l.samples = {{series, 100, std::vector<double>(6, seconds * (1 + 0.001 * round))}};
+        l.samples = {
+            {series, 100, std::vector<double>(6, seconds * (1 + (name == "parser/case=0" ? 0.001 : step) * round))}};
         launches.push_back(std::move(l));
       }
     }
@@ -106,6 +107,30 @@ TEST_F(RunScreen, FitsIn20LinesWithManyBenchmarks) {
   const nlohmann::json json = json_of(context_of(result.session, *store_, folder_.path));
   EXPECT_EQ(json["targets"]["missed_must_haves"].size(), 20u);
   EXPECT_EQ(json["earlier"]["changes"][0]["benchmark"], "parser/case=0");
+}
+
+TEST_F(RunScreen, AChangeWithinTheMachinesNoiseIsNotSlower) {
+  run(many_benchmarks(1e-6), 3, 0.25);
+  EXPECT_THAT(
+      shown(run(many_benchmarks(1.4e-6), 3, 0.25)),
+      HasSubstr("No benchmark looks slower or faster than in run #1 (0000000001); noise hides changes below 50 %"));
+  EXPECT_THAT(shown(run(many_benchmarks(2.8e-6), 3, 0.25)), HasSubstr("1 benchmark looks slower than in run #2"));
+}
+
+TEST_F(RunScreen, CountsABenchmarkOnceAmongTheMustHaves) {
+  std::filesystem::create_directory(folder_.path + "/baselines");
+  std::string targets;
+  for (const char* id : {"summary", "acceptance"})
+    targets += fmt::format(
+        "[[target]]\nid = \"{0}\"\ntitle = \"{0}\"\ntier = 1\ntarget = \"< 1 us\"\nbenchmark = \"parse\"\nbound = "
+        "\"the disk "
+        "is slower\"\n",
+        id);
+  write_file(folder_.path + "/baselines/targets.toml", targets);
+  const std::string text = shown(run({{"parse", 5e-6}}));
+  EXPECT_THAT(text, HasSubstr("0 of 2 targets are reached, 1 must-have is not\n"));
+  EXPECT_THAT(text, HasSubstr("the disk is slower; parse native"));
+  EXPECT_THAT(text, Not(HasSubstr("acceptance")));
 }
 
 TEST_F(RunScreen, ComparesWithARunThatHasTheSameBenchmarks) {

@@ -1,0 +1,189 @@
+#include "harness/record/round_plan.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include "harness/languages/platforms.h"
+#include "harness/pairing/exclusive_runs.h"
+#include "harness/versions/target_suites.h"
+
+namespace harness {
+namespace {
+
+constexpr double long_operation_s = 0.02;  // several batches of it would cost more than they tell
+constexpr double longest_group_s = 5;      // longer jobs leave the other cores idle at the end of a round
+
+bool runs_natively(const Task& task) { return is_native_platform(task.base_arm->listing.lane); }
+bool runs_in_browser(const Task& task) { return is_browser_platform(task.base_arm->listing.lane); }
+bool takes_seconds(const Task& task) { return std::ranges::count(task.base.tags, "no-warm-up") > 0; }
+
+// Whether it reports a number that other work can't change, such as a size or the quality of the source.
+bool ignores_other_work(const Task& task) {
+  const std::vector<MetricInfo>& metrics = task.base.metrics;
+  const auto primary = std::ranges::find_if(metrics, &MetricInfo::primary);
+  if (primary == metrics.end()) return false;
+  const bool is_for_target = is_for_targets(task.base_arm->suite) && primary->kind == MetricKind::share;
+  return is_for_target || std::ranges::all_of(metrics, &MetricInfo::exact);
+}
+
+bool needs_whole_machine(const Task& task) {
+  return needs_exclusive_run(task) || (!fits_one_core(task) && !ignores_other_work(task));
+}
+
+// Before a benchmark's first launch, this guesses, so that jobs that may take long start early.
+double expected_launch_s(const RoundTask& t) {
+  if (t.operation_s > 0) return t.launch_s;
+  if (takes_seconds(t.task) || ignores_other_work(t.task)) return 10;
+  return runs_natively(t.task) ? 0.05 : 0.1;
+}
+
+// A native process starts in milliseconds, and keeps the memory of every benchmark until it ends. Node takes a good
+// part of a second to start, and a browser several seconds.
+std::size_t group_capacity(const Task& task) { return runs_natively(task) ? 6 : runs_in_browser(task) ? 60 : 30; }
+
+class RoundPlanner {
+ public:
+  explicit RoundPlanner(std::span<const RoundTask> tasks) : tasks_(tasks) {}
+
+  void add_ratio(std::size_t own, std::size_t other) {
+    const Task &a = tasks_[own].task, &b = tasks_[other].task;
+    RoundJob job{.is_quiet = needs_whole_machine(a) || needs_whole_machine(b), .first = {own, other}};
+    const bool can_group = can_share_process(a) && can_share_process(b) && a.base.name == b.base.name;
+    if (can_group && a.base_arm == b.base_arm) {
+      job.method = JobMethod::one_process;
+    } else if (can_group && a.base_arm->listing.lockstep && b.base_arm->listing.lockstep) {
+      job.method = JobMethod::lockstep;
+      job.first = {own};
+      job.second = {other};
+    } else if (tasks_[own].has_history && !a.base.metrics.empty()) {
+      job.is_quiet = true;  // its metrics take a while to read, so one launch serves both the ratio and the history
+    }
+    add(std::move(job));
+  }
+
+  void add_value(std::size_t own) {
+    if (has_value_.contains(own)) return;
+    const RoundTask& t = tasks_[own];
+    const bool is_quiet = t.has_history || needs_whole_machine(t.task);
+    // A native history gets a process of its own, as in any other run, because that costs little.
+    const bool is_grouped = can_share_process(t.task) && !(is_quiet && runs_natively(t.task));
+    add({.method = is_grouped ? JobMethod::one_process : JobMethod::own_processes,
+         .is_quiet = is_quiet,
+         .first = {own}});
+  }
+
+  std::vector<RoundJob> jobs() {
+    std::vector<RoundJob> all;
+    std::map<GroupKey, std::size_t> open;  // the position of the group that still has room
+    for (RoundJob& part : parts_) {
+      for (const std::vector<std::size_t>* side : {&part.first, &part.second}) {
+        for (const std::size_t i : *side) {
+          const RoundTask& t = tasks_[i];
+          part.expected_s += expected_launch_s(t);
+          part.is_brief = part.is_brief || t.operation_s == 0 || t.operation_s > long_operation_s;
+        }
+      }
+      // A second start of a browser would take longer than any operation.
+      if (has_browser(part)) part.is_brief = false;
+      const auto group = part.method == JobMethod::own_processes ? open.end() : open.find(group_key(part));
+      if (group != open.end() && has_room(all[group->second], part)) {
+        RoundJob& job = all[group->second];
+        job.first.insert(job.first.end(), part.first.begin(), part.first.end());
+        job.second.insert(job.second.end(), part.second.begin(), part.second.end());
+        job.expected_s += part.expected_s;
+        continue;
+      }
+      open[group_key(part)] = all.size();
+      all.push_back(std::move(part));
+    }
+    std::ranges::stable_sort(all, std::greater<>(), &RoundJob::expected_s);
+    return all;
+  }
+
+ private:
+  // Method, quiet, brief, both arms, and a text with what else has to be equal.
+  using GroupKey = std::tuple<JobMethod, bool, bool, const Arm*, const Arm*, std::string>;
+
+  const Task& leader(const RoundJob& job) const { return tasks_[job.first[0]].task; }
+  const Task& partner(const RoundJob& job) const {
+    return job.second.empty() ? leader(job) : tasks_[job.second[0]].task;
+  }
+  bool has_browser(const RoundJob& job) const { return runs_in_browser(leader(job)) || runs_in_browser(partner(job)); }
+
+  // Only benchmarks of one category share a process, so that a kernel's garbage doesn't slow down the loading of a
+  // module. In lockstep, each process has one implementation, so that both come to a benchmark at the same time.
+  GroupKey group_key(const RoundJob& job) const {
+    const Task &a = leader(job), &b = partner(job);
+    std::string kind = has_browser(job) ? "" : a.base.name.substr(0, a.base.name.find('/'));
+    if (job.method == JobMethod::lockstep) kind += "\n" + a.base.impl + "\n" + b.base.impl;
+    return {job.method, job.is_quiet, job.is_brief, a.base_arm, b.base_arm, kind};
+  }
+
+  bool has_room(const RoundJob& group, const RoundJob& part) const {
+    const std::size_t capacity = std::max(group_capacity(leader(group)), group_capacity(partner(group)));
+    return group.first.size() + part.first.size() <= capacity &&
+           (has_browser(group) || group.expected_s + part.expected_s <= longest_group_s);
+  }
+
+  // All implementations of a benchmark that one process measures stay together, and each is measured once.
+  void add(RoundJob part) {
+    for (const std::vector<std::size_t>* side : {&part.first, &part.second}) {
+      for (const std::size_t i : *side) {
+        if (counts_for_value(tasks_[i], part)) has_value_.insert(i);
+      }
+    }
+    if (part.method == JobMethod::one_process) {
+      const Task& task = leader(part);
+      const auto [found, is_new] = by_name_.try_emplace({task.base_arm, task.base.name, part.is_quiet}, parts_.size());
+      if (!is_new) {
+        std::vector<std::size_t>& members = parts_[found->second].first;
+        for (const std::size_t i : part.first) {
+          if (std::ranges::count(members, i) == 0) members.push_back(i);
+        }
+        return;
+      }
+    }
+    parts_.push_back(std::move(part));
+  }
+
+  std::span<const RoundTask> tasks_;
+  std::vector<RoundJob> parts_;  // each is about one benchmark
+  std::map<std::tuple<const Arm*, std::string, bool>, std::size_t> by_name_;
+  std::set<std::size_t> has_value_;
+};
+
+}  // namespace
+
+bool has_exact_value(const Task& task) {
+  return std::ranges::any_of(task.base.metrics,
+                             [](const MetricInfo& metric) { return metric.primary && metric.exact; });
+}
+
+// A native suite reads a benchmark's metrics after every batch unless it's told the number of iterations, and that
+// number is the same for all benchmarks of a process.
+bool can_share_process(const Task& task) {
+  if (needs_exclusive_run(task) || takes_seconds(task) || !task.base.single_threaded) return false;
+  return runs_in_browser(task) || (task.base.clock == cpu_clock && (task.base.metrics.empty() || !runs_natively(task)));
+}
+
+bool counts_for_value(const RoundTask& task, const RoundJob& job) {
+  return !task.has_history || (job.is_quiet && job.method != JobMethod::lockstep);
+}
+
+std::vector<RoundJob> plan_round(std::span<const RoundTask> tasks, std::span<const RoundRequest> requests) {
+  RoundPlanner planner(tasks);
+  for (const RoundRequest& request : requests) {
+    if (request.other) planner.add_ratio(request.own, *request.other);
+  }
+  for (const RoundRequest& request : requests) {
+    if (!request.other) planner.add_value(request.own);
+  }
+  return planner.jobs();
+}
+
+}  // namespace harness

@@ -1,0 +1,57 @@
+// Plans one round of round_timing.h: which benchmarks share a process, how the halves of each ratio are kept close
+// together in time, and what needs the machine to itself.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "harness/pairing/launcher.h"
+
+namespace harness {
+
+// A benchmark with one implementation on one platform, and what's known about it so far.
+struct RoundTask {
+  Task task;
+  // Its times are compared with those of other runs. Only launches that had the machine to themselves count for that.
+  bool has_history = false;
+  double operation_s = 0;  // 0 until it has been launched
+  double launch_s = 0;     // how long measuring it once takes
+};
+
+// A value or a ratio to measure once. The numbers are positions in the list of tasks.
+struct RoundRequest {
+  std::size_t own = 0;
+  std::optional<std::size_t> other = {};  // the second half of a ratio
+};
+
+enum class JobMethod {
+  one_process,    // all of `first` in one process, in which the halves of a ratio follow each other
+  lockstep,       // `first` and `second` in a process each, which take turns on one core after each batch
+  own_processes,  // each of `first`, which are one or two, in a process of its own, one after the other
+};
+
+// Work for one core, or for the whole machine.
+struct RoundJob {
+  JobMethod method = JobMethod::own_processes;
+  bool is_quiet = false;  // nothing else may run meanwhile
+  bool is_brief = false;  // its shared processes measure one batch, because an operation takes long, or may do so
+  std::vector<std::size_t> first = {}, second = {};
+  double expected_s = 0;
+};
+
+// Whether the benchmark's primary value is the same in every launch.
+bool has_exact_value(const Task& task);
+
+// Whether it can be measured in one process with others.
+bool can_share_process(const Task& task);
+
+// Whether a launch of the task in this job counts for its own value, and not only for a ratio.
+bool counts_for_value(const RoundTask& task, const RoundJob& job);
+
+// Returns jobs that serve all requests, the longest first. A value gets no launch of its own if a ratio provides one.
+std::vector<RoundJob> plan_round(std::span<const RoundTask> tasks, std::span<const RoundRequest> requests);
+
+}  // namespace harness

@@ -1,0 +1,338 @@
+#include "harness/record/round_timing.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <limits>
+#include <map>
+#include <set>
+#include <string>
+#include <utility>
+
+#include "harness/languages/platforms.h"
+#include "harness/pairing/exclusive_runs.h"
+#include "harness/pairing/overlap.h"
+#include "harness/pairing/parallel_for_each.h"
+#include "harness/record/launch_rules.h"
+#include "harness/record/round_job.h"
+#include "harness/record/round_plan.h"
+#include "harness/stats/summary.h"
+#include "harness/targets/session_values.h"
+#include "harness/targets/undecided_places.h"
+#include "harness/terminal/plural.h"
+#include "harness/terminal/text.h"
+
+namespace harness {
+namespace {
+
+constexpr std::int64_t usual_rounds = 3;  // a comparison with an earlier run needs as many launches
+constexpr std::int64_t chart_rounds = 6;  // for the quick ratios of a chart; the fewest that give an exact interval
+constexpr std::int64_t most_rounds = 24;
+constexpr double quick_ratio_s = 0.3, costly_launch_s = 1.5, costly_history_s = 5;
+// Undecided targets get this share of the time that the usual rounds took, and at least these seconds.
+constexpr double deciding_share = 0.25, least_deciding_s = 10;
+
+// A value or a ratio, and how much has been spent on it.
+struct RoundQuestion {
+  RoundRequest request;
+  bool is_for_target = false, is_for_chart = false;
+  std::int64_t pairs = 0;
+  double deciding_s = 0;  // spent after the usual rounds
+};
+
+struct RoundTally {
+  std::int64_t launches = 0, disturbed = 0;  // both of those that count for its value
+  bool was_repeated = false, has_failed = false;
+  std::vector<double> quiet_s = {}, beside_s = {};  // the times of a history, without and with other work
+};
+
+class RoundTiming {
+ public:
+  RoundTiming(const RoundContext& context, std::span<const Task> offered, std::span<const Need> needs)
+      : context_(context), cores_(context.tools.launcher.places()) {
+    std::map<budget::Place, const Task*> by_place;
+    for (const Task& task : offered) by_place[place_of_task(task)] = &task;
+    const auto position_of = [&](const budget::Place& place) {
+      const auto [found, is_new] = positions_.try_emplace(place, tasks_.size());
+      if (is_new) add_task(*by_place.at(place));
+      return found->second;
+    };
+    for (const Need& need : needs) {
+      RoundRequest request{position_of(need.own)};
+      if (need.other) request.other = position_of(*need.other);
+      RoundQuestion& question = question_for(request);
+      (need.is_for_chart ? question.is_for_chart : question.is_for_target) = true;
+    }
+  }
+
+  std::vector<BenchmarkFailure> run() {
+    const auto ratios =
+        std::ranges::count_if(questions_, [](const auto& q) { return q.second.request.other.has_value(); });
+    say(fmt::format("plan   {} with {}, in rounds on {}; seed {}", number_of(tasks_.size(), "benchmark"),
+                    number_of(std::size_t(ratios), "ratio"), number_of(cores_.size(), "core"), context_.seed));
+    take_usual_rounds();
+    decide_targets();
+    report_disturbances();
+    report_effect_of_other_work();
+    return failures_;
+  }
+
+ private:
+  using QuestionKey = std::pair<std::size_t, std::size_t>;  // a value has the same position twice
+
+  void say(const std::string& line) { context_.tools.listener.say(line); }
+  double elapsed_s() const { return seconds_since(context_.tools.launcher, start_); }
+
+  void add_task(const Task& task) {
+    const bool has_history = has_own_history(task) && !is_on_demand(task) && !has_exact_value(task);
+    if (has_history) question_for({tasks_.size()});
+    tasks_.push_back({task, has_history});
+    tallies_.emplace_back();
+  }
+
+  // One pair serves a ratio and its inverse.
+  static QuestionKey key_of(const RoundRequest& request) {
+    const std::size_t other = request.other.value_or(request.own);
+    return {std::min(request.own, other), std::max(request.own, other)};
+  }
+  RoundQuestion& question_for(const RoundRequest& request) {
+    return questions_.try_emplace(key_of(request), RoundQuestion{request}).first->second;
+  }
+
+  static std::vector<std::size_t> members_of(const RoundQuestion& q) {
+    return q.request.other ? std::vector{q.request.own, *q.request.other} : std::vector{q.request.own};
+  }
+  bool has_failed(const RoundQuestion& q) const {
+    return std::ranges::any_of(members_of(q), [&](std::size_t i) { return tallies_[i].has_failed; });
+  }
+  bool has_browser(const RoundQuestion& q) const {
+    return std::ranges::any_of(
+        members_of(q), [&](std::size_t i) { return is_browser_platform(tasks_[i].task.base_arm->listing.lane); });
+  }
+  double cost_s(const RoundQuestion& q) const {
+    return tasks_[q.request.own].launch_s + (q.request.other ? tasks_[*q.request.other].launch_s : 0);
+  }
+  // Few benchmarks are left to share a process after the usual rounds, so its start counts, too.
+  double deciding_cost_s(const RoundQuestion& q) const {
+    double start_s = 0;
+    for (const std::size_t i : members_of(q)) start_s = std::max(start_s, tasks_[i].task.base_arm->listing.start_s);
+    return cost_s(q) + start_s;
+  }
+  std::int64_t taken(const RoundQuestion& q) const {
+    return q.request.other ? q.pairs : tallies_[q.request.own].launches;
+  }
+
+  // Returns how often it's measured even if no target is left undecided.
+  std::int64_t fewest(const RoundQuestion& q) const {
+    const RoundTask& own = tasks_[q.request.own];
+    if (has_exact_value(own.task)) return q.request.other ? 2 : 1;
+    if (has_browser(q)) return q.is_for_target ? usual_rounds : 2;
+    if (!q.request.other) return cost_s(q) < (own.has_history ? costly_history_s : costly_launch_s) ? usual_rounds : 2;
+    // A slow baseline is called once. Our own launches tell how much such a value scatters.
+    if (cost_s(q) >= costly_launch_s && !tasks_[*q.request.other].has_history) return 1;
+    return q.is_for_chart && cost_s(q) < quick_ratio_s ? chart_rounds : usual_rounds;
+  }
+
+  bool is_in_time() const { return context_.limit_s == 0 || elapsed_s() < context_.limit_s; }
+
+  double usual_rounds_left_s() const {
+    double left_s = 0;
+    for (const auto& [key, q] : questions_) {
+      const double cores = q.request.other ? double(cores_.size()) : 1;
+      if (!has_failed(q)) left_s += double(std::max<std::int64_t>(0, fewest(q) - taken(q))) * cost_s(q) / cores;
+    }
+    return left_s;
+  }
+
+  void take_usual_rounds() {
+    for (std::int64_t round = 1; round == 1 || is_in_time(); ++round) {
+      std::vector<RoundRequest> requests;
+      for (const auto& [key, q] : questions_) {
+        if (!has_failed(q) && taken(q) < fewest(q)) requests.push_back(q.request);
+      }
+      if (requests.empty()) return;
+      if (round > 1) expected_end_s_ = (elapsed_s() + usual_rounds_left_s()) * (1 + deciding_share);
+      const auto [beside_s, quiet_s] = take_round(requests);
+      if (round <= usual_rounds)
+        say(fmt::format("round {}  {} on all cores, {} with one process at a time", round, duration_text(beside_s),
+                        duration_text(quiet_s)));
+    }
+  }
+
+  // Returns the questions that could decide a target, and that can still be measured in `left_s`.
+  std::vector<RoundQuestion*> deciding_questions(double left_s) {
+    const budget::Sources sources = values_.sources();
+    std::set<QuestionKey> keys;
+    undecided_targets_ = 0;
+    for (const budget::Budget& target : context_.targets) {
+      if (target.benchmark.empty()) continue;
+      const std::vector<budget::Place> places = budget::undecided_places(target, sources);
+      undecided_targets_ += !places.empty();
+      const std::string arm = budget::compared_with(target);
+      for (const budget::Place& place : places) {
+        RoundRequest request{positions_.at(place)};
+        if (!arm.empty()) request.other = positions_.at(budget::arm_of(place, arm));
+        question_for(request);  // the plan lacks it if both halves were only measured for other targets
+        keys.insert(key_of(request));
+      }
+    }
+    std::vector<RoundQuestion*> found;
+    for (const QuestionKey& key : keys) {
+      RoundQuestion& q = questions_.at(key);
+      if (!has_failed(q) && taken(q) < most_rounds && deciding_cost_s(q) <= left_s) found.push_back(&q);
+    }
+    return found;
+  }
+
+  // Each undecided question gets about the same time, so that a slow one can't use up that of many quick ones.
+  void decide_targets() {
+    constexpr double allowance_step_s = 1;
+    const double begin_s = elapsed_s();
+    expected_end_s_ = begin_s + std::max(least_deciding_s, deciding_share * begin_s);
+    if (context_.limit_s > 0) expected_end_s_ = context_.limit_s;
+    double allowance_s = 0;
+    std::size_t at_first = 0;
+    for (std::vector<RoundQuestion*> open; !(open = deciding_questions(expected_end_s_ - elapsed_s())).empty();) {
+      at_first = std::max(at_first, undecided_targets_);
+      const auto spent_after_next_s = [&](const RoundQuestion* q) { return q->deciding_s + deciding_cost_s(*q); };
+      allowance_s =
+          std::max(allowance_s + allowance_step_s, spent_after_next_s(std::ranges::min(open, {}, spent_after_next_s)));
+      std::vector<RoundRequest> requests;
+      for (RoundQuestion* q : open) {
+        if (spent_after_next_s(q) > allowance_s) continue;
+        q->deciding_s = spent_after_next_s(q);
+        requests.push_back(q->request);
+      }
+      take_round(requests);
+    }
+    if (at_first > 0)
+      say(fmt::format("then     {} for {} near the limit", duration_text(elapsed_s() - begin_s),
+                      number_of(at_first, "target")));
+  }
+
+  // Returns how long the concurrent jobs took, and how long the quiet ones.
+  std::pair<double, double> take_round(const std::vector<RoundRequest>& requests) {
+    const double begin_s = elapsed_s();
+    std::vector<RoundJob> jobs = plan_round(tasks_, requests);
+    std::erase_if(jobs, [](const RoundJob& job) { return job.is_quiet; });
+    std::vector<Random> seeded;  // drawn first, so that they don't depend on which core is faster
+    for (std::size_t i = 0; i < jobs.size(); ++i) seeded.emplace_back(context_.random());
+    const std::vector<RoundTask> before = tasks_;  // take() changes the tasks while other threads read these
+    parallel_for_each<std::vector<JobLaunch>>(
+        jobs.size(), std::min(cores_.size(), jobs.size()), [] { return true; },
+        [&](std::size_t i, std::size_t core) { return run_job(jobs[i], before, *cores_[core], seeded[i]); },
+        [&](std::size_t i, std::vector<JobLaunch> launches) { take(jobs[i], std::move(launches)); });
+    const double middle_s = elapsed_s();
+    // This plans again, because the launches so far have shown how long operations take, and which benchmarks fail.
+    std::vector<RoundRequest> working = requests;
+    std::erase_if(working, [&](const RoundRequest& request) { return has_failed({request}); });
+    jobs = plan_round(tasks_, working);
+    std::erase_if(jobs, [](const RoundJob& job) { return !job.is_quiet; });
+    std::shuffle(jobs.begin(), jobs.end(), context_.random);
+    for (const RoundJob& job : jobs) take(job, run_job(job, tasks_, context_.tools.launcher, context_.random));
+    return {middle_s - begin_s, elapsed_s() - middle_s};
+  }
+
+  // Records the launches of a job. They get a round of their own, by which the halves of a pair find each other.
+  void take(const RoundJob& job, std::vector<JobLaunch> results) {
+    std::vector<Launch> launches;
+    std::set<std::size_t> measured;
+    for (JobLaunch& result : results) {
+      result.launch.round = jobs_taken_;
+      if (tallies_[result.task].has_failed) continue;  // in another job of this round
+      if (result.launch.failure.empty()) note_duration(tasks_[result.task], result.launch, job);
+      if (result.is_calibration) continue;
+      if (take_launch(result.task, result.launch, job)) measured.insert(result.task);
+      launches.push_back(std::move(result.launch));
+    }
+    ++jobs_taken_;
+    for (auto& [key, q] : questions_) q.pairs += measured.contains(key.first) && measured.contains(key.second);
+    store_launches(context_.tools.store, context_.session, launches);
+    values_.add(launches);
+    const double done_s = elapsed_s(), left_s = std::max(0.0, expected_end_s_ - done_s);
+    context_.tools.listener.show(done_s / (done_s + left_s + 1e-9), left_s, tasks_[job.first[0]].task.base.name);
+  }
+
+  static void note_duration(RoundTask& t, const Launch& launch, const RoundJob& job) {
+    constexpr double least_launch_s = 0.05;
+    t.operation_s = stats::median(launch.samples.front().values);
+    // The time of a shared process can't be divided among its benchmarks. Each calls its operation at least twice.
+    t.launch_s = job.method == JobMethod::own_processes ? double(launch.elapsed_ns) * 1e-9
+                                                        : std::max(least_launch_s, 2 * t.operation_s);
+  }
+
+  // Returns whether the launch has values that count, at least for a ratio.
+  bool take_launch(std::size_t position, Launch& launch, const RoundJob& job) {
+    RoundTask& t = tasks_[position];
+    RoundTally& tally = tallies_[position];
+    if (!job.is_quiet && separate_if_collided(t.task, std::span(&launch, 1))) {
+      set_aside(launch, Aside::repeated, std::string(launch.failure));
+      return false;
+    }
+    if (!launch.failure.empty()) {
+      tally.has_failed = true;
+      failures_.push_back(failed(context_.session, t.task, launch));
+      return false;
+    }
+    // While all cores measure, our other processes can't be told from other programs.
+    if (!job.is_quiet) launch.steal.reset();
+    const std::string why = t.task.base.clock == cpu_clock || has_exact_value(t.task) ? "" : disturbance(launch);
+    if (!why.empty() && !std::exchange(tally.was_repeated, true)) {
+      set_aside(launch, Aside::repeated, why);
+      return false;
+    }
+    if (t.has_history) (counts_for_value(t, job) ? tally.quiet_s : tally.beside_s).push_back(t.operation_s);
+    if (counts_for_value(t, job)) {
+      ++tally.launches;
+      tally.disturbed += !why.empty();
+    } else {
+      set_aside(launch, Aside::apart, "half of a ratio, measured beside other work");
+    }
+    return true;
+  }
+
+  void report_disturbances() {
+    std::set<std::string> names;
+    for (std::size_t i = 0; i < tasks_.size(); ++i) {
+      if (2 * tallies_[i].disturbed > tallies_[i].launches) names.insert(tasks_[i].task.base.name);
+    }
+    if (!names.empty()) context_.tools.store.add(context_.session, disturbed_finding(*names.begin(), names.size() - 1));
+  }
+
+  // Shows what the history would lose if it were measured on all cores, too.
+  void report_effect_of_other_work() {
+    constexpr std::size_t fewest_benchmarks = 10;
+    std::vector<double> changes;
+    for (const RoundTally& tally : tallies_) {
+      if (!tally.quiet_s.empty() && !tally.beside_s.empty())
+        changes.push_back(100 * (stats::median(tally.beside_s) / stats::median(tally.quiet_s) - 1));
+    }
+    if (changes.size() < fewest_benchmarks) return;
+    say(fmt::format(
+        "in pairs, {} benchmarks took {:+.1f} % longer than alone (median; a tenth of them {:+.0f} % or more)",
+        changes.size(), stats::median(changes), stats::quantile(changes, 0.9)));
+  }
+
+  const RoundContext& context_;
+  const Deadline start_ = context_.tools.launcher.now();
+  const std::vector<Launcher*> cores_;
+  std::vector<RoundTask> tasks_;
+  std::vector<RoundTally> tallies_;  // one for each task
+  std::map<budget::Place, std::size_t> positions_;
+  std::map<QuestionKey, RoundQuestion> questions_;
+  budget::SessionValues values_;
+  std::vector<BenchmarkFailure> failures_;
+  std::int64_t jobs_taken_ = 0;
+  std::size_t undecided_targets_ = 0;
+  double expected_end_s_ = std::numeric_limits<double>::infinity();  // unknown in the first round
+};
+
+}  // namespace
+
+std::vector<BenchmarkFailure> time_in_rounds(const RoundContext& context, std::span<const Task> offered,
+                                             std::span<const Need> needs) {
+  return RoundTiming(context, offered, needs).run();
+}
+
+}  // namespace harness

@@ -1,0 +1,268 @@
+// Tests a run for targets on a simulated machine: what is launched, with what, how often, and what the targets then
+// say.
+#include "harness/record/round_timing.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <map>
+#include <mutex>
+#include <random>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "harness/compare/open_session.h"
+#include "harness/process/temporary.h"
+#include "harness/targets/scorecard.h"
+
+namespace harness {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+// Each process meets a core that's either quick or 60 % slower, as on a virtual machine.
+struct SimulatedMachine {
+  std::map<std::string, double> seconds;  // of an operation, by "name impl lane"
+  std::set<std::string> crashing, skipped;
+  int exit = -11;  // of a process with a crashing benchmark; a positive one has reported the others
+  double noise = 0, scatter = 0.002, beside_factor = 1;
+  std::map<std::string, std::size_t> launches, beside;
+  std::size_t processes = 0;
+  Deadline now = {};
+  std::mutex mutex;
+};
+
+class SimulatedCore : public Launcher {
+ public:
+  SimulatedCore(SimulatedMachine& machine, bool is_beside) : machine_(machine), is_beside_(is_beside) {}
+  Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
+  Launch alone(const Task& task, std::int64_t, Random& random, const Meanwhile&) override {
+    const std::array only = {&task};
+    return alone_together(only, random)[0];
+  }
+  std::vector<Launch> alone_together(std::span<const Task* const> tasks, Random& random) override {
+    return process(tasks, false, slowdown(random), random);
+  }
+  std::array<Launch, 2> pair(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
+  std::vector<std::array<Launch, 2>> pair_together(std::span<const Task* const> tasks, Random& random,
+                                                   const Meanwhile&) override {
+    const double factor = slowdown(random);
+    const std::vector<Launch> base = process(tasks, false, factor, random), head = process(tasks, true, factor, random);
+    std::vector<std::array<Launch, 2>> pairs;
+    pairs.reserve(tasks.size());
+    for (std::size_t i = 0; i < tasks.size(); ++i) pairs.push_back({base[i], head[i]});
+    return pairs;
+  }
+  Deadline now() const override {
+    const std::lock_guard lock(machine_.mutex);
+    return machine_.now;
+  }
+
+ private:
+  double slowdown(Random& random) const {
+    return (random() % 2 == 0 ? 1 : 1 + machine_.noise) * (is_beside_ ? machine_.beside_factor : 1);
+  }
+  std::vector<Launch> process(std::span<const Task* const> tasks, bool is_head, double factor, Random& random) {
+    const std::lock_guard lock(machine_.mutex);
+    ++machine_.processes;
+    std::vector<Launch> launches;
+    bool has_crashed = false;
+    for (const Task* task : tasks) {
+      const Benchmark& b = is_head ? task->head : task->base;
+      Launch& launch = launches.emplace_back();
+      launch.lane = (is_head ? task->head_arm : task->base_arm)->listing.lane;
+      launch.impl = b.impl;
+      launch.benchmarks = {b.name};
+      const std::string key = b.name + " " + b.impl + " " + launch.lane;
+      ++machine_.launches[key];
+      machine_.beside[key] += is_beside_;
+      has_crashed = has_crashed || machine_.crashing.contains(b.name);
+      launch.skipped = machine_.skipped.contains(b.name);
+      if (launch.skipped) launch.failure = "pmccabe is needed";
+      const double value = machine_.seconds.at(key) * factor * std::normal_distribution(1.0, machine_.scatter)(random);
+      if (!launch.skipped) launch.samples = {{series_of(b, launch.lane), 1, {value, value}}};
+      launch.elapsed_ns = std::int64_t(1e9 * std::max(0.05, value));
+      machine_.now += std::chrono::nanoseconds(launch.elapsed_ns);
+    }
+    for (Launch& launch : launches) {
+      if (!has_crashed) continue;
+      launch.failure = machine_.exit < 0 ? "killed by signal 11" : "it exited with 1";
+      launch.exit = machine_.exit;
+      launch.skipped = false;
+      if (machine_.exit < 0 || machine_.crashing.contains(launch.benchmarks[0])) launch.samples.clear();
+    }
+    return launches;
+  }
+
+  SimulatedMachine& machine_;
+  const bool is_beside_;
+};
+
+class SimulatedCores final : public SimulatedCore {
+ public:
+  explicit SimulatedCores(SimulatedMachine& machine)
+      : SimulatedCore(machine, false), first_(machine, true), second_(machine, true) {}
+  std::vector<Launcher*> places() override { return {&first_, &second_}; }
+
+ private:
+  SimulatedCore first_, second_;
+};
+
+class TimedInRounds : public testing::Test {
+ protected:
+  TimedInRounds() {
+    simd_.listing.lane = "node/simd";
+    scalar_.listing.lane = "node/scalar";
+    scalar_.lane_arguments = {"--variant=scalar"};
+    simd_.listing.lockstep = scalar_.listing.lockstep = true;
+  }
+  Task& offer(const std::string& name, const std::string& impl, const Arm& arm, double seconds) {
+    machine_.seconds[name + " " + impl + " " + arm.listing.lane] = seconds;
+    Task& task = offered_.emplace_back();
+    task.base.name = task.base.suite_name = name;
+    task.base.impl = impl;
+    task.base.single_threaded = true;
+    task.base_arm = &arm;
+    return task;
+  }
+  void target(const std::string& benchmark, const std::string& limit, const std::string& versus = "") {
+    budget::Budget& b = targets_.budgets.emplace_back();
+    b.benchmark = benchmark;
+    b.target = budget::parse_target(limit, "target");
+    b.versus = versus;
+  }
+  // Returns the results of the targets, as they're read from the database.
+  std::vector<BudgetResult> run(double limit_s = 0) {
+    Build build;
+    build.key = build.label = "here";
+    OpenSession session(*store_, {SessionKind::run, std::nullopt, std::nullopt, build});
+    SimulatedCores launcher(machine_);
+    Listener listener;
+    Tools tools{*store_, launcher, listener};
+    Random random(1);
+    failures_ = time_in_rounds({tools, random, 1, session.id(), targets_.budgets, limit_s}, offered_,
+                               needs_of(targets_.budgets, {}, offered_));
+    session.done();
+    return budget::scorecard(targets_, *store_, session.record().machine.machine_class).budgets;
+  }
+
+  const TemporaryFolder folder_;
+  const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/x.db", Access::write);
+  SimulatedMachine machine_;
+  Arm simd_, scalar_;
+  std::vector<Task> offered_;
+  budget::Targets targets_;
+  std::vector<BenchmarkFailure> failures_;
+};
+
+TEST_F(TimedInRounds, PairsDecideARatioThatTheNoiseOfProcessesWouldHide) {
+  machine_.noise = 0.6;
+  offer("core/dot", "own", simd_, 1e-6);
+  offer("core/dot", "own", scalar_, 4.2e-6);
+  offer("core/dot", "naive", simd_, 5.7e-6);
+  target("core/dot", ">= 4x", "lane=node/scalar");
+  target("core/dot", ">= 6x", "impl=naive");
+  const std::vector<BudgetResult> results = run();
+  EXPECT_EQ(results[0].status, TargetStatus::met);
+  EXPECT_NEAR(results[0].value.value_or(0), 4.2, 0.03);
+  EXPECT_EQ(results[1].status, TargetStatus::missed);
+  EXPECT_NEAR(results[1].value.value_or(0), 5.7, 0.03);
+}
+
+TEST_F(TimedInRounds, OnlyTargetsNearTheirLimitGoOn) {
+  const std::map<std::string, double> speedups = {{"far", 20}, {"near", 4.2}, {"on", 4}};
+  for (const auto& [name, speedup] : speedups) {
+    offer(name, "own", simd_, 1e-6);
+    offer(name, "naive", simd_, speedup * 1e-6);
+    target(name, ">= 4x", "impl=naive");
+  }
+  offer("unused", "own", simd_, 1e-6);
+  run();
+  EXPECT_EQ(machine_.launches["far naive node/simd"], 3U);
+  EXPECT_EQ(machine_.launches["near naive node/simd"], 6U);
+  EXPECT_EQ(machine_.launches["on naive node/simd"], 24U);
+  EXPECT_EQ(machine_.launches["unused own node/simd"], 0U);
+}
+
+TEST_F(TimedInRounds, OneClearMissDecidesATargetOfManyBenchmarks) {
+  for (const char* name : {"core/a", "core/b"}) offer(name, "own", simd_, 1e-6);
+  offer("core/a", "naive", simd_, 4e-6);
+  offer("core/b", "naive", simd_, 2e-6);
+  target("core/*", ">= 4x", "impl=naive");
+  EXPECT_EQ(run()[0].status, TargetStatus::missed);
+  EXPECT_EQ(machine_.launches["core/a naive node/simd"], 3U);
+}
+
+TEST_F(TimedInRounds, ASlowBaselineIsCalledOnce) {
+  offer("gemm", "own", simd_, 2);
+  offer("gemm", "own", scalar_, 40);
+  target("gemm", ">= 4x", "lane=node/scalar");
+  EXPECT_EQ(run()[0].status, TargetStatus::met);
+  EXPECT_EQ(machine_.launches["gemm own node/scalar"], 1U);
+}
+
+TEST_F(TimedInRounds, TheHistoryOnlyGetsTimesThatHadTheMachineToThemselves) {
+  machine_.beside_factor = 1.3;
+  offer("dot", "own", simd_, 1e-3);
+  offer("dot", "naive", simd_, 8e-3);
+  offer("threads", "own", simd_, 1e-3).base.clock = wall_clock;
+  target("dot", ">= 4x", "impl=naive");
+  target("dot", "< 1.2 ms");
+  target("threads", "< 1.2 ms");
+  const std::vector<BudgetResult> results = run();
+  EXPECT_NEAR(results[0].value.value_or(0), 8, 0.1);
+  EXPECT_NEAR(results[1].value.value_or(0), 1e-3, 1e-5);
+  EXPECT_EQ(machine_.beside["dot naive node/simd"], 3U);
+  EXPECT_EQ(machine_.beside["threads own node/simd"], 0U);
+}
+
+TEST_F(TimedInRounds, ManyBenchmarksShareAProcess) {
+  for (int i = 0; i < 20; ++i) {
+    offer("core/" + std::to_string(i), "own", simd_, 1e-6);
+    offer("core/" + std::to_string(i), "own", scalar_, 9e-6);
+  }
+  target("core/*", ">= 4x", "lane=node/scalar");
+  EXPECT_EQ(run()[0].status, TargetStatus::met);
+  EXPECT_EQ(machine_.processes, 9U) << "in each of three rounds, a pair of processes and one for the history";
+}
+
+TEST_F(TimedInRounds, ACrashCostsOnlyItsOwnBenchmarkAndASkipIsNoFailure) {
+  for (const char* name : {"core/crashes", "core/skips", "core/works"}) {
+    offer(name, "own", simd_, 1e-6);
+    target(name, "< 1 s");
+  }
+  machine_.crashing = {"core/crashes"};
+  machine_.skipped = {"core/skips"};
+  const std::vector<BudgetResult> results = run();
+  EXPECT_THAT(results[0].note, HasSubstr("core/crashes failed in session #1: killed by signal 11"));
+  EXPECT_EQ(results[1].note, "core/skips was skipped: pmccabe is needed");
+  EXPECT_EQ(results[2].status, TargetStatus::met);
+  EXPECT_THAT(failures_, ElementsAre(testing::Field(&BenchmarkFailure::skipped, false),
+                                     testing::Field(&BenchmarkFailure::skipped, true)));
+}
+
+TEST_F(TimedInRounds, AReportedFailureRepeatsNoOtherBenchmark) {
+  for (const char* name : {"core/wrong", "core/works"}) offer(name, "own", simd_, 1e-6);
+  target("core/*", "< 1 s");
+  machine_.crashing = {"core/wrong"};
+  machine_.exit = 1;
+  run();
+  EXPECT_EQ(failures_.size(), 1U);
+  EXPECT_EQ(machine_.launches["core/works own node/simd"], 3U);
+}
+
+TEST_F(TimedInRounds, TheFirstRoundIsCompleteHoweverShortTheTime) {
+  for (const char* name : {"a", "b"}) offer(name, "own", simd_, 1e-6);
+  target("*", "< 1 s");
+  run(0.001);
+  EXPECT_EQ(machine_.launches["a own node/simd"], 1U);
+  EXPECT_EQ(machine_.launches["b own node/simd"], 1U);
+}
+
+}  // namespace
+}  // namespace harness

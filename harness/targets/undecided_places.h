@@ -1,0 +1,16 @@
+// Decides when a run may stop measuring for a target.
+#pragma once
+
+#include <vector>
+
+#include "harness/targets/budget.h"
+#include "harness/targets/places.h"
+
+namespace budget {
+
+// Returns the benchmarks whose further processes could decide the target: none if one of them clearly misses it, and
+// otherwise all that don't clearly reach it. "Clearly" asks for more than evaluate() does. A few processes often agree
+// by chance, so their interval has to clear the limit by a margin, which shrinks as their number grows.
+std::vector<Place> undecided_places(const Budget& budget, const Sources& sources);
+
+}  // namespace budget
