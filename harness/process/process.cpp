@@ -63,6 +63,8 @@ const std::string& launcher() {
   return path;
 }
 
+}  // namespace
+
 // One started child; ends its whole group when it goes out of scope.
 class Child {
  public:
@@ -235,6 +237,8 @@ class Child {
   Clock::time_point started_;
   Outcome outcome_;
 };
+
+namespace {
 
 bool outgrown(const Limits& limits) {
   std::error_code none;
