@@ -41,8 +41,11 @@ bool can_join(const Task& task) {
 // Whether one command line can run both tasks.
 bool can_share_launch(const Task& a, const Task& b) {
   if (runs_by_test_case(a) && test_case_of(a) != test_case_of(b)) return false;
-  if (is_server(a))  // one launch measures both clocks
-    return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && a.is_plain == b.is_plain;
+  if (is_server(a)) {
+    // One launch measures both clocks, but their plain runs have different cores.
+    const bool fits_cores = a.is_plain == b.is_plain && (!a.is_plain || a.base.clock == b.base.clock);
+    return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && fits_cores;
+  }
   const bool on_one_core =
       (a.base.clock == wall_clock) == (b.base.clock == wall_clock) && fits_one_core(a) == fits_one_core(b);
   // A group uses its first task's batches. That's better than another slow start.

@@ -30,10 +30,11 @@ struct ServerCores {
   std::vector<int> server, load;
 };
 
-// A lock only costs time if threads run in parallel, so a plain run gives the server several cores.
-ServerCores cores_for_server(int core, bool is_plain) {
+// A lock only costs time if threads run in parallel, so a plain run for the wall time gives the server several cores.
+// The CPU time would only become noisier.
+ServerCores cores_for_server(const Task& task, int core) {
   const std::vector<int> all = allowed_cores();
-  if (is_plain) {
+  if (task.is_plain && task.base.clock == wall_clock) {
     const auto middle = all.begin() + std::ptrdiff_t(all.size() / 2);
     return all.size() < 4 ? ServerCores{all, all} : ServerCores{{middle, all.end()}, {all.begin(), middle}};
   }
@@ -243,7 +244,7 @@ std::vector<std::array<Launch, 2>> launch_one_load(std::span<const Task* const> 
                                                    Random& random, const Meanwhile& meanwhile,
                                                    std::array<Tap*, 2> taps) {
   const Task& first = *tasks[0];
-  const ServerCores cores = cores_for_server(core, first.is_plain);
+  const ServerCores cores = cores_for_server(first, core);
   std::array<ServerRun, 2> runs;
   std::vector<ServerRun*> order;
   for (const bool is_head : {false, true}) {
