@@ -3,6 +3,8 @@
 // gains. Each agent has one task under way, and the tasks are the same whatever the number of agents.
 #include "workloads/scalability/swarm.h"
 
+#include <malloc.h>
+
 #include <algorithm>
 #include <cstddef>
 #include <ctime>
@@ -134,6 +136,23 @@ double working(int agents, int workers) {
   return (used_ns - double(swarm.waited() - waited_before_ns)) / (cores(workers) * wall_ns);
 }
 
+double allocated_heap_bytes() {
+#if __GLIBC_PREREQ(2, 33)
+  const auto heap = mallinfo2();
+#else
+  const auto heap = mallinfo();
+#endif
+  return double(heap.uordblks) + double(heap.hblkhd);
+}
+
+// Returns the heap that a swarm holds after some work. The peak of the process would include other benchmarks.
+double swarm_memory_bytes(int agents, int workers) {
+  const double before = allocated_heap_bytes();
+  Swarm swarm(agents, workers, seed, now_ns);
+  swarm.run(tasks_per_op);
+  return allocated_heap_bytes() - before;
+}
+
 BENCH({.name = "scalability/swarm",
        .version = version,
        .params = grid("agents", {1, 5, 10, 20, 50}) * grid("workers", {2}),
@@ -142,13 +161,15 @@ BENCH({.name = "scalability/swarm",
                    latency_p99,
                    {.name = "efficiency", .unit = "1", .better = Better::more, .kind = Kind::share},
                    {.name = "efficiency_from_rest", .unit = "1", .better = Better::more, .kind = Kind::share},
-                   {.name = "working", .unit = "1", .better = Better::more, .kind = Kind::share}},
+                   {.name = "working", .unit = "1", .better = Better::more, .kind = Kind::share},
+                   {.name = "memory_bytes", .unit = "B", .kind = Kind::bytes}},
        .make = [](const Params& p) -> std::unique_ptr<Work> {
          const int agents = int(p["agents"]), workers = int(p["workers"]);
          return swarm_op(p)
              .metric("efficiency", [=] { return efficiency(agents, workers, From::work); })
              .metric("efficiency_from_rest", [=] { return efficiency(agents, workers, From::rest); })
-             .metric("working", [=] { return working(agents, workers); });
+             .metric("working", [=] { return working(agents, workers); })
+             .metric("memory_bytes", [=] { return swarm_memory_bytes(agents, workers); });
        }});
 #endif
 

@@ -27,3 +27,8 @@ def test_hot_shares_are_of_the_quota_and_within_what_usage_allows(tmp_path):
     assert 0 < few["steady_hot_of_quota"] <= 0.3 < few["burst_hot_of_quota"] <= 0.7
     for name in ("steady_hot_of_quota", "burst_hot_of_quota"):
         assert few[name] == pytest.approx(many[name], abs=0.02), "a collection by the clock may come in between"
+
+
+def test_the_memory_of_a_swarm_grows_with_its_agents(tmp_path):
+    few, many = (measured(f"scalability/swarm/agents={agents}/workers=2", 1, tmp_path)["memory_bytes"] for agents in (1, 50))
+    assert 0 < few < many < 50 * few
