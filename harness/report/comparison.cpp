@@ -76,6 +76,8 @@ json result_of(const Verdict& v, const ReportData& report) {
               {"steps", json::array()}});
   for (const std::string& function : v.changed_functions) out["functions"].push_back(visible(function));
   out.update(estimate_and_interval(v, base));
+  if (runs_unchanged_code(v))  // its verdict has a change of 0, which nobody measured
+    out.update({{"change", ""}, {"interval", ""}, {"middle", nullptr}, {"low", nullptr}, {"high", nullptr}});
   return out;
 }
 

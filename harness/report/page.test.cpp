@@ -331,6 +331,23 @@ TEST_F(Page, ShowsThePairsOfAComparison) {
   EXPECT_EQ((*two)["results"][0]["pairs"].size(), 8u) << "what was compared says more than two runs";
 }
 
+TEST_F(Page, ShowsNoChangeForABenchmarkThatWasNotMeasured) {
+  Session gate = session(SessionKind::gate, 1, "a machine");
+  gate.base = build(0);
+  const std::int64_t id = store_->begin(gate);
+  Verdict v;
+  v.series = Series{.benchmark = name_, .machine_class = "a machine"};
+  v.verdict = VerdictKind::same;
+  v.change = v.lo = v.hi = 0;
+  v.unmeasured = Unmeasured::unchanged_code;
+  store_->add(id, v);
+  store_->end(id, SessionState::done);
+  const json result = facts(*store_, {})["results"][0];
+  EXPECT_EQ(result["word"], "same");
+  EXPECT_EQ(result["change"], "");
+  EXPECT_EQ(result["interval"], "");
+}
+
 TEST_F(Page, HandlesZeroAndNegativeBaseValues) {
   Session compared = session(SessionKind::ab, 1, "a machine");
   compared.base = build(0);

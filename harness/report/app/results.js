@@ -4,11 +4,12 @@ function allResults() {
   const calm = results.filter(({word}) => ["same", "new", "skipped"].includes(word)), others = results.filter((one) => !calm.includes(one));
   const scale = results.some(({pairs}) => pairs?.length) && stripScale(results), isShort = calm.length <= 12, first = isShort ? [...others, ...calm] : others;
   const next = facts.steps?.length ? facts.steps : (others.find(({word}) => word === "slower") || others[0])?.steps;
-  return [
-    make("section.card.two", make("div", first.length > 0 && pairsTable(first, scale, "What was compared"), scale && make("p.legend", stripLegend(facts.chance)),
-      common && make("p.legend", "… is ", make("span.name", common)), facts.sides?.url && make("p", link("What changed in the code", facts.sides.url))), steps(next)),
-    !isShort && part("same", `${calm.length} without a change`, "", () => pairsTable(calm, scale, "Without a change"), !first.length),
-  ];
+  const remarks = [scale && make("p.legend", stripLegend(facts.chance)), common && make("p.legend", "… is ", make("span.name", common)),
+    facts.sides?.url && make("p", link("What changed in the code", facts.sides.url))];
+  const unchanged = !isShort && part("same", `${calm.length} without a change`, "",
+    () => [pairsTable(calm, scale, "Without a change"), !first.length && remarks], !first.length);
+  if (!first.length) return [steps(next, "", "flat"), unchanged];
+  return [make("section.card.two", make("div", pairsTable(first, scale, "What was compared"), remarks), steps(next)), unchanged];
 }
 
 function pairsTable(some, scale, label) {
@@ -21,9 +22,10 @@ function pairsTable(some, scale, label) {
   };
   // A result in another unit gets its own axis.
   const pairs = (one) => one.unit === scale.unit ? strip(one, scale, width) : make("span", strip(one, stripScale([one]), width), stripAxis(stripScale([one]), width));
-  return table([["Benchmark", "name"], ["Change", "change"], ["Before → after", "ends"],
+  const ends = (one) => one.before && one.after ? `${one.before} → ${one.after}` : one.after || one.before || one.text, hasEnds = some.some(ends);
+  return table([["Benchmark", "name"], ["Change", "change"], ...hasEnds ? [["Before → after", "ends"]] : [],
     ...scale ? [[make("span", "Change of each pair", stripAxis(scale, width)), "strip"]] : []],
-    some.map((one) => [[[listed(one), why(one)], one.name], change(one), one.before && one.after ? `${one.before} → ${one.after}` : one.after || one.before || one.text,
+    some.map((one) => [[[listed(one), why(one)], one.name], change(one), ...hasEnds ? [ends(one)] : [],
       ...scale ? [one.pairs?.length ? pairs(one) : ""] : []]), {label, kind: "stacked"});
 }
 
