@@ -8,6 +8,8 @@ import hashlib
 import json
 import math
 import sys
+import tomllib
+import zlib
 from pathlib import Path
 
 import numpy as np
@@ -197,45 +199,35 @@ def hostile(path: Path) -> None:
     store.close()
 
 
-# Per kernel: its time in µs, and how many times as long others take: the plain loop, another library, and ours under Node.
-KERNELS = {"gemm/f32/n=1000": (17_000, 45.6, 1.1, 3.8), "dot/f32/n=2048": (0.1, 20.9, 1.3, 2.1), "tanh/f32/n=2048": (0.4, 35.8, 4.0, 2.2),
-           "sigmoid/f32/n=2048": (0.5, 11.4, 3.0, 1.9), "relu/f32/n=1000000": (180, 2.3, 1.0, 1.4), "softmax/f32/n=2048": (1.2, 8.5, 2.6, 1.2),
-           "adam/f32/n=10000": (2.1, 13.2, 0.0, 2.0), "axpy/f32/n=1000000": (160, 1.6, 1.0, 1.3), "column_sums/f32/rows=32/columns=512": (3, 0.6, 0.9, 0.8)}
-# Benchmark, metric with its unit and value, platform: for targets that aren't about kernels.
-OTHERS = [("wasm/load/cold", "time", "s", 0.031, "node/simd"), ("wasm/load/warm", "time", "s", 0.004, "node/simd"), ("daa/campaign/agents=10", "time", "s", 0.9, ""),
-          ("scalability/spawn/agents=50", "time", "s", 9e-4, ""), ("memory/pool/mixed", "live_share", "share", 0.35, ""), ("scalability/soak", "resident_bytes", "B", 3e7, ""),
-          ("memory/pool/collected/percent=75", "trimmed_live_share", "share", 0.97, ""), ("scalability/messages/paced/agents=50/rate=100", "latency_p99_ns", "s", 3e-4, ""),
-          ("scalability/recovery/agents=10", "recovery_ns", "s", 0.069, ""), ("memory/tiers/hot", "access_p99_ns", "s", 9e-7, ""), ("memory/tiers/cold", "access_p99_ns", "s", 2e-4, ""),
-          ("daa/token/latency", "latency_p99_ns", "s", 5.1e-8, ""), ("core/mlp_forward/784_256_128_10/batch=32", "time", "s", 1.1e-4, ""),
-          ("core/mlp_training/784_256_128_10/batch=32", "time", "s", 6e-4, ""), ("scalability/watch", "time", "s", 2e-3, ""), ("daa/signature/batch=64", "time", "s", 2.3e-4, "")]
-
-
-def runtime(path: Path, runs: int = 4) -> None:
-    """Runs of what this repository measures of its agent runtime, with made-up values: kernels, targets, more and more agents."""
+def runtime(path: Path) -> None:
+    """Stores one run with a made-up value for every row of this repository's charts, and for the target that answers a question."""
     store = Store(path, seed=11)
-    for number in range(runs):
-        label = f"{number:040x}"
-        store.build(label, label)
-        session, slower = store.session("run", head=label), 1.12 if number == runs - 1 else 1.0
-        for name, (micros, plain, library, node) in KERNELS.items():
-            for lane, factor in (("native/avx2", 1), ("native/scalar", 0.8 * max(plain, 1.3)), ("node/simd", node), ("node/scalar", 0.9 * max(plain, 1.3)),
-                                 ("chromium/simd", 1.05 * node)):
-                seconds = 1e-6 * micros * factor * (slower if name.startswith("softmax") else 1)
-                others = {"own": 1, "naive": plain, "eigen": library} if lane in ("native/avx2", "node/simd") else {"own": 1}
-                for impl, times in others.items():
-                    if times:
-                        store.run(session, f"core/{name}", seconds * times / (factor if impl == "naive" else 1), build=label, impl=impl, lane=lane, launches=6, batches=3)
-        for agents in (1, 5, 10, 20, 50):
-            for workers, rate in ((1, 285e3), (2, 285e3 + 11e3 * min(agents, 20))):
-                store.run(session, f"scalability/swarm/agents={agents}/workers={workers}", 200 / rate, build=label, launches=6, batches=3,
-                          metrics={"items_per_second": ({"kind": "count", "unit": "1/s", "better": "more"}, rate)})
-        for name, metric, unit, value, lane in OTHERS:
-            more = {metric: ({"kind": {"s": "time", "B": "bytes"}.get(unit, unit), "unit": unit, "better": "more" if unit == "share" else "less"}, value)}
-            store.run(session, name, value if metric == "time" else 1e-3, build=label, lane=lane or "native/avx2", launches=6, batches=3,
-                      metrics=None if metric == "time" else more)
-    for day, value in enumerate((61.0, 64.5, 71.2, 74.0)):
-        card = store.row("scorecard", at_ns=store.clock_ns - (30 - 7 * day) * DAY_NS, session=min(day + 1, runs), build=1, machine_class="test", policy="p1")
-        store.row("score", scorecard=card, part="overall", weight=1.0, value=value, lo=value, hi=value, measured=1.0, grade="C")
+    session = store.session("run")
+    charts = tomllib.loads((Path(__file__).resolve().parent.parent / "baselines/charts.toml").read_text())["chart"]
+    rate, share = {"kind": "count", "unit": "1/s", "better": "more"}, {"kind": "share", "unit": "1", "better": "more"}
+    results: dict[tuple[str, str, str], tuple[float, dict]] = {}  # by benchmark, implementation and platform
+    for row in ({**chart, **own} for chart in charts for own in chart["rows"]):
+        for agents in (1, 5, 10, 20, 50) if "across" in row else (1,):
+            name, metric = row["benchmark"].replace("*", str(agents)), row.get("metric", "")
+            size = zlib.crc32(row["benchmark"].encode()) % 100 / 100
+            for lane, factor in (("native/avx2", 1.0), ("node/simd", 2.4), ("chromium/simd", 2.6))[:1 if "workers=2" in name else 3]:
+                seconds, metrics = results.setdefault((name, "own", lane), (factor * 10 ** (5 * size - 7), {}))
+                if metric == "items_per_second":
+                    metrics[metric] = rate, 285e3 / factor * (1.9 if agents > 1 and "workers=2" in name else 1)
+                    metrics["efficiency_from_rest"] = share, 0.93
+                elif metric.endswith("_share"):
+                    metrics[metric] = share, 0.7 + 0.25 * size
+                elif metric.endswith("_bytes"):
+                    metrics[metric] = {"kind": "bytes", "unit": "B"}, 3e5 + 2e4 * agents
+                elif metric:
+                    metrics[metric] = {}, factor * agents * 10 ** (2 * size - 6)
+                if "versus" in row:
+                    times = 1 + 30 * size ** 2 if row["versus"] == "impl=naive" else 0.9 + size
+                    results[name, row["versus"].removeprefix("impl="), lane] = seconds * times, {}
+                if "bound" in row:
+                    results[name, row["bound"].removeprefix("impl="), lane] = seconds * 0.9, {}
+    for (name, impl, lane), (seconds, metrics) in results.items():
+        store.run(session, name, seconds, impl=impl, lane=lane, launches=6, batches=3, metrics=metrics)
     store.close()
 
 

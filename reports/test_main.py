@@ -44,6 +44,21 @@ def test_figures(tmp_path, make, kinds):
     assert made == kinds and len(list(folder.glob("*.pdf"))) == len(list(folder.glob("*.svg")))
 
 
+def test_the_report_of_this_repository_answers_its_questions_and_draws_every_chart(tmp_path):
+    demo.runtime(tmp_path / "store.db")
+    out = tmp_path / "report.html"
+    done = subprocess.run([reports.program(), "report", "--db", tmp_path / "store.db", "--out", out], cwd=ROOT, capture_output=True, text=True)
+    assert done.returncode == 0, done.stderr
+    facts = json.loads(out.read_text().partition('id="facts">')[2].partition("</script>")[0])
+    assert not facts.get("notes")
+    assert [answer["question"] for answer in facts["answers"]] == ["Score, out of 100", "Must-haves", "Ahead of Eigen?", "Scales to 50 agents?"]
+    assert facts["answers"][3]["answer"] == "Yes"
+    assert len({chart["category"] for chart in facts["charts"]}) == 5
+    for chart in facts["charts"]:
+        drawn = [row["bars"] for row in chart.get("rows", [])] + [line["points"] for line in chart.get("lines", [])]
+        assert drawn and all(drawn), chart["title"]
+
+
 def test_names_are_no_formulas(tmp_path):
     line = {"name": r"$\a$", "points": [[1, 1, "1 /s", 100], [2, 2, "2 /s", 100]]}
     assert figures.main({"growth": [{"title": r"$\a$", "what": "items a second", "lines": [line]}]}, tmp_path) == 1

@@ -63,6 +63,16 @@ def test_every_budget_names_what_is_there(benchmarks):
             assert matches(budget["benchmark"], benchmarks), f"{budget['id']}: no benchmark is called {budget['benchmark']}"
 
 
+def test_every_row_of_a_chart_names_what_is_there(listed, benchmarks):
+    offered = {(entry["benchmark"], entry["impl"]) for entry in listed}
+    for row in ({**chart, **own} for chart in read("charts.toml")["chart"] for own in chart["rows"]):
+        assert matches(row["benchmark"], benchmarks), f"no benchmark is called {row['benchmark']}"
+        for impl in (row[key].removeprefix("impl=") for key in ("versus", "bound") if key in row):
+            peer = ROOT / f"workloads/peers/{impl}.peer.cpp"  # its program only exists if the library is installed
+            family = re.sub(r"/\w+=\w+", "", row["benchmark"])
+            assert (row["benchmark"], impl) in offered or peer.exists() and f'"{family}"' in peer.read_text(), f"{row['benchmark']} has no {impl}"
+
+
 def test_the_arms_of_a_budget_are_declared_at_one_version(listed):
     versions = {(entry["benchmark"], entry["impl"]): entry["version"] for entry in listed}
     compared = {}

@@ -39,8 +39,11 @@ std::string header_of(const json& page) {
 
 std::string plain_of(const json& page) {
   std::string out;
+  for (const json& answer : page.value("answers", json::array()))
+    out += fmt::format("<p>{} <b>{}</b> {}</p>\n", escaped(answer["question"].get<std::string>()),
+                       escaped(answer["answer"].get<std::string>()), escaped(answer["text"].get<std::string>()));
   if (const PlainTable table = plain_table(page); !table.rows.empty()) {
-    out = "<table class=\"plain\"><thead><tr>";
+    out += "<table class=\"plain\"><thead><tr>";
     for (const std::string& title : table.titles) out += "<th scope=\"col\">" + escaped(title) + "</th>";
     out += "</tr></thead>\n<tbody>";
     for (const PlainTable::Row& row : table.rows) {

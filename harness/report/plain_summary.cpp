@@ -100,6 +100,10 @@ std::string as_markdown(const json& page) {
   for (const json& sentence : page["grounds"]) grounds += (grounds.empty() ? "" : " ") + plain(sentence);
   for (const json& part : page["kicker"]) kicker += (kicker.empty() ? "" : " · ") + plain(part);
   out += grounds + "\n\n" + kicker + "\n";
+  if (page.contains("answers")) out += "\n";
+  for (const json& answer : page.value("answers", json::array()))
+    out += fmt::format("- {} **{}**{}\n", plain(answer["question"]), plain(answer["answer"]),
+                       answer["text"] == "" ? "" : " (" + plain(answer["text"]) + ")");
   if (const PlainTable table = plain_table(page); !table.rows.empty()) {
     out += "\n" + line_of(table.titles) + "|";
     for (std::size_t i = 0; i < table.titles.size(); ++i) out += " --- |";

@@ -52,6 +52,7 @@ double cores_of(const Session& session) {
 struct ScalingCurve {
   double parallelism = 1;         // the number of agents that can run at once
   std::map<double, double> rate;  // by number of agents
+  std::string platform;
 };
 
 // Without an item count there's no linear reference, because an operation may do more work with more agents.
@@ -64,7 +65,7 @@ json line_of(const ScalingCurve& line, const std::string& name, bool has_items) 
         {agents, rounded(rate), value_text(rate, "1/s"), has_items ? rounded(100 * rate / possible) : json(nullptr)});
     linear.push_back({agents, rounded(possible)});
   }
-  json out = {{"name", visible(name)}, {"points", std::move(points)}};
+  json out = {{"name", visible(name)}, {"platform", visible(line.platform)}, {"points", std::move(points)}};
   if (has_items) out["linear"] = std::move(linear);
   return out;
 }
@@ -89,6 +90,7 @@ void add_growth(const ReportData& report, json& page) {
                        : workers                                     ? *workers
                        : threads                                     ? *threads
                                                                      : cores_of(report.run->session);
+    line.platform = s.series.lane;
     line.rate[*agents] = has_items ? *s.items_per_s : 1 / s.median;
   }
   for (const auto& [scaled, curves] : charts) {

@@ -1,4 +1,4 @@
-// Shows the targets of a project (baselines/targets.toml) with their measured values.
+// Shows the targets of a project (baselines/targets.toml) with their measured values, and adds the rest of its plan.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -6,6 +6,7 @@
 
 #include "harness/error.h"
 #include "harness/report/json_helpers.h"
+#include "harness/report/plan.h"
 #include "harness/report/sections.h"
 #include "harness/targets/places.h"
 #include "harness/targets/scorecard.h"
@@ -47,6 +48,7 @@ json result_of(const Budget& b, const BudgetResult& r) {
           {"tier", r.tier},
           {"times", times_better(budget::in_unit(b.target, r.unit), r)},
           {"benchmark", visible(r.benchmark)},
+          {"limited_by", visible(r.limited_by)},
           {"note", visible(r.note)},
           {"advice", visible(with_code(screens::advice(b, r)))}};
 }
@@ -66,27 +68,16 @@ std::optional<TargetLimit> limit_of(const Budget& b, const BudgetResult& r) {
                      "target " + visible(r.target)};
 }
 
-}  // namespace
-
-void add_targets(ReportData& report, json& page) {
-  if (report.options.project.empty()) return;
-  std::optional<budget::Targets> targets;
-  try {
-    targets = budget::targets_of(report.options.project);
-  } catch (const Error& error) {  // the rest of the page doesn't need the targets
-    page["notes"].push_back({{"code", ""}, {"subject", "targets"}, {"text", visible(error.what())}, {"urgent", true}});
-    return;
-  }
-  if (!targets) return;
-  const Scorecard card = budget::scorecard(*targets, *report.store, budget::newest_machine(*report.store));
-  const std::optional<budget::TargetTally> reached = budget::reached(card);
-  if (!reached) return;
+void add_target_results(const Plan& plan, const budget::TargetTally& tally, ReportData& report, json& page) {
+  const Scorecard& card = plan.card;
   json list = json::array(), scores = json::array(), earlier = json::array();
   for (std::size_t i = 0; i < card.budgets.size(); ++i) {
     const BudgetResult& r = card.budgets[i];
-    list.push_back(result_of(targets->budgets[i], r));
-    if (auto limit = limit_of(targets->budgets[i], r)) report.limits.push_back(std::move(*limit));
+    list.push_back(result_of(plan.targets[i], r));
+    if (auto limit = limit_of(plan.targets[i], r)) report.limits.push_back(std::move(*limit));
   }
+  json must_haves = json::array();
+  for (const BudgetResult* r : budget::missed_must_haves(card)) must_haves.push_back(r - card.budgets.data());
   for (const ScorePart& s : card.scores) scores.push_back(score_of(s));
   // Only the last scorecard of each run counts, because every call of `swarmperf targets` stores one.
   std::optional<std::int64_t> last;
@@ -98,9 +89,47 @@ void add_targets(ReportData& report, json& page) {
       last = before.session;
     }
   }
-  page["targets"] = {{"text", reached->text()},      {"rest", reached->rest()}, {"missed", reached->missed_musts},
-                     {"open", reached->open()},      {"list", std::move(list)}, {"scores", std::move(scores)},
-                     {"earlier", std::move(earlier)}};
+  page["targets"] = {{"text", tally.text()},          {"rest", tally.rest()},
+                     {"missed", tally.missed_musts},  {"open", tally.open()},
+                     {"list", std::move(list)},       {"scores", std::move(scores)},
+                     {"earlier", std::move(earlier)}, {"missed_must_haves", std::move(must_haves)}};
+}
+
+Plan read_plan(const ReportData& report, json& page) {
+  Plan plan;
+  try {
+    if (std::optional<budget::Targets> targets = budget::targets_of(report.options.project)) {
+      plan.card = budget::scorecard(*targets, *report.store, budget::newest_machine(*report.store));
+      plan.targets = std::move(targets->budgets);
+    }
+  } catch (const Error& error) {
+    if (error.exit != Exit::usage) throw;
+    add_plan_warning("targets", error.what(), page);
+  }
+  try {
+    plan.charts = budget::charts_of(report.options.project);
+  } catch (const Error& error) {
+    add_plan_warning("charts", error.what(), page);
+  }
+  if (!plan.charts.empty()) plan.values = chart_values(plan.charts, *report.store);
+  // If no chart has a value, the results belong to another project.
+  if (std::ranges::all_of(plan.values, [](const auto& values) { return values.empty(); })) plan.charts.clear();
+  return plan;
+}
+
+}  // namespace
+
+void add_plan_warning(const std::string& subject, const std::string& text, json& page) {
+  page["notes"].push_back({{"code", ""}, {"subject", visible(subject)}, {"text", visible(text)}, {"urgent", true}});
+}
+
+void add_targets(ReportData& report, json& page) {
+  if (report.options.project.empty()) return;
+  const Plan plan = read_plan(report, page);
+  const std::optional<budget::TargetTally> tally = budget::reached(plan.card);
+  if (tally) add_target_results(plan, *tally, report, page);
+  add_declared_charts(plan, page);
+  if (tally || !plan.charts.empty()) add_answers(plan, page);
 }
 
 }  // namespace page

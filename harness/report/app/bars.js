@@ -1,61 +1,58 @@
-// Draws grouped bars on a logarithmic scale. Each shows how many times as fast, or as long, a benchmark is as its reference.
-const fills = ["first", "second", "third", "fourth"], usuallyShown = 16;
+// Draws rows of bars, with one bar for each platform. A physical limit or a target is a mark on its bar.
+const markWords = {limit: "the machine's limit", target: "target"};
+const markPath = (kind, x, y, length = 12) => make(`path.${kind}`, {d: kind === "limit" ? `M${x} ${y - length / 2}v${length}` : `M${x} ${y - 4}l4 4l-4 4l-4 -4z`});
+const fromEarlierRun = (values) => values.some(({old}) => old) && [false, "* from an earlier run"];
 
-function bars({id, title, note, groups, ticks, below = ""}) {
-  if (!groups.length) return undefined;
-  const section = make("section.card", {id}), kinds = [...new Set(groups.flatMap((group) => group.bars.map(({kind}) => kind)))];
-  const legend = kinds.map((kind, i) => [make(`span.key.${fills[i % fills.length]}`), ` ${kind}  `]);
-  const show = (some) => {
-    const says = `${title}: ${some.map(({name, bars: own}) => `${name} ${own.map((bar) => bar.says).join(", ")}`).join("; ").slice(0, 4000)}`;
-    section.replaceChildren(make("h2", title), make("p.muted", note),
-      figure({address: id, title, says, legend, height: 200}, (width) => drawBars(some, kinds, ticks, below, width)));
-    if (some.length < groups.length) section.append(make("button", {type: "button", click: () => show(groups)}, `Show all ${groups.length}`));
-  };
-  show(groups.slice(0, usuallyShown));
-  return section;
+// Returns a function that maps a value to its position on the axis, from 0 to 1.
+function axisPosition({log, from, to}) {
+  const bend = log ? Math.log : Number;
+  return (value) => (bend(Math.min(to, Math.max(from, value))) - bend(from)) / (bend(to) - bend(from));
 }
 
-function drawBars(groups, kinds, ticks, below, width) {
-  const shown = groups.flatMap((group) => group.bars.map(({times}) => times)).filter((times) => times > 0);
-  const low = Math.min(1, ...shown), high = Math.max(2, ...shown), names = Math.min(230, 0.38 * width), rows = [];
-  const x = (times) => names + 8 + (width - names - 70) * Math.log(Math.max(low, times) / low) / Math.log(high / low);
+function barChart({id, title, rows, axis, ratio}) {
+  const all = rows.flatMap(({bars}) => bars), distinct = (list) => [...new Set(list)];
+  const namesOf = (paint) => distinct(all.map(({platform}) => platform)).filter((platform) => platformColour(platform) === paint);
+  const legend = chartLegend([
+    ...distinct(all.map(({platform}) => platformColour(platform))).map((paint) => [make(`rect.platform.${paint}`, {width: 18, height: 9, y: 1}), namesOf(paint).join(", ")]),
+    ...distinct(all.flatMap(({marks = []}) => marks.map(({kind}) => kind))).map((kind) => [markPath(kind, 12, 5), markWords[kind]]),
+    fromEarlierRun(all)]);
+  const says = `${title}: ${rows.map(({name, bars}) => `${name} ${bars.map((bar) => `${bar.platform} ${bar.text}`).join(", ") || "not measured"}`).join("; ").slice(0, 4000)}`;
+  // Platforms that share a colour are named next to their bars.
+  const textOf = ({platform, text, old}) => `${namesOf(platformColour(platform)).length > 1 ? `${platform} ` : ""}${text}${old ? "*" : ""}`;
+  const pitch = rows.some(({bars}) => bars.length > 1) ? 12 : 18;  // the distance between the bars of one row
+  const height = 20 + rows.reduce((sum, {bars}) => sum + pitch * Math.max(1, bars.length) + 7, 0);
+  return figure({address: id, title, says, legend, height}, (width) => drawBars({rows, axis, ratio, textOf, pitch}, width, height));
+}
+
+function drawBars({rows, axis, ratio, textOf, pitch}, width, height) {
+  const letter = 6.5, longest = (texts) => letter * Math.max(0, ...texts.map(({length}) => length));
+  const left = Math.min(0.45 * width, longest(rows.map(({name}) => name))) + 6;
+  const right = width - Math.min(0.35 * width, longest(rows.flatMap(({bars}) => bars.map(textOf)))) - 10;
+  const position = axisPosition(axis), x = (value) => left + (right - left) * position(value), drawn = [];
   const fitting = (name) => {
-    const letters = [...name], half = Math.floor(names / 12.8) - 1;
-    return letters.length > 2 * half + 2 ? `${letters.slice(0, half).join("")}…${letters.slice(-half).join("")}` : name;
+    const letters = [...name], half = Math.floor((left - 6) / letter / 2);
+    return letters.length > 2 * half + 1 ? `${letters.slice(0, half).join("")}…${letters.slice(-half).join("")}` : name;
   };
-  let y = 20;
-  for (const {name, bars: own} of groups) {
-    rows.push(make("text.name", {x: 0, y: y + 5.5 * own.length + 3}, fitting(name), make("title", name)));
-    for (const {times, text, kind, says} of own) {
-      const [from, to] = [x(1), x(times)].sort((a, b) => a - b), fill = times < 1 && below || fills[kinds.indexOf(kind) % fills.length];
-      rows.push(make(`rect.${fill}`, {x: from, y, width: Math.max(2, to - from), height: 8}, make("title", `${name}, ${says}`)),
-        make("text", {x: to + 5, y: y + 8}, text));
-      y += 11;
+  let y = 22;
+  for (const {name, bars} of rows) {
+    drawn.push(make("text.value", {x: 0, y: y + pitch * Math.max(1, bars.length) / 2 + 2}, fitting(name), make("title", name)));
+    if (!bars.length) drawn.push(make("text", {x: width, y: y + pitch / 2 + 2, "text-anchor": "end"}, "not measured"));
+    for (const [i, bar] of bars.entries()) {
+      const [from, to] = [x(axis.origin), x(bar.value)].sort((a, b) => a - b), top = y + pitch * i, {marks = []} = bar;
+      drawn.push(make("g", make("title", [`${name}: ${bar.text}`, bar.details, ...marks.map(({text}) => text)].join("\n")),
+        make(`rect.${platformClass(bar.platform)}`, {x: from, y: top, width: Math.max(2, to - from), height: pitch - 3}),
+        marks.map(({kind, value}) => markPath(kind, x(value), top + (pitch - 3) / 2, pitch)),
+        make(`text.${ratio && bar.value < 0.95 ? "worse" : "value"}`, {x: width, y: top + pitch / 2 + 2, "text-anchor": "end"}, textOf(bar))));
     }
-    y += 9;
+    y += pitch * Math.max(1, bars.length) + 7;
   }
-  const marks = ticks.filter((times) => times >= low && times <= high).map((times) => [
-    make(`line.${times === 1 ? "zero" : "grid"}`, {x1: x(times), x2: x(times), y1: 14, y2: y}),
-    make("text", {x: x(times), y: 10, "text-anchor": "middle"}, `${times}×`),
-  ]);
-  return make("svg.points", {viewBox: `0 0 ${width} ${y}`, width, height: y}, marks, rows);
-}
-
-function peers() {
-  const all = facts.peers || [], plain = all.filter(({against}) => against === "naive"), others = all.filter(({against}) => against !== "naive");
-  const groupsOf = (own, kindOf) => [...new Set(own.map(({name}) => name))].map((name) => ({name, bars: own.filter((one) => one.name === name).map((one) => {
-    const kind = kindOf(one);
-    return {kind, times: one.times, text: String(Number(one.times.toPrecision(3))), says: `${kind}: ${one.text}, ${one.own} instead of ${one.other} (${one.case})`};
-  })}));
-  const isOne = new Set(others.map(({platform}) => platform)).size < 2, note = "How many times as fast, at the size where ours does worst";
-  return [
-    bars({id: "plain-loop", title: "Against the plain loop", note, groups: groupsOf(plain, ({platform}) => platform), ticks: [0.1, 1, 10, 100, 1000], below: "worse"}),
-    bars({id: "libraries", title: "Against other libraries", note, below: "worse", ticks: [0.1, 0.5, 1, 2, 10, 100, 1000],
-      groups: groupsOf(others, ({against, platform}) => isOne ? against : `${against}, ${platform}`)}),
-  ];
-}
-
-function platforms() {
-  const groups = (facts.platforms || []).map(({name, case: which, values}) => ({name, bars: values.map(([kind, text, times]) => ({kind, text, times, says: `${kind}: ${text} (${which})`}))}));
-  return bars({id: "platforms", title: "Native, Node and browser", note: "How many times as long as the first", groups, ticks: [1, 2, 10, 100, 1000]});
+  // A tick has no text if that would overlap the previous one.
+  let taken = -Infinity;
+  const ticks = axis.ticks.map(([value, text]) => {
+    const half = letter * text.length / 2 + 2, hasRoom = x(value) - half > taken;
+    if (hasRoom) taken = x(value) + half;
+    return [make(`line.${value === axis.origin ? "zero" : "grid"}`, {x1: x(value), x2: x(value), y1: 15, y2: height}),
+      hasRoom && make("text", {x: x(value), y: 10, "text-anchor": "middle"}, text)];
+  });
+  return make("svg", {viewBox: `0 0 ${width} ${height}`, width, height}, ticks, drawn);
 }

@@ -12,14 +12,15 @@ function growth() {
 }
 
 function drawGrowth(lines, agents, width, zoom) {
-  const paints = ["ink", "muted", "base"], short = new Intl.NumberFormat("en", {notation: "compact"});
+  const paints = lines.map(({platform}) => platformColour(platform)), dashes = lineDashes(lines);
+  const short = new Intl.NumberFormat("en", {notation: "compact"});
   const names = (chart) => {
     const pen = penOf(chart, zoom), taken = [];
     for (const [i, {name, points}] of lines.entries()) {
       let y = pen.y(points.at(-1)[1]) + 4 * pen.ratio;
       while (taken.some((other) => Math.abs(other - y) < 13 * pen.ratio)) y += 13 * pen.ratio;
       taken.push(y);
-      pen.write(name, pen.to.right + 8 * pen.ratio, y, paints[i % 3]);
+      pen.write(name, pen.to.right + 8 * pen.ratio, y, paints[i]);
     }
   };
   const columns = lines.map(({points}) => agents.map((count) => points.find(([at]) => at === count)?.[1] ?? null));
@@ -27,8 +28,8 @@ function drawGrowth(lines, agents, width, zoom) {
     padding: [12, Math.min(width / 3, 14 + 6.6 * Math.max(...lines.map(({name}) => name.length))), 0, 0],
     scales: {x: {time: false, distr: 3, range: (chart, low, high) => [low, high]}, y: {range: (chart, low, high) => [0, 1.1 * high]}},
     series: lines.map((_, i) => {
-      const paint = colour(paints[i % 3]);
-      return {stroke: paint, points: {show: true, fill: paint, stroke: paint}};
+      const paint = colour(paints[i]);
+      return {stroke: paint, dash: dashes[i].map((length) => length * zoom * devicePixelRatio), points: {show: true, fill: paint, stroke: paint}};
     }),
     axes: [{splits: () => agents, filter: (chart, at) => at, values: (chart, at) => at.map(String)},
       {values: (chart, at) => at.map((value) => short.format(value).toLowerCase())}],

@@ -51,13 +51,30 @@ function gate({count = 3, name = (i) => `BM_${i}`} = {}) {
 function run() {
   const status = ["missed", "met", "unsure", "unmeasured"];
   const list = Array.from({length: 12}, (_, i) => ({section: `${1 + i % 3}. part`, title: `target ${i}`, value: i % 4 < 3 ? `${i} ms` : "", interval: "", target: "< 5 ms", status: status[i % 4], tier: 1 + i % 3, times: i % 4 < 3 ? 10 ** (i % 5 - 1) : null, benchmark: "b", note: "", advice: "To see why: `swarmperf profile b`"}));
-  return page("run", "3 of 9 targets are reached", {targets: {text: "3 of 9 targets are reached", rest: ", 1 must-have isn't", open: "", list, scores: [["overall", "71", "B", "100 %"]], earlier: [["1 Dec", "60"], ["2 Dec", "71"]]},
+  return page("run", "3 of 9 targets are reached", {targets: {text: "3 of 9 targets are reached", rest: ", 1 must-have isn't", open: "", list, missed_must_haves: [0], scores: [["overall", "71", "B", "100 %"]], earlier: [["1 Dec", "60"], ["2 Dec", "71"]]},
     peers: ["native", "node"].map((platform) => ({name: "dot", case: "dot/n=9", platform, against: "naive", times: 20.9, text: "20.9 times", low: 20, high: 21, own: "1 µs", other: "21 µs", id: "b"})),
     platforms: [{name: "dot", case: "dot/n=9", id: "b", values: [["native", "41 ns", 1], ["node", "88 ns", 2.1], ["chromium", "90 ns", 2.2]]}],
     growth: [{title: "tasks", what: "tasks a second", lines: [{name: "workers=1", points: [[1, 285600, "286 k/s", 100], [10, 283900, "284 k/s", 10]], linear: []}]}],
     processes: [{id: "b", name: "b", about: "", pairs: [-1.2, 0, 0.4], low: null, high: null, launches: {unit: " µs", decimals: 2, before: [], after: [889, 900, 904]}}],
     tables: [{id: "earlier", title: "Since the run before", note: "", columns: [["Benchmark", "name"], ["Change", "number"], ["Before → now", "ends"]], rows: [["a", ["+9 %", 0.09, "worse"], "9 → 10 µs"]], more: ""},
       {id: "values", title: "Values of the newest run", note: "", columns: [["Benchmark", "name"], ["Median", "number"]], rows: [[["b", null, "", "b"], ["9 µs", 9e-6]], ["a", ["10 µs", 1e-5]], ["c", ["800 ns", 8e-7]]], more: ""}]});
+}
+
+// A run of a project that declares its charts.
+function plan() {
+  const facts = run(), platforms = ["native/avx2", "node/simd", "chromium/simd"];
+  Object.assign(facts.targets.list[0], {limited_by: "limited by memory: as fast as copying", note: "limited by memory: as fast as copying; worst of 34"});
+  const bar = (platform, value, marks = []) => ({platform, value, text: `${value}×`, details: "", old: false, marks});
+  const axis = {log: true, from: 0.5, to: 20, origin: 1, ticks: [[1, "1×"], [10, "10×"]]}, common = {category: "Kernels", note: "", across: "", ratio: true};
+  const points = [1, 10, 50].map((x) => ({x, value: 100 + x, text: `${100 + x} /s`, details: "", old: false}));
+  return {...facts, tables: [], notes: [{code: "W1", subject: "", text: "A warning. ".repeat(300), urgent: true}],
+    answers: [["Score, out of 100", "71", "", "score"], ["Must-haves", "1 missed", "worse", "must-haves"], ["Ahead of Eigen?", "Yes", "better", "chart-2"], ["Scales?", "No", "worse", "chart-3"]]
+      .map(([question, answer, tone, to]) => ({question, answer, tone, to, text: "The reason, in a few words"})),
+    charts: [{...common, id: "chart-1", title: "Plain loop", axis, rows: [{name: "dot", bars: platforms.map((platform) => bar(platform, 9))}, {name: bad, bars: []}]},
+      {...common, id: "chart-2", title: "Eigen", axis, rows: [{name: "dot", bars: [bar("node/relaxed", 0.7), bar("native/avx512", 2, [{kind: "limit", value: 10, text: "at most 10×"}])]}]},
+      {...common, id: "chart-3", category: "Swarm", title: "Throughput", across: "agents", ratio: false, axis: {log: false, from: 0, to: 200, origin: 0, ticks: [[0, "0"], [200, "200 /s"]]},
+        lines: platforms.map((platform) => ({name: "1 worker", platform, points}))},
+      {...common, id: "chart-4", category: "Swarm", title: "Memory"}]};
 }
 
 // Joins the files as harness/report/html.cpp does.
@@ -81,6 +98,9 @@ before(async () => {
   write("nine", nine);
   write("counts", {...gate(), results: gate().results.map((one) => ({...one, pairs: []}))});
   write("run", run());
+  write("plan", plan());
+  const unmeasured = gate({count: 20}).results.map((one) => ({...one, word: "same", sign: "=", tone: "", text: "", change: "", interval: "", before: "", after: "", pairs: [], middle: null, steps: []}));
+  write("unmeasured", {...gate(), results: unmeasured, steps: [], profiles: []});
   write("big", history({commits: 1000, count: 200}));
   const again = history();  // 30 runs of one commit
   again.runs.commit.fill(hash(0));
@@ -117,7 +137,7 @@ async function open(t, address, {width = 1440, height = 900, scheme = "light", s
   return page;
 }
 
-for (const [address, width, scheme] of [["history", 1440, "light"], ["history#b-0", 390, "dark"], ["gate", 390, "dark"], ["gate#b-0", 1440, "light"], ["run", 1440, "light"], ["hostile", 390, "light"]]) {
+for (const [address, width, scheme] of [["history", 1440, "light"], ["history#b-0", 390, "dark"], ["gate", 390, "dark"], ["gate#b-0", 1440, "light"], ["run", 1440, "light"], ["plan", 1280, "light"], ["plan", 390, "dark"], ["hostile", 390, "light"]]) {
   test(`${address}, ${width} pixels, ${scheme}: nothing stands out, runs or is hard to read`, async (t) => {
     const page = await open(t, address, {width, scheme});
     if (address !== "hostile") await page.evaluate(() => { for (const details of document.querySelectorAll("details")) details.open = true; });
@@ -142,6 +162,38 @@ test("the first screen shows what is slower, by how much, since whose commit, an
       }
     }
   }
+});
+
+test("the first screen of a plan has the score, the missed must-have with its reason, and the answers", async (t) => {
+  const page = await open(t, "plan", {width: 1280, height: 800});
+  for (const text of ["71", "1 missed", "target 0", "limited by memory: as fast as copying", "Ahead of Eigen?", "Yes", "Scales?", "No"]) {
+    const box = await page.locator("main").getByText(text, {exact: true}).first().boundingBox();
+    assert.ok(box && box.y + box.height <= 800, `${text} ${JSON.stringify(box)}`);
+  }
+  assert.equal(await page.locator("#must-haves th").innerText(), "target 0\nlimited by memory: as fast as copying\nb (worst of 34)");
+  assert.equal(await page.locator("#plain-loop, #platforms, #growth-0").count(), 0, "declared charts replace the guessed ones");
+});
+
+test("a platform has the same colour in every chart, and a limit is a mark", async (t) => {
+  const page = await open(t, "plan", {height: 3000}), guessed = await open(t, "run", {height: 3000});
+  const colours = async (where, selector, property = "fill") => {
+    await where.locator(selector).first().waitFor();
+    return where.locator(selector).evaluateAll((all, name) => all.map((one) => getComputedStyle(one)[name]), property);
+  };
+  const [native, node, chromium] = await colours(page, "#chart-1 .plot rect");
+  assert.equal(new Set([native, node, chromium]).size, 3);
+  assert.deepEqual(await colours(page, "#chart-2 .plot rect"), [node, native]);
+  assert.deepEqual(await colours(page, "#chart-3 .plot path", "stroke"), [native, node, chromium]);
+  assert.deepEqual(await colours(guessed, "#platforms .plot rect"), [native, node, chromium]);
+  assert.equal(await page.locator("#chart-2 .plot path.limit").count(), 1);
+  assert.match(await page.locator("#chart-1 .plot").textContent(), /not measured/);
+  assert.match(await page.locator("#chart-4").innerText(), /Not measured/);
+});
+
+test("a gate that measured nothing has no empty box and no empty column", async (t) => {
+  const page = await open(t, "unmeasured");
+  assert.equal(await page.locator("section.card").count(), 0);
+  assert.deepEqual(await page.locator("#same thead th").allInnerTexts(), ["Benchmark", "Change"]);
 });
 
 test("a chart is read with the mouse and the keyboard, zooms, and is saved as a picture", async (t) => {

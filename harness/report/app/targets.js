@@ -9,9 +9,13 @@ const statusOf = {
 };
 
 function missedMustHaves() {
-  const missed = (facts.targets?.list || []).filter(({status, tier}) => status === "missed" && tier === 1);
-  return missed.length > 0 && make("section.card", make("h2", "Must-haves that are missed"), missedTable(missed));
+  const missed = (facts.targets?.missed_must_haves || []).map((i) => facts.targets.list[i]);
+  return missed.length > 0 && make("section.card", {id: "must-haves"}, make("h2", "Must-haves that are missed"), missedTable(missed));
 }
+
+// The reason why this machine can't reach a target comes first. The note begins with it, too.
+const reasonOf = (one) => one.limited_by && make("span.reason", one.limited_by);
+const restOfNote = ({note, limited_by: reason = ""}) => reason && note.startsWith(reason) ? note.slice(reason.length).replace(/^; /, "") : note;
 
 function eachTarget() {
   const {list = [], text, rest} = facts.targets || {}, title = `${text}${rest}`;
@@ -51,11 +55,12 @@ function pointsOf(list, width) {
 
 function missedTable(missed) {
   const commands = (advice) => {
-    const found = [...advice.matchAll(/`([^`]+)`/g)].map(([, command]) => make("code", command));
+    const found = [...advice.matchAll(/`([^`]+)`/g)].map(([, command]) => make("code", wordsOf(command)));
     return found.length ? found : prose(advice);
   };
   return make("div.scroll", {tabindex: 0, role: "region", "aria-label": "Must-haves that are missed"}, make("table.stacked", make("tbody",
-    missed.map((one) => make("tr", make("th.name", {scope: "row"}, make("b", one.title), make("small", one.benchmark, one.note && ` (${one.note})`)),
+    missed.map((one) => make("tr", make("th.name", {scope: "row"}, make("b", one.title), reasonOf(one),
+      make("small", one.benchmark, restOfNote(one) && ` (${restOfNote(one)})`)),
       make("td.number", make("b.worse", one.value)), make("td", `target ${one.target}`), make("td.wrap", commands(one.advice || "")))))));
 }
 
@@ -63,8 +68,8 @@ function targetTable(list) {
   const sorted = [...list].sort((a, b) => statusOf[a.status].order - statusOf[b.status].order || a.tier - b.tier);
   return table([["Target", "name"], ["Status", "text"], ["Value", "number"], ["Target", "text"], ["What to do", "wrap"]], sorted.map((one) => {
     const {word, order, tone} = statusOf[one.status];
-    return [[[make("b", one.title), make("small", one.benchmark || one.section)], one.title], [word, order, tone], [one.value, one.times ?? undefined],
-      one.target, make("span", prose(one.advice || one.note), one.advice && one.note && make("small", one.note))];
+    return [[[make("b", one.title), reasonOf(one), make("small", one.benchmark || one.section)], one.title], [word, order, tone], [one.value, one.times ?? undefined],
+      one.target, make("span", prose(one.advice || restOfNote(one)), one.advice && restOfNote(one) && make("small", restOfNote(one)))];
   }), {label: "All targets"});
 }
 

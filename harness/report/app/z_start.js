@@ -39,10 +39,12 @@ function footer() {
 const isComparison = facts.kind === "comparison";
 const overview = make("div",
   progress(),
+  !isComparison && [answers(), missedMustHaves()],
   notes(true).length > 0 && make("section.notice", noted(notes(true))),
-  isComparison ? [allResults(), queue(), failures()]
-    : [queue(), failures(), missedMustHaves(), sinceTheRunBefore(), blocks("slower"), !facts.slower?.length && steps(facts.steps, "", "flat")],
-  isComparison && missedMustHaves(), eachTarget(), make("div.half", peers(), platforms(), growth(), score()),
+  isComparison ? [allResults(), queue(), failures(), answers(), missedMustHaves()]
+    : [queue(), failures(), sinceTheRunBefore(), blocks("slower"), !facts.slower?.length && steps(facts.steps, "", "flat")],
+  // A project that declares its charts doesn't need those that are guessed from the names of benchmarks.
+  declaredCharts(), eachTarget(), make("div.half", !facts.charts && [peers(), platforms(), growth()], score()),
   whereTimeGoes(),
   benchmarks.length > 0 && allBenchmarks(),
   isComparison && listOf("slower", "Slower since earlier commits"),

@@ -1,0 +1,36 @@
+// Draws values against a parameter, such as the number of agents. The colour shows the platform, and the dashes the benchmark.
+function lineChart({id, title, lines, axis, across}) {
+  const dashes = lineDashes(lines, lines.map(({name}) => name)), height = 200;
+  const stroke = (i, d) => make(`path.${platformClass(lines[i].platform)}`, {d, "stroke-dasharray": dashes[i].join(" ")});
+  const legend = chartLegend([...lines.map(({name, platform}, i) => [stroke(i, "M0 5h18"), `${name}, ${platform}`]), fromEarlierRun(lines.flatMap(({points}) => points))]);
+  const says = `${title}: ${lines.map(({name, platform, points}) => `${name}, ${platform}: ${points.map(({x, text}) => `${text} at ${x}`).join(", ")}`).join("; ").slice(0, 4000)}`;
+  return figure({address: id, title, says, legend, height}, (width) => drawLines({lines, axis, across, stroke}, width, height));
+}
+
+function drawLines({lines, axis, across, stroke}, width, height) {
+  const stops = [...new Set(lines.flatMap(({points}) => points.map(({x}) => x)))].sort((a, b) => a - b), first = stops[0], last = stops.at(-1);
+  const endOf = ({points}) => `${points.at(-1).text}${points.some(({old}) => old) ? "*" : ""}`, longest = (texts) => 6.5 * Math.max(...texts.map(({length}) => length));
+  const left = longest(axis.ticks.map(([, text]) => text)) + 10, right = width - longest(lines.map(endOf)) - 10, top = 8, bottom = height - 20;
+  const along = axisPosition({log: first > 0 && last > 100 * first, from: first, to: last}), up = axisPosition(axis);
+  const x = (value) => left + (right - left) * (last > first ? along(value) : 0.5), y = (value) => bottom - (bottom - top) * up(value);
+  // Each line ends with its last value. These texts move up if they would overlap.
+  let free = bottom + 4;
+  const ends = [...lines].sort((a, b) => a.points.at(-1).value - b.points.at(-1).value).map((line) => {
+    const at = Math.min(free, y(line.points.at(-1).value) + 4);
+    free = at - 12;
+    return make(`text.${platformClass(line.platform)}`, {x: right + 8, y: at}, endOf(line));
+  });
+  let taken = -Infinity;
+  const stopTexts = stops.map((stop) => {
+    const half = 3.3 * String(stop).length + 1;
+    if (x(stop) - half < taken) return false;
+    taken = x(stop) + half;
+    return make("text", {x: x(stop), y: height - 4, "text-anchor": "middle"}, String(stop));
+  });
+  return make("svg", {viewBox: `0 0 ${width} ${height}`, width, height},
+    axis.ticks.map(([value, text]) => [make(`line.${value === 0 ? "zero" : "grid"}`, {x1: left, x2: right, y1: y(value), y2: y(value)}),
+      make("text", {x: left - 8, y: y(value) + 4, "text-anchor": "end"}, text)]),
+    stopTexts, make("text", {x: right + 12, y: height - 4}, across), ends,
+    lines.map(({name, platform, points}, i) => [stroke(i, `M${points.map((point) => `${x(point.x)} ${y(point.value)}`).join("L")}`),
+      points.map((point) => make(`circle.${platformClass(platform)}`, {cx: x(point.x), cy: y(point.value), r: 3}, make("title", `${name}: ${point.text}\n${point.details}`)))]));
+}

@@ -1,0 +1,14 @@
+// Shows the answers at the top of the page, and the charts that the project declares, by category.
+function answers() {
+  return facts.answers?.length > 0 && make("section.answers", facts.answers.map(({question, answer, tone, text, to}) =>
+    make("a.card", {href: `#${to}`}, make("span", question), make(`b.${tone}`, answer), make("small", text))));
+}
+
+function declaredCharts() {
+  const charts = facts.charts || [];
+  const card = (chart) => make("section.card", {id: chart.id}, make("h3", chart.title),
+    make("p.muted", [chart.ratio && "How many times as fast", chart.note, !chart.ratio && chart.axis?.log && "Logarithmic scale"].filter(Boolean).join(". ")),
+    !chart.axis ? make("p", "Not measured on this machine") : chart.lines ? lineChart(chart) : barChart(chart));
+  return [...new Set(charts.map(({category}) => category))].map((name) =>
+    make("section.category", make("h2", name || "Charts"), make("div", charts.filter(({category}) => category === name).map(card))));
+}

@@ -1,0 +1,105 @@
+#include "harness/report/chart_values.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "harness/languages/platforms.h"
+#include "harness/targets/places.h"
+#include "harness/targets/scorecard.h"
+#include "harness/terminal/metric_direction.h"
+#include "harness/terminal/quantity.h"
+
+namespace page {
+namespace {
+
+using namespace harness;
+using budget::Budget;
+
+// Returns one series for each benchmark and platform that the row names. evaluate() chooses among the versions.
+std::vector<Series> series_of_chart_row(const Budget& row, const std::vector<Series>& stored) {
+  std::map<std::pair<std::string, std::string>, Series> found;
+  for (const Series& s : stored) {
+    const bool is_metric = row.metric.empty() ? s.primary : s.metric == row.metric;
+    if (!is_metric || !budget::fits(row, {s.benchmark, s.impl, s.lane})) continue;
+    Series& newest = found.try_emplace({s.benchmark, s.lane}, s).first->second;
+    if (newest.version < s.version) newest = s;
+  }
+  std::vector<Series> all;
+  all.reserve(found.size());
+  for (auto& [place, series] : found) all.push_back(std::move(series));
+  return all;
+}
+
+// Returns a target that's about this series alone. Its limit doesn't matter, but its unit has to fit.
+Budget query_for_series(const Budget& row, const Series& series, const std::string& versus) {
+  Budget query = row;
+  query.benchmark = series.benchmark;
+  query.lane = series.lane;
+  query.versus = versus;
+  query.bound.clear();
+  const std::string unit = !versus.empty() ? "x" : series.kind == MetricKind::share ? share_unit : series.unit;
+  query.target = {.lo = 0, .hi = {}, .unit = unit, .text = ">= 0"};
+  return query;
+}
+
+// `speedup` is how many times as good ours is as the bound, which is usually below 1.
+double chart_limit(const ChartValue& own, double speedup) {
+  const bool more_is_better = own.result.unit == "x" || with_direction(own.series).better == Better::more;
+  return more_is_better ? *own.result.value / speedup : *own.result.value * speedup;
+}
+
+void keep_main_platforms(std::vector<ChartValue>& values, const std::map<std::string, std::size_t>& series_counts) {
+  std::map<std::pair<std::size_t, std::string>, std::string> main_platforms;  // by row and family
+  for (const ChartValue& value : values) {
+    const std::string& lane = value.series.lane;
+    std::string& chosen = main_platforms.try_emplace({value.row, platform_family(lane)}, lane).first->second;
+    if (series_counts.at(chosen) < series_counts.at(lane)) chosen = lane;
+  }
+  std::erase_if(values, [&](const ChartValue& value) {
+    return main_platforms.at({value.row, platform_family(value.series.lane)}) != value.series.lane;
+  });
+}
+
+}  // namespace
+
+std::vector<std::vector<ChartValue>> chart_values(const std::vector<budget::Chart>& charts, Store& store) {
+  const std::string machine = budget::newest_machine(store);
+  std::vector<Series> stored;
+  std::map<std::string, std::size_t> series_counts;  // by platform
+  for (StoredSeries& s : store.history().series()) {
+    if (s.series.machine_class != machine || s.series.mode != Mode::time) continue;
+    ++series_counts[s.series.lane];
+    stored.push_back(std::move(s.series));
+  }
+  // All charts share one scorecard, because making one reads every process of the run.
+  std::vector<std::vector<ChartValue>> values(charts.size());
+  budget::Targets queries;
+  for (std::size_t chart = 0; chart < charts.size(); ++chart) {
+    for (std::size_t i = 0; i < charts[chart].rows.size(); ++i) {
+      const Budget& row = charts[chart].rows[i];
+      for (const Series& series : series_of_chart_row(row, stored)) {
+        values[chart].push_back({.row = i, .series = series});
+        queries.budgets.push_back(query_for_series(row, series, row.versus));
+        if (!row.bound.empty()) queries.budgets.push_back(query_for_series(row, series, row.bound));
+      }
+    }
+  }
+  const Scorecard card = budget::scorecard(queries, store, machine);
+  std::size_t next = 0;
+  for (std::size_t chart = 0; chart < charts.size(); ++chart) {
+    for (ChartValue& value : values[chart]) {
+      value.result = card.budgets[next++];
+      value.is_from_earlier_run = std::ranges::any_of(
+          value.result.origins, [&](const Origin& origin) { return origin.session != card.session; });
+      if (charts[chart].rows[value.row].bound.empty()) continue;
+      const std::optional<double> speedup = card.budgets[next++].value;
+      if (value.result.value && speedup) value.limit = chart_limit(value, *speedup);
+    }
+    std::erase_if(values[chart], [](const ChartValue& value) { return !value.result.value; });
+    keep_main_platforms(values[chart], series_counts);
+  }
+  return values;
+}
+
+}  // namespace page

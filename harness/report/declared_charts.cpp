@@ -1,0 +1,168 @@
+// Shows the charts that a project declares in baselines/charts.toml, as bars or as lines.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <cstdlib>
+#include <map>
+#include <tuple>
+
+#include "harness/languages/platforms.h"
+#include "harness/report/chart_axis.h"
+#include "harness/report/json_helpers.h"
+#include "harness/report/plan.h"
+#include "harness/targets/places.h"
+#include "harness/targets/target.h"
+#include "harness/terminal/printable_text.h"
+
+namespace page {
+namespace {
+
+using namespace harness;
+using budget::Budget;
+
+std::string chart_value_text(double value, const std::string& unit) {
+  if (unit != "x") return visible(value_text(value, unit));
+  return fmt::format("{:.{}f}×", value, value < 9.995 ? 2 : value < 99.95 ? 1 : 0);
+}
+
+// Returns the most important target that sets a limit on this very number, or null.
+const Budget* target_of_chart_value(const ChartValue& value, const Budget& row, const Plan& plan) {
+  const Budget* found = nullptr;
+  const Series& s = value.series;
+  for (const Budget& target : plan.targets) {
+    const bool is_same_number = !target.benchmark.empty() && budget::fits(target, {s.benchmark, s.impl, s.lane}) &&
+                                (target.metric.empty() ? s.primary : target.metric == s.metric) && !target.reach &&
+                                target.versus == row.versus && budget::compared_with(target) == row.versus &&
+                                budget::in_unit(target.target, value.result.unit).unit == value.result.unit;
+    if (is_same_number && (found == nullptr || target.tier < found->tier)) found = &target;
+  }
+  return found;
+}
+
+json chart_value_facts(const ChartValue& value, const Budget& row) {
+  const BudgetResult& r = value.result;
+  std::string details = value.series.benchmark + ", " + value.series.lane;
+  if (!row.versus.empty()) details += ", against " + row.versus;
+  if (r.lo && r.hi && *r.lo != *r.hi)
+    details +=
+        fmt::format("; 95 % interval {} to {}", chart_value_text(*r.lo, r.unit), chart_value_text(*r.hi, r.unit));
+  if (!r.note.empty()) details += "; " + r.note;
+  return {{"platform", visible(value.series.lane)},
+          {"value", rounded(*r.value)},
+          {"text", chart_value_text(*r.value, r.unit)},
+          {"details", visible(details)},
+          {"old", value.is_from_earlier_run}};
+}
+
+// Appends the positions of the bar and its marks to `on_axis`.
+json chart_bar(const ChartValue& value, const Budget& row, const Plan& plan, std::vector<double>& on_axis) {
+  const BudgetResult& r = value.result;
+  json bar = chart_value_facts(value, row), marks = json::array();
+  const auto add_mark = [&](const char* kind, double at, const std::string& text) {
+    marks.push_back({{"kind", kind}, {"value", rounded(at)}, {"text", visible(text)}});
+    on_axis.push_back(at);
+  };
+  on_axis.push_back(*r.value);
+  if (value.limit)
+    add_mark("limit", *value.limit,
+             fmt::format("this machine allows {}, as {} shows", chart_value_text(*value.limit, r.unit), row.bound));
+  if (const Budget* const target = target_of_chart_value(value, row, plan); target != nullptr) {
+    const budget::Target limits = budget::in_unit(target->target, r.unit);
+    for (const std::optional<double>& end : {limits.lo, limits.hi}) {
+      if (end) add_mark("target", *end, "target " + limits.text);
+    }
+  }
+  bar["marks"] = std::move(marks);
+  return bar;
+}
+
+// Native comes first and browsers last, in every chart.
+std::tuple<int, std::string> platform_order(const std::string& lane) {
+  return {is_native_platform(lane) ? 0 : is_browser_platform(lane) ? 2 : 1, lane};
+}
+
+json chart_bars(const budget::Chart& chart, const std::vector<ChartValue>& values, const Plan& plan,
+                std::vector<double>& on_axis) {
+  json rows = json::array();
+  for (std::size_t i = 0; i < chart.rows.size(); ++i) {
+    // A glob that matches several benchmarks gives a row for each.
+    std::map<std::string, json> bars_by_benchmark;
+    for (const ChartValue& value : values) {
+      if (value.row == i)
+        bars_by_benchmark[value.series.benchmark].push_back(chart_bar(value, chart.rows[i], plan, on_axis));
+    }
+    if (bars_by_benchmark.empty()) bars_by_benchmark[""] = json::array();
+    for (auto& [benchmark, bars] : bars_by_benchmark) {
+      const std::string& title = bars_by_benchmark.size() == 1 ? chart.rows[i].title : benchmark;
+      rows.push_back({{"name", visible(title)}, {"bars", std::move(bars)}});
+    }
+  }
+  return rows;
+}
+
+// Splits "swarm/agents=10/workers=2" at "agents" into 10 and "swarm/workers=2". The number is 0 if there is none.
+std::pair<double, std::string> split_at_parameter(const std::string& benchmark, const std::string& parameter) {
+  const std::size_t begin = benchmark.find("/" + parameter + "=");
+  if (begin == std::string::npos) return {0, benchmark};
+  const std::size_t end = std::min(benchmark.find('/', begin + 1), benchmark.size());
+  return {std::strtod(benchmark.c_str() + begin + parameter.size() + 2, nullptr),
+          benchmark.substr(0, begin) + benchmark.substr(end)};
+}
+
+json chart_lines(const budget::Chart& chart, const std::vector<ChartValue>& values, std::vector<double>& on_axis) {
+  json lines = json::array();
+  for (std::size_t i = 0; i < chart.rows.size(); ++i) {
+    // Benchmarks that differ in more than the parameter are separate lines.
+    std::map<std::string, std::map<std::tuple<int, std::string>, std::map<double, json>>> found;
+    for (const ChartValue& value : values) {
+      const auto [x, rest] = split_at_parameter(value.series.benchmark, chart.across);
+      if (value.row != i || !std::isfinite(x)) continue;
+      json& point = found[rest][platform_order(value.series.lane)][x] = chart_value_facts(value, chart.rows[i]);
+      point["x"] = x;
+      on_axis.push_back(*value.result.value);
+    }
+    for (auto& [rest, platforms] : found) {
+      for (auto& [platform, points] : platforms) {
+        json line = {{"name", visible(found.size() == 1 ? chart.rows[i].title : rest)},
+                     {"platform", visible(std::get<std::string>(platform))}};
+        for (auto& [x, point] : points) line["points"].push_back(std::move(point));
+        lines.push_back(std::move(line));
+      }
+    }
+  }
+  return lines;
+}
+
+json declared_chart(const budget::Chart& chart, std::vector<ChartValue> values, const Plan& plan, json& page) {
+  json out = {{"category", visible(chart.category)},
+              {"title", visible(chart.title)},
+              {"note", visible(chart.note)},
+              {"across", visible(chart.across)},
+              {"ratio", !chart.rows.front().versus.empty()}};
+  if (values.empty()) return out;
+  const std::string unit = values.front().result.unit;
+  if (std::erase_if(values, [&](const ChartValue& value) { return value.result.unit != unit; }) > 0)
+    add_plan_warning(chart.title, "its rows have different units, so some aren't drawn; give each unit a chart", page);
+  std::ranges::stable_sort(values, {}, [](const ChartValue& value) { return platform_order(value.series.lane); });
+  std::vector<double> on_axis;
+  if (chart.across.empty()) {
+    out["rows"] = chart_bars(chart, values, plan, on_axis);
+  } else {
+    out["lines"] = chart_lines(chart, values, on_axis);
+  }
+  if (!on_axis.empty()) out["axis"] = chart_axis(on_axis, unit, chart.across.empty());
+  return out;
+}
+
+}  // namespace
+
+void add_declared_charts(const Plan& plan, json& page) {
+  for (std::size_t i = 0; i < plan.charts.size(); ++i) {
+    json chart = declared_chart(plan.charts[i], plan.values[i], plan, page);
+    chart["id"] = fmt::format("chart-{}", i + 1);
+    page["charts"].push_back(std::move(chart));
+  }
+}
+
+}  // namespace page

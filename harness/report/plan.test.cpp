@@ -1,0 +1,202 @@
+// Tests the top of a report: the answers, and the charts that a project declares.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <filesystem>
+
+#include "harness/process/temporary.h"
+#include "harness/report/chart_axis.h"
+#include "harness/report/facts.h"
+#include "harness/report/plain_summary.h"
+#include "harness/terminal/file_writer.h"
+
+namespace page {
+namespace {
+
+using namespace harness;
+using ::testing::ElementsAre;
+using ::testing::HasSubstr;
+
+constexpr const char* chart_against_eigen = R"(
+[[chart]]
+category = "Kernels"
+title = "Against Eigen"
+question = "Ahead of Eigen?"
+versus = "impl=eigen"
+rows = [{title = "dot product", benchmark = "dot", bound = "impl=copy"}, {benchmark = "sum"}, {benchmark = "max"}]
+)";
+
+class PlanPage : public ::testing::Test {
+ protected:
+  PlanPage() {
+    std::filesystem::create_directory(folder_.path + "/baselines");
+    begin_run("a");
+  }
+  void begin_run(const std::string& commit) {
+    if (session_ != 0) store_->end(session_, SessionState::done);
+    session_ =
+        store_->begin({.uuid = commit,
+                       .kind = SessionKind::run,
+                       .state = SessionState::running,
+                       .parent = {},
+                       .machine = {"print", "a machine", "{}"},
+                       .started_ns = session_ + 1,
+                       .ended_ns = {},
+                       .base = {},
+                       .head = Build{.key = commit, .label = commit, .commit = commit, .commit_time_s = session_},
+                       .tool = "test"});
+  }
+  void measure(const std::string& benchmark, const std::string& impl, double seconds,
+               const std::string& lane = "native/avx2", int processes = 6) {
+    for (int i = 0; i < processes; ++i) {
+      Launch launch;
+      launch.round = i;
+      launch.impl = impl;
+      launch.lane = lane;
+      launch.benchmarks = {benchmark};
+      launch.samples = {{{.benchmark = benchmark, .impl = impl, .lane = lane, .machine_class = "a machine"},
+                         1,
+                         {seconds * (1 + 1e-5 * i)}}};
+      store_->add(session_, std::vector<Launch>{launch});
+    }
+  }
+  void measure_ratio(const std::string& benchmark, double times, int processes = 6) {
+    measure(benchmark, "own", 1e-6, "native/avx2", processes);
+    measure(benchmark, "eigen", times * 1e-6, "native/avx2", processes);
+  }
+  json report(const std::string& charts, const std::string& targets = "") {
+    if (!charts.empty()) write_file(folder_.path + "/baselines/charts.toml", charts);
+    if (!targets.empty()) write_file(folder_.path + "/baselines/targets.toml", targets);
+    store_->end(session_, SessionState::done);
+    return facts(*store_, {.project = folder_.path});
+  }
+
+  const TemporaryFolder folder_;
+  std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/store.db", Access::write);
+  std::int64_t session_ = 0;
+};
+
+TEST_F(PlanPage, DrawsALimitAndATargetAsMarksOnTheBar) {
+  measure_ratio("dot", 2);
+  measure("dot", "copy", 0.5e-6);
+  const json page = report(chart_against_eigen, R"(target = [
+    {id = "a", title = "a", tier = 2, target = ">= 8x", benchmark = "*", versus = "impl=eigen"},
+    {id = "b", title = "b", tier = 1, target = ">= 6x", benchmark = "*", versus = "impl=eigen"},
+    {id = "c", title = "c", tier = 1, target = "< 1 ms", benchmark = "dot"}])");
+  const json& rows = page["charts"][0]["rows"];
+  ASSERT_EQ(rows.size(), 3u);
+  EXPECT_EQ(rows[0]["name"], "dot product");
+  ASSERT_EQ(rows[0]["bars"].size(), 1u);
+  EXPECT_EQ(rows[0]["bars"][0]["text"], "2.00×");
+  EXPECT_EQ(rows[0]["bars"][0]["marks"], json::parse(R"([
+    {"kind": "limit", "value": 4, "text": "this machine allows 4.00×, as impl=copy shows"},
+    {"kind": "target", "value": 6, "text": "target >= 6x"}])"));
+  EXPECT_EQ(rows[1], json::parse(R"({"name": "sum", "bars": []})"));
+}
+
+TEST_F(PlanPage, AnswersAQuestionByTheRatiosOfAllRows) {
+  const auto answer = [&] { return report(chart_against_eigen)["answers"][0]; };
+  measure_ratio("dot", 2);
+  EXPECT_EQ(answer()["answer"], "Unsure") << "two of three rows are missing";
+  begin_run("b");
+  measure_ratio("sum", 2);
+  EXPECT_EQ(answer()["answer"], "Mostly");
+  begin_run("c");
+  measure_ratio("max", 1.02);
+  EXPECT_EQ(answer()["answer"], "Yes");
+  EXPECT_EQ(answer()["text"], "1.60× as fast (geometric mean): 2 ahead, 1 level; 2 from an earlier run");
+  begin_run("d");
+  measure_ratio("sum", 0.5);
+  EXPECT_EQ(answer()["answer"], "Partly");
+  begin_run("e");
+  measure_ratio("max", 0.5);
+  EXPECT_EQ(answer()["answer"], "No");
+  begin_run("f");
+  for (const char* benchmark : {"dot", "sum", "max"}) measure_ratio(benchmark, 2, 1);
+  EXPECT_EQ(answer()["answer"], "Unsure") << "one process has no interval";
+}
+
+TEST_F(PlanPage, ShowsOnePlatformOfEachFamilyAndMarksValuesOfEarlierRuns) {
+  measure("dot", "own", 3e-6, "chromium/simd");
+  begin_run("b");
+  measure("dot", "own", 2e-6, "node/simd");
+  measure("dot", "own", 9e-6, "native/avx2");
+  for (const char* benchmark : {"dot", "sum"}) measure(benchmark, "own", 1e-6, "native/avx512");
+  const json page = report(R"(chart = [{title = "Time", rows = [{benchmark = "dot"}]}])");
+  std::vector<std::pair<std::string, bool>> bars;
+  for (const json& bar : page["charts"][0]["rows"][0]["bars"]) bars.emplace_back(bar["platform"], bar["old"]);
+  using ::testing::Pair;
+  EXPECT_THAT(bars, ElementsAre(Pair("native/avx512", false), Pair("node/simd", false), Pair("chromium/simd", true)));
+  EXPECT_FALSE(page.contains("answers"));
+}
+
+TEST_F(PlanPage, DrawsLinesAcrossAParameterAndAnswersByATarget) {
+  for (const int agents : {1, 5, 50}) measure("swarm/agents=" + std::to_string(agents), "own", 1e-3 * agents);
+  const json page = report(
+      R"(chart = [{title = "Time", across = "agents", question = "Scales?", answered_by = "fifty", rows = [{benchmark = "swarm/agents=*"}]}])",
+      R"(target = [{id = "fifty", title = "50 agents", target = "< 10 ms", benchmark = "swarm/agents=50"}])");
+  std::vector<double> positions;
+  for (const json& point : page["charts"][0]["lines"][0]["points"]) positions.push_back(point["x"]);
+  EXPECT_THAT(positions, ElementsAre(1, 5, 50));
+  EXPECT_EQ(page["answers"][0]["answer"], "No");
+  EXPECT_EQ(page["answers"][0]["text"], "50 agents: 50.00 ms, target < 10 ms");
+  EXPECT_THAT(as_markdown(page), HasSubstr("**No** (50 agents: 50.00 ms"));
+}
+
+TEST_F(PlanPage, BeginsWithTheScoreAndCountsABenchmarkOnceAmongTheMustHaves) {
+  measure("dot", "own", 5e-6);
+  const json page = report("", R"(target = [
+    {id = "a", title = "a", tier = 1, target = "< 4 us", benchmark = "dot", group = "execution", bound = "memory is slow"},
+    {id = "b", title = "b", tier = 1, target = "< 4 us", benchmark = "dot"},
+    {id = "c", title = "c", tier = 1, target = "< 4 us", benchmark = "sum"}])");
+  EXPECT_EQ(page["answers"][0]["answer"], "27 to 92") << "35 % of almost 80, and four parts are unknown";
+  EXPECT_EQ(page["answers"][1]["answer"], "1 missed");
+  EXPECT_EQ(page["answers"][1]["text"], "Of the others: 1 not measured");
+  EXPECT_EQ(page["targets"]["missed_must_haves"], json::array({0}));
+  EXPECT_FALSE(page.contains("charts"));
+}
+
+TEST_F(PlanPage, WarnsOfAWrongDeclarationAndShowsTheRest) {
+  measure_ratio("dot", 2);
+  const auto warning = [&](const std::string& keys) {
+    const json page = report("[[chart]]\ntitle = \"A\"\n" + keys);
+    EXPECT_EQ(page["title"], "1 benchmark measured");
+    return page.contains("notes") ? page["notes"][0]["text"].get<std::string>() : "";
+  };
+  EXPECT_EQ(warning(R"(rows = [{benchmark = "dot"}])"), "");
+  EXPECT_THAT(warning(R"(rows = [{benchmrak = "dot"}])"), HasSubstr("baselines/charts.toml:3:10: unknown key"));
+  EXPECT_THAT(warning(""), HasSubstr("needs a title and rows"));
+  EXPECT_THAT(warning(R"(rows = [{benchmark = "dot", versus = "eigen"}])"), HasSubstr("what to compare with"));
+  EXPECT_THAT(warning(R"(rows = [{benchmark = "dot", versus = "impl=eigen"}, {benchmark = "dot"}])"),
+              HasSubstr("either all rows"));
+  EXPECT_THAT(warning("across = \"n\"\nrows = [{benchmark = \"dot\"}]"), HasSubstr("needs /n=*"));
+  EXPECT_THAT(warning("question = \"?\"\nrows = [{benchmark = \"dot\"}]"), HasSubstr("a question needs"));
+  EXPECT_THAT(warning("question = \"?\"\nanswered_by = \"x\"\nrows = [{benchmark = \"dot\"}]"),
+              HasSubstr("no target has the id 'x'"));
+}
+
+TEST_F(PlanPage, LeavesOutChartsThatAreAboutOtherBenchmarks) {
+  measure("parse", "own", 1e-6);
+  const json page = report(chart_against_eigen);
+  EXPECT_FALSE(page.contains("charts") || page.contains("answers"));
+}
+
+std::vector<std::string> axis_texts(const std::vector<double>& values, const std::string& unit) {
+  const json axis = chart_axis(values, unit, true);
+  std::vector<std::string> texts;
+  for (const json& tick : axis["ticks"]) texts.push_back(tick[1]);
+  return texts;
+}
+
+TEST(ChartAxis, HasRoundTicksInTheUnitThatIsShown) {
+  EXPECT_THAT(axis_texts({0.8, 3}, "x"), ElementsAre("1×", "2×"));
+  EXPECT_THAT(axis_texts({2, 150}, "x"), ElementsAre("1×", "10×", "100×"));
+  EXPECT_THAT(axis_texts({0.7, 0.97}, "share"), ElementsAre("0", "25 %", "50 %", "75 %", "100 %"));
+  EXPECT_THAT(axis_texts({1e6, 3e6}, "B"), ElementsAre("0", "1 MiB", "2 MiB", "3 MiB"));
+  EXPECT_THAT(axis_texts({5e-8, 0.9}, "s"), ElementsAre("1 µs", "1 ms", "1 s"));
+  EXPECT_THAT(axis_texts({-3, 4}, "1"), ElementsAre("-4", "-2", "0", "2", "4"));
+  EXPECT_THAT(axis_texts({0}, "1"), ElementsAre("0", "0.25"));
+}
+
+}  // namespace
+}  // namespace page
