@@ -1,134 +1,140 @@
 #!/usr/bin/env python3
-"""Do `init` and `gate` work at the first try for projects in any language? For each commit of a public project: a fresh clone,
-`init`, and `gate --base COMMIT~1 --head COMMIT`, with nothing edited in between.
+"""Do `init` and `gate` work at the first try? Each public project gets a fresh clone, `init`, and two gates, with nothing edited in between: one
+for a commit that adds a comment to a function that its benchmarks call, and one for a commit that adds a loop at the same place.
 
---sources is the folder that has the repositories as OWNER/NAME. Dependencies come from Debian's packages: of crates by
---crates, the folder of librust-*-dev; all others as their build systems find them.
+The projects were chosen before swarmperf ran on any of them. One that fails counts as failed, even after the cause has been mended.
+Targets: 18 of 20 projects work, 38 of 40 verdicts are right, and none is wrong. It needs uv, Poetry, pnpm, Yarn 4, Node 22 and the usual compilers.
 """
 from __future__ import annotations
 
-import json
-import re
-import subprocess
+import argparse
+import os
 import sys
-import tempfile
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
-from study import arguments, called, keep, names, read
+import study
+from repository import BrokenCase, Repository, work_folder
 
 
 @dataclass(frozen=True)
-class Commit:
-    language: str
+class Project:
     repository: str
     commit: str
-    says: str  # the speed change that the commit describes: "faster", "same" or "nothing"
-    folder: str = "."
+    tools: str
+    file: str
+    line: int  # Both commits insert their line after this one.
+    rounds: int = 5000  # The added loop has to take at least as long as the function.
 
 
-NINE = [
-    Commit("Go", "google/uuid", "85223fa", "faster"),
-    Commit("Go", "google/uuid", "53dda83", "same"),
-    Commit("Go", "gofrs/uuid", "ebca088", "faster"),
-    Commit("Go", "gofrs/uuid", "8318aa5", "same"),
-    Commit("Go", "BurntSushi/toml", "6fb5266", "faster"),
-    Commit("Go", "BurntSushi/toml", "b41de93", "same"),
-    Commit("Rust", "seanmonstar/httparse", "0e1e0b0", "faster"),
-    Commit("Rust", "seanmonstar/httparse", "380f130", "same"),
-    Commit("Rust", "Amanieu/thread_local-rs", "fe072dc", "nothing"),
-    Commit("Rust", "Amanieu/thread_local-rs", "3d69afa", "same"),
-    Commit("Python", "konradhalas/dacite", "21c17b4", "faster"),
-    Commit("Python", "konradhalas/dacite", "9d667df", "same"),
-    Commit("Python", "graphql-python/graphql-core", "1062cbb6", "faster"),
-    Commit("Python", "graphql-python/graphql-core", "51b93b84", "same"),
-    Commit("Meson", "xkbcommon/libxkbcommon", "5e539bf0", "faster"),
-    Commit("Meson", "xkbcommon/libxkbcommon", "573583e3", "same"),
-    Commit("autotools", "freedesktop/pixman", "58a79df", "faster"),
-    Commit("autotools", "freedesktop/pixman", "02906e5", "same"),
+PROJECTS = [
+    Project("zlib-ng/zlib-ng", "94aacd8b", "C, CMake, Google Benchmark", "arch/generic/adler32_c.c", 11),
+    Project("bitcoin-core/secp256k1", "687155df", "C, CMake, a shared library", "src/secp256k1.c", 476, 200_000),
+    Project("lemire/streamvbyte", "383c00d", "C, CMake, its own program", "src/streamvbyte_decode.c", 64, 5_000_000),
+    Project("rs/xid", "643d161", "Go", "id.go", 188),
+    Project("agnivade/levenshtein", "4208675", "Go", "levenshtein.go", 20),
+    Project("dustin/go-humanize", "4d1d908", "Go", "bytes.go", 99),
+    Project("Nullus157/bs58-rs", "e4a65a9", "Rust, a workspace", "src/decode.rs", 411),
+    Project("dtolnay/itoa", "1577ed9", "Rust", "src/lib.rs", 106),
+    Project("orlp/foldhash", "8f878c6", "Rust, link-time optimisation", "src/quality.rs", 73, 100),
+    Project("python-attrs/attrs", "c1dc5dcb", "Python, uv", "src/attr/_funcs.py", 78),
+    Project("python-hyper/hpack", "d05cff4", "Python, uv", "src/hpack/hpack.py", 55),
+    Project("Bluetooth-Devices/fnv-hash-fast", "ba73a1f", "Python, Poetry, an extension in C", "src/fnv_hash_fast/_fnv_impl.c", 7, 500),
+    Project("python-humanize/humanize", "c3a124c", "Python, pip", "src/humanize/filesize.py", 108),
+    Project("ai/nanoevents", "081aa89", "JavaScript, pnpm, tinybench", "index.js", 2),
+    Project("unjs/destr", "541b6f9", "TypeScript, pnpm, mitata", "src/index.ts", 32),
+    Project("planttheidea/fast-copy", "572108e", "TypeScript, Yarn 4, tinybench", "src/index.ts", 55),
+    Project("jshttp/cookie", "51c4854", "TypeScript, npm, Vitest", "src/index.ts", 113),
+    Project("f4b6a3/tsid-creator", "a28f536", "Java, Maven", "src/main/java/com/github/f4b6a3/tsid/Tsid.java", 255, 100),
+    Project("FastFilter/fastfilter_java", "e1d04ae", "Java, Maven with modules", "fastfilter/src/main/java/org/fastfilter/xor/Xor8.java", 143, 10),
+    Project("DataDog/sketches-java", "14089ee", "Java, Gradle", "src/main/java/com/datadoghq/sketch/ddsketch/DDSketch.java", 218, 100),
 ]
 
-# These were chosen from their histories before swarmperf ran on any of them, and none was replaced afterwards.
-TWELVE = [
-    Commit("C, CMake, Google Benchmark", "HdrHistogram/HdrHistogram_c", "643d6b4", "same"),
-    Commit("C, CMake, Google Benchmark", "HdrHistogram/HdrHistogram_c", "3dcb1b1", "faster"),
-    Commit("C, CMake, own programs", "uber/h3", "216fd359e", "same"),
-    Commit("C, CMake, own programs", "uber/h3", "306a7cbf0", "faster"),
-    Commit("C++, make", "hyrise/sql-parser", "0ede821", "same"),
-    Commit("C++, make", "hyrise/sql-parser", "ccd3f68", "nothing"),
-    Commit("C++, CMake, own programs", "boost-ext/sml", "310f4f3", "same"),
-    Commit("C++, CMake, own programs", "boost-ext/sml", "9167ba4", "nothing"),
-    Commit("Go", "hashicorp/golang-lru", "273fcb1", "same"),
-    Commit("Go", "hashicorp/golang-lru", "1fda8e2", "nothing"),
-    Commit("Go", "oklog/ulid", "96c4edf", "same"),
-    Commit("Go", "oklog/ulid", "99f5976", "nothing"),
-    Commit("Python", "horejsek/python-fastjsonschema", "ce2890c", "same"),
-    Commit("Python", "horejsek/python-fastjsonschema", "293f636", "nothing"),
-    Commit("Python", "pytest-dev/pluggy", "5631ed9", "same"),
-    Commit("Python", "pytest-dev/pluggy", "c4e254c", "faster"),
-    Commit("Rust", "marshallpierce/rust-base64", "fbec5f1", "same"),
-    Commit("Rust", "marshallpierce/rust-base64", "a8a60f4", "faster"),
-    Commit("Rust", "unicode-rs/unicode-segmentation", "26c9c0b", "same"),
-    Commit("Rust", "unicode-rs/unicode-segmentation", "af87c8d", "faster"),
-    Commit("JavaScript", "anonrig/fast-querystring", "f148dec", "same"),
-    Commit("JavaScript", "anonrig/fast-querystring", "79037c7", "faster"),
-    Commit("JavaScript", "fastify/deepmerge", "4dce1f7", "same"),
-    Commit("JavaScript", "fastify/deepmerge", "3251603", "faster"),
-]
+LOOPS = {
+    ".c": "for (volatile int planted = 0; planted < ROUNDS; planted = planted + 1) {}",
+    ".go": "for planted := 0; planted < ROUNDS; planted++ {}",
+    ".rs": "for planted in 0..ROUNDS { core::hint::black_box(planted); }",
+    ".py": "    sum(range(ROUNDS))",
+    ".js": "for (let planted = 0; planted < ROUNDS; planted++) globalThis.sink ^= planted;",
+    ".ts": "for (let planted = 0; planted < ROUNDS; planted++) (globalThis as any).sink ^= planted;",
+    ".java": "for (int planted = 0; planted < ROUNDS; planted++) System.nanoTime();",
+}
+RIGHT_EXIT = {"harmless": 0, "slowdown": 1}
 
 
-def run_case(case: Commit, options, parent: Path) -> dict:
-    clone = parent / "clone"
-    subprocess.run(["git", "clone", "--quiet", f"{options.sources}/{case.repository}", str(clone)], check=True)
-    subprocess.run(["git", "checkout", "--quiet", "-B", "studied", case.commit], cwd=clone, check=True)
-    environment = {"SWARMPERF_CACHE": str(parent / "cache"), "NO_COLOR": "1"}
-    if options.crates:
-        cargo = parent / "cargo"
-        cargo.mkdir()
-        source = f'[source.crates-io]\nreplace-with = "debian"\n[source.debian]\ndirectory = "{options.crates}"\n'
-        (cargo / "config.toml").write_text(source + "[net]\noffline = true\n")
-        environment["CARGO_HOME"] = str(cargo)
-    folder = clone / case.folder
-    code, out, err, seconds = called(options, folder, "init", "--no-ci", **environment)
-    result = {"language": case.language, "project": case.repository, "commit": case.commit, "says": case.says, "init": code, "init_seconds": seconds,
-              "left_out": re.findall(r"^.*left out: .*$", out, re.M), "said": err[-500:] if code else ""}
-    if code:
+def activate_python_environment(repository: Repository) -> None:
+    """Installs the project as its contributors do, and adds the plugin of pytest that its benchmarks need."""
+    environment = repository.work / "venv"
+    repository.environment |= {"VIRTUAL_ENV": str(environment), "UV_PROJECT_ENVIRONMENT": str(environment),
+                               "PATH": f"{environment}/bin:{os.environ['PATH']}"}
+    locked = {"uv.lock": "uv sync --locked", "poetry.lock": "poetry install"}
+    install = next((command for lock, command in locked.items() if (repository.folder / lock).exists()), "uv pip install --editable .")
+    plugin = "pytest-codspeed" if repository.shell("git grep --files-with-matches codspeed || true") else "pytest-benchmark"
+    repository.shell(f"uv venv --allow-existing '{environment}' && {install} && uv pip install pytest {plugin}")
+
+
+def commit_line(repository: Repository, project: Project, branch: str, line: str) -> None:
+    repository.shell(f"git checkout --quiet -b {branch} main")
+    file = repository.folder / project.file
+    lines = file.read_bytes().splitlines(keepends=True)
+    file.write_bytes(b"".join([*lines[:project.line], line.encode() + b"\n", *lines[project.line:]]))
+    repository.commit(f"Add a line to {project.file}")
+
+
+def try_project(project: Project, options: argparse.Namespace, work: Path) -> dict[str, Any]:
+    repository = Repository(work, "project")
+    repository.clone_from(f"{options.sources}/{project.repository}", project.commit)
+    if project.tools.startswith("Python"):
+        activate_python_environment(repository)
+    code, out, err, seconds = study.called(options, repository.folder, "init", "--no-ci", **repository.environment)
+    result: dict[str, Any] = {"init": code, "found": code == 0 and "but no benchmark" not in out, "init_seconds": seconds, "output": (err + out)[-1500:]}
+    if not result["found"] or options.only_init:
         return result
-    code, out, err, seconds = called(options, folder, "gate", "--base", f"{case.commit}~1", "--head", case.commit, "--json", *options.gate.split(),
-                                     **environment)
-    answer: dict = {"results": [], **(json.loads(out) if out.startswith("{") else {})}
-    return result | {"gate": code, "gate_seconds": seconds, "results": len(answer["results"]), "said": "" if answer["results"] else err[-500:],
-                     **{verdict: names(answer, verdict) for verdict in ("slower", "faster", "same", "unsure")}}
+    repository.commit("Set up swarmperf")
+    ending = Path(project.file).suffix
+    commit_line(repository, project, "harmless", "    # A comment." if ending == ".py" else "/* A comment. */")
+    commit_line(repository, project, "slowdown", LOOPS[ending].replace("ROUNDS", str(project.rounds)))
+    for branch in RIGHT_EXIT:
+        repository.shell(f"git checkout --quiet {branch}")
+        answer = repository.gate(options, "main", branch, *options.gate.split())
+        result[branch] = {"code": answer["code"], "seconds": answer["seconds"], "counts": answer.get("counts"),
+                          "output": "" if answer["code"] == RIGHT_EXIT[branch] else answer["said"][-1500:]}
+    return result
 
 
-def is_right(run: dict) -> bool:
-    """None of these commits is a slowdown, so any `slower` verdict is wrong."""
-    return run.get("gate") == 0 and not run["slower"] and bool(run["faster"]) == (run["says"] == "faster")
+def outcome(run: dict[str, Any], branch: str) -> str:
+    if branch not in run:
+        return "not run"
+    return {RIGHT_EXIT[branch]: "right", 1 - RIGHT_EXIT[branch]: "WRONG"}.get(run[branch]["code"], "no verdict")
 
 
 def main() -> int:
-    parser = arguments(__doc__, 1)
-    parser.add_argument("--sources", required=True, help="the folder with the repositories as OWNER/NAME")
-    parser.add_argument("--crates", default="", help="Debian's packages of Rust, /usr/share/cargo/registry, instead of cargo's registry")
-    parser.add_argument("--twelve", action="store_true", help="the twelve projects that were chosen later, instead of the nine")
+    parser = study.arguments(__doc__, 1)
+    parser.add_argument("--sources", required=True, help="a folder or an address with the repositories as OWNER/NAME")
     parser.add_argument("--gate", default="", help="options for each gate, such as '--budget 60s'")
     parser.add_argument("--only", nargs="*", default=[""], help="parts of names")
+    parser.add_argument("--only-init", action="store_true", help="run no gates")
+    parser.add_argument("--work", type=Path, help="keep the clones in this empty folder")
     options = parser.parse_args()
-    done = {(run["project"], run["commit"]) for run in read(options)}
-    for case in TWELVE if options.twelve else NINE:
-        if (case.repository, case.commit) in done or not any(part in case.repository for part in options.only):
+    done = {run["project"] for run in study.read(options)}
+    for project in PROJECTS:
+        if project.repository in done or not any(part in project.repository for part in options.only):
             continue
-        with tempfile.TemporaryDirectory() as parent:
-            keep(options, kind=case.language, **run_case(case, options, Path(parent)))
-    print("\n| language | project | commit | describes | init | benchmarks | slower | faster | unsure | right | seconds |")
-    print("|---|---|---|---|--:|--:|--:|--:|--:|---|--:|")
-    runs = read(options)
+        with work_folder(options, project.repository) as work:
+            try:
+                study.keep(options, kind=project.tools, project=project.repository, **try_project(project, options, work))
+            except BrokenCase as error:
+                print(f"{project.repository} couldn't be set up: {error}", file=sys.stderr)
+    runs = study.read(options)
+    print("\n| project | tools | init | harmless commit | slowdown |\n|---|---|---|---|---|")
     for run in runs:
-        count = {verdict: len(run.get(verdict, [])) for verdict in ("slower", "faster", "unsure")}
-        print(f"| {run['language']} | {run['project']} | {run['commit']} | {run['says']} | {run['init']} | {run.get('results', 0)} | "
-              f"{count['slower']} | {count['faster']} | {count['unsure']} | {'yes' if is_right(run) else 'no'} | {run.get('gate_seconds', 0):.0f} |")
-    right = {project for project in {run["project"] for run in runs} if all(is_right(run) for run in runs if run["project"] == project)}
-    return int(len(right) < (10 if options.twelve else 8))
+        print(f"| {run['project']} | {run['kind']} | {'works' if run['found'] else 'fails'} | {outcome(run, 'harmless')} | {outcome(run, 'slowdown')} |")
+    outcomes = [[outcome(run, branch) for branch in RIGHT_EXIT] for run in runs]
+    working, verdicts = sum(set(pair) <= {"right", "WRONG"} for pair in outcomes), [one for pair in outcomes for one in pair]
+    print(f"\n{len(runs)} of {len(PROJECTS)} projects were run, and {working} got both verdicts")
+    print(f"{verdicts.count('right')} verdicts are right, and {verdicts.count('WRONG')} wrong")
+    return int(working < 18 or verdicts.count("right") < 38 or "WRONG" in verdicts)
 
 
 if __name__ == "__main__":
