@@ -26,9 +26,8 @@ performance verdict:
     - |
       git config --global --add safe.directory "$(pwd)"
       cd "$PROJECT"
-      for part in performance/part-*.db; do
-        swarmperf db merge "$part" --db joined.db
-      done
+      mkdir -p performance
+      find performance -name 'part-*.db' -print0 | xargs -0 -I PART swarmperf db merge PART --db joined.db
       status=0
       swarmperf gate --join --head HEAD --db joined.db --json --markdown performance/comment.md \
         --junit performance/junit.xml > performance/result.json || status=$?

@@ -22,6 +22,14 @@ jobs:
           fetch-depth: 0
           submodules: recursive
           persist-credentials: false
+      - name: fetch the files in Git LFS
+        env:
+          TOKEN: ${{ github.token }} # only this step has it, before any code of the project runs
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          git grep --quiet filter=lfs -- ':/*.gitattributes' || exit 0
+          header="AUTHORIZATION: basic $(printf x-access-token:%s "$TOKEN" | base64 --wrap=0)"
+          git rev-list --first-parent --max-count=11 HEAD | xargs git -c "http.$GITHUB_SERVER_URL/.extraheader=$header" lfs fetch origin
       - name: install swarmperf
         env:
           ARCHIVE: ""

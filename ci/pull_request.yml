@@ -23,6 +23,16 @@ jobs:
           fetch-depth: 0 # base is built from the history
           submodules: recursive
           persist-credentials: false
+      - name: fetch the files in Git LFS
+        if: github.event_name != 'push'
+        env:
+          TARGET: ${{ github.event.merge_group.base_sha || format('origin/{0}', github.base_ref) }}
+          TOKEN: ${{ github.token }} # only this step has it, before any code of the project runs
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          git grep --quiet filter=lfs -- ':/*.gitattributes' || exit 0
+          header="AUTHORIZATION: basic $(printf x-access-token:%s "$TOKEN" | base64 --wrap=0)"
+          git -c "http.$GITHUB_SERVER_URL/.extraheader=$header" lfs fetch origin HEAD "$(git merge-base "$TARGET" HEAD)"
       - name: install swarmperf
         env:
           ARCHIVE: ""
@@ -40,7 +50,7 @@ jobs:
           # What a merge queue puts the change on is no branch.
           TARGET: ${{ github.event.merge_group.base_sha || format('origin/{0}', github.base_ref) }}
         run: |
-          git config --global --add safe.directory "$(git rev-parse --show-toplevel || pwd)"
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
           mkdir -p performance
           # left by an earlier run
           rm -f performance/comment.md performance/annotations.txt performance/junit.xml performance/result.* performance/report.html

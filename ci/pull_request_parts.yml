@@ -27,6 +27,14 @@ jobs:
           fetch-depth: 0 # base is built from the history
           submodules: recursive
           persist-credentials: false
+      - name: fetch the files in Git LFS
+        env:
+          TOKEN: ${{ github.token }} # only this step has it, before any code of the project runs
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          git grep --quiet filter=lfs -- ':/*.gitattributes' || exit 0
+          header="AUTHORIZATION: basic $(printf x-access-token:%s "$TOKEN" | base64 --wrap=0)"
+          git -c "http.$GITHUB_SERVER_URL/.extraheader=$header" lfs fetch origin HEAD "$(git merge-base "$TARGET" HEAD)"
       - name: install swarmperf
         run: |
           curl --fail --silent --show-error --location --retry 3 --output "$RUNNER_TEMP/swarmperf.tar.xz" "$ARCHIVE"
@@ -76,10 +84,9 @@ jobs:
           path: parts
       - name: gate
         run: |
-          mkdir -p performance
-          for part in parts/*/swarmperf.db; do
-            swarmperf db merge "$part" --db swarmperf.db
-          done
+          mkdir -p performance parts
+          # A single artefact gets no folder of its own. If there's none, the gate says so in its comment.
+          find parts -name swarmperf.db -print0 | xargs -0 -I PART swarmperf db merge PART --db swarmperf.db
           status=0
           swarmperf gate --join --head HEAD --db swarmperf.db --json --markdown performance/comment.md \
             --annotations performance/annotations.txt --junit performance/junit.xml --summary "$GITHUB_STEP_SUMMARY" \

@@ -222,28 +222,31 @@ Here here() {
 struct Origin {
   Release release = {};
   Sources sources = {};
-  std::string problem = {};  // "" if one of them is there
+  std::string problem = {};  // why the release can't be used, if there is one
 
-  bool is_known() const { return problem.empty(); }
+  bool is_known() const { return !release.archive.empty() || !sources.address.empty(); }
 };
 
 Origin origin_of(const Options& options) {
   if (!options.sources.empty()) return {.sources = sources_at(options.sources)};
   const std::string address = options.releases.empty() ? built_in_releases() : options.releases;
-  std::string problem = "swarmperf doesn't know where the CI can get it";
+  std::string problem;
   if (!address.empty()) {
     const std::string archive = archive_at(address);
     const std::string sha256 = options.sha256.empty() ? sha256_of(archive) : options.sha256;
     if (!sha256.empty()) return {.release = {archive, sha256}};
-    problem = "neither curl nor wget can read " + archive + " for its checksum";
+    problem = "can't download " + archive;
   }
   if (options.releases.empty() && !built_from.address.empty()) return {.sources = built_from};
   return {.problem = problem};
 }
 
-constexpr const char* how_to_name_an_origin =
-    "name an archive or a folder of releases: swarmperf init --only-ci --releases ADDRESS; or a repository to build it "
-    "from: swarmperf init --only-ci --sources ADDRESS#COMMIT";
+// Returns one line that says how to get a job after all.
+std::string no_job_line(const Origin& origin) {
+  if (!origin.problem.empty()) return "no CI job was written: " + origin.problem;
+  return fmt::format("no CI job was written; add it: swarmperf init --only-ci --sources SWARMPERF_GIT_URL{}",
+                     built_from.commit.empty() ? "#COMMIT" : "");
+}
 
 struct Written {
   std::vector<std::string> files;  // as they are told
@@ -258,7 +261,7 @@ void write_job(Ci ci, const JobFile& file, const Here& place, const Origin& orig
   const std::string others =
       ci == Ci::gitlab && file.path != ".gitlab-ci.yml" ? gitlab_config_with_includes(place.root) : "";
   write_file(path, job_text(ci, {file.name, place.inside, origin.release, recipe.preparation, stage_for_new_job(others),
-                                 origin.sources}));
+                                 origin.sources, uses_lfs(place.root)}));
   const auto shown = [&](const std::string& name) {
     return place.inside.empty() ? name : (fs::path(place.root) / name).lexically_relative(fs::current_path()).string();
   };
@@ -294,6 +297,14 @@ void refuse_files_that_are_there(const std::vector<std::string>& files, const st
   }
 }
 
+// Returns the main branch, or HEAD if it has an unusual name.
+std::string branch_to_compare() {
+  for (const std::string branch : {"main", "master", "origin/HEAD"}) {
+    if (git("rev-parse --verify --quiet " + branch + "^{commit}", "").exit == 0) return branch;
+  }
+  return "HEAD";
+}
+
 void tell_next(const Recipe& recipe, const Options& options) {
   if (!recipe.sure && !options.only_ci) {
     fmt::print(
@@ -308,26 +319,17 @@ void tell_next(const Recipe& recipe, const Options& options) {
       if (!number.better) open.push_back(number.name);
     }
   }
-  fmt::print("\nnext\n");
   if (!open.empty() && !options.only_ci) {
-    fmt::print("  bench.toml         set `better` for {} to \"less\" or \"more\"; without it, there is no verdict\n",
+    fmt::print("in bench.toml, set `better` for {} to \"less\" or \"more\"; without it, there is no verdict\n",
                fmt::join(open, ", "));
   }
   const bool lacks_some = !recipe.left_out.empty() || std::ranges::any_of(recipe.suites, [](const FoundSuite& suite) {
     return !suite.problem.empty();
   });
   if (lacks_some && options.suite.empty() && !options.only_ci)
-    fmt::print("  bench.toml         once what was left out works, add it: swarmperf init --force{}\n",
-               options.no_ci ? " --no-ci" : "");
-  if (!recipe.tests.problem.empty())
-    fmt::print("  bench.toml         uncomment the section [try], so that try runs your tests; {}\n",
-               recipe.tests.problem);
-  fmt::print(
-      "  swarmperf list     list the benchmarks of your last build\n"
-      "  swarmperf run      measure your last build and store the result\n"
-      "  swarmperf gate     check whether your change made a benchmark slower\n"
-      "  swarmperf try      check whether your change makes a benchmark faster{}\n",
-      recipe.tests.can_run() ? " and passes your tests" : "");
+    fmt::print("once what was left out works, add it: swarmperf init --force{}\n", options.no_ci ? " --no-ci" : "");
+  fmt::print("\nnext\n  {0}swarmperf ab {1}     build your files and {1}, and compare them\n", recipe.runner,
+             branch_to_compare());
 }
 
 // They may have been edited, so only --force replaces them.
@@ -353,10 +355,8 @@ Exit init(const Options& options) {
   const Ci ci = options.ci.empty() ? ci_here() : options.ci == "gitlab" ? Ci::gitlab : Ci::github;
   const JobFile job = file_of_job(ci, place.root, place.inside);
   // Before the build, which takes long: an address may be mistyped.
-  const Origin origin = options.no_ci ? Origin{.problem = "no job is wanted"} : origin_of(options);
-  if (options.only_ci && !origin.is_known())
-    throw Error(Exit::usage,
-                fmt::format("no CI job was written, because {}; {}", origin.problem, how_to_name_an_origin));
+  const Origin origin = options.no_ci ? Origin() : origin_of(options);
+  if (options.only_ci && !origin.is_known()) throw Error(Exit::usage, no_job_line(origin));
   std::vector<std::string> files;
   if (!options.only_ci) files.emplace_back(config_file);
   if (origin.is_known()) files.push_back(job.path);
@@ -391,8 +391,7 @@ Exit init(const Options& options) {
   if (origin.is_known()) {
     write_job(ci, job, place, origin, recipe, written);
   } else if (!options.no_ci) {
-    written.remarks.push_back(
-        fmt::format("no CI job was written, because {}; {}", origin.problem, how_to_name_an_origin));
+    written.remarks.push_back(no_job_line(origin));
   }
   const bool lacks_one = recipe.suites.empty() && !options.only_ci;  // else bench.toml may name those that init misses
   fmt::print("found {}{}\nwrote {}\n", recipe.what, lacks_one ? ", but no benchmark" : "",

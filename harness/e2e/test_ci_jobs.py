@@ -170,7 +170,7 @@ def test_the_github_steps_give_a_verdict(runner, tmp_path, origin):
         temporary = tmp_path / f"temporary {cached}"
         temporary.mkdir()
         environment = runner.environment | {"RUNNER_TEMP": str(temporary), "GITHUB_STEP_SUMMARY": str(tmp_path / "summary"),
-                                            "GITHUB_SERVER_URL": "https://example.org", "GITHUB_REPOSITORY": "a/b"}
+                                            "GITHUB_WORKSPACE": str(runner.folder), "GITHUB_SERVER_URL": "https://example.org", "GITHUB_REPOSITORY": "a/b"}
         assert run_steps(job, runner.folder, environment, cached)[:2] == ("gate", 1)
         assert "first" in (runner.folder / "performance/comment.md").read_text()
 

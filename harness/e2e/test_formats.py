@@ -298,7 +298,7 @@ def test_init_writes_what_gates_a_strangers_project(project):
     (project.folder / "CMakeLists.txt").write_text(CMAKE)
     result = project.call("init", *RELEASED)
     assert "/build/" in (project.folder / ".gitignore").read_text().splitlines()
-    assert result.code == 0 and "links Google Benchmark" in result.out and "\n  swarmperf try  " in result.out, result.err
+    assert result.code == 0 and "links Google Benchmark" in result.out and "\n  swarmperf ab main  " in result.out, result.err
     assert project.call("init").code == 2, "nothing is overwritten"
     project.commit("theirs, with init")
     subprocess.run("cmake -S . -B build -DCMAKE_BUILD_TYPE=Release && cmake --build build", shell=True, cwd=project.folder, check=True,
@@ -313,7 +313,9 @@ def test_init_writes_what_gates_a_strangers_project(project):
     needed = next(step for step in workflow["jobs"]["gate"]["steps"] if step.get("name") == "install what the build needs")
     needed["run"] = needed["run"].replace(" libbenchmark-dev", "")
     next(step for step in workflow["jobs"]["gate"]["steps"] if step.get("name") == "install swarmperf")["env"] = {"ARCHIVE": "", "SHA256": ""}
-    assert workflow == yaml.safe_load((ROOT / "ci/pull_request.yml").read_text()), "the rest is the one of ci/"
+    template = yaml.safe_load((ROOT / "ci/pull_request.yml").read_text())
+    assert template["jobs"]["gate"]["steps"].pop(1)["name"] == "fetch the files in Git LFS"
+    assert workflow == template, "the rest is the one of ci/"
 
 
 LOOP = """foreach(name one two)

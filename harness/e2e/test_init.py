@@ -163,7 +163,7 @@ def test_the_user_chooses_between_several_test_runners(theirs):
     add(theirs, {"speed.sh": "echo METRIC words_per_second=9\n", "package.json": '{"scripts": {"test": "node --test"}}', "pyproject.toml": "",
                  "test_words.py": "def test_words(): pass\n"})
     result = theirs.call("init", "--no-ci", "--suite", "sh speed.sh")
-    assert result.code == 0 and "uncomment the section [try], so that try runs your tests; there are tests of several kinds" in result.out, result.err
+    assert result.code == 0 and "# Left out: there are tests of several kinds" in config_of(theirs.folder), result.err
     text = config_of(theirs.folder)
     section = text[text.index("# [try]"):].split("\n\n")[0]
     assert tomllib.loads(section.replace("# ", ""))["try"]["checks"] == ["npm test", "python3 -m pytest"]
@@ -284,7 +284,7 @@ def test_without_an_address_there_is_no_job_until_one_is_given(theirs, tmp_path)
     """packaging/test_release.py tests how the program finds the address of its own clone."""
     nowhere = "--releases", f"file://{tmp_path}/nowhere"
     result = theirs.call("init", *nowhere)
-    assert result.code == 0 and "no CI job was written" in result.out and "init --only-ci --releases ADDRESS" in result.out, result.err
+    assert result.code == 0 and f"\nno CI job was written: can't download file://{tmp_path}/nowhere/" in result.out, result.err
     assert not (theirs.folder / ".github").exists()
     refused = theirs.call("init", "--only-ci", *nowhere)
     assert refused.code == 2 and "no CI job was written" in refused.err

@@ -232,7 +232,7 @@ def test_no_suite_is_invented_for_a_project_without_benchmarks(theirs):
     assert (theirs.folder / ".gitignore").read_text() == "words\n/swarmperf.db*\n/report.html\n"
     named = theirs.call("init", "--no-ci", "--force", "--suite", "./words")
     assert named.code == 0 and suites_in(config_of(theirs.folder)) == ["words"], named.err
-    assert '\n[try]\nchecks = ["make check"]\n' in config_of(theirs.folder) and "faster and passes your tests" in named.out
+    assert '\n[try]\nchecks = ["make check"]\n' in config_of(theirs.folder)
 
 
 @needs("make", "valgrind")
@@ -422,7 +422,7 @@ def test_vitest_of_a_workspace_finds_the_settings_of_each_package(theirs):
 
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
-def test_yarn_is_installed_through_corepack_which_newer_node_lacks(theirs, tmp_path):
+def test_the_job_installs_the_yarn_that_init_ran_with(theirs, tmp_path):
     yaml = pytest.importorskip("yaml")
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "*"}}', "yarn.lock": "",
                  "bench/sorts.js": SORTS_JS})
@@ -435,12 +435,12 @@ def test_yarn_is_installed_through_corepack_which_newer_node_lacks(theirs, tmp_p
     if not shutil.which("yarn", path=theirs.environment["PATH"]):
         refused = theirs.call("init", "--no-ci")
         assert refused.code == 6 and f"yarn is not installed: {enabling}" in refused.err
-    (programs / "yarn").write_text(f"#!/bin/sh\nmkdir -p node_modules && cp -r '{TINYBENCH}' node_modules\n")
+    (programs / "yarn").write_text(f"#!/bin/sh\n[ $1 != --version ] || exec echo 1.22.22\nmkdir -p node_modules && cp -r '{TINYBENCH}' node_modules\n")
     (programs / "yarn").chmod(0o755)
     result = theirs.call("init", "--ci", "gitlab", *RELEASED)
     assert result.code == 0, result.err
     job = yaml.safe_load((theirs.folder / ".gitlab-ci.yml").read_text())["performance"]
-    assert job["image"] == "node:lts" and any(enabling in line for line in job["before_script"])
+    assert re.fullmatch(r"node:\d+", job["image"]) and any(" yarn@1.22.22" in line for line in job["before_script"])
 
 
 @needs("npm")
@@ -450,29 +450,32 @@ def test_a_lock_file_that_is_too_old_for_pnpm_is_left_out(theirs, tmp_path):
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "*"}}',
                  "pnpm-lock.yaml": "lockfileVersion: 5.4\n", ".gitignore": "node_modules\n",
                  "sorts.js": SORTS_JS})
-    (tmp_path / "pnpm").write_text('#!/bin/sh\ncase "$*" in *frozen*) echo "Lockfile not compatible with current pnpm"; exit 1;; esac\n'
+    (tmp_path / "pnpm").write_text('#!/bin/sh\ncase "$*" in --version) exit;; *frozen*) echo "Lockfile not compatible with current pnpm"; exit 1;; esac\n'
                                    f"mkdir -p node_modules && cp -r '{TINYBENCH}' node_modules\n")
     (tmp_path / "pnpm").chmod(0o755)
     theirs.environment["PATH"] = f"{tmp_path}:{theirs.environment['PATH']}"
-    check_init(theirs, "few")
+    assert "pnpm can't install the versions of the lock file" in check_init(theirs, "few")
     assert 'commands = ["pnpm install --no-lockfile"]' in config_of(theirs.folder)
 
 
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
 def test_yarn_from_version_2_on_has_options_of_its_own(theirs, tmp_path):
-    """Uses a fake Yarn. Like the real one, it writes archives unless .yarnrc.yml selects node_modules."""
+    """Uses a fake Yarn. Like the real one, it writes archives unless a setting selects node_modules."""
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "*"}}',
                  "yarn.lock": "__metadata:\n  version: 8\n", ".gitignore": "node_modules\n.pnp.cjs\n",
                  "sorts.js": SORTS_JS})
     (tmp_path / "yarn").write_text('#!/bin/sh\ncase "$*" in *frozen*|*ignore*|*no-lock*) echo "Unsupported option"; exit 1;; esac\n'
-                                   f"[ -e .yarnrc.yml ] || exec touch .pnp.cjs\nmkdir -p node_modules && cp -r '{TINYBENCH}' node_modules\n")
+                                   '[ -e .yarnrc.yml ] || [ "$YARN_NODE_LINKER" ] || exec touch .pnp.cjs\n'
+                                   f"rm -f .pnp.cjs && mkdir -p node_modules && cp -r '{TINYBENCH}' node_modules\n")
     (tmp_path / "yarn").chmod(0o755)
     theirs.environment["PATH"] = f"{tmp_path}:{theirs.environment['PATH']}"
-    refused = theirs.call("init", "--no-ci")
-    assert refused.code == 6 and "yarn config set nodeLinker node-modules" in refused.err, refused.err
-    add(theirs, {".yarnrc.yml": "nodeLinker: node-modules\n"})
+    (theirs.folder / ".pnp.cjs").touch()
     check_init(theirs, "few")
+    assert 'commands = ["YARN_NODE_LINKER=node-modules yarn install --immutable"]' in config_of(theirs.folder)
+    assert (theirs.folder / ".pnp.cjs").exists(), "the user's installation stays"
+    add(theirs, {".yarnrc.yml": "nodeLinker: node-modules\n"})
+    assert theirs.call("init", "--no-ci", "--force").code == 0
     assert 'commands = ["yarn install --immutable"]' in config_of(theirs.folder)
 
 

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "harness/error.h"
+#include "harness/languages/built_by.h"
 
 namespace setup {
 
@@ -17,6 +18,32 @@ SuiteSpec spec_of(const FoundSuite& suite) {
   spec.command = split_arguments(suite.command);
   spec.prefix = suite.prefix;
   return spec;
+}
+
+void set_built_by(FoundSuite& suite, const std::string& built_by, const std::string& folder) {
+  const SuiteCommands commands = expand_built_by(suite.kind, {suite.name, built_by, folder});
+  suite.built_by = built_by;
+  suite.folder = folder;
+  suite.command = commands.start;
+  suite.build = commands.build;
+}
+
+std::string failed_attempt_line(const std::string& problem) {
+  const std::string line = problem.substr(0, problem.find('\n'));
+  // A listing's error begins with the command, which the line before has shown.
+  const std::size_t reason = line.find("\"): ", line.find("(kind = \""));
+  return "  that failed: " + (reason == std::string::npos ? line : line.substr(reason + 4));
+}
+
+void try_listing(std::vector<FoundSuite>& suites, const std::function<void(const std::string&)>& say) {
+  for (FoundSuite& suite : suites) {
+    if (!suite.problem.empty()) continue;
+    say("listing the benchmarks: " + suite.command);
+    std::vector<FoundSuite> one = {suite};
+    list_benchmarks_of(one);
+    suite = one[0];
+    if (!suite.problem.empty()) say(failed_attempt_line(suite.problem));
+  }
 }
 
 void list_benchmarks_of(std::vector<FoundSuite>& suites) {

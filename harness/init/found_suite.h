@@ -24,9 +24,20 @@ struct FoundSuite {
   std::vector<std::string> build = {}, artefacts = {};
   std::string prefix = {};     // added to its benchmarks' names if they collide with another suite's
   TakenNames benchmarks = {};  // the benchmarks that it listed, without the prefix
+  // If `built_by` is set, bench.toml has these two keys instead of `command` and `build`.
+  std::string built_by = {}, folder = ".";
 };
 
 harness::SuiteSpec spec_of(const FoundSuite& suite);
+
+// Sets `built_by` and `folder`, and the commands that they stand for.
+void set_built_by(FoundSuite& suite, const std::string& built_by, const std::string& folder);
+
+// Returns the progress line for an attempt that has failed, with the beginning of its problem.
+std::string failed_attempt_line(const std::string& problem);
+
+// Lists the benchmarks like list_benchmarks_of(), and tells the user each command and why it failed.
+void try_listing(std::vector<FoundSuite>& suites, const std::function<void(const std::string&)>& say);
 
 // Lists the benchmarks of each suite, and records a problem for each suite that fails or has none.
 void list_benchmarks_of(std::vector<FoundSuite>& suites);

@@ -124,7 +124,12 @@ OwnTests find_project_tests(const std::vector<std::string>& cmake_arguments,
     found.push_back(run_by("cargo", "test"));
   if (has_file(files, "pom.xml") && any_file_matches(files, java, java_test))
     found.push_back(run_by("mvn", "--quiet test"));
-  if (has_npm_test()) found.push_back(run_by("npm", "test"));
+  if (!has_file(files, "pom.xml") && has_file(files, "gradlew") && any_file_matches(files, java, java_test))
+    found.push_back(run_by("sh", "gradlew --quiet test"));
+  if (has_npm_test()) {
+    const std::string manager = manager_for_scripts(".").program;
+    found.push_back(run_by(manager, manager == "bun" ? "run test" : "test"));  // `bun test` ignores the script.
+  }
   std::erase_if(found, [](const OwnTests& tests) { return tests.commands.empty(); });
   // Projects in other languages have Python scripts, too.
   if ((found.empty() || is_python_project(files)) && any_file_matches(files, python, python_test))

@@ -35,7 +35,13 @@ void add(Recipe& all, Recipe more) {
   append(all.remarks, more.remarks);
   append_new(all.preparation.packages, more.preparation.packages);
   append_new(all.preparation.commands, more.preparation.commands);
-  if (all.preparation.programs.empty()) all.preparation.programs = more.preparation.programs;
+  for (const SetupAction& action : more.preparation.actions) {
+    if (std::ranges::count(all.preparation.actions, action) == 0) all.preparation.actions.push_back(action);
+  }
+  std::string& programs = all.preparation.programs;
+  if (programs.find(more.preparation.programs) == std::string::npos)
+    programs += (programs.empty() ? "" : ":") + more.preparation.programs;
+  if (all.runner.empty()) all.runner = more.runner;
   if (all.preparation.image.empty()) all.preparation.image = more.preparation.image;
 }
 

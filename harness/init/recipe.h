@@ -16,12 +16,21 @@ struct OwnTests {
   bool can_run() const { return !commands.empty() && problem.empty(); }
 };
 
+// A step of a GitHub workflow that installs one version of a tool, such as actions/setup-java.
+struct SetupAction {
+  std::string uses;
+  std::string inputs;  // the entries of `with`, on one line
+
+  bool operator==(const SetupAction&) const = default;
+};
+
 // The setup that a CI job needs before it can build the project.
 struct Preparation {
   std::vector<std::string> packages = {};  // Debian packages
   std::vector<std::string> commands = {};  // shell commands that then run in the project's folder
-  std::string programs = {};               // a folder to add to PATH, which the commands fill, or ""
+  std::string programs = {};               // folders to add to PATH, which the commands fill, or ""
   std::string image = {};                  // for GitLab, whose machines have no compilers; "" for Debian
+  std::vector<SetupAction> actions = {};   // GitHub's counterpart of the image
 };
 
 struct Recipe {
@@ -37,6 +46,7 @@ struct Recipe {
   bool has_build = true;                   // false if the build system is unknown
   bool sure = true;                        // false if nothing can be measured yet
   OwnTests tests = {};
+  std::string runner = {};  // The user has to type this before swarmperf, such as "uv run ".
 
   bool has_suite() const;  // whether any suite can be measured as it is
   // Explains why nothing can be measured; "" if something can, or if the project simply has no benchmark.
@@ -50,7 +60,7 @@ void append_new(std::vector<std::string>& to, const std::vector<std::string>& mo
 struct Search;
 Recipe recipe_here(Search search);
 
-// Returns the text of a bench.toml, with comments on the settings that can be added.
+// Returns the text of a bench.toml.
 std::string config_text(const Recipe& recipe);
 
 }  // namespace setup

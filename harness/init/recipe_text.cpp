@@ -58,7 +58,7 @@ void move_builds_to_suites(Recipe& recipe) {
   const auto is_usable = [](const FoundSuite& suite) { return suite.problem.empty(); };
   const bool has_several = std::count_if(recipe.suites.begin(), recipe.suites.end(), is_usable) > 1;
   for (FoundSuite& suite : recipe.suites) {
-    if (!has_several || !is_usable(suite)) suite.build.clear();
+    if ((!has_several && suite.built_by.empty()) || !is_usable(suite)) suite.build.clear();
     // With --build, the recipe has other commands.
     std::erase_if(suite.build, [&](const std::string& command) { return std::erase(recipe.commands, command) == 0; });
   }
@@ -69,18 +69,23 @@ constexpr const char* no_suite =
 # METRIC name=value: swarmperf init --force --suite 'COMMAND'
 )";
 
+std::string command_lines(const FoundSuite& suite) {
+  if (suite.built_by.empty()) return "command = " + toml_string(suite.command);
+  return (suite.folder == "." ? "" : "folder = " + toml_string(suite.folder) + "\n") +
+         "built_by = " + toml_string(suite.built_by);
+}
+
 std::string suites_text(const Recipe& recipe) {
   std::string text = recipe.sure ? "" : no_suite;
   for (const FoundSuite& suite : recipe.suites) {
     const std::string kind =
         suite.kind == SuiteKind::benchmark ? "" : fmt::format("kind = \"{}\"\n", suite.kind.text());
-    std::string entry =
-        fmt::format("[[suite]]\nname = {}\n{}command = {}", toml_string(suite.name), kind, toml_string(suite.command));
+    std::string entry = fmt::format("[[suite]]\nname = {}\n{}{}", toml_string(suite.name), kind, command_lines(suite));
     if (!suite.prefix.empty())
       entry +=
           fmt::format("\nprefix = {}  # another suite has benchmarks of the same names", toml_string(suite.prefix));
     if (suite.kind == SuiteKind::metric) entry += "\n" + better_line(suite.numbers);
-    if (!suite.build.empty()) entry += "\nbuild = " + toml_list(suite.build);
+    if (!suite.build.empty() && suite.built_by.empty()) entry += "\nbuild = " + toml_list(suite.build);
     text += text.empty() ? "" : "\n";
     if (suite.problem.empty()) {
       text += entry + "\n";
@@ -88,26 +93,26 @@ std::string suites_text(const Recipe& recipe) {
     }
     text += fmt::format("# Left out: {}\n", in_one_line(suite.problem)) + commented(entry);
   }
-  return recipe.sure ? text + "# limit = \"60s\"          # a process that runs longer is killed\n" : text;
+  return text;
 }
 
 std::string checks_text(const OwnTests& tests) {
-  const std::vector<std::string> example = {"make test"};
-  const std::string entry =
-      fmt::format("[try]\nchecks = {}\n", toml_list(tests.commands.empty() ? example : tests.commands));
-  if (tests.can_run()) return entry;
-  return (tests.problem.empty() ? "" : fmt::format("# Left out: {}\n", in_one_line(tests.problem))) + commented(entry);
+  if (tests.commands.empty()) return "";
+  const std::string entry = fmt::format("[try]\nchecks = {}\n", toml_list(tests.commands));
+  return "\n" + (tests.can_run() ? "# swarmperf try keeps a change only if these tests pass.\n" + entry
+                                 : fmt::format("# Left out: {}\n", in_one_line(tests.problem)) + commented(entry));
 }
 
 bool takes_compiler_flags(const FoundSuite& suite) { return harness::language_of(suite.kind).takes_compiler_flags; }
 
 std::string build_text(const Recipe& recipe) {
-  if (recipe.commands.empty() && recipe.artefacts.empty()) return "# [build]\n# commands = [\"make\"]\n";
-  std::string text = std::ranges::any_of(recipe.suites, takes_compiler_flags)
-                         ? "# They add compiler flags that align functions.\n"
-                         : "";
-  text += "[build]\ncommands = " + toml_list(recipe.commands) + "\n";
-  return recipe.artefacts.empty() ? text : text + "artefacts = " + toml_list(recipe.artefacts) + "\n";
+  if (recipe.commands.empty() && recipe.artefacts.empty()) return "";
+  std::string text = fmt::format(
+      "# Each version is built with these commands, in a clean checkout{}.\n[build]\ncommands = {}\n",
+      std::ranges::any_of(recipe.suites, takes_compiler_flags) ? ", and with compiler flags that align functions" : "",
+      toml_list(recipe.commands));
+  if (!recipe.artefacts.empty()) text += "artefacts = " + toml_list(recipe.artefacts) + "\n";
+  return text + "\n";
 }
 
 }  // namespace
@@ -115,41 +120,14 @@ std::string build_text(const Recipe& recipe) {
 std::string config_text(const Recipe& found) {
   Recipe recipe = found;
   move_builds_to_suites(recipe);
-  return fmt::format(
-      R"(# What swarmperf measures in this project, and how. An unknown key is an error, shown with its line and column.
+  return fmt::format(R"(# Settings for swarmperf. The page bench-toml.md of its manual describes all keys.
 schema = 1
 
-# How a clean checkout is built. gate and ab build both versions with these commands.
-{}
-# What measures. Without a kind, it's a Google Benchmark executable, or one that speaks swarmperf's suite protocol.
-{}
-# A whole program, timed as a process, is a suite too:
-# [[suite]]
-# name = "startup"
-# kind = "command"
-# command = "build/my_program --version"
-# clock = "wall"         # or "cpu"
-
+{}{}
 [gate]
-tolerance = "5%"         # changes shown to be smaller count as same; a confirmed slowdown of 5 % or more fails the gate
-# tags = ["gate"]        # if a suite has tags, gate and ab measure only these
-# strict = true          # one unsure benchmark is enough for exit 3 (no verdict)
-# budget = "5m"          # for the measurement, after the builds
-
-# Commands that must succeed before swarmperf try keeps a change. They run in your folder, not in a clean checkout.
-{}
-# Another tolerance for noisy benchmarks. If several entries match, the last one counts.
-# [[override]]
-# benchmarks = "io/*"
-# tolerance = "10%"
-# minimum = "20ns"       # smaller absolute changes are never slower
-
-# If the new version gives a benchmark another name:
-# [[rename]]
-# from = "old/*"
-# to = "new/*"
-)",
-      build_text(recipe), suites_text(recipe), checks_text(recipe.tests));
+tolerance = "5%"  # a confirmed slowdown of this size or more fails the gate
+{})",
+                     build_text(recipe), suites_text(recipe), checks_text(recipe.tests));
 }
 
 }  // namespace setup

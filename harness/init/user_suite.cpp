@@ -19,6 +19,7 @@
 #include "harness/languages/javascript/init/npm_package.h"
 #include "harness/languages/javascript/init/npm_scripts.h"
 #include "harness/languages/language.h"
+#include "harness/languages/python/init/python_dependencies.h"
 #include "harness/languages/python/init/python_package.h"
 #include "harness/process/adapter.h"
 #include "harness/process/last_words.h"
@@ -192,7 +193,7 @@ std::string program_in(const std::vector<std::string>& words) {
 }
 
 bool runs_node(const std::vector<std::string>& words) {
-  static const std::set<std::string> known = {"node", "npm", "npx", "pnpm", "ts-node", "tsx", "yarn"};
+  static const std::set<std::string> known = {"bun", "node", "npm", "npx", "pnpm", "ts-node", "tsx", "yarn"};
   return std::ranges::any_of(words, [](const std::string& word) { return known.contains(fs::path(word).filename()); });
 }
 
@@ -214,9 +215,8 @@ std::string with_python_extensions(const std::string& command, const Search& sea
                                          error, harness::quoted(command)));
   recipe.what = "a Python project";
   recipe.commands = way.commands;
-  recipe.preparation = {.commands = {"python3 -m venv /tmp/python", "/tmp/python/bin/pip install ."},
-                        .programs = "/tmp/python/bin",
-                        .image = "python:3"};
+  recipe.preparation = python_preparation(files, {});
+  recipe.runner = python_runner();
   recipe.remarks = remarks_on_extensions(files);
   recipe.has_build = true;
   return command.find("PYTHONPATH=") == std::string::npos ? "env PYTHONPATH=" + way.path + " " + command : command;

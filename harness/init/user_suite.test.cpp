@@ -232,7 +232,8 @@ TEST_F(UserSuites, CargoRunsDivanBenches) {
       "metadata) printf '{\"packages\": [{\"name\": \"a\", \"manifest_path\": \"%s/part/Cargo.toml\", \"targets\": [\n"
       "  {\"name\": \"speed\", \"kind\": [\"bench\"], \"required-features\": [\"measure\"],\n"
       "   \"src_path\": \"%s/part/speed.rs\"}]}]}' \"$PWD\" \"$PWD\";;\n"
-      "bench) printf '{\"target\":{\"kind\":[\"%s\"]},\"executable\":\"%s\"}\\n' bench \"$PWD/tool\" bin /bin/false;;\n"
+      "bench) printf '{\"target\":{\"kind\":[\"%s\"]},\"executable\":\"%s\"}\\n' bench \"$PWD/../tool\" bin "
+      "/bin/false;;\n"
       "*) echo 'speed      fastest  │ slowest  │ median  │ mean  │ samples │ iters'\n"
       "   echo '╰─ parse   1 ns     │ 2 ns     │ 1 ns    │ 1 ns  │ 1       │ 1';;\n"
       "esac");
@@ -241,8 +242,7 @@ TEST_F(UserSuites, CargoRunsDivanBenches) {
   EXPECT_EQ(recipe.suites[0].kind, SuiteKind::divan) << recipe.suites[0].problem;
   EXPECT_EQ(recipe.suites[0].command, "env -C part ../target/swarmperf/speed");
   ASSERT_EQ(recipe.commands.size(), 1U);
-  EXPECT_NE(recipe.commands[0].find(" --manifest-path part/Cargo.toml --features measure "), std::string::npos)
-      << recipe.commands[0];
+  EXPECT_EQ(recipe.suites[0].built_by, "cargo bench --bench speed --features measure");
   ASSERT_EQ(recipe.remarks.size(), 1U);
   EXPECT_EQ(recipe.remarks[0].find("the benchmarks are built without --features; "), 0U);
 }
@@ -283,15 +283,15 @@ TEST_F(UserSuites, CratesOutsideOfTheWorkspaceAreBuiltToo) {
       "bench) printf '{\"target\":{\"kind\":[\"bench\"]},\"executable\":\"%s\"}\\n' '" +
       fs::current_path().string() +
       "/tool';;\n"
-      "*) case $0 in */bench-speed) name=inner;; *) name=outer;; esac\n"
+      "*) case $0 in */bench+speed) name=inner;; *) name=outer;; esac\n"
       "   echo 'speed      fastest  │ slowest  │ median  │ mean  │ samples │ iters'\n"
       "   echo \"╰─ $name   1 ns     │ 2 ns     │ 1 ns    │ 1 ns  │ 1       │ 1\";;\n"
       "esac");
   const Recipe recipe = recipe_with_fake_tool("cargo bench");
   ASSERT_EQ(recipe.suites.size(), 2U);
-  EXPECT_EQ(recipe.suites[1].command, "env -C bench ../target/swarmperf/bench-speed") << recipe.suites[1].problem;
+  EXPECT_EQ(recipe.suites[1].command, "env -C bench ../target/swarmperf/bench+speed") << recipe.suites[1].problem;
   ASSERT_EQ(recipe.commands.size(), 2U);
-  EXPECT_NE(recipe.commands[1].find("cp \"$(cd bench && cargo bench --no-run --package bench "), std::string::npos)
+  EXPECT_NE(recipe.commands[1].find("cp \"$(cd bench && cargo bench --bench speed --no-run "), std::string::npos)
       << recipe.commands[1];
 }
 

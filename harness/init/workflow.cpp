@@ -64,10 +64,12 @@ void insert_preparation(std::string& text, Ci ci, const Preparation& needed) {
   const std::string install = "sudo apt-get update && sudo apt-get install --yes --no-install-recommends ";
   const std::string all = packages.empty() ? "" : install + packages + "\n";
   const std::string step = "      - name: install what the build needs\n", before = "        run: ";
-  std::string run;
+  std::string actions, run;
+  for (const SetupAction& action : needed.actions)
+    actions += "      - uses: " + action.uses + "\n        with: {" + action.inputs + "}\n";
   if (lines.empty() && !all.empty()) run = step + before + all;
   if (!lines.empty()) run = step + before + "|\n" + (all.empty() ? "" : "          " + all) + lines;
-  replace_in_template(text, step + before + install + cmake_packages + "\n", run);
+  replace_in_template(text, step + before + install + cmake_packages + "\n", actions + run);
 }
 
 void insert_stage(std::string& text, const std::string& stage) {
@@ -108,6 +110,10 @@ Ci ci_here() {
   return git("remote get-url origin", "").output.find("gitlab") != std::string::npos ? Ci::gitlab : Ci::github;
 }
 
+bool uses_lfs(const std::string& root) {
+  return git("grep --quiet --untracked --fixed-strings filter=lfs -- '*.gitattributes'", root).exit == 0;
+}
+
 JobFile file_of_job(Ci ci, const std::string& root, const std::string& folder) {
   const std::string main_file = ".gitlab-ci.yml", workflows = ".github/workflows/", parts = ".gitlab/";
   const auto text_of = [&](const std::string& path) { return whole_file(root + "/" + path).value_or(""); };
@@ -138,7 +144,11 @@ std::string with_include(std::string text, const std::string& path) {
 
 std::string job_text(Ci ci, const Job& job) {
   std::string text = ci == Ci::github ? pull_request_workflow : gitlab_job;
-  insert_preparation(text, ci, job.preparation);
+  Preparation needed = job.preparation;
+  // GitLab leaves the job's token in the clone, so Git LFS can fetch the files of each commit that's checked out.
+  if (ci == Ci::gitlab && job.uses_lfs) needed.packages.emplace_back("git-lfs");
+  if (ci == Ci::github && !job.uses_lfs) replace_template_lines(text, "      - name: fetch the files", "      - ", "");
+  insert_preparation(text, ci, needed);
   if (job.name != Job().name) {
     if (ci == Ci::github) replace_in_template(text, "\nname: performance\n", "\nname: " + yaml_string(job.name) + "\n");
     if (ci == Ci::gitlab) replace_in_template(text, "\nperformance:\n", "\n" + yaml_string(job.name) + ":\n");

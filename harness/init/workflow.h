@@ -24,10 +24,14 @@ struct Job {
   Preparation preparation = {};
   std::string stage = {};  // the GitLab stage; "" is the default
   Sources sources = {};
+  bool uses_lfs = false;
 };
 
 // Detects the CI service of the current repository from its files and its origin's URL. The default is GitHub.
 Ci ci_here();
+
+// Returns whether the repository keeps any files in Git LFS.
+bool uses_lfs(const std::string& root);
 
 // file_of_job() returns the file, relative to the repository's `root`, and the name for the job of `folder`. If a job
 // exists for another folder, that one keeps its file, and the new one gets a different name.

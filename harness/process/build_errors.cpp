@@ -71,12 +71,25 @@ std::string npm_error(const std::string& output) {
   return found;
 }
 
+// Gradle ends with advice on its options, and its wrapper with a stack trace. The explanation comes before them.
+std::string gradle_error(const std::string& output) {
+  for (const std::string_view marker : {"* What went wrong:\n", "Exception in thread \"main\" "}) {
+    const std::size_t at = output.find(marker), begin = at + marker.size();
+    if (at == std::string::npos) continue;
+    const std::size_t end = std::min(output.find("\n\n", begin), output.find("\n\tat ", begin));
+    return output.substr(begin, end - begin) + "\n";
+  }
+  return "";
+}
+
 }  // namespace
 
 std::string first_error(const std::string& output) {
   std::istringstream lines(output);
   const std::vector<std::string> found = matching_messages(lines, build_error_pattern(), 1);
-  return found.empty() ? npm_error(output) : found[0];
+  if (!found.empty()) return found[0];
+  const std::string from_npm = npm_error(output);
+  return from_npm.empty() ? gradle_error(output) : from_npm;
 }
 
 std::string configuration_warnings(const std::string& output) {

@@ -17,9 +17,10 @@ namespace {
 constexpr std::size_t line_bytes_max = 2000;
 
 bool is_below_an_error(const std::string& line) {
-  // The stack of JavaScript and Java, V8's, and the line before it. Java names the options that it was given.
+  // The stack of JavaScript and Java, V8's, and the line before it. Java names the options that it was given, and
+  // pytest its settings.
   static const std::regex below(R"(^(    |\t)at .*|^\t\.\.\. \d+ more$|^ *\d+: 0x[0-9a-f]+ .*)"
-                                R"(|^-+ .* stack trace -+$|^Node\.js v.*|^Picked up \w+: .*)");
+                                R"(|^-+ .* stack trace -+$|^Node\.js v.*|^Picked up \w+: .*|^  (inifile|rootdir): .*)");
   return line.empty() || std::regex_match(line, below);
 }
 

@@ -27,10 +27,12 @@ void refuse_changed_cargo_runner(const Version& version, Repository& repository,
       return runners;
     };
     if (runners_of(base) == runners_of(head)) continue;
-    throw Error(Exit::no_verdict,
-                fmt::format("this change alters the runner in {}, but suite {} starts its executable without cargo; "
-                            "write this into the suite in bench.toml: command = \"cargo bench --bench NAME\"",
-                            file, suite->name));
+    throw Error(
+        Exit::no_verdict,
+        fmt::format(
+            "this change alters the runner in {}, but suite {} starts its executable without cargo; "
+            "instead of built_by, write this into the suite in bench.toml: command = \"cargo bench --bench NAME\"",
+            file, suite->name));
   }
 }
 

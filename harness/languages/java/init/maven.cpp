@@ -9,6 +9,7 @@
 #include "harness/init/ecosystem.h"
 #include "harness/init/project_files.h"
 #include "harness/init/trial_build.h"
+#include "harness/languages/java/init/jdk.h"
 #include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
@@ -158,7 +159,7 @@ Recipe find(Search& search) {
   if (modules.empty()) return {};
   Recipe recipe;
   recipe.what = "a Maven project with JMH";
-  recipe.preparation.image = "maven:latest";
+  recipe.preparation = jdk_preparation("maven:3-eclipse-temurin-");
   if (!is_installed("mvn") || !is_installed("jar")) {
     recipe.obstacle = "Maven or a JDK is not installed: apt-get install maven default-jdk";
     return recipe;
@@ -169,7 +170,8 @@ Recipe find(Search& search) {
       recipe.suites.push_back({folder == "." ? "jmh" : folder, "java -jar target/benchmarks.jar",
                                "it does not build: " + error, SuiteKind::jmh});
   }
-  list_benchmarks_of(recipe.suites, search.taken);
+  try_listing(recipe.suites, search.say);
+  reserve_names(recipe.suites, search.taken);
   return recipe;
 }
 

@@ -106,7 +106,7 @@ FoundSuite vitest_in(const std::string& folder, const std::string& paths) {
 // Starts Vitest in the package that depends on it. If that fails, restricts it to the package's own benchmarks, and
 // then tries each package that has benchmarks, because their settings may be there.
 std::vector<FoundSuite> vitest_suites(const Package& package, const std::string& folder,
-                                      const std::vector<std::string>& benchmarks) {
+                                      const std::vector<std::string>& benchmarks, const Search& search) {
   std::set<std::string> packages;
   for (const std::string& benchmark : benchmarks) packages.insert(package.folder_of_package(benchmark));
   packages.erase(folder);
@@ -115,7 +115,7 @@ std::vector<FoundSuite> vitest_suites(const Package& package, const std::string&
   attempts[1].push_back(vitest_in(folder, benchmark_path_arguments(folder, benchmarks)));
   for (const std::string& package_folder : packages) attempts[2].push_back(vitest_in(package_folder, ""));
   for (std::vector<FoundSuite>& attempt : attempts) {
-    list_benchmarks_of(attempt);
+    try_listing(attempt, search.say);
     if (std::ranges::any_of(attempt, [](const FoundSuite& suite) { return suite.problem.empty(); })) return attempt;
   }
   blame_failed_install(attempts[0][0], package, folder);
@@ -123,19 +123,19 @@ std::vector<FoundSuite> vitest_suites(const Package& package, const std::string&
 }
 
 // Lists the benchmarks of each script. If a script has none on its own, tries the scripts that use it.
-std::vector<FoundSuite> suites_of(const Package& package, TakenNames& taken) {
+std::vector<FoundSuite> suites_of(const Package& package, Search& search) {
   std::vector<FoundSuite> suites;
   std::set<std::string> listed;
   const auto list_script = [&](const Script& script) {
     std::vector<FoundSuite> one = {suite_of(script, !package.folder_with("tsx", script.file).empty())};
     make_names_unique(one, suites, folder_of(script.file));
     listed.insert(script.file);
-    list_benchmarks_of(one);
+    try_listing(one, search.say);
     blame_failed_install(one[0], package, package.folder_of_package(script.file));
     return one[0];
   };
   for (const auto& [folder, benchmarks] : package.vitest) {
-    const std::vector<FoundSuite> found = vitest_suites(package, folder, benchmarks);
+    const std::vector<FoundSuite> found = vitest_suites(package, folder, benchmarks, search);
     suites.insert(suites.end(), found.begin(), found.end());
   }
   for (const Script& script : package.scripts) {
@@ -155,7 +155,7 @@ std::vector<FoundSuite> suites_of(const Package& package, TakenNames& taken) {
   const auto file_of = [](const FoundSuite& suite) { return split_arguments(suite.command).back(); };
   remove_redundant_suites(
       suites, [&](const FoundSuite& whole, const FoundSuite& part) { return imports(file_of(whole), file_of(part)); });
-  reserve_names(suites, taken);
+  reserve_names(suites, search.taken);
   return suites;
 }
 
@@ -185,8 +185,7 @@ Recipe find(Search& search) {
       recipe.remarks.push_back(problem);  // a suite may still work, with an earlier build
     }
   }
-  search.say("asking the suites what can be measured");
-  recipe.suites = suites_of(package, search.taken);
+  recipe.suites = suites_of(package, search);
   if (!recipe.has_suite()) recipe.obstacle = recipe.suites[0].name + ": " + recipe.suites[0].problem;
   return recipe;
 }

@@ -11,6 +11,7 @@
 #include "harness/init/project_files.h"
 #include "harness/init/shell_effects.h"
 #include "harness/init/trial_build.h"
+#include "harness/languages/javascript/init/package_manager.h"
 #include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
@@ -19,26 +20,6 @@ namespace {
 
 using nlohmann::json;
 namespace fs = std::filesystem;
-
-// Returns the command that installs the dependencies of the package in a folder, in the versions of its lock file. If
-// there's no lock file, the command leaves none behind.
-std::string install_command(const std::set<std::string>& files, const std::string& folder) {
-  const auto has = [&](const char* name) { return files.contains(folder == "." ? name : folder + "/" + name); };
-  if (has("pnpm-lock.yaml")) return "pnpm install --frozen-lockfile";
-  if (has("yarn.lock")) {
-    const std::string lock = harness::whole_file(folder + "/yarn.lock").value_or("");
-    const bool is_new = lock.find("__metadata:") != std::string::npos;  // of version 2 or later
-    return is_new ? "yarn install --immutable" : "yarn install --frozen-lockfile";
-  }
-  return has("package-lock.json") || has("npm-shrinkwrap.json") ? "npm ci" : "npm install --no-package-lock";
-}
-
-const char* skip_scripts_option(const std::string& install) {
-  return install.find("--immutable") == std::string::npos ? " --ignore-scripts" : " --mode=skip-build";
-}
-
-// A CI job runs this before it uses yarn or pnpm. Node doesn't include corepack from version 25 on.
-constexpr const char* enable_corepack = "npm install --global corepack && corepack enable";
 
 // Returns a command that may change something outside the project, in these scripts of a package or in those that they
 // call; "" if there's none.
@@ -52,7 +33,7 @@ std::string outside_change_in(const std::string& folder, std::vector<std::string
       if (!scripts.contains(name) || !scripts[name].is_string()) continue;
       const std::string line = scripts[name].get<std::string>();
       lines += line + "\n";
-      static const std::regex call(R"(\b(?:npm|pnpm|yarn) +(?:run(?:-script)? +)?([\w:.-]+))");
+      static const std::regex call(R"(\b(?:npm|pnpm|yarn|bun) +(?:run(?:-script)? +)?([\w:.-]+))");
       for (std::sregex_iterator at(line.begin(), line.end(), call), end; at != end; ++at)
         append_new(names, {(*at)[1].str()});
     }
@@ -76,23 +57,21 @@ std::string outside_change_by_install(const std::string& folder, const std::set<
 // Installs the packages with this command. If that fails, retries without their install scripts, which download a
 // browser or set up git hooks, and which benchmarks seldom need. Then it retries without the lock file, which may be
 // too old for yarn or pnpm. Sets `command` to the one that works, or returns the first error.
-std::string install_with_fallbacks(std::string& command, const std::string& cd_prefix, bool may_run_scripts) {
-  const std::string program = command.substr(0, command.find(' '));
-  if (!is_installed(program))
-    return program + " is not installed: " + (program == "npm" ? "apt-get install npm" : enable_corepack);
-  const bool is_new_yarn = command.find("--immutable") != std::string::npos;
+std::string install_with_fallbacks(const PackageManager& manager, std::string& command, const std::string& cd_prefix,
+                                   bool may_run_scripts, const Search& search) {
   std::vector<std::string> attempts = {command};
-  if (may_run_scripts) attempts.push_back(command + skip_scripts_option(command));
-  if (program != "npm")
-    attempts.push_back(program + (is_new_yarn ? " install --no-immutable" : " install --no-lockfile") +
-                       (may_run_scripts ? "" : skip_scripts_option(command)));
+  if (may_run_scripts) attempts.push_back(command + manager.skip_scripts_option());
+  if (manager.program != "npm" && manager.has_lock_file)
+    attempts.push_back(manager.unlocked_install_command() + (may_run_scripts ? "" : manager.skip_scripts_option()));
   std::string problem;
   for (const std::string& attempt : attempts) {
+    if (!problem.empty()) search.say("running " + cd_prefix + attempt);
     const std::string error = run_and_get_error({cd_prefix + attempt});
     if (error.empty()) {
       command = attempt;
       return "";
     }
+    search.say(failed_attempt_line(error));
     if (problem.empty()) problem = error;
   }
   return problem;
@@ -136,33 +115,50 @@ bool is_in_workspace(const std::string& folder, const json& root_package) {
 std::string install_packages(const std::string& folder, const std::set<std::string>& files, const Search& search,
                              Recipe& recipe) {
   const fs::path package_path = folder;
-  std::string command = install_command(files, folder);
-  if (!command.starts_with("npm ")) recipe.preparation.commands = {enable_corepack};
+  const PackageManager manager = package_manager_of(folder, files);
+  if (!is_installed(manager.program)) return manager.program + " is not installed: " + manager.setup_command();
+  manager.add_to_job(folder, recipe.preparation);
+  std::string command = manager.install_command();
   const std::string cd_prefix = folder == "." ? "" : "cd " + harness::quoted(folder) + " && ";
   const std::string change = outside_change_by_install(folder, files);
   if (!change.empty()) {
-    command += skip_scripts_option(command);
+    command += manager.skip_scripts_option();
     recipe.remarks.push_back(
         fmt::format("the packages are installed without their scripts, because `{}` may change something outside the "
                     "project; if the benchmarks need them, remove{} in bench.toml",
-                    change, skip_scripts_option(command)));
+                    change, manager.skip_scripts_option()));
   }
   if (!fs::exists(package_path / "node_modules")) {  // leave the user's own installation alone
     search.say("running " + cd_prefix + command);
+    // In the user's folder, Yarn would replace their installation with node_modules.
+    const bool has_archives = fs::exists(package_path / ".pnp.cjs");
     const bool is_installed_now =
-        (cd_prefix + command).starts_with("npm ci") && search.build_shared({command}, {"node_modules"});
-    const std::string error = is_installed_now ? "" : install_with_fallbacks(command, cd_prefix, change.empty());
+        (has_archives || (cd_prefix + command).starts_with("npm ci")) &&
+        search.build_shared({cd_prefix + command}, {(package_path / "node_modules").lexically_normal().string()});
+    if (has_archives && !is_installed_now)
+      return "Yarn keeps the packages in archives, which swarmperf can't use; let it make a folder node_modules: " +
+             cd_prefix + command;
+    const std::string error =
+        is_installed_now ? "" : install_with_fallbacks(manager, command, cd_prefix, change.empty(), search);
     if (!error.empty()) return cd_prefix + command + " fails: " + error;
+    if (manager.has_lock_file && command.starts_with(manager.unlocked_install_command()))
+      recipe.remarks.push_back(manager.program +
+                               " can't install the versions of the lock file, so others are measured");
   }
-  if (fs::exists(package_path / ".pnp.cjs") && !fs::exists(package_path / "node_modules"))
-    return "Yarn keeps the packages in archives, which swarmperf can't use; let it make a folder node_modules, and "
-           "commit .yarnrc.yml: yarn config set nodeLinker node-modules && yarn install";
   recipe.commands.push_back(cd_prefix + command);
   return "";
 }
 
+PackageManager manager_for_scripts(const std::string& folder) {
+  const std::vector<std::string> files = project_files();
+  const json root_package = package_in(".");
+  const bool is_member = root_package.is_object() && is_in_workspace(folder, root_package);
+  return package_manager_of(is_member ? "." : folder, {files.begin(), files.end()});
+}
+
 std::string run_build_script(const std::string& folder, const Search& search, Recipe& recipe) {
-  const std::string build = (folder == "." ? "" : "cd " + harness::quoted(folder) + " && ") + "npm run build";
+  const std::string build = (folder == "." ? "" : "cd " + harness::quoted(folder) + " && ") +
+                            manager_for_scripts(folder).run_command("build");
   if (const std::string change = outside_change_in(folder, {"build"}); !change.empty())
     return fmt::format("init didn't run `{}`, because `{}` in it may change something outside the project", build,
                        change);
@@ -175,7 +171,7 @@ std::string run_build_script(const std::string& folder, const Search& search, Re
 Recipe npm_package_recipe(const std::set<std::string>& files, const Search& search) {
   Recipe recipe;
   recipe.what = "an npm package";
-  recipe.preparation.image = "node:lts";
+  recipe.preparation = node_preparation();
   const json package = package_in(".");
   if (package.is_object()) recipe.obstacle = install_packages(".", files, search, recipe);
   if (recipe.obstacle.empty() && has_build(package)) recipe.obstacle = run_build_script(".", search, recipe);

@@ -1,4 +1,4 @@
-// Installs and builds an npm, pnpm or yarn package, so that Node can run its scripts in a clean checkout.
+// Installs and builds a package of npm, pnpm, Yarn or Bun, so that Node can run its scripts in a clean checkout.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "harness/init/ecosystem.h"
+#include "harness/languages/javascript/init/package_manager.h"
 
 namespace setup {
 
@@ -15,6 +16,9 @@ nlohmann::json package_in(const std::string& folder);
 
 // Returns whether the package has a "build" script.
 bool has_build(const nlohmann::json& package);
+
+// Returns the manager that runs the scripts of the package in a folder, which may be that of its workspace.
+PackageManager manager_for_scripts(const std::string& folder);
 
 // Runs the script "build" of the package in a folder, and adds the command to the recipe. Returns what went wrong, or
 // "". A script that would change something outside the project isn't run.

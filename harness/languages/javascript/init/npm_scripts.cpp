@@ -63,14 +63,13 @@ bool is_for_vitest(const std::string& file) {
 std::string installed_program(const std::string& name, const std::string& folder, const std::string& from) {
   for (std::string at = folder;; at = folder_of(at)) {
     const fs::path program = (fs::path(at) / "node_modules/.bin" / name).lexically_normal();
-    if (fs::exists(program)) return harness::quoted(program.lexically_relative(from));
-    if (at == ".") return "npx " + name;
+    if (fs::exists(program) || at == ".") return harness::quoted(program.lexically_relative(from));
   }
 }
 
 std::string command_run_by(const std::vector<std::string>& words) {
-  static const std::set<std::string> programs = {"npm", "pnpm", "yarn"};
-  static const std::regex build_first(R"(^\s*(npm run|pnpm|pnpm run|yarn|yarn run) build\s*&&)");
+  static const std::set<std::string> programs = {"bun", "npm", "pnpm", "yarn"};
+  static const std::regex build_first(R"(^\s*(bun run|npm run|pnpm|pnpm run|yarn|yarn run) build\s*&&)");
   // These may call the programs of packages, which only npm adds to PATH.
   static const std::regex calls_others(R"((.*/)?(ba|da|z)?sh|make|.*\.sh)");
   const std::size_t at = words.size() > 1 && words[1] == "run" ? 2 : 1;

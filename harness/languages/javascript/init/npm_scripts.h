@@ -28,7 +28,7 @@ std::vector<Script> users_of(const Script& script, const std::set<std::string>& 
 bool imports(const std::string& script, const std::string& other);
 
 // Returns the path, relative to `from`, of a package's program, such as vitest, that the scripts in `folder` use. This
-// avoids npx, which starts npm first and so takes as long as a benchmark.
+// avoids npx, which takes as long as a benchmark, and refuses to work in a project that declares pnpm.
 std::string installed_program(const std::string& name, const std::string& folder = ".", const std::string& from = ".");
 
 // Returns the command that `npm run NAME` (or pnpm or yarn) would start according to package.json, because npm itself

@@ -1,4 +1,4 @@
-// Detects Python projects with benchmarks for asv (airspeed velocity), by their asv.conf.json.
+// Detects Python projects with benchmarks for asv (airspeed velocity), by their asv.conf.json or asv.conf.jsonc.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -7,7 +7,7 @@
 
 #include "harness/init/ecosystem.h"
 #include "harness/init/project_files.h"
-#include "harness/init/trial_build.h"
+#include "harness/languages/python/init/python_dependencies.h"
 #include "harness/languages/python/init/python_package.h"
 #include "harness/process/shell.h"
 #include "harness/whole_file.h"
@@ -38,29 +38,28 @@ std::string python_with_asv() {
 
 Recipe find(Search& search) {
   const std::vector<std::string> files = project_files();
-  const auto settings = std::find_if(
-      files.begin(), files.end(), [](const std::string& file) { return fs::path(file).filename() == "asv.conf.json"; });
+  const auto settings = std::find_if(files.begin(), files.end(), [](const std::string& file) {
+    const fs::path name = fs::path(file).filename();
+    return name == "asv.conf.json" || name == "asv.conf.jsonc";
+  });
   if (settings == files.end() || !is_python_project(files) || !search.may_build) return {};
   Recipe recipe;
   recipe.what = "a Python project with asv";
-  recipe.preparation = {.commands = {"python3 -m venv /tmp/python", "/tmp/python/bin/pip install asv ."},
-                        .programs = "/tmp/python/bin",
-                        .image = "python:3"};
+  recipe.preparation = python_preparation(files, {"asv"});
+  recipe.runner = python_runner();
   const std::string python = python_with_asv(), folder = benchmark_folder(*settings);
   if (python.empty()) {
     recipe.obstacle = explain_missing_package("asv");
     return recipe;
   }
-  search.say("asking asv for the benchmarks in " + folder);
   std::string first_problem;
   for (const PythonSetup& python_setup : candidate_python_setups(files)) {
     if (python_setup.sets_no_options) continue;
     const std::string command =
         fmt::format("env PYTHONPATH={} {} {}", python_setup.path, python, harness::quoted(folder));
-    std::vector<FoundSuite> suites = {{"asv", command, "", SuiteKind::asv}};
-    const std::string error = run_and_get_error(python_setup.commands);
-    if (!error.empty()) suites[0].problem = "the package cannot be installed: " + error;
-    list_benchmarks_of(suites, search.taken);
+    std::vector<FoundSuite> suites = {{"asv", command, run_python_setup(python_setup, search.say), SuiteKind::asv}};
+    try_listing(suites, search.say);
+    reserve_names(suites, search.taken);
     if (first_problem.empty()) first_problem = suites[0].problem;
     recipe.suites = suites;
     recipe.commands = python_setup.commands;

@@ -1,16 +1,16 @@
 // Detects Python projects whose tests use pytest-benchmark or pytest-codspeed.
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <filesystem>
 #include <map>
+#include <optional>
 #include <regex>
 #include <set>
 
 #include "harness/init/ecosystem.h"
 #include "harness/init/project_files.h"
-#include "harness/init/trial_build.h"
+#include "harness/languages/python/init/python_dependencies.h"
 #include "harness/languages/python/init/python_package.h"
 #include "harness/process/shell.h"
 #include "harness/whole_file.h"
@@ -131,13 +131,14 @@ std::string part_to_ignore(const std::string& file, const std::vector<std::strin
 // Excludes the files that pytest can't measure, such as one that imports a missing package. Returns them with their
 // problems, or nothing if no file is left.
 std::vector<FoundSuite> exclude_failing_files(const std::vector<std::string>& files, std::string& command,
-                                              std::vector<std::string> paths) {
+                                              std::vector<std::string> paths, const Search& search) {
+  search.say("trying each file alone, to leave out those that fail");
   std::vector<FoundSuite> problems;
   std::vector<std::string> working, failing;
   for (const std::string& file : files) {
     if (!has_benchmarks(file)) continue;
     std::vector<FoundSuite> one = {{"pytest/" + file, command + path_arguments({file}), "", SuiteKind::pytest}};
-    list_benchmarks_of(one);
+    try_listing(one, search.say);
     (one[0].problem.empty() ? working : failing).push_back(file);
     if (!one[0].problem.empty()) problems.push_back(one[0]);
   }
@@ -169,17 +170,12 @@ Recipe find(Search& search) {
     break;
   }
   const char* const name = (used == nullptr ? plugins[0] : *used).name;
-  // Use a virtual environment, because pip can't install into the system's Python.
-  recipe.preparation = {
-      .commands = {"python3 -m venv /tmp/python",
-                   fmt::format("/tmp/python/bin/pip install pytest {}{}", name, pip_arguments(files))},
-      .programs = "/tmp/python/bin",
-      .image = "python:3"};
+  recipe.preparation = python_preparation(files, {name, "pytest"});
+  recipe.runner = python_runner();
   if (used == nullptr) {
     recipe.obstacle = explain_missing_package(name);
     return recipe;
   }
-  search.say("asking pytest for the benchmarks in " + fmt::format("{}", fmt::join(paths, ", ")));
   const std::vector<PythonSetup> python_setups = candidate_python_setups(files);
   // An installation that didn't help is removed again, unless the sources have links to its extension modules.
   const bool may_remove = !fs::exists(python_install_folder) && !has_extensions(files);
@@ -188,22 +184,25 @@ Recipe find(Search& search) {
     if (may_remove) fs::remove_all(python_install_folder, ignored);
   };
   std::string first_problem;
+  std::optional<std::string> install_problem;  // The setups that install the package all do it in the same way.
   const bool has_several = std::count_if(files.begin(), files.end(), has_benchmarks) > 1;
   for (const bool is_whole : {true, false}) {
     if (!is_whole && !has_several) break;
     for (const PythonSetup& python_setup : python_setups) {
       std::string command = fmt::format("env PYTHONPATH={} {}{}{}", python_setup.path, pytest, used->options,
                                         python_setup.sets_no_options ? " -o addopts= -o filterwarnings=" : "");
-      const std::string error = run_and_get_error(python_setup.commands);
+      const bool installs = !python_setup.commands.empty();
+      if (installs && !install_problem) install_problem = run_python_setup(python_setup, search.say);
+      const std::string error = installs ? install_problem.value_or("") : "";
       std::vector<FoundSuite> left_out;
       if (is_whole) {
         command += path_arguments(paths);
-      } else if (!error.empty() || (left_out = exclude_failing_files(files, command, paths)).empty()) {
+      } else if (!error.empty() || (left_out = exclude_failing_files(files, command, paths, search)).empty()) {
         continue;
       }
-      std::vector<FoundSuite> suites = {{"pytest", command, "", SuiteKind::pytest}};
-      if (!error.empty()) suites[0].problem = "the package cannot be installed: " + error;
-      list_benchmarks_of(suites, search.taken);
+      std::vector<FoundSuite> suites = {{"pytest", command, error, SuiteKind::pytest}};
+      try_listing(suites, search.say);
+      reserve_names(suites, search.taken);
       if (first_problem.empty()) first_problem = suites[0].problem;
       recipe.suites = suites;
       recipe.suites.insert(recipe.suites.end(), left_out.begin(), left_out.end());

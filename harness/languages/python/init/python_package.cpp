@@ -3,13 +3,13 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <regex>
 #include <set>
-#include <utility>
 
 #include "harness/init/project_files.h"
+#include "harness/init/trial_build.h"
+#include "harness/languages/python/init/python_dependencies.h"
 #include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
@@ -40,21 +40,17 @@ std::vector<std::string> remarks_on_extensions(const std::vector<std::string>& f
   if (!has_extensions(files) ||
       !harness::shell(fmt::format("find {} -name '*.so'", python_install_folder)).output.empty())
     return {};
+  if (installs_with_uv())
+    return {"uv compiled no extension module, so only Python code is measured; to see why: uv build --wheel -v"};
   return {"pip compiled no extension module, so only Python code is measured; to see why: python3 -m pip wheel -v ."};
 }
 
 bool is_python(const std::string& file) { return file.ends_with(".py"); }
 
 std::string explain_missing_package(const std::string& package) {
-  constexpr std::pair<const char*, const char*> locks[] = {
-      {"uv.lock", "uv"}, {"poetry.lock", "poetry"}, {"pdm.lock", "pdm"}};
-  for (const auto& [file, tool] : locks) {
-    const std::string lock = harness::whole_file(file).value_or("");
-    if (std::getenv("VIRTUAL_ENV") != nullptr || lock.find("name = \"" + package + "\"") == std::string::npos) continue;
-    return fmt::format(
-        "{1} is in the environment that {0} makes for this project; start swarmperf there, also for gate: "
-        "{0} run swarmperf init",
-        tool, package);
+  if (const std::string command = init_in_locked_environment(package); !command.empty()) {
+    return fmt::format("{} is in the environment that {} makes for this project; start swarmperf there: {}", package,
+                       python_lock_tool(), command);
   }
   std::string module = package;
   std::replace(module.begin(), module.end(), '-', '_');
@@ -62,7 +58,10 @@ std::string explain_missing_package(const std::string& package) {
     if (harness::shell(fmt::format("{}/bin/python -c 'import {}'", folder, module)).exit == 0)
       return fmt::format("{0} is in {1}, which isn't active: . {1}/bin/activate", package, folder);
   }
-  return fmt::format("{0} is not installed: python3 -m pip install {0}", package);
+  if (python_lock_tool() == "uv")
+    return fmt::format("{0} is not installed: uv add --dev {0} && uv run swarmperf init", package);
+  return fmt::format("{} is not installed: {} install {}", package, installs_with_uv() ? "uv pip" : "python3 -m pip",
+                     package);
 }
 
 bool is_python_project(const std::vector<std::string>& files) {
@@ -80,9 +79,17 @@ std::vector<std::string> without_inner_packages(std::vector<std::string> files) 
   return files;
 }
 
-std::string pip_arguments(const std::vector<std::string>& files) {
-  if (is_python_project(files)) return " .";
-  return std::find(files.begin(), files.end(), "requirements.txt") != files.end() ? " -r requirements.txt" : "";
+bool installs_with_uv() {
+  return is_installed("uv") && (python_lock_tool() == "uv" || harness::shell("python3 -c 'import pip'").exit != 0);
+}
+
+std::string run_python_setup(const PythonSetup& python_setup, const std::function<void(const std::string&)>& say) {
+  if (python_setup.commands.empty()) return "";
+  say(fmt::format("installing the package into {}", python_install_folder));
+  const std::string error = run_and_get_error(python_setup.commands);
+  if (error.empty()) return "";
+  say(failed_attempt_line(error));
+  return "the package cannot be installed: " + error;
 }
 
 std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>& files) {
@@ -93,9 +100,13 @@ std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>&
   std::vector<std::string> install = {
       // setuptools would keep the objects of another commit if only a header or a flag has changed.
       fmt::format("rm -rf {} build/lib.linux-* build/temp.linux-*", python_install_folder),
-      fmt::format("python3 -m pip install --quiet --no-deps --target {0} . || "
-                  "python3 -m pip install --quiet --no-deps --no-build-isolation --target {0} .",
-                  python_install_folder)};
+      // Without --reinstall, uv may take a wheel of another commit from its cache.
+      installs_with_uv()
+          ? fmt::format("uv pip install --quiet --no-deps --reinstall --python \"$(command -v python3)\" --target {} .",
+                        python_install_folder)
+          : fmt::format("python3 -m pip install --quiet --no-deps --target {0} . || "
+                        "python3 -m pip install --quiet --no-deps --no-build-isolation --target {0} .",
+                        python_install_folder)};
   // Python and pytest may find the sources before the installed package, and many packages then silently fall back on
   // Python code. So the sources get the extension modules, too: as links, which can't outlast their build.
   install.push_back(

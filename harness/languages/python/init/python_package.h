@@ -1,6 +1,7 @@
 // Makes a Python project's package importable for its benchmarks in a clean checkout.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,9 @@ struct PythonSetup {
 // project's pytest options, such as coverage; and installing into a separate folder, which compiled packages need.
 std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>& files);
 
+// Runs the commands of a setup, and tells the user. Returns the problem for a suite that needs it, or "".
+std::string run_python_setup(const PythonSetup& python_setup, const std::function<void(const std::string&)>& say);
+
 // Returns whether a part of the package has to be compiled.
 bool has_extensions(const std::vector<std::string>& files);
 
@@ -40,7 +44,7 @@ bool is_python_project(const std::vector<std::string>& files);
 // would measure an installed copy.
 std::vector<std::string> without_inner_packages(std::vector<std::string> files);
 
-// Returns the arguments that make pip install the project's dependencies, with a space in front.
-std::string pip_arguments(const std::vector<std::string>& files);
+// Returns whether uv has to install the package, because the project uses it, or because this Python has no pip.
+bool installs_with_uv();
 
 }  // namespace setup

@@ -1,5 +1,4 @@
-// Detects Cargo packages whose benches use criterion or divan. Cargo names executables by a hash of their settings, and
-// keeps those of other commits, so the build command asks cargo which one it just built.
+// Detects Cargo packages whose benches use criterion or divan.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -13,6 +12,7 @@
 #include "harness/init/ecosystem.h"
 #include "harness/init/project_files.h"
 #include "harness/init/trial_build.h"
+#include "harness/languages/rust/cargo_bench.h"
 #include "harness/process/shell.h"
 #include "harness/whole_file.h"
 
@@ -23,12 +23,9 @@ using namespace harness;
 using nlohmann::json;
 namespace fs = std::filesystem;
 
-constexpr const char* programs = "target/swarmperf";  // every package that cargo creates ignores target/
-
 struct Bench {
   std::string name, package, folder, source;  // paths are relative to the current folder
   std::string features;                       // the required features, comma-separated
-  std::string workspace;                      // a workspace folder in which cargo can find the package by name
 };
 
 // Returns the folders of packages that may have benches, the current one first. They needn't all be in its workspace.
@@ -50,20 +47,21 @@ std::vector<std::string> likely_folders(const std::vector<std::string>& files) {
 }
 
 // Returns the benches of one workspace, and adds the folders of its packages to `seen`.
-std::vector<Bench> benches_of(const json& metadata, const std::string& workspace, std::set<std::string>& seen) {
+std::vector<Bench> benches_of(const json& metadata, std::set<std::string>& seen) {
   const fs::path here = fs::canonical(".");
   std::vector<Bench> found;
   for (const json& package : metadata.value("packages", json::array())) {
     const fs::path folder =
         fs::path(package.at("manifest_path").get<std::string>()).parent_path().lexically_relative(here);
     seen.insert(folder);
+    if (*folder.begin() == "..") continue;  // The user started init in one member of a workspace.
     for (const json& target : package.at("targets")) {
       const auto kinds = target.at("kind").get<std::vector<std::string>>();
       if (std::find(kinds.begin(), kinds.end(), "bench") == kinds.end()) continue;
-      found.push_back({target.at("name"), package.at("name"), folder,
-                       fs::path(target.at("src_path").get<std::string>()).lexically_relative(here),
-                       fmt::format("{}", fmt::join(target.value("required-features", std::vector<std::string>()), ",")),
-                       workspace});
+      found.push_back(
+          {target.at("name"), package.at("name"), folder,
+           fs::path(target.at("src_path").get<std::string>()).lexically_relative(here),
+           fmt::format("{}", fmt::join(target.value("required-features", std::vector<std::string>()), ","))});
     }
   }
   return found;
@@ -106,38 +104,13 @@ std::string unsupported_reason(const Bench& bench) {
                     : "it uses neither criterion nor divan, and swarmperf runs only benchmarks of these";
 }
 
-// Returns the path of a suite's executable. The suite's name may be "package/bench".
-std::string program_of(std::string suite) {
-  std::replace(suite.begin(), suite.end(), '/', '-');
-  return fmt::format("{}/{}", programs, suite);
-}
-
-// If a dependency has the same name as the package, the package has to be identified by its path, too.
-enum class PackageSpec { by_name, by_path };
-
-// cargo also builds the package's own program, and reports the two in the order in which they finish.
-std::string build_command(const Bench& bench, const std::string& program, PackageSpec spec) {
-  const std::string enter = bench.workspace == "." ? "" : "cd " + harness::quoted(bench.workspace) + " && ";
-  const std::string relative_path = fs::path(bench.folder).lexically_relative(bench.workspace);
-  const std::string package = spec == PackageSpec::by_name ? harness::quoted(bench.package)
-                                                           : fmt::format("\"path+file://$(cd {} && pwd -P)#{}\"",
-                                                                         harness::quoted(relative_path), bench.package);
-  std::string features = bench.features.empty() ? "" : " --features " + harness::quoted(bench.features);
-  // Before the 2021 edition, --features applies to the package in which cargo starts, whichever one it builds.
-  if (!features.empty() && relative_path != ".")
-    features.insert(0, " --manifest-path " + harness::quoted(relative_path + "/Cargo.toml"));
-  return fmt::format(
-      "mkdir -p {0} && cp \"$({5}cargo bench --no-run --package {1} --bench {2}{4} "
-      "--message-format=json-render-diagnostics "
-      "| sed -n '/\"kind\":\\[\"bench\"/s/.*\"executable\":\"\\([^\"]*\\)\".*/\\1/p' | tail -n 1)\" {3}",
-      programs, package, harness::quoted(bench.name), harness::quoted(program), features, enter);
-}
-
-// cargo starts a bench in the folder of its package.
-std::string command_of(const Bench& bench, const std::string& program) {
-  if (bench.folder == ".") return harness::quoted(program);
-  const std::string relative_path = fs::path(program).lexically_relative(bench.folder);
-  return fmt::format("env -C {} {}", harness::quoted(bench.folder), harness::quoted(relative_path));
+// Cargo starts in the package's folder, because its name is ambiguous if a dependency has the same one. Only the root
+// of a workspace can select other packages there.
+std::string cargo_command(const Bench& bench) {
+  const bool selects_others =
+      whole_file(bench.folder + "/Cargo.toml").value_or("").find("default-members") != std::string::npos;
+  return "cargo bench" + (selects_others ? " --package " + harness::quoted(bench.package) : "") + " --bench " +
+         harness::quoted(bench.name) + (bench.features.empty() ? "" : " --features " + harness::quoted(bench.features));
 }
 
 // Returns how to build a program that the user named. Its path shows which target it is.
@@ -174,7 +147,7 @@ Recipe find(Search& search) {
                                SuiteKind::criterion});
       continue;
     }
-    const std::vector<Bench> more = benches_of(json::parse(metadata.output, nullptr, false), folder, seen);
+    const std::vector<Bench> more = benches_of(json::parse(metadata.output, nullptr, false), seen);
     benches.insert(benches.end(), more.begin(), more.end());
   }
   if (benches.empty() && recipe.suites.empty()) return {};
@@ -185,24 +158,22 @@ Recipe find(Search& search) {
     std::vector<FoundSuite> suite = {{is_alone ? bench.name : bench.package + "/" + bench.name, "",
                                       kind ? "" : unsupported_reason(bench), kind.value_or(SuiteKind::criterion)}};
     make_names_unique(suite, recipe.suites, bench.folder);
-    const std::string program = program_of(suite[0].name);
-    suite[0].command = command_of(bench, program);
-    std::string build = build_command(bench, program, PackageSpec::by_name);
+    const std::string program = cargo_bench_executable(suite[0].name), command = cargo_command(bench);
+    set_built_by(suite[0], command, bench.folder);
     if (suite[0].problem.empty()) {
-      search.say("building " + suite[0].name);
-      const auto try_build = [&] { return search.build_shared({build}, {program}) ? "" : run_and_get_error({build}); };
-      std::string error = try_build();
-      if (error.find("ambiguous") != std::string::npos) {
-        build = build_command(bench, program, PackageSpec::by_path);
-        error = try_build();
+      search.say("building " + suite[0].name + ": " + command);
+      const std::string error = search.build_shared(suite[0].build, {program}) ? "" : run_and_get_error(suite[0].build);
+      if (!error.empty()) {
+        suite[0].problem = "it does not build: " + error;
+        search.say(failed_attempt_line(error));
       }
-      if (!error.empty()) suite[0].problem = "it does not build: " + error;
     }
-    if (kind == SuiteKind::criterion && needs_quick_mode(bench, program)) suite[0].command += " --quick";
-    suite[0].build = {build};
-    list_benchmarks_of(suite, search.taken);
+    if (kind == SuiteKind::criterion && needs_quick_mode(bench, program))
+      set_built_by(suite[0], command + " -- --quick", bench.folder);
+    try_listing(suite, search.say);
+    reserve_names(suite, search.taken);
     recipe.suites.push_back(suite[0]);
-    if (suite[0].problem.empty()) recipe.commands.push_back(build);
+    if (suite[0].problem.empty()) append_new(recipe.commands, suite[0].build);
   }
   return recipe;
 }

@@ -1,0 +1,144 @@
+"""Tests that `init` uses the project's own package manager, lock file and build tool. Shell scripts stand in for the tools here;
+test_ci_tools.py has the real ones."""
+import pathlib
+import shutil
+import subprocess
+import tomllib
+from typing import Any
+
+import pytest
+from conftest import RELEASED, ROOT
+from test_init import add, config_of
+from test_init_languages import PYTHON_TEST, needs, with_python  # noqa: F401
+
+SLUG = {"slug/__init__.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "benchmarks/test_slug.py": PYTHON_TEST}
+PYPROJECT = "[project]\nname = 'slug'\nversion = '1'\n"
+
+
+def install_scripts(project: Any, **scripts: str) -> pathlib.Path:
+    """Puts the scripts into PATH. Returns a file with all their calls."""
+    folder = project.folder.parent / "scripts"
+    folder.mkdir()
+    for name, text in scripts.items():
+        (folder / name).write_text(f'#!/bin/sh\necho "{name} $*" >> "{folder}/calls"\n{text}\n')
+        (folder / name).chmod(0o755)
+    project.environment["PATH"] = f"{folder}:{project.environment['PATH']}"
+    return folder / "calls"
+
+
+def init_job(project: Any, *options: str) -> str:
+    result = project.call("init", *RELEASED, *options)
+    assert result.code == 0, result.err
+    return (project.folder / ".github/workflows/performance.yml").read_text()
+
+
+@needs("node")
+@pytest.mark.parametrize("manager, declaration, locks, install", [
+    ("pnpm", "", ["pnpm-lock.yaml"], "pnpm install --frozen-lockfile"),
+    ("pnpm", ', "devEngines": {"packageManager": {"name": "pnpm"}}', [], "pnpm install --no-lockfile"),
+    ("bun", "", ["bun.lock"], "bun install --frozen-lockfile"),
+    ("bun", ', "packageManager": "bun@1.2.3"', ["bun.lock", "yarn.lock"], "bun install --frozen-lockfile")])
+def test_the_manager_that_installs_also_runs_the_scripts(theirs: Any, manager: str, declaration: str, locks: list[str], install: str) -> None:
+    install_scripts(theirs, npm="exit 1", **{manager: "echo 1.2.3"})
+    add(theirs, {"package.json": '{"scripts": {"build": "tsc", "test": "vitest"}' + declaration + "}", **dict.fromkeys(locks, ""),
+                 "speed.js": "console.log('METRIC used_bytes=9')\n"})
+    job = init_job(theirs, "--suite", "node speed.js")
+    config = tomllib.loads(config_of(theirs.folder))
+    assert config["build"]["commands"] == [install, f"{manager} run build"] and config["try"]["checks"][0].startswith(manager)
+    assert f" {manager}@1.2.3\n" in job and "actions/setup-node" in job
+
+
+@pytest.mark.usefixtures("with_python")
+@pytest.mark.parametrize("lock, groups, step", [
+    ("uv.lock", "[dependency-groups]\nspeed = ['Pytest_Benchmark>=3', 'absent; os_name == \"nt\"']\ndocs = ['absent']\n", "uv sync --locked --group speed\n"),
+    ("poetry.lock", "[tool.poetry.group.speed.dependencies]\npytest-benchmark = '*'\n", "poetry install --with speed\n"),
+    ("README", "[project.optional-dependencies]\nspeed = ['pytest']\ndocs = ['pytest', 'absent']\n", " pytest '.[speed]'\n")])
+def test_the_job_installs_the_groups_that_work_here(theirs: Any, lock: str, groups: str, step: str) -> None:
+    add(theirs, {"pyproject.toml": PYPROJECT + groups, lock: "", **SLUG})
+    assert step in init_job(theirs).replace(" pytest uv ", " pytest ")
+
+
+@pytest.mark.usefixtures("with_python")
+def test_uv_compiles_the_package_of_a_project_that_uses_it(theirs: Any) -> None:
+    calls = install_scripts(theirs, uv="mkdir build-python && cp -r slug build-python")
+    add(theirs, {"pyproject.toml": PYPROJECT + "[build-system]\nrequires = ['scikit-build-core']\n", "uv.lock": "", **SLUG})
+    assert "uv sync --locked --no-install-project\n" in init_job(theirs)
+    assert calls.read_text().startswith("uv pip install ") and "-m pip" not in config_of(theirs.folder)
+
+
+@pytest.mark.usefixtures("with_python")
+def test_init_says_what_it_tries_and_ends_with_one_step(theirs: Any) -> None:
+    add(theirs, {"pytest.ini": "[pytest]\naddopts = --no-such-option\n", **SLUG})
+    result = theirs.call("init", "--no-ci")
+    assert result.code == 0, result.err
+    lines = [line for line in result.err.splitlines() if " so far " not in line]
+    assert [line.split(":")[0] for line in lines] == ["listing the benchmarks", "  that failed", "listing the benchmarks"]
+    assert "--no-such-option" in lines[1] and "-o addopts=" in lines[2]
+    assert result.out.endswith("\nnext\n  swarmperf ab main     build your files and main, and compare them\n")
+
+
+def test_both_names_of_asvs_settings_are_known(theirs: Any) -> None:
+    install_scripts(theirs, python="exit 1", python3="exit 1")
+    add(theirs, {"pyproject.toml": PYPROJECT, "asv.conf.jsonc": "{}"})
+    assert "found a Python project with asv" in theirs.call("init", "--no-ci").err
+
+
+JAVA = """[ "$1" != -version ] || exec echo 'openjdk version "17.0.2"'
+for file; do :; done
+echo '[{"benchmark": "x.Parse.all", "mode": "avgt", "primaryMetric": {"score": 5, "scoreUnit": "ns/op", "rawData": [[5]]}}]' > "$file"
+"""
+BROKEN_WRAPPER = "echo 'Exception in thread \"main\" java.io.IOException: no way\n\tat org.gradle.wrapper.Install.run'; exit 1\n"
+
+
+@pytest.mark.parametrize("wrapper, plugin, built_by, image", [
+    ("", "me.champeau.jmh", "sh ../gradlew jmhJar", "eclipse-temurin:17"),
+    (BROKEN_WRAPPER, "java", "gradle jmhClasses", "gradle:9.1-jdk17")], ids=["wrapper", "installed"])
+def test_gradle(theirs: Any, wrapper: str, plugin: str, built_by: str, image: str) -> None:
+    install_scripts(theirs, java=JAVA, gradle="echo Gradle 9.1")
+    theirs.environment.pop("JAVA_HOME", None)
+    add(theirs, {"gradlew": wrapper, "settings.gradle": "include 'speed'\n", "speed/build.gradle": f"plugins {{ id '{plugin}' }}\n",
+                 "speed/src/jmh/java/Parse.java": "import org.openjdk.jmh.annotations.*;\n@Benchmark"})
+    result = theirs.call("init", *RELEASED, "--ci", "gitlab")
+    assert result.code == 0 and ("that failed: java.io.IOException: no way\n" in result.err) == bool(wrapper), result.err
+    config = tomllib.loads(config_of(theirs.folder))
+    assert config["suite"] == [{"name": "speed", "kind": "jmh", "folder": "speed", "built_by": built_by}] and "build" not in config
+    assert f"image: {image}\n" in (theirs.folder / ".gitlab-ci.yml").read_text()
+
+
+RUST_BENCH = '// criterion::\nfn main() { println!("{}: benchmark", "first"); }\n'
+
+
+@needs("cargo")
+def test_a_member_of_a_cargo_workspace_needs_only_its_command(theirs: Any) -> None:
+    add(theirs, {"Cargo.toml": '[workspace]\nmembers = ["parser"]\n', "parser/src/lib.rs": "", "parser/benches/speed.rs": RUST_BENCH,
+                 "parser/Cargo.toml": '[package]\nname = "parser"\nversion = "1.0.0"\n[[bench]]\nname = "speed"\nharness = false\n'})
+    assert theirs.call("init", "--no-ci").code == 0
+    text = config_of(theirs.folder)
+    assert tomllib.loads(text)["suite"] == [{"name": "speed", "kind": "criterion", "folder": "parser", "built_by": "cargo bench --bench speed"}]
+    assert len(text.splitlines()) <= 12
+    shutil.rmtree(theirs.folder / "target")
+    assert [row["benchmark"] for row in theirs.call("list", "--json").json["results"]] == ["first"]
+    (theirs.folder / "parser/benches/speed.rs").write_text("fn main() { nothing }")
+    result = theirs.call("run")
+    assert result.code == 6 and "cargo bench --bench speed failed" in result.err, "run doesn't measure the copy of an earlier build"
+
+
+def test_only_a_repository_with_lfs_gets_a_step_for_it(theirs: Any) -> None:
+    assert "lfs" not in init_job(theirs)
+    (theirs.folder / "docs").mkdir()
+    (theirs.folder / "docs/.gitattributes").write_text("*.png filter=lfs diff=lfs merge=lfs -text\n")
+    assert "lfs fetch origin" in init_job(theirs, "--force")
+    assert theirs.call("init", "--only-ci", "--ci", "gitlab", *RELEASED).code == 0
+    assert " git-lfs\n" in (theirs.folder / ".gitlab-ci.yml").read_text()
+
+
+@pytest.mark.parametrize("parts", [[], ["parts"], ["parts/part-1", "parts/part-2"]], ids=["none", "one", "two"])
+def test_a_sharded_job_joins_the_parts_that_are_left(theirs: Any, parts: list[str]) -> None:
+    yaml = pytest.importorskip("yaml")
+    calls = install_scripts(theirs, swarmperf='[ "$1" = gate ] || [ -e "$3" ]')
+    for part in parts:
+        add(theirs, {f"{part}/swarmperf.db": ""})
+    steps = yaml.safe_load((ROOT / "ci/pull_request_parts.yml").read_text())["jobs"]["gate"]["steps"]
+    script = next(step["run"] for step in steps if step.get("name") == "gate")
+    subprocess.run(["bash", "-eo", "pipefail", "-c", script], cwd=theirs.folder, env=theirs.environment, check=True)
+    assert [line.split()[1] for line in calls.read_text().splitlines()] == ["db"] * len(parts) + ["gate"]

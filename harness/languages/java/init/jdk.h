@@ -1,0 +1,14 @@
+// Gives a CI job the JDK that init ran with. Another one may build something else: from version 23 on, javac only runs
+// JMH's annotation processor if the build names it, and otherwise finds no benchmark.
+#pragma once
+
+#include <string>
+
+#include "harness/init/recipe.h"
+
+namespace setup {
+
+// The image is `image_prefix` followed by the major version of the installed Java.
+Preparation jdk_preparation(const std::string& image_prefix);
+
+}  // namespace setup
