@@ -15,6 +15,8 @@ jobs:
           curl --location --fail --silent --show-error --output /usr/local/bin/micromamba
           https://github.com/mamba-org/micromamba-releases/releases/latest/download/micromamba-linux-64 &&
           chmod +x /usr/local/bin/micromamba
+      - name: install what the tests of arm64 code and of musl need
+        run: apt-get install --yes --no-install-recommends g++-aarch64-linux-gnu qemu-user musl-tools
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0

@@ -12,6 +12,7 @@
 #include <string_view>
 #include <utility>
 
+#include "harness/impact/binary/instruction_set.h"
 #include "harness/impact/binary/symbols.h"
 #include "harness/impact/binary/trapped_copy.h"
 #include "harness/impact/executed_functions.h"
@@ -68,12 +69,15 @@ std::optional<FunctionNameSet> entered_machine_code(const Arm& original, const B
   const std::string ending = fmt::format("{}{}-entered", trapped_ending, getpid());
   const Symbols symbols(executable);
   std::string bytes = whole_file(executable).value_or("");
+  const InstructionSet* const instructions = instruction_set_of(bytes);
+  if (instructions == nullptr) return std::nullopt;
+  const std::string_view breakpoint = instructions->breakpoint;
   Breakpoints breakpoints{.file = fs::weakly_canonical(executable + ending, ignored)};
   for (const std::string& name : symbols.names()) {
     if (!project.has(function_name(name))) continue;
     for (const FilePart& range : symbols.places_of({name}).value_or(std::vector<FilePart>())) {
-      if (range.offset < bytes.size())
-        breakpoints.originals.try_emplace(range.offset, std::exchange(bytes[range.offset], '\xcc'));
+      for (std::size_t i = 0; i < breakpoint.size() && range.offset + i < bytes.size(); ++i)
+        breakpoints.originals.try_emplace(range.offset + i, std::exchange(bytes[range.offset + i], breakpoint[i]));
     }
   }
   if (breakpoints.originals.empty()) return std::nullopt;

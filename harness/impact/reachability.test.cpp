@@ -18,7 +18,7 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-#ifdef __x86_64__  // CodeGraph only reads x86-64 objects.
+#if defined(__x86_64__) || defined(__aarch64__)  // The code of other processors isn't analysed.
 
 Reachability edited(int edit, const std::string& source = "edited") {
   const std::string file = std::string(SWARMPERF_BINARIES) + "/harness/" + source + "-" + std::to_string(edit) + ".o";
@@ -92,6 +92,9 @@ TEST(Reachability, FindsTheCodeHoweverABenchmarkIsRegistered) {
     EXPECT_EQ(found, expected) << "edit " << edit;
   }
 }
+
+#endif
+#ifdef __x86_64__  // binary/arm64.test.cpp has the assembly of arm64.
 
 // Returns the identity of all code that main reaches.
 CodeHash identity_of(const std::string& assembly, const std::string& folder) {

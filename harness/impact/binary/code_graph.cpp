@@ -10,6 +10,7 @@
 
 #include "harness/impact/binary/elf_file.h"
 #include "harness/impact/binary/hasher.h"
+#include "harness/impact/binary/instruction_set.h"
 #include "harness/impact/binary/wasm_object.h"
 
 namespace harness {
@@ -18,27 +19,12 @@ namespace {
 constexpr std::string_view archive_start = "!<arch>\n", thin_archive_start = "!<thin>\n";
 constexpr std::uint32_t no_part = UINT32_MAX;
 
-// Whether the addend is relative to the end of a four-byte field (x86-64 psABI, table 4.9).
-bool is_relative(std::uint32_t type) {
-  switch (type) {
-    case R_X86_64_PC32:
-    case R_X86_64_PLT32:
-    case R_X86_64_GOTPCREL:
-    case R_X86_64_GOTPCRELX:
-    case R_X86_64_REX_GOTPCRELX:
-      return true;
-    default:
-      return false;
-  }
-}
-
 // A parsed view of one ELF object file.
 class ObjectFile {
  public:
   explicit ObjectFile(std::string_view bytes) : file_(bytes) {
     const auto header = file_.head();
-    // Relocations work differently on other processors. Code that can't be analysed is simply measured.
-    if (!header || header->e_type != ET_REL || header->e_machine != EM_X86_64) return;
+    if (!header || header->e_type != ET_REL) return;
     sections_ = file_.table<Elf64_Shdr>(header->e_shoff, header->e_shnum);
     if (header->e_shstrndx >= sections_.size()) {
       sections_.clear();
@@ -87,9 +73,9 @@ bool is_constant(const Elf64_Sym& symbol) {
 }
 bool is_defined(const Elf64_Sym& symbol) { return symbol.st_shndx != SHN_UNDEF && symbol.st_shndx < SHN_LORESERVE; }
 
-// Returns the constant at an offset in a mergeable section. The linker may move it, so only its value matters. The
-// offset is relative to the end of the instruction, and an immediate operand skews it ("cmppd $1, .LC0(%rip)"). If it
-// points between two constants, both are returned.
+// Returns the constant at an offset in a mergeable section. The linker may move it, so only its value matters. On
+// x86-64, the offset is relative to the end of the instruction, and an immediate operand skews it, as in
+// "cmppd $1, .LC0(%rip)". If it points between two constants, both are returned.
 std::string_view constant_at(const ObjectFile& object, const Elf64_Shdr& section, std::int64_t offset) {
   const std::string_view data = object.data(section);
   const std::uint64_t size = std::max<std::uint64_t>(section.sh_entsize, 1);
@@ -114,6 +100,32 @@ std::string_view rust_source_at(const ObjectFile& object, std::size_t section, c
   const std::uint64_t begin = symbol->st_value + std::uint64_t(relocation.r_addend);
   const std::string_view text = target.substr(std::min<std::uint64_t>(begin, target.size()), *length);
   return text.size() == *length && text.ends_with(rust_ending) ? text : std::string_view();
+}
+
+// Returns the reason why the references of the object's code and data can't all be followed, or "".
+std::string relocation_problem(const ObjectFile& object, const InstructionSet& instructions) {
+  constexpr std::uint32_t compact_relocations = 0x40000014;  // LLVM's SHT_CREL
+  for (std::size_t at = 0; at < object.sections().size(); ++at) {
+    const Elf64_Shdr& section = object.sections()[at];
+    if (section.sh_type == SHT_REL || section.sh_type == compact_relocations)
+      return "has relocations in a format that swarmperf can't read";
+    if ((section.sh_flags & SHF_ALLOC) == 0) continue;
+    for (const Elf64_Rela& relocation : object.relocations(at)) {
+      const std::uint32_t type = ELF64_R_TYPE(relocation.r_info);
+      if (instructions.kind_of(type) == RelocationKind::unknown)
+        return fmt::format("has a relocation of type {}, which swarmperf doesn't know", type);
+    }
+  }
+  return "";
+}
+
+// Returns the offset in `code` of the instruction that a relocation at `offset` belongs to, if that's a direct call.
+std::optional<std::uint64_t> call_at(std::string_view code, std::uint64_t offset, std::uint16_t machine) {
+  if (machine == EM_AARCH64) {
+    const bool is_bl = ElfBytes(code).at<std::uint32_t>(offset).value_or(0) >> 26 == 0x25;
+    return is_bl ? std::optional(offset) : std::nullopt;
+  }
+  return ElfBytes(code).at<std::uint8_t>(offset - 1) == 0xe8 ? std::optional(offset - 1) : std::nullopt;
 }
 
 // The exception table of one function. The records in .eh_frame map functions to ranges of these tables.
@@ -209,6 +221,9 @@ std::string CodeGraph::add_object(std::string_view bytes) {
   if (bytes.starts_with(wasm_start)) return add_module(bytes);
   const ObjectFile object(bytes);
   if (object.sections().empty()) return "holds no machine code (link-time optimisation?)";
+  const InstructionSet* const instructions = instruction_set_of(bytes);
+  if (instructions == nullptr) return "holds code for a processor other than x86-64 and arm64";
+  if (std::string problem = relocation_problem(object, *instructions); !problem.empty()) return problem;
   std::vector<std::uint32_t> part_of(object.sections().size(), no_part);
   for (std::size_t at = 0; at < object.sections().size(); ++at) {
     const Elf64_Shdr& section = object.sections()[at];
@@ -237,6 +252,7 @@ std::string CodeGraph::add_object(std::string_view bytes) {
     const int type = ELF64_ST_TYPE(symbol.st_info);
     if (type == STT_SECTION || type == STT_FILE) continue;
     const std::string name = object.name(symbol);
+    if (is_local(symbol) && is_mapping_symbol(name)) continue;
     CodePart& part = parts_[part_of[symbol.st_shndx]];
     if (part.name.empty() || !is_local(symbol)) part.name = name;
     if (!is_local(symbol)) defined_[name].push_back({part_of[symbol.st_shndx], symbol.st_value});
@@ -253,12 +269,13 @@ std::string CodeGraph::add_object(std::string_view bytes) {
     const Elf64_Shdr& target = object.sections()[symbol->st_shndx];
     if ((target.sh_flags & SHF_MERGE) == 0) return std::nullopt;
     const bool is_section = ELF64_ST_TYPE(symbol->st_info) == STT_SECTION;
-    const bool is_pc_relative = is_relative(ELF64_R_TYPE(relocation.r_info));
+    const RelocationKind kind = instructions->kind_of(ELF64_R_TYPE(relocation.r_info));
+    const bool is_after_field = kind == RelocationKind::after_field;
     // Offsets in data are relative to the start of a table, which is unknown, so any constant may be the target.
     const bool is_code = (object.sections()[from].sh_flags & SHF_EXECINSTR) != 0;
-    if (is_section && is_pc_relative && !is_code) return object.data(target);
+    if (is_section && (kind == RelocationKind::difference || (is_after_field && !is_code))) return object.data(target);
     const std::int64_t offset =
-        is_section ? relocation.r_addend + (is_pc_relative ? 4 : 0) : std::int64_t(symbol->st_value);
+        is_section ? relocation.r_addend + (is_after_field ? 4 : 0) : std::int64_t(symbol->st_value);
     return constant_at(object, target, offset);
   };
   // Returns the bytes of a section, with line numbers replaced by hashes of their source lines.
@@ -269,10 +286,10 @@ std::string CodeGraph::add_object(std::string_view bytes) {
     std::vector<std::uint64_t> calls;
     for (const Elf64_Rela& relocation : object.relocations(at)) {
       if (relocation.r_offset < begin || relocation.r_offset >= end) continue;
-      if (const Elf64_Sym* callee = object.symbol_of(relocation); is_code && !paths.empty() && callee != nullptr &&
-                                                                  part[relocation.r_offset - begin - 1] == '\xe8' &&
-                                                                  takes_line_number(object.name(*callee)))
-        calls.push_back(relocation.r_offset - begin - 1);
+      if (const Elf64_Sym* callee = object.symbol_of(relocation); is_code && !paths.empty() && callee != nullptr) {
+        const auto call = call_at(part, relocation.r_offset - begin, instructions->machine);
+        if (call && takes_line_number(object.name(*callee))) calls.push_back(*call);
+      }
       const auto constant = constant_of(relocation, at);
       const std::string_view path = constant && is_source_path(*constant) ? *constant
                                     : is_code                             ? std::string_view()
@@ -280,7 +297,8 @@ std::string CodeGraph::add_object(std::string_view bytes) {
       if (!path.empty()) paths.push_back({relocation.r_offset - begin, std::string(path)});
     }
     if (paths.empty()) return std::string(part);
-    return is_code ? code_without_lines(part, paths, lines_, calls) : data_without_lines(part, paths, lines_);
+    return is_code ? code_without_lines(part, paths, lines_, calls, instructions->machine)
+                   : data_without_lines(part, paths, lines_);
   };
   // Hashes the bytes from `begin` to `end` of a section, and adds their relocation targets to a part.
   const auto hash_range = [&](Hasher& hasher, std::uint32_t into, std::size_t at, std::uint64_t begin,

@@ -151,7 +151,7 @@ bool has_hidden_effect(std::string_view symbol) {
                        "_ZNSs",          "_ZNSo",          "_ZNSi",  "_ZNSd",  "_ZTV",           "_ZTI",
                        "_ZTS",           "_ZTT",           "_Zn",    "_Zd",    "_ZN10__cxxabiv", "_ZN9__gnu_cxx",
                        "_ZN9benchmark",  "_ZNK9benchmark", "__cxa_", "__gxx_", "_Unwind_",       "__stack_chk",
-                       "_GLOBAL_OFFSET", "__dso_handle",   "__tls_", "_ITM_",  "__gmon_"}))
+                       "_GLOBAL_OFFSET", "__dso_handle",   "__tls_", "_ITM_",  "__gmon_",        "__aarch64_"}))
     return false;
   static const std::set<std::string_view> harmless = words_in(
       "malloc calloc realloc free posix_memalign aligned_alloc abort exit _exit getenv secure_getenv getpid sysconf "

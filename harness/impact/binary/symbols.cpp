@@ -7,8 +7,10 @@
 #include <memory>
 #include <optional>
 #include <string_view>
+#include <utility>
 
 #include "harness/impact/binary/elf_file.h"
+#include "harness/impact/binary/instruction_set.h"
 #include "harness/languages/rust/rust_names.h"
 
 namespace harness {
@@ -77,7 +79,8 @@ void Symbols::read_functions(const std::string& file) {
       const std::uint64_t names = sections[section.sh_link].sh_offset;
       for (const Elf64_Sym& symbol : bytes.table<Elf64_Sym>(section.sh_offset, section.sh_size / sizeof(Elf64_Sym))) {
         if (!is_code(symbol, sections)) continue;
-        functions_.push_back({symbol.st_value, symbol.st_size, bytes.text(names + symbol.st_name)});
+        std::string name = bytes.text(names + symbol.st_name);
+        if (!is_mapping_symbol(name)) functions_.push_back({symbol.st_value, symbol.st_size, std::move(name)});
       }
     }
     if (!functions_.empty()) break;

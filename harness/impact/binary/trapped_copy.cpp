@@ -6,30 +6,27 @@
 #include <optional>
 #include <string_view>
 
+#include "harness/impact/binary/instruction_set.h"
 #include "harness/impact/binary/symbols.h"
 #include "harness/whole_file.h"
 
 namespace harness {
-namespace {
 
 namespace fs = std::filesystem;
-using namespace std::string_view_literals;
-
-// mov $231, %eax; mov $99, %edi; syscall. This is exit_group(99) on x86-64 Linux: it needs no libc and dumps no core.
-constexpr std::string_view exit_instructions = "\xb8\xe7\0\0\0\xbf\x63\0\0\0\x0f\x05"sv;
-constexpr char breakpoint = '\xcc';  // int3, in case something jumps into the middle of the function
-
-}  // namespace
 
 bool write_trapped(const std::string& executable, const std::set<std::string>& functions, const std::string& copy) {
   const auto ranges = Symbols(executable).places_of(functions);
   std::optional<std::string> bytes = whole_file(executable);
   if (!ranges || !bytes) return false;
+  const InstructionSet* const instructions = instruction_set_of(*bytes);
+  if (instructions == nullptr) return false;
+  const std::string_view breakpoint = instructions->breakpoint, exit_99 = instructions->exit_99;
   for (const FilePart& range : *ranges) {
     if (range.offset + range.size > bytes->size()) return false;
-    const auto begin = bytes->begin() + std::ptrdiff_t(range.offset);
-    std::fill_n(begin, range.size, breakpoint);
-    if (range.size >= exit_instructions.size()) std::copy(exit_instructions.begin(), exit_instructions.end(), begin);
+    char* const code = bytes->data() + range.offset;
+    // The breakpoints catch jumps into the middle of a function, and calls of one that's too short for the exit.
+    for (std::size_t i = 0; i < range.size; ++i) code[i] = breakpoint[i % breakpoint.size()];
+    if (range.size >= exit_99.size()) std::ranges::copy(exit_99, code);
   }
   std::ofstream file(copy, std::ios::binary);
   file << *bytes;

@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-#ifdef __x86_64__  // The traps are x86-64 code.
+#if defined(__x86_64__) || defined(__aarch64__)  // The code of other processors isn't analysed.
 
 TEST(TrappedCopy, ExitsWhenItEntersATrappedFunction) {
   const std::string original = SWARMPERF_BINARIES "/swarmperf-control";
