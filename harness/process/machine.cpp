@@ -10,11 +10,11 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 #include <numeric>
-#include <set>
 #include <string>
 
 #include "harness/process/core_ticks.h"
 #include "harness/process/cpu_quota.h"
+#include "harness/process/processor.h"
 
 namespace harness {
 namespace {
@@ -26,23 +26,17 @@ std::string first_line(const std::string& path) {
   return line;
 }
 
-std::string cpu_field(const std::string& key) {
-  std::ifstream file("/proc/cpuinfo");
-  for (std::string line; std::getline(file, line);) {
-    if (line.starts_with(key)) {
-      const std::size_t colon = line.find(": ");
-      return colon == std::string::npos ? "" : line.substr(colon + 2);
-    }
-  }
-  return "";
-}
-
 std::string os_name() {
   std::ifstream file("/etc/os-release");
   for (std::string line; std::getline(file, line);) {
     if (line.starts_with("PRETTY_NAME=")) return line.substr(13, line.size() - 14);
   }
   return "unknown system";
+}
+
+const std::vector<int>& fastest_allowed_cores() {
+  static const std::vector<int> cores = Processor().fastest_of(allowed_cores());
+  return cores;
 }
 
 }  // namespace
@@ -54,22 +48,24 @@ Machine this_machine() {
   sysinfo(&memory);
   const double memory_gib = double(memory.totalram) * memory.mem_unit / double(1 << 30);
   const auto cores = allowed_cores().size();
-  const bool is_virtual = cpu_field("flags").find("hypervisor") != std::string::npos;
-  const std::string model =
-      fmt::format("{} family {} model {}", cpu_field("model name"), cpu_field("cpu family"), cpu_field("model\t"));
+  const Processor processor;
+  const int core = measuring_core();
+  const ProcessorModel model = processor.model(core);
   Machine machine;
-  machine.machine_class =
-      fmt::format("{}, {} {}, {:.0f} GiB, {}", model, cores, cores == 1 ? "core" : "cores", memory_gib, os_name());
+  machine.machine_class = fmt::format("{}, {} {}, {:.0f} GiB, {}", model.identity, cores, cores == 1 ? "core" : "cores",
+                                      memory_gib, os_name());
   // Only where it takes something away: machines without a limit keep the class of their history.
   if (const auto quota = cpu_quota(); quota && *quota < double(cores))
     machine.machine_class += fmt::format(", limited to {:.3g} cores", *quota);
+  if (const std::string kind = processor.kind_of(core); !kind.empty())
+    machine.machine_class += fmt::format(", on {} cores", kind);
   const std::string governor = first_line("/sys/devices/system/cpu/cpu0/cpufreq/scaling_governor");
-  machine.details = nlohmann::json{{"cpu", cpu_field("model name")},
+  machine.details = nlohmann::json{{"cpu", model.name},
                                    {"cores", cores},
                                    {"memory_gib", memory_gib},
                                    {"system", os_name()},
                                    {"kernel", kernel.release},
-                                   {"virtual", is_virtual},
+                                   {"virtual", processor.is_virtual()},
                                    {"governor", governor.empty() ? "not visible" : governor},
                                    {"l2", first_line("/sys/devices/system/cpu/cpu0/cache/index2/size")},
                                    {"l3", first_line("/sys/devices/system/cpu/cpu0/cache/index3/size")},
@@ -101,16 +97,10 @@ std::string beside_this_executable(const std::string& name) {
   return fs::exists(path, none) ? path.string() : "";
 }
 
-int measuring_core() { return allowed_cores().back(); }
+int measuring_core() { return fastest_allowed_cores().back(); }
 
 std::vector<int> measuring_cores() {
-  std::vector<int> cores;
-  std::set<std::string> physical;
-  for (const int core : allowed_cores()) {
-    const std::string siblings =
-        first_line(fmt::format("/sys/devices/system/cpu/cpu{}/topology/thread_siblings_list", core));
-    if (siblings.empty() || physical.insert(siblings).second) cores.push_back(core);
-  }
+  std::vector<int> cores = Processor().one_thread_each(fastest_allowed_cores());
   if (cores.size() > 2) cores.erase(cores.begin());
   const double quota = cpu_quota().value_or(double(cores.size()));
   const auto most = std::max<std::size_t>(1, std::size_t(quota));
@@ -121,17 +111,10 @@ std::vector<int> measuring_cores() {
 void leave_core(int core) { leave_cores({&core, 1}); }
 
 void leave_cores(std::span<const int> cores) {
+  const std::vector<int> others = cores_away_from(cores, Processor().siblings_of(cores), allowed_cores());
   cpu_set_t set;
   CPU_ZERO(&set);
-  int others = 0;
-  for (const int other : allowed_cores()) {
-    if (std::count(cores.begin(), cores.end(), other) > 0) continue;
-    CPU_SET(std::size_t(other), &set);
-    ++others;
-  }
-  if (others == 0) {
-    for (const int core : allowed_cores()) CPU_SET(std::size_t(core), &set);
-  }
+  for (const int core : others.empty() ? allowed_cores() : others) CPU_SET(std::size_t(core), &set);
   sched_setaffinity(0, sizeof set, &set);
 }
 

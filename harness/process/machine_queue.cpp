@@ -19,6 +19,7 @@
 
 #include "harness/process/interrupt.h"
 #include "harness/process/machine.h"
+#include "harness/process/processor.h"
 
 namespace harness {
 namespace {
@@ -95,7 +96,8 @@ class LockedQueueFolder {
               .folder = entry.at("folder"),
               .alone = entry.at("alone"),
               .cores = entry.at("cores"),
-              .until_s = entry.at("until")};
+              .until_s = entry.at("until"),
+              .siblings = entry.value("siblings", std::vector<int>())};
     } catch (const nlohmann::json::exception&) {
       return user;
     }
@@ -170,7 +172,7 @@ std::vector<int> granted_cores(std::span<const MachineUser> queue, std::size_t s
   const std::size_t fair = std::min(max_cores, std::max<std::size_t>(1, cores.size() / sharers));
   const auto is_taken = [&](int core) {
     return std::any_of(queue.begin(), queue.end(), [&](const MachineUser& user) {
-      return &user != &me && std::count(user.cores.begin(), user.cores.end(), core) > 0;
+      return &user != &me && std::ranges::count(user.cores, core) + std::ranges::count(user.siblings, core) > 0;
     });
   };
   std::vector<int> granted = me.cores;
@@ -183,16 +185,18 @@ std::vector<int> granted_cores(std::span<const MachineUser> queue, std::size_t s
 }
 
 std::vector<int> unclaimed(std::span<const MachineUser> queue, std::vector<int> cores) {
+  std::vector<int> claimed, siblings;
   for (const MachineUser& user : queue) {
-    for (const int core : user.cores) std::erase(cores, core);
+    claimed.insert(claimed.end(), user.cores.begin(), user.cores.end());
+    siblings.insert(siblings.end(), user.siblings.begin(), user.siblings.end());
   }
-  return cores;
+  return cores_away_from(claimed, siblings, std::move(cores));
 }
 
 std::vector<int> cores_for_untimed(std::span<const MachineUser> queue, const std::vector<int>& measuring,
                                    const std::vector<int>& allowed) {
   if (std::vector<int> spare = unclaimed(queue, measuring); !spare.empty()) return spare;
-  // The others may share a physical core with one that measures, but the first one is usually left to the system.
+  // Several of the others may be threads of one physical core, so only one of them is used.
   const std::vector<int> others = unclaimed(queue, allowed);
   return others.empty() ? measuring : std::vector{others.front()};
 }
@@ -289,6 +293,7 @@ const std::vector<int>& MachineClaim::cores() {
   std::vector<int> granted = granted_cores(queue, position, measuring_cores(), most_cores_);
   if (granted != self_.cores) {
     self_.cores = std::move(granted);
+    self_.siblings = Processor().siblings_of(self_.cores);
     write();
   }
   return self_.cores;
@@ -306,8 +311,9 @@ void MachineClaim::will_take(double seconds) {
 // The caller must hold the folder's lock, so that nobody reads a partial entry.
 void MachineClaim::write() const {
   const std::string text =
-      nlohmann::json{{"process", self_.process}, {"command", self_.command}, {"folder", self_.folder},
-                     {"alone", self_.alone},     {"cores", self_.cores},     {"until", self_.until_s}}
+      nlohmann::json{{"process", self_.process},  {"command", self_.command}, {"folder", self_.folder},
+                     {"alone", self_.alone},      {"cores", self_.cores},     {"until", self_.until_s},
+                     {"siblings", self_.siblings}}
           .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   [[maybe_unused]] const bool is_whole =
       ftruncate(file_, 0) == 0 && pwrite(file_, text.data(), text.size(), 0) == ssize_t(text.size());

@@ -37,6 +37,14 @@ std::vector<int> granted(std::vector<MachineUser> queue, std::size_t self, std::
   return granted_cores(queue, self, std::vector{0, 1, 2, 3}, most);
 }
 
+TEST(MachineQueue, ACoresSiblingThreadsAreClaimedWithIt) {
+  MachineUser gate = on({1});
+  gate.siblings = {3};
+  EXPECT_THAT(unclaimed(std::vector{gate}, {0, 1, 2, 3}), ElementsAre(0, 2));
+  EXPECT_THAT(unclaimed(std::vector{gate}, {1, 3}), ElementsAre(3)) << "that's better than the measuring thread";
+  EXPECT_THAT(granted_cores(std::vector{gate, waits()}, 1, std::vector{2, 3}, 1), ElementsAre(2));
+}
+
 TEST(MachineQueue, GivesOneComparisonAllCoresAndSeveralAnEqualShare) {
   EXPECT_THAT(granted({waits()}, 0), ElementsAre(3, 2, 1, 0));
   EXPECT_THAT(granted({waits()}, 0, 2), ElementsAre(3, 2)) << "what it asked for";
