@@ -2,6 +2,7 @@
 // aren't slowed down. Child processes are traced, too, and are killed when the tracer ends.
 #include "harness/process/opened_files.h"
 
+#include <elf.h>
 #include <fcntl.h>
 #include <linux/audit.h>
 #include <linux/filter.h>
@@ -38,6 +39,7 @@
 #include <set>
 #include <string_view>
 
+#include "harness/process/busybox.h"
 #include "harness/process/interrupt.h"
 
 namespace harness {
@@ -49,6 +51,16 @@ namespace fs = std::filesystem;
 constexpr std::uint32_t native_audit_arch = AUDIT_ARCH_AARCH64;
 #else
 constexpr std::uint32_t native_audit_arch = AUDIT_ARCH_X86_64;
+#endif
+
+// Makes the registers of a process that has hit a breakpoint point at it, and returns its address. The processor stops
+// before arm64's brk, but after x86-64's int3.
+#ifdef __aarch64__
+constexpr std::size_t breakpoint_size = 4;
+std::uint64_t rewind_to_breakpoint(user_regs_struct& registers) { return registers.pc; }
+#elif defined(__x86_64__)
+constexpr std::size_t breakpoint_size = 1;
+std::uint64_t rewind_to_breakpoint(user_regs_struct& registers) { return --registers.rip; }
 #endif
 
 constexpr long faccessat2_number = 439;  // Headers before Linux 5.8 lack it; it's the same on all processors.
@@ -164,23 +176,31 @@ class FileTracer {
 
   // Returns whether the process has hit one of the breakpoints, and can go on.
   bool remove_breakpoint([[maybe_unused]] pid_t process, [[maybe_unused]] const Breakpoints& breakpoints) {
-#ifdef __x86_64__
+#if defined(__x86_64__) || defined(__aarch64__)
     user_regs_struct registers{};
-    if (breakpoints.originals.empty() || ptrace(PTRACE_GETREGS, process, 0, &registers) != 0) return false;
-    const unsigned long long address = --registers.rip;
+    iovec register_set{&registers, sizeof registers};
+    if (breakpoints.originals.empty() || ptrace(PTRACE_GETREGSET, process, NT_PRSTATUS, &register_set) != 0)
+      return false;
+    const std::uint64_t address = rewind_to_breakpoint(registers);
     const std::string proc_folder = "/proc/" + std::to_string(process);
     std::ifstream maps(proc_folder + "/maps");
     for (std::string line; std::getline(maps, line);) {
       unsigned long long begin = 0, end = 0, offset = 0;
       if (std::sscanf(line.c_str(), "%llx-%llx %*s %llx", &begin, &end, &offset) != 3) continue;
       if (address < begin || address >= end || !line.ends_with(breakpoints.file)) continue;
-      const auto original = breakpoints.originals.find(address - begin + offset);
-      if (original == breakpoints.originals.end()) return false;
-      send(breakpoint_mark, std::to_string(original->first));
+      const std::uint64_t in_file = address - begin + offset;
+      std::array<char, breakpoint_size> instruction;
+      for (std::size_t i = 0; i < breakpoint_size; ++i) {
+        const auto original = breakpoints.originals.find(in_file + i);
+        if (original == breakpoints.originals.end()) return false;
+        instruction[i] = original->second;
+      }
+      send(breakpoint_mark, std::to_string(in_file));
       const int memory = open((proc_folder + "/mem").c_str(), O_WRONLY | O_CLOEXEC);
-      const bool is_restored = pwrite(memory, &original->second, 1, off_t(address)) == 1;
+      const bool is_restored =
+          pwrite(memory, instruction.data(), breakpoint_size, off_t(address)) == ssize_t(breakpoint_size);
       close(memory);
-      return is_restored && ptrace(PTRACE_SETREGS, process, 0, &registers) == 0;
+      return is_restored && ptrace(PTRACE_SETREGSET, process, NT_PRSTATUS, &register_set) == 0;
     }
 #endif
     return false;
@@ -359,8 +379,9 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
                        const Breakpoints& breakpoints) {
   constexpr int tick_ms = 5;
   const MemoryFile list, output;
+  const Command portable = for_busybox_env(command);
   TracerProcess process(
-      [&] { run_tracer(folders, breakpoints, list.file, [&] { exec_traced_command(command, output.file); }); });
+      [&] { run_tracer(folders, breakpoints, list.file, [&] { exec_traced_command(portable, output.file); }); });
   const auto end = std::chrono::steady_clock::now() + std::chrono::duration<double>(limit_s);
   while (!process.is_over() && std::chrono::steady_clock::now() < end) {
     pollfd interrupt = {interrupt_fd(), POLLIN, 0};

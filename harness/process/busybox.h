@@ -1,0 +1,12 @@
+// Adapts commands to BusyBox, which provides the basic utilities on Alpine.
+#pragma once
+
+#include "harness/process/process.h"
+
+namespace harness {
+
+// `init` writes `env -C folder program` for the packages of a workspace, but BusyBox's env has no such option. If that
+// env would run, this moves the folder into the command's working folder. Other commands stay as they are.
+Command for_busybox_env(Command command);
+
+}  // namespace harness
