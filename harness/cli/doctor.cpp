@@ -1,5 +1,6 @@
 // doctor: what this machine is, what swarmperf can do on it, and what stands in the way. Changes nothing.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdlib>
@@ -11,6 +12,7 @@
 #include "harness/compare/open_session.h"
 #include "harness/pairing/callgrind.h"
 #include "harness/pairing/process_launcher.h"
+#include "harness/process/cpu_quota.h"
 #include "harness/process/machine.h"
 #include "harness/process/opened_files.h"
 #include "harness/process/shell.h"
@@ -35,6 +37,31 @@ struct Check {
 
 std::string first_line(const std::string& text) { return text.substr(0, text.find('\n')); }
 
+// Returns the command that installs packages, whose names may differ between Debian and Alpine.
+std::string install_command(const std::string& debian, const std::string& alpine) {
+  static const bool has_apk = shell("command -v apk && ! command -v apt-get").exit == 0;
+  return has_apk ? "apk add " + alpine : "apt-get install " + debian;
+}
+
+Check check_cores() {
+  const std::size_t cores = allowed_cores().size();
+  const double quota = cpu_quota().value_or(double(cores));
+  const std::string measuring = fmt::format("measuring on core {}; ", measuring_core());
+  if (cores > 1 && quota <= 1) {
+    return {false, "N021", "cores",
+            measuring + fmt::format("swarmperf itself shares the container's limit of {:.3g} cores", quota)};
+  }
+  return {cores > 1, "N021", "cores",
+          measuring + "swarmperf itself runs on " + (cores > 1 ? "the others" : "the same one")};
+}
+
+Check check_c_library() {
+  if (shell("ldd /bin/sh").output.find("ld-musl") != std::string::npos)
+    return {false, "W180", "C library", "musl: comparisons work, but the heap's layout isn't varied"};
+  const ShellResult glibc = shell("getconf GNU_LIBC_VERSION");
+  return {true, "", "C library", glibc.exit == 0 ? glibc.output : "unknown"};
+}
+
 std::vector<Check> checks(const Machine& machine) {
   const nlohmann::json details = nlohmann::json::parse(machine.details);
   std::vector<Check> out;
@@ -44,31 +71,38 @@ std::vector<Check> checks(const Machine& machine) {
   out.push_back({is_virtual || governor == "performance", "N011", "frequency", "governor " + governor});
   double load[1] = {};
   const bool known = getloadavg(load, 1) == 1;
-  const auto cores = double(allowed_cores().size());
+  // The load is that of the whole machine, even in a container that may only use one core.
+  const auto cores = double(sysconf(_SC_NPROCESSORS_ONLN));
   out.push_back({!known || load[0] < busy_load_per_core * cores, "N020", "load",
                  fmt::format("{:.2f} over the last minute on {} cores", load[0], cores),
                  "other programs are busy; wait until they have ended"});
-  out.push_back({cores > 1, "N021", "cores",
-                 fmt::format("measuring on core {}; swarmperf itself runs on {}", measuring_core(),
-                             cores > 1 ? "the others" : "the same one")});
+  out.push_back(check_cores());
+  out.push_back(check_c_library());
+  if (shell("ln --help 2>&1").output.find("BusyBox") != std::string::npos) {
+    out.push_back({false, "W181", "utilities",
+                   "BusyBox's ln lacks an option that builds of Python extensions use: " +
+                       install_command("coreutils", "coreutils")});
+  }
   const ShellResult git = shell("git --version");
-  out.push_back({git.exit == 0, "N032", "git",
-                 git.exit == 0 ? git.output : "not found; needed to compare commits: apt-get install git"});
-  const ShellResult compiler = shell("c++ --version");
   out.push_back(
-      {compiler.exit == 0, "N033", "compiler",
-       compiler.exit == 0 ? first_line(compiler.output) : "not found; needed to build commits: apt-get install g++"});
+      {git.exit == 0, "N032", "git",
+       git.exit == 0 ? git.output : "not found; needed to compare commits: " + install_command("git", "git")});
+  const ShellResult compiler = shell("c++ --version");
+  out.push_back({compiler.exit == 0, "N033", "compiler",
+                 compiler.exit == 0 ? first_line(compiler.output)
+                                    : "not found; needed to build commits: " + install_command("g++", "g++")});
   const ShellResult ninja = shell("ninja --version"), linker = shell("ld.lld --version");
   const bool shuffles = ninja.exit == 0 && linker.exit == 0;
   out.push_back({shuffles, "N036", "layouts",
                  shuffles ? fmt::format("ninja {}, {}", ninja.output, first_line(linker.output))
-                          : "ninja or ld.lld not found: apt-get install ninja-build lld"});
+                          : "ninja or ld.lld not found: " + install_command("ninja-build lld", "ninja lld")});
   const ShellResult node = shell("node --version");
   const bool new_enough = node.exit == 0 && node.output.size() > 1 && std::atoi(node.output.c_str() + 1) >= 18;
   out.push_back({new_enough, "N030", "node",
-                 new_enough       ? node.output
-                 : node.exit == 0 ? node.output + "; benchmarks in JavaScript need Node 18 or newer"
-                                  : "not found; needed for benchmarks in JavaScript: apt-get install nodejs"});
+                 new_enough ? node.output
+                 : node.exit == 0
+                     ? node.output + "; benchmarks in JavaScript need Node 18 or newer"
+                     : "not found; needed for benchmarks in JavaScript: " + install_command("nodejs", "nodejs")});
   const std::string obstacle = Sampler::obstacle();
   out.push_back(
       {obstacle.empty(), "N034", "profiles", obstacle.empty() ? "the kernel permits taking samples" : obstacle});
@@ -81,9 +115,9 @@ std::vector<Check> checks(const Machine& machine) {
                  no_counts.empty() ? "valgrind can count instructions and allocations" : no_counts});
   const std::string figures = figure_python_version();
   out.push_back({!figures.empty(), "N031", "figures",
-                 figures.empty()
-                     ? "no Python with matplotlib, which report --figures needs: apt-get install python3-matplotlib"
-                     : figures});
+                 figures.empty() ? "no Python with matplotlib, which report --figures needs: " +
+                                       install_command("python3-matplotlib", "py3-matplotlib")
+                                 : figures});
   return out;
 }
 
