@@ -50,7 +50,12 @@ runs:
       run: |
         fetch() { curl --fail --silent --show-error --location --retry 3 --output "$2" "$1"; }
         version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' "$ACTION/package.json")
-        : "${ARCHIVE:=$RELEASES/v$version/swarmperf-$version-linux-x86_64.tar.xz}"
+        machine=$(uname -sm)
+        if [[ ! $ARCHIVE && $machine != "Linux x86_64" && $machine != "Linux aarch64" ]]; then
+          echo "::error::swarmperf runs on Linux on x86-64 and arm64, and this runner is $machine; use runs-on: ubuntu-latest"
+          exit 1
+        fi
+        : "${ARCHIVE:=$RELEASES/v$version/swarmperf-$version-linux-${machine#* }.tar.xz}"
         cd "$RUNNER_TEMP"
         fetch "$ARCHIVE" swarmperf.tar.xz
         if [ -z "$SHA256" ]; then
@@ -68,7 +73,10 @@ runs:
         ACTION: ${{ github.action_path }}
         BASE: ${{ inputs.base || github.event.merge_group.base_sha }}
       run: |
-        git config --global --add safe.directory "$(git rev-parse --show-toplevel || pwd)"
+        # In a container, another user owns the checkout, and git doesn't even name its top folder until that's marked as safe.
+        top=$(pwd -P)
+        until [[ -e $top/.git || $top = / ]]; do top=$(dirname "$top"); done
+        git config --global --add safe.directory "$top"
         "$ACTION/ci/gate.sh" "$BASE"
     - uses: actions/upload-artifact@v7
       if: always()

@@ -1,13 +1,17 @@
 #!/usr/bin/env bash
 # Installs each package of a release on a clean Debian or Ubuntu, as root, and uses it to compare two small scripts, one of which
 # does twice the work. Prints the seconds from the package to the verdict. The exit code is 1 if any package fails.
-#   packaging/first_verdict.sh FOLDER [archive|script|deb|pip|npm|dev ...]      default: all
+# `gate` compares two commits of a C++ project with the archive, which also tests reading and patching this processor's code.
+#   packaging/first_verdict.sh FOLDER [archive|script|deb|pip|npm|dev|gate ...]      default: all
 set -euo pipefail
 packages=$(readlink -f "${1:?which folder has the packages?}")
 sources=$(readlink -f "$(dirname "$0")")
 shift
 kinds=("$@")
-(($#)) || kinds=(archive script deb pip npm dev)
+(($#)) || kinds=(archive script deb pip npm dev gate)
+processor=$(uname -m)
+debian_processor=$(dpkg --print-architecture)
+node_processor=${debian_processor/amd64/x64}
 place=$(mktemp -d)
 trap 'rm -rf "$place"' EXIT
 export DEBIAN_FRONTEND=noninteractive HOME=$place SWARMPERF_DB=$place/results.db
@@ -27,7 +31,7 @@ slower() { # PROGRAM...
 try() { # KIND
   case $1 in
     archive)
-      tar -xf "$packages"/swarmperf-*.tar.xz
+      tar -xf "$packages"/swarmperf-*-"$processor".tar.xz
       slower swarmperf-*/bin/swarmperf
       ;;
     script)
@@ -35,28 +39,33 @@ try() { # KIND
       slower "$HOME/.local/bin/swarmperf"
       ;;
     deb)
-      apt-get install --yes "$packages"/swarmperf_*.deb
+      apt-get install --yes "$packages"/swarmperf_*_"$debian_processor".deb
       slower swarmperf
       ;;
     pip)
       python3 -m venv venv
-      venv/bin/pip install --no-index "$packages"/*.whl
+      venv/bin/pip install --no-index "$packages"/*_"$processor".whl
       slower venv/bin/swarmperf
       ;;
     npm)
-      npm install --no-audit --no-fund "$packages"/swarmperf-*.tgz
+      npm install --no-audit --no-fund "$packages"/swarmperf-[0-9]*.tgz "$packages"/swarmperf-linux-"$node_processor"-*.tgz
       slower npx swarmperf
       ;;
     dev)
-      apt-get install --yes "$packages"/libswarmperf-dev_*.deb
+      apt-get install --yes "$packages"/libswarmperf-dev_*_"$debian_processor".deb
       cmake -S "$sources/fixture/consumer" -B build -DWAY=package -DCOMPONENTS=bench
       cmake --build build
       build/use_bench --benchmark_list_tests | grep consumer/sum
       ;;
+    gate)
+      tar -xf "$packages"/swarmperf-*-"$processor".tar.xz
+      "$sources/first_gate.sh" "$PWD"/swarmperf-*/bin/swarmperf
+      ;;
   esac
 }
 
-declare -A before=([archive]=xz-utils [script]="ca-certificates curl xz-utils" [deb]="" [pip]=python3-venv [npm]="nodejs npm" [dev]="cmake g++ make")
+declare -A before=([archive]=xz-utils [script]="ca-certificates curl xz-utils" [deb]="" [pip]=python3-venv [npm]="nodejs npm"
+  [dev]="cmake g++ make" [gate]="xz-utils cmake g++ git libbenchmark-dev lld ninja-build")
 status=0
 for kind in "${kinds[@]}"; do
   if [[ $kind == dev ]] && dpkg --compare-versions "$(getconf GNU_LIBC_VERSION | cut -d ' ' -f 2)" lt 2.36; then

@@ -24,10 +24,14 @@ install() {
   prefix=${1:-$HOME/.local}
   machine=$(uname -sm)
   case $machine in
-    "Linux x86_64") archive=@ARCHIVE@ sum=@SUM@ ;;
-    *) fail "there's no archive for $machine, only for Linux x86_64; build it from the sources: scripts/build tool" ;;
+    "Linux x86_64") sum=@SUM_x86_64@ ;;
+    "Linux aarch64") sum=@SUM_aarch64@ ;;
+    *) sum=none ;;
   esac
-  command -v xz > /dev/null || fail "xz is needed to unpack the archive; on Debian and Ubuntu it's in the package xz-utils"
+  [ "$sum" != none ] || fail "this release has no archive for $machine; on Linux, build it from the sources: scripts/build tool"
+  archive=swarmperf-@VERSION@-linux-${machine#* }.tar.xz
+  # Alpine has xzcat, but no xz.
+  command -v xzcat > /dev/null || fail "xz is needed to unpack the archive; on Debian and Ubuntu it's in the package xz-utils"
 
   mkdir -p "$prefix/bin" "$prefix/share"
   prefix=$(CDPATH='' cd -- "$prefix" && pwd)
@@ -35,7 +39,7 @@ install() {
   trap 'rm -rf "$new"' EXIT
   fetch "$from/$archive" "$new/archive" || fail "can't download $from/$archive"
   echo "$sum  $new/archive" | sha256sum -c > /dev/null 2>&1 || fail "$archive has another checksum than the release; nothing was installed"
-  xz -dc "$new/archive" | tar -xf - -C "$new"
+  xzcat "$new/archive" | tar -xf - -C "$new"
   rm -rf "$prefix/share/swarmperf"
   mv "$new"/swarmperf-* "$prefix/share/swarmperf"
   # A relative link would point nowhere if bin is itself a link.

@@ -15,7 +15,9 @@ import {modules} from "../workloads/runtime/js/modules.mjs";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const source = join(root, "workloads/runtime/js");
 const [from, to, tool, program] = process.argv.slice(2).map((path) => resolve(path));
-const forProgram = "@swarmperf/linux-x64";
+// The keys are values of e_machine in an ELF file's header, and `cpu` is Node's name for the processor.
+const processors = {62: {cpu: "x64", name: "x86-64"}, 183: {cpu: "arm64", name: "arm64"}};
+const programPackage = ({cpu}) => `@swarmperf/linux-${cpu}`;
 const packed = "./build/npm/swarmperf/";  // the prefix that package.json uses for installations from git
 
 function moduleList() {
@@ -63,10 +65,14 @@ function writePackage(folder, description) {
 function packProgram({version, license}) {
   rmSync(program, {recursive: true, force: true});
   cpSync(tool, program, {recursive: true});
-  writeFileSync(join(program, "README.md"), `The program of the package swarmperf for Linux on x86-64. npm installs it together with that one.\n`);
-  writePackage(program, {name: forProgram, version, license, description: "The program of swarmperf for Linux on x86-64", os: ["linux"], cpu: ["x64"]});
-  const command = join(to, "command.sh");
-  cpSync(join(root, "packaging/npm_command.sh"), command);
+  const processor = processors[readFileSync(join(tool, "libexec/swarmperf/swarmperf")).readUInt16LE(18)];
+  if (!processor) throw new Error(`the program in ${tool} is neither for x86-64 nor for arm64`);
+  const description = `The program of swarmperf for Linux on ${processor.name}`;
+  writeFileSync(join(program, "README.md"), `${description}. npm installs it together with the package swarmperf.\n`);
+  // Without preferUnplugged, Yarn may keep the package in a zip file, from which no program can start.
+  writePackage(program, {name: programPackage(processor), version, license, description, os: ["linux"], cpu: [processor.cpu], preferUnplugged: true});
+  const command = join(to, "command.mjs");
+  cpSync(join(root, "packaging/npm_command.mjs"), command);
   chmodSync(command, 0o755);
 }
 
@@ -84,9 +90,10 @@ writeFileSync(join(to, "README.md"), tool ? `${readFileSync(join(root, "packagin
 if (tool) packProgram({version, license});
 cpSync(join(source, "example"), join(to, "example"), {recursive: true});
 cpSync(join(root, "docs/examples/digits"), join(to, "example"), {recursive: true});  // the images, and their attribution
+const optionalDependencies = Object.fromEntries(Object.values(processors).map((processor) => [programPackage(processor), version]));
 writePackage(to, {
   name: "swarmperf", version, description, license, type, engines, exports: inPackage,
-  ...(tool && {bin: {swarmperf: "command.sh"}, optionalDependencies: {[forProgram]: version}}), sideEffects: ["./worker.mjs", "./node_worker.mjs"],
+  ...(tool && {bin: {swarmperf: "command.mjs"}, optionalDependencies}), sideEffects: ["./worker.mjs", "./node_worker.mjs"],
   keywords: ["webassembly", "simd", "neural-network", "agents", ...(tool ? ["benchmark", "performance", "regression"] : [])],
 });
 const kilobytes = (count) => `${(count / 1000).toFixed(1)} kB`;

@@ -84,11 +84,11 @@ def test_the_program_starts_through_a_link(installed, tmp_path):
 
 
 def test_an_unsupported_architecture_is_reported(installed, tmp_path):
-    (tmp_path / "uname").write_text("#!/bin/sh\necho Linux aarch64\n")
+    (tmp_path / "uname").write_text("#!/bin/sh\necho Linux riscv64\n")
     (tmp_path / "uname").chmod(0o755)
     result = run(installed / "bin/swarmperf", "--version", env={"PATH": f"{tmp_path}:/usr/bin:/bin"})
     assert result.returncode == 126 and result.stdout == "" and result.stderr.count("\n") == 1
-    assert "this machine is Linux aarch64" in result.stderr and "scripts/build tool" in result.stderr
+    assert "this machine is Linux riscv64" in result.stderr and "scripts/build tool" in result.stderr
 
 
 def test_two_executables_are_compared(call, installed, tmp_path):

@@ -3,6 +3,7 @@ import hashlib
 import json
 import os
 import shutil
+import signal
 import subprocess
 import sys
 from pathlib import Path
@@ -13,7 +14,6 @@ import release
 from test_install import PACKED, ROOT, archive_in, run
 
 VERSION = release.version()
-NAME = f"swarmperf-{VERSION}-linux-x86_64.tar.xz"
 MODULES = ROOT / "build/wasm/modules"
 
 
@@ -105,7 +105,36 @@ def test_the_npm_package_without_the_program(npm_packages, tmp_path):
     installed = [path for path in (user / "node_modules").rglob("*") if path.is_file()]
     assert sum(path.stat().st_size for path in installed) < 2_000_000
     result = run("npx", "swarmperf", "--version", cwd=user, env=npm)
-    assert result.returncode == 127 and "npm install --save-dev @swarmperf/linux-x64" in result.stderr
+    assert result.returncode == 127 and "npm install --save-dev @swarmperf/linux-" in result.stderr
+
+
+def fake_tool(folder, machine):
+    """Creates an unpacked archive for the ELF machine of this number. Its program prints its arguments, and exits with 3 unless the first is "wait"."""
+    (folder / "libexec/swarmperf").mkdir(parents=True)
+    (folder / "libexec/swarmperf/swarmperf").write_bytes(bytes(18) + machine.to_bytes(2, "little"))
+    (folder / "bin").mkdir()
+    (folder / "bin/swarmperf").write_text('#!/bin/sh\ntrap "exit 143" TERM\necho "$@"\nwhile [ "$1" = wait ]; do sleep 0.1; done\nexit 3\n')
+    (folder / "bin/swarmperf").chmod(0o755)
+    return folder
+
+
+def test_node_starts_the_program_of_its_processor(tmp_path):
+    """Yarn doesn't execute a package's command, but gives it to Node."""
+    runtime, modules = tmp_path / "node_modules/swarmperf", modules_in(tmp_path / "modules")
+    for machine, cpu in (62, "x64"), (183, "arm64"):
+        program = tmp_path / f"node_modules/@swarmperf/linux-{cpu}"
+        result = run("node", ROOT / "packaging/npm.mjs", modules, runtime, fake_tool(tmp_path / cpu, machine), program)
+        assert result.returncode == 0, result.stderr
+        package = json.loads((program / "package.json").read_text())
+        assert (package["name"], package["cpu"]) == (f"@swarmperf/linux-{cpu}", [cpu])
+        assert json.loads((runtime / "package.json").read_text())["optionalDependencies"][package["name"]] == VERSION
+    command = runtime / json.loads((runtime / "package.json").read_text())["bin"]["swarmperf"]
+    result = run("node", command, "a  b")
+    assert (result.returncode, result.stdout) == (3, "a  b\n")
+    with subprocess.Popen(["node", command, "wait"], stdout=subprocess.PIPE, text=True) as waiting:
+        assert waiting.stdout.readline() == "wait\n"
+        waiting.send_signal(signal.SIGTERM)
+        assert waiting.wait() == 143
 
 
 @pytest.fixture
@@ -122,18 +151,32 @@ def run_step(step, folder, **values):
                           capture_output=True, text=True)
 
 
-def test_the_action_installs_the_release_of_its_version(action, tmp_path):
+def path_on(machine, folder):
+    """Returns a PATH whose uname names this machine."""
+    (folder / "uname").write_text(f"#!/bin/sh\necho {machine}\n")
+    (folder / "uname").chmod(0o755)
+    return f"{folder}:{os.environ['PATH']}"
+
+
+def test_the_action_refuses_other_runners(action, tmp_path):
+    result = run_step(action["install swarmperf"], tmp_path, RELEASES=f"file://{tmp_path}", ARCHIVE="", PATH=path_on("Darwin arm64", tmp_path))
+    assert result.returncode == 1 and "this runner is Darwin arm64" in result.stdout
+
+
+@pytest.mark.parametrize("processor", ["x86_64", "aarch64"])
+def test_the_action_installs_the_release_of_its_version(action, tmp_path, processor):
+    name = f"swarmperf-{VERSION}-linux-{processor}.tar.xz"
     install = action["install swarmperf"]
     release = tmp_path / f"v{VERSION}"
     (tmp_path / "swarmperf-x/bin").mkdir(parents=True)
     (tmp_path / "swarmperf-x/bin/swarmperf").write_text("#!/bin/sh\necho called\n")
     release.mkdir()
-    assert run("tar", "--create", "--xz", "--file", release / NAME, "--directory", tmp_path, "swarmperf-x").returncode == 0
-    checksum = hashlib.sha256((release / NAME).read_bytes()).hexdigest()
-    (release / "SHA256SUMS").write_text(f"{'0' * 64}  another\n{checksum}  {NAME}\n")
+    assert run("tar", "--create", "--xz", "--file", release / name, "--directory", tmp_path, "swarmperf-x").returncode == 0
+    checksum = hashlib.sha256((release / name).read_bytes()).hexdigest()
+    (release / "SHA256SUMS").write_text(f"{'0' * 64}  another\n{checksum}  {name}\n")
     work = tmp_path / "work"
     work.mkdir()
-    values = {"RELEASES": f"file://{tmp_path}", "ARCHIVE": "", "SHA256": ""}
+    values = {"RELEASES": f"file://{tmp_path}", "ARCHIVE": "", "SHA256": "", "PATH": path_on(f"Linux {processor}", tmp_path)}
     result = run_step(install, work, **values)
     assert result.returncode == 0, result.stderr
     assert Path((work / "path").read_text().strip(), "swarmperf").is_file()
@@ -150,8 +193,9 @@ def test_the_action_names_an_artefact_for_each_folder(action, tmp_path, name, fo
     assert output.read_text() == f"name={artefact}\n"
 
 
-def test_the_action_gates_the_change(action, tmp_path):
-    """Uses a fake program that records its arguments. The gate's output is tested elsewhere."""
+@pytest.mark.parametrize("folder", [".", "libs/parser"])
+def test_the_action_gates_the_change(action, tmp_path, folder):
+    """Uses a fake program that records its arguments. As in a container, another user seems to own the checkout."""
     gate = action["gate"]
     program = tmp_path / "bin/swarmperf"
     program.parent.mkdir()
@@ -162,7 +206,9 @@ def test_the_action_gates_the_change(action, tmp_path):
                     ["commit", "-q", "--allow-empty", "-m", "change"], ["update-ref", "refs/remotes/origin/main", "main"]):
         assert run(*git, *command, cwd=tmp_path).returncode == 0
     base = run("git", "rev-parse", "main", cwd=tmp_path).stdout.strip()
-    result = run_step(gate, tmp_path, BASE="", GITHUB_BASE_REF="main", PATH=f"{program.parent}:{os.environ['PATH']}")
+    (tmp_path / folder).mkdir(parents=True, exist_ok=True)
+    result = run_step(gate, tmp_path / folder, BASE="", GITHUB_BASE_REF="main", PATH=f"{program.parent}:{os.environ['PATH']}", HOME=str(tmp_path),
+                      GIT_TEST_ASSUME_DIFFERENT_OWNER="1")
     assert result.returncode == 1, result.stderr
     first = (tmp_path / "calls").read_text().splitlines()[0]
     assert first.startswith(f"gate --base {base} --head HEAD") and "--summary" in first and "--sarif performance/result.sarif" in first

@@ -1,7 +1,9 @@
 """Tests a release's page and install script, and the origin that a build records."""
 import hashlib
+import platform
 import re
 import subprocess
+import zipfile
 from pathlib import Path
 
 import pytest
@@ -10,8 +12,13 @@ import release
 
 ROOT = Path(__file__).resolve().parent.parent
 PROJECT = "https://example.org/somebody/swarmperf"
-NAMES = ["swarmperf-1.2.3-linux-x86_64.tar.xz", "swarmperf_1.2.3_amd64.deb", "swarmperf-1.2.3-py3-none-any.whl", "swarmperf-1.2.3.tgz",
-         "swarmperf-linux-x64-1.2.3.tgz", "libswarmperf-dev_1.2.3_amd64.deb"]
+VERSION = release.version()
+ARCHIVES = {processor: f"swarmperf-{VERSION}-linux-{processor}.tar.xz" for processor in ("x86_64", "aarch64")}
+ARCHIVE = ARCHIVES.get(platform.machine(), "")
+ARM64_NAMES = [ARCHIVES["aarch64"], "swarmperf_1.2.3_arm64.deb", "swarmperf-1.2.3-py3-none-linux_aarch64.whl", "swarmperf-linux-arm64-1.2.3.tgz",
+               "libswarmperf-dev_1.2.3_arm64.deb"]
+NAMES = [ARCHIVES["x86_64"], "swarmperf_1.2.3_amd64.deb", "swarmperf-1.2.3-py3-none-linux_x86_64.whl", "swarmperf-linux-x64-1.2.3.tgz",
+         "libswarmperf-dev_1.2.3_amd64.deb", "swarmperf-1.2.3.tgz", *ARM64_NAMES]
 
 
 def run(*command, **options):
@@ -20,7 +27,7 @@ def run(*command, **options):
 
 @pytest.fixture
 def packages(tmp_path):
-    """Creates an archive with a program that prints its first argument. The other packages are empty."""
+    """Creates archives with a program that prints its first argument, and a file with their processor. The other packages are empty."""
     folder = tmp_path / "packages"
     folder.mkdir()
     for name in NAMES:
@@ -29,7 +36,9 @@ def packages(tmp_path):
     program.parent.mkdir(parents=True)
     program.write_text('#!/bin/sh\necho "called $1"\n')
     program.chmod(0o755)
-    assert run("tar", "-cJf", folder / NAMES[0], "-C", tmp_path, "swarmperf-1.2.3").returncode == 0
+    for processor, name in ARCHIVES.items():
+        program.with_name("processor").write_text(processor)
+        assert run("tar", "-cJf", folder / name, "-C", tmp_path, "swarmperf-1.2.3").returncode == 0
     return folder
 
 
@@ -48,7 +57,40 @@ def test_the_page_names_every_file_and_links_to_the_repository(packages):
     address = f"{PROJECT}/releases/download/v{release.version()}"
     assert f"curl -fsSL {address}/install.sh | sh" in page
     assert all(link.startswith("https://") for link in re.findall(r"\]\(([^)]+)\)", page))
-    assert not re.search(r"@[A-Z]+@", (packages / "install.sh").read_text())
+    assert not re.search(r"@\w+@", (packages / "install.sh").read_text())
+    checked = run("sha256sum", "--check", "SHA256SUMS", cwd=packages)
+    assert checked.returncode == 0 and sorted(checked.stdout.splitlines()) == sorted(f"{name}: OK" for name in [*NAMES, "install.sh"])
+
+
+def install_on(machine, packages, folder):
+    (folder / "uname").write_text(f"#!/bin/sh\necho {machine}\n")
+    (folder / "uname").chmod(0o755)
+    return run("sh", packages / "install.sh", env={"HOME": str(folder), "PATH": f"{folder}:/usr/bin:/bin"})
+
+
+def test_the_script_installs_the_archive_of_the_processor(packages, tmp_path):
+    release.write(packages, "")
+    for processor in ARCHIVES:
+        assert install_on(f"Linux {processor}", packages, tmp_path).returncode == 0
+        assert (tmp_path / ".local/share/swarmperf/bin/processor").read_text() == processor
+    assert "no archive for Darwin arm64" in install_on("Darwin arm64", packages, tmp_path).stderr
+
+
+def test_a_release_has_all_packages_of_a_processor_or_none(packages, tmp_path):
+    (packages / ARM64_NAMES[1]).unlink()
+    with pytest.raises(SystemExit, match=r"for arm64, but no swarmperf_\*_arm64.deb"):
+        release.write(packages, "")
+    for name in ARM64_NAMES:
+        (packages / name).unlink(missing_ok=True)
+    release.write(packages, "")
+    assert "no archive for Linux aarch64" in install_on("Linux aarch64", packages, tmp_path).stderr
+
+
+@pytest.mark.parametrize("processor", ARCHIVES)
+def test_a_wheel_is_tagged_with_its_archives_processor(packages, tmp_path, processor):
+    name = run(ROOT / "packaging/wheel.py", packages / ARCHIVES[processor], tmp_path).stdout.strip()
+    assert name == f"swarmperf-{VERSION}-py3-none-manylinux2014_{processor}.musllinux_1_1_{processor}.whl"
+    assert f"Tag: py3-none-musllinux_1_1_{processor}\n" in zipfile.Path(tmp_path / name, f"swarmperf-{VERSION}.dist-info/WHEEL").read_text()
 
 
 def test_the_script_installs_the_archive_without_root(packages, tmp_path):
@@ -75,9 +117,9 @@ def test_the_script_installs_into_a_bin_folder_that_is_a_link(packages, tmp_path
 
 def test_the_script_refuses_another_archive(packages, tmp_path):
     release.write(packages, "")
-    checksum = hashlib.sha256((packages / NAMES[0]).read_bytes()).hexdigest()
+    checksum = hashlib.sha256((packages / ARCHIVE).read_bytes()).hexdigest()
     assert checksum in (packages / "install.sh").read_text()
-    (packages / NAMES[0]).write_bytes(b"something else")
+    (packages / ARCHIVE).write_bytes(b"something else")
     result = run("sh", packages / "install.sh", tmp_path / "tools", env={"HOME": str(tmp_path), "PATH": "/usr/bin:/bin"})
     assert result.returncode == 1 and "another checksum" in result.stderr
     assert not list((tmp_path / "tools/bin").iterdir()) and not list((tmp_path / "tools/share").iterdir())

@@ -16,7 +16,7 @@ import zipfile
 from pathlib import Path
 
 # The program is linked statically, so it runs with any C library.
-PLATFORM = "manylinux2014_x86_64.musllinux_1_1_x86_64"
+PLATFORM = "manylinux2014_{processor}.musllinux_1_1_{processor}"
 EARLIEST = (1980, 1, 1, 0, 0, 0)  # the earliest date in a zip file; a fixed date makes the wheel reproducible
 
 START = '''"""Starts swarmperf, which lies beside this file."""
@@ -51,7 +51,7 @@ swarmperf tells you whether a change made your program slower, by how much, and 
     swarmperf gate                               # is your branch slower than main?
 
 It measures suites of pytest-benchmark, Google Benchmark, criterion, Go, JMH, Catch2 and nanobench, and any program as a whole.
-`pip install 'swarmperf[report]'` adds what figures for papers need. It runs on Linux on x86-64.
+`pip install 'swarmperf[report]'` adds what figures for papers need. It runs on Linux on x86-64 and arm64.
 """
 
 
@@ -67,12 +67,12 @@ def files_in(archive: Path) -> dict[str, tuple[bytes, bool]]:
 
 
 def build_wheel(archive: Path, folder: Path) -> Path:
-    match = re.fullmatch(r"swarmperf-(.+)-linux-x86_64\.tar\.xz", archive.name)
+    match = re.fullmatch(r"swarmperf-(.+)-linux-(x86_64|aarch64)\.tar\.xz", archive.name)
     if not match:
-        sys.exit(f"wheel.py: {archive.name} is no archive for Linux on x86-64")
-    version = match[1]
+        sys.exit(f"wheel.py: {archive.name} is no archive for Linux on x86-64 or arm64")
+    version, platform = match[1], PLATFORM.format(processor=match[2])
     information = f"swarmperf-{version}.dist-info"
-    tags = "".join(f"Tag: py3-none-{one}\n" for one in PLATFORM.split("."))
+    tags = "".join(f"Tag: py3-none-{one}\n" for one in platform.split("."))
     files = {f"swarmperf/{name}": file for name, file in files_in(archive).items()}
     files |= {name: (text.encode(), False) for name, text in {
         "swarmperf/__init__.py": START,
@@ -87,7 +87,7 @@ def build_wheel(archive: Path, folder: Path) -> Path:
         digest = base64.urlsafe_b64encode(hashlib.sha256(content).digest()).rstrip(b"=").decode()
         lines.append(f"{name},sha256={digest},{len(content)}\n")
     files[record] = ("".join(lines) + f"{record},,\n").encode(), False
-    wheel = folder / f"swarmperf-{version}-py3-none-{PLATFORM}.whl"
+    wheel = folder / f"swarmperf-{version}-py3-none-{platform}.whl"
     with zipfile.ZipFile(wheel, "w", zipfile.ZIP_DEFLATED, compresslevel=9) as packed:
         for name, (content, is_program) in files.items():
             entry = zipfile.ZipInfo(name, EARLIEST)

@@ -10,7 +10,10 @@ env:
   SWARMPERF_PROJECT: ${{ github.server_url }}/${{ github.repository }}
 jobs:
   pack:
-    runs-on: ubuntu-latest
+    strategy:
+      matrix:
+        runner: [ubuntu-latest, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
     container: debian:12
     timeout-minutes: 90
     steps:
@@ -24,20 +27,40 @@ jobs:
         run: packaging/release.py --version "$GITHUB_REF_NAME"
       - name: pack
         run: git config --global --add safe.directory "$PWD" && scripts/package
-      - name: show the page
-        run: cat build/package/packages/RELEASE.md build/package/packages/SHA256SUMS >> "$GITHUB_STEP_SUMMARY"
+      - uses: actions/upload-artifact@v7
+        with:
+          name: packed-${{ matrix.runner }}
+          path: build/package/packages/
+  combine:
+    needs: pack
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: packed-*
+          path: packed
+      - name: write the page, the script and the checksums for both processors
+        # Both folders have the runtime's npm package, which doesn't depend on the processor.
+        run: |
+          mkdir packages
+          for folder in packed/*; do cp "$folder"/* packages; done
+          packaging/release.py packages "$SWARMPERF_PROJECT"
+          cat packages/RELEASE.md packages/SHA256SUMS >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v7
         with:
           name: release
-          path: build/package/packages/
+          path: packages/
   try:
-    needs: pack
+    needs: combine
     strategy:
       fail-fast: false
       matrix:
         # List only systems that are still supported: first_verdict.sh needs their package mirrors, and a failure here stops the release.
         system: ["debian:12", "debian:13", "ubuntu:22.04", "ubuntu:24.04"]
-    runs-on: ubuntu-latest
+        runner: [ubuntu-latest, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
     container: ${{ matrix.system }}
     timeout-minutes: 30
     steps:
@@ -89,9 +112,9 @@ jobs:
       - uses: actions/download-artifact@v8
         with:
           name: release
-      - name: publish the program, and then what depends on it
+      - name: publish the programs, and then what depends on them
         run: |
-          npm publish --access public ./swarmperf-linux-x64-*.tgz
+          for program in ./swarmperf-linux-*.tgz; do npm publish --access public "$program"; done
           npm publish --access public ./swarmperf-[0-9]*.tgz
   pypi:
     needs: publish
@@ -105,6 +128,6 @@ jobs:
         with:
           name: release
           path: release
-      - name: keep the wheel alone
+      - name: keep only the wheels
         run: mkdir dist && mv release/*.whl dist
       - uses: pypa/gh-action-pypi-publish@release/v1
