@@ -18,7 +18,7 @@
 namespace harness {
 namespace {
 
-#ifdef __x86_64__  // other processors have no such probes
+#if defined(__x86_64__) || defined(__aarch64__)  // The code of other processors isn't analysed.
 
 class EditedCode : public testing::Test {
  protected:

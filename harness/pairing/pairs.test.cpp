@@ -139,12 +139,13 @@ TEST(Pairs, UntimedWorkRunsAtLowPriority) {
 }
 
 TEST(Pairs, UntimedWorkAvoidsClaimedCores) {
-  const std::size_t others = allowed_cores().size() - 1;
-  if (others == 0) GTEST_SKIP() << "this machine has one core";
+  if (allowed_cores().size() == 1) GTEST_SKIP() << "this machine has one core";
   const TemporaryFolder folder;
   setenv("SWARMPERF_LOCK", (folder.path + "/lock").c_str(), 1);
   {
     const MachineClaim claim(1, [](const std::string&) {});
+    const std::size_t others = unclaimed(machine_users(), allowed_cores()).size();
+    EXPECT_LT(others, allowed_cores().size());
     const Arm arm = arm_of("[ $(env -u OMP_NUM_THREADS nproc) = " + std::to_string(others) + " ] && answer", 20);
     Task task;
     task.base.name = task.base.suite_name = "a";

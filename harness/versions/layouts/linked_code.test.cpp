@@ -11,7 +11,7 @@
 namespace harness {
 namespace {
 
-#ifdef __x86_64__  // CodeGraph only reads x86-64 objects.
+#if defined(__x86_64__) || defined(__aarch64__)  // The code of other processors isn't analysed.
 
 // Neither make nor cargo keeps the link inputs: here, the compiler removes the object file.
 TEST(LinkedCode, ComesFromTheLinkInputsOfAMakeBuild) {
