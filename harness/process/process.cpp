@@ -24,6 +24,7 @@
 
 #include "harness/error.h"
 #include "harness/process/background_process.h"
+#include "harness/process/busybox.h"
 #include "harness/process/file_descriptor.h"
 #include "harness/process/hidden_variables.h"
 #include "harness/process/interrupt.h"
@@ -285,8 +286,10 @@ std::vector<Outcome> run_all(const std::vector<Command>& commands, const std::ve
                              const std::function<void()>& started) {
   throw_if_interrupted();
   const auto begun = Clock::now();
+  std::vector<Command> portable = commands;
+  for (Command& command : portable) command = for_busybox_env(std::move(command));
   std::vector<std::unique_ptr<Child>> children;
-  for (const Command& command : commands) children.push_back(std::make_unique<Child>(command));
+  for (const Command& command : portable) children.push_back(std::make_unique<Child>(command));
   if (started) started();
   const auto running = [&] {
     return std::any_of(children.begin(), children.end(), [](const auto& child) { return !child->done(); });

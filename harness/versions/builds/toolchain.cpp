@@ -78,6 +78,9 @@ const std::string& toolchain() {
           "grep -E '^([a-z-]+/)?(devel|libdevel|golang|haskell|java|ocaml|rust) ' || "
           "rpm -qa | grep -E -e "
           "'-(devel|static)-|^(gcc|clang|llvm|lld|binutils|cmake|make|ninja|meson|bison|flex|cargo|rust|golang)' | "
+          "sort; apk info -v | grep -E -e "
+          "'-(dev|static)-[0-9]|^(gcc|clang|llvm|lld|binutils|cmake|make|ninja|samurai|meson|bison|flex|cargo|rust|go-)"
+          "' | "
           "sort; } 2>/dev/null | sha256sum")
           .output;
   return sum;
