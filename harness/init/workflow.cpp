@@ -169,6 +169,8 @@ std::string job_text(Ci ci, const Job& job) {
   } else {
     replace_in_template(text, "ARCHIVE: \"\"", "ARCHIVE: " + yaml_string(job.release.archive));
     replace_in_template(text, "SHA256: \"\"", "SHA256: " + yaml_string(job.release.sha256));
+    if (ci == Ci::github && job.release.archive.ends_with("-aarch64.tar.xz"))
+      replace_in_template(text, "runs-on: ubuntu-latest", "runs-on: ubuntu-24.04-arm");
   }
   return text;
 }
