@@ -276,8 +276,8 @@ def states(tree: Tree) -> list[str]:
 
 def languages(tree: Tree) -> list[str]:
     """Only harness/languages/ names a tool's SuiteKind or tests the text of a platform; other code asks language.h and platforms.h.
-    Any program can be of the kinds `benchmark`, `command` and `metric`, so they belong to no language."""
-    named = re.compile(r"\bSuiteKind::(?!(?:benchmark|command|metric)\b)\w+"
+    Any program can be of the kinds `benchmark`, `command`, `metric` and `server`, so they belong to no language."""
+    named = re.compile(r"\bSuiteKind::(?!(?:benchmark|command|metric|server)\b)\w+"
                        r'|(?:lane|platform)(?:\(\))?(?: [=!]= |\.(?:starts_with|ends_with|r?find|compare)\()"[^"]+"'
                        r'|(?:[=!]= |starts_with\()"(?:native|jvm|(?:native|node|chromium)/\w*)"')
     return [f"{path}:{number}: {match[0]} belongs in harness/languages/; ask language.h or platforms.h"
