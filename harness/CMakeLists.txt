@@ -31,7 +31,7 @@ foreach(source ${language_sources})
     list(APPEND sources ${source})
   endif()
 endforeach()
-add_library(harness STATIC engine.cpp inflate.cpp notice.cpp ${sources})
+add_library(harness STATIC common_templates.cpp engine.cpp inflate.cpp notice.cpp ${sources})
 target_link_libraries(harness PUBLIC nlohmann_json::nlohmann_json fmt::fmt SQLiteCpp sqlite3 tomlplusplus::tomlplusplus
                                      xxhash Threads::Threads PRIVATE dw elf utf8proc z)
 if(SWARMPERF_STATIC)
@@ -43,9 +43,11 @@ target_compile_definitions(harness PUBLIC SWARMPERF_VERSION="${PROJECT_VERSION}"
 # each. In daily work each file reads for itself, and so one that forgets an include does not compile.
 set(read_by_most)
 if(SWARMPERF_UNITY OR NOT with_tests)
-  set(read_by_most <nlohmann/json.hpp> <fmt/format.h> <algorithm> <chrono> <filesystem> <fstream> <functional> <map> <random> <sstream>)
+  set(read_by_most <nlohmann/json.hpp> <fmt/format.h> <algorithm> <chrono> <filesystem> <fstream> <functional> <map> <random> <sstream>
+                   <harness/common_templates.h>)
   target_precompile_headers(harness PRIVATE ${read_by_most})
 endif()
+set_source_files_properties(common_templates.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # store/schema/*.sql are the one place where the schema is written; the executable carries their texts, in order.
 file(GLOB schema_files CONFIGURE_DEPENDS store/schema/*.sql)
