@@ -6,13 +6,17 @@ Which files are looked at, and by what:
   2. flake8, eslint and shellcheck read all new files, tests included.
   3. mypy and tsc read new sources, without tests.
   4. clang-tidy takes ten seconds a file: it reads the new ones that differ from the main branch, 20 at most, and all of them with --all.
+     It skips a file that has passed before with the same text, headers and options.
 """
 import argparse
+import hashlib
 import json
 import re
 import subprocess
 import sys
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
 
 from affected import TEST, changed_files, git
@@ -26,6 +30,7 @@ TSC = ("node_modules/.bin/tsc", "--noEmit", "--allowJs", "--checkJs", "--target"
 # Written without annotations, or importing such scripts. What users see of them is typed in workloads/runtime/js/index.d.ts.
 UNTYPED = re.compile(r"^(workloads/(runtime/js|wasm)|packaging|ci/studies/fixture|harness/languages/javascript/hooks)/")
 TIDY_MOST = 20  # the tests have 25 minutes
+ESLINT_CACHE = "--cache", "--cache-strategy=content", "--cache-location=build/eslint/"
 FLAKE8 = "--max-line-length=160", "--extend-ignore=E731,W503"
 
 
@@ -67,7 +72,7 @@ def commands(files: dict[str, str], changed: set[str], tidy_all: bool) -> dict[s
     found = {
         "flake8": (["flake8", *FLAKE8], of(".py")),
         "shellcheck": (["shellcheck"], of(".sh")),
-        "eslint": (["node_modules/.bin/eslint", "--config", "eslint.config.mjs"], of(".mjs")),
+        "eslint": (["node_modules/.bin/eslint", "--config", "eslint.config.mjs", *ESLINT_CACHE], of(".mjs")),
         "mypy": (["mypy", "--ignore-missing-imports", "--follow-imports=silent", "--cache-dir=build/mypy"], of(".py", tests=False)),
         "tsc": ([*TSC], [path for path in of(".mjs", tests=False) if not UNTYPED.search(path)]),
         "tsc, without annotations": ([*TSC, "--types", "node", "--strict", "false"], [path for path in of(".mjs", tests=False) if UNTYPED.search(path)]),
@@ -93,14 +98,46 @@ def run(command: list[str]) -> str:
     return "" if done.returncode == 0 else done.stdout + done.stderr
 
 
+def with_headers(root: Path, path: str) -> dict[str, str]:
+    """Returns the texts of a source and of all the project's headers that it includes, by path."""
+    texts: dict[str, str] = {}
+    waiting = [root / path]
+    while waiting:
+        file = waiting.pop().resolve()
+        if file.is_file() and str(file) not in texts:
+            text = texts[str(file)] = file.read_text(errors="replace")
+            waiting += [folder / name for name in re.findall(r'^\s*#\s*include\s*"(.+?)"', text, re.MULTILINE) for folder in (root, file.parent)]
+    return texts
+
+
+def run_once(command: list[str], inputs: object, passed: Path) -> str:
+    """Like run(), but skips a command that has passed with the same inputs. The folder `passed` has a file for each such run."""
+    record = passed / hashlib.sha256(json.dumps([command, inputs], sort_keys=True).encode()).hexdigest()
+    problems = "" if record.exists() else run(command)
+    if not problems:
+        passed.mkdir(exist_ok=True)
+        record.touch()
+    return problems
+
+
+def clang_tidy_jobs(command: list[str], build: Path) -> list[Callable[[], str]]:
+    """Splits the command into one job for each file, so that they can run in parallel and be skipped one by one."""
+    without_compiled_headers(build)
+    options, paths = [word for word in command if not word.endswith(".cpp")], [word for word in command if word.endswith(".cpp")]
+    compilations = {entry["file"]: entry["command"] for entry in compile_commands(build)}
+    return [partial(run_once, [*options, path], [compilations.get(str(ROOT / path)), with_headers(ROOT, path)], build / "lint/passed") for path in paths]
+
+
 def lint(tidy_all: bool = False) -> dict[str, str]:
     """The complaints of each checker that had a file to read."""
     files = {path: language(ROOT, path) for path in new_files(ROOT)}
     chosen = commands(files, set(changed_files(ROOT)), tidy_all)
-    if "clang-tidy" in chosen:
-        without_compiled_headers(ROOT / "build/release")
+    jobs: dict[str, list[Callable[[], str]]]
+    jobs = {name: clang_tidy_jobs(command, ROOT / "build/release") if name == "clang-tidy" else [partial(run, command)]
+            for name, command in chosen.items()}
     with ThreadPoolExecutor(2) as pool:
-        return dict(zip(chosen, pool.map(run, chosen.values())))
+        started = {name: [pool.submit(job) for job in its_jobs] for name, its_jobs in jobs.items()}
+        return {name: "".join(future.result() for future in futures) for name, futures in started.items()}
 
 
 def main() -> int:

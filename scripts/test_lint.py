@@ -43,3 +43,25 @@ def test_type_checkers_read_no_tests_and_clang_tidy_what_has_changed():
     last = {name: [word for word in command if word in files] for name, command in lint.commands(files, {"b.cpp"}, False).items()}
     assert last == {"flake8": ["test_a.py", "a.py"], "eslint": ["a.test.mjs"], "mypy": ["a.py"], "clang-tidy": ["b.cpp"]}
     assert "a.cpp" in lint.commands(files, set(), True)["clang-tidy"]
+
+
+def test_clang_tidy_skips_a_file_only_if_it_passed_with_the_same_headers(tmp_path, monkeypatch):
+    build = tmp_path / "build/release"
+    build.mkdir(parents=True)
+    (build / "compile_commands.json").write_text("[]")
+    for name, text in {"a.cpp": '#include "a.h"\n', "a.h": '#include "deep.h"\n', "deep.h": '#include "a.h"\n', "b.cpp": ""}.items():
+        (tmp_path / name).write_text(text)
+    monkeypatch.setattr(lint, "ROOT", tmp_path)
+
+    def check():
+        (tmp_path / "read").write_text("")
+        checker = ["sh", "-c", 'echo "$0" >> read; ! grep bad "$0"']
+        problems = "".join(job() for job in lint.clang_tidy_jobs([*checker, "a.cpp", "b.cpp"], build))
+        return (tmp_path / "read").read_text().split(), problems
+
+    assert check() == (["a.cpp", "b.cpp"], "")
+    assert check() == ([], "")
+    (tmp_path / "deep.h").write_text("int edited;\n")
+    assert check() == (["a.cpp"], "")
+    (tmp_path / "b.cpp").write_text("bad\n")
+    assert check() == check() == (["b.cpp"], "bad\n")

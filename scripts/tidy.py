@@ -454,7 +454,7 @@ def owners(tree: Tree) -> list[str]:
             continue  # CMake writes a header at the old path, which includes it.
         wanted = re.compile(rf'"{re.escape(path)}\\?"' if file.suffix == ".h" else
                             rf"\b{re.escape(file.stem)}\b" if file.suffix == ".py" else rf"{re.escape(file.name)}")
-        if not any(wanted.search(text) for other, text in everything.items() if other != path):
+        if not any(wanted.search(text) for other, text in everything.items() if other != path and file.stem in text):
             problems.append(f"{path}: nothing includes, imports or names it")
     return problems
 
