@@ -17,6 +17,10 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 TOOL = ROOT / "build/release/swarmperf"
 # For `init`: without it, whether there's a CI job depends on the clone that the tool was built in.
 RELEASED = "--releases", "https://example.invalid/{version}", "--sha256", "0" * 64
+# Only the outer run needs this plugin, and loading it takes a third of the time of each pytest that a session starts.
+WITHOUT_XDIST = "-p no:xdist -p no:xdist.looponfail"
+# A busy machine adds these findings to any session, even to one with made-up times.
+BUSY_MACHINE = {"W120", "W121", "W127"}
 
 WORK_H = """#include <cstdint>
 inline std::uint64_t mix(std::uint64_t x) { x ^= x >> 33; x *= 0xff51afd7ed558ccdULL; return x ^ (x >> 29); }
@@ -62,6 +66,10 @@ class Result:
     def verdicts(self):
         return {r["benchmark"]: r["verdict"] for r in self.json["results"]}
 
+    def steady_findings(self):
+        """Returns the codes of the findings that don't depend on the machine's load."""
+        return [finding["code"] for finding in self.json["findings"] if finding["code"] not in BUSY_MACHINE]
+
 
 class Project:
     def __init__(self, folder, tool=TOOL):
@@ -70,7 +78,7 @@ class Project:
         self.shares_machine = False  # for tests whose answers a busy machine doesn't change, such as counts
         self.db = folder.parent / "store.db"
         self.environment = dict(os.environ, SWARMPERF_CACHE=str(folder.parent / "cache"), SWARMPERF_DB=str(self.db), NO_COLOR="1",
-                                COLUMNS="250")
+                                COLUMNS="250", PYTEST_ADDOPTS=WITHOUT_XDIST)
 
     def write(self, **files):
         for name, text in files.items():
@@ -134,9 +142,21 @@ def mark_if_measuring(request, record_property):
     judged_real_times.clear()
 
 
+def processor_seconds():
+    return sum(os.times()[:4])  # This includes the child processes that have ended.
+
+
 def pytest_runtest_setup(item):
     if time.time() > float(os.environ.get("TESTS_BEGIN_UNTIL", "inf")):
         pytest.skip("no time was left; scripts/test runs all")
+    item.started_at_cpu_s = processor_seconds()
+
+
+@pytest.fixture(autouse=True)
+def record_processor_time(request, record_property):
+    """Adds the test's processor time to the JUnit file, because its wall time mostly shows how busy the machine was."""
+    yield
+    record_property("cpu_s", round(processor_seconds() - request.node.started_at_cpu_s, 2))
 
 
 @pytest.fixture(scope="session")

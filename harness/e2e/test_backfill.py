@@ -109,7 +109,9 @@ def test_nothing_measured_is_not_green(project, times, broken, filter, code, sai
 def test_an_interrupted_one_goes_on_where_it_was(project):
     commits = row(project, [1000] * 4)
     asked = ("backfill", f"{commits[0]}..HEAD", "--all", "--launches", "20")
+    project.environment["SCRIPTED_MS"] = "200"  # Otherwise it may be over before a busy machine sends the signal.
     process = project.start(*asked)
+    del project.environment["SCRIPTED_MS"]
     wait_for_launches(project, 7)
     process.send_signal(signal.SIGINT)
     _, err = process.communicate(timeout=10)

@@ -184,14 +184,13 @@ def test_a_suite_that_would_not_run_what_was_built_is_refused(project):
 
 
 def test_a_program_of_the_system_is_run_and_left_alone(project):
-    project.environment["SCRIPTED_MS"] = "50"  # so that both versions overlap on a busy machine, too
     shell = project.folder.parent / "sh"
     shell.write_bytes(pathlib.Path("/bin/sh").read_bytes())
     shell.chmod(0o755)
     for nanoseconds in 1000, 1500:
         commit(project, nanoseconds, suite=f"{shell} suite.sh")
     result = project.call("gate", "--json")
-    assert result.code == 1 and [f["code"] for f in result.json["findings"]] == ["W114", "N050"], "it judges the last commit only"
+    assert result.code == 1 and result.steady_findings() == ["W114", "N050"], "it judges the last commit only"
     assert not list(shell.parent.glob("sh.*"))
 
 

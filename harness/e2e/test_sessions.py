@@ -127,7 +127,7 @@ def test_a_release_that_is_not_there_is_said(project):
     project.write(work_dot_h=WORK_H + "\n")
     project.commit("second")
     result = project.call("gate", "--base", base, "--filter", "second", "--release", "v*", "--json")
-    assert [f["code"] for f in result.json["findings"]] == ["W113", "P407"], "its c++ links one layout"
+    assert result.steady_findings() == ["W113", "P407"], "its c++ links one layout"
     result = project.call("gate", "--base", base, "--release", "no-such-tag")
     assert result.code == 2 and "is not a commit, branch or tag" in result.err
 
@@ -160,11 +160,12 @@ def test_a_release_that_cannot_be_compared_costs_no_verdict(project, broken, exi
 
 
 @pytest.mark.parametrize("of_release, exits, code, said", [
-    ("1000 -30,30", [3], "W160", "against v1.0: "),
+    ("1000 -7,60,-7", [3], "W160", "against v1.0: "),
     ("none", [4], "P408", "none of its benchmarks"),
 ])
 def test_a_release_that_leaves_head_undecided_is_said(project, of_release, exits, code, said):
-    """The release scatters, or gives no time at all; against base head is the same."""
+    """The release scatters, or gives no time at all; against base head is the same. Head is slower than two of three launches of the release,
+    and much faster than the third, so it stays unsure whichever pairs a busy machine repeats."""
     scripted.commit(project, {"first": of_release})
     project.git("tag", "v1.0")
     base = scripted.commit(project, {"first": 1000})

@@ -192,7 +192,7 @@ def test_what_was_not_asked_or_has_no_patch_is_said(place):
 def test_an_interrupt_keeps_what_was_evaluated(place, project):
     slow = f"grep -q 'a / 2' calc.py && sleep 60; {QUICK}"
     process = project.start(*place.arguments("gold", tests=slow))
-    for _ in range(400):
+    for _ in range(2400):
         if place.report.exists() and json.loads(place.report.read_text())["resolved_ids"]:
             break
         time.sleep(0.05)
