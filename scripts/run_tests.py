@@ -14,6 +14,7 @@ import sys
 import tempfile
 import time
 import xml.etree.ElementTree as ElementTree
+from collections import defaultdict
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
@@ -31,8 +32,11 @@ TRIED_AGAIN_MAX = 5  # failed tests of a runner: more of them are no chance
 MEASURES = "[ MEASURES ]"  # harness/measuring.test.h prints this
 SECONDS_MAX = 3000  # for one runner, or the modules, on a slow machine; what hangs must not hang the pipeline
 # They take longest, so they begin first: otherwise one core waits for the last of them.
-LONGEST = ["packaging/test_install.py", "harness/e2e/test_unchanged.py", "harness/e2e/test_counts.py", "harness/e2e/test_gate.py",
-           "harness/e2e/test_init.py", "harness/e2e/test_init_languages.py", "harness/e2e/test_growth.py", "harness/e2e/test_profile.py"]
+LONGEST = ["packaging/test_install.py", "scripts/test_lint.py", "harness/e2e/test_unchanged.py", "harness/e2e/test_counts.py", "harness/e2e/test_gate.py",
+           "harness/e2e/test_init.py", "harness/e2e/test_init_languages.py", "harness/e2e/test_growth.py", "harness/e2e/test_profile.py",
+           "harness/e2e/test_late_changes.py", "harness/e2e/test_python_environments.py", "harness/e2e/test_unread.py"]
+RESULTS = ROOT / "build/test-results"  # The runners' own files stay here until the next run.
+SLOWEST_SHOWN = 8
 MEMORY_FOLDER = Path("/dev/shm")
 MEMORY_BYTES_MIN = 6 << 30  # the tests' files take 1 GiB, and compilers and browsers need the rest of the memory
 
@@ -44,6 +48,7 @@ class Outcome:
     skipped: list[str] = field(default_factory=list)
     second_try: list[str] = field(default_factory=list)  # failed first and passed then; they count as passed
     measuring: list[str] = field(default_factory=list)  # These failed, and are marked as depending on real times.
+    seconds: dict[str, float] = field(default_factory=lambda: defaultdict(float))  # wall time, by Python file, GoogleTest suite, or test of Node
 
     @property
     def total(self) -> int:
@@ -64,6 +69,9 @@ def read_junit(text: str) -> Outcome:
     outcome = Outcome()
     for case in ElementTree.fromstring(text).iter("testcase"):
         name = case.get("name", "?")
+        # pytest's class name is the file's path with dots, and ctest's is the whole name of the test.
+        group = case.get("classname", "")
+        outcome.seconds[name.split(".")[0] if group in ("", name) else group.replace(".", "/") + ".py"] += float(case.get("time", 0))
         skipped = case.find("skipped")
         if case.find("failure") is not None or case.find("error") is not None:
             outcome.failed.append(name)
@@ -91,6 +99,8 @@ def read_tap(text: str) -> Outcome:
             outcome.failed.append(name)
         else:
             outcome.passed += 1
+    for name, milliseconds in re.findall(r"^(?:not )?ok \d+ - (.*)\n +---\n +duration_ms: ([\d.]+)$", text, re.MULTILINE):
+        outcome.seconds[f"node: {name}"] += float(milliseconds) / 1000
     return outcome
 
 
@@ -123,15 +133,14 @@ def try_again(first: Outcome, start: Callable[[], Outcome]) -> Outcome:
     second = start()
     passed = [name for name in first.failed if name not in second.failed] if second.passed else []
     failed = [name for name in first.failed if name not in passed]
-    return Outcome(first.passed + len(passed), failed, first.skipped, passed)
+    return Outcome(first.passed + len(passed), failed, first.skipped, passed, seconds=first.seconds)
 
 
-def runners(build: str, scratch: Path, chosen: list[str] | None = None, weekly: bool = False) -> dict:
-    """The runners by name; of `chosen`, those that have a test there. End-to-end tests marked `weekly` run only if asked for."""
+def runners(build: str, scratch: Path, results: Path, chosen: list[str] | None = None, weekly: bool = False) -> dict:
+    """The runners by name; of `chosen`, those that have a test there. Python tests marked `weekly` run only if asked for."""
     jobs = str(os.cpu_count() or 1)
     # The end-to-end tests take longest: what runs beside them takes the time that they leave.
-    ctest = ["nice", "ctest", "--test-dir", build, "--output-on-failure", "--parallel", jobs,
-             "--output-junit", str(scratch / "ctest.xml")]
+    ctest = ["nice", "ctest", "--test-dir", build, "--output-on-failure", "--parallel", jobs]
     if chosen is not None:
         suites = [suite for file in chosen if file.endswith(".cpp") for suite in test_suites((ROOT / file).read_text())]
         ctest += ["--tests-regex", f"(^|/)({'|'.join(suites)})[./]"]
@@ -146,31 +155,35 @@ def runners(build: str, scratch: Path, chosen: list[str] | None = None, weekly: 
     files = [file for file in chosen or sorted(find(r"test_.*\.py"), key=lambda file: file not in LONGEST) if file.endswith(".py")]
     used = [file for file in files if "harness/e2e/" in str(file)]
 
-    def cpp(command: list[str]) -> Outcome:
-        return run("c++", command, read_junit, scratch / "ctest.xml")
+    def cpp(file: str, *options: str) -> Outcome:
+        return run("c++", [*ctest, "--output-junit", str(results / file), *options], read_junit, results / file)
+
+    def keep_and_read_tap(text: str) -> Outcome:
+        (results / "node.tap").write_text(text)
+        return read_tap(text)
 
     def pytest(name: str, files: list) -> Outcome:
-        result = scratch / f"{name.replace(' ', '-')}.xml"
+        result, second = (results / f"{name.replace(' ', '-')}{ending}.xml" for ending in ("", "-again"))
         # One more than cores: there is often one that waits for a quiet machine. A file is run by one process, which makes its
         # fixtures once; a few files that a change affects are shared out test by test.
         shared_out = [f"--numprocesses={(os.cpu_count() or 1) + 1}", f"--dist={'load' if chosen else 'loadfile'}"]
         together = shared_out if importlib.util.find_spec("xdist") else []
         command = [*([] if name == END_TO_END else ["nice"]), sys.executable, "-m", "pytest", "--quiet",
-                   "-m", "weekly" if weekly else "not weekly",
-                   "-o", f"cache_dir={scratch / name.replace(' ', '-')}", f"--junitxml={result}"]
-        outcome = run(name, [*command, *together, *files], read_junit, result)
+                   "-m", "weekly" if weekly else "not weekly", "-o", "markers=weekly",
+                   "-o", f"cache_dir={scratch / name.replace(' ', '-')}"]
+        outcome = run(name, [*command, f"--junitxml={result}", *together, *files], read_junit, result)
         if name != END_TO_END:
             return outcome
-        return try_again(outcome, lambda: run(name, [*command, "--last-failed", *files], read_junit, result))
+        return try_again(outcome, lambda: run(name, [*command, f"--junitxml={second}", "--last-failed", *files], read_junit, second))
 
     others = [file for file in files if file not in used]
     every = {
-        "c++": (chosen is None or suites, lambda: try_again(cpp(ctest), lambda: cpp([*ctest, "--rerun-failed", "--parallel", "1"]))),
-        "node": (modules, lambda: run("node", node, read_tap)),
+        "c++": (chosen is None or suites, lambda: try_again(cpp("ctest.xml"), lambda: cpp("ctest-again.xml", "--rerun-failed", "--parallel", "1"))),
+        "node": (modules, lambda: run("node", node, keep_and_read_tap)),
         END_TO_END: (used, lambda: pytest(END_TO_END, used)),
         OTHER_PYTHON: (others, lambda: pytest(OTHER_PYTHON, others)),
     }
-    return {name: start for name, (has_tests, start) in every.items() if has_tests and (name == END_TO_END or not weekly)}
+    return {name: start for name, (has_tests, start) in every.items() if has_tests and (name in (END_TO_END, OTHER_PYTHON) or not weekly)}
 
 
 def folder_of_files(memory: Path = MEMORY_FOLDER, bytes_min: int = MEMORY_BYTES_MIN) -> Path | None:
@@ -207,7 +220,9 @@ def summary(outcomes: list[Outcome]) -> tuple[str, int]:
     passed = sum(outcome.passed for outcome in outcomes)
     late = [name for name in skipped if name.endswith(NO_TIME)]
     second_try = [name for outcome in outcomes for name in outcome.second_try]
-    lines = [f"passed at the second try: {name}" for name in second_try]
+    slowest = sorted(((taken, name) for outcome in outcomes for name, taken in outcome.seconds.items()), reverse=True)
+    lines = [f"slowest: {taken:4.0f} s  {name}" for taken, name in slowest[:SLOWEST_SHOWN]]
+    lines += [f"passed at the second try: {name}" for name in second_try]
     lines += [f"failed: {name}" for name in failed] + [f"skipped: {name}" for name in skipped if name not in late]
     if late:
         lines.append(f"skipped: {len(late)} end-to-end tests: {NO_TIME}")
@@ -245,7 +260,7 @@ def main() -> int:
     parser.add_argument("--build", default="build/release", help="folder with the C++ tests")
     parser.add_argument("--changed", action="store_true",
                         help="run what the change since the main branch can affect, in less than two minutes")
-    parser.add_argument("--weekly", action="store_true", help="run the end-to-end tests that are too slow for each push, and no others")
+    parser.add_argument("--weekly", action="store_true", help="run the tests that are too slow for each push, and no others")
     arguments = parser.parse_args()
     with tempfile.TemporaryDirectory(dir=folder_of_files()) as scratch:
         Path(scratch).chmod(0o711)  # PostgreSQL runs as another user
@@ -256,7 +271,9 @@ def main() -> int:
         if tests == []:
             print("nothing has changed since the main branch")
             return 0
-        chosen = {name: start for name, start in runners(arguments.build, Path(scratch), tests, arguments.weekly).items()
+        shutil.rmtree(RESULTS, ignore_errors=True)  # A runner that crashes must not be judged by the file of an earlier run.
+        RESULTS.mkdir(parents=True)
+        chosen = {name: start for name, start in runners(arguments.build, Path(scratch), RESULTS, tests, arguments.weekly).items()
                   if arguments.only in (None, name.split()[0])}
         outcomes = run_all(chosen, build_modules)
     text, code = summary(outcomes)

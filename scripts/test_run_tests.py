@@ -141,6 +141,17 @@ def test_the_summary_is_the_last_line_and_names_skips():
     assert code == 0
 
 
+def test_the_slowest_files_are_named_before_the_sum():
+    python = run_tests.read_junit("""<testsuite><testcase classname="e2e.test_a" name="one" time="20"/>
+        <testcase classname="e2e.test_a" name="two[1.5]" time="21"/></testsuite>""")
+    cpp = run_tests.read_junit("""<testsuite><testcase classname="Sums.Add" name="Sums.Add" time="100"/>
+        <testcase classname="Sums.Carry" name="Sums.Carry" time="3"/></testsuite>""")
+    node = run_tests.read_tap("    ok 1 - inner\n      ---\n      duration_ms: 6000\n      ...\n"
+                              "ok 1 - group\n  ---\n  duration_ms: 7000.5\n  type: 'suite'\n  ...\n")
+    assert run_tests.summary([python, cpp, node])[0].splitlines() == [
+        "slowest:  103 s  Sums", "slowest:   41 s  e2e/test_a.py", "slowest:    7 s  node: group", "5 passed, 0 failed, 0 skipped"]
+
+
 def test_a_failure_or_nothing_passed_is_not_green():
     assert run_tests.summary([Outcome(2, ["a"])])[1] == 1
     assert run_tests.summary([])[1] == 1
