@@ -1,6 +1,7 @@
 """Tests that an installation is self-contained: it works after a move, in a folder with spaces, and with the sources hidden. Also tests
 that other projects can use the libraries in every way that CMake offers."""
 import os
+import re
 import shutil
 import subprocess
 import tarfile
@@ -127,8 +128,8 @@ def package():
     return folder
 
 
-def consume(way: str, components: str, **settings) -> Path:
-    """Builds the consumer project, and returns the folder with its programs."""
+def configure(way: str, components: str, **settings) -> Path:
+    """Configures the consumer project, and returns its build folder."""
     folder = CONSUMERS / f"{way} {components}".replace(";", " ")
     shutil.rmtree(folder, ignore_errors=True)
     shutil.copytree(ROOT / "packaging/fixture/consumer", folder / "source")
@@ -136,9 +137,15 @@ def consume(way: str, components: str, **settings) -> Path:
     result = run("cmake", "-G", "Ninja", "-S", folder / "source", "-B", folder / "build", f"-DWAY={way}", f"-DCOMPONENTS={components}", *defined,
                  env=os.environ | CACHED)
     assert result.returncode == 0, result.stderr
-    result = run("cmake", "--build", folder / "build", "--parallel", "2", env=os.environ | CACHED)
-    assert result.returncode == 0, result.stdout
     return folder / "build"
+
+
+def consume(way: str, components: str, **settings) -> Path:
+    """Builds the consumer project, and returns the folder with its programs."""
+    build = configure(way, components, CMAKE_CXX_FLAGS_RELEASE="-DNDEBUG", **settings)  # Optimising would take most of the time.
+    result = run("cmake", "--build", build, "--parallel", "2", env=os.environ | CACHED)
+    assert result.returncode == 0, result.stdout
+    return build
 
 
 def test_find_package(package, tmp_path):
@@ -153,13 +160,23 @@ def test_find_package(package, tmp_path):
     assert run(build / "waiting_agents", timeout=60).stdout.startswith("60 answers.")
 
 
-@pytest.mark.parametrize("way", ["package", "subdirectory"])
+# As a subdirectory, all sources of the agents are compiled again, which takes minutes. The next test checks what that build consists of.
+@pytest.mark.parametrize("way", ["package", pytest.param("subdirectory", marks=pytest.mark.weekly)])
 def test_agents_alone(package, way):
     """The agents component needs neither the kernels, nor Google Benchmark, nor the libraries of other parts."""
     settings = {"package": {"CMAKE_PREFIX_PATH": package}, "subdirectory": {"SOURCE": ROOT, "SWARMPERF_PARTS": "agents"}}
     build = consume(way, "agents", **settings[way])
     assert run(build / "use_agents", timeout=60).stdout == "hello\n"
     assert not list(build.rglob("*kernels*.a"))
+
+
+def test_agents_alone_as_a_subdirectory_link_only_their_own_libraries():
+    build = configure("subdirectory", "agents", SOURCE=ROOT, SWARMPERF_PARTS="agents")
+    commands = run("ninja", "-C", build, "-t", "commands").stdout
+    assert set(re.findall(r"libswarmperf_(\w+)\.a", commands)) == {"agents_base", "agents_alone", "agents_remote", "agents_llm"}
+    assert "libbenchmark" not in commands
+    result = run("ninja", "-C", build, "CMakeFiles/use_agents.dir/agents.cpp.o", env=os.environ | CACHED)
+    assert result.returncode == 0, result.stdout
 
 
 def test_a_project_may_have_targets_of_the_same_names(tmp_path):

@@ -9,13 +9,14 @@ import scripted
 
 ORDINARY_SIZE = 100  # benchmarks
 MAX_COST_FACTOR = 13  # for ten times the benchmarks, because sorting and indexes grow a little faster than linearly
+# Cachegrind counts the same instructions as Callgrind, but is faster, because it doesn't follow calls.
+COUNTER = "valgrind", "--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=/dev/null"
 
 
 def instructions(project, *arguments):
-    proc = subprocess.run(["valgrind", "--tool=callgrind", "--callgrind-out-file=/dev/null", project.tool, *arguments], cwd=project.folder,
-                          env=project.environment, capture_output=True, text=True)
+    proc = subprocess.run([*COUNTER, project.tool, *arguments], cwd=project.folder, env=project.environment, capture_output=True, text=True)
     assert proc.returncode in (0, 4), proc.stderr  # 4: no benchmark is on both sides
-    return int(re.search(r"Collected : (\d+)", proc.stderr)[1])
+    return int(re.search(r"I +refs: +([\d,]+)", proc.stderr)[1].replace(",", ""))
 
 
 def write(project, name, benchmarks, first=0):

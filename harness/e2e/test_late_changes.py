@@ -4,6 +4,7 @@ import shutil
 import sys
 
 import pytest
+import scripted
 from conftest import ROOT, TOOL
 from test_unchanged import NINJA, TOML, WIDE, gate
 
@@ -166,6 +167,15 @@ int idle() { return 0; }
     assert "no longer enters validate;" in findings(result)["W132"] and findings(result)["W133"].endswith("warning: no schema")
 
 
+def test_a_faster_version_that_leaves_a_coroutine_unawaited_is_incomparable(project):
+    warning = "shop.py:7: RuntimeWarning: coroutine 'put' was never awaited"
+    commit(project, scripted.files({"put": 1000}))
+    commit(project, scripted.files({"put": 100}) | {"suite.sh": scripted.SUITE.replace("exec ", f'echo "{warning}" >&2; exec ')})
+    result, rows = gate(project, rules=())
+    assert result.code == 4 and rows["put"]["verdict"] == "incomparable" and "coroutine 'put' was never awaited" in rows["put"]["note"], result.out
+
+
+@pytest.mark.weekly  # It starts pytest almost a hundred times. The two tests above cover the verdict and the finding.
 def test_a_function_that_became_a_coroutine_is_incomparable(project):
     pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
     commit(project, {"bench.toml": PYTEST, "shop.py": "def put():\n    return sum(range(9000))\n", "test_shop.py": TEST_PY})

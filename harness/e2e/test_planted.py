@@ -13,7 +13,10 @@ import slowdowns  # noqa: E402
 NO_VERDICT = 3, 4
 
 
-@pytest.mark.parametrize("name", ["cpp/option_default", "cpp/stat_of_added_file", "cpp/read_by_second_benchmark", "python/pytest_pythonpath"])
+@pytest.mark.parametrize("name", [
+    pytest.param("cpp/option_default", marks=pytest.mark.weekly),  # ForgetCachedOptions... in versions/builds/builder.test.cpp
+    pytest.param("cpp/stat_of_added_file", marks=pytest.mark.weekly),  # the probe "exists" in test_unread.py
+    "cpp/read_by_second_benchmark", "python/pytest_pythonpath"])
 def test_a_planted_slowdown_is_not_left_out_as_unchanged(name, tmp_path, quick_tool):
     if name.startswith("python/"):
         pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")

@@ -53,10 +53,15 @@ def linked(project):
 
 
 # One second is enough to see which benchmarks are measured.
-A_SECOND, WIDE = ("--budget", "1s"), ("--tolerance", "50%")
+A_SECOND = "--budget", "1s"
+# Tests that need a verdict use these rules. Linking 64 code layouts would take longer than measuring.
+AS_BUILT = "--layout", "as-built"
+WIDE = "--tolerance", "50%", *AS_BUILT
 
 
 def gate(project, *arguments, rules=A_SECOND):
+    if rules == WIDE:  # Functions can only be compared with these flags, which swarmperf would otherwise add.
+        project.environment["CXXFLAGS"] = "-ffunction-sections -fdata-sections"
     result = project.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--json", *rules, *arguments)
     assert "results" in result.json, result.out
     return result, {row["benchmark"]: row for row in result.json["results"]}
@@ -155,7 +160,7 @@ def test_code_that_may_run_in_a_child_process_is_measured(linked):
     linked.commit("a process for each call")
     linked.write(**{"parse.cpp": forking.replace("x * 3", "x * 5 + 1")})
     linked.commit("change what that process runs")
-    _, rows = gate(linked, rules=WIDE)
+    _, rows = gate(linked)
     assert {name: row["reason"] for name, row in rows.items()} == {"BM_parse/100": None, "BM_parse/1000": None, "BM_print": "unchanged code"}
 
 
@@ -358,7 +363,7 @@ def test_a_go_program_is_compared_by_its_functions(project):
                                       {"BenchmarkCount", "BenchmarkSum"})):
         project.write(**files)
         project.commit(subject)
-        result, rows = gate(project, rules=WIDE)
+        result, rows = gate(project, *AS_BUILT)
         assert {name for name, row in rows.items() if row["reason"] is None} == measured, (subject, result.err, result.json["findings"])
         project.git("revert", "--no-edit", "HEAD")
 
@@ -377,5 +382,5 @@ def test_a_rust_program_is_compared_without_its_line_numbers(project):
     for edited, reason in (("// One more line.\n" + source, "unchanged code"), (source.replace("2000000", "3000000"), None)):
         project.write(**{"work.rs": edited})
         project.commit("an edit")
-        result, rows = gate(project, rules=WIDE)
+        result, rows = gate(project)
         assert [row["reason"] for row in rows.values()] == [reason], (result.err, result.json["findings"])
