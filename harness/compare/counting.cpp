@@ -207,6 +207,20 @@ bool counts_something(const Launcher& launcher, std::span<const Word<Metric>> me
   throw Error(Exit::no_verdict, fmt::format("cannot count {}: {}", fmt::join(metrics, ", "), obstacle));
 }
 
+bool counts_instructions(const Launcher& launcher, std::span<const Word<Metric>> metrics) {
+  return std::count(metrics.begin(), metrics.end(), Metric::instructions) > 0 && counts_something(launcher, metrics);
+}
+
+std::optional<gate::Evidence> count_allocations_with_valgrind(const CountingContext& with, const Policy& policy,
+                                                              Task task) {
+  if (!uncountable(task).empty() || !with.tools.launcher.counting_obstacle().empty()) return std::nullopt;
+  const Rounds rounds = counted_rounds(with, task);
+  CountResults found;
+  if (rounds.why.empty()) judge(policy, rounds, Metric::allocations, found);
+  if (found.evidence.empty() || found.evidence[0].obstacle) return std::nullopt;
+  return found.evidence[0];
+}
+
 CountResults count_both(const CountingContext& with, const Policy& policy, const VersionPair& sides,
                         const std::vector<std::string>& lanes, const Selection& selection) {
   Launcher& launcher = with.tools.launcher;

@@ -2,6 +2,7 @@
 // repeat exactly, the verdict needs neither statistics nor a confirmation.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <utility>
@@ -26,6 +27,9 @@ struct CountingContext {
 // Whether any of the metrics is a counted one. Throws Error(no_verdict) if so, and the launcher can't count.
 bool counts_something(const Launcher& launcher, std::span<const Word<Metric>> metrics);
 
+// The same for comparisons, which count allocations without Valgrind if they can (allocation_comparison.h).
+bool counts_instructions(const Launcher& launcher, std::span<const Word<Metric>> metrics);
+
 struct CountResults {
   std::vector<gate::Evidence> evidence;
   std::vector<Finding> findings;  // about benchmarks that couldn't be counted or judged
@@ -34,6 +38,10 @@ struct CountResults {
 // Throws Error(usage) if nothing can be counted and no time is measured either.
 CountResults count_both(const CountingContext& context, const Policy& policy, const VersionPair& sides,
                         const std::vector<std::string>& lanes, const Selection& selection);
+
+// Judges the allocations of one task. Returns nothing if Valgrind can't count them, or if they don't repeat.
+std::optional<gate::Evidence> count_allocations_with_valgrind(const CountingContext& context, const Policy& policy,
+                                                              Task task);
 
 struct SoloCountResults {
   std::vector<Finding> findings;

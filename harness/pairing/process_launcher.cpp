@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "harness/pairing/allocation_round.h"
 #include "harness/pairing/callgrind.h"
 #include "harness/pairing/counted.h"
 #include "harness/process/shared_core.h"
@@ -84,6 +85,11 @@ std::string ProcessLauncher::counting_obstacle() const { return harness::countin
 std::vector<CountedLaunch> ProcessLauncher::counted(const Task& task, std::int64_t round, std::int64_t operations,
                                                     Misses misses, double limit_s) {
   return launch_counted(task, round, operations, misses, limit_s);
+}
+
+bool ProcessLauncher::count_allocations(AllocationRound& round) {
+  launch_allocation_round(round);
+  return true;
 }
 
 CoreSharingCheck ProcessLauncher::try_sharing(std::span<const Task* const> tasks, Random& random) {

@@ -34,6 +34,7 @@ class ProcessLauncher final : public Launcher {
   std::string counting_obstacle() const override;
   std::vector<CountedLaunch> counted(const Task& task, std::int64_t round, std::int64_t operations, Misses misses,
                                      double limit_s) override;
+  bool count_allocations(AllocationRound& round) override;
   std::vector<Launcher*> places() override;
   std::vector<Launcher*> untimed_places() override;
   void will_take(double seconds) override;

@@ -6,12 +6,16 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
+#include <optional>
 #include <regex>
 #include <sstream>
 
 #include "harness/formats/adapters/tool_results.h"
+#include "harness/languages/go/adapters/go_processors.h"
 #include "harness/languages/go/go_clock.h"
 #include "harness/process/adapter.h"
+#include "harness/process/allocation_counter.h"
+#include "harness/process/cpu_quota.h"
 #include "harness/process/last_words.h"
 #include "harness/process/machine.h"
 #include "harness/process/runtime_traits.h"
@@ -80,7 +84,10 @@ std::string given_processors(const Command& command) {
   return given != nullptr ? given : "";
 }
 
-std::string all_processors() { return std::to_string(allowed_cores().size()); }
+std::string all_processors() {
+  static const std::optional<double> quota = cpu_quota();
+  return std::to_string(default_go_processors(allowed_cores().size(), quota));
+}
 
 // On a shared core, a garbage collector that assumes more cores only gets in the way of the measuring thread:
 // allocating took twice as long, and its times varied three times as much. Plain runs get one processor, too, because
@@ -151,6 +158,46 @@ std::string version(const Command& command) {
   return match_command_output({"go", "env", "GOVERSION"}, command, R"(go([\d.]+))");
 }
 
+// own_allocations.go finds benchmarks by the names that Go itself uses, which have neither a package nor the numbers
+// of -cpu=1,2. An executable that was built without our files doesn't have the clock either.
+bool has_counting_hook(const SuiteSpec& suite, const Listing& listing) {
+  Command command;
+  command.arguments = suite.command;
+  const auto has_package = [](const Benchmark& b) { return b.suite_name.find(".Benchmark") != std::string::npos; };
+  return listing.loads_libraries && given_processors(command).find(',') == std::string::npos &&
+         std::ranges::none_of(listing.benchmarks, has_package);
+}
+
+// -benchmem rounds down, and includes a share of the preparation. Both are alike with an equal number of iterations.
+std::string prepare_counting(const CountingJob& job, Command& command) {
+  constexpr std::int64_t benchmem_factor = 10;
+  const bool has_hook = has_counting_hook(job.suite, job.listing);
+  const std::int64_t iterations = has_hook || job.operations[0] == 1 ? 1 : benchmem_factor * job.operations[0];
+  replace_option(command, "-test.benchtime", fmt::format("{}x", iterations));
+  replace_option(command, "-test.count", "1");
+  command.arguments.emplace_back("-test.benchmem");
+  if (has_hook) ask_hook_to_count(job, command);
+  return "";
+}
+
+std::vector<AllocationCount> read_allocations(const CountingJob& job, const Command& /*command*/,
+                                              std::span<const Launch> launches) {
+  if (has_counting_hook(job.suite, job.listing)) return counts_from_hook(job);
+  const std::vector<Sample>& samples = launches[0].samples;
+  const auto find = [&](const char* metric) {
+    return std::ranges::find_if(samples, [&](const Sample& sample) { return sample.series.metric == metric; });
+  };
+  const auto calls = find("allocs/op"), bytes = find("B/op");
+  if (calls == samples.end() || bytes == samples.end())
+    return {AllocationCount::none_because(AllocationCount::Problem::failed, "it didn't print them for -benchmem")};
+  return {{.calls = calls->values.at(0), .bytes = bytes->values.at(0), .operations = double(calls->iterations)}};
+}
+
+ALLOCATION_COUNTER({.kind = SuiteKind::go,
+                    .seconds = 0.003,
+                    .prepare = prepare_counting,
+                    .read = read_allocations,
+                    .takes_several = has_counting_hook});
 ADAPTER({.kind = SuiteKind::go,
          .lane = "native",
          .takes_several = true,

@@ -11,6 +11,7 @@
 #include "harness/formats/convert.h"
 #include "harness/formats/format.h"
 #include "harness/process/adapter.h"
+#include "harness/process/allocation_counter.h"
 #include "harness/process/fair_clock/summary.h"
 #include "harness/process/runtime_traits.h"
 
@@ -126,6 +127,37 @@ std::string version(const Command& command) {
   return match_command_output({command.arguments[0], "-version"}, command, R"re(version "(?:1\.)?(\d+))re");
 }
 
+constexpr double counted_iteration_s = 0.2;
+
+// Optimised code allocates less, so the warm-up is as long as that of timed runs. It's a single iteration, because the
+// profiler of older versions sleeps for half a second after each.
+std::string prepare_counting(const CountingJob& job, Command& command) {
+  const auto is_given = [&](const char* word) { return std::ranges::count(job.suite.command, word) > 0; };
+  if (!is_given("-wi") && !is_given("-w")) {
+    replace_option(command, "-wi", "1", ' ');
+    replace_option(command, "-w", "1s", ' ');
+  }
+  replace_option(command, "-f", "1", ' ');
+  replace_option(command, "-i", "1", ' ');
+  replace_option(command, "-r", fmt::format("{:.0f}ms", 1000 * counted_iteration_s), ' ');
+  if (!is_given("gc")) command.arguments.insert(command.arguments.end(), {"-prof", "gc"});
+  return "";
+}
+
+std::vector<AllocationCount> read_allocations(const CountingJob& /*job*/, const Command& /*command*/,
+                                              std::span<const Launch> launches) {
+  constexpr double own_bytes = 1000;  // JMH allocates about half as much in each iteration
+  const std::vector<Sample>& samples = launches[0].samples;
+  const auto bytes =
+      std::ranges::find_if(samples, [](const Sample& sample) { return sample.series.metric == "gc.alloc.rate.norm"; });
+  if (bytes == samples.end())
+    return {AllocationCount::none_because(AllocationCount::Problem::failed, "JMH's profiler gc didn't report them")};
+  const double operations = std::max(1.0, counted_iteration_s / samples[0].values.at(0));
+  return {{.bytes = bytes->values.at(0), .operations = operations, .bytes_error = own_bytes / operations}};
+}
+
+ALLOCATION_COUNTER(
+    {.kind = SuiteKind::jmh, .seconds = counted_iteration_s, .prepare = prepare_counting, .read = read_allocations});
 ADAPTER({.kind = SuiteKind::jmh,
          .lane = "jvm",
          .takes_several = false,

@@ -8,6 +8,7 @@
 #include "harness/formats/adapters/hook_request.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/json_records.h"
+#include "harness/languages/python/adapters/python_allocations.h"
 #include "harness/languages/python/hooks/sources.h"
 #include "harness/process/adapter.h"
 #include "harness/whole_file.h"
@@ -56,6 +57,7 @@ std::string version(const Command& command) {
   return match_command_output(arguments, command, R"(asv ([\d.]+))");
 }
 
+ALLOCATION_COUNTER(python_allocation_counter(SuiteKind::asv));
 ADAPTER({.kind = SuiteKind::asv,
          .lane = "python",
          .takes_several = true,

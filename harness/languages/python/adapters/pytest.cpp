@@ -12,6 +12,7 @@
 #include "harness/formats/adapters/tool_results.h"
 #include "harness/formats/convert.h"
 #include "harness/formats/json_records.h"
+#include "harness/languages/python/adapters/python_allocations.h"
 #include "harness/languages/python/hooks/sources.h"
 #include "harness/process/adapter.h"
 #include "harness/whole_file.h"
@@ -114,6 +115,7 @@ std::string version(const Command& command) {
 constexpr char benchmark_version_pattern[] = R"(pytest-benchmark-([\d.]+))",
                codspeed_version_pattern[] = R"(pytest-codspeed-([\d.]+))";
 
+ALLOCATION_COUNTER(python_allocation_counter(SuiteKind::pytest));
 ADAPTER({.kind = SuiteKind::pytest,
          .lane = "python",
          .takes_several = true,

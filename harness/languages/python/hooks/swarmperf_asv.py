@@ -16,6 +16,7 @@ from typing import Any, Dict, List, Tuple
 
 given_environment = dict(os.environ)  # the modules below remove their variables
 
+from swarmperf_allocations import JOB, Counter  # noqa: E402
 from swarmperf_beside import wait_for_other  # noqa: E402
 from swarmperf_functions import recorder  # noqa: E402
 from swarmperf_stacks import sampling_stacks  # noqa: E402
@@ -61,6 +62,26 @@ def time_plainly(benchmark: Any, seconds: float) -> None:
     benchmark.benchmark_timing = benchmark_timing
 
 
+def count_allocations(benchmark: Any, name: str) -> None:
+    """Replaces asv's loop by a count. timeit reads its clock before and after the calls, which starts and stops the counter."""
+    def benchmark_timing(timer: Any, *limits: Any, number: int, **others: Any) -> Tuple[List[float], int]:
+        counter = Counter(name)
+
+        def toggle() -> int:
+            if counter.paused.value:
+                counter.start()
+            else:
+                counter.stop()
+            return 0
+
+        clock, timer.timer = timer.timer, toggle
+        counter.count(timer.timeit, fixed_operations=number)
+        timer.timer = clock
+        return [max(timer.timeit(1), 1e-9)], 1
+
+    benchmark.benchmark_timing = benchmark_timing
+
+
 def find(name: str) -> Any:
     return get_benchmark_from_name(root, name.split("(")[0])
 
@@ -90,6 +111,8 @@ def measure(name: str) -> Dict[str, Any]:
         benchmark.timer = with_waiting(benchmark.timer)
         if question["is_plain"]:
             time_plainly(benchmark, seconds)
+    if benchmark.type == "time" and JOB:
+        count_allocations(benchmark, name)
     let_threads_rest()
     wait_for_other()
     try:

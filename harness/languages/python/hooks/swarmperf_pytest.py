@@ -13,6 +13,7 @@ from typing import Any, Callable, Dict, Iterator, List, Tuple
 
 import pytest
 from _pytest.runner import runtestprotocol
+from swarmperf_allocations import JOB, Counter
 from swarmperf_beside import wait_for_other
 from swarmperf_functions import recorder
 from swarmperf_stacks import sampling_stacks
@@ -57,8 +58,20 @@ def run_plainly(timer: Timer, function: Callable[..., Any], args: Any, kwargs: A
     return total, calls, result
 
 
+def current_test() -> str:
+    return os.environ["PYTEST_CURRENT_TEST"].rsplit(" (", 1)[0]
+
+
+def count_allocations(function: Callable[..., Any], args: Any, kwargs: Any) -> Tuple[float, Any]:
+    """Returns the time and the result of one more call, because the tool and the test expect them."""
+    Counter(current_test()).count_function(function, args, kwargs)
+    start = time.perf_counter()
+    result = function(*args, **kwargs)
+    return max(time.perf_counter() - start, 1e-9), result
+
+
 def add_measured(operations: int, data: List[float]) -> None:
-    test = os.environ["PYTEST_CURRENT_TEST"].rsplit(" (", 1)[0]
+    test = current_test()
     measured.append({"fullname": test, "name": test, "stats": {"iterations": operations, "data": data}})
 
 
@@ -78,6 +91,11 @@ def observe_codspeed() -> None:
         parameters = list(inspect.signature(measure).parameters)
 
         def observed_measure(*args: Any, **kwargs: Any) -> Any:
+            if JOB and "fn" in parameters:
+                function, *arguments = args[parameters.index("fn"):]
+                elapsed, result = count_allocations(function, arguments, kwargs)
+                add_measured(1, [elapsed])
+                return result
             if question["is_plain"] and collects_garbage:
                 gc.enable()  # the tool has turned it off
             with measuring():
@@ -99,6 +117,12 @@ def observe_fixture(fixture_class: Any) -> None:
     def observed(measure: Callable[..., Any], has_fixed_rounds: bool) -> Callable[..., Any]:
         def observed_measure(*args: Any, **kwargs: Any) -> Any:
             fixture = args[0]
+            if JOB and has_fixed_rounds:
+                return Counter(current_test()).count_calls_by(lambda target: measure(fixture, target, *args[2:], **kwargs), args[1])
+            if JOB and not fixture.disabled:
+                elapsed, result = count_allocations(args[1], args[2:], kwargs)
+                fixture._make_stats(1).update(elapsed)
+                return result
             if question["is_in_pair"] or question["is_plain"]:
                 fixture._timer = with_waiting(fixture._timer)
             if question["is_plain"]:
@@ -192,7 +216,7 @@ def pytest_runtest_protocol(item: Any, nextitem: Any) -> Iterator[None]:
     results = getattr(getattr(item.config, "_benchmarksession", None), "benchmarks", [])
     before, started_s = len(results), time.process_time()
     yield
-    if not question["is_in_pair"] or len(results) != before + 1:
+    if JOB or not question["is_in_pair"] or len(results) != before + 1:
         return
     first = results[-1]
     rounds = first.stats.data

@@ -11,9 +11,12 @@
 #include <sstream>
 
 #include "harness/formats/adapters/tool_results.h"
+#include "harness/formats/json_records.h"
 #include "harness/formats/means.h"
 #include "harness/languages/rust/adapters/cargo_program.h"
+#include "harness/languages/rust/adapters/rust_allocations.h"
 #include "harness/process/adapter.h"
+#include "harness/process/allocation_log.h"
 #include "harness/process/last_words.h"
 #include "harness/whole_file.h"
 
@@ -111,6 +114,39 @@ std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& 
 // CodSpeed's crate is a copy of criterion 0.5 with its own version numbers.
 std::string version(const Command& command) { return cargo_program(command).version_of({"criterion"}); }
 
+// Returns the samples of each title, with their numbers of iterations, which the importer drops.
+std::map<std::string, std::vector<ReportedBatch>> batches_by_title(const std::string& folder) {
+  std::map<std::string, std::vector<ReportedBatch>> batches;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(folder)) {
+    const std::filesystem::path results = entry.path().parent_path();
+    if (entry.path().filename() != "sample.json" || results.filename() != "new") continue;
+    const json sample = json::parse(whole_file(entry.path()).value_or(""), nullptr, false);
+    const json benchmark = json::parse(whole_file(results / "benchmark.json").value_or(""), nullptr, false);
+    if (!sample.is_object() || !benchmark.is_object()) continue;
+    const auto iterations = sample.value("iters", std::vector<double>());
+    const auto times_ns = sample.value("times", std::vector<double>());
+    for (std::size_t i = 0; i < std::min(iterations.size(), times_ns.size()); ++i)
+      batches[benchmark.value("title", "")].push_back({iterations[i], 1e-9 * times_ns[i]});
+  }
+  return batches;
+}
+
+std::vector<AllocationCount> read_allocations(const CountingJob& job, const Command& command,
+                                              std::span<const Launch> /*launches*/) {
+  const AllocationLog log(job);
+  auto batches = batches_by_title(command.added.at("CRITERION_HOME"));
+  std::vector<AllocationCount> counts;
+  counts.reserve(job.benchmarks.size());
+  for (const Benchmark& b : job.benchmarks) counts.push_back(log.count(batches[b.suite_name]));
+  return counts;
+}
+
+ALLOCATION_COUNTER({.kind = SuiteKind::criterion,
+                    .seconds = 0.003,
+                    .prepare = start_allocation_log,
+                    .read = read_allocations,
+                    .chooses_operations = true,
+                    .library_prefixes = rust_library_prefixes()});
 ADAPTER({.kind = SuiteKind::criterion,
          .lane = "native",
          .takes_several = true,

@@ -9,7 +9,9 @@
 #include "harness/formats/adapters/tool_results.h"
 #include "harness/formats/means.h"
 #include "harness/languages/rust/adapters/cargo_program.h"
+#include "harness/languages/rust/adapters/rust_allocations.h"
 #include "harness/process/adapter.h"
+#include "harness/process/allocation_log.h"
 
 namespace harness::divan_suite {
 namespace {
@@ -95,6 +97,32 @@ std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& 
 
 std::string version(const Command& command) { return cargo_program(command).version_of({"divan"}); }
 
+// divan rounds its times, so a process runs one benchmark, whose last sample is the last thing that it times.
+std::string prepare_counting(const CountingJob& job, Command& command) {
+  replace_option(command, "--min-time", "0");
+  replace_option(command, "--max-time", fmt::format("{:.0f}", job.suite.limit_s));
+  replace_option(command, "--sample-count", "2");
+  replace_option(command, "--sample-size", std::to_string(job.operations[0]));
+  return start_allocation_log(job, command);
+}
+
+std::vector<AllocationCount> read_allocations(const CountingJob& job, const Command& /*command*/,
+                                              std::span<const Launch> launches) {
+  if (const std::string threads = threads_in(job.benchmarks[0].suite_name); !threads.empty() && threads != "1")
+    return {AllocationCount::none_because(AllocationCount::Problem::unsupported, "it runs in several threads")};
+  // The median of two samples is their mean, less divan's estimate of its own overhead.
+  constexpr double most_overhead_s = 1e-6;
+  const auto operations = double(job.operations[0]);
+  const double median_s = launches[0].samples.at(0).values.at(0);
+  return {AllocationLog(job).count_last_interval(operations, 2.1 * (median_s + most_overhead_s) * operations)};
+}
+
+ALLOCATION_COUNTER({.kind = SuiteKind::divan,
+                    .seconds = 0.003,
+                    .prepare = prepare_counting,
+                    .read = read_allocations,
+                    .takes_several = [](auto&&...) { return false; },
+                    .library_prefixes = rust_library_prefixes()});
 ADAPTER({.kind = SuiteKind::divan,
          .lane = "native",
          .takes_several = true,

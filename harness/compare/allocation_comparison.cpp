@@ -1,0 +1,268 @@
+#include "harness/compare/allocation_comparison.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+#include <iterator>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "harness/compare/allocation_counts.h"
+#include "harness/compare/counting.h"
+#include "harness/gate/policy.h"
+#include "harness/impact/allocating_function.h"
+#include "harness/languages/platforms.h"
+#include "harness/notice.h"
+#include "harness/stats/summary.h"
+#include "harness/terminal/allocation_text.h"
+
+namespace harness {
+namespace {
+
+constexpr Notice<std::size_t> allocations_left_out{
+    "N081",
+    "the allocations of {} of the benchmarks weren't compared, because that would have taken too long",
+    {"benchmarks"}};
+constexpr Notice<std::size_t, std::string> allocations_unsupported{
+    "W170",
+    "allocations aren't judged for {} of the benchmarks, such as this one: {}",
+    {"benchmarks", "why"},
+    Urgency::urgent};
+
+bool has_metric(const Policy& policy, Metric metric) {
+  return std::count(policy.metrics.begin(), policy.metrics.end(), metric) > 0;
+}
+
+// Returns why no process is started to count this task, or nothing.
+std::optional<AllocationCount> why_not_launched(const Task& task, bool needs_verdict) {
+  const auto unsupported = [](std::string why) {
+    return AllocationCount::none_because(AllocationCount::Problem::unsupported, std::move(why));
+  };
+  for (const Arm* arm : {task.base_arm, task.head_arm}) {
+    const SuiteKind kind = arm->suite.kind;
+    if (kind == SuiteKind::command) {
+      return AllocationCount::none_because(AllocationCount::Problem::failed,
+                                           "whole programs need Valgrind, and counts that repeat exactly");
+    }
+    if (allocation_counter_of(kind) == nullptr || kind != task.base_arm->suite.kind)
+      return unsupported(fmt::format("suites of kind = \"{}\" can't be counted", text_of(kind)));
+    if (!arm->listing.declared) continue;
+    if (!is_native_platform(arm->listing.lane)) return unsupported(arm->listing.lane + " is not native code");
+    // Such a suite may be a script that gets its times from elsewhere, so it's only tried on request.
+    if (!arm->listing.marks_batches && !needs_verdict) return unsupported("its suite doesn't mark its batches");
+  }
+  return std::nullopt;
+}
+
+std::vector<AllocationState> allocation_states(std::span<const BenchmarkState> timed, const Policy& policy) {
+  const bool needs_verdicts = has_metric(policy, Metric::allocations);
+  std::vector<const BenchmarkState*> runnable;
+  for (const BenchmarkState& state : timed) {
+    const bool is_comparable =
+        state.measured.pairs.empty() ? needs_verdicts && state.measured.failure.empty() : !evidence_of(state).obstacle;
+    if (!state.is_control && is_comparable) runnable.push_back(&state);
+  }
+  // If time runs out, those whose time may have changed have been counted.
+  std::stable_partition(runnable.begin(), runnable.end(),
+                        [](const BenchmarkState* state) { return state->judged.judgement.call != gate::Call::same; });
+  std::vector<AllocationState> states;
+  for (const BenchmarkState* state : runnable) {
+    const gate::Contrast times = state->measured.pairs.empty() ? gate::Contrast() : contrast_of(state->measured);
+    const bool has_times = !times.head.empty() && times.series.kind == MetricKind::time;
+    states.push_back({task_for_counting(state->measured.task, has_times ? stats::median(times.head) : 0)});
+    AllocationState& added = states.back();
+    added.failure = why_not_launched(added.task, needs_verdicts);
+    const gate::Tolerance tolerance = gate::tolerance_of(policy, added.calls().contrast.series, {});
+    if (needs_verdicts && tolerance.named) added.tolerance = tolerance.share;
+  }
+  return states;
+}
+
+void store_allocation_pairs(const AllocationState& state, const ComparisonContext& context) {
+  const std::array metrics{state.calls().contrast, state.bytes().contrast};
+  std::vector<Launch> launches;
+  for (std::size_t round = 0; round < state.pairs.size(); ++round) {
+    for (std::size_t side = 0; side < 2; ++side) {
+      const CountedAllocations& counted = state.pairs[round][side];
+      Launch& launch = launches.emplace_back(counted.launch);
+      launch.mode = Mode::insn;
+      launch.round = std::int64_t(round);
+      launch.side = side == 0 ? Side::base : Side::head;
+      launch.slot = int(side);
+      launch.core.reset();
+      launch.peak_rss_bytes = 0;  // it includes the counter's log
+      for (const stats::Contrast& metric : metrics) {
+        if (metric.base.size() != state.pairs.size()) continue;
+        launch.samples.push_back(
+            {metric.series, std::llround(counted.count.operations), {(side == 0 ? metric.base : metric.head)[round]}});
+      }
+    }
+  }
+  context.tools.store.add(context.session.id(), launches);
+}
+
+AllocationChange change_of_allocations(const AllocationState& state, bool finds_function,
+                                       const ComparisonContext& context) {
+  const JudgedAllocations calls = state.calls(), bytes = state.bytes();
+  AllocationChange change{.base_bytes = stats::median(bytes.contrast.base),
+                          .head_bytes = stats::median(bytes.contrast.head)};
+  if (calls.contrast.base.empty()) return change;
+  const double base_calls = stats::median(calls.contrast.base), head_calls = stats::median(calls.contrast.head);
+  change.base_calls = base_calls;
+  change.head_calls = head_calls;
+  if (!finds_function || calls.shift != gate::AllocationShift::more) return change;
+  if (const auto counts = count_by_function(state.task, context.tools.launcher, context.random)) {
+    change.function =
+        function_that_allocates_more((*counts)[0], (*counts)[1], head_calls - base_calls,
+                                     allocation_counter_of(state.task.base_arm->suite.kind)->library_prefixes);
+  }
+  return change;
+}
+
+gate::Evidence without_allocation_verdict(const AllocationState& state, const std::string& why,
+                                          Unmeasured reason = Unmeasured::not_counted) {
+  return {.contrast = {state.calls().contrast.series, {}, {}},
+          .obstacle = gate::Obstacle{VerdictKind::unsure, why, reason}};
+}
+
+gate::Evidence allocation_verdict(const JudgedAllocations& counts, gate::Call call, double tolerance) {
+  const stats::Contrast& contrast = counts.contrast;
+  const double base = stats::median(contrast.base), head = stats::median(contrast.head);
+  gate::Judged judged;
+  judged.scale = stats::scale_of(contrast.series.kind);
+  judged.tolerance = stats::tolerance_on_scale(tolerance, contrast.series.kind, base);
+  gate::Judgement& judgement = judged.judgement;
+  judgement.call = call;
+  judgement.lo = judgement.estimate = judgement.hi = head - base;
+  return {.contrast = contrast, .judged = judged, .tolerance = tolerance};
+}
+
+// A benchmark gets one row. It's about the calls, unless only the bytes have a worse result or any change.
+gate::Evidence allocation_evidence(const AllocationState& state, const Policy& policy) {
+  using gate::AllocationShift;
+  std::vector<JudgedAllocations> metrics = {state.calls(), state.bytes()};
+  std::erase_if(metrics, [](const JudgedAllocations& one) { return one.contrast.base.empty(); });
+  const auto with = [&](AllocationShift shift) { return std::ranges::find(metrics, shift, &JudgedAllocations::shift); };
+  if (with(AllocationShift::more) != metrics.end())
+    return allocation_verdict(*with(AllocationShift::more), gate::Call::suspect, state.tolerance);
+  const bool is_unsteady = with(AllocationShift::unsteady) != metrics.end();
+  if (state.pairs.size() < (is_unsteady ? gate::allocation_pairs : 2) || with(AllocationShift::open) != metrics.end())
+    return without_allocation_verdict(state, "time ran out before its allocations were counted", Unmeasured::no_time);
+  for (const auto& [contrast, least_change, shift] : metrics) {
+    const double tolerance = std::max(least_change, policy.tolerance * stats::median(contrast.base));
+    if (shift == AllocationShift::unsteady && !gate::stays_within(contrast.base, contrast.head, tolerance))
+      return without_allocation_verdict(state, "its allocations differ too much from process to process");
+  }
+  if (with(AllocationShift::fewer) != metrics.end())
+    return allocation_verdict(*with(AllocationShift::fewer), gate::Call::faster, state.tolerance);
+  gate::Evidence same =
+      allocation_verdict(metrics[0], gate::Call::same, std::max(state.tolerance, is_unsteady ? policy.tolerance : 0));
+  if (is_unsteady) same.remark = "its allocations vary, but within the tolerance";
+  return same;
+}
+
+// Collects the verdicts on allocations. Valgrind counts what the runtime's counter can't.
+class AllocationVerdicts {
+ public:
+  AllocationVerdicts(const ComparisonContext& context, std::vector<gate::Evidence>& evidence)
+      : context_(context), evidence_(evidence) {}
+
+  void add(const AllocationState& state, Deadline end) {
+    const std::string& lane = state.task.base_arm->listing.lane;
+    const auto is_from_valgrind = [&](const gate::Evidence& e) {
+      const Series& series = e.contrast.series;
+      return series.mode == Mode::insn && series.metric == text_of(Metric::allocations) &&
+             series.benchmark == state.task.base.name && series.impl == state.task.base.impl &&
+             (series.lane == lane || (state.failure && lane == avx512_platform && series.lane == avx2_platform));
+    };
+    const bool may_use_valgrind = state.failure && state.failure->problem != AllocationCount::Problem::own_allocator;
+    if (may_use_valgrind && std::ranges::any_of(evidence_, is_from_valgrind)) return;
+    std::erase_if(evidence_, is_from_valgrind);
+    if (!state.failure) return evidence_.push_back(allocation_evidence(state, context_.policy));
+    const bool was_tried = has_metric(context_.policy, Metric::instructions);
+    if (may_use_valgrind && !was_tried && context_.tools.launcher.now() < end && add_from_valgrind(state.task)) return;
+    if (state.failure->problem == AllocationCount::Problem::unsupported && measures_time(context_.policy.metrics))
+      return unsupported_[state.failure->why].push_back(state.task.base.name);
+    evidence_.push_back(without_allocation_verdict(state, "its allocations weren't counted: " + state.failure->why));
+  }
+
+  std::vector<Finding> findings() const {
+    std::vector<Finding> all;
+    all.reserve(unsupported_.size());
+    for (const auto& [why, names] : unsupported_) all.push_back(allocations_unsupported(names[0], names.size(), why));
+    return all;
+  }
+
+ private:
+  bool add_from_valgrind(const Task& task) {
+    const Effort effort;
+    std::optional<gate::Evidence> counted = count_allocations_with_valgrind(
+        {context_.tools, context_.session.id(), effort, context_.random, 0}, context_.policy, task);
+    if (counted) evidence_.push_back(std::move(*counted));
+    return counted.has_value();
+  }
+
+  const ComparisonContext& context_;
+  std::vector<gate::Evidence>& evidence_;
+  std::map<std::string, std::vector<std::string>> unsupported_;  // benchmarks by reason
+};
+
+// Without verdicts, the first pair of each benchmark gets a tenth of the time that the times took. With them, counting
+// goes on even if the times have used up the limit, because the gate would otherwise have no verdict.
+AllocationPlan allocation_plan(const AllocationInput& input, const Policy& policy, const Launcher& launcher) {
+  constexpr double first_looks_share = 0.1, shortest_s = 2;
+  if (has_metric(policy, Metric::allocations)) {
+    const Deadline end = after(launcher, std::max(input.left_s, counting_share * input.timing_s));
+    return {true, end, end};
+  }
+  return {false, after(launcher, std::max(shortest_s, first_looks_share * input.timing_s)),
+          after(launcher, input.left_s)};
+}
+
+}  // namespace
+
+std::vector<Finding> compare_allocations(const AllocationInput& input, const ComparisonContext& context,
+                                         std::vector<gate::Evidence>& evidence) {
+  const Policy& policy = context.policy;
+  Launcher& launcher = context.tools.launcher;
+  PairedResults untimed;
+  std::unique_ptr<const FileLock> claim;
+  if (has_metric(policy, Metric::allocations) && !measures_time(policy.metrics)) {
+    if (policy.metrics.size() == 1)  // no other step has claimed a core
+      claim = launcher.claim_cores(1, [&](const std::string& line) { context.tools.listener.say(line); });
+    untimed = calibrate_benchmarks({input.selected.begin(), input.selected.end()}, trying_share * input.left_s,
+                                   context.tools, context.random);
+    // The counting of instructions has already reported the benchmarks that don't run.
+    if (!has_metric(policy, Metric::instructions))
+      std::ranges::move(untimed.uncalibrated, std::back_inserter(evidence));
+  }
+  std::vector<AllocationState> states =
+      allocation_states(measures_time(policy.metrics) ? input.timed : untimed.states, policy);
+  const AllocationPlan plan = allocation_plan(input, policy, launcher);
+  take_allocation_pairs(states, plan, launcher, context.random);
+
+  std::vector<Finding> findings;
+  AllocationVerdicts verdicts(context, evidence);
+  std::size_t left_out = 0;
+  for (const AllocationState& state : states) {
+    const bool has_changed = !state.failure && (state.calls().is_clear() || state.bytes().is_clear());
+    if (has_changed) {
+      const bool finds_function = plan.needs_verdicts && launcher.now() < plan.end;
+      findings.push_back(
+          allocation_finding(state.bytes().contrast.series, change_of_allocations(state, finds_function, context)));
+    }
+    if (!state.failure && (has_changed || plan.needs_verdicts)) store_allocation_pairs(state, context);
+    if (plan.needs_verdicts) verdicts.add(state, plan.end);
+    const bool is_open = state.pairs.empty() || state.calls().shift == gate::AllocationShift::open ||
+                         state.bytes().shift == gate::AllocationShift::open;
+    if (!state.failure && is_open) ++left_out;
+  }
+  if (left_out > 0 && !plan.needs_verdicts && input.left_s > 0) findings.push_back(allocations_left_out("", left_out));
+  std::ranges::move(verdicts.findings(), std::back_inserter(findings));
+  return findings;
+}
+
+}  // namespace harness

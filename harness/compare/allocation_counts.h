@@ -1,0 +1,50 @@
+// Takes pairs of allocation counts: one for each benchmark, and more only for those whose versions differ.
+#pragma once
+
+#include <array>
+#include <optional>
+#include <span>
+#include <vector>
+
+#include "harness/gate/allocation_change.h"
+#include "harness/pairing/allocation_round.h"
+#include "harness/stats/contrast.h"
+
+namespace harness {
+
+// The counts of calls or of bytes, with their judgement.
+struct JudgedAllocations {
+  stats::Contrast contrast = {};  // it has no values if the runtime doesn't count this
+  double least_change = 0;
+  gate::AllocationShift shift = gate::AllocationShift::none;
+
+  bool is_clear() const { return shift == gate::AllocationShift::more || shift == gate::AllocationShift::fewer; }
+};
+
+// A benchmark and its counts so far.
+struct AllocationState {
+  Task task;
+  double tolerance = 0;  // as a fraction; a smaller change doesn't count
+  std::vector<std::array<CountedAllocations, 2>> pairs = {};
+  std::optional<AllocationCount> failure = {};  // with the reason why there are no more pairs
+  bool has_first_look = false;
+
+  JudgedAllocations calls() const;
+  JudgedAllocations bytes() const;
+};
+
+struct AllocationPlan {
+  bool needs_verdicts = false;  // otherwise only clear changes matter, and counting ends as soon as there's none
+  Deadline first_looks_end, end;
+};
+
+// Returns a copy of a calibrated task with the settings for counting.
+Task task_for_counting(Task task, double operation_s);
+
+void take_allocation_pairs(std::span<AllocationState> states, const AllocationPlan& plan, Launcher& launcher,
+                           Random& random);
+
+// Launches one more pair that finds out which functions allocate. Returns nothing if that fails.
+std::optional<std::array<AllocationCount, 2>> count_by_function(const Task& task, Launcher& launcher, Random& random);
+
+}  // namespace harness

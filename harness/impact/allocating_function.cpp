@@ -1,0 +1,68 @@
+#include "harness/impact/allocating_function.h"
+
+#include <algorithm>
+#include <cmath>
+#include <map>
+
+#include "harness/impact/binary/symbols.h"
+#include "harness/languages/rust/rust_names.h"
+
+namespace harness {
+namespace {
+
+using CallsByFunction = std::map<std::string, double>;
+
+bool is_system_library(const std::string& file) { return file.starts_with("/usr/lib") || file.starts_with("/lib"); }
+
+// The name of a template begins with its return type, as in "void std::vector<int>::resize<long>".
+bool is_library_function(std::string_view name, std::span<const std::string_view> prefixes) {
+  std::size_t start = 0;
+  int depth = 0;
+  for (std::size_t i = 0; i < name.size() && !name.substr(start).starts_with("operator"); ++i) {
+    if (name[i] == '<' || name[i] == '(') ++depth;
+    if (name[i] == '>' || name[i] == ')') --depth;
+    if (name[i] == ' ' && depth == 0) start = i + 1;
+  }
+  return std::ranges::any_of(prefixes, [&](std::string_view prefix) { return name.substr(start).starts_with(prefix); });
+}
+
+// Allocations whose function is unknown get the empty name.
+CallsByFunction calls_by_own_function(const AllocationCount& count, std::span<const std::string_view> prefixes) {
+  CallsByFunction calls = count.calls_by_function;
+  std::map<std::string, Symbols> symbols;  // by file
+  for (const AllocatingStack& stack : count.stacks) {
+    std::string owner;
+    for (const CodePlace& caller : stack.callers) {
+      if (is_system_library(caller.file)) continue;
+      const std::string symbol = symbols.try_emplace(caller.file, caller.file).first->second.at(caller.offset);
+      if (symbol.empty()) break;
+      const std::string name = function_name(symbol);
+      // Rust's newer symbols aren't decoded, but they begin with their crate.
+      if (is_library_function(name, prefixes) || is_library_function(std::string(crate_of(symbol)) + "::", prefixes))
+        continue;
+      owner = name;
+      break;
+    }
+    calls[owner] += stack.calls;
+  }
+  return calls;
+}
+
+}  // namespace
+
+std::string function_that_allocates_more(const AllocationCount& base, const AllocationCount& head, double more_calls,
+                                         std::span<const std::string_view> library_prefixes) {
+  // Go's profile misses half of the tiny objects. Much more than the increase means that code was renamed or inlined.
+  constexpr double least_share = 0.4, most_share = 1.5, least_lead = 2;
+  CallsByFunction more = calls_by_own_function(head, library_prefixes);
+  for (const auto& [name, calls] : calls_by_own_function(base, library_prefixes)) more[name] -= calls;
+  const auto most = std::ranges::max_element(more, {}, &CallsByFunction::value_type::second);
+  if (most == more.end() || most->second < least_share * more_calls || most->second > most_share * more_calls)
+    return "";
+  const auto is_rival = [&](const auto& other) {
+    return other.first != most->first && least_lead * std::abs(other.second) > most->second;
+  };
+  return std::ranges::any_of(more, is_rival) ? "" : most->first;
+}
+
+}  // namespace harness

@@ -1,0 +1,168 @@
+#include "harness/pairing/allocation_round.h"
+
+#include <algorithm>
+#include <cmath>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "harness/pairing/exclusive_runs.h"
+#include "harness/process/temporary.h"
+
+namespace harness {
+namespace {
+
+using RoundResults = std::vector<std::array<CountedAllocations, 2>>;
+
+constexpr double longer_run_factor = 4;
+
+std::int64_t operations_to_count(const Task& task) {
+  constexpr double wanted_s = 0.002, most = 10'000;
+  return task.operation_s > 0 ? std::llround(std::clamp(wanted_s / task.operation_s, 1.0, most)) : 1;
+}
+
+// One version's process, from its command to its counts.
+class CountingProcess {
+ public:
+  CountingProcess(const AllocationRound& round, bool is_head, double length_factor)
+      : arm_(is_head ? *round.tasks[0]->head_arm : *round.tasks[0]->base_arm),
+        counter_(*allocation_counter_of(arm_.suite.kind)),
+        job_(job_of(round, is_head)),
+        launch_(arm_.suite, arm_.listing, request_of(round, is_head, length_factor)) {}
+
+  // Returns why the suite can't be counted, or "". `other` is the process that runs at the same time, if any.
+  std::string prepare(const AllocationRound& round, const CountingProcess* other) {
+    if (other != nullptr) launch_.run_beside(other->launch_);
+    command_ = launch_.command();
+    command_.added.erase("SWARMPERF_BESIDE");  // they needn't wait for each other
+    command_.cores = fits_one_core(*round.tasks[0]) ? round.cores : std::vector<int>();
+    return counter_.prepare(job_, command_);
+  }
+  const Command& command() const { return command_; }
+  Limits limits() const { return launch_.limits(); }
+
+  std::vector<CountedAllocations> finish(const Outcome& outcome) const {
+    std::vector<Launch> launches = launch_.finish_each(outcome);
+    const auto failed = std::ranges::find_if(launches, [](const Launch& one) { return !one.failure.empty(); });
+    const std::vector<AllocationCount> counts =
+        failed == launches.end() ? counter_.read(job_, command_, launches)
+                                 : std::vector(launches.size(), AllocationCount::none_because(
+                                                                    AllocationCount::Problem::failed, failed->failure));
+    std::vector<CountedAllocations> results;
+    for (std::size_t i = 0; i < launches.size(); ++i) {
+      launches[i].samples.clear();
+      results.push_back({std::move(launches[i]), counts.at(i)});
+    }
+    return results;
+  }
+
+ private:
+  CountingJob job_of(const AllocationRound& round, bool is_head) const {
+    CountingJob job{arm_.suite, arm_.listing, {}, {}, round.finds_functions, folder_.path};
+    for (const Task* task : round.tasks) {
+      job.benchmarks.push_back(is_head ? task->head : task->base);
+      job.operations.push_back(operations_to_count(*task));
+    }
+    return job;
+  }
+
+  LaunchRequest request_of(const AllocationRound& round, bool is_head, double length_factor) const {
+    const Task& task = *round.tasks[0];
+    LaunchRequest request;
+    request.benchmarks = job_.benchmarks;
+    request.lane_arguments = arm_.lane_arguments;
+    // Several batches are recognised more surely among the readings of the clock, but slow ones aren't worth it.
+    constexpr double slow_batch_s = 0.01;
+    request.batches = round.tasks.size() == 1 && task.prepared_s + task.operation_s > slow_batch_s ? 1 : 3;
+    request.min_time_s = length_factor * counter_.seconds / double(request.batches);
+    if (task.iterations > 0) request.iterations = job_.operations[0];
+    request.told_by_time = task.iterations > 0 && !arm_.listing.fixed_iterations;
+    if (task.pairing == Pairing::twin) request.core = 0;  // selects the clock and the settings of the timed pairs
+    request.same_seed = round.seed;
+    request.is_head = is_head;
+    return request;
+  }
+
+  const TemporaryFolder folder_;
+  const Arm& arm_;
+  const AllocationCounter& counter_;
+  const CountingJob job_;
+  PreparedLaunch launch_;
+  Command command_;
+};
+
+// Runs these versions at once, and fills in their results. If one can't be counted, none is started.
+void count_sides(const AllocationRound& round, const std::vector<bool>& sides, double length_factor,
+                 RoundResults& results) {
+  std::vector<std::unique_ptr<CountingProcess>> processes;
+  processes.reserve(sides.size());
+  for (const bool is_head : sides)
+    processes.push_back(std::make_unique<CountingProcess>(round, is_head, length_factor));
+  std::vector<Command> commands;
+  std::vector<Limits> limits;
+  for (std::size_t i = 0; i < sides.size(); ++i) {
+    const std::string why = processes[i]->prepare(round, sides.size() > 1 ? processes[1 - i].get() : nullptr);
+    if (!why.empty()) {
+      for (auto& pair : results)
+        pair[sides[i] ? 1 : 0].count = AllocationCount::none_because(AllocationCount::Problem::failed, why);
+      return;
+    }
+    commands.push_back(processes[i]->command());
+    limits.push_back(processes[i]->limits());
+  }
+  const std::vector<Outcome> outcomes = run_all(commands, limits);
+  for (std::size_t i = 0; i < sides.size(); ++i) {
+    std::vector<CountedAllocations> counted = processes[i]->finish(outcomes[i]);
+    for (std::size_t task = 0; task < results.size(); ++task)
+      results[task][sides[i] ? 1 : 0] = std::move(counted[task]);
+  }
+}
+
+RoundResults count_both_sides(const AllocationRound& round, double length_factor) {
+  RoundResults results(round.tasks.size());
+  const Task& first = *round.tasks[0];
+  if (first.pairing == Pairing::twin && !needs_exclusive_run(first)) {
+    count_sides(round, {false, true}, length_factor, results);
+    if (std::ranges::none_of(results[0], has_collided, &CountedAllocations::launch)) return results;
+  }
+  for (const bool is_head : {false, true}) count_sides(round, {is_head}, length_factor, results);
+  return results;
+}
+
+bool has_count_problem(const std::array<CountedAllocations, 2>& pair) {
+  return std::ranges::any_of(pair, [](const auto& one) { return one.count.problem != AllocationCount::Problem::none; });
+}
+
+}  // namespace
+
+bool chooses_operations(const Task& task) {
+  return task.iterations == 0 && allocation_counter_of(task.base_arm->suite.kind)->chooses_operations;
+}
+
+AllocationCount without_fixed_costs(const AllocationCount& shorter, AllocationCount longer) {
+  const double further = longer.operations - shorter.operations;
+  if (further < 0.5 * shorter.operations) return longer;
+  const auto slope = [&](double few, double many) {
+    return std::max(0.0, (many * longer.operations - few * shorter.operations) / further);
+  };
+  if (shorter.calls && longer.calls) longer.calls = slope(*shorter.calls, *longer.calls);
+  longer.bytes = slope(shorter.bytes, longer.bytes);
+  return longer;
+}
+
+void launch_allocation_round(AllocationRound& round) {
+  round.results = count_both_sides(round, 1);
+  if (!round.excludes_fixed_costs || !chooses_operations(*round.tasks[0])) return;
+  if (std::ranges::all_of(round.results, has_count_problem)) return;
+  RoundResults longer = count_both_sides(round, longer_run_factor);
+  for (std::size_t task = 0; task < longer.size(); ++task) {
+    if (has_count_problem(round.results[task])) continue;
+    for (std::size_t side = 0; side < 2 && !has_count_problem(longer[task]); ++side) {
+      AllocationCount& count = longer[task][side].count;
+      count = without_fixed_costs(round.results[task][side].count, count);
+    }
+    round.results[task] = std::move(longer[task]);
+  }
+}
+
+}  // namespace harness

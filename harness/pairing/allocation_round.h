@@ -1,0 +1,39 @@
+// Launches both versions to count their allocations. These processes aren't timed, and start after all that are.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <vector>
+
+#include "harness/pairing/launcher.h"
+#include "harness/process/allocation_counter.h"
+
+namespace harness {
+
+struct CountedAllocations {
+  Launch launch = {};  // without samples
+  AllocationCount count = {};
+};
+
+struct AllocationRound {
+  // The tasks belong to one group (groups.h), whose kind has a counter. `operation_s` is that of the slower version.
+  std::vector<const Task*> tasks = {};
+  std::vector<int> cores = {};  // for benchmarks with one thread
+  std::uint32_t seed = 1;
+  // If the tool chooses how many operations it runs, they share whatever a batch allocates once, and the result depends
+  // on the speed. This option adds a longer run, and counts only what the further operations allocate.
+  bool excludes_fixed_costs = false;
+  bool finds_functions = false;
+
+  std::vector<std::array<CountedAllocations, 2>> results = {};  // base and head, for each task
+};
+
+// Whether the tool of this task chooses how many operations are counted.
+bool chooses_operations(const Task& task);
+
+// Returns what the further operations of `longer` allocate, or `longer` itself if it has too few of them.
+AllocationCount without_fixed_costs(const AllocationCount& shorter, AllocationCount longer);
+
+void launch_allocation_round(AllocationRound& round);
+
+}  // namespace harness

@@ -1,0 +1,76 @@
+#include "harness/process/allocation_counter.h"
+
+#include <algorithm>
+#include <fstream>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "harness/process/adapter.h"
+
+namespace harness {
+namespace {
+
+std::vector<AllocationCounter>& registered_counters() {
+  static std::vector<AllocationCounter> counters;
+  return counters;
+}
+
+std::string hook_job_path(const CountingJob& job) { return job.folder + "/operations"; }
+
+}  // namespace
+
+AllocationCount AllocationCount::none_because(Problem problem, std::string why) {
+  return {.problem = problem, .why = std::move(why)};
+}
+
+AllocationCounterRegistration::AllocationCounterRegistration(AllocationCounter counter) {
+  registered_counters().push_back(std::move(counter));
+}
+
+const AllocationCounter* allocation_counter_of(SuiteKind kind) {
+  const auto found = std::ranges::find(registered_counters(), kind, &AllocationCounter::kind);
+  return found == registered_counters().end() ? nullptr : &*found;
+}
+
+void replace_option(Command& command, const std::string& name, const std::string& value, char joint) {
+  std::vector<std::string>& arguments = command.arguments;
+  const std::string prefix = name + "=";
+  for (std::size_t i = 0; i < arguments.size(); ++i) {
+    if (arguments[i].starts_with(prefix)) arguments[i] = prefix + value;
+    if (arguments[i] == name && i + 1 < arguments.size()) arguments[++i] = value;
+  }
+  add_option(command, name, value, joint);
+}
+
+void ask_hook_to_count(const CountingJob& job, Command& command) {
+  std::ofstream file(hook_job_path(job));
+  for (std::size_t i = 0; i < job.benchmarks.size(); ++i)
+    file << job.operations[i] << ' ' << job.benchmarks[i].suite_name << '\n';
+  command.added["SWARMPERF_ALLOCATIONS"] = hook_job_path(job);
+  if (job.finds_functions) command.added["SWARMPERF_ALLOCATING_FUNCTIONS"] = "1";
+}
+
+std::vector<AllocationCount> counts_from_hook(const CountingJob& job) {
+  using Problem = AllocationCount::Problem;
+  std::vector<AllocationCount> counts(
+      job.benchmarks.size(), AllocationCount::none_because(Problem::unsupported, "its tool runs it in another way"));
+  std::ifstream file(hook_job_path(job) + ".counts");
+  for (std::string line; std::getline(file, line);) {
+    const nlohmann::json result = nlohmann::json::parse(line, nullptr, false);
+    if (!result.is_object()) continue;
+    const auto found = std::ranges::find(job.benchmarks, result.value("name", ""), &Benchmark::suite_name);
+    if (found == job.benchmarks.end()) continue;
+    const auto i = std::size_t(found - job.benchmarks.begin());
+    if (result.contains("error")) {
+      counts[i] = AllocationCount::none_because(Problem::failed, result.value("error", ""));
+      continue;
+    }
+    counts[i] = {.calls = result.value("calls", 0.0),
+                 .bytes = result.value("bytes", 0.0),
+                 .operations = double(job.operations[i]),
+                 .calls_by_function = result.value("functions", std::map<std::string, double>())};
+  }
+  return counts;
+}
+
+}  // namespace harness

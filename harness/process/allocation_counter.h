@@ -1,0 +1,97 @@
+// Describes how the allocations of a kind of suite are counted (docs/allocations.md). A counter changes the command of
+// an ordinary launch, whose times are then thrown away. It registers itself with ALLOCATION_COUNTER, next to the
+// ADAPTER.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "harness/model.h"
+#include "harness/process/process.h"
+#include "harness/process/suite.h"
+
+namespace harness {
+
+// A place in native code, which still has to be looked up in the file's symbols.
+struct CodePlace {
+  std::string file;
+  std::uint64_t offset = 0;
+};
+
+struct AllocatingStack {
+  std::vector<CodePlace> callers = {};  // innermost first
+  double calls = 0;                     // for each operation
+};
+
+// The allocations of one operation of a benchmark, in one process.
+struct AllocationCount {
+  std::optional<double> calls = {};  // the JVM only counts bytes
+  double bytes = 0;
+  double operations = 1;   // how many were counted
+  double bytes_error = 0;  // how far the counter's own allocations can move `bytes`
+  // If functions were requested, a counter fills in one of these two.
+  std::map<std::string, double> calls_by_function = {};
+  std::vector<AllocatingStack> stacks = {};
+
+  enum class Problem {
+    none,
+    unsupported,    // swarmperf can't count benchmarks of this sort, however they're built
+    own_allocator,  // no other counter would see its allocations either
+    failed
+  };
+  Problem problem = Problem::none;
+  std::string why = {};  // describes the problem
+
+  static AllocationCount none_because(Problem problem, std::string why);
+};
+
+// The work of one counting process.
+struct CountingJob {
+  const SuiteSpec& suite;
+  const Listing& listing;
+  std::vector<Benchmark> benchmarks;
+  std::vector<std::int64_t> operations;  // how many to count of each benchmark; the same in both versions
+  bool finds_functions = false;
+  std::string folder = {};  // empty at first, for the counter's files
+};
+
+struct AllocationCounter {
+  SuiteKind kind;
+  double seconds;  // the measuring time that the tool is asked for
+  // Changes the command that the adapter has prepared. Returns why the suite can't be counted here, or "".
+  std::function<std::string(const CountingJob&, Command&)> prepare;
+  // Returns a count for each of the job's benchmarks. It gets their launches, which have all succeeded.
+  std::function<std::vector<AllocationCount>(const CountingJob&, const Command&, std::span<const Launch>)> read;
+  // Returns whether one process can count several benchmarks, given that it can measure several.
+  std::function<bool(const SuiteSpec&, const Listing&)> takes_several = [](auto&&...) { return true; };
+  bool chooses_operations = false;  // the tool ignores the job's numbers, and goes by `seconds`
+  // Functions whose names begin like this allocate on behalf of their callers.
+  std::vector<std::string_view> library_prefixes = {};
+};
+
+// Returns null if the kind has no counter.
+const AllocationCounter* allocation_counter_of(SuiteKind kind);
+
+struct AllocationCounterRegistration {
+  explicit AllocationCounterRegistration(AllocationCounter counter);
+};
+
+// Replaces the value of an option that the command has as "--name=value" or as two arguments, or else adds it. `joint`
+// chooses the form, as in add_option().
+void replace_option(Command& command, const std::string& name, const std::string& value, char joint = '=');
+
+// These two talk to code inside the suite. It finds the path of a file in SWARMPERF_ALLOCATIONS, which has a line
+// "OPERATIONS NAME" for each benchmark. It appends a line of JSON for each to that path plus ".counts", with "name",
+// "calls" and "bytes". If SWARMPERF_ALLOCATING_FUNCTIONS is set, it adds "functions", an object with the calls of each.
+void ask_hook_to_count(const CountingJob& job, Command& command);
+std::vector<AllocationCount> counts_from_hook(const CountingJob& job);
+
+}  // namespace harness
+
+#define ALLOCATION_COUNTER static const ::harness::AllocationCounterRegistration allocation_counter_registration

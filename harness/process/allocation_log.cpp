@@ -1,0 +1,250 @@
+#include "harness/process/allocation_log.h"
+
+#include <algorithm>
+#include <array>
+#include <cmath>
+#include <cstdlib>
+#include <cstring>
+#include <ctime>
+#include <filesystem>
+#include <fstream>
+#include <map>
+#include <sstream>
+
+#include "harness/process/preloaded.h"
+#include "harness/whole_file.h"
+
+namespace harness {
+namespace {
+
+using allocation_log::Reading;
+
+constexpr const char* counter_library = "swarmperf-allocations.so";
+
+std::string allocation_log_folder(const CountingJob& job) { return job.folder + "/log"; }
+
+// Searches backwards from the reading that ends a batch.
+class BatchSearch {
+ public:
+  explicit BatchSearch(std::span<const Reading> readings) : readings_(readings), timed_ns_(readings.size() + 1) {
+    for (std::size_t i = 1; i < readings.size(); ++i)
+      timed_ns_[i + 1] = timed_ns_[i - 1] + readings[i].ns - readings[i - 1].ns;
+  }
+
+  // Returns the intervals of the last batch if it ends at `end`, and the others come right before it.
+  TimedIntervals ending_at(std::size_t end, std::span<const ReportedBatch> batches) const {
+    const std::int64_t ns = std::llround(1e9 * batches.back().seconds);
+    const auto earlier = batches.first(batches.size() - 1);
+    TimedIntervals intervals;
+    if (const std::size_t start = start_with_pauses(end, ns); start < end && come_before(start, earlier)) {
+      for (std::size_t i = start; i < end; i += 2) intervals.emplace_back(i, i + 1);
+    } else if (const std::size_t only = start_without_pauses(end, ns); only < end && come_before(only, earlier)) {
+      intervals.emplace_back(only, end);
+    }
+    return intervals;
+  }
+
+ private:
+  // Between two batches, criterion stops and starts a second stopwatch.
+  bool come_before(std::size_t start, std::span<const ReportedBatch> batches) const {
+    return batches.empty() || (start > 1 && !ending_at(start - 1, batches).empty()) ||
+           (start > 3 && !ending_at(start - 3, batches).empty());
+  }
+
+  // Assumes that the readings start and stop the clock in turn. Returns `end` if no start fits.
+  std::size_t start_with_pauses(std::size_t end, std::int64_t ns) const {
+    std::size_t fewest = 1, most = (end + 1) / 2;  // the number of intervals
+    const auto total_ns = [&](std::size_t intervals) {
+      return timed_ns_[end + 1] - timed_ns_[end + 1 - 2 * intervals];
+    };
+    while (fewest < most) {
+      const std::size_t middle = (fewest + most) / 2;
+      if (total_ns(middle) < ns) {
+        fewest = middle + 1;
+      } else {
+        most = middle;
+      }
+    }
+    return total_ns(fewest) == ns ? end + 1 - 2 * fewest : end;
+  }
+
+  // Assumes that the readings in between are the benchmark's own. Returns `end` if no start fits.
+  std::size_t start_without_pauses(std::size_t end, std::int64_t ns) const {
+    const std::int64_t start_ns = readings_[end].ns - ns;
+    const auto before = readings_.first(end);
+    const auto found = std::ranges::lower_bound(before, start_ns, {}, &Reading::ns);
+    return found != before.end() && found->ns == start_ns ? std::size_t(found - before.begin()) : end;
+  }
+
+  std::span<const Reading> readings_;
+  // At i + 1, it has the sum of every other interval, backwards from the one that ends with reading i.
+  std::vector<std::int64_t> timed_ns_;
+};
+
+// Translates addresses with a copy of /proc/self/maps.
+class MappedFiles {
+ public:
+  explicit MappedFiles(const std::string& path) {
+    std::ifstream lines(path);
+    for (std::string line; std::getline(lines, line);) {
+      std::istringstream fields(line);
+      std::uint64_t start = 0, end = 0, offset = 0;
+      char dash = 0;
+      std::string rights;
+      const std::size_t file = line.find('/');
+      if (fields >> std::hex >> start >> dash >> end >> rights >> offset && file != std::string::npos)
+        by_end_[end] = {start, {line.substr(file), offset}};
+    }
+  }
+
+  // Adds the call that returns to this address, unless it's in the counter itself or in no file.
+  void add_caller(std::uint64_t returns_to, std::vector<CodePlace>& callers) const {
+    const auto found = by_end_.upper_bound(returns_to);
+    if (found == by_end_.end()) return;
+    const auto& [start, mapped] = found->second;
+    if (returns_to > start && !mapped.file.ends_with(counter_library))
+      callers.push_back({mapped.file, mapped.offset + returns_to - start - 1});
+  }
+
+ private:
+  std::map<std::uint64_t, std::pair<std::uint64_t, CodePlace>> by_end_;
+};
+
+// Returns none if later allocations have overwritten some of the stacks.
+std::vector<AllocatingStack> logged_stacks(const std::string& process, std::uint64_t all_calls,
+                                           std::span<const Reading> readings, const TimedIntervals& intervals,
+                                           double operations) {
+  using Returns = std::array<std::uint64_t, allocation_log::stack_depth>;
+  static_assert(sizeof(Returns) == sizeof(allocation_log::Stack));
+  const std::string ring = whole_file(process + ".stacks").value_or("");
+  std::map<Returns, double> calls;
+  for (const auto& [start, stop] : intervals) {
+    for (std::uint64_t call = readings[start].calls; call < readings[stop].calls; ++call) {
+      const std::size_t at = call % allocation_log::kept_stacks * sizeof(Returns);
+      if (at + sizeof(Returns) > ring.size() || all_calls - call > allocation_log::kept_stacks) return {};
+      Returns returns{};
+      std::memcpy(returns.data(), ring.data() + at, sizeof returns);
+      calls[returns] += 1 / operations;
+    }
+  }
+  const MappedFiles files(process + ".maps");
+  std::vector<AllocatingStack> stacks;
+  for (const auto& [returns, per_operation] : calls) {
+    stacks.push_back({.calls = per_operation});
+    for (const std::uint64_t address : returns) files.add_caller(address, stacks.back().callers);
+  }
+  return stacks;
+}
+
+}  // namespace
+
+std::string load_allocation_counter(const CountingJob& job, Command& command) {
+  if (std::getenv("LD_PRELOAD") != nullptr) return "LD_PRELOAD is set, so the counter can't be loaded";
+  if (!can_preload(counter_library)) return std::string(counter_library) + " isn't installed next to swarmperf";
+  if (!job.listing.loads_libraries)
+    return "the program can't load the counter, because it's linked statically or with a sanitizer";
+  const auto others = command.added.extract("LD_PRELOAD");
+  preload(command, counter_library, job.folder);
+  preload_installed(command, "libdl.so.2");  // for dlsym(), before glibc 2.34
+  if (others) preload_installed(command, others.mapped());
+  return "";
+}
+
+std::string start_allocation_log(const CountingJob& job, Command& command) {
+  std::filesystem::create_directory(allocation_log_folder(job));
+  command.added[allocation_log::folder_variable] = allocation_log_folder(job);
+  if (job.finds_functions) command.added[allocation_log::stacks_variable] = "1";
+  return load_allocation_counter(job, command);
+}
+
+std::vector<ReportedBatch> batches_of(const Sample& times) {
+  std::vector<ReportedBatch> batches;
+  batches.reserve(times.values.size());
+  for (const double each_s : times.values)
+    batches.push_back({double(times.iterations), each_s * double(times.iterations)});
+  return batches;
+}
+
+TimedIntervals find_last_batch(std::span<const Reading> readings, std::span<const ReportedBatch> batches) {
+  if (batches.empty()) return {};
+  const BatchSearch search(readings);
+  for (std::size_t end = readings.size(); end-- > 1;) {
+    TimedIntervals intervals = search.ending_at(end, batches);
+    if (intervals.empty()) continue;
+    // Among many close readings, as in Catch2's warm-up, some fit by accident. Each batch can fit in four ways.
+    constexpr double ways_to_fit = 4, most_accidents = 0.05;
+    const double spacing_ns =
+        double(readings[end].ns - readings[intervals[0].first].ns) / double(end - intervals[0].first);
+    const double accidents = double(readings.size() - end) * std::pow(ways_to_fit / spacing_ns, batches.size());
+    if (accidents <= most_accidents) return intervals;
+  }
+  return {};
+}
+
+AllocationLog::AllocationLog(const CountingJob& job) {
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(allocation_log_folder(job), ignored)) {
+    if (entry.path().extension() != ".readings") continue;
+    const std::string log = whole_file(entry.path()).value_or("");
+    allocation_log::Header header;
+    if (log.size() < sizeof header) continue;
+    std::memcpy(&header, log.data(), sizeof header);
+    std::map<std::pair<int, int>, std::vector<Reading>> by_clock;
+    Reading reading;
+    for (std::size_t at = sizeof header; at + sizeof reading <= log.size(); at += sizeof reading) {
+      std::memcpy(&reading, log.data() + at, sizeof reading);
+      by_clock[{reading.thread, reading.clock}].push_back(reading);
+    }
+    const std::string process = std::filesystem::path(entry.path()).replace_extension();
+    for (auto& [key, readings] : by_clock) clocks_.push_back({process, header, std::move(readings)});
+  }
+}
+
+AllocationCount AllocationLog::count(std::span<const ReportedBatch> batches, bool is_cpu_time) const {
+  for (const ClockReadings& clock : clocks_) {
+    const int id = clock.readings[0].clock;
+    if ((id == CLOCK_THREAD_CPUTIME_ID || id == CLOCK_PROCESS_CPUTIME_ID) != is_cpu_time) continue;
+    const TimedIntervals intervals = find_last_batch(clock.readings, batches);
+    if (!intervals.empty()) return count_in(clock, intervals, batches.back().operations);
+  }
+  return not_found();
+}
+
+AllocationCount AllocationLog::count_last_interval(double operations, double most_s) const {
+  const auto steady_readings = [](const ClockReadings& clock) {
+    return clock.readings[0].clock == CLOCK_MONOTONIC ? clock.readings.size() : 0;
+  };
+  const auto clock = std::ranges::max_element(clocks_, {}, steady_readings);
+  if (clock == clocks_.end() || steady_readings(*clock) < 2) return not_found();
+  const std::size_t last = clock->readings.size() - 1;
+  if (1e-9 * double(clock->readings[last].ns - clock->readings[last - 1].ns) > most_s) return not_found();
+  return count_in(*clock, {{last - 1, last}}, operations);
+}
+
+AllocationCount AllocationLog::count_in(const ClockReadings& clock, const TimedIntervals& intervals,
+                                        double operations) {
+  // Each tool allocates far more often than this while it writes its results.
+  constexpr std::uint64_t fewest_program_calls = 10;
+  if (clock.header.program_calls < fewest_program_calls) {
+    return AllocationCount::none_because(AllocationCount::Problem::own_allocator,
+                                         "the program has an allocator of its own, and doesn't call malloc");
+  }
+  std::uint64_t calls = 0, bytes = 0;
+  for (const auto& [start, stop] : intervals) {
+    calls += clock.readings[stop].calls - clock.readings[start].calls;
+    bytes += clock.readings[stop].bytes - clock.readings[start].bytes;
+  }
+  return {.calls = double(calls) / operations,
+          .bytes = double(bytes) / operations,
+          .operations = operations,
+          .stacks = logged_stacks(clock.process, clock.header.calls, clock.readings, intervals, operations)};
+}
+
+AllocationCount AllocationLog::not_found() const {
+  using Problem = AllocationCount::Problem;
+  if (clocks_.empty())
+    return AllocationCount::none_because(Problem::failed, "the program didn't load the counter, or ended abruptly");
+  return AllocationCount::none_because(Problem::unsupported, "its time isn't measured by one thread with one clock");
+}
+
+}  // namespace harness

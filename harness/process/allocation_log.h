@@ -1,0 +1,63 @@
+// Counts the allocations of native benchmarks with swarmperf-allocations.so.
+//
+// A tool reads a clock wherever it starts or stops timing, and the library logs the allocations so far at each reading.
+// The tool also reports how long its batches took, to the nanosecond. These durations identify the readings between
+// which the batches ran. So exactly the timed code is counted, without warm-ups, pauses and preparations.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "harness/process/allocation_counter.h"
+#include "harness/process/allocation_log/layout.h"
+
+namespace harness {
+
+// Loads the library before all others, so that it sees the clock that the program sees. Returns why it can't, or "".
+std::string load_allocation_counter(const CountingJob& job, Command& command);
+// The same, and makes it write a log.
+std::string start_allocation_log(const CountingJob& job, Command& command);
+
+// A batch as its tool reports it.
+struct ReportedBatch {
+  double operations = 0, seconds = 0;
+};
+// Returns a batch for each value of a sample of times.
+std::vector<ReportedBatch> batches_of(const Sample& times);
+
+// The positions of the readings that start and stop the clock. A batch has several if it pauses.
+using TimedIntervals = std::vector<std::pair<std::size_t, std::size_t>>;
+
+// Finds consecutive batches in one thread's readings of one clock, and returns the intervals of the last batch, or
+// none. If the batches occur more than once, the latest ones count.
+TimedIntervals find_last_batch(std::span<const allocation_log::Reading> readings,
+                               std::span<const ReportedBatch> batches);
+
+// The logs of all processes of a job.
+class AllocationLog {
+ public:
+  explicit AllocationLog(const CountingJob& job);
+
+  // Counts the last of these batches, which followed each other. Their times are real ones, unless `is_cpu_time`.
+  AllocationCount count(std::span<const ReportedBatch> batches, bool is_cpu_time = false) const;
+  // Counts the last interval of the steady clock, for tools that round their times. It has to be a batch that took
+  // at most `most_s`. Of several threads and processes, the one that read the clock most often counts.
+  AllocationCount count_last_interval(double operations, double most_s) const;
+
+ private:
+  struct ClockReadings {
+    std::string process;  // the path of its files, without the ending
+    allocation_log::Header header;
+    std::vector<allocation_log::Reading> readings;
+  };
+  static AllocationCount count_in(const ClockReadings& clock, const TimedIntervals& intervals, double operations);
+  AllocationCount not_found() const;
+
+  std::vector<ClockReadings> clocks_;  // one for each thread and clock
+};
+
+}  // namespace harness

@@ -1,0 +1,33 @@
+// The files that swarmperf-allocations.so writes when a process ends: PID.readings, and if stacks were requested,
+// PID.stacks and PID.maps (a copy of /proc/self/maps).
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+
+namespace allocation_log {
+
+inline constexpr const char* folder_variable = "SWARMPERF_ALLOCATION_LOG";     // nothing is written without it
+inline constexpr const char* stacks_variable = "SWARMPERF_ALLOCATION_STACKS";  // any value requests stacks
+
+// PID.readings begins with this header, which is followed by the readings in order.
+struct Header {
+  std::uint64_t calls = 0;  // in the whole process
+  // The calls after the first reading that didn't come from the C library. A program with its own allocator has none.
+  std::uint64_t program_calls = 0;
+};
+
+// The totals of all threads at the moment when one of them read a clock.
+struct Reading {
+  std::int32_t thread = 0, clock = 0;
+  std::int64_t ns = 0;
+  std::uint64_t calls = 0, bytes = 0;
+};
+
+// PID.stacks is a ring: the stack of call number n, counted from 0, is at the position n % kept_stacks.
+inline constexpr std::size_t stack_depth = 16, kept_stacks = std::size_t(1) << 18;
+struct Stack {
+  void* returns[stack_depth];  // innermost first; unused ones are null
+};
+
+}  // namespace allocation_log

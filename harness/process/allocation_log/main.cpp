@@ -1,0 +1,218 @@
+// swarmperf-allocations.so: counts the calls of malloc and its relatives, and logs the totals whenever the program
+// reads a clock. allocation_log.h explains how they become counts for each operation. It's never loaded into timed
+// runs.
+#include <fcntl.h>
+#include <link.h>
+#include <sys/mman.h>
+
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <ctime>
+
+#include "harness/process/allocation_log/layout.h"
+#include "harness/process/fair_clock/next.h"
+#include "harness/process/fair_clock/system_call.h"
+
+#define EXPORTED __attribute__((visibility("default")))
+
+extern "C" {
+int backtrace(void** returns, int most) __attribute__((weak));  // musl doesn't have it
+
+// Python's hook (swarmperf_allocations.py) accesses these directly, because calling a function would allocate.
+EXPORTED std::uint64_t swarmperf_allocation_calls = 0;
+EXPORTED std::uint64_t swarmperf_allocation_bytes = 0;
+EXPORTED int swarmperf_allocations_paused = 0;
+}
+
+namespace {
+
+using allocation_log::Reading;
+using allocation_log::Stack;
+using harness::address_of;
+using harness::system_call;
+
+constexpr std::size_t most_readings = std::size_t(1) << 21;
+
+struct AddressRange {
+  std::uintptr_t start, end;
+};
+AddressRange c_library[8];
+std::size_t c_library_parts = 0;
+
+char folder[4000];
+Reading* readings = nullptr;
+Stack* stacks = nullptr;
+std::uint64_t reading_count = 0, program_calls = 0;
+thread_local bool is_inside = false;  // dlsym() and backtrace() allocate
+thread_local std::int32_t thread_id = 0;
+
+bool is_in_c_library(const void* code) {
+  const auto address = reinterpret_cast<std::uintptr_t>(code);
+  for (std::size_t i = 0; i < c_library_parts; ++i) {
+    if (address >= c_library[i].start && address < c_library[i].end) return true;
+  }
+  return false;
+}
+
+void count(std::size_t bytes, const void* caller) {
+  if (is_inside || swarmperf_allocations_paused != 0) return;
+  const std::uint64_t number = __atomic_fetch_add(&swarmperf_allocation_calls, 1, __ATOMIC_RELAXED);
+  __atomic_fetch_add(&swarmperf_allocation_bytes, bytes, __ATOMIC_RELAXED);
+  if (__atomic_load_n(&reading_count, __ATOMIC_RELAXED) == 0) return;
+  if (!is_in_c_library(caller)) __atomic_fetch_add(&program_calls, 1, __ATOMIC_RELAXED);
+  if (stacks == nullptr) return;
+  Stack& stack = stacks[number % allocation_log::kept_stacks];
+  stack = {};
+  is_inside = true;
+  backtrace(stack.returns, int(allocation_log::stack_depth));
+  is_inside = false;
+}
+
+// Returns null if it's called from within the lookup itself. Older versions of dlsym() call calloc(), and accept that.
+template <class Function>
+Function original(Function& cached, const char* name) {
+  if (const Function known = __atomic_load_n(&cached, __ATOMIC_RELAXED); known != nullptr || is_inside) return known;
+  is_inside = true;
+  const Function found = fair_clock::next(cached, name);
+  is_inside = false;
+  return found;
+}
+
+template <class... Arguments>
+void* allocate(void* (*&cached)(Arguments...), const char* name, Arguments... arguments) {
+  const auto function = original(cached, name);
+  return function == nullptr ? nullptr : function(arguments...);
+}
+
+int note_if_c_library(dl_phdr_info* library, std::size_t /*size*/, void* /*data*/) {
+  const char* const slash = std::strrchr(library->dlpi_name, '/');
+  bool matches = false;
+  for (const char* prefix : {"/libc.so", "/libc-", "/libpthread", "/libdl", "/ld-"})
+    matches = matches || (slash != nullptr && std::strncmp(slash, prefix, std::strlen(prefix)) == 0);
+  for (int i = 0; matches && i < library->dlpi_phnum; ++i) {
+    const auto& segment = library->dlpi_phdr[i];
+    if (segment.p_type != PT_LOAD || (segment.p_flags & PF_X) == 0) continue;
+    const std::uintptr_t start = library->dlpi_addr + segment.p_vaddr;
+    if (c_library_parts < sizeof c_library / sizeof c_library[0])
+      c_library[c_library_parts++] = {start, start + segment.p_memsz};
+  }
+  return 0;
+}
+
+template <class Item>
+Item* reserve(std::size_t items) {
+  void* const memory =
+      mmap(nullptr, items * sizeof(Item), PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+  return memory == MAP_FAILED ? nullptr : static_cast<Item*>(memory);
+}
+
+__attribute__((constructor)) void start_log() {
+  const char* const given = std::getenv(allocation_log::folder_variable);
+  if (given == nullptr || std::strlen(given) >= sizeof folder) return;
+  std::memcpy(folder, given, std::strlen(given) + 1);
+  dl_iterate_phdr(note_if_c_library, nullptr);
+  if (std::getenv(allocation_log::stacks_variable) != nullptr && backtrace != nullptr) {
+    void* first[1];
+    backtrace(first, 1);  // the first call loads a library, which isn't safe inside of malloc
+    stacks = reserve<Stack>(allocation_log::kept_stacks);
+  }
+  readings = reserve<Reading>(most_readings);
+  // Catch2 estimates the clock's resolution first. Page faults would keep the fair clock from recognising that.
+  constexpr std::size_t first_readings = 1 << 16, readings_per_page = 4096 / sizeof(Reading);
+  for (std::size_t i = 0; readings != nullptr && i < first_readings; i += readings_per_page) readings[i].thread = 0;
+}
+
+long create_log(const char* ending) {
+  char path[sizeof folder + 40];
+  char* end = stpcpy(stpcpy(path, folder), "/");
+  long process = system_call(SYS_getpid);
+  for (long place = 1'000'000'000; place > 0; process %= place, place /= 10) *end++ = char('0' + process / place);
+  stpcpy(end, ending);
+  return system_call(SYS_openat, AT_FDCWD, address_of(path), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
+}
+
+void write_all(long file, const void* data, std::size_t bytes) {
+  for (long done = 0, written = 1; done < long(bytes) && written > 0; done += written)
+    written = system_call(SYS_write, file, address_of(data) + done, long(bytes) - done);
+}
+
+void write_stacks(std::uint64_t calls) {
+  const long file = create_log(".stacks");
+  write_all(file, stacks, sizeof(Stack) * (calls < allocation_log::kept_stacks ? calls : allocation_log::kept_stacks));
+  const long maps = system_call(SYS_openat, AT_FDCWD, address_of("/proc/self/maps"), O_RDONLY | O_CLOEXEC);
+  const long copy = create_log(".maps");
+  char text[4096];
+  for (long size = 0; (size = system_call(SYS_read, maps, address_of(text), sizeof text)) > 0;)
+    write_all(copy, text, std::size_t(size));
+  for (const long each : {file, maps, copy}) system_call(SYS_close, each);
+}
+
+__attribute__((destructor)) void write_log() {
+  if (readings == nullptr || reading_count == 0) return;
+  const allocation_log::Header header{swarmperf_allocation_calls, program_calls};
+  const long file = create_log(".readings");
+  write_all(file, &header, sizeof header);
+  write_all(file, readings, sizeof(Reading) * (reading_count < most_readings ? reading_count : most_readings));
+  system_call(SYS_close, file);
+  if (stacks != nullptr) write_stacks(header.calls);
+}
+
+}  // namespace
+
+extern "C" {
+
+EXPORTED int clock_gettime(clockid_t clock, timespec* time) noexcept {
+  static int (*cached)(clockid_t, timespec*) = nullptr;
+  const auto function = original(cached, "clock_gettime");
+  const int result =
+      function != nullptr ? function(clock, time) : int(system_call(SYS_clock_gettime, clock, address_of(time)));
+  if (result != 0 || readings == nullptr || is_inside) return result;
+  if (thread_id == 0) thread_id = std::int32_t(system_call(SYS_gettid));
+  const std::uint64_t position = __atomic_fetch_add(&reading_count, 1, __ATOMIC_RELAXED);
+  if (position < most_readings) {
+    readings[position] = {thread_id, clock, time->tv_sec * 1'000'000'000 + time->tv_nsec,
+                          __atomic_load_n(&swarmperf_allocation_calls, __ATOMIC_RELAXED),
+                          __atomic_load_n(&swarmperf_allocation_bytes, __ATOMIC_RELAXED)};
+  }
+  return result;
+}
+
+EXPORTED void* malloc(std::size_t size) noexcept {
+  static void* (*cached)(std::size_t) = nullptr;
+  count(size, __builtin_return_address(0));
+  return allocate(cached, "malloc", size);
+}
+
+EXPORTED void* calloc(std::size_t nmemb, std::size_t size) noexcept {
+  static void* (*cached)(std::size_t, std::size_t) = nullptr;
+  count(nmemb * size, __builtin_return_address(0));
+  return allocate(cached, "calloc", nmemb, size);
+}
+
+EXPORTED void* realloc(void* ptr, std::size_t size) noexcept {
+  static void* (*cached)(void*, std::size_t) = nullptr;
+  count(size, __builtin_return_address(0));
+  return allocate(cached, "realloc", ptr, size);
+}
+
+EXPORTED void* memalign(std::size_t alignment, std::size_t size) noexcept {
+  static void* (*cached)(std::size_t, std::size_t) = nullptr;
+  count(size, __builtin_return_address(0));
+  return allocate(cached, "memalign", alignment, size);
+}
+
+EXPORTED void* aligned_alloc(std::size_t alignment, std::size_t size) noexcept {
+  static void* (*cached)(std::size_t, std::size_t) = nullptr;
+  count(size, __builtin_return_address(0));
+  return allocate(cached, "aligned_alloc", alignment, size);
+}
+
+EXPORTED int posix_memalign(void** memptr, std::size_t alignment, std::size_t size) noexcept {
+  static int (*cached)(void**, std::size_t, std::size_t) = nullptr;
+  count(size, __builtin_return_address(0));
+  const auto function = original(cached, "posix_memalign");
+  return function == nullptr ? ENOMEM : function(memptr, alignment, size);
+}
+
+}  // extern "C"
