@@ -19,7 +19,7 @@ namespace setup {
 namespace {
 
 struct PythonLock {
-  std::string tool = {}, text = {};
+  std::string tool = {}, content = {};
 };
 
 PythonLock find_python_lock() {
@@ -166,7 +166,7 @@ std::string python_lock_tool() { return find_python_lock().tool; }
 
 std::string init_in_locked_environment(const std::string& package) {
   const PythonLock lock = find_python_lock();
-  if (lock.text.find("name = \"" + package + "\"") == std::string::npos) return "";
+  if (lock.content.find("name = \"" + package + "\"") == std::string::npos) return "";
   const std::string options = group_options(PyProject().needed_groups({}, {package}), lock.tool);
   return fmt::format("{0} {1}{2} && {0} run swarmperf init", lock.tool, lock.tool == "uv" ? "sync" : "install",
                      options);

@@ -1,5 +1,4 @@
-#include "harness/languages/built_by.h"
-
+// Tests the keys built_by and folder of a suite.
 #include <gtest/gtest.h>
 
 #include <string>
