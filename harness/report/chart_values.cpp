@@ -43,7 +43,7 @@ Budget query_for_series(const Budget& row, const Series& series, const std::stri
   return query;
 }
 
-// `speedup` is how many times as good ours is as the bound, which is usually below 1.
+// `speedup` is how many times as good ours is as the bound. It's at most 1, because the machine allows what ours does.
 double chart_limit(const ChartValue& own, double speedup) {
   const bool more_is_better = own.result.unit == "x" || with_direction(own.series).better == Better::more;
   return more_is_better ? *own.result.value / speedup : *own.result.value * speedup;
@@ -94,7 +94,7 @@ std::vector<std::vector<ChartValue>> chart_values(const std::vector<budget::Char
           value.result.origins, [&](const Origin& origin) { return origin.session != card.session; });
       if (charts[chart].rows[value.row].bound.empty()) continue;
       const std::optional<double> speedup = card.budgets[next++].value;
-      if (value.result.value && speedup) value.limit = chart_limit(value, *speedup);
+      if (value.result.value && speedup) value.limit = chart_limit(value, std::min(*speedup, 1.0));
     }
     std::erase_if(values[chart], [](const ChartValue& value) { return !value.result.value; });
     keep_main_platforms(values[chart], series_counts);

@@ -27,7 +27,7 @@ function barChart({id, title, rows, axis, ratio}) {
 function drawBars({rows, axis, ratio, textOf, pitch}, width, height) {
   const letter = 6.5, longest = (texts) => letter * Math.max(0, ...texts.map(({length}) => length));
   const left = Math.min(0.45 * width, longest(rows.map(({name}) => name))) + 6;
-  const right = width - Math.min(0.35 * width, longest(rows.flatMap(({bars}) => bars.map(textOf)))) - 10;
+  const right = width - Math.min(0.35 * width, longest(rows.flatMap(({bars}) => bars.length ? bars.map(textOf) : ["not measured"]))) - 10;
   const position = axisPosition(axis), x = (value) => left + (right - left) * position(value), drawn = [];
   const fitting = (name) => {
     const letters = [...name], half = Math.floor((left - 6) / letter / 2);
