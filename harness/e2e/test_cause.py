@@ -1,0 +1,122 @@
+"""Tests that a slowdown comes with its function, line and commit. Each change makes a benchmark many times as slow."""
+import json
+import pathlib
+import sys
+from typing import Any
+
+import pytest
+from conftest import WORK_H
+from test_init_languages import needs
+
+QUICK = "--tolerance", "50%", "--cores", "1"
+PLANTED = "  for (volatile int i = 0; i < 20000; i = i + 1) {}"
+SPLIT_H = WORK_H.replace("first(int n) { ", "first(int n) {\n  ")
+SLOW_H = SPLIT_H.replace("first(int n) {\n", f"first(int n) {{\n{PLANTED}\n")
+
+
+def cause_of(result: Any) -> Any:
+    assert result.code == 1, result.out + result.err
+    cause = result.json["results"][0]["cause"]
+    if cause["reason"] == "no permission":
+        pytest.skip(cause["detail"])
+    return cause
+
+
+def commit_branch(project: Any, files: dict[str, str]) -> tuple[str, str]:
+    """Commits the files between two commits that edit a note. Returns the base, and the commit with the files."""
+    base = project.git("rev-parse", "HEAD")
+    project.write(NOTES="one")
+    project.commit("Add a note")
+    project.write(**files)
+    culprit = project.commit("Count <more>")
+    project.write(NOTES="two")
+    project.commit("Edit the note")
+    return base, culprit
+
+
+def test_an_inlined_line_is_named_everywhere(project: Any, tmp_path: pathlib.Path) -> None:
+    project.write(work_dot_h=SPLIT_H)
+    project.commit("Split a line")
+    base, culprit = commit_branch(project, {"work.h": SLOW_H})
+    files = {name: tmp_path / name for name in ("markdown", "annotations", "sarif")}
+    arguments = "gate", "--base", base, "--filter", "first", *QUICK
+    cause = cause_of(project.call(*arguments, "--json", *(f"--{name}={path}" for name, path in files.items())))
+    assert (cause["function"], cause["file"], cause["line"], cause["text"]) == ("first", "work.h", 4, PLANTED.strip())
+    assert cause["commit"] == {"id": culprit, "subject": "Count <more>", "position": 2, "commits": 3, "bisected": False}
+    assert "of the extra time is in **<code>first</code>**" in files["markdown"].read_text().split("<details>")[0]
+    assert "::error file=work.h,line=4," in files["annotations"].read_text()
+    place = json.loads(files["sarif"].read_text())["runs"][0]["results"][0]["locations"][0]["physicalLocation"]
+    assert (place["artifactLocation"]["uri"], place["region"]["startLine"]) == ("work.h", 4)
+
+    out = project.call(*arguments).out
+    assert f' % of the extra time is in first, work.h:4\n        {PLANTED.strip()}\n    the line came with {culprit[:10]} "Count <more>" (2 of 3' in out
+    assert "swarmperf bisect" not in out and "swarmperf profile" not in out
+    without = project.call(*arguments, "--no-cause")
+    assert without.code == 1 and "extra time" not in without.out and "swarmperf bisect" in without.out
+
+
+def test_a_commit_without_a_slow_line_is_bisected_within_the_time_limit(project: Any) -> None:
+    rounds = "constexpr int rounds = 1;\n" + WORK_H.replace("i < n;", "i < n * rounds;").replace("inline std::uint64_t first", "\ninline std::uint64_t first")
+    project.write(work_dot_h=rounds)
+    project.commit("Add rounds")
+    base, culprit = commit_branch(project, {"work.h": rounds.replace("rounds = 1", "rounds = 9")})
+    cause = cause_of(project.call("gate", "--base", base, "--filter", "first", *QUICK, "--budget", "5m", "--json"))
+    assert cause["line"] is None and cause["function"] in ("first", "mix")
+    assert (cause["commit"]["id"], cause["commit"]["bisected"]) == (culprit, True)
+    assert [session["kind"] for session in project.call("log", "--json").json["results"]] == ["gate"]
+
+
+@pytest.mark.parametrize("flags, reason", [("-Wl,--strip-debug", "no debug information"), ("-s", "stripped")])
+def test_one_line_says_why_there_is_no_cause(project: Any, flags: str, reason: str) -> None:
+    project.write(bench_dot_toml=(project.folder / "bench.toml").read_text().replace("c++ bench.o", f"c++ {flags} bench.o"), work_dot_h=SPLIT_H)
+    project.commit("Strip it")
+    project.write(work_dot_h=SLOW_H)
+    result = project.call("gate", "--base", "HEAD", "--filter", "first", *QUICK)
+    (line,) = [line for line in result.out.splitlines() if line.startswith("N07")]
+    assert result.code == 1 and line.startswith("N072  first: no cause is named, because the suite ") and reason in line
+
+
+def test_debug_information_does_not_make_a_moved_line_a_change(project: Any) -> None:
+    project.write(work_dot_h="// A comment moves all lines.\n" + WORK_H)
+    result = project.call("gate", "--base", "HEAD", "--json")
+    assert [row["reason"] for row in result.json["results"]] == ["unchanged code"] * 2, result.err
+
+
+def gate_project(project: Any, files: dict[str, str], file: str, old: str, new: str) -> Any:
+    project.git("rm", "-q", "bench.cpp", "work.h")
+    project.write(**files)
+    project.commit("Start again")
+    project.write(**{file: files[file].replace(old, new)})
+    return cause_of(project.call("gate", "--base", "HEAD", *QUICK, "--json"))
+
+
+GO = {"go.mod": "module example.org/somebody/table\n\ngo 1.21\n",
+      "bench.toml": 'schema = 1\n[build]\ncommands = ["go test -c -o quick"]\n[[suite]]\nname = "go"\nkind = "go"\ncommand = "./quick"\n',
+      "t.go": "package table\n\nfunc Total() (s int) {\n\tfor r := 0; r < 1000; r++ {\n\t\ts += s>>3 ^ r\n\t}\n\treturn\n}\n",
+      "t_test.go": 'package table\n\nimport "testing"\n\nvar sink int\n\n'
+                   "func BenchmarkTotal(b *testing.B) {\n\tfor i := 0; i < b.N; i++ {\n\t\tsink += Total()\n\t}\n}\n"}
+
+
+@pytest.mark.weekly
+@needs("go")
+def test_go_names_the_head_of_a_longer_loop(project: Any) -> None:
+    cause = gate_project(project, GO, "t.go", "1000", "9000")
+    assert (cause["function"], cause["file"], cause["line"]) == ("table.Total", "t.go", 4)
+
+
+@pytest.mark.weekly
+@needs("go")
+def test_computing_is_not_blamed_for_a_sleep(project: Any) -> None:
+    waiting = {"wait.go": 'package table\n\nimport "time"\n\nconst pause = 0\n\nfunc Wait() { time.Sleep(pause * time.Millisecond) }\n',
+               "t.go": GO["t.go"].replace("1000", "500000"), "t_test.go": GO["t_test.go"].replace("sink += Total()", "sink += Total()\n\t\tWait()")}
+    assert gate_project(project, GO | waiting, "wait.go", "pause = 0", "pause = 5")["reason"] == "waiting"
+
+
+@pytest.mark.weekly
+def test_python_names_the_line_that_calls_a_library(project: Any) -> None:
+    pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
+    files = {"bench.toml": f'schema = 1\n[[suite]]\nname = "python"\nkind = "pytest"\ncommand = "{sys.executable} -m pytest"\n',
+             "words.py": "import json\n\n\ndef count(text):\n    words = text.split()\n    return len(words)\n",
+             "test_words.py": "from words import count\n\n\ndef test_count(benchmark):\n    benchmark(count, 'a b ' * 100)\n"}
+    cause = gate_project(project, files, "words.py", "    return", "    json.dumps(words, indent=1)\n    return")
+    assert (cause["function"], cause["file"], cause["line"]) == ("count", "words.py", 6)
