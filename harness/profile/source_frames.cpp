@@ -14,7 +14,6 @@
 #include "harness/impact/binary/symbols.h"
 
 namespace harness {
-namespace {
 
 // Finds the entry of debug information that covers an address. libdw can only do that with .debug_aranges, which clang
 // and Go don't write.
@@ -36,6 +35,8 @@ class DieIndex {
  private:
   std::map<Dwarf_Addr, std::pair<Dwarf_Addr, Dwarf_Die>> by_begin_;
 };
+
+namespace {
 
 void index_function_dies(Dwarf_Die parent, DieIndex& index) {
   Dwarf_Die child;
