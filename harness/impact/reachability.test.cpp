@@ -94,7 +94,7 @@ TEST(Reachability, FindsTheCodeHoweverABenchmarkIsRegistered) {
 }
 
 #endif
-#ifdef __x86_64__  // binary/arm64.test.cpp has the assembly of arm64.
+#ifdef __x86_64__  // arm64_code.test.cpp has the assembly of arm64.
 
 // Returns the identity of all code that main reaches.
 CodeHash identity_of(const std::string& assembly, const std::string& folder) {
