@@ -109,11 +109,10 @@ def at_most(hits: int, of: int) -> float:
 
 
 def false_alarms() -> float:
-    command = [str(ROOT / "build/release/swarmperf"), "validate", "--statistics", "--json", "--quiet",
+    command = [str(ROOT / "build/release/swarmperf"), "validate", "--statistics", "--false-alarms", "--json",
                "--sessions", str(SESSIONS), "--seed", str(secrets.randbelow(2**31))]
-    told = json.loads(subprocess.run(command, capture_output=True, text=True).stdout)  # 1 where any target is missed
-    rows = [one["with_slower"] for one in told["sessions_of_50"]]
-    return at_most(sum(row["hits"] for row in rows), sum(row["of"] for row in rows))
+    alarms = json.loads(subprocess.run(command, capture_output=True, text=True, check=True).stdout)["with_slower"]
+    return at_most(alarms["hits"], alarms["of"])
 
 
 BENCHMARKS = {"quality/documented": (documented, "more"), "quality/source": (source, "more"),

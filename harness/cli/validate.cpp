@@ -12,6 +12,7 @@
 #include "harness/terminal/file_writer.h"
 #include "harness/terminal/json.h"
 #include "harness/terminal/progress.h"
+#include "harness/validate/false_alarms.h"
 #include "harness/validate/measured/real.h"
 #include "harness/validate/peers.h"
 #include "harness/validate/render.h"
@@ -28,7 +29,7 @@ struct ValidateOptions {
   bool statistics = false, json = false, quiet = false;
   validate::StudySize size;
   std::string markdown;
-  bool real = false, loops = false;
+  bool real = false, loops = false, false_alarms = false;
   validate::NightSize nights;
   study::RealStudy study;
 };
@@ -98,6 +99,19 @@ void check_writable(const std::string& path) {
   }
 }
 
+Exit count_false_alarms(const ValidateOptions& options) {
+  if (!options.markdown.empty()) throw Error(Exit::usage, "--false-alarms prints one number; leave out --markdown");
+  Share alarms;
+  for (const validate::SessionRow& row : validate::unchanged_session_table(options.size)) alarms += row.with_slower;
+  if (options.json) {
+    fmt::print("{}",
+               harness::json_text(json{{"schema", 1}, {"seed", options.size.seed}, {"with_slower", share(alarms)}}));
+  } else {
+    fmt::print("{} of {} simulated sessions called an unchanged benchmark slower\n", alarms.hits, alarms.of);
+  }
+  return Exit::ok;
+}
+
 Exit validate_statistics(const ValidateOptions& options) {
   if (!options.markdown.empty()) check_writable(options.markdown);  // before a minute of work, not after it
   harness::Progress progress(options.quiet);
@@ -164,6 +178,8 @@ VERB("validate", "Test how often verdicts are wrong", [](App app) {
   auto options = std::make_shared<ValidateOptions>();
   app.add_flag("--statistics", options->statistics,
                "test the rule on simulated measurements, and the rules of other tools");
+  app.add_flag("--false-alarms", options->false_alarms,
+               "with --statistics: only count the unchanged sessions in which a benchmark is called slower");
   app.add_flag("--real", options->real, "test it on real code on this machine, with injected slowdowns");
   app.add_flag("--loops", options->loops, "test the rule of swarmperf try on simulated nights of 200 ideas");
   app.add_option("--nights", options->nights.nights, "with --loops: nights on each machine (default: 20)")
@@ -191,6 +207,8 @@ VERB("validate", "Test how often verdicts are wrong", [](App app) {
       throw Error(Exit::usage,
                   "say what to validate: --statistics (simulated), --loops (simulated), or --real (on this machine)");
     }
+    if (options->false_alarms && !options->statistics) throw Error(Exit::usage, "--false-alarms needs --statistics");
+    if (options->false_alarms) return count_false_alarms(*options);
     if (options->loops) {
       if (options->json) throw Error(Exit::usage, "--json works with --statistics only; --loops writes Markdown");
       if (!options->markdown.empty()) check_writable(options->markdown);

@@ -46,3 +46,10 @@ def test_this_repository_measures_each_library_that_its_charts_name(peer: str) -
     charts = tomllib.loads((ROOT / "baselines/charts.toml").read_text())["chart"]
     named = {row["benchmark"] for chart in charts for row in chart["rows"] if row.get("versus", chart.get("versus")) == f"impl={peer}"}
     assert named and named <= offered
+
+
+def test_false_alarms_can_be_counted_without_the_rest_of_the_study() -> None:
+    done = swarmperf("validate", "--statistics", "--false-alarms", "--json", "--sessions", "1")
+    alarms = json.loads(done.stdout)["with_slower"]
+    assert done.returncode == 0 and alarms["of"] >= 12 and alarms["hits"] <= 1
+    assert swarmperf("validate", "--real", "--false-alarms").returncode == 2

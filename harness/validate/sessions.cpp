@@ -2,6 +2,7 @@
 // alone. Shocks hit all benchmarks of a round, so their alarms could come together.
 #include <algorithm>
 
+#include "harness/validate/false_alarms.h"
 #include "harness/validate/session.h"
 #include "harness/validate/study.h"
 
@@ -23,7 +24,7 @@ std::size_t called(const std::vector<Outcome>& outcomes, harness::VerdictKind ve
       std::count_if(outcomes.begin(), outcomes.end(), [&](const Outcome& o) { return o.verdict.verdict == verdict; }));
 }
 
-SessionRow row(const NoiseKind& kind, bool hard, bool is_limited, const StudySize& size, Random& random) {
+SessionRow row(const NoiseKind& kind, bool hard, bool is_limited, const StudySize& size, bool plants, Random& random) {
   SessionRow r{.kind = kind.name, .hard = hard, .is_limited = is_limited};
   SimulatedSession session{.tolerance = tolerance, .cores = size.cores};
   if (is_limited) session.time_limit_s = short_limit_s;
@@ -41,7 +42,7 @@ SessionRow row(const NoiseKind& kind, bool hard, bool is_limited, const StudySiz
     for (const Outcome& o : outcomes) pairs += o.pairs + o.fresh;
   }
   r.pairs_per_benchmark = double(pairs) / double(r.benchmarks_same.of);
-  for (std::size_t i = 0; i < size.sessions && !hard; ++i) {
+  for (std::size_t i = 0; i < size.sessions && plants && !hard; ++i) {
     const std::size_t planted = random() % benchmarks.size();
     benchmarks[planted].change = 0.10;
     const auto outcomes = simulate(benchmarks, session, random());
@@ -53,9 +54,7 @@ SessionRow row(const NoiseKind& kind, bool hard, bool is_limited, const StudySiz
   return r;
 }
 
-}  // namespace
-
-std::vector<SessionRow> session_table(const StudySize& size) {
+std::vector<SessionRow> session_rows(const StudySize& size, bool plants) {
   std::vector<SessionRow> rows;
   Random seeds(size.seed + 1);
   for (const bool is_limited : {false, true}) {
@@ -63,11 +62,17 @@ std::vector<SessionRow> session_table(const StudySize& size) {
       for (const NoiseKind& kind : noise_kinds()) {
         Random random(seeds());
         if (hard && kind.own_base == 0) continue;  // a constant has no spread
-        rows.push_back(row(kind, hard, is_limited, size, random));
+        rows.push_back(row(kind, hard, is_limited, size, plants, random));
       }
     }
   }
   return rows;
 }
+
+}  // namespace
+
+std::vector<SessionRow> session_table(const StudySize& size) { return session_rows(size, true); }
+
+std::vector<SessionRow> unchanged_session_table(const StudySize& size) { return session_rows(size, false); }
 
 }  // namespace validate
