@@ -80,7 +80,8 @@ async function prepare(work, benchmark, options, tier) {
   await check(work);
   await work.settle?.();
   const targetNs = options.minTimeSeconds * 1e9;
-  if (first.elapsedNs >= longNs && !benchmark.script) return options.iterations || Math.ceil(targetNs / first.elapsedNs);
+  const isWarm = first.elapsedNs >= longNs && (!benchmark.script || benchmark.freshProcess);
+  if (isWarm) return options.iterations || Math.ceil(targetNs / first.elapsedNs);
   // Flags that leave WebAssembly one tier leave JavaScript all of its own. With one tier, filling a batch is warm-up enough.
   const ownTier = benchmark.script ? "dynamic" : tier;
   if (!benchmark.freshProcess && (ownTier === "dynamic" || options.iterations > 0)) await warmUp(work, ownTier, clock);
