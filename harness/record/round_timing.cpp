@@ -200,7 +200,8 @@ class RoundTiming {
           std::max(allowance_s + allowance_step_s, spent_after_next_s(std::ranges::min(open, {}, spent_after_next_s)));
       std::vector<RoundRequest> requests;
       for (RoundQuestion* q : open) {
-        if (spent_after_next_s(q) > allowance_s) continue;
+        // A slow question that was cut short goes on at once, because one more launch narrows its interval the most.
+        if (spent_after_next_s(q) > allowance_s && taken(*q) >= usual_rounds) continue;
         q->deciding_s = spent_after_next_s(q);
         requests.push_back(q->request);
       }
