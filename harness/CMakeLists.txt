@@ -67,14 +67,14 @@ cmake_language(DEFER CALL unity harness)
 
 # So are the files that are added to Go's package "testing".
 set(go_texts)
-foreach(go_file own_time own_time_elsewhere own_order own_heap)
+foreach(go_file own_time own_time_elsewhere own_order own_heap own_allocations)
   set(go_path ${CMAKE_CURRENT_SOURCE_DIR}/languages/go/overlay/${go_file}.go)
   set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${go_path})
   file(READ ${go_path} go_text)
   string(APPEND go_texts "{\"${go_file}.go\", R\"go(${go_text})go\"},\n")
 endforeach()
 file(CONFIGURE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp CONTENT
-"#include \"harness/languages/go/overlay/sources.h\"\nnamespace harness {\nconst std::array<std::pair<std::string, std::string_view>, 4> go_clock_sources = {{\n@go_texts@}};\n}\n" @ONLY)
+"#include \"harness/languages/go/overlay/sources.h\"\nnamespace harness {\nconst std::array<std::pair<std::string, std::string_view>, 5> go_clock_sources = {{\n@go_texts@}};\n}\n" @ONLY)
 target_sources(harness PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/go_clock_sources.cpp)
 
 # And the modules that are loaded into suites of JavaScript and Python, as node_hook_sources and python_hook_sources.
@@ -226,13 +226,14 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|aarch64)$")
   target_link_options(swarmperf-launch PRIVATE ${launch_options})
   add_dependencies(swarmperf swarmperf-launch)
 
-  # These libraries are loaded into suites: the clock of programs that share a core, and the one that moves the heap. They name no
-  # library either, so that they fit every C library.
+  # These libraries are loaded into suites: the clock of programs that share a core, the one that moves the heap, and the counter of
+  # allocations. They name no library either, so that they fit every C library.
   file(GLOB clock_sources CONFIGURE_DEPENDS process/fair_clock/*.cpp)
   list(FILTER clock_sources EXCLUDE REGEX "\\.test\\.cpp$")
   add_library(swarmperf-clock MODULE ${clock_sources})
   add_library(swarmperf-heap MODULE process/heap_offset/main.cpp)
-  foreach(library swarmperf-clock swarmperf-heap)
+  add_library(swarmperf-allocations MODULE process/allocation_log/main.cpp)
+  foreach(library swarmperf-clock swarmperf-heap swarmperf-allocations)
     set_target_properties(${library} PROPERTIES PREFIX "" CXX_VISIBILITY_PRESET hidden LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
     target_compile_options(${library} PRIVATE -O2 -fno-exceptions -fno-rtti -fno-threadsafe-statics -fno-stack-protector
                                               -ftls-model=initial-exec -nostdlib -fno-sanitize=all)

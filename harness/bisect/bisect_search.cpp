@@ -88,6 +88,7 @@ class BisectSearch {
   // Whether the commit is nearer to the bad end. For times, the verdict decides: its tolerance is half of the change.
   bool has_the_change(const Verdict& v) const {
     const Verdict& ends = *result_.ends.verdict;
+    if (v.series.metric != ends.series.metric) return false;  // allocations are judged in calls or in bytes
     return is_time() ? v.verdict == ends.verdict : *v.change / *ends.change > 0.5;
   }
   bool is_time() const { return request_.metric == Metric::time; }

@@ -42,7 +42,7 @@ void take_regression(BisectOptions& options, Store& store) {
                                          "own benchmarks, and on instructions and allocations",
                                          found.id));
   }
-  if (is_counted) options.request.metric = Word<Metric>(its->series.metric);
+  if (is_counted) options.request.metric = Word<Metric>(its->series.unit == "B" ? "allocations" : its->series.metric);
   options.request.benchmark = its->series.benchmark;
   options.request.good = found.commit_before;
   options.request.bad = found.commit_after;

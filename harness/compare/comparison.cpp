@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "harness/compare/alignment_note.h"
+#include "harness/compare/allocation_comparison.h"
 #include "harness/compare/conclusion.h"
 #include "harness/compare/counting.h"
 #include "harness/compare/memory_comparison.h"
@@ -361,6 +362,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
     counted = count_both({tools, session.id(), effort, random, limit_s, !tasks.empty()}, policy, sides,
                          request.measuring.lanes, benchmarks.selection);
   }
+  const Deadline timing_start = tools.launcher.now();
   PairedResults paired;
   if (rule != nullptr) {
     paired = compare_by_rule(std::move(tasks), context, *rule, limit);
@@ -391,6 +393,10 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
   if (compares_memory) add(judge_memory(paired.states, policy));
   add(untouched.evidence());
   add(std::move(counted.evidence));
+  if (rule == nullptr) {
+    const AllocationInput input{paired.states, selected, seconds_since(tools.launcher, timing_start), limit.left_s()};
+    collected.diagnostics.add(compare_allocations(input, context, collected.evidence));
+  }
   locate(collected.evidence, benchmarks.head_arms, sides.renames);
   measured.measuring_s = seconds_since(tools.launcher, measuring_start);
   for (BenchmarkState& state : paired.states) {
@@ -493,7 +499,7 @@ ComparisonResult compare(const Request& request, const VersionPair& sides, Tools
   const Deadline start = tools.launcher.now();
   std::unique_ptr<OpenSession> session;
   try {
-    const bool counts = counts_something(tools.launcher, policy.metrics);
+    const bool counts = counts_instructions(tools.launcher, policy.metrics);
     SelectedBenchmarks benchmarks = select_benchmarks(request, sides, policy, tools.launcher);
     wanted.details = details_of(request, sides, policy, options, tools.launcher.core());
     session = request.resume ? std::make_unique<OpenSession>(

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "harness/terminal/allocation_text.h"
 #include "harness/terminal/bidi_control.h"
 #include "harness/terminal/cause_finding.h"
 #include "harness/terminal/effect_text.h"
@@ -131,6 +132,20 @@ void add_lines(std::string& text, const std::vector<Item>& items, std::size_t li
   }
 }
 
+// Shows each change of allocations next to the benchmark's time, even if that's the same.
+void add_allocations(std::string& text, const GatePage& page, std::size_t limit) {
+  std::vector<std::string> rows;
+  for (const Verdict& v : page.verdicts) {
+    const auto change = v.series.primary ? allocation_change_of(v, page.findings) : std::nullopt;
+    if (!change) continue;
+    rows.push_back(fmt::format("| {} | {} {} | {} |\n", name_of(v), verdict_word(shown_as(v), true), change_of(v),
+                               markdown_text(allocation_text(*change, true), note_characters)));
+  }
+  if (rows.empty()) return;
+  text += "\n| Benchmark | Time | Allocations of one operation |\n|---|--:|--:|\n";
+  add_lines(text, rows, limit, "changes of allocations", [](const std::string& one) { return one; });
+}
+
 std::string command(const std::pair<std::string, std::string>& step) {
   return fmt::format("\n{}:\n\n```sh\n{}\n```\n", step.first, step.second);
 }
@@ -216,6 +231,7 @@ std::string markdown(const GatePage& page, std::size_t limit_bytes) {
   }
   add_lines(text, grouped_by_cause(obstacles), limit - limit / 3, "benchmarks", obstacle_line);
   add_lines(text, urgent, limit - limit / 4, "findings", line);
+  add_allocations(text, page, limit - limit / 5);
   text += next + fmt::format("\n{}\n\n<details><summary>{}, method and machine</summary>\n\n", report_marker,
                              page.verdicts.size() == 1 ? "The result in full"
                                                        : fmt::format("All {} results", page.verdicts.size()));

@@ -25,7 +25,7 @@ constexpr std::pair<std::string_view, std::string_view> schedule_changes[] = {
     {"b.signal <- true\n\t}()\n",
      "b.signal <- true\n\t}(); if b.N == 1 && b.benchTime.n == 0 && b.duration >= b.benchTime.d && "
      "b.duration < 60*time.Millisecond { b.runN(1) }\n"},
-    {"func (b *B) run() {\n", "func (b *B) run() { defer ownBenchmarkEnded()\n"},
+    {"func (b *B) run() {\n", "func (b *B) run() { defer b.ownCountAllocations(); defer ownBenchmarkEnded()\n"},
     {"var bs []InternalBenchmark\n", "benchmarks = ownOrder(benchmarks); var bs []InternalBenchmark\n"}};
 
 std::string replaced(std::string text, std::string_view from, std::string_view to) {

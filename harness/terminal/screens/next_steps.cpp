@@ -51,7 +51,8 @@ void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bo
     return;  // a single commit needs no bisection
   std::vector<std::string> words = {name, from};
   if (!to.empty()) words.push_back(to);
-  const std::string options = is_counted ? command_line({"--metric", worst.series.metric}) : "";
+  const std::string metric = worst.series.unit == "B" ? "allocations" : worst.series.metric;  // their bytes
+  const std::string options = is_counted ? command_line({"--metric", metric}) : "";
   steps.push_back({"Find the commit", command_line("swarmperf bisect", words, options)});
 }
 

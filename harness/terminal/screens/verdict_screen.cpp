@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <set>
@@ -13,6 +14,7 @@
 #include "harness/gate/decide.h"
 #include "harness/gate/unsure.h"
 #include "harness/runs/session_details.h"
+#include "harness/terminal/allocation_text.h"
 #include "harness/terminal/build_label.h"
 #include "harness/terminal/cause_finding.h"
 #include "harness/terminal/effect_text.h"
@@ -160,10 +162,11 @@ std::string unchanged_names(const std::vector<Verdict>& verdicts) {
                      count == 1 ? "this one runs" : "these run", names);
 }
 
-// The notes on coverage are shown right below the answer instead.
+// The notes on coverage are shown right below the answer instead, and allocations next to the times.
 std::vector<Finding> other_findings(const ComparisonResult& result) {
   std::vector<Finding> findings = result.findings;
   for (const Finding& note : result.coverage_notes) std::erase(findings, note);
+  std::erase_if(findings, is_allocation_finding);
   return merge_similar_findings(findings);
 }
 
@@ -271,7 +274,7 @@ std::vector<Exit> exits_of(const ComparisonResult& result) { return command_exit
 std::string as_text(const ComparisonResult& result) {
   std::string out = side_text("base", build_text(result.base)) +
                     side_text("head", build_text(result.head) + commits_text(result.session)) + "\n";
-  const std::vector<Verdict> verdicts = worst_first(result.verdicts);
+  const std::vector<Verdict> verdicts = with_allocation_notes(worst_first(result.verdicts), result.findings);
   out += unchanged_text(verdicts);
   std::vector<std::vector<std::string>> rows;
   const FoldedRows folded(verdicts);
@@ -340,6 +343,9 @@ nlohmann::json json_of(const ComparisonResult& result) {
   out["changed_files"] = nlohmann::json::array();
   for (const ChangedFile& file : result.changed_files)
     out["changed_files"].push_back({{"path", file.path}, {"coverage", file.coverage}, {"benchmarks", file.benchmarks}});
+  std::size_t row = 0;
+  for (const Verdict& v : worst_first(result.verdicts))
+    out["results"][row++]["allocations"] = allocations_json(v, result.findings);
   out["verdict"] = conclusion(result.exits);
   out["counts"] = gate::counts(result.verdicts);
   const std::vector<Exit> exits = exits_of(result);
@@ -360,6 +366,7 @@ GatePage as_page(const ComparisonResult& result) {
   GatePage page;
   page.verdicts = worst_first(result.verdicts);
   page.findings = other_findings(result);
+  std::ranges::copy_if(result.findings, std::back_inserter(page.findings), is_allocation_finding);
   page.headline = result.session.conclusion.headline;
   page.grounds = result.session.conclusion.grounds;
   constexpr std::size_t longest_note = 500;
