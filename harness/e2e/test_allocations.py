@@ -57,7 +57,7 @@ def test_native_code_is_counted_where_it_is_timed(suites):
 
 
 def test_an_unchanged_program_passes(suites):
-    result = gate(suites, "./google", "--json", "-f", "tables|paused|reads_clock", extra=0)
+    result = gate(suites, "./google", "--json", "-f", "!buffer", extra=0)
     assert result.code == 0 and set(result.verdicts().values()) == {"same"}, result.out
     assert not any(row["allocations"] for row in result.json["results"])
 

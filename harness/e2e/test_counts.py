@@ -257,7 +257,7 @@ def test_a_plain_google_benchmark_is_counted_in_its_loop(benchmarks):
     assert found["kept", "allocations"]["base"] == found["kept", "allocations"]["head"] == 1
     assert found["fixed/iterations:50", "instructions"]["base"] == pytest.approx(once["base"], abs=0.5)
     assert found["slow/5/repeats:2", "instructions"]["base"] == pytest.approx(once["base"], abs=0.5)
-    named = {f["subject"]: f["text"] for f in result.json["findings"]}
+    named = {f["subject"]: f["text"] for f in result.json["findings"] if f["code"] == "W150"}
     assert "calls PauseTiming()" in named["paused"] and "threads or the wall clock" in named["threads/threads:2"]
 
 

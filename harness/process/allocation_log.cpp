@@ -171,7 +171,7 @@ TimedIntervals find_last_batch(std::span<const Reading> readings, std::span<cons
   for (std::size_t end = readings.size(); end-- > 1;) {
     TimedIntervals intervals = search.ending_at(end, batches);
     if (intervals.empty()) continue;
-    // Among many close readings, as in Catch2's warm-up, some fit by accident. Each batch can fit in four ways.
+    // Among many close readings, as of a benchmark that pauses, some fit by accident. Each batch can fit in four ways.
     constexpr double ways_to_fit = 4, most_accidents = 0.05;
     const double spacing_ns =
         double(readings[end].ns - readings[intervals[0].first].ns) / double(end - intervals[0].first);

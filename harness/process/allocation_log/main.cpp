@@ -118,9 +118,6 @@ __attribute__((constructor)) void start_log() {
     stacks = reserve<Stack>(allocation_log::kept_stacks);
   }
   readings = reserve<Reading>(most_readings);
-  // Catch2 estimates the clock's resolution first. Page faults would keep the fair clock from recognising that.
-  constexpr std::size_t first_readings = 1 << 16, readings_per_page = 4096 / sizeof(Reading);
-  for (std::size_t i = 0; readings != nullptr && i < first_readings; i += readings_per_page) readings[i].thread = 0;
 }
 
 long create_log(const char* ending) {

@@ -15,8 +15,6 @@
 #include "harness/formats/format.h"
 #include "harness/formats/xml.h"
 #include "harness/process/adapter.h"
-#include "harness/process/allocation_counter.h"
-#include "harness/process/allocation_log.h"
 #include "harness/process/fair_clock/clock_readings.h"
 #include "harness/whole_file.h"
 
@@ -208,26 +206,6 @@ std::string version(const Command& command) {
   return match_command_output(arguments, command, R"(version:\s*([\d.]+))");
 }
 
-// A mean doesn't identify any readings of the clock, so this needs the samples that the fair clock has recorded.
-std::vector<AllocationCount> read_allocations(const CountingJob& job, const Command& /*command*/,
-                                              std::span<const Launch> launches) {
-  const AllocationLog log(job);
-  std::vector<AllocationCount> counts;
-  for (const Launch& launch : launches) {
-    const Sample& times = launch.samples.at(0);
-    counts.push_back(times.values.size() > 1
-                         ? log.count(batches_of(times))
-                         : AllocationCount::none_because(AllocationCount::Problem::unsupported,
-                                                         "Catch2 is only counted if both versions can share a core"));
-  }
-  return counts;
-}
-
-ALLOCATION_COUNTER({.kind = SuiteKind::catch2,
-                    .seconds = 0.001,
-                    .prepare = start_allocation_log,
-                    .read = read_allocations,
-                    .library_prefixes = {"std::", "__gnu_cxx::", "operator new"}});
 ADAPTER({.kind = SuiteKind::catch2,
          .lane = "native",
          .takes_several = true,
