@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <bit>
+#include <exception>
 #include <memory>
 #include <optional>
 #include <span>
 
 #include "harness/bisect/limited_bisection.h"
+#include "harness/error.h"
 #include "harness/process/temporary.h"
 #include "harness/store/store.h"
 #include "harness/terminal/cause_finding.h"
@@ -72,8 +74,10 @@ void bisect_worst_cause(ComparisonResult& result, const Request& request, Tools&
     if (verdict == result.verdicts.end()) continue;
     try {
       cause->commit = bisected_commit(result, *verdict, request, tools, measuring_s, limit_s);
-    } catch (const Error& error) {
-      if (error.is_interrupt()) throw;  // Otherwise, the user gets the command instead.
+    } catch (const std::exception& error) {
+      // No failure of the search may replace the verdict. The user gets the command instead.
+      const auto* const own = dynamic_cast<const Error*>(&error);
+      if (own != nullptr && own->is_interrupt()) throw;
     }
     finding = finding_of(*cause);
     return;
