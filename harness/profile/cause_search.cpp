@@ -232,7 +232,9 @@ class CauseSearch {
     for (const StackProfile* profile : {&profiles.head, &profiles.base}) {
       if (std::ranges::any_of(profile->samples, is_own)) continue;
       if (lacks_line_numbers(profile->program, cause)) return true;
-      if (profile == &profiles.base && !profile->samples.empty()) continue;  // It may do next to nothing.
+      // The old version may do next to nothing. If it isn't much faster, it more likely lacks its own line tables.
+      constexpr double least_ratio_to_idle = 5;
+      if (profile == &profiles.base && !profile->samples.empty() && profiles.ratio >= least_ratio_to_idle) continue;
       cause.missing = NoCause::no_samples;
       return true;
     }
