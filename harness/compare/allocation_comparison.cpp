@@ -43,10 +43,7 @@ std::optional<AllocationCount> why_not_launched(const Task& task, bool needs_ver
   };
   for (const Arm* arm : {task.base_arm, task.head_arm}) {
     const SuiteKind kind = arm->suite.kind;
-    if (kind == SuiteKind::command) {
-      return AllocationCount::none_because(AllocationCount::Problem::failed,
-                                           "whole programs need Valgrind, and counts that repeat exactly");
-    }
+    if (kind == SuiteKind::command) return unsupported("whole programs need Valgrind, and counts that repeat exactly");
     if (allocation_counter_of(kind) == nullptr || kind != task.base_arm->suite.kind)
       return unsupported(fmt::format("suites of kind = \"{}\" can't be counted", text_of(kind)));
     if (!arm->listing.declared) continue;
@@ -164,6 +161,15 @@ gate::Evidence allocation_evidence(const AllocationState& state, const Policy& p
   return same;
 }
 
+// Whether the new version allocated more in every pair, even if that isn't enough for a verdict.
+bool grew_in_every_pair(const JudgedAllocations& counts) {
+  const stats::Contrast& contrast = counts.contrast;
+  for (std::size_t i = 0; i < contrast.base.size(); ++i) {
+    if (contrast.head[i] - contrast.base[i] < counts.least_change) return false;
+  }
+  return !contrast.base.empty();
+}
+
 // Collects the verdicts on allocations. Valgrind counts what the runtime's counter can't.
 class AllocationVerdicts {
  public:
@@ -178,13 +184,25 @@ class AllocationVerdicts {
              series.benchmark == state.task.base.name && series.impl == state.task.base.impl &&
              (series.lane == lane || (state.failure && lane == avx512_platform && series.lane == avx2_platform));
     };
-    const bool may_use_valgrind = state.failure && state.failure->problem != AllocationCount::Problem::own_allocator;
-    if (may_use_valgrind && std::ranges::any_of(evidence_, is_from_valgrind)) return;
-    std::erase_if(evidence_, is_from_valgrind);
-    if (!state.failure) return evidence_.push_back(allocation_evidence(state, context_.policy));
+    using Problem = AllocationCount::Problem;
+    // If the times have a verdict, a benchmark that can't be judged only gets a warning, unless the change is suspect.
+    const bool is_timed = measures_time(context_.policy.metrics);
+    if (!state.failure) {
+      gate::Evidence counted = allocation_evidence(state, context_.policy);
+      if (counted.obstacle && std::ranges::any_of(evidence_, is_from_valgrind)) return;
+      std::erase_if(evidence_, is_from_valgrind);
+      if (counted.obstacle && is_timed && !grew_in_every_pair(state.calls()) && !grew_in_every_pair(state.bytes()))
+        return unsupported_[counted.obstacle->why].push_back(state.task.base.name);
+      return evidence_.push_back(std::move(counted));
+    }
+    // Valgrind sees an allocator that's linked into the program, but only if its function is called malloc.
+    const bool needs_calls = state.failure->problem == Problem::own_allocator;
+    if (needs_calls)
+      std::erase_if(evidence_, [&](const gate::Evidence& e) { return is_from_valgrind(e) && !has_calls(e); });
+    if (std::ranges::any_of(evidence_, is_from_valgrind)) return;
     const bool was_tried = has_metric(context_.policy, Metric::instructions);
-    if (may_use_valgrind && !was_tried && context_.tools.launcher.now() < end && add_from_valgrind(state.task)) return;
-    if (state.failure->problem == AllocationCount::Problem::unsupported && measures_time(context_.policy.metrics))
+    if (!was_tried && context_.tools.launcher.now() < end && add_from_valgrind(state.task, needs_calls)) return;
+    if (is_timed && state.failure->problem != Problem::failed)
       return unsupported_[state.failure->why].push_back(state.task.base.name);
     evidence_.push_back(without_allocation_verdict(state, "its allocations weren't counted: " + state.failure->why));
   }
@@ -197,12 +215,17 @@ class AllocationVerdicts {
   }
 
  private:
-  bool add_from_valgrind(const Task& task) {
+  static bool has_calls(const gate::Evidence& counted) {
+    return std::ranges::any_of(counted.contrast.head, [](double calls) { return calls > 0; });
+  }
+
+  bool add_from_valgrind(const Task& task, bool needs_calls) {
     const Effort effort;
     std::optional<gate::Evidence> counted = count_allocations_with_valgrind(
         {context_.tools, context_.session.id(), effort, context_.random, 0}, context_.policy, task);
-    if (counted) evidence_.push_back(std::move(*counted));
-    return counted.has_value();
+    if (!counted || (needs_calls && !has_calls(*counted))) return false;
+    evidence_.push_back(std::move(*counted));
+    return true;
   }
 
   const ComparisonContext& context_;

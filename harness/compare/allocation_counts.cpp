@@ -44,6 +44,8 @@ bool needs_allocation_pair(const AllocationState& state, bool needs_verdict) {
 
 std::optional<AllocationCount> problem_in(const std::array<CountedAllocations, 2>& pair) {
   const AllocationCount &base = pair[0].count, &head = pair[1].count;
+  if (base.problem == CountProblem::failed && head.problem == CountProblem::failed)
+    return AllocationCount::none_because(CountProblem::unsupported, head.why);
   if (base.problem == head.problem) return base.problem == CountProblem::none ? std::nullopt : std::optional(head);
   // A change that makes a benchmark uncountable mustn't pass as one that never could be counted.
   AllocationCount worse = head.problem != CountProblem::none ? head : base;

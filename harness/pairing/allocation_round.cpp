@@ -105,11 +105,12 @@ void count_sides(const AllocationRound& round, const std::vector<bool>& sides, d
     if (!why.empty()) {
       for (auto& pair : results)
         pair[sides[i] ? 1 : 0].count = AllocationCount::none_because(AllocationCount::Problem::failed, why);
-      return;
+      continue;  // it matters whether the other version has the same problem
     }
     commands.push_back(processes[i]->command());
     limits.push_back(processes[i]->limits());
   }
+  if (commands.size() < sides.size()) return;
   const std::vector<Outcome> outcomes = run_all(commands, limits);
   for (std::size_t i = 0; i < sides.size(); ++i) {
     std::vector<CountedAllocations> counted = processes[i]->finish(outcomes[i]);
