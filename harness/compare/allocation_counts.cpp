@@ -112,6 +112,20 @@ void take_allocation_round(const std::vector<AllocationState*>& states, bool is_
       });
 }
 
+// Removes the benchmarks whose operations are too slow for the time that's left. A deadline alone isn't enough, because
+// one process counts a whole group, and isn't interrupted.
+void keep_affordable(std::vector<AllocationState*>& states, double left_s) {
+  constexpr double versions = 2, fewest_operations = 4;  // including those that warm up
+  std::vector<AllocationState*> kept;
+  for (AllocationState* state : states) {
+    const double cost_s = versions * (state->task.prepared_s + fewest_operations * state->task.operation_s);
+    if (cost_s > left_s) continue;
+    left_s -= cost_s;
+    kept.push_back(state);
+  }
+  states = std::move(kept);
+}
+
 }  // namespace
 
 JudgedAllocations AllocationState::calls() const {
@@ -161,8 +175,9 @@ void take_allocation_pairs(std::span<AllocationState> states, const AllocationPl
       if ((is_first || state.has_first_look) && needs_allocation_pair(state, plan.needs_verdicts))
         open.push_back(&state);
     }
-    if (open.empty()) return;
     const Deadline end = is_first ? std::min(plan.first_looks_end, plan.end) : plan.end;
+    if (is_first && !plan.needs_verdicts) keep_affordable(open, seconds_until(launcher, end));
+    if (open.empty()) return;
     take_allocation_round(open, is_first && !plan.needs_verdicts, end, launcher, random);
   }
 }
