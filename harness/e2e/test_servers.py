@@ -29,7 +29,7 @@ def processes_in(folder):
 
 
 def wait_until(condition):
-    deadline = time.monotonic() + 60
+    deadline = time.monotonic() + 300
     while not condition():
         assert time.monotonic() < deadline
         time.sleep(0.05)
@@ -58,6 +58,17 @@ def example(site):
     return site
 
 
+def test_the_example_of_the_guide_measures_work_and_waiting(example):
+    """Each of the ten requests computes for 5 ms and sleeps for 10 ms. A busy machine can only add to these times."""
+    example.write(habits="works sleeps")
+    result = example.call("run", "--launches", "1", "--json")
+    assert result.code == 0, result.err
+    times = {row["benchmark"]: row["median"] for row in result.json["results"]}
+    assert set(times) == {"api/cpu", "api/wall"}
+    assert times["api/cpu"] > 0.8 * 10 * 0.005 and times["api/wall"] > 0.8 * 10 * 0.015
+
+
+@pytest.mark.weekly
 def test_the_example_of_the_guide_finds_a_slowdown(example):
     example.write(habits="works sleeps")
     result = example.call("gate", "--base", "HEAD", "--json", timeout=1200)

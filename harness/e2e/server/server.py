@@ -31,7 +31,9 @@ def leak_children() -> None:
 
 def answer(number: int) -> bytes:
     if "dies" in HABITS and number == 25:
-        raise MemoryError("out of tea")
+        # An exception would close the connection first, and on a busy machine, the load would fail long before the server.
+        print("out of tea", flush=True)
+        os._exit(1)
     if "works" in HABITS:
         work()
     if "works-in-thread" in HABITS:
