@@ -319,7 +319,8 @@ Outcome run(const Command& command, const Limits& limits, const std::function<vo
 }
 
 struct BackgroundProcess::State {
-  explicit State(Command started) : command(std::move(started)), log(open_log()), child(command, log.get()) {}
+  explicit State(Command started)
+      : command(for_busybox_env(std::move(started))), log(open_log()), child(command, log.get()) {}
 
   static int open_log() {
     const int file = memfd_create("output", MFD_CLOEXEC);
