@@ -78,11 +78,6 @@ std::vector<Check> checks(const Machine& machine) {
                  "other programs are busy; wait until they have ended"});
   out.push_back(check_cores());
   out.push_back(check_c_library());
-  if (shell("ln --help 2>&1").output.find("BusyBox") != std::string::npos) {
-    out.push_back({false, "W181", "utilities",
-                   "BusyBox's ln lacks an option that builds of Python extensions use: " +
-                       install_command("coreutils", "coreutils")});
-  }
   const ShellResult git = shell("git --version");
   out.push_back(
       {git.exit == 0, "N032", "git",

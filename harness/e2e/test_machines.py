@@ -62,10 +62,10 @@ def test_one_core_is_enough_for_a_verdict(theirs, tmp_path, compiler):
 
 
 def test_doctor_knows_one_core_and_alpine(theirs, tmp_path):
-    theirs.environment["PATH"] = str(programs_in(tmp_path / "bin", apk="", ldd="echo '/lib/ld-musl-x86_64.so.1 (0x7f00)'", ln="echo BusyBox v1.37 >&2"))
+    theirs.environment["PATH"] = str(programs_in(tmp_path / "bin", apk="", ldd="echo '/lib/ld-musl-x86_64.so.1 (0x7f00)'"))
     rows = {row["code"]: row["text"] for row in on_one_core(theirs, "doctor", "--json").json["results"]}
     assert "the same one" in rows["N021"] and "musl" in rows["W180"]
-    assert rows["W181"].endswith("apk add coreutils") and rows["N032"].endswith("apk add git")
+    assert rows["N032"].endswith("apk add git")
 
 
 def test_a_suite_enters_its_folder_although_busybox_has_no_option_for_that(theirs, tmp_path):

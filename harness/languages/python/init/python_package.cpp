@@ -109,9 +109,11 @@ std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>&
                         python_install_folder)};
   // Python and pytest may find the sources before the installed package, and many packages then silently fall back on
   // Python code. So the sources get the extension modules, too: as links, which can't outlast their build.
+  // BusyBox's ln has no -r, so its links are absolute; the copy of a build makes them relative.
   install.push_back(
       fmt::format("cd {} && find . -name '*.so' | while read -r f; do to=../{}$f; "
-                  "[ ! -d \"${{to%/*}}\" ] || cmp -s \"$f\" \"$to\" || ln -sfr \"$f\" \"$to\" || exit; done",
+                  "[ ! -d \"${{to%/*}}\" ] || cmp -s \"$f\" \"$to\" || "
+                  "ln -sfr \"$f\" \"$to\" 2>/dev/null || ln -sf \"$PWD/$f\" \"$to\" || exit; done",
                   python_install_folder, has_src ? "src/" : ""));
   const PythonSetup installed = {install, python_install_folder};
   const PythonSetup installed_bare = {install, python_install_folder, true};
