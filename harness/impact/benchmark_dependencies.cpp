@@ -107,9 +107,9 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
     } else if (is_file && code.functions != nullptr && file.ends_with(".py")) {
       code.inputs.push_back({"", file + '\n' + entry.hash, false, file, entry.hash});
     } else if (!is_file || is_native || !is_module(file) || !add_module(file, benchmark, code)) {
-      // A built program or library is compared without its debug information.
-      const bool is_built_code = !entry.is_tracked && is_machine_code(files_.folder() + "/" + file);
-      const bool has_own_hash = is_file && (is_built_code || language_of(suite.kind).hash != nullptr);
+      // A built program or library is compared without its debug information. A committed one may be a parser's input.
+      const bool is_code = is_file && is_machine_code(files_.folder() + "/" + file);
+      const bool has_own_hash = is_code ? !entry.is_tracked : is_file && language_of(suite.kind).hash != nullptr;
       code.inputs.push_back({file + " differs, and the benchmark uses it",
                              has_own_hash ? files_.hash_for(suite.kind, file) : entry.hash, false, file});
     }
