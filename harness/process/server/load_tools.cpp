@@ -107,7 +107,10 @@ LoadReport read_load_output(const std::string& output, const std::string& patter
     std::smatch match;
     for (std::string line; std::getline(lines, line);) {
       line = without_escapes(line);
-      if (std::regex_search(line, match, expression)) report.requests += std::atoll(match.str(1).c_str());
+      if (!std::regex_search(line, match, expression)) continue;
+      std::string digits = match.str(1);
+      std::erase(digits, ',');  // as in "1,234 requests"
+      report.requests += std::atoll(digits.c_str());
     }
   }
   for (const OutputRule& rule : error_rules()) {

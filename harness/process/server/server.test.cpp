@@ -75,6 +75,10 @@ TEST(LoadOutput, IsStillCheckedForErrorsIfAPatternCountsTheRequests) {
   EXPECT_EQ(report.errors, "Non-2xx responses: 1");
 }
 
+TEST(LoadOutput, MayGroupTheDigitsOfItsCount) {
+  EXPECT_EQ(read_load_output("sent 1,234 requests\n", "([0-9,]+) requests").requests, 1234);
+}
+
 TEST(LoadCommand, IsRecognisedIfItRunsForAFixedTime) {
   const auto advice = [](const char* line) { return advice_for_fixed_time(split_arguments(line)); };
   EXPECT_EQ(advice("env A=1 /usr/bin/ab -t10 URL"), "replace -t with -n 200");
