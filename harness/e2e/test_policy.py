@@ -33,8 +33,8 @@ def test_an_acknowledged_slowdown_is_shown_with_reason_and_owner(project):
 
 
 def test_what_withholds_a_verdict_is_named_with_the_tolerance_that_settles_it(project):
-    # Which pairs are repeated depends on the machine. The times scatter widely whichever two of them are dropped.
-    noisy = BASE | {"agents/spawn": "1000 -20,20,-12,12,-4,4,-16,16"}
+    # The interval reaches from below 0 to +15 % as long as the fast launches are between an eighth and a half, whichever pairs a busy machine repeats.
+    noisy = BASE | {"agents/spawn": "1000 15,-15,15"}
     base = commit(project, BASE)
     commit(project, noisy)
     result = project.call("gate", "--base", base, "--json")
