@@ -1,4 +1,4 @@
-"""Tests that `init` uses the project's own package manager, lock file and build tool. Shell scripts stand in for the tools here;
+"""Tests that `init` uses the project's own package manager, lock file and build tool. Shell scripts replace the tools here;
 test_ci_tools.py has the real ones."""
 import pathlib
 import shutil

@@ -64,7 +64,7 @@ struct ServerRun {
   std::vector<ServerTurn> turns = {};
   std::optional<Traffic> traffic = {};
   bool is_steady = true, listens_beyond_loopback = false, ignores_children = false;
-  double all_cpu_s = 0;  // of the server and all its loads
+  double all_cpu_s = 0;  // This includes the server and all its loads.
 
   bool has_steady_times() const {
     std::vector<double> cpu_s;

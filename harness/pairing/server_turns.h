@@ -11,7 +11,7 @@
 
 namespace harness {
 
-// A server's launches have these metrics beside their time. They aren't judged.
+// A server's launches have these metrics in addition to their time. They aren't judged.
 namespace server_metrics {
 inline constexpr std::string_view request_bytes = "request_bytes", response_bytes = "response_bytes";  // if known
 inline constexpr std::string_view load_cpu_share = "load_cpu_share";  // the load's own CPU time, of its wall time

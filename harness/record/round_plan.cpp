@@ -15,7 +15,7 @@
 namespace harness {
 namespace {
 
-constexpr double long_operation_s = 0.02;  // several batches of it would cost more than they tell
+constexpr double long_operation_s = 0.02;  // Several batches of it aren't worth their time.
 constexpr double longest_group_s = 5;      // longer jobs leave the other cores idle at the end of a round
 
 bool runs_natively(const Task& task) { return is_native_platform(task.base_arm->listing.lane); }

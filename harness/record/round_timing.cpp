@@ -288,7 +288,7 @@ class RoundTiming {
       ++tally.launches;
       tally.disturbed += !why.empty();
     } else {
-      set_aside(launch, Aside::apart, "half of a ratio, measured beside other work");
+      set_aside(launch, Aside::apart, "half of a ratio, measured next to other work");
     }
     return true;
   }

@@ -27,9 +27,9 @@ using testing::HasSubstr;
 
 // Each process meets a core that's either quick or 60 % slower, as on a virtual machine.
 struct SimulatedMachine {
-  std::map<std::string, double> seconds;  // of an operation, by "name impl lane"
+  std::map<std::string, double> seconds;  // One operation takes this long, by "name impl lane".
   std::set<std::string> crashing, skipped;
-  int exit = -11;  // of a process with a crashing benchmark; a positive one has reported the others
+  int exit = -11;  // A crashing benchmark's process ends with this. If it's positive, the others were reported.
   double noise = 0, scatter = 0.002, beside_factor = 1;
   std::map<std::string, std::size_t> launches, beside;
   std::size_t processes = 0;

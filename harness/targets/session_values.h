@@ -28,7 +28,7 @@ class SessionValues {
  private:
   struct SeriesValues {
     harness::Series series;
-    std::vector<double> medians = {}, shares_of_others = {};  // of the launches that count
+    std::vector<double> medians = {}, shares_of_others = {};  // Only launches that count are included.
     ValuesByRound pairs = {};
   };
   // Benchmark, implementation, platform, metric and clock.

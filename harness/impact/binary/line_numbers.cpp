@@ -66,7 +66,7 @@ std::size_t length_of_other_argument(std::string_view code) {
 
 struct ThirdArgument {
   std::uint32_t value;
-  std::size_t offset;  // of the four bytes that contain it
+  std::size_t offset;  // These four bytes contain it.
 };
 
 // Returns the number that the instruction at `at` sets as the third argument of the call, if nothing else uses it.
@@ -93,7 +93,7 @@ bool leaves_x2_alone(std::uint32_t instruction) {
   return is(0xfe400000, 0xa8000000) && is_other(0) && is_other(5) && is_other(10);   // stp
 }
 
-// The same for arm64, where the number is a part of the instruction.
+// Does the same for arm64, whose instructions contain the number.
 std::optional<ThirdArgument> arm64_third_argument(std::string_view code, std::size_t at, std::size_t call) {
   if ((call - at) % 4 != 0) return std::nullopt;
   const std::uint32_t instruction = number_at(code, at);

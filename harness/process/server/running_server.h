@@ -32,7 +32,7 @@ struct ServerLoad {
 // One run of the load.
 struct ServerTurn {
   double wall_s = 0;
-  double cpu_s = 0;            // of the server, since the end of its previous turn
+  double cpu_s = 0;            // The server used this since the end of its previous turn.
   bool is_cpu_coarse = false;  // it includes processes that have exited (process_tree.h)
   double load_cpu_s = 0;
   std::int64_t requests = 1;  // 1 if the number is unknown
@@ -83,7 +83,7 @@ class RunningServer {
   std::optional<BackgroundProcess> process_;
   std::optional<Loopback> address_;  // nothing if it doesn't use TCP
   bool listens_beyond_loopback_ = false, was_missed_by_load_ = false;
-  std::optional<std::int64_t> requests_;  // of the previous turn
+  std::optional<std::int64_t> requests_;  // The previous turn had this many.
   TreeUsage usage_;
 };
 

@@ -1,4 +1,4 @@
-// Notes beside a checkout whether it was built with line tables. Build tools don't notice that this flag changes, and
+// Notes next to a checkout whether it was built with line tables. Build tools don't notice that this flag changes, and
 // objects with and without them would give the versions different sizes.
 #pragma once
 
