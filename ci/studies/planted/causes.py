@@ -11,12 +11,11 @@ import argparse
 import dataclasses
 import random
 import re
-import shutil
 import sys
 from pathlib import Path
 from typing import Any
 
-from public_slowdowns import PROJECTS, Project, plant
+from public_slowdowns import PROJECTS, Project, plant, set_up
 
 import study
 from repository import BrokenCase, Repository, work_folder
@@ -75,13 +74,7 @@ def judge(cause: dict[str, Any], planted: Plant) -> dict[str, bool]:
 
 def run_case(options: argparse.Namespace, language: str, seed: int, work: Path) -> dict[str, object]:
     project = PROJECTS[language]
-    if not (work / "project/bench.toml").exists():
-        shutil.rmtree(work, ignore_errors=True)
-    repository = Repository(work, "project", needs_python=language == "python")
-    if not (repository.folder / "bench.toml").exists():
-        repository.clone_from(f"{options.sources}/{project.repository}", project.commit)
-        repository.init(options)
-        repository.commit("Set up swarmperf")
+    repository = set_up(options, language, work)
     if not repository.shell(f"git branch --list seed-{seed}"):
         statement = project.work.removeprefix(r"\g<indent>").strip()
         plant(repository, dataclasses.replace(project, function=STATEMENT, work=rf"\g<indent>{statement}"), seed)

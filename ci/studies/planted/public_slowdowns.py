@@ -98,7 +98,8 @@ def plant(repository: Repository, project: Project, seed: int) -> None:
     raise BrokenCase("no function makes a benchmark three times as slow")
 
 
-def run_case(options: argparse.Namespace, language: str, seed: int, work: Path) -> dict[str, object]:
+def set_up(options: argparse.Namespace, language: str, work: Path) -> Repository:
+    """Clones the language's project and runs `init`, unless an earlier run did."""
     project = PROJECTS[language]
     if not (work / "project/bench.toml").exists():
         shutil.rmtree(work, ignore_errors=True)
@@ -107,6 +108,12 @@ def run_case(options: argparse.Namespace, language: str, seed: int, work: Path) 
         repository.clone_from(f"{options.sources}/{project.repository}", project.commit)
         repository.init(options)
         repository.commit("Set up swarmperf")
+    return repository
+
+
+def run_case(options: argparse.Namespace, language: str, seed: int, work: Path) -> dict[str, object]:
+    project = PROJECTS[language]
+    repository = set_up(options, language, work)
     if not repository.shell(f"git branch --list seed-{seed}"):
         plant(repository, project, seed)
     change = repository.shell(f"git log -1 --format=%s seed-{seed}").strip()
