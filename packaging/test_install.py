@@ -160,7 +160,7 @@ def test_find_package(package, tmp_path):
     assert run(build / "waiting_agents", timeout=60).stdout.startswith("60 answers.")
 
 
-# As a subdirectory, all sources of the agents are compiled again, which takes minutes. The next test checks what that build consists of.
+# A build as a subdirectory compiles all sources of the agents again, which takes minutes. The next test checks what that build consists of.
 @pytest.mark.parametrize("way", ["package", pytest.param("subdirectory", marks=pytest.mark.weekly)])
 def test_agents_alone(package, way):
     """The agents component needs neither the kernels, nor Google Benchmark, nor the libraries of other parts."""

@@ -1,6 +1,6 @@
-// What a gate found, as GitHub's workflow commands: each puts a note beside the line that caused a slowdown, or else
-// where the benchmark is declared. GitHub shows at most ten of a kind per step, so the worst nine are told and the rest
-// is counted.
+// Writes a gate's results as GitHub's workflow commands. Each puts a note on the line that caused a slowdown, or else
+// on the benchmark's declaration. GitHub shows at most ten of a kind per step, so this lists the worst nine and counts
+// the rest.
 #pragma once
 
 #include <string>
