@@ -55,6 +55,25 @@ bool can_share_launch(const Task& a, const Task& b) {
   return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && on_one_core && fits_batches;
 }
 
+// The last of several groups may be nearly empty. Groups of equal length end together if they run on several cores.
+void balance_groups(std::vector<std::vector<std::size_t>>& groups, std::vector<double>& lengths_s,
+                    std::span<const Task* const> tasks) {
+  for (std::size_t to = groups.size(); to-- > 0;) {
+    const Task& first = *tasks[groups[to][0]];
+    for (std::size_t from = 0; from < to && can_join(first) && !is_indivisible(first); ++from) {
+      while (groups[from].size() > 1 && groups[to].size() < max_group_size) {
+        const Task& moved = *tasks[groups[from].back()];
+        if (lengths_s[to] + 2 * measured_s(moved) > lengths_s[from] || !can_share_launch(first, moved)) break;
+        groups[to].push_back(groups[from].back());
+        groups[from].pop_back();
+        lengths_s[to] += measured_s(moved);
+        lengths_s[from] -= measured_s(moved);
+      }
+    }
+    std::ranges::sort(groups[to]);
+  }
+}
+
 }  // namespace
 
 bool is_indivisible(const Task& task) { return task.base_arm->listing.measures_all || runs_by_test_case(task); }
@@ -85,6 +104,7 @@ std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tas
     groups[group].push_back(i);
     lengths_s[group] += measured_s(task);
   }
+  balance_groups(groups, lengths_s, tasks);
   return groups;
 }
 

@@ -21,6 +21,20 @@ TEST(Groups, StayWithinTheTimeLimitOfAProcess) {
   EXPECT_EQ(groups(), 1u);
 }
 
+TEST(Groups, AreEquallyLong) {
+  Arm arm;
+  arm.suite.limit_s = 60;
+  arm.listing.takes_several = true;
+  arm.listing.start_s = 1;
+  std::vector<Task> tasks(6);
+  for (Task& task : tasks) {
+    task.base_arm = task.head_arm = &arm;
+    task.measured_s = 3.5;  // Five fit into a process.
+  }
+  EXPECT_EQ(groups_of(tasks, [](const Task& task) -> const Task& { return task; }),
+            (std::vector<std::vector<std::size_t>>{{0, 1, 2}, {3, 4, 5}}));
+}
+
 TEST(Groups, FollowCatch2TestCasesInLongRuns) {
   Arm arm;
   arm.suite.kind = SuiteKind::catch2;

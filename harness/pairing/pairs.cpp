@@ -1,6 +1,7 @@
 #include "harness/pairing/pairs.h"
 
 #include <algorithm>
+#include <atomic>
 #include <cmath>
 #include <utility>
 
@@ -39,6 +40,7 @@ bool chooses_iterations(const Task& task) {
 bool discard_if_disturbed(PairedTask& task, std::array<Launch, 2>& pair) {
   if (primary_sample(pair[0]).series.exact) return false;  // exact metrics can't be disturbed
   std::string why = disturbance(pair[0], pair[1]);
+  std::size_t most_repeated = task.wanted / 4;
   if (chooses_iterations(task.task)) {
     // The other version interrupts a short search all the time. That only matters if next to nothing is measured.
     constexpr double short_s = 0.004, short_share = 0.1;
@@ -46,11 +48,15 @@ bool discard_if_disturbed(PairedTask& task, std::array<Launch, 2>& pair) {
     task.fills_time |= std::max(batch_s(pair[0]), batch_s(pair[1])) >= least_s;
     // One that never fills its time, because it sets its own number of iterations or waits, is tried again only once.
     const bool can_fill = task.fills_time || task.repeated == 0;
-    if (why.empty()) why = cut_short(pair[0], pair[1], least_s, can_fill);
+    if (why.empty()) {
+      why = cut_short(pair[0], pair[1], least_s, can_fill);
+      // Such a pair is far off, and would take many more to outvote. It often hits the first benchmark of a process.
+      if (task.fills_time && least_s < task.task.min_time_s) most_repeated = task.wanted;
+    }
   }
   if (why.empty()) return false;
   task.disturbance = why;
-  if (task.repeated >= task.wanted / 4) {
+  if (task.repeated >= most_repeated) {
     ++task.disturbed;
     return false;
   }
@@ -139,89 +145,109 @@ void record_group_pairs(const Group& group, GroupPairs measured, std::size_t cor
   });
 }
 
-// Keeps all cores busy until the round ends. If there are few groups, those that need several more pairs are scheduled
-// several times. A large group that needs only one is divided.
-std::vector<Group> schedule_on_all_cores(const std::vector<Group>& distinct_groups, std::size_t cores) {
-  constexpr std::size_t enough_per_core = 4;
-  std::vector<Group> groups;
-  const auto wants_more_than = [](const Group& group, std::size_t times) {
-    return std::ranges::all_of(group,
-                               [&](const PairedTask* task) { return task->pairs.size() + times < task->wanted; });
-  };
-  // Twins that have had a pair show that two processes of the benchmark can run at once.
-  const auto can_overlap = [](const Group& group) {
-    return group[0]->task.pairing == Pairing::twin && !group[0]->pairs.empty();
-  };
-  const bool are_few = distinct_groups.size() < enough_per_core * cores;
-  for (const Group& group : distinct_groups) {
-    double own_s = 0;
-    for (const PairedTask* task : group) own_s += own_cost_s(*task);
-    const bool is_repeated = wants_more_than(group, 1) && (can_overlap(group) || distinct_groups.size() < cores);
-    const bool is_divided = are_few && !is_repeated && own_s > 2 * start_cost_s(*group[0]) &&
-                            !group[0]->task.base_arm->listing.measures_all;
-    const std::size_t parts = is_divided ? std::min(cores, group.size()) : 1;
-    for (std::size_t part = 0; part < parts; ++part) {
-      groups.emplace_back(group.begin() + std::ptrdiff_t(part * group.size() / parts),
-                          group.begin() + std::ptrdiff_t((part + 1) * group.size() / parts));
-    }
+// Returns the groups of the tasks that still want a pair after `ahead` more rounds, in a random order.
+std::vector<Group> groups_of_round(std::span<PairedTask* const> tasks, std::size_t ahead, Random& random) {
+  Group round;
+  for (PairedTask* task : tasks) {
+    if (task->failure.empty() && task->pairs.size() + ahead < task->wanted) round.push_back(task);
   }
-  for (std::size_t times = 1; are_few && times < cores; ++times) {
-    for (const Group& group : distinct_groups) {
-      const bool may_overlap = groups.size() < cores || can_overlap(group);
-      if (may_overlap && wants_more_than(group, times)) groups.push_back(group);
-    }
+  std::shuffle(round.begin(), round.end(), random);
+  std::vector<Group> groups;
+  for (const std::vector<std::size_t>& positions : groups_of(round, &PairedTask::task)) {
+    Group& group = groups.emplace_back();
+    for (const std::size_t i : positions) group.push_back(round[i]);
   }
   return groups;
 }
 
+// Only twins run next to another pair of their own, since they already run next to each other.
+bool can_overlap(const Group& group) { return group[0]->task.pairing == Pairing::twin; }
+
+// Appends later rounds, so that no core waits for the end of this one. If some benchmarks have to wait for that end,
+// they mustn't fall far behind, so the others are then only a few rounds ahead.
+void append_later_rounds(std::vector<Group>& schedule, bool do_others_wait, std::size_t cores, Random& random) {
+  constexpr std::size_t enough_per_core = 4;
+  const bool is_unlimited = !do_others_wait && std::ranges::all_of(schedule, can_overlap);
+  if (!is_unlimited && schedule.size() >= enough_per_core * cores) return;
+  Group tasks;
+  for (const Group& group : schedule) tasks.insert(tasks.end(), group.begin(), group.end());
+  for (std::size_t ahead = 1; is_unlimited || ahead < cores; ++ahead) {
+    std::vector<Group> later = groups_of_round(tasks, ahead, random);
+    if (later.empty()) return;
+    for (Group& group : later) {
+      if (can_overlap(group) || schedule.size() < cores) schedule.push_back(std::move(group));
+    }
+  }
+}
+
+// If the large groups don't fill the cores evenly, this divides the last ones among all cores.
+std::vector<Group> with_last_groups_divided(const std::vector<Group>& schedule, std::size_t cores) {
+  const auto is_large = [](const Group& group) {
+    double own_s = 0;
+    for (const PairedTask* task : group) own_s += own_cost_s(*task);
+    return group.size() > 1 && own_s > 2 * start_cost_s(*group[0]) && !group[0]->task.base_arm->listing.measures_all;
+  };
+  std::size_t kept_whole = std::size_t(std::ranges::count_if(schedule, is_large)) / cores * cores;
+  std::vector<Group> divided;
+  for (const Group& group : schedule) {
+    std::size_t parts = 1;
+    if (is_large(group) && kept_whole > 0) {
+      --kept_whole;
+    } else if (is_large(group)) {
+      parts = std::min(cores, group.size());
+    }
+    for (std::size_t part = 0; part < parts; ++part) {
+      divided.emplace_back(group.begin() + std::ptrdiff_t(part * group.size() / parts),
+                           group.begin() + std::ptrdiff_t((part + 1) * group.size() / parts));
+    }
+  }
+  return divided;
+}
+
 // Measures single-core groups on all cores, each on the next one that is free. Their seeds are drawn beforehand, so
-// that they don't depend on which core is faster.
+// that they don't depend on which core is faster. A failure outdates the schedule, so nothing begins after it.
 bool take_on_cores(const std::vector<Group>& groups, std::span<Launcher* const> cores, Random& random,
                    const std::function<bool()>& in_time, const OnPair& on_pair, Deferred& pending_report) {
   std::vector<Random> seeded;
   for (std::size_t i = 0; i < groups.size(); ++i) seeded.emplace_back(random());
-  return parallel_for_each<GroupPairs>(
-      groups.size(), std::min(cores.size(), groups.size()), in_time,
-      [&](std::size_t i, std::size_t core) { return measure_group_pairs(groups[i], *cores[core], seeded[i], {}); },
+  const std::size_t used_cores = std::min(cores.size(), groups.size());
+  std::atomic<bool> has_failure = false;
+  const bool has_begun_all = parallel_for_each<GroupPairs>(
+      groups.size(), used_cores, [&] { return !has_failure && in_time(); },
+      [&](std::size_t i, std::size_t core) {
+        GroupPairs measured = measure_group_pairs(groups[i], *cores[core], seeded[i], {});
+        if (std::ranges::any_of(measured.pairs, failed_launch_of)) has_failure = true;
+        return measured;
+      },
       [&](std::size_t i, GroupPairs measured) {
-        record_group_pairs(groups[i], std::move(measured), std::min(cores.size(), groups.size()), on_pair,
-                           pending_report);
+        record_group_pairs(groups[i], std::move(measured), used_cores, on_pair, pending_report);
         pending_report.now();
       });
-}
-
-// Measures one pair for each task of the round, in the given order. Returns false if the deadline came first.
-bool take_round(const Group& round, Launcher& launcher, Random& random, Deadline deadline, const OnPair& on_pair,
-                Deferred& pending_report) {
-  const std::vector<Launcher*> cores = launcher.places();
-  const auto in_time = [&] { return launcher.now() < deadline; };
-  std::vector<Group> concurrent, alone;
-  for (const std::vector<std::size_t>& positions : groups_of(round, &PairedTask::task)) {
-    Group group;
-    for (const std::size_t i : positions) group.push_back(round[i]);
-    const bool fits = cores.size() > 1 && fits_one_core(group[0]->task);
-    (fits ? concurrent : alone).push_back(std::move(group));
-  }
-  concurrent = schedule_on_all_cores(concurrent, cores.size());
-  if (!concurrent.empty() && !take_on_cores(concurrent, cores, random, in_time, on_pair, pending_report)) return false;
-  for (const Group& group : alone) {
-    if (!in_time()) return false;
-    record_group_pairs(group, measure_group_pairs(group, launcher, random, [&] { pending_report.now(); }), 1, on_pair,
-                       pending_report);
-  }
-  return true;
+  return has_begun_all || has_failure;
 }
 
 bool take_rounds(std::span<PairedTask* const> tasks, Launcher& launcher, Random& random, Deadline deadline,
                  const OnPair& on_pair, Deferred& pending_report) {
+  const auto in_time = [&] { return launcher.now() < deadline; };
   while (true) {
-    Group round;
-    for (PairedTask* task : tasks) {
-      if (task->failure.empty() && task->pairs.size() < task->wanted) round.push_back(task);
-    }
+    std::vector<Group> round = groups_of_round(tasks, 0, random), concurrent, alone;
     if (round.empty()) return true;
-    std::shuffle(round.begin(), round.end(), random);
-    if (!take_round(round, launcher, random, deadline, on_pair, pending_report)) return false;
+    const std::vector<Launcher*> cores = launcher.places();
+    for (Group& group : round) {
+      const bool fits = cores.size() > 1 && fits_one_core(group[0]->task);
+      (fits ? concurrent : alone).push_back(std::move(group));
+    }
+    if (!concurrent.empty()) {
+      append_later_rounds(concurrent, !alone.empty(), cores.size(), random);
+      if (!take_on_cores(with_last_groups_divided(concurrent, cores.size()), cores, random, in_time, on_pair,
+                         pending_report))
+        return false;
+    }
+    for (const Group& group : alone) {
+      if (!in_time()) return false;
+      record_group_pairs(group, measure_group_pairs(group, launcher, random, [&] { pending_report.now(); }), 1, on_pair,
+                         pending_report);
+    }
   }
 }
 

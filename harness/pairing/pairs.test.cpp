@@ -180,19 +180,22 @@ class TwoCores final : public Launcher {
     std::unique_lock lock(mutex_);
     const std::size_t mine = ++begun_;
     changed_.notify_all();
-    at_once_ += changed_.wait_for(lock, std::chrono::seconds(20), [&] { return begun_ > mine || mine % 2 == 0; });
+    const bool fails = failing > 0 && mine >= failing;
+    at_once_ +=
+        changed_.wait_for(lock, std::chrono::seconds(20), [&] { return begun_ > mine || mine % 2 == 0 || fails; });
     Launch launch;
     launch.samples = {{Series{}, 1, {1}}};
     launch.samples[0].series.primary = true;
     std::array<Launch, 2> launches = {launch, launch};
-    if (mine == failing) launches[1].failure = "crashed";
+    if (fails) launches[1].failure = "crashed";
     return launches;
   }
   Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
   Launch alone(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
   std::vector<Launcher*> places() override { return {this, this}; }
   std::size_t at_once() const { return at_once_; }
-  std::size_t failing = 0;
+  std::size_t begun() const { return begun_; }
+  std::size_t failing = 0;  // This pair and all later ones fail.
 
  private:
   std::mutex mutex_;
@@ -220,7 +223,51 @@ TEST(Pairs, OneBenchmarkIsMeasuredOnAllCores) {
   rounds.clear();
   broken.failing = 3;
   EXPECT_EQ(measure(broken, rounds).failure, "solo: crashed");
-  EXPECT_EQ(rounds.size(), 4U) << "what ran beside it is stored too, and nothing is begun after it";
+  EXPECT_EQ(rounds.size(), broken.begun()) << "a pair that was already running is stored, too";
+  EXPECT_LE(broken.begun(), 4U) << "nothing begins after the failure";
+}
+
+// Simulates two cores. The first pair doesn't end before all others have begun.
+class FirstPairIsSlow final : public Launcher {
+ public:
+  explicit FirstPairIsSlow(std::size_t pairs) : pairs_(pairs) {}
+  std::array<Launch, 2> pair(const Task&, std::int64_t, Random&, const Meanwhile&) override {
+    std::unique_lock lock(mutex_);
+    changed_.notify_all();
+    if (++begun_ == 1)
+      was_overtaken = changed_.wait_for(lock, std::chrono::seconds(20), [&] { return begun_ == pairs_; });
+    Launch launch;
+    launch.samples = {{Series{}, 1, {1}}};
+    launch.samples[0].series.primary = true;
+    return {launch, launch};
+  }
+  Listing list(const SuiteSpec&, const std::vector<std::string>&) override { return {}; }
+  Launch alone(const Task&, std::int64_t, Random&, const Meanwhile&) override { return {}; }
+  std::vector<Launcher*> places() override { return {this, this}; }
+  bool was_overtaken = false;
+
+ private:
+  const std::size_t pairs_;
+  std::mutex mutex_;
+  std::condition_variable changed_;
+  std::size_t begun_ = 0;
+};
+
+TEST(Pairs, NoCoreWaitsForTheEndOfARound) {
+  const Arm arm = arm_of(good, 20);
+  std::vector<PairedTask> tasks(3);
+  std::vector<PairedTask*> all;
+  for (PairedTask& task : tasks) {
+    task.task.base_arm = task.task.head_arm = &arm;
+    task.task.pairing = Pairing::twin;
+    task.wanted = 8;
+    all.push_back(&task);
+  }
+  FirstPairIsSlow launcher(24);
+  Random random(7);
+  EXPECT_TRUE(take_pairs(all, launcher, random, Deadline::max(), {}));
+  EXPECT_TRUE(launcher.was_overtaken);
+  for (const PairedTask& task : tasks) EXPECT_EQ(task.pairs.size(), 8U);
 }
 
 // Both versions fail: always, or only at the same time.
