@@ -132,7 +132,7 @@ double ProgressForecast::seconds_of_looks() {
     const ExpectedPairs& expected = expected_pairs(state);
     const std::size_t of_looks = std::max(expected.of_looks, state.measured.wanted);
     add(state.measured, of_looks + (expected.seems_changed ? gate::clear_pairs(rule_.versions) : 0));
-    growth_s += seconds_of_growth(state, of_looks);
+    if (!needs_no_longer_batches(state, rule_)) growth_s += seconds_of_growth(state, of_looks);
     if (state.needs_long_run) add(state.long_pairs, std::max<std::size_t>(1, state.long_pairs.wanted));
   }
   end_ = budget_.likely_end(time_left(requested, true));
@@ -202,7 +202,7 @@ class Runner {
       if (const std::size_t pairs = next_pairs() == 0 ? check_long_runs(state) : 0; pairs > 0) {
         requests.push_back({&state, &state.long_pairs, pairs});
       } else if (next_pairs() > 0) {
-        grow_batches(state);
+        if (!needs_no_longer_batches(state, rule_)) grow_batches(state);
         requests.push_back({&state, &state.measured, next_pairs()});
       }
     }

@@ -5,6 +5,7 @@
 
 #include "harness/gate/policy.h"
 #include "harness/pairing/batch_length.h"
+#include "harness/pairing/groups.h"
 #include "harness/process/runtime_traits.h"
 #include "harness/stats/contrast.h"
 #include "harness/stats/summary.h"
@@ -12,7 +13,7 @@
 namespace harness {
 namespace {
 
-// Short batches scatter more. A benchmark is only too noisy once half of its pairs had the usual length.
+// Short batches scatter more. A benchmark is only too noisy once longer ones have had their chance.
 constexpr std::size_t pairs_before_giving_up = 24;
 
 // Whether the judgement is up to date. One made at a look is also final, unless it asked for more pairs.
@@ -57,6 +58,15 @@ std::size_t pairs_until_next_look(const BenchmarkState& state, const gate::Judge
   const bool may_get_quieter = call == gate::Call::unsure && state.usual_task && have < pairs_before_giving_up;
   const bool is_open = call == gate::Call::open || may_get_quieter || excess_width(state, judged, rule) > 1;
   return is_open ? next_look(have) - have : 0;
+}
+
+bool needs_no_longer_batches(const BenchmarkState& state, const SessionRule& rule) {
+  constexpr double most_spread_share = 0.6;  // of the distance to the tolerance; 16 pairs then decide most benchmarks
+  const gate::Judgement& j = state.judged.judgement;
+  if (state.measured.pairs.size() >= pairs_before_giving_up || rule.precision > 0) return false;
+  // If most of the time goes into starting processes, longer batches cost little, and save pairs.
+  if (state.judged.differences.empty() || start_s(state.measured.task) >= slow_start_s) return false;
+  return j.spread < most_spread_share * std::abs(state.judged.tolerance - std::abs(j.estimate));
 }
 
 void grow_batches(BenchmarkState& state) {

@@ -20,7 +20,11 @@ std::size_t next_look(std::size_t pairs);
 // The width of a decided benchmark's interval, divided by the width that the rule's precision allows; 0 without one.
 double excess_width(const BenchmarkState& state, const gate::Judged& judged, const SessionRule& rule);
 
-// Lengthens short batches for the next look. Only the number of pairs decides that, never which version is ahead.
+// Whether the benchmark is only undecided because of a few outliers, which more pairs of the same length outvote. The
+// answer doesn't depend on which version is ahead.
+bool needs_no_longer_batches(const BenchmarkState& state, const SessionRule& rule);
+
+// Lengthens short batches for the next look, according to the number of pairs.
 void grow_batches(BenchmarkState& state);
 
 }  // namespace harness
