@@ -44,7 +44,8 @@ std::vector<bool> small_changes(std::span<const Judged> judged) {
 bool may_be_layout(const Judged& judged) {
   const bool decided_at_once =
       judged.differences.size() <= looks.front().pairs && judged.judgement.call != Call::unsure;
-  return !decided_at_once && judged.judgement.spread > suspicious_share * judged.tolerance;
+  return !decided_at_once && judged.judgement.call != Call::same &&
+         judged.judgement.spread > suspicious_share * judged.tolerance;
 }
 
 std::string load_note(const Judged& judged, const Contrast& contrast) {
