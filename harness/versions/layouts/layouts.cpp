@@ -66,9 +66,10 @@ std::string why_not_by_ninja(const fs::path& executable) {
 std::string layout_name(const std::string& kept, int number) { return fmt::format("{}.layout-{:02}", kept, number); }
 
 // The shell's commands that link once more, where the inputs lie. $0 is the number of the order, and $1 the new file.
+// Debug information would double the time, and nothing reads it from a layout.
 constexpr const char* by_lld = R"(exec ld.lld --strip-debug @response.txt "@layout-$0" -o "$1")";
 constexpr const char* by_go =
-    R"(export order="$0" to="$1"; exec xargs -0 -a arguments sh -c 'exec "$0" "$@" "-randlayout=$order" -o "$to" -importcfg importcfg main.a')";
+    R"(export order="$0" to="$1"; exec xargs -0 -a arguments sh -c 'exec "$0" "$@" -w "-randlayout=$order" -o "$to" -importcfg importcfg main.a')";
 
 // A layout has its own copies of the project's shared libraries in this folder.
 std::string libraries_of_layout(const std::string& layout) { return layout + ".libraries"; }
