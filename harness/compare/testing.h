@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <functional>
 #include <map>
 #include <memory>
@@ -244,6 +245,10 @@ inline ScriptedLauncher::Times scattered(double seconds, double factor, double s
 // Runs whole sessions with such a launcher.
 class Sessions : public testing::Test {
  protected:
+  // Inside this repository, each gate would search all its files for the benchmarks' declarations.
+  Sessions() { std::filesystem::current_path(folder_.path); }
+  ~Sessions() override { std::filesystem::current_path(first_folder_); }
+
   ComparisonResult compare(const Request& request = {}, const VersionPair& sides = sides_of("suite", "")) {
     Tools tools{*store_, launcher_, listener_};
     return harness::compare(request, sides, tools);
@@ -269,6 +274,7 @@ class Sessions : public testing::Test {
     return std::size_t(std::count_if(all.begin(), all.end(), [&](const Session& s) { return s.kind == kind; }));
   }
 
+  const std::filesystem::path first_folder_ = std::filesystem::current_path();
   const TemporaryFolder folder_;
   const std::unique_ptr<Store> store_ = open_sqlite(folder_.path + "/x.db", Access::write);
   ScriptedLauncher launcher_;
