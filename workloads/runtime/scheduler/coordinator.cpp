@@ -59,6 +59,19 @@ inline void Coordinator::work(Receiver& agent, MessageHeader* first, std::size_t
   if (!agent.mailbox.finish()) schedule(agent);
   // This comes after finish(), so that no turn is in progress when run() returns.
   traffic_.received(worker, received);
+}
+
+// Returns the agent to run, or nullptr once `done()` holds. All messages can only have been received if this worker's
+// queue is empty, so a busy worker never pays for checking that.
+template <class Done>
+Scheduled* Coordinator::next(std::size_t worker, Done done) {
+  if (Scheduled* agent = queues_.pop_own(worker)) return agent;
+  announce_if_over(worker);
+  return queues_.pop(worker, done);
+}
+
+void Coordinator::announce_if_over(std::size_t worker) {
+  traffic_.publish(worker);
   if (caller_ == Caller::waits) {
     if (waiting_.load() == 0 || !traffic_.is_over()) return;
     const std::lock_guard lock(over_mutex_);
@@ -76,11 +89,11 @@ void Coordinator::run() {
   if (caller_ == Caller::waits) return wait();
   const Traffic::Seat seat(traffic_, 0);
   const auto idle = [this] { return is_interrupted_.load() || traffic_.is_over(); };
-  while (Scheduled* agent = queues_.pop(0, idle)) work(*agent, 0);
+  while (Scheduled* agent = next(0, idle)) work(*agent, 0);
   is_interrupted_ = false;
 }
 
-// A waiter registers itself before it checks for completion, as sleeping workers do (Traffic::received).
+// A waiter registers itself before it checks for completion, as sleeping workers do (Traffic::publish).
 void Coordinator::wait() {
   std::unique_lock lock(over_mutex_);
   waiting_.fetch_add(1);
@@ -113,7 +126,7 @@ void Coordinator::help(std::size_t worker) {
   const auto stopped = [this] { return stop_.load(); };
   const Traffic::Seat seat(traffic_, worker);
   while (!stopped()) {
-    if (Scheduled* agent = queues_.pop(worker, stopped)) work(*agent, worker);
+    if (Scheduled* agent = next(worker, stopped)) work(*agent, worker);
   }
   const std::lock_guard lock(over_mutex_);
   ++left_;

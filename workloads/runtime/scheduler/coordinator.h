@@ -81,6 +81,9 @@ class Coordinator {
   void schedule(Receiver& agent);
   void work(Receiver& agent, MessageHeader* first, std::size_t received, std::size_t worker);
   void work(Scheduled& scheduled, std::size_t worker);
+  template <class Done>
+  Scheduled* next(std::size_t worker, Done done);
+  void announce_if_over(std::size_t worker);
   void help(std::size_t worker);
   void wait();
 

@@ -2,12 +2,14 @@
 //   idle        nobody wrote since the agent was last found finished: the next writer schedules it
 //   nullptr     scheduled, nothing new
 //   otherwise   scheduled, a stack of messages, newest first
+// The writer that schedules the agent puts its message aside, so that a turn with one message needn't swap the word.
 // With a separate flag there is a moment between "is the mailbox empty?" and "not scheduled any more" in which a
 // message can arrive and wake nobody. Here that moment does not exist.
 #pragma once
 
 #include <atomic>
 #include <cstdint>
+#include <utility>
 
 namespace workloads::swarm {
 
@@ -29,12 +31,17 @@ class Mailbox {
     MessageHeader* newest = newest_.load(std::memory_order_relaxed);
     do {
       message.next = newest == idle() ? nullptr : newest;
-    } while (!newest_.compare_exchange_weak(newest, &message, std::memory_order_acq_rel, std::memory_order_relaxed));
-    return newest == idle();
+    } while (!newest_.compare_exchange_weak(newest, newest == idle() ? nullptr : &message, std::memory_order_acq_rel,
+                                            std::memory_order_relaxed));
+    if (newest != idle()) return false;
+    first_ = &message;
+    return true;
   }
 
   // Returns all messages, oldest first, linked by next. Only whoever runs the scheduled agent.
   MessageHeader* take() {
+    MessageHeader* const first = std::exchange(first_, nullptr);
+    if (newest_.load(std::memory_order_relaxed) == nullptr) return first;
     MessageHeader* newest = newest_.exchange(nullptr, std::memory_order_acquire);
     MessageHeader* oldest = nullptr;
     while (newest != nullptr) {
@@ -43,7 +50,9 @@ class Mailbox {
       oldest = newest;
       newest = older;
     }
-    return oldest;
+    if (first == nullptr) return oldest;
+    first->next = oldest;
+    return first;
   }
 
   // The same when nobody runs the agent any more, scheduled or not.
@@ -52,6 +61,7 @@ class Mailbox {
   // Ends the agent's turn; false if messages have come, and then it stays scheduled. What the agent did is visible to
   // whoever runs it next.
   bool finish() {
+    if (first_ != nullptr) return false;
     MessageHeader* empty = nullptr;
     return newest_.compare_exchange_strong(empty, idle(), std::memory_order_release, std::memory_order_relaxed);
   }
@@ -61,6 +71,7 @@ class Mailbox {
   MessageHeader* idle() { return reinterpret_cast<MessageHeader*>(this); }
 
   std::atomic<MessageHeader*> newest_{idle()};
+  MessageHeader* first_ = nullptr;  // Scheduling the agent hands this over to the thread that runs it.
 };
 
 }  // namespace workloads::swarm

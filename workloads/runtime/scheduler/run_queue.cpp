@@ -2,36 +2,13 @@
 
 namespace workloads::swarm {
 
-// Who sleeps counts itself before it looks into the queues, each under its lock: either it sees the agent, or it is
-// seen here.
-void RunQueues::push(Scheduled& agent, std::size_t home) {
-  Line& line = lines_[home];
-  bool wake = false;
-  {
-    std::lock_guard lock(line.mutex);
-    agent.next = nullptr;
-    (line.first == nullptr ? line.first : line.last->next) = &agent;
-    line.last = &agent;
-    line.size.store(line.size.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
-    wake = sleepers_.load(std::memory_order_relaxed) > 0;
-  }
-  if (!wake) return;
+void RunQueues::wake_one(Line& preferred) {
   std::lock_guard lock(sleep_mutex_);
-  Line* sleeper = &line;
+  Line* sleeper = &preferred;
   for (std::size_t w = 0; w < lines_.size() && !sleeper->sleeps; ++w) sleeper = &lines_[w];
   if (!sleeper->sleeps) return;
   sleeper->sleeps = false;  // the next push wakes another
   sleeper->wake.notify_one();
-}
-
-Scheduled* RunQueues::try_pop(Line& line, std::size_t left) {
-  if (line.size.load(std::memory_order_relaxed) <= left) return nullptr;
-  std::lock_guard lock(line.mutex);
-  Scheduled* agent = line.first;
-  if (agent == nullptr) return nullptr;
-  line.first = agent->next;
-  line.size.store(line.size.load(std::memory_order_relaxed) - 1, std::memory_order_relaxed);
-  return agent;
 }
 
 bool RunQueues::keeps_waiting(const Line& line) {

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "workloads/runtime/scheduler/mailbox.h"
+#include "workloads/runtime/scheduler/spin_lock.h"
 
 namespace workloads::swarm {
 
@@ -37,7 +38,21 @@ class RunQueues {
   explicit RunQueues(std::size_t workers, Clock clock = nullptr, Idling idling = Idling::spins)
       : lines_(workers), clock_(clock), halvings_most_(idling == Idling::adapts ? 7 : 0), waits_(workers) {}
   // Adds one at the end of `home`'s, and wakes a worker that sleeps, that one if it does. Any thread.
-  void push(Scheduled& agent, std::size_t home);
+  // A worker counts itself as asleep before it checks the queues, each under its lock. So either it sees the agent, or
+  // this function sees it.
+  void push(Scheduled& agent, std::size_t home) {
+    Line& line = lines_[home];
+    line.mutex.lock();
+    agent.next = nullptr;
+    (line.first == nullptr ? line.first : line.last->next) = &agent;
+    line.last = &agent;
+    line.size.store(line.size.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
+    const bool has_sleepers = sleepers_.load(std::memory_order_relaxed) > 0;
+    line.mutex.unlock();
+    if (has_sleepers) wake_one(line);
+  }
+  // Returns the first agent of the worker's own queue, or nullptr. It never waits.
+  Scheduled* pop_own(std::size_t worker) { return try_pop(lines_[worker]); }
   // Whether nobody waits for `worker` at this moment, and whether it has found nothing to do.
   bool is_empty(std::size_t worker) const { return lines_[worker].size.load(std::memory_order_relaxed) == 0; }
   bool is_idle(std::size_t worker) const { return lines_[worker].idle.load(std::memory_order_relaxed); }
@@ -69,7 +84,7 @@ class RunQueues {
   static constexpr int looks_before_last = 4, spins_of_a_look = 16;
 
   struct alignas(64) Line {
-    std::mutex mutex;
+    SpinLock mutex;
     Scheduled *first = nullptr, *last = nullptr;
     std::atomic<std::size_t> size{0};  // lets spinning workers look without taking the lock
     std::atomic<bool> idle{false};
@@ -117,7 +132,16 @@ class RunQueues {
     }
   }
   static void pause();
-  static Scheduled* try_pop(Line& line, std::size_t left = 0);
+  void wake_one(Line& preferred);
+  static Scheduled* try_pop(Line& line, std::size_t left = 0) {
+    if (line.size.load(std::memory_order_relaxed) <= left) return nullptr;
+    const std::lock_guard lock(line.mutex);
+    Scheduled* agent = line.first;
+    if (agent == nullptr) return nullptr;
+    line.first = agent->next;
+    line.size.store(line.size.load(std::memory_order_relaxed) - 1, std::memory_order_relaxed);
+    return agent;
+  }
   static bool keeps_waiting(const Line& line);
   Scheduled* take_from_others(std::size_t worker, std::size_t left);
   bool has_any();

@@ -29,11 +29,20 @@ class Traffic {
   };
 
   // The worker that the calling thread is, `otherwise` if it is none.
-  std::size_t worker_or(std::size_t otherwise) const;
+  std::size_t worker_or(std::size_t otherwise) const { return seated_traffic_ == this ? seated_worker_ : otherwise; }
   // Counts a message, before it is posted.
-  void sent();
+  void sent() {
+    if (seated_traffic_ == this) return add(of_workers_[seated_worker_].sent, 1);
+    of_others_.sent.fetch_add(1);
+  }
   // Counts `messages`, after whatever they led to. Only who sits in that seat.
-  void received(std::size_t worker, std::size_t messages);
+  void received(std::size_t worker, std::size_t messages) { add(of_workers_[worker].received, messages); }
+  // Orders the worker's counts before its later loads. A worker calls this before it checks whether a thread sleeps,
+  // and a thread checks is_over() after it has announced its sleep, so one of the two sees the other.
+  void publish(std::size_t worker) {
+    std::atomic<std::uint64_t>& own = of_workers_[worker].received;
+    own.store(own.load(std::memory_order_relaxed));
+  }
   // Whether every message was received that the calling thread, or one of the workers on account of it, sent.
   bool is_over() const;
 
@@ -41,6 +50,12 @@ class Traffic {
   struct alignas(64) Count {
     std::atomic<std::uint64_t> sent{0}, received{0};
   };
+  static void add(std::atomic<std::uint64_t>& own, std::uint64_t count) {
+    own.store(own.load(std::memory_order_relaxed) + count, std::memory_order_release);
+  }
+  // These identify the worker that this thread is.
+  static inline thread_local constinit const Traffic* seated_traffic_ = nullptr;
+  static inline thread_local constinit std::size_t seated_worker_ = 0;
   std::vector<Count> of_workers_;
   Count of_others_;
 };
