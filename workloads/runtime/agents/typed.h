@@ -33,13 +33,16 @@
 
 namespace workloads::agents {
 
-// pack() serialises a message. unpack() parses a message or saved state, and returns nothing if it has another type.
+// A struct without constructors, which can be sent and saved.
 template <class T>
 concept Typed = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_convertible_v<T, std::string_view>;
+// Serialises a value as a message.
 template <Typed T>
 std::string pack(const T& value);
+// Does the same for a temporary, which may be part of a co_await expression (gcc12_workaround.h).
 template <Typed T>
 std::string pack(T&& value);
+// Parses a message or saved state. Returns nothing if it has another type, or is damaged.
 template <Typed T>
 std::optional<T> unpack(std::string_view bytes);
 
@@ -52,16 +55,20 @@ namespace typed {
 
 static_assert(std::endian::native == std::endian::little, "bytes of other machines have to be turned round");
 
+// Whether T is an instance of the template, as in is_a<T, std::vector>.
 template <class T, template <class...> class Template>
 inline constexpr bool is_a = false;
 template <template <class...> class Template, class... Parts>
 inline constexpr bool is_a<Template<Parts...>, Template> = true;
+// Whether T is a std::array.
 template <class T>
 inline constexpr bool is_array = false;
 template <class T, std::size_t size>
 inline constexpr bool is_array<std::array<T, size>> = true;
+// A type that is stored as its bytes.
 template <class T>
 concept Number = std::is_arithmetic_v<T> || std::is_enum_v<T>;
+// A container of keys and values, such as std::map.
 template <class T>
 concept Map = requires {
   typename T::mapped_type;
@@ -72,7 +79,9 @@ struct Anything {
   template <class T>
   constexpr operator T() const noexcept;
 };
+// The largest number of members that with_members() supports.
 inline constexpr std::size_t members_max = 16;
+// Returns whether T can be initialised with `count` values in braces.
 template <class T, std::size_t count>
 constexpr bool takes() {
   return []<std::size_t... i>(std::index_sequence<i...>) {
@@ -125,6 +134,7 @@ union Holder {
   ~Holder() {}
   T value;
 };
+// An object whose members have addresses, but are never used.
 template <class T>
 inline Holder<T> nowhere;
 template <class T>
@@ -133,6 +143,7 @@ struct Pointer {
 };
 template <class T>
 Pointer(T*) -> Pointer<T>;  // Clang before 17 can't deduce it otherwise
+// Returns the last identifier in the way that the compiler writes the argument.
 template <auto argument>
 constexpr std::string_view name_of_argument() {
   std::string_view text = __PRETTY_FUNCTION__;
@@ -146,12 +157,14 @@ constexpr std::string_view name_of_argument() {
   while (begin > 0 && is_identifier_char(text[begin - 1])) --begin;
   return text.substr(begin);
 }
+// Returns the name of the member with the index i.
 template <class T, std::size_t i>
 constexpr std::string_view member_name() {
   constexpr auto address = [](const auto&... each) { return Pointer{std::get<i>(std::make_tuple(&each...))}; };
   return name_of_argument<with_members(nowhere<T>.value, address)>();
 }
 
+// Returns the names of all members, as an array of strings.
 template <class T>
 const auto& member_names() {
   static const auto names = []<std::size_t... i>(std::index_sequence<i...>) {
@@ -168,6 +181,58 @@ std::string_view name_of() {
   std::string_view text = __PRETTY_FUNCTION__;
   text.remove_prefix(std::min(text.find("T = "), text.size() - 4) + 4);
   return text.substr(0, text.find_first_of(";]"));
+}
+
+// Returns whether a member may have this type. The members of a nested struct are checked when that struct is used.
+template <class T>
+constexpr bool is_supported() {
+  if constexpr (is_array<T> || is_a<T, std::optional> || is_a<T, std::vector>) {
+    return is_supported<typename T::value_type>();
+  } else if constexpr (is_a<T, std::pair>) {
+    return is_supported<std::remove_const_t<typename T::first_type>>() && is_supported<typename T::second_type>();
+  } else if constexpr (Map<T>) {
+    return is_supported<typename T::value_type>();
+  } else {
+    return Number<T> || std::is_same_v<T, std::string> || Typed<T>;
+  }
+}
+
+// Fails to compile for an unsupported type. The compiler's first line shows the arguments, and so names the member.
+template <auto member, class Type>
+struct UnsupportedMember {
+  static_assert(
+      is_supported<Type>(),
+      "a struct that is sent or saved has a member of an unsupported type (see `member` and `Type` above). Use "
+      "numbers, bool, enums, std::string, std::vector, std::array, std::optional, std::pair, maps, and structs "
+      "without constructors");
+};
+
+// Returns whether the member with the index i is supported, and reports it if not.
+template <class T, std::size_t i, class Type>
+constexpr bool check_member() {
+  if constexpr (!is_supported<Type>()) {
+    constexpr auto address = [](const auto&... each) { return Pointer{std::get<i>(std::make_tuple(&each...))}; };
+    (void)sizeof(UnsupportedMember<with_members(nowhere<T>.value, address), Type>);
+  }
+  return is_supported<Type>();
+}
+
+// A visitor for with_members(), whose return type lists the types of the members.
+struct MemberTypes {
+  template <class... Members>
+  std::type_identity<std::tuple<std::remove_const_t<Members>...>> operator()(Members&...) const {
+    return {};
+  }
+};
+
+// Returns whether all members are supported. Code for a struct is compiled only then, so that one error is all you see.
+template <class T>
+constexpr bool check_members() {
+  using Types = typename decltype(with_members(std::declval<T&>(), MemberTypes()))::type;
+  return []<std::size_t... i>(std::index_sequence<i...>) {
+    return (check_member<T, i, std::tuple_element_t<i, Types>>() && ...);
+  }
+  (std::make_index_sequence<std::tuple_size_v<Types>>());
 }
 
 // Appends a description of the type. A recursive type is expanded only once.
@@ -189,8 +254,7 @@ void describe(std::string& text, std::vector<std::string_view>& visited, bool wi
     text += Map<T> ? 'm' : 'p';
     describe<std::remove_const_t<typename Pair::first_type>>(text, visited, with_member_names);
     describe<typename Pair::second_type>(text, visited, with_member_names);
-  } else {
-    static_assert(Typed<T>, "a message has members of the types that typed.h lists");
+  } else if constexpr (check_members<T>()) {
     const std::string_view name = name_of<T>();
     text += name;
     for (const std::string_view visited_name : visited) {
@@ -228,11 +292,13 @@ std::uint64_t number_of() {
   return number;
 }
 
+// Appends a size, seven bits to a byte.
 inline void write_size(std::string& bytes, std::size_t size) {
   for (; size >= 128; size >>= 7) bytes += char(size | 128);
   bytes += char(size);
 }
 
+// Appends the bytes of a value.
 template <class T>
 void write(std::string& bytes, const T& value) {
   if constexpr (Number<T>) {
@@ -251,7 +317,7 @@ void write(std::string& bytes, const T& value) {
   } else if constexpr (is_a<T, std::vector> || Map<T>) {
     write_size(bytes, value.size());
     for (const auto& each : value) write(bytes, static_cast<const typename T::value_type&>(each));
-  } else {
+  } else if constexpr (check_members<T>()) {
     with_members(value, [&](const auto&... each) { (write(bytes, each), ...); });
   }
 }
@@ -310,7 +376,7 @@ bool read(std::string_view& bytes, T& value) {
         value.push_back(std::move(each));
       }
     }
-  } else {
+  } else if constexpr (check_members<T>()) {
     return with_members(value, [&](auto&... each) { return (read(bytes, each) && ...); });
   }
   return true;
@@ -328,11 +394,12 @@ void own(T& value) {
     own(value.second);
   } else if constexpr (std::is_same_v<T, std::string> || is_a<T, std::vector> || Map<T>) {
     braces::own(value);
-  } else if constexpr (!Number<T>) {
+  } else if constexpr (Typed<std::remove_const_t<T>>) {
     with_members(value, [](auto&... each) { (own(each), ...); });
   }
 }
 
+// Throws StateMismatch, with a message that names the source and the requested type.
 [[noreturn]] void throw_state_mismatch(std::string_view kind, std::string_view name, std::string_view type);
 
 }  // namespace typed
