@@ -7,5 +7,6 @@ namespace workloads::agents {
 
 using Seat = AgentSlot;
 using Unread = UnreadQueue;
+inline constexpr std::uint64_t any_dismissal = no_ticket;
 
 }  // namespace workloads::agents

@@ -17,6 +17,9 @@ std::string describe_hang(const SystemOptions& options) {
          " (SystemOptions::turn_limit); let it await something in between, and call what blocks through elsewhere()";
 }
 
+// Stands in for an agent until its restart, so that the pause collects messages and can be dismissed like any sleep.
+Agent pause_before_restart(Context& self, Duration pause) { co_await self.sleep(pause); }
+
 }  // namespace
 
 AgentSlot::~AgentSlot() {
@@ -32,29 +35,50 @@ void AgentSlot::receive(swarm::MessageHeader& message, swarm::Coordinator&) {
   rest_ = message.next;
   ++handled_in_turn_;
   handle(message);
+  if (offers_) admit_offers();
   if (rest_ == nullptr) handled_in_turn_ = 0;
 }
 
 // Runs the agent's code, which may hang. The watchdog may then abandon this thread and start a replacement, in which
-// case this function never returns. So until `code` has returned, this thread may use only the context and the
-// behaviour, and must not touch the slot.
+// case this function never returns. So until that is decided, this thread may use only the context and the behaviour,
+// and must not touch the slot. If the agent ends, its coroutine is destroyed, and its exception returned.
 template <class Code>
-void AgentSlot::run(const Code& code) {
+std::exception_ptr AgentSlot::run(const Code& code) {
+  Life& life = context_->life();
+  Context* const outer = std::exchange(detail::running_context, context_.get());
   Core::Running& running = core_.running_here();
   std::uint64_t turn = running.turn.load(std::memory_order_relaxed) + 1;
   running.seat = this;
   running.thread.store(pthread_self(), std::memory_order_relaxed);
   running.turn.store(turn, std::memory_order_release);
   code();
+  life.run_ready();
   braces::running_frame = nullptr;
+  std::exception_ptr failure;
+  if (life.coroutine.has_begun() && life.coroutine.has_ended()) {
+    failure = life.coroutine.failure();
+    life.coroutine = agents::Agent();
+  }
   if (!running.turn.compare_exchange_strong(turn, turn + 1)) {
     for (;;) ::pause();
   }
+  detail::running_context = outer;
+  is_dismissed_ = life.is_dismissed;
+  set_holding(life.holding_waits > 0 && !life.background);
+  return failure;
+}
+
+// Until this turn ends, the message that is being handled keeps System::run() from returning.
+void AgentSlot::set_holding(bool holds) {
+  if (holds == holds_) return;
+  holds_ = holds;
+  if (holds) return core_.coordinator().hold();
+  core_.coordinator().release();
 }
 
 AgentSlot::UnfinishedTurn AgentSlot::abandon() {
   Life& life = context_.release()->life();  // The abandoned thread still uses it, so it's leaked.
-  life.lost_behaviour = spec_.behaviour;
+  life.lost_behaviour = spec.behaviour;
   life.is_lost.store(true);
   count_read(life.unread.count);  // Its unread messages are lost with it.
   is_lost_ = true;
@@ -63,10 +87,30 @@ AgentSlot::UnfinishedTurn AgentSlot::abandon() {
   return remaining;
 }
 
-void AgentSlot::occupy(AgentSpec&& spec) {
-  arriving_ = std::move(spec);
-  arrival_.to = arriving_.address;
+void AgentSlot::occupy(Address address) {
+  arrival_.to = address;
   core_.coordinator().send(arrival_);
+}
+
+void AgentSlot::adopt(AgentSlot& child) {
+  child.next_sibling_ = first_child_;
+  if (first_child_ != nullptr) first_child_->link_to_this_ = &child.next_sibling_;
+  first_child_ = &child;
+  child.link_to_this_ = &first_child_;
+}
+
+void AgentSlot::leave_parent() {
+  if (link_to_this_ == nullptr) return;
+  *link_to_this_ = next_sibling_;
+  if (next_sibling_ != nullptr) next_sibling_->link_to_this_ = link_to_this_;
+  link_to_this_ = nullptr;
+}
+
+void AgentSlot::release_children(std::vector<Address>& addresses) {
+  while (first_child_ != nullptr) {
+    if (first_child_->now != nobody) addresses.push_back(first_child_->now);
+    first_child_->leave_parent();
+  }
 }
 
 void AgentSlot::ring() {
@@ -76,20 +120,20 @@ void AgentSlot::ring() {
 }
 
 void AgentSlot::handle(swarm::MessageHeader& message) {
-  if (is_lost_) {
+  if (is_lost_) [[unlikely]] {
     is_lost_ = false;
-    if (spec_.address != nobody) leave(ExitReason::hung, nullptr);
+    if (const std::optional<Duration> pause = report_restart(ExitReason::hung, nullptr)) {
+      handle_exit(begin(*pause));
+    } else {
+      leave(ExitReason::hung, nullptr);
+    }
   }
   switch (kind_of(message)) {
     case Kind::alarm:
-      alarm_in_flight_.store(false);
-      if (context_ && context_->life().waiting && context_->life().until_ns <= now_ns()) resume(nullptr);
-      return;
+      return handle_alarm();
     case Kind::arrival:
-      spec_ = std::move(arriving_);
-      restarts_ = 0;
-      handle_exit(begin(nullptr));
-      return;
+      address_ = message.to;
+      return handle_exit(begin());
     default:
       handle(std::unique_ptr<TicketMessage>(static_cast<TicketMessage*>(&message)));
   }
@@ -97,30 +141,79 @@ void AgentSlot::handle(swarm::MessageHeader& message) {
 
 void AgentSlot::handle(std::unique_ptr<TicketMessage> message) {
   const Kind kind = kind_of(*message);
-  if (!context_ || message->to != spec_.address) {
+  if (!context_ || message->to != address_) {
     if (is_for_receive(kind)) count_read(1);
     return core_.give_back(std::move(message));
   }
-  Life& life = context_->life();
-  const bool is_receiving = life.awaits(any_message);
-  if (is_for_receive(kind) && is_receiving) count_read(1);
+  if (is_for_receive(kind)) return accept(std::move(message));
   switch (kind) {
-    case Kind::message:
-    case Kind::question:
-      return is_receiving ? resume(std::move(message)) : life.unread.add(std::move(message));
     case Kind::dismissal:
-      life.is_dismissed = true;
-      if (is_receiving || life.awaits(any_dismissal)) resume(nullptr);
-      return;
+      return handle_dismissal();
     case Kind::watch:
     case Kind::link:
       return watch(std::move(message));
+    case Kind::offer:
+      if (!offers_) offers_ = std::make_unique<OfferQueue>();
+      return offers_->add(std::unique_ptr<Offer>(static_cast<Offer*>(message.release())));
     default:
-      if ((message->ticket & link_ticket) != 0)
-        return handle(std::make_unique<TicketMessage>(Kind::dismissal, nobody, spec_.address, 0));
-      // A result that arrives too late is dropped.
-      if (life.awaits(message->ticket)) resume(std::move(message));
+      if ((message->ticket & link_ticket) != 0) return handle_dismissal();
+      return handle_result(std::move(message));
   }
+}
+
+void AgentSlot::accept(std::unique_ptr<TicketMessage> message) {
+  Life& life = context_->life();
+  Branch* const receiver = life.waiter_for(any_message);
+  if (receiver == nullptr) return life.unread.add(std::move(message));
+  count_read(1);
+  receiver->arrived = std::move(message);
+  life.wake(*receiver);
+  resume();
+}
+
+void AgentSlot::admit_offers() {
+  while (offers_ && core_.has_room(address_)) {
+    std::unique_ptr<Offer> offer = offers_->admit_next();
+    if (!offer) return offers_.reset();
+    core_.wake(offer->from, std::exchange(offer->ticket, 0));
+    set_kind(*offer, Kind::message);
+    sent_to.fetch_add(1, std::memory_order_relaxed);
+    accept(std::move(offer));
+  }
+}
+
+void AgentSlot::handle_alarm() {
+  alarm_in_flight_.store(false);
+  if (!context_) return;
+  Life& life = context_->life();
+  const std::uint64_t time_ns = now_ns();
+  if (const std::optional<std::uint64_t> next_ns = life.wake_late(time_ns))
+    core_.alarms().set_at_latest(*this, time_ns, *next_ns);
+  if (life.has_ready()) resume();
+}
+
+void AgentSlot::handle_dismissal() {
+  Life& life = context_->life();
+  is_dismissed_ = life.is_dismissed = true;
+  life.wake_cancelled(life);
+  if (life.has_ready()) resume();
+}
+
+// A result that arrives too late is dropped.
+void AgentSlot::handle_result(std::unique_ptr<TicketMessage> message) {
+  Life& life = context_->life();
+  const std::uint64_t ticket = message->ticket;
+  Branch* waiter = life.waiter_for(ticket);
+  if (waiter == nullptr) return;
+  waiter->arrived = std::move(message);
+  life.wake(*waiter);
+  if ((ticket & watch_ticket) != 0 && waiter != &life) {
+    while ((waiter = life.waiter_for(ticket)) != nullptr) {
+      waiter->arrived = std::make_unique<TicketMessage>(Kind::returned, nobody, address_, ticket);
+      life.wake(*waiter);
+    }
+  }
+  resume();
 }
 
 void AgentSlot::watch(std::unique_ptr<TicketMessage> watcher) {
@@ -128,7 +221,7 @@ void AgentSlot::watch(std::unique_ptr<TicketMessage> watcher) {
   const bool is_linked = (watcher->ticket & link_ticket) != 0;
   if (kind_of(*watcher) == Kind::link) {
     const std::uint64_t ticket = context_->new_ticket() | link_ticket;
-    core_.send(std::make_unique<Question>(Kind::watch, spec_.address, from, ticket, ""));
+    core_.send(std::make_unique<Question>(Kind::watch, address_, from, ticket, ""));
   }
   if (!watchers_) watchers_ = std::make_unique<decltype(watchers_)::element_type>();
   if (std::has_single_bit(watchers_->size() >> 6)) {  // Occasionally prunes watchers that have ended.
@@ -143,92 +236,106 @@ void AgentSlot::notify_watchers() {
   for (auto& [key, watcher] : *watchers) core_.give_back(std::move(watcher));
 }
 
-void AgentSlot::resume(std::unique_ptr<TicketMessage> message) {
-  Life& life = context_->life();
-  life.arrived = std::move(message);
-  life.more_tickets = {};
-  if (life.until_ns != never) Alarms::clear(*this);
-  // From here on, the message that is being handled keeps System::run() from returning.
-  if (std::exchange(life.holds, false)) core_.coordinator().release();
-  run([frame = std::exchange(life.waiting, nullptr), variables = life.waiting_frame] {
-    braces::running_frame = variables;
-    frame.resume();
-  });
-  if (life.coroutine.has_ended()) handle_exit(life.coroutine.failure());
+void AgentSlot::resume() {
+  std::exception_ptr failure = run([] {});
+  if (!context_->life().coroutine.has_begun()) handle_exit(std::move(failure));
 }
 
-// Starts the agent, and hands it the unread messages of its previous incarnation. Returns its exception, if any.
-std::exception_ptr AgentSlot::begin(std::unique_ptr<Context> previous) {
-  context_ =
-      std::make_unique<Context>(core_, *this, spec_.address, std::uint64_t(++incarnations_) << 32, spec_.options);
+// Starts the agent or its pause, and hands it the unread messages of the previous context. Returns its exception, if
+// any.
+std::exception_ptr AgentSlot::begin(Duration pause) {
+  // Tickets differ between incarnations, so that a late result can't end a wait of the next one.
+  const std::uint64_t first_ticket = (std::uint64_t(++incarnations_) << 32) % watch_ticket;
+  std::unique_ptr<Context> previous =
+      std::exchange(context_, std::make_unique<Context>(core_, *this, address_, first_ticket, spec.options));
   Life& life = context_->life();
-  if (previous) {
-    life.unread = std::exchange(previous->life().unread, {});
-    life.is_dismissed = previous->is_dismissed();
-  }
-  std::exception_ptr failure;
-  run([&previous, &failure, &life, &context = *context_, &behaviour = *spec_.behaviour] {
-    previous.reset();
-    try {
-      const AgentHeapScope heap(life.heap);
-      life.coroutine = behaviour.begin(context);
-    } catch (...) {
-      failure = std::current_exception();
-      return;
-    }
-    life.coroutine.begin();
-  });
-  if (failure) return failure;
-  return life.coroutine.has_ended() ? life.coroutine.failure() : nullptr;
+  if (previous) life.unread = std::exchange(previous->life().unread, {});
+  previous.reset();
+  is_pausing_ = pause > Duration(0);
+  std::exception_ptr failure_to_start;
+  const std::exception_ptr failure =
+      run([&failure_to_start, &life, pause, &context = *context_, &behaviour = *spec.behaviour] {
+        try {
+          const AgentHeapScope heap(life.heap);
+          life.coroutine = pause > Duration(0) ? pause_before_restart(context, pause) : behaviour.begin(context);
+        } catch (...) {
+          failure_to_start = std::current_exception();
+          return;
+        }
+        life.coroutine.begin();
+      });
+  return failure_to_start ? failure_to_start : failure;
 }
 
 // If the agent has ended, removes it or restarts it. This loops, because a restarted agent may fail immediately.
 void AgentSlot::handle_exit(std::exception_ptr failure) {
-  const auto has_ended = [this] {
-    const agents::Agent& coroutine = context_->life().coroutine;
-    return !coroutine.has_begun() || coroutine.has_ended();
-  };
-  while (has_ended()) {
-    if (!failure || !may_restart()) return leave(failure ? ExitReason::failed : ExitReason::finished, failure);
-    if (!spec_.is_internal)
-      core_.tell({spec_.address, ExitReason::failed, exception_message(failure), true, spec_.options.name},
-                 spec_.options);
-    core_.dismiss_children(spec_.address);
-    failure = begin(std::move(context_));
+  while (!context_->life().coroutine.has_begun()) {
+    if (is_dismissed_ && is_cancellation(failure)) failure = nullptr;
+    if (is_pausing_ && !is_dismissed_) {
+      failure = begin();
+      continue;
+    }
+    if (!failure) return leave(ExitReason::finished, nullptr);
+    const std::optional<Duration> pause = report_restart(ExitReason::failed, failure);
+    if (!pause) return leave(ExitReason::failed, failure);
+    failure = begin(*pause);
   }
 }
 
-bool AgentSlot::may_restart() {
-  if (spec_.options.restarts == 0) return false;
-  const std::uint64_t time_ns = now_ns();
-  if (restarts_ == 0 || time_ns - first_restart_ns_ > std::uint64_t(spec_.options.restarts_within.count())) {
-    restarts_ = 0;
-    first_restart_ns_ = time_ns;
-  }
-  return ++restarts_ <= spec_.options.restarts;
+// Decides whether the agent is restarted. If so, reports that, dismisses its children, and returns the pause.
+std::optional<Duration> AgentSlot::report_restart(ExitReason how, const std::exception_ptr& failure) {
+  if (spec.options.restarts == 0 || is_dismissed_) return std::nullopt;
+  if (!restart_policy_) restart_policy_ = std::make_unique<RestartPolicy>();
+  const std::optional<Duration> pause =
+      restart_policy_->on_failure(spec.options, now_ns(), read_.load(std::memory_order_relaxed));
+  if (!pause) return std::nullopt;
+  const AgentExit exit = describe_exit(how, failure, true);
+  core_.tell(exit, spec.options);
+  if (spec.options.reports_exit) notify_parent(spec.parent, exit);
+  core_.dismiss_children(address_);
+  return pause;
 }
 
-// Frees the slot. A hung agent, whose context is already abandoned, may be restarted instead.
+// Frees the slot. The context of a hung agent is already abandoned.
 void AgentSlot::leave(ExitReason how, const std::exception_ptr& failure) {
-  std::optional<AgentExit> ended;  // Stays empty if there is nothing to report.
-  if (how != ExitReason::finished || core_.plan().on_end) {
-    ended = AgentExit{spec_.address, how,
-                      how == ExitReason::hung ? describe_hang(core_.plan()) : exception_message(failure),
-                      how == ExitReason::hung && may_restart(), spec_.options.name};
+  struct Report {
+    AgentExit exit;
+    SpawnOptions options;
+    Address parent;
+  };
+  std::unique_ptr<Report> report;  // It's a copy, because another thread may reuse `spec` after vacate().
+  if (!spec.is_internal && (how != ExitReason::finished || core_.plan().on_end || spec.options.reports_exit)) {
+    report = std::make_unique<Report>(Report{describe_exit(how, failure, false), spec.options, spec.parent});
+    if (is_dismissed_) report->options.restarts = 0;  // The warning mustn't blame the limit of restarts.
   }
-  if (ended && ended->restarts) {
-    core_.tell(*ended, spec_.options);
-    core_.dismiss_children(spec_.address);
-    return handle_exit(begin(nullptr));
-  }
-  if (context_) run([&life = context_->life()] { life.coroutine = agents::Agent(); });
+  // Most agents never use their quota, and needn't take its lock.
+  const bool may_have_quota =
+      !context_ || restart_policy_ || context_->life().has_remembered || context_->life().heap.has_used_quota();
   context_.reset();
-  const AgentSpec spec = std::move(spec_);
-  spec_.address = nobody;
-  core_.quotas().leave(spec.address);
+  restart_policy_.reset();
+  if (offers_) std::exchange(offers_, nullptr)->give_back(core_);
+  Alarms::clear(*this);
+  set_holding(false);
+  const std::shared_ptr<Behaviour> behaviour = std::move(spec.behaviour);
+  if (may_have_quota) core_.quotas().leave(address_);
+  address_ = nobody;
   core_.vacate(*this);
-  notify_watchers();  // After vacate(), so that a watcher can reuse the slot and the record at once.
-  if (ended && !spec.is_internal) core_.tell(*ended, spec.options);  // Last, because the slot may be reused now.
+  // These come after vacate(), so that others can reuse the slot and the record at once.
+  if (report && report->options.reports_exit) notify_parent(report->parent, report->exit);
+  is_dismissed_ = false;
+  notify_watchers();
+  if (report) core_.tell(report->exit, report->options);
+}
+
+AgentExit AgentSlot::describe_exit(ExitReason how, const std::exception_ptr& failure, bool restarts) const {
+  return {address_, how, how == ExitReason::hung ? describe_hang(core_.plan()) : exception_message(failure), restarts,
+          spec.options.name};
+}
+
+void AgentSlot::notify_parent(Address parent, const AgentExit& exit) {
+  if (parent == nobody) return;
+  const ChildExit news{exit.agent, exit.how, is_dismissed_, exit.restarts, exit.why, exit.name};
+  core_.deliver(std::make_unique<TextMessage>(Kind::message, exit.agent, parent, 0, pack(news)));
 }
 
 }  // namespace workloads::agents

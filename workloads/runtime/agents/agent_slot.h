@@ -5,8 +5,11 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "workloads/runtime/agents/alarms.h"
+#include "workloads/runtime/agents/offers.h"
+#include "workloads/runtime/agents/restart_policy.h"
 #include "workloads/runtime/agents/system.h"
 #include "workloads/runtime/scheduler/coordinator.h"
 
@@ -14,9 +17,9 @@ namespace workloads::agents {
 
 // The parts of an agent that survive restarts.
 struct AgentSpec {
-  Address address = nobody;
   SpawnOptions options;
   std::shared_ptr<Behaviour> behaviour;
+  Address parent = nobody;   // The agent that spawned it.
   bool is_internal = false;  // The end of the runtime's own agents isn't reported.
 };
 
@@ -29,8 +32,8 @@ class AgentSlot : public swarm::Receiver, public Alarm {
   ~AgentSlot() override;
   void receive(swarm::MessageHeader& message, swarm::Coordinator&) override;
 
-  // Starts an agent in this slot, which must be free. Thread-safe.
-  void occupy(AgentSpec&& spec);
+  // Starts the agent that `spec` describes. Thread-safe.
+  void occupy(Address address);
   void ring();
   // abandon() gives up the hung thread that runs this slot, and returns the messages that its turn hasn't handled.
   struct UnfinishedTurn {
@@ -42,10 +45,18 @@ class AgentSlot : public swarm::Receiver, public Alarm {
   // Destroys the suspended agent. The workers must have stopped.
   void close() { context_.reset(); }
 
-  // Core manages these members.
-  Address next = 0;                       // The next agent's address: the slot index and a generation counter.
-  Address now = nobody, parent = nobody;  // The current agent, and the agent that spawned it.
-  std::string name;                       // The current agent's SpawnOptions::name.
+  // Returns how often the agent has been restarted. Only in this slot's turn.
+  std::uint64_t restarts() const { return restart_policy_ ? restart_policy_->restarts() : 0; }
+
+  // These maintain the list of agents to dismiss when this one ends. The caller holds Core's lock.
+  void adopt(AgentSlot& child);
+  void leave_parent();
+  void release_children(std::vector<Address>& addresses);
+
+  // Core manages these members. It writes `spec` only while the slot is free.
+  Address next = 0;      // The next agent's address: the slot index and a generation counter.
+  Address now = nobody;  // The current agent.
+  AgentSpec spec;
   std::atomic<std::uint64_t> sent_to{0};  // How many messages for receive() were sent to this slot.
 
   // Loads the count of read messages first. Each of them was counted as sent earlier, so the difference can't be
@@ -63,28 +74,44 @@ class AgentSlot : public swarm::Receiver, public Alarm {
   void handle(std::unique_ptr<TicketMessage> message);
   void watch(std::unique_ptr<TicketMessage> watcher);
   void notify_watchers();
-  void resume(std::unique_ptr<TicketMessage> message);
+  void accept(std::unique_ptr<TicketMessage> message);
+  void admit_offers();
+  void handle_alarm();
+  void handle_dismissal();
+  void handle_result(std::unique_ptr<TicketMessage> message);
+  void resume();
   template <class Code>
-  void run(const Code& code);
+  std::exception_ptr run(const Code& code);
+  void set_holding(bool holds);
+  std::exception_ptr begin(Duration pause = Duration(0));
   void handle_exit(std::exception_ptr failure);
-  std::exception_ptr begin(std::unique_ptr<Context> previous);
-  bool may_restart();
+  std::optional<Duration> report_restart(ExitReason how, const std::exception_ptr& failure);
   void leave(ExitReason how, const std::exception_ptr& failure);
+  AgentExit describe_exit(ExitReason how, const std::exception_ptr& failure, bool restarts) const;
+  void notify_parent(Address parent, const AgentExit& exit);
 
   Core& core_;
   std::atomic<std::uint64_t> read_{0};
-  AgentSpec spec_;
   std::unique_ptr<Context> context_;
-  // The agents to notify when this one ends. The key is the watcher's address, and whether it's linked.
-  std::unique_ptr<std::map<std::pair<Address, bool>, std::unique_ptr<TicketMessage>>> watchers_;
-  unsigned restarts_ = 0, incarnations_ = 0;
-  std::uint64_t first_restart_ns_ = 0;
+  Address address_ = nobody;  // Unlike `now`, it changes only in this slot's turn.
+  unsigned incarnations_ = 0;
   bool is_lost_ = false;
+  bool is_dismissed_ = false;                 // A copy of the context's flag, which outlasts a hang.
+  bool is_pausing_ = false;                   // Whether the context only waits for a restart.
+  bool holds_ = false;                        // Whether the slot keeps System::run() from returning.
+  std::atomic<bool> alarm_in_flight_{false};  // Whether alarm_message_ has been sent.
   swarm::MessageHeader* rest_ = nullptr;      // The remaining messages of the current turn.
   std::size_t handled_in_turn_ = 0;           // The messages handled so far in this turn.
-  std::atomic<bool> alarm_in_flight_{false};  // Whether alarm_message_ has been sent.
   swarm::MessageHeader alarm_message_, arrival_;
-  AgentSpec arriving_;
+
+  // Few agents need these, so they are created on first use. The watchers are the agents to notify when this one ends.
+  // Their key is the watcher's address, and whether it's linked.
+  std::unique_ptr<std::map<std::pair<Address, bool>, std::unique_ptr<TicketMessage>>> watchers_;
+  std::unique_ptr<OfferQueue> offers_;
+  std::unique_ptr<RestartPolicy> restart_policy_;
+
+  // The list of children. `link_to_this_` is the parent's or a sibling's pointer to this slot.
+  AgentSlot *first_child_ = nullptr, *next_sibling_ = nullptr, **link_to_this_ = nullptr;
 };
 
 }  // namespace workloads::agents

@@ -1,7 +1,6 @@
 #include "workloads/runtime/agents/alarms.h"
 
 #include <algorithm>
-#include <bit>
 #include <vector>
 
 #include "workloads/runtime/latency.h"
@@ -23,8 +22,7 @@ Alarms::~Alarms() {
 // No wake-up is lost: this function and the timer thread both write first and read afterwards. So either this sees that
 // no check is scheduled, or the thread sees the new time.
 void Alarms::set(Alarm& alarm, std::uint64_t now_ns, std::uint64_t at_ns) {
-  const std::uint64_t granularity_ns = at_ns > now_ns + 64 ? std::bit_floor((at_ns - now_ns) / 64) : 1;
-  at_ns = (at_ns + granularity_ns - 1) & ~(granularity_ns - 1);
+  at_ns = rounded(now_ns, at_ns);
   alarm.at_ns.store(at_ns);
   if (alarm.look_ns.load() <= at_ns) return;
   bool wake = false;

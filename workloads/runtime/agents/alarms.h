@@ -1,11 +1,12 @@
-// Timers that wake agents. One thread sleeps until the next one is due. Each agent has a single alarm, because it waits
-// for one thing at a time. Most waits end before their deadline, so postponing or clearing an alarm costs only one
-// write: the thread checks the alarm at its original time, and reschedules it if necessary.
+// Timers that wake agents. One thread sleeps until the next one is due. Each agent has a single alarm, for the earliest
+// of its deadlines. Most waits end before their deadline, and leave the alarm as it is: if it fires too early, the
+// agent's slot sets it again. So a series of questions with the same timeout sets it only once.
 //
 // An alarm may be late by 1/64 of its duration, so that the alarms of many agents fire together.
 #pragma once
 
 #include <atomic>
+#include <bit>
 #include <condition_variable>
 #include <cstdint>
 #include <functional>
@@ -15,6 +16,7 @@
 
 namespace workloads::agents {
 
+// The time of an alarm that isn't set.
 inline constexpr std::uint64_t never = ~std::uint64_t(0);
 
 struct Alarm {
@@ -32,9 +34,17 @@ class Alarms {
 
   // Sets an alarm to `at_ns`, on the clock of now_ns(). Only one thread at a time may set a given alarm.
   void set(Alarm& alarm, std::uint64_t now_ns, std::uint64_t at_ns);
+  // Like set(), but keeps an alarm that fires earlier.
+  void set_at_latest(Alarm& alarm, std::uint64_t now_ns, std::uint64_t at_ns) {
+    if (alarm.at_ns.load() > rounded(now_ns, at_ns)) set(alarm, now_ns, at_ns);
+  }
   static void clear(Alarm& alarm) { alarm.at_ns.store(never, std::memory_order_relaxed); }
 
  private:
+  static std::uint64_t rounded(std::uint64_t now_ns, std::uint64_t at_ns) {
+    const std::uint64_t granularity_ns = at_ns > now_ns + 64 ? std::bit_floor((at_ns - now_ns) / 64) : 1;
+    return (at_ns + granularity_ns - 1) & ~(granularity_ns - 1);
+  }
   void run();
   void enter(Alarm& alarm, std::uint64_t at_ns);
 

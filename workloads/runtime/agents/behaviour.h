@@ -35,12 +35,18 @@ struct SpawnOptions {
   bool background = false;                             // If set, System::run() doesn't wait for this agent.
   bool outlives_parent = false;                        // If set, it isn't dismissed when its parent ends.
   std::string name = {};                               // Shown on the live page, and in AgentExit.
+  // The first restart is immediate. If the agent fails again, it pauses this long, and twice as long each further time,
+  // up to the maximum. That starts over once it gets past a message, or runs for longer than the maximum.
+  Duration restart_pause = std::chrono::milliseconds{10};
+  Duration restart_pause_max = std::chrono::seconds{5};
+  bool reports_exit = false;  // If set, the agent that spawned it gets a ChildExit (system.h) when it ends or restarts.
 };
 
 // An agent's function and arguments. They are kept for the agent's whole lifetime, including restarts.
 class Behaviour {
  public:
   virtual ~Behaviour() = default;
+  // Calls the function, which creates the coroutine.
   virtual Agent begin(Context& self) = 0;
 };
 template <class Function, class... Arguments>
@@ -53,8 +59,9 @@ std::shared_ptr<Behaviour> behaviour(Function function, Arguments... arguments) 
     Function function;
     std::tuple<Arguments...> arguments;
   };
-  return std::make_shared<Bound>(std::move(function), std::move(arguments)...);
+  return std::allocate_shared<Bound>(detail::CacheAllocator<Bound>(), std::move(function), std::move(arguments)...);
 }
+// A function that spawn() can start with these arguments.
 template <class Function, class... Arguments>
 concept AgentFunction = std::is_invocable_r_v<Agent, Function&, Context&, Arguments&...>;
 

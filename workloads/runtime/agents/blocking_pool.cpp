@@ -1,5 +1,6 @@
 #include "workloads/runtime/agents/blocking_pool.h"
 
+#include <algorithm>
 #include <system_error>
 #include <thread>
 
@@ -24,6 +25,17 @@ void BlockingPool::run(std::function<void()> call, Address agent, std::uint64_t 
     desk_->calls.pop_back();
     throw;
   }
+}
+
+bool BlockingPool::withdraw(Address agent, std::uint64_t ticket) {
+  Call withdrawn;  // It's destroyed after the lock is released.
+  const std::lock_guard lock(desk_->mutex);
+  const auto found = std::find_if(desk_->calls.begin(), desk_->calls.end(),
+                                  [&](const Call& call) { return call.agent == agent && call.ticket == ticket; });
+  if (found == desk_->calls.end()) return false;
+  withdrawn = std::move(*found);
+  desk_->calls.erase(found);
+  return true;
 }
 
 void BlockingPool::work(Core& core, const std::shared_ptr<Desk>& queue) {

@@ -22,7 +22,10 @@ class BlockingPool : public Service {
 
   // Sends Done with this ticket to the agent, once `call` has returned and been destroyed.
   void run(std::function<void()> call, Address agent, std::uint64_t ticket);
+  // Removes a call from the queue. Returns false if it has already started.
+  bool withdraw(Address agent, std::uint64_t ticket);
 
+  // The message that reports the end of a call.
   struct Done : TicketMessage {
     using TicketMessage::TicketMessage;
     std::exception_ptr failure;  // The exception that the call threw, if any.

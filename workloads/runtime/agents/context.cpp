@@ -1,11 +1,9 @@
 #include "workloads/runtime/agents/context.h"
 
-#include <algorithm>
-
 #include "workloads/runtime/agents/agent_slot.h"
 #include "workloads/runtime/agents/blocking_pool.h"
 #include "workloads/runtime/agents/core.h"
-#include "workloads/runtime/latency.h"
+#include "workloads/runtime/agents/offers.h"
 
 namespace workloads::agents {
 namespace {
@@ -16,7 +14,7 @@ void own(std::string& body) {
   if (distance >= sizeof body && braces::is_in_frame(&body)) braces::own(body);
 }
 
-bool post(Life& life, std::unique_ptr<TextMessage> message) {
+bool post(Life& life, std::unique_ptr<TicketMessage> message) {
   return life.is_lost.load(std::memory_order_relaxed) || life.core.send(std::move(message));
 }
 
@@ -55,56 +53,47 @@ void Message::throw_no_message() const {
                   "; test it with `if (message)` before you use it");
 }
 
-void Wait::suspend(std::coroutine_handle<> frame, bool holds) const {
-  Life& life = self.life();
-  life.waiting = frame;
-  life.waiting_frame = braces::running_frame;
-  life.ticket = ticket;
-  life.until_ns = never;
-  if (life.is_lost.load(std::memory_order_relaxed)) return;
-  if (holds && !life.background) {
-    life.holds = true;
-    life.core.coordinator().hold();
-  }
-  if (within == forever) return;
-  const std::uint64_t now = now_ns(), length_ns = std::uint64_t(std::max(within, Duration(0)).count());
-  life.until_ns = now + length_ns;
-  life.core.alarms().set(life.seat, now, life.until_ns);
+void Wait::suspend(std::coroutine_handle<> frame, bool holds, bool is_cancellable) const {
+  self.life().suspend(frame, {.ticket = ticket, .timeout = within, .holds = holds, .is_cancellable = is_cancellable});
 }
+
+std::unique_ptr<TicketMessage> Wait::await_resume() const { return std::move(self.life().running->arrived); }
 
 bool Interruptible::await_ready() const noexcept { return self.is_dismissed(); }
 
-void Interruptible::await_suspend(std::coroutine_handle<> frame) const {
-  Wait::await_suspend(frame);
-  self.life().more_tickets = {&any_dismissal, 1};
+std::unique_ptr<TicketMessage> CancellableWait::await_resume() const {
+  std::unique_ptr<TicketMessage> result = Wait::await_resume();
+  if (!result) self.throw_if_dismissed();
+  return result;
 }
 
-std::unique_ptr<TicketMessage> Wait::await_resume() const { return std::move(self.life().arrived); }
+bool NextMessage::await_ready() const noexcept { return self.life().unread.first != nullptr || self.is_dismissed(); }
 
-bool NextMessage::await_ready() const noexcept {
-  return self.life().unread.first != nullptr || self.life().is_dismissed;
-}
-
+// A cancelled task takes no message, because nobody would use its result.
 Message NextMessage::await_resume() const {
   Life& life = self.life();
-  std::unique_ptr<TicketMessage> message = life.unread.first != nullptr ? take_unread(life) : std::move(life.arrived);
-  if (message) return {life.core, as_text_message(std::move(message))};
-  return Message(life.is_dismissed ? Missing::dismissed : Missing::late);
+  if (life.running->arrived) return {life.core, as_text_message(std::move(life.running->arrived))};
+  const Cancellation cancellation = life.cancellation(*life.running);
+  if (cancellation == Cancellation::task) throw Cancelled();
+  if (life.unread.first != nullptr) return {life.core, as_text_message(take_unread(life))};
+  return Message(cancellation == Cancellation::dismissal ? Missing::dismissed : Missing::late);
 }
 
 void Answer::await_suspend(std::coroutine_handle<> frame) {
   own();
-  Wait::await_suspend(frame);
+  Interruptible::await_suspend(frame);
   begin();
 }
 
+// Tasks that watch the same agent share a ticket, so the deadline of one of them mustn't end the others' watch.
 void Answer::begin() {
-  question->until_ns = self.life().until_ns;
-  post(self.life(), std::move(question));
+  Life& life = self.life();
+  if (kind_of(*question) != Kind::watch || life.running == &life) question->until_ns = life.running->until_ns;
+  post(life, std::move(question));
 }
 
 Message Answer::await_resume() const {
-  std::unique_ptr<TicketMessage> answer = std::move(self.life().arrived);
+  std::unique_ptr<TicketMessage> answer = CancellableWait::await_resume();
   if (!answer) return Message(Missing::late);
   if (kind_of(*answer) == Kind::returned) return Message(Missing::gone);
   if (kind_of(*answer) == Kind::refused) return Message(Missing::refused);
@@ -118,7 +107,7 @@ bool ExitWait::holds() const {
 
 void ExitWait::await_suspend(std::coroutine_handle<> frame) {
   own();
-  suspend(frame, holds());
+  suspend(frame, holds(), true);
   begin();
 }
 
@@ -156,8 +145,33 @@ Answer Context::ask(Address to, std::string body, Duration within) {
 }
 
 ExitWait Context::ended(Address agent, Duration within) {
-  const std::uint64_t ticket = new_ticket();
+  const std::uint64_t ticket = watch_ticket | agent;
   return {*this, ticket, within, std::make_unique<Question>(Kind::watch, address(), agent, ticket, "")};
+}
+
+Task<> Context::offer(Address to, std::string body, Duration timeout) {
+  throw_if_dismissed();
+  if (life_.is_lost.load(std::memory_order_relaxed)) throw std::runtime_error("this agent was given up");
+  if (core().has_room(to)) {
+    core().deliver(std::make_unique<TextMessage>(Kind::message, address(), to, 0, std::move(body)));
+    co_return;
+  }
+  const std::uint64_t ticket = new_ticket();
+  auto message = std::make_unique<Offer>(Kind::offer, address(), to, ticket, std::move(body));
+  const std::shared_ptr<std::atomic<bool>> is_decided = message->is_decided;
+  core().deliver(std::move(message));
+  const std::unique_ptr<TicketMessage> outcome = co_await Interruptible(*this, ticket, timeout);
+  if (outcome || is_decided->exchange(true)) co_return;
+  throw_if_dismissed();
+  throw MailboxFull();
+}
+
+void Context::dismiss(Address agent) {
+  post(life_, std::make_unique<TicketMessage>(Kind::dismissal, nobody, agent, 0));
+}
+
+std::uint64_t Context::restarts() const {
+  return life_.is_lost.load(std::memory_order_relaxed) ? 0 : life_.seat.restarts();
 }
 
 void Context::link(Address other) {
@@ -170,6 +184,7 @@ Address Context::begin(const SpawnOptions& options, std::shared_ptr<Behaviour> b
 }
 
 bool Context::remember(std::uint64_t key, const std::string& value) {
+  life_.has_remembered = true;
   // An abandoned agent must not overwrite the values of its restarted successor.
   return !life_.is_lost.load(std::memory_order_relaxed) && core().quotas().remember(address(), key, value);
 }
@@ -178,11 +193,20 @@ std::optional<std::string> Context::recall(std::uint64_t key) { return core().qu
 
 void Context::forget(std::uint64_t key) { core().quotas().forget(address(), key); }
 
-Task<> Context::join_elsewhere(std::function<void()> call) {
+Task<> Context::join_elsewhere(std::function<void(const std::stop_token&)> call, OnCancel on_cancel) {
+  throw_if_dismissed();
   if (life_.is_lost.load(std::memory_order_relaxed)) throw std::runtime_error("this agent was given up");
   const std::uint64_t ticket = new_ticket();
-  core().service<BlockingPool>()->run(std::move(call), address(), ticket);
-  const std::unique_ptr<TicketMessage> completion = co_await Wait(*this, ticket, forever);
+  const std::shared_ptr<BlockingPool> pool = core().service<BlockingPool>();
+  std::stop_source stop;
+  pool->run([call = std::move(call), token = stop.get_token()] { call(token); }, address(), ticket);
+  const std::unique_ptr<TicketMessage> completion = co_await Interruptible(*this, ticket, forever);
+  if (!completion) {
+    const bool has_started = !pool->withdraw(address(), ticket);
+    stop.request_stop();
+    if (has_started && on_cancel == OnCancel::wait) co_await Wait(*this, ticket, forever);
+    throw Cancelled();
+  }
   const std::exception_ptr& failure = static_cast<BlockingPool::Done&>(*completion).failure;
   if (failure) std::rethrow_exception(failure);
 }

@@ -4,22 +4,23 @@
 //     while (Message message = co_await self.receive()) self.reply(message, message.body());
 //   }
 //
-// To wait for the first of several events, see first_of.h. Only the agent itself, and the tasks that it awaits, may use
-// its Context.
+// A wait in cancelled code throws Cancelled (cancel.h), unless its comment names an exception. To combine waits, see
+// first_of.h, when_all.h and with_timeout.h. Only the agent itself, and the tasks that it awaits, may use its Context.
 #pragma once
 
 #include <functional>
 #include <memory>
 #include <optional>
 #include <stdexcept>
+#include <stop_token>
 #include <type_traits>
 
 #include "workloads/runtime/agents/behaviour.h"
+#include "workloads/runtime/agents/cancel.h"
 #include "workloads/runtime/agents/life.h"
+#include "workloads/runtime/agents/waits.h"
 
 namespace workloads::agents {
-
-inline constexpr Duration forever = Duration::max();
 
 // Thrown by spawn() if the limit SystemOptions::agents has been reached.
 struct TooManyAgents : std::runtime_error {
@@ -33,94 +34,76 @@ struct MailboxFull : std::runtime_error {
       : std::runtime_error("the message's addressee has as many unread ones as SystemOptions::letters allows") {}
 };
 
-// An awaitable that suspends an agent until a message with the given ticket arrives, or the timeout `within` expires.
-struct Wait {
-  Wait(Context& context, std::uint64_t number, Duration time) : self(context), ticket(number), within(time) {}
-  bool await_ready() const noexcept { return false; }
-  void await_suspend(std::coroutine_handle<> frame) const { suspend(frame, holds()); }
-  // Returns null after a timeout.
-  std::unique_ptr<TicketMessage> await_resume() const;
-
-  // The steps of await_suspend() are separate functions, so that first_of() can combine several awaitables.
-  void suspend(std::coroutine_handle<> frame, bool holds) const;
-  bool holds() const { return ticket != any_message || within != forever; }  // Whether System::run() must keep running.
-  void begin() const {}
-
-  Context& self;
-  std::uint64_t ticket;
-  Duration within;
-};
-
-// A Wait that also ends when the agent is asked to end (Context::is_dismissed).
-struct Interruptible : Wait {
-  using Wait::Wait;
-  bool await_ready() const noexcept;
-  void await_suspend(std::coroutine_handle<> frame) const;
-};
-
-struct NextMessage : Wait {
-  using Wait::Wait;
-  bool await_ready() const noexcept;
-  Message await_resume() const;
-};
-using NextLetter = NextMessage;  // The earlier name.
-
-struct Answer : Wait {
-  Answer(Context& context, std::uint64_t number, Duration time, std::unique_ptr<Question> request)
-      : Wait(context, number, time), question(std::move(request)) {}
-  Answer(Answer&& other) noexcept : Wait(other) {
-    other.own();
-    question = std::move(other.question);
-  }
-  void await_suspend(std::coroutine_handle<> frame);
-  Message await_resume() const;
-  void begin();
-  void own() noexcept {
-    if (Answer* original = place.original_of(this)) (void)original->question.release();
-  }
-
-  std::unique_ptr<Question> question;
-  braces::Place place;
-};
-
-struct ExitWait : Answer {
-  using Answer::Answer;
-  void await_suspend(std::coroutine_handle<> frame);
-  bool await_resume() const { return Answer::await_resume().missing() == Missing::gone; }
-  bool holds() const;
-};
-
-struct Sleep : Wait {
-  using Wait::Wait;
-  void await_resume() const { Wait::await_resume(); }
-};
-
 // Sending never blocks. Awaiting the result is allowed, but does nothing.
 struct SendResult : std::suspend_never {};
 
+namespace detail {
+
+// Calls the work of Context::elsewhere(), with the stop token if it needs one.
+template <class Work>
+decltype(auto) call_work(Work& work, const std::stop_token& stop) {
+  if constexpr (std::is_invocable_v<Work&>) {
+    return work();
+  } else {
+    return work(stop);
+  }
+}
+// The type that the work returns.
+template <class Work>
+using WorkResult = decltype(call_work(std::declval<Work&>(), std::stop_token()));
+
+// The agent whose code this thread is running.
+inline thread_local constinit Context* running_context = nullptr;
+
+}  // namespace detail
+
 // Agents that are started with spawn() (AgentSpawner, in behaviour.h) get the same home worker as their parent. When
 // the parent ends or restarts, they are asked to end (System::dismiss), unless SpawnOptions::outlives_parent is set.
-class Context : public AgentSpawner {
+class Context : public AgentSpawner, public detail::CacheAllocated {
  public:
   Context(Core& core, AgentSlot& seat, Address address, std::uint64_t first_ticket, const SpawnOptions& options);
   ~Context() override;
   Context(const Context&) = delete;
 
+  // Returns the address at which other agents reach this one.
   Address address() const { return life_.address; }
-  // Returns whether the agent was asked to end. If so, it no longer waits for messages, language models or HTTP.
-  bool is_dismissed() const { return life_.is_dismissed; }
-  // Cancels the request to end.
+  // Returns whether the calling code is cancelled: the agent was asked to end, or this task is no longer needed.
+  bool is_dismissed() const { return life_.cancellation(*life_.running) != Cancellation::none; }
+  // Throws Cancelled if is_dismissed().
+  void throw_if_dismissed() const {
+    if (is_dismissed()) throw Cancelled();
+  }
+  // Withdraws the request to end. It has no effect on a task that first_of(), when_all() or with_timeout() has
+  // cancelled.
   void stay() { life_.is_dismissed = false; }
+  // Asks a local agent to end, like System::dismiss().
+  void dismiss(Address agent);
+  // Returns how often this agent has been restarted.
+  std::uint64_t restarts() const;
 
   // Returns the next message. It's empty after a timeout, or if the agent was asked to end and has read all messages.
-  NextMessage receive(Duration timeout = forever) { return {*this, any_message, timeout}; }
+  [[nodiscard("receive() does nothing without co_await")]] NextMessage receive(Duration timeout = forever) {
+    return {*this, any_message, timeout};
+  }
   // Sends text, or a value of your own type (typed.h). If the recipient has ended, the message is dropped. Throws
   // MailboxFull.
   SendResult send(Address to, std::string body);
   // Answers a question. If `message` came from send() instead of ask(), the reply is an ordinary message.
   SendResult reply(Message& message, std::string body);
   // Sends a question and waits for the answer. The result is empty after a timeout, or if no answer can arrive.
-  Answer ask(Address to, std::string body, Duration timeout);
+  [[nodiscard("ask() sends nothing without co_await")]] Answer ask(Address to, std::string body, Duration timeout);
+  // Like send(), but waits while the recipient's mailbox is full. Waiting senders are served in order. After a timeout,
+  // it throws MailboxFull. If it throws, the message is never delivered. It doesn't wait for an agent in another
+  // process.
+  Task<> send_when_room(Address to, std::string body, Duration timeout = forever) {
+    braces::own(body);
+    return offer(to, std::move(body), timeout);
+  }
+  // These overloads take values of your own types.
+  template <class T>
+  requires Typed<std::decay_t<T>> Task<> send_when_room(Address to, T&& value, Duration timeout = forever) {
+    return offer(to, pack(std::forward<T>(value)), timeout);
+  }
   template <Typed T>
   SendResult send(Address to, const T& value) {
     return send(to, pack(value));
@@ -138,25 +121,30 @@ class Context : public AgentSpawner {
     return reply(message, pack(std::move(value)));
   }
   template <class T>
-  requires Typed<std::decay_t<T>> Answer ask(Address to, T&& value, Duration timeout) {
+  [[nodiscard("ask() sends nothing without co_await")]] Answer ask(Address to, T&& value,
+                                                                   Duration timeout) requires Typed<std::decay_t<T>> {
     return ask(to, pack(std::forward<T>(value)), timeout);
   }
   // Waits until a local or remote agent has ended, and returns at once if it already has. Returns false after a
   // timeout. A restart doesn't count as an end, but a kill of the agent's process does.
-  ExitWait ended(Address agent, Duration timeout = forever);
+  [[nodiscard("ended() does nothing without co_await")]] ExitWait ended(Address agent, Duration timeout = forever);
   // Links two agents: when either ends, the other is asked to end (System::dismiss).
   void link(Address other);
-  Sleep sleep(Duration time) { return {*this, new_ticket(), time}; }
+  // Waits for at least this long.
+  [[nodiscard("sleep() does nothing without co_await")]] Sleep sleep(Duration time) {
+    return {*this, new_ticket(), time};
+  }
   // Runs `work()` on the thread pool for blocking calls (SystemOptions::helpers), without a time limit. Returns its
-  // result, or rethrows its exception.
+  // result, or rethrows its exception. If it's cancelled, a call that hasn't started never will, and a running one gets
+  // a stop request, which `work` sees if it takes a std::stop_token. It then throws Cancelled, when `on_cancel` allows.
   template <class Work>
-  Task<std::invoke_result_t<std::decay_t<Work>&>> elsewhere(Work&& work) {
+  Task<detail::WorkResult<std::decay_t<Work>>> elsewhere(Work&& work, OnCancel on_cancel = OnCancel::wait) {
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
     static_assert(std::is_lvalue_reference_v<Work> || std::is_trivially_destructible_v<Work>,
                   "g++ 12 destroys twice what a lambda has captured by value inside of a co_await; name it first: "
                   "auto work = [...] {...}; co_await self.elsewhere(work)");
 #endif
-    return run_elsewhere(std::decay_t<Work>(std::forward<Work>(work)));
+    return run_elsewhere(std::decay_t<Work>(std::forward<Work>(work)), on_cancel);
   }
 
   // Returns a memory resource within the agent's quota. Allocations must be freed before the agent ends.
@@ -169,16 +157,18 @@ class Context : public AgentSpawner {
   bool remember(std::uint64_t key, const T& value) {
     return remember(key, pack(value));
   }
+  // Returns the value that is stored under the key, if any.
   std::optional<std::string> recall(std::uint64_t key);
   template <Typed T>
   std::optional<T> recall(std::uint64_t key) {
     const std::optional<std::string> value = recall(key);
     return value ? unpack<T>(*value) : std::nullopt;
   }
+  // Deletes the value that is stored under the key.
   void forget(std::uint64_t key);
 
   // Saves the agent's state under SpawnOptions::record, and returns once it would survive a kill of the process. Throws
-  // if it can't be written.
+  // if it can't be written. It's never cancelled, so a dismissed agent can still save.
   Task<> save(std::string state) {
     braces::own(state);
     return write(std::move(state));
@@ -197,32 +187,52 @@ class Context : public AgentSpawner {
   // Returns a ticket for an operation that completes on another thread, such as socket I/O. That thread passes it to
   // Core::wake(), or sends a TicketMessage that carries a result.
   std::uint64_t new_ticket() { return ++life_.last_ticket; }
+  // These give the runtime's own parts access to its internals.
   Core& core() { return life_.core; }
   Life& life() { return life_; }
 
  private:
   Address begin(const SpawnOptions& options, std::shared_ptr<Behaviour> behaviour) override;
   template <class Work>
-  Task<std::invoke_result_t<Work&>> run_elsewhere(Work work);
+  Task<detail::WorkResult<Work>> run_elsewhere(Work work, OnCancel on_cancel);
+  Task<> offer(Address to, std::string body, Duration timeout);
   Task<> write(std::string state);
-  Task<> join_elsewhere(std::function<void()> call);
+  Task<> join_elsewhere(std::function<void(const std::stop_token&)> call, OnCancel on_cancel);
 
   Life life_;
 };
 
+// While this object exists, the code that created it isn't cancelled, and nor are the tasks that it awaits. It's for
+// cleaning up, and for steps that must not stop halfway. A with_timeout() inside of it still works.
+class CancelShield {
+ public:
+  explicit CancelShield(Context& self) : branch_(*self.life().running) { ++branch_.shields; }
+  ~CancelShield() { --branch_.shields; }
+  CancelShield(const CancelShield&) = delete;
+
+ private:
+  Branch& branch_;
+};
+
+// This is the coroutine behind elsewhere().
 template <class Work>
-Task<std::invoke_result_t<Work&>> Context::run_elsewhere(Work work) {
-  using Result = std::invoke_result_t<Work&>;
-  // The callable is shared, because a call that hangs may outlive this coroutine. It has a name because of the g++ 12
-  // bug that elsewhere() describes.
+Task<detail::WorkResult<Work>> Context::run_elsewhere(Work work, OnCancel on_cancel) {
+  using Result = detail::WorkResult<Work>;
+  // The callable is shared, because a call that hangs or is abandoned may outlive this coroutine. It has a name because
+  // of the g++ 12 bug that elsewhere() describes.
   auto shared_work = std::make_shared<Work>(std::move(work));
+  std::function<void(const std::stop_token&)> call;
   if constexpr (std::is_void_v<Result>) {
-    std::function<void()> call = [shared_work = std::move(shared_work)] { (*shared_work)(); };
-    co_await join_elsewhere(std::move(call));
+    call = [shared_work = std::move(shared_work)](const std::stop_token& stop) {
+      detail::call_work(*shared_work, stop);
+    };
+    co_await join_elsewhere(std::move(call), on_cancel);
   } else {
     auto result = std::make_shared<std::optional<Result>>();
-    std::function<void()> call = [shared_work = std::move(shared_work), result] { result->emplace((*shared_work)()); };
-    co_await join_elsewhere(std::move(call));
+    call = [shared_work = std::move(shared_work), result](const std::stop_token& stop) {
+      result->emplace(detail::call_work(*shared_work, stop));
+    };
+    co_await join_elsewhere(std::move(call), on_cancel);
     co_return std::move(**result);
   }
 }

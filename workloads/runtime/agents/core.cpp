@@ -43,6 +43,8 @@ std::string exception_message(const std::exception_ptr& exception) {
     std::rethrow_exception(exception);
   } catch (const std::exception& e) {
     return e.what();
+  } catch (const Cancelled& cancelled) {
+    return cancelled.what();
   } catch (const std::string& text) {
     return text;
   } catch (const char* text) {
@@ -110,26 +112,33 @@ void Core::close() {
   for (AgentSlot* slot : seats_) slot->close();
 }
 
+bool Core::has_room(Address agent) const {
+  const std::size_t index = swarm::Coordinator::place_of(agent);
+  return index >= seats_.size() || seats_[index]->unread_messages() < plan_.letters;
+}
+
 bool Core::send(std::unique_ptr<TicketMessage> message) {
-  if (closes_.load(std::memory_order_relaxed)) return true;
-  const std::size_t index = swarm::Coordinator::place_of(message->to);
-  if (is_for_receive(kind_of(*message)) && index < seats_.size()) {
-    AgentSlot& slot = *seats_[index];
-    if (slot.unread_messages() >= plan_.letters) {
-      give_back(std::move(message), Kind::refused);
-      return false;
-    }
-    slot.sent_to.fetch_add(1, std::memory_order_relaxed);
+  if (is_for_receive(kind_of(*message)) && !has_room(message->to) && !closes_.load(std::memory_order_relaxed)) {
+    give_back(std::move(message), Kind::refused);
+    return false;
   }
+  deliver(std::move(message));
+  return true;
+}
+
+void Core::deliver(std::unique_ptr<TicketMessage> message) {
+  if (closes_.load(std::memory_order_relaxed)) return;
+  const std::size_t index = swarm::Coordinator::place_of(message->to);
+  if (is_for_receive(kind_of(*message)) && index < seats_.size())
+    seats_[index]->sent_to.fetch_add(1, std::memory_order_relaxed);
   TicketMessage* sent = message.release();
-  if (coordinator_.send(*sent)) return true;
+  if (coordinator_.send(*sent)) return;
   std::unique_ptr<TicketMessage> unrouted(sent);
   if (Carrier* carrier = carrier_.load()) {
     carrier->carry(std::move(unrouted));
   } else {
     give_back(std::move(unrouted));
   }
-  return true;
 }
 
 bool Core::carry_by(const std::shared_ptr<Carrier>& carrier) {
@@ -142,7 +151,8 @@ bool Core::carry_by(const std::shared_ptr<Carrier>& carrier) {
 
 void Core::give_back(std::unique_ptr<TicketMessage> question, Kind why) {
   const Kind kind = kind_of(*question);
-  if (kind < Kind::question || kind > Kind::link || question->from == nobody) return;
+  const bool has_waiter = (kind >= Kind::question && kind <= Kind::link) || kind == Kind::offer;
+  if (!has_waiter || question->from == nobody) return;
   set_kind(*question, why);
   std::swap(question->from, question->to);
   send(std::move(question));
@@ -150,32 +160,37 @@ void Core::give_back(std::unique_ptr<TicketMessage> question, Kind why) {
 
 Address Core::spawn(const SpawnOptions& options, std::shared_ptr<Behaviour> behaviour, std::size_t home,
                     Address parent) {
-  return settle({nobody, options, std::move(behaviour)}, home, options.outlives_parent ? nobody : parent);
+  return settle(options, std::move(behaviour), home, parent, false);
 }
 
 Address Core::spawn_own(std::shared_ptr<Behaviour> behaviour) {
-  return settle({nobody, {}, std::move(behaviour), true}, home_here(), nobody);
+  return settle({}, std::move(behaviour), home_here(), nobody, true);
 }
 
-Address Core::settle(AgentSpec spec, std::size_t home, Address parent) {
+Address Core::settle(const SpawnOptions& options, std::shared_ptr<Behaviour>&& behaviour, std::size_t home,
+                     Address parent, bool is_internal) {
   AgentSlot* slot = nullptr;
+  Address address = nobody;
   {
     const std::lock_guard lock(mutex_);
-    for (std::size_t i = 0; i < vacant_.size() && slot == nullptr; ++i) {
-      std::deque<AgentSlot*>& vacant = vacant_[(home + i) % vacant_.size()];
-      if (vacant.empty()) continue;
-      slot = vacant.front();
-      vacant.pop_front();
+    if (home >= vacant_.size()) home %= vacant_.size();
+    for (std::size_t tried = 1; vacant_[home].empty(); ++tried) {
+      if (tried == vacant_.size()) throw TooManyAgents();
+      home = (home + 1) % vacant_.size();
     }
-    if (slot == nullptr) throw TooManyAgents();
-    spec.address = slot->now = slot->next;
+    slot = vacant_[home].front();
+    slot->spec.options = options;  // This may throw, so the slot is taken afterwards.
+    vacant_[home].pop_front();
+    slot->spec.behaviour = std::move(behaviour);
+    slot->spec.parent = parent;
+    slot->spec.is_internal = is_internal;
+    address = slot->now = slot->next;
     slot->next += swarm::Coordinator::most_agents;
-    slot->parent = parent;
-    slot->name = spec.options.name;
-    if (parent != nobody) children_[parent].insert(slot->now);
+    const std::size_t parent_index = swarm::Coordinator::place_of(parent);
+    if (!options.outlives_parent && parent_index < seats_.size() && seats_[parent_index]->now == parent)
+      seats_[parent_index]->adopt(*slot);
   }
-  const Address address = spec.address;
-  slot->occupy(std::move(spec));
+  slot->occupy(address);
   return address;
 }
 
@@ -192,36 +207,36 @@ bool Core::may_hear(Address agent) const {
 }
 
 void Core::vacate(AgentSlot& slot) {
-  const Address address = slot.now;
-  dismiss_children(address);
   if (Carrier* carrier = carrier_.load()) {  // It must be notified before the slot is reused.
+    Address address = nobody;
     {
       const std::lock_guard lock(mutex_);
-      slot.now = nobody;
+      address = std::exchange(slot.now, nobody);
     }
     carrier->left(address);
   }
+  std::vector<Address> children;
   {
     const std::lock_guard lock(mutex_);
-    if (const auto siblings = children_.find(slot.parent); siblings != children_.end()) {
-      siblings->second.erase(address);
-      if (siblings->second.empty()) children_.erase(siblings);
-    }
+    slot.release_children(children);
+    slot.leave_parent();
     slot.now = nobody;
     vacant_[coordinator_.home_of(swarm::Coordinator::place_of(slot.id()))].push_back(&slot);
   }
+  dismiss(children);
 }
 
 void Core::dismiss_children(Address parent) {
-  std::set<Address> children;
+  std::vector<Address> children;
   {
     const std::lock_guard lock(mutex_);
-    const auto found = children_.find(parent);
-    if (found == children_.end()) return;
-    children = std::move(found->second);
-    children_.erase(found);
+    seats_[swarm::Coordinator::place_of(parent)]->release_children(children);
   }
-  for (const Address child : children) send(std::make_unique<TicketMessage>(Kind::dismissal, nobody, child, 0));
+  dismiss(children);
+}
+
+void Core::dismiss(const std::vector<Address>& agents) {
+  for (const Address agent : agents) send(std::make_unique<TicketMessage>(Kind::dismissal, nobody, agent, 0));
 }
 
 std::size_t Core::home_here() {
@@ -248,8 +263,8 @@ std::map<std::string, Core::Named> Core::named() const {
   std::map<std::string, Named> found;
   const std::lock_guard lock(mutex_);
   for (const AgentSlot* slot : seats_) {
-    if (slot->now == nobody || slot->name.empty()) continue;
-    Named& named = found[slot->name];
+    if (slot->now == nobody || slot->spec.options.name.empty()) continue;
+    Named& named = found[slot->spec.options.name];
     ++named.agents;
     named.unread_messages += slot->unread_messages();
   }
@@ -271,10 +286,18 @@ void Core::tell(const AgentExit& ended, const SpawnOptions& options) {
     last_failures_.push_back({ended, now_ns()});
     if (last_failures_.size() > max_recent_failures) last_failures_.pop_front();
   }
-  if (plan_.on_end) return plan_.on_end(ended);
+  const auto name = [&ended] { return ended.name.empty() ? std::to_string(ended.agent) : ended.name; };
+  if (plan_.on_end) {
+    try {
+      return plan_.on_end(ended);
+    } catch (...) {  // The failure that it should have handled is printed below.
+      print_warning("SystemOptions::on_end has failed for agent " + name() + ": " +
+                    exception_message(std::current_exception()));
+    }
+  }
   if (ended.how == ExitReason::finished || (ended.how == ExitReason::failed && ended.restarts)) return;
-  std::string line = "agent " + (ended.name.empty() ? std::to_string(ended.agent) : ended.name) +
-                     (ended.how == ExitReason::hung ? " has hung: it " : " has failed: ") + ended.why;
+  std::string line =
+      "agent " + name() + (ended.how == ExitReason::hung ? " has hung: it " : " has failed: ") + ended.why;
   if (options.restarts > 0 && !ended.restarts)
     line += "; it isn't started again, because that was more than " + std::to_string(options.restarts) +
             " failures within " + format_duration(options.restarts_within);

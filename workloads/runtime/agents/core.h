@@ -14,6 +14,7 @@
 #include "workloads/runtime/agents/hang_detector.h"
 #include "workloads/runtime/agents/system.h"
 #include "workloads/runtime/scheduler/coordinator.h"
+#include "workloads/runtime/scheduler/spin_lock.h"
 
 namespace workloads::agents {
 
@@ -67,6 +68,10 @@ class Core {
   // Delivers a message. If the recipient doesn't exist or its mailbox is full, a question is returned to its sender.
   // Returns false if the mailbox was full. Thread-safe.
   bool send(std::unique_ptr<TicketMessage> message);
+  // Returns false if the agent is local, and its mailbox is full.
+  bool has_room(Address agent) const;
+  // Like send(), but ignores the limit of the mailbox.
+  void deliver(std::unique_ptr<TicketMessage> message);
   void give_back(std::unique_ptr<TicketMessage> question, Kind why = Kind::returned);
   // Resumes an agent that waits for this ticket.
   void wake(Address agent, std::uint64_t ticket) {
@@ -149,7 +154,9 @@ class Core {
   void dismiss_children(Address parent);
 
  private:
-  Address settle(AgentSpec spec, std::size_t home, Address parent);
+  Address settle(const SpawnOptions& options, std::shared_ptr<Behaviour>&& behaviour, std::size_t home, Address parent,
+                 bool is_internal);
+  void dismiss(const std::vector<Address>& agents);
   void watch();
 
   const SystemOptions plan_;
@@ -163,9 +170,8 @@ class Core {
   std::mutex services_mutex_;
   std::vector<std::shared_ptr<Service>> services_;
   std::atomic<Carrier*> carrier_{nullptr};      // Owned by services_.
-  mutable std::mutex mutex_;                    // Guards the members below.
+  mutable swarm::SpinLock mutex_;               // Guards the members below.
   std::vector<std::deque<AgentSlot*>> vacant_;  // Free slots, indexed by home worker.
-  std::unordered_map<Address, std::set<Address>> children_;
   std::size_t next_home_ = 0, in_a_row_ = 0;
   std::atomic<bool> closes_{false};
   std::size_t lost_threads_ = 0;

@@ -38,16 +38,18 @@ AgentHeapScope::AgentHeapScope(std::pmr::memory_resource& heap) : before_(std::e
 AgentHeapScope::~AgentHeapScope() { current_agent_heap = before_; }
 
 void* Agent::promise_type::operator new(std::size_t bytes) {
-  std::pmr::memory_resource* heap =
-      current_agent_heap != nullptr ? current_agent_heap : std::pmr::new_delete_resource();
-  auto* memory = static_cast<std::byte*>(heap->allocate(bytes + head_bytes));
+  std::pmr::memory_resource* const heap = current_agent_heap;
+  void* const memory =
+      heap != nullptr ? heap->allocate(bytes + head_bytes) : detail::allocate_block(bytes + head_bytes);
   new (memory) std::pmr::memory_resource*(heap);
   return braces::begin_frame(memory, bytes);
 }
 
 void Agent::promise_type::operator delete(void* memory, std::size_t bytes) noexcept {
   std::byte* first = static_cast<std::byte*>(memory) - head_bytes;
-  (*reinterpret_cast<std::pmr::memory_resource**>(first))->deallocate(first, bytes + head_bytes);
+  std::pmr::memory_resource* const heap = *reinterpret_cast<std::pmr::memory_resource**>(first);
+  if (heap == nullptr) return detail::free_block(first, bytes + head_bytes);
+  heap->deallocate(first, bytes + head_bytes);
 }
 
 }  // namespace workloads::agents

@@ -15,10 +15,12 @@
 #include <optional>
 #include <utility>
 
+#include "workloads/runtime/agents/block_cache.h"
 #include "workloads/runtime/agents/gcc12_workaround.h"
 
 namespace workloads::agents {
 
+// The return type of an agent's function. It owns the coroutine.
 class Agent {
  public:
   struct promise_type {
@@ -78,10 +80,10 @@ void transfer(std::coroutine_handle<> from, std::coroutine_handle<> to) noexcept
 // The part of a task's promise that doesn't depend on the result type.
 struct TaskPromise {
   static void* operator new(std::size_t bytes) {
-    return braces::begin_frame(::operator new(bytes + braces::head_bytes), bytes);
+    return braces::begin_frame(allocate_block(bytes + braces::head_bytes), bytes);
   }
-  static void operator delete(void* frame) noexcept {
-    ::operator delete(static_cast<std::byte*>(frame) - braces::head_bytes);
+  static void operator delete(void* frame, std::size_t bytes) noexcept {
+    free_block(static_cast<std::byte*>(frame) - braces::head_bytes, bytes + braces::head_bytes);
   }
   // Resumes the coroutine that awaits the task.
   struct Final {

@@ -8,9 +8,8 @@ bool suspend_for_any(Context& self, std::coroutine_handle<> frame, std::span<con
                      Duration timeout, bool holds) {
   Life& life = self.life();
   const bool receives = std::find(tickets.begin(), tickets.end(), any_message) != tickets.end();
-  if (receives && (life.unread.first != nullptr || life.is_dismissed)) return false;
-  Wait(self, tickets[0], timeout).suspend(frame, holds);
-  life.more_tickets = tickets.subspan(1);
+  if (self.is_dismissed() || (receives && life.unread.first != nullptr)) return false;
+  life.suspend(frame, {tickets[0], timeout, holds, true, tickets.subspan(1)});
   return true;
 }
 
@@ -19,12 +18,12 @@ std::size_t which_came(Context& self, std::span<const std::uint64_t> tickets, st
   const auto index_of = [tickets](std::uint64_t ticket) {
     return std::size_t(std::find(tickets.begin(), tickets.end(), ticket) - tickets.begin());
   };
+  if (const TicketMessage* arrived = life.running->arrived.get())
+    return index_of(is_for_receive(kind_of(*arrived)) ? any_message : arrived->ticket);
   const std::size_t receive_index = index_of(any_message);
-  if (receive_index < tickets.size()) {
-    const bool is_message = life.arrived && is_for_receive(kind_of(*life.arrived));
-    if (life.unread.first != nullptr || is_message || (!life.arrived && life.is_dismissed)) return receive_index;
-  }
-  return life.arrived ? index_of(life.arrived->ticket) : earliest;
+  if (receive_index < tickets.size() && (life.unread.first != nullptr || self.is_dismissed())) return receive_index;
+  self.throw_if_dismissed();
+  return earliest;
 }
 
 }  // namespace workloads::agents::detail

@@ -3,8 +3,12 @@
 //   auto first = co_await first_of(self.ask(slow, "question", 10s), self.receive(), self.sleep(1s));
 //   if (first.index() == 0 && std::get<0>(first)) std::cout << std::get<0>(first).body();  // an answer came in time
 //
-// The arguments are results of Context::ask, receive, sleep and ended. If a message is already waiting, the other
-// operations don't start. Late results of the others, such as an answer, are dropped, but messages stay in the mailbox.
+// The arguments are tasks, and results of Context::ask, receive, sleep and ended. They start from left to right, until
+// one has a result. Without tasks, a message that is already waiting wins, and nothing starts. Late results of the
+// others, such as an answer, are dropped, but messages stay in the mailbox.
+//
+// The tasks that lose are cancelled (cancel.h), and first_of() returns when they have ended. If the first one to end
+// throws, so does first_of(). If the agent is dismissed, the result is that of receive(), or else Cancelled is thrown.
 #pragma once
 
 #include <array>
@@ -13,6 +17,7 @@
 #include <variant>
 
 #include "workloads/runtime/agents/context.h"
+#include "workloads/runtime/agents/task_group.h"
 
 namespace workloads::agents {
 
@@ -22,10 +27,31 @@ namespace detail {
 bool suspend_for_any(Context& self, std::coroutine_handle<> frame, std::span<const std::uint64_t> tickets,
                      Duration timeout, bool holds);
 // Returns the index of the awaitable that completed. `earliest` is the index of the one with the earliest deadline.
+// Throws Cancelled.
 std::size_t which_came(Context& self, std::span<const std::uint64_t> tickets, std::size_t earliest);
+
+// Returns the result at the index `winner`.
+template <class Results, std::size_t i = 0, class Outcomes>
+Results take_winner(Outcomes& outcomes, std::size_t winner) {
+  if constexpr (i + 1 < std::variant_size_v<Results>) {
+    if (winner != i) return take_winner<Results, i + 1>(outcomes, winner);
+  }
+  return Results(std::in_place_index<i>, std::move(*std::get<i>(outcomes)));
+}
+
+// Runs each awaitable in a branch of its own, until the first has ended.
+template <std::size_t... i, class... Awaitables>
+Task<std::variant<ResultOf<Awaitables>...>> race(std::index_sequence<i...>, Awaitables... awaitables) {
+  std::tuple<std::optional<ResultOf<Awaitables>>...> outcomes;
+  TaskGroup group(TaskGroup::Until::first_ends);
+  (group.add(store_result(awaitables, std::get<i>(outcomes))), ...);
+  co_await group.run();
+  co_return take_winner<std::variant<ResultOf<Awaitables>...>>(outcomes, group.winner());
+}
 
 }  // namespace detail
 
+// The awaitable of a first_of() without tasks, which needs only one wait.
 template <class... Awaitables>
 class [[nodiscard]] FirstOf {
  public:
@@ -49,10 +75,7 @@ class [[nodiscard]] FirstOf {
   auto await_resume() { return result<0>(detail::which_came(self(), tickets_, earliest_)); }
 
  private:
-  template <class Awaitable>
-  using Result = std::conditional_t<std::is_void_v<decltype(std::declval<Awaitable&>().await_resume())>, std::monostate,
-                                    std::decay_t<decltype(std::declval<Awaitable&>().await_resume())>>;
-  using Results = std::variant<Result<Awaitables>...>;
+  using Results = std::variant<detail::ResultOf<Awaitables>...>;
 
   Context& self() { return std::get<0>(things_).self; }
   template <std::size_t i>
@@ -75,9 +98,17 @@ class [[nodiscard]] FirstOf {
   Duration within_ = forever;
 };
 
+// Returns an awaitable whose result is a std::variant, with std::monostate for arguments that return nothing.
 template <class... Awaitables>
-FirstOf<Awaitables...> first_of(Awaitables... awaitables) {
-  return FirstOf<Awaitables...>(std::move(awaitables)...);
+[[nodiscard("first_of() does nothing without co_await")]] auto first_of(Awaitables... awaitables) {
+  if constexpr (sizeof...(Awaitables) == 0 || !(detail::Combinable<Awaitables> && ...)) {
+    static_assert(sizeof...(Awaitables) > 0 && (detail::Combinable<Awaitables> && ...),
+                  "first_of() takes tasks, and results of ask(), receive(), sleep() and ended(), without co_await");
+  } else if constexpr ((std::is_base_of_v<Wait, Awaitables> && ...)) {
+    return FirstOf<Awaitables...>(std::move(awaitables)...);
+  } else {
+    return detail::race(std::index_sequence_for<Awaitables...>(), std::move(awaitables)...);
+  }
 }
 
 }  // namespace workloads::agents

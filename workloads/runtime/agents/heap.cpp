@@ -1,5 +1,6 @@
 #include "workloads/runtime/agents/heap.h"
 
+#include "workloads/runtime/agents/block_cache.h"
 #include "workloads/runtime/latency.h"
 
 namespace workloads::agents {
@@ -57,6 +58,7 @@ void* Heap::do_allocate(std::size_t bytes, std::size_t alignment) {
     const std::size_t missing_bytes = bytes - (capacity_bytes - used_bytes_);
     // Reserves whole steps, so that small allocations rarely lock the quotas. If none is left, reserves the exact rest.
     const std::size_t rounded_bytes = (missing_bytes / step_bytes + 1) * step_bytes;
+    has_used_quota_ = true;
     if (quotas_.reserve(agent_, rounded_bytes)) {
       reserved_bytes_ += rounded_bytes;
     } else if (quotas_.reserve(agent_, missing_bytes)) {
@@ -65,13 +67,19 @@ void* Heap::do_allocate(std::size_t bytes, std::size_t alignment) {
       throw OutOfQuota();
     }
   }
-  void* memory = std::pmr::new_delete_resource()->allocate(bytes, alignment);
+  void* memory = alignment <= __STDCPP_DEFAULT_NEW_ALIGNMENT__
+                     ? detail::allocate_block(bytes)
+                     : std::pmr::new_delete_resource()->allocate(bytes, alignment);
   used_bytes_ += bytes;
   return memory;
 }
 
 void Heap::do_deallocate(void* memory, std::size_t bytes, std::size_t alignment) {
-  std::pmr::new_delete_resource()->deallocate(memory, bytes, alignment);
+  if (alignment <= __STDCPP_DEFAULT_NEW_ALIGNMENT__) {
+    detail::free_block(memory, bytes);
+  } else {
+    std::pmr::new_delete_resource()->deallocate(memory, bytes, alignment);
+  }
   used_bytes_ -= bytes;
   // Keeps one step in reserve, so that repeatedly allocating and freeing a block doesn't lock the quotas each time.
   if (free_bytes + reserved_bytes_ - used_bytes_ < 3 * step_bytes || reserved_bytes_ < 2 * step_bytes) return;

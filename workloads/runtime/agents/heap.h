@@ -16,7 +16,9 @@
 
 namespace workloads::agents {
 
+// Thrown if an allocation would exceed the agent's quota.
 struct OutOfQuota : std::bad_alloc {
+  // Returns the text that AgentExit::why shows.
   const char* what() const noexcept override { return "the agent's memory quota is used up"; }
 };
 
@@ -24,11 +26,17 @@ struct OutOfQuota : std::bad_alloc {
 class Quotas {
  public:
   explicit Quotas(swarm::MemoryBudget budget);
+  // Counts heap memory against the agent's quota. Returns false if it doesn't fit.
   bool reserve(swarm::AgentId agent, std::size_t bytes);
+  // Gives back bytes that reserve() has counted.
   void release(swarm::AgentId agent, std::size_t bytes);
+  // Stores a value under a key (Context::remember). Returns false if it doesn't fit.
   bool remember(swarm::AgentId agent, std::uint64_t key, const std::string& value);
+  // Returns the value that is stored under the key, if any.
   std::optional<std::string> recall(swarm::AgentId agent, std::uint64_t key);
+  // Deletes the value that is stored under the key, if any.
   void forget(swarm::AgentId agent, std::uint64_t key);
+  // Deletes the agent's values, and divides its quota among the others.
   void leave(swarm::AgentId agent);
   // Returns the fraction of the budget that remembered values and heaps use.
   double used_share() const;
@@ -46,7 +54,10 @@ class Heap : public std::pmr::memory_resource {
  public:
   Heap(Quotas& quotas, swarm::AgentId agent) : quotas_(quotas), agent_(agent) {}
   ~Heap() override;
+  // Returns the number of bytes that are allocated now.
   std::size_t used_bytes() const { return used_bytes_; }
+  // Returns whether the heap has ever asked the quotas for memory.
+  bool has_used_quota() const { return has_used_quota_; }
 
  private:
   // The first `free_bytes` aren't counted, so an agent that only waits is never registered with the quotas.
@@ -58,6 +69,7 @@ class Heap : public std::pmr::memory_resource {
 
   Quotas& quotas_;
   const swarm::AgentId agent_;
+  bool has_used_quota_ = false;
   std::size_t used_bytes_ = 0, reserved_bytes_ = 0;
 };
 

@@ -17,6 +17,7 @@
 #include <string>
 #include <utility>
 
+#include "workloads/runtime/agents/block_cache.h"
 #include "workloads/runtime/agents/typed.h"
 #include "workloads/runtime/scheduler/mailbox.h"
 
@@ -40,8 +41,10 @@ enum class Kind : std::uint32_t {
   dismissal,
   arrival,
   alarm,
+  offer,            // The sender waits until the mailbox has room for this message.
   letter = message  // The earlier name.
 };
+// Returns whether receive() returns messages of this kind.
 constexpr bool is_for_receive(Kind kind) { return kind <= Kind::question; }
 
 // The scheduler stores the kind as a plain number, because its other users define their own kinds.
@@ -50,9 +53,12 @@ inline void set_kind(swarm::MessageHeader& message, Kind kind) { message.kind = 
 
 // This bit marks the ticket of a link. Its owner isn't waiting, and is asked to end when the ticket comes back.
 inline constexpr std::uint64_t link_ticket = std::uint64_t(1) << 63;
+// This bit marks the ticket of Context::ended(). The rest is the watched address, so that several tasks of one agent
+// can wait for the same end.
+inline constexpr std::uint64_t watch_ticket = std::uint64_t(1) << 62;
 
 // A message that can resume an agent. The recipient deletes it.
-struct TicketMessage : swarm::MessageHeader {
+struct TicketMessage : swarm::MessageHeader, detail::CacheAllocated {
   TicketMessage() = default;
   TicketMessage(Kind message_kind, Address sender, Address recipient, std::uint64_t number) : ticket(number) {
     from = sender;

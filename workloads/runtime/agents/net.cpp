@@ -68,12 +68,11 @@ Task<> wait_until_ready(Context& self, std::shared_ptr<SocketOwner> owner, tcp::
                         Duration timeout) {
   const std::uint64_t ticket = self.new_ticket();
   owner->socket.async_wait(what, WakeHandler(self, ticket));
-  const std::unique_ptr<TicketMessage> completion = co_await Wait(self, ticket, timeout);
+  const std::unique_ptr<TicketMessage> completion = co_await Interruptible(self, ticket, timeout);
   if (completion) co_return;
-  asio::post(owner->socket.get_executor(), [owner] {
-    std::error_code ignored;
-    owner->socket.cancel(ignored);
-  });
+  std::error_code ignored;
+  owner->socket.cancel(ignored);  // Others that wait for this socket wake up, too, and wait again.
+  self.throw_if_dismissed();
   throw_errc(std::errc::timed_out, "socket");
 }
 
@@ -99,7 +98,9 @@ Task<Connection> Connection::open(Context& self, std::string host, std::uint16_t
   struct PendingConnection {
     tcp::resolver resolver;
     tcp::socket socket;
+    bool is_cancelled = false;  // Only the network thread uses it.
   };
+  self.throw_if_dismissed();
   const std::shared_ptr<Network> network = self.core().service<Network>();
   const auto pending =
       std::make_shared<PendingConnection>(PendingConnection{tcp::resolver(network->io), tcp::socket(network->io)});
@@ -108,18 +109,20 @@ Task<Connection> Connection::open(Context& self, std::string host, std::uint16_t
   pending->resolver.async_resolve(
       host, std::to_string(port),
       [pending, wake](const std::error_code& error, const tcp::resolver::results_type& endpoints) {
-        if (error) return wake(error);
+        if (error || pending->is_cancelled) return wake(error);
         asio::async_connect(
             pending->socket, endpoints,
             [pending, wake](const std::error_code& connect_error, const tcp::endpoint&) { wake(connect_error); });
       });
-  const std::unique_ptr<TicketMessage> completion = co_await Wait(self, ticket, timeout);
+  const std::unique_ptr<TicketMessage> completion = co_await Interruptible(self, ticket, timeout);
   if (!completion) {
     asio::post(network->io, [pending] {
       std::error_code ignored;
+      pending->is_cancelled = true;
       pending->resolver.cancel();
       pending->socket.close(ignored);
     });
+    self.throw_if_dismissed();
     throw_errc(std::errc::timed_out, "connection");
   }
   if (const std::error_code error = static_cast<SocketCompletion&>(*completion).error)
@@ -144,12 +147,14 @@ Task<std::string> Connection::receive(Context& self, std::shared_ptr<Socket> soc
 }
 
 Task<std::string> Connection::read(Context& self, Duration timeout) {
+  self.throw_if_dismissed();
   const std::shared_ptr<Socket> socket = socket_;
   if (!socket->unread.empty()) co_return std::exchange(socket->unread, {});
   co_return co_await receive(self, socket, timeout);
 }
 
 Task<std::string> Connection::read_line(Context& self, Duration timeout) {
+  self.throw_if_dismissed();
   const std::shared_ptr<Socket> socket = socket_;
   const Deadline deadline(timeout);
   for (std::size_t scanned = 0;;) {
@@ -169,6 +174,7 @@ Task<std::string> Connection::read_line(Context& self, Duration timeout) {
 }
 
 Task<> Connection::write(Context& self, std::string bytes, Duration timeout) {
+  self.throw_if_dismissed();
   const std::shared_ptr<Socket> socket = socket_;
   const Deadline deadline(timeout);
   for (std::size_t written = 0; written < bytes.size();) {
@@ -197,6 +203,7 @@ Listener::Listener(System& system, std::uint16_t port, const std::string& addres
 std::uint16_t Listener::port() const { return acceptor_->socket.local_endpoint().port(); }
 
 Task<Connection> Listener::accept(Context& self, Duration timeout) {
+  self.throw_if_dismissed();
   const std::shared_ptr<Acceptor> acceptor = acceptor_;
   const Deadline deadline(timeout);
   for (;;) {

@@ -15,6 +15,7 @@
 
 namespace workloads::agents {
 
+// An agent has `finished` if it returned, or was dismissed and ended with Cancelled.
 enum class ExitReason { finished, failed, hung };
 
 // Describes how an agent ended.
@@ -28,6 +29,18 @@ struct AgentExit {
   static constexpr const char* packed_name = "workloads::agents::Ended";  // It's in saved state (typed.h).
 };
 
+// A message with the reason why the recipient's child has ended, or is restarted (SpawnOptions::reports_exit). Read it
+// with message.as<ChildExit>(). It's delivered even if the mailbox is full.
+struct ChildExit {
+  Address agent = nobody;
+  ExitReason how = ExitReason::finished;
+  bool was_dismissed = false;  // Whether the child had been asked to end.
+  bool restarts = false;       // Whether the child will be restarted.
+  std::string why = {};        // The exception's message.
+  std::string name = {};       // SpawnOptions::name
+};
+
+// The limits and files of a System.
 struct SystemOptions {
   int workers = 0;             // The number of worker threads; 0 means one for each core.
   std::size_t agents = 16384;  // The maximum number of agents at a time.
@@ -36,8 +49,9 @@ struct SystemOptions {
   // The memory budget of all agents together, and the folder to which values spill. The initialiser isn't {}, because
   // g++ 12 then gives a false warning about uninitialised memory.
   swarm::MemoryBudget memory = swarm::MemoryBudget();
-  std::string records = {};                           // The file in which agents save their state.
-  std::function<void(const AgentExit&)> on_end = {};  // Called on any worker when one of your agents ends.
+  std::string records = {};  // The file in which agents save their state.
+  // Called on any worker when one of your agents ends. If it throws, standard error shows the exception.
+  std::function<void(const AgentExit&)> on_end = {};
   // If set, the caller of run() is one of the workers. If it's the only one, agents run only during run(). That thread
   // can't be replaced if an agent hangs.
   bool caller_works = false;
@@ -66,7 +80,8 @@ class System : public AgentSpawner {
     const std::optional<std::string> answer = ask(to, pack(value), timeout);
     return answer ? unpack<Result>(*answer) : std::nullopt;
   }
-  // Asks an agent to end: once it has read its messages, receive() returns an empty Message.
+  // Asks an agent to end. Its waits throw Cancelled (cancel.h), except that receive() returns the unread messages, and
+  // then an empty one. A dismissed agent isn't restarted.
   void dismiss(Address agent);
 
   // Returns when no message is in flight and no agent waits for a timer, an answer or a socket, or after stop().

@@ -53,7 +53,10 @@ TEST(Agents, MessagesComeInOrderWhileAnAgentWaitsForSomethingElse) {
   System system;
   std::vector<std::string> read;
   const Address reader = system.spawn([&read](Context& self) -> Agent {
-    co_await self.sleep(5ms);
+    {
+      const CancelShield shield(self);
+      co_await self.sleep(5ms);
+    }
     while (Message message = co_await self.receive()) read.push_back(message.take());
   });
   for (const char* text : {"a", "b", "c"}) system.send(reader, text);

@@ -256,7 +256,7 @@ Task<std::optional<std::string>> Journal::next(Context& self, Duration timeout) 
     } else if (response->status == status_not_found) {
       wait = min_attempt_timeout;
       const std::uint64_t ticket = self.new_ticket();
-      if (impl->notifier->begin_wait(ticket)) co_await Wait(self, ticket, deadline.left(poll_interval));
+      if (impl->notifier->begin_wait(ticket)) co_await CancellableWait(self, ticket, deadline.left(poll_interval));
     } else {
       throw RemoteError("the NATS server does not give out the messages of " + impl->name);
     }
@@ -264,6 +264,7 @@ Task<std::optional<std::string>> Journal::next(Context& self, Duration timeout) 
 }
 
 Task<> Journal::write(Context& self, std::string state, Duration timeout) {
+  const CancelShield shield(self);  // Otherwise, nobody would know which version the server has.
   const std::shared_ptr<Place> impl = place_;
   const std::shared_ptr<Link> link = impl->link;
   const Deadline deadline(timeout);

@@ -45,7 +45,7 @@ class Link : public Carrier {
   std::string reader_of(const std::string& journal) const { return space() + ".readers." + journal; }
 };
 
-// Calls Link::request() and awaits the response. Returns null after a timeout.
+// Calls Link::request() and awaits the response. Returns null after a timeout. Throws Cancelled.
 Task<std::unique_ptr<ServerResponse>> ask_server(Context& self, std::shared_ptr<Link> link, std::string subject,
                                                  std::string body, std::vector<Header> headers, Duration timeout);
 

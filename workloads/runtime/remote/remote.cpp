@@ -21,9 +21,10 @@ Address Remote::address_of(const std::string& name) const { return link_->addres
 
 Task<std::unique_ptr<ServerResponse>> ask_server(Context& self, std::shared_ptr<Link> link, std::string subject,
                                                  std::string body, std::vector<Header> headers, Duration timeout) {
+  self.throw_if_dismissed();
   const std::uint64_t ticket = self.new_ticket();
   link->request(self, ticket, subject, body, headers);
-  std::unique_ptr<TicketMessage> response = co_await Wait(self, ticket, timeout);
+  std::unique_ptr<TicketMessage> response = co_await CancellableWait(self, ticket, timeout);
   co_return std::unique_ptr<ServerResponse>(static_cast<ServerResponse*>(response.release()));
 }
 

@@ -7,7 +7,8 @@
 //   Message answer = co_await self.ask(accounts, "balance of 7", 1s);
 //
 // Messages and questions can be lost when the connection fails; a lost question times out. A Journal loses neither
-// messages nor state. Each machine measures timeouts by itself, so clocks needn't be synchronised.
+// messages nor state. Each machine measures timeouts by itself, so clocks needn't be synchronised. In cancelled code,
+// every wait but Journal::save() throws Cancelled (agents/cancel.h).
 //
 // Anyone who can reach the server can reach the agents. Set up a password and TLS (tls://name:password@host) before it
 // accepts connections from other machines.
@@ -64,7 +65,7 @@ class Remote {
   // Appends text, or a value of your own type (agents/typed.h), to a journal. Returns when the server has stored it
   // exactly once, however many attempts that took. Throws RemoteError after a timeout, and then the message may or may
   // not be stored. It may give up before `timeout`: the server detects duplicates for only two minutes, so a later
-  // attempt could store the message twice.
+  // attempt could store the message twice. If it's cancelled while it waits, the message may be stored, too.
   Task<> post(Context& self, std::string journal, std::string body, Duration timeout) const {
     braces::own(body);
     return write(self, std::move(journal), std::move(body), timeout);
@@ -114,7 +115,7 @@ class Journal {
   Task<std::optional<std::string>> next(Context& self, Duration timeout = forever);
   // Saves text, or a value of your own type, as the state that covers all messages that next() has returned. Throws
   // Superseded, or RemoteError if the server doesn't confirm in time. The state may or may not be saved then, and the
-  // journal must be opened again.
+  // journal must be opened again. It's never cancelled, so a dismissed agent can still save.
   Task<> save(Context& self, std::string state, Duration timeout = std::chrono::seconds{5}) {
     braces::own(state);
     return write(self, std::move(state), timeout);

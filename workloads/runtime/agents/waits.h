@@ -1,0 +1,109 @@
+// The awaitables that Context returns, and those from which other parts of the runtime build their own waits. The
+// compiler calls their members await_ready(), await_suspend() and await_resume() for a co_await.
+#pragma once
+
+#include <coroutine>
+#include <cstdint>
+#include <memory>
+
+#include "workloads/runtime/agents/life.h"
+
+namespace workloads::agents {
+
+// A timeout that never expires.
+inline constexpr Duration forever = Duration::max();
+
+// An awaitable that suspends an agent until a message with the given ticket arrives, or the timeout `within` expires.
+// It can't be cancelled.
+struct Wait {
+  Wait(Context& context, std::uint64_t number, Duration time) : self(context), ticket(number), within(time) {}
+  // Returns false, because the result can only arrive after this turn.
+  bool await_ready() const noexcept { return false; }
+  // Registers the wait, and sets the alarm.
+  void await_suspend(std::coroutine_handle<> frame) const { suspend(frame, holds()); }
+  // Returns null after a timeout.
+  std::unique_ptr<TicketMessage> await_resume() const;
+
+  // The steps of await_suspend() are separate functions, so that first_of() can combine several awaitables.
+  void suspend(std::coroutine_handle<> frame, bool holds, bool is_cancellable = false) const;
+  bool holds() const { return ticket != any_message || within != forever; }  // Whether System::run() must keep running.
+  void begin() const {}
+
+  Context& self;
+  std::uint64_t ticket;
+  Duration within;
+};
+
+// A Wait that also returns null if it's cancelled (Context::is_dismissed).
+struct Interruptible : Wait {
+  using Wait::Wait;
+  // Returns true if the code is already cancelled.
+  bool await_ready() const noexcept;
+  // Registers a wait that cancelling ends.
+  void await_suspend(std::coroutine_handle<> frame) const { suspend(frame, holds(), true); }
+};
+
+// A Wait that throws Cancelled if it's cancelled.
+struct CancellableWait : Interruptible {
+  using Interruptible::Interruptible;
+  // Returns null after a timeout.
+  std::unique_ptr<TicketMessage> await_resume() const;
+};
+
+// The awaitable of Context::receive().
+struct NextMessage : Interruptible {
+  using Interruptible::Interruptible;
+  // Returns true if a message is waiting, or the code is cancelled.
+  bool await_ready() const noexcept;
+  // Returns the oldest unread message, or an empty one.
+  Message await_resume() const;
+};
+using NextLetter = NextMessage;  // The earlier name.
+
+// The awaitable of Context::ask(). It owns the question until it's awaited.
+struct Answer : CancellableWait {
+  Answer(Context& context, std::uint64_t number, Duration time, std::unique_ptr<Question> request)
+      : CancellableWait(context, number, time), question(std::move(request)) {}
+  Answer(Answer&& other) noexcept : CancellableWait(other) {
+    other.own();
+    question = std::move(other.question);
+  }
+  // Returns true if the code is already cancelled. The question is never sent then.
+  bool await_ready() noexcept {
+    own();
+    return CancellableWait::await_ready();
+  }
+  // Registers the wait, and sends the question.
+  void await_suspend(std::coroutine_handle<> frame);
+  // Returns the answer, or an empty Message.
+  Message await_resume() const;
+  // Sends the question.
+  void begin();
+  // Takes the question over from the original, if g++ 12 made this object as a bitwise copy (gcc12_workaround.h).
+  void own() noexcept {
+    if (Answer* original = place.original_of(this)) (void)original->question.release();
+  }
+
+  std::unique_ptr<Question> question;
+  braces::Place place;
+};
+
+// The awaitable of Context::ended().
+struct ExitWait : Answer {
+  using Answer::Answer;
+  // Registers the wait, and starts to watch the agent.
+  void await_suspend(std::coroutine_handle<> frame);
+  // Returns whether the agent has ended.
+  bool await_resume() const { return Answer::await_resume().missing() == Missing::gone; }
+  // Returns whether System::run() must keep running.
+  bool holds() const;
+};
+
+// The awaitable of Context::sleep().
+struct Sleep : CancellableWait {
+  using CancellableWait::CancellableWait;
+  // Throws Cancelled if the sleep was cut short.
+  void await_resume() const { CancellableWait::await_resume(); }
+};
+
+}  // namespace workloads::agents
