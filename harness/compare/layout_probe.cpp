@@ -20,7 +20,7 @@ bool could_be_layout(const BenchmarkState& state) {
   const Task& task = state.measured.task;
   const bool drawn = !task.base_arm->suite.layouts.empty() || !task.head_arm->suite.layouts.empty();
   return drawn && !state.is_control && state.measured.failure.empty() && state.measured.pairs.size() >= probe_pairs &&
-         gate::may_be_layout(state.judged);
+         !state.needs_long_run && gate::may_be_layout(state.judged);
 }
 
 // Returns a random layout among those that are already linked.
@@ -46,8 +46,13 @@ std::vector<PairedTask> layout_probe_tasks(std::span<BenchmarkState* const> prob
 std::vector<Finding> probe_layouts(std::span<BenchmarkState> states, Launcher& launcher, Random& random, double limit_s,
                                    Listener& listener, const std::function<void(std::span<const Launch>)>& keep) {
   std::vector<BenchmarkState*> probed;
+  double planned_s = 0;
   for (BenchmarkState& state : states) {
-    if (could_be_layout(state)) probed.push_back(&state);
+    // A probe that isn't finished shows nothing, so only those that fit into the limit begin.
+    const double probe_s = 2 * double(probe_pairs) * state.measured.pair_s;
+    if (!could_be_layout(state) || planned_s + probe_s > limit_s) continue;
+    probed.push_back(&state);
+    planned_s += probe_s;
   }
   std::vector<Finding> findings;
   if (probed.empty()) return findings;

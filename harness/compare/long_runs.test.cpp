@@ -85,6 +85,18 @@ TEST_F(LongRuns, AreRequiredForTheVerdictSame) {
   }
 }
 
+TEST_F(LongRuns, ATimeLimitIsNotBlamedOnTheTolerance) {
+  for (int i = 0; i < 10; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1, 0.2);
+  std::size_t cut_off = 0;
+  const ComparisonResult result = gate(28);
+  for (const Verdict& v : result.verdicts) {
+    if (v.pairs >= 24 || launcher_.plain_pairs.contains(v.series.benchmark)) continue;
+    EXPECT_THAT(v.note, testing::StartsWith("time ran out after"));
+    ++cut_off;
+  }
+  EXPECT_GT(cut_off, 0u);
+}
+
 TEST_F(LongRuns, AlsoCheckTheAnswerOfAnotherRule) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 0.4)}};
   launcher_.plain = {{"a", scattered(1e-3, 2)}};

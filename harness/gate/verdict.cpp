@@ -279,6 +279,12 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
     v.verdict = VerdictKind::same;
     v.note = "its times vary too much, but both versions execute the same instructions";
   }
+  // The first pairs have short batches, so their noise doesn't show which tolerance would work.
+  const bool has_only_first_pairs = v.pairs >= std::int64_t(looks[0].pairs) && v.pairs < std::int64_t(looks[3].pairs);
+  if (e.lacks_long_run && v.verdict == VerdictKind::unsure && has_only_first_pairs && !needs_confirmation(e.judged)) {
+    v.note = joined(fmt::format("time ran out after {} pairs; allow more time", v.pairs), e.remark);
+    v.lacks_pairs = true;
+  }
   if (e.lacks_long_run && (v.verdict == VerdictKind::same || v.verdict == VerdictKind::faster)) {
     v.note = fmt::format(
         "short batches show {}, but time ran out before a long run could rule out rare costs; allow more time",
