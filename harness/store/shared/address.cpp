@@ -38,6 +38,18 @@ std::string masked_address(std::string_view address) {
   return out;
 }
 
+// Returns the length of the address with which `text` begins. A password may contain quotes and spaces.
+std::size_t address_length(std::string_view text) {
+  const std::size_t server_end = text.find_first_of("@/\r\n", scheme_of(text).size());
+  std::size_t end = server_end != std::string_view::npos && text[server_end] == '@' ? server_end : 0;
+  const auto is_inside_word = [&](std::size_t i) {
+    return std::isspace(static_cast<unsigned char>(text[i])) == 0 && i + 1 < text.size() &&
+           std::string_view(" \t\r\n,.:;)]}").find(text[i + 1]) == std::string_view::npos;
+  };
+  while ((end = text.find_first_of(" \t\r\n'\"`", end)) != std::string_view::npos && is_inside_word(end)) ++end;
+  return std::min(end, text.size());
+}
+
 }  // namespace
 
 bool is_shared(std::string_view db) { return !scheme_of(db).empty(); }
@@ -50,7 +62,7 @@ std::string masked(std::string_view text) {
       text.remove_prefix(1);
       continue;
     }
-    const std::size_t end = std::min(text.find_first_of(" \t\r\n'\"`"), text.size());
+    const std::size_t end = address_length(text);
     out += masked_address(text.substr(0, end));
     text.remove_prefix(end);
   }

@@ -36,5 +36,12 @@ TEST(Address, NewOptionsAreRewrittenForAnOlderLibpq) {
   EXPECT_EQ(address_for_libpq("postgresql://me@host/x", 150000, "/ca"), "postgresql://me@host/x");
 }
 
+TEST(MaskedAddress, HidesPasswordsWithQuotesAndSpaces) {
+  EXPECT_EQ(masked("postgresql://me:pa'ss@host/x"), "postgresql://me:***@host/x");
+  EXPECT_EQ(masked("cannot open 'postgresql://me:pa ss\"@host/x': no"), "cannot open 'postgresql://me:***@host/x': no");
+  EXPECT_EQ(masked("\"postgresql://host/x?password=pa'ss\" failed"), "\"postgresql://host/x?password=***\" failed");
+  EXPECT_EQ(masked("postgresql://host:5432/x, ask a@example.org"), "postgresql://host:5432/x, ask a@example.org");
+}
+
 }  // namespace
 }  // namespace harness
