@@ -69,7 +69,7 @@ def files_in(archive: Path) -> dict[str, tuple[bytes, bool]]:
 def build_wheel(archive: Path, folder: Path) -> Path:
     match = re.fullmatch(r"swarmperf-(.+)-linux-(x86_64|aarch64)\.tar\.xz", archive.name)
     if not match:
-        sys.exit(f"wheel.py: {archive.name} is no archive for Linux on x86-64 or arm64")
+        sys.exit(f"wheel.py: {archive.name} isn't an archive for Linux on x86-64 or arm64")
     version, platform = match[1], PLATFORM.format(processor=match[2])
     information = f"swarmperf-{version}.dist-info"
     tags = "".join(f"Tag: py3-none-{one}\n" for one in platform.split("."))

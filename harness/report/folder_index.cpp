@@ -125,8 +125,8 @@ json index_of(const fs::path& folder) {
       rows.empty() ? "No report is in this folder yet: `swarmperf report --out FOLDER/name.html` writes one."
                    : number_of(rows.size(), "report") + " in this folder, newest first.");
   if (other_files > 0)
-    page["grounds"].push_back(fmt::format("{} in this folder {} no report.", number_of(other_files, "HTML file"),
-                                          other_files == 1 ? "is" : "are"));
+    page["grounds"].push_back(fmt::format("{} in this folder {}.", number_of(other_files, "HTML file"),
+                                          other_files == 1 ? "isn't a report" : "aren't reports"));
   Table table{.id = "reports",
               .title = "Reports",
               .columns = {{"Measured", "text"},

@@ -438,7 +438,7 @@ TEST_F(Page, IsListedInTheIndexOfAFolder) {
   const json index = index_of(folder_.path);
   ASSERT_EQ(index["tables"][0]["rows"].size(), 1u);
   EXPECT_EQ(index["tables"][0]["rows"][0][1][3], "a%20report.html");
-  EXPECT_EQ(index["grounds"][1], "2 HTML files in this folder are no report.");
+  EXPECT_EQ(index["grounds"][1], "2 HTML files in this folder aren't reports.");
   write_file(folder_.path + "/index.html", as_html(index));
   EXPECT_EQ(index_of(folder_.path)["tables"][0]["rows"].size(), 1u) << "it doesn't list itself";
 }

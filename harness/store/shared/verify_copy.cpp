@@ -13,8 +13,8 @@
 namespace harness {
 namespace {
 
-constexpr std::array counted = {"launches", "nanoseconds", "samples",  "operations", "values",
-                                "medians",  "verdicts",    "findings", "headings"};
+constexpr std::array counted = {"launches", "nanoseconds", "samples",  "operations",         "values",
+                                "medians",  "verdicts",    "findings", "headline characters"};
 
 struct Totals {
   std::array<std::int64_t, counted.size()> counts{};
