@@ -73,6 +73,7 @@ if(NOT EMSCRIPTEN)
   role_tests(workloads_tests ${CMAKE_CURRENT_SOURCE_DIR} $<TARGET_NAME_IF_EXISTS:agents_llm> ${remote} agents PkgConfig::httplib)
   # Users' unoptimised builds have no tail calls, so coroutines must work without them.
   target_compile_options(workloads_tests PRIVATE -fno-optimize-sibling-calls)
+  target_compile_definitions(workloads_tests PRIVATE "SWARMPERF_SOURCES=\"${PROJECT_SOURCE_DIR}\"")  # for recorded conversations
   role_sources(older_tests test ${PROJECT_SOURCE_DIR}/compat)
   target_sources(workloads_tests PRIVATE ${older_tests})
   add_library(workloads_old_paths OBJECT ${old_paths}/workloads.cpp)
