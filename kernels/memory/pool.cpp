@@ -13,6 +13,7 @@
 #include <new>
 #include <unordered_map>
 
+#include "kernels/memory/heap_guard.h"
 #include "kernels/memory/poison.h"
 #ifdef __GLIBC__
 #include <malloc.h>
@@ -69,11 +70,9 @@ constexpr std::size_t own_class_of(std::size_t bytes) {
 }
 constexpr std::size_t smallest_large_bytes = block_bytes_of(last_medium_class + 1);
 // The class whose blocks are no larger than this one.
-constexpr std::size_t class_within(std::size_t bytes) {
-  const std::size_t size_class = class_of(bytes);
-  return block_bytes_of(size_class) > bytes ? size_class - 1 : size_class;
-}
-static_assert(class_within(smallest_large_bytes + 1) == last_medium_class + 1);
+constexpr std::size_t class_within(std::size_t bytes) { return class_of(bytes + 1) - 1; }
+static_assert(class_within(smallest_large_bytes - 1) == last_medium_class);
+static_assert(class_within(smallest_large_bytes) == last_medium_class + 1);
 // The word before a medium or large block.
 std::size_t& real_bytes(void* block) { return static_cast<std::size_t*>(block)[-1]; }
 
@@ -102,7 +101,8 @@ struct Pool::Chunk {
   Chunk *previous, *next;
   Tier tier;
   std::size_t bytes;
-  char *at, *end;  // what is not cut yet
+  char *at, *end;    // what is not cut yet
+  void* allocation;  // from operator new, less than a line before the chunk
 
   char* first() { return reinterpret_cast<char*>(this) + line_bytes; }
 };
@@ -127,6 +127,7 @@ Pool::Pool(std::size_t limit_bytes, double collect_below, bool is_tight)
   static_assert(sizeof(Chunk) + sizeof(std::size_t) <= line_bytes);
   static_assert(class_of(largest_block_bytes) < class_count);
   if (detects_misuse_here) watch_ = std::make_unique<Watch>();
+  if (collect_below > 0 && !is_tight) guard_ = std::make_unique<HeapGuard>();
 }
 
 Pool::~Pool() {
@@ -185,7 +186,9 @@ void Pool::free(void* block, std::size_t bytes) {
 [[gnu::noinline]] void Pool::put_other(void* block, std::size_t bytes) {
   statistics_.tier[int(tier_of(bytes))].live_bytes -= bytes;
   if (is_tight_ && bytes <= medium_limit_bytes) return gaps_.give(block);
-  push(block, real_bytes(block), class_within(real_bytes(block)));
+  const std::size_t size_class = class_within(real_bytes(block));
+  top_class_ = std::max(top_class_, size_class);
+  push(block, real_bytes(block), size_class);
 }
 
 inline void Pool::push(void* block, std::size_t block_bytes, std::size_t size_class) {
@@ -233,10 +236,17 @@ void* Pool::refill(std::size_t size_class, std::size_t bytes) {
   return commit_large(block_bytes);
 }
 
+// Large blocks that went are soon needed again, unless most of the load has gone.
+void Pool::guard_heap(const Chunk& chunk) {
+  if (live_bytes_ < guarded_live_bytes_ / 4) guard_->remove();
+  if (guard_->cover(chunk.allocation, chunk.bytes)) guarded_live_bytes_ = live_bytes_;
+}
+
 void* Pool::commit_large(std::size_t bytes) {
   Chunk* chunk = commit(line_bytes + bytes, Tier::large);
   if (chunk == nullptr) return nullptr;
   real_bytes(chunk->first()) = bytes;
+  if (guard_ != nullptr) guard_heap(*chunk);
   return chunk->first();
 }
 
@@ -303,27 +313,34 @@ void Pool::keep_rest(Chunk& chunk) {
   chunk.at = block + block_bytes_of(size_class);
 }
 
+void* Pool::pop_largest() {
+  for (; top_class_ > last_medium_class; --top_class_) {
+    if (void* block = pop(top_class_)) return block;
+  }
+  return nullptr;
+}
+
 // Gives free large blocks back, the largest first, and empty chunks, while `bytes` more exceed the limit or what is
 // live would be too small a share of it all.
 void Pool::make_room(std::size_t bytes) {
-  const auto enough = [this, bytes] {
-    return bytes <= limit_bytes_ - committed_bytes_ &&
-           double(live_bytes_ + bytes) >= collect_below_ * double(committed_bytes_ + bytes);
-  };
-  for (std::size_t c = class_count; c-- > last_medium_class + 1 && !enough();) {
-    while (void* block = enough() ? nullptr : pop(c)) release(chunk_of(block));
+  while (bytes > limit_bytes_ - committed_bytes_ ||
+         double(live_bytes_ + bytes) < collect_below_ * double(committed_bytes_ + bytes)) {
+    void* unused = pop_largest();
+    if (unused == nullptr && is_tight_) unused = gaps_.take_empty_chunk();
+    if (unused == nullptr) return;
+    release(chunk_of(unused));
   }
-  while (void* empty = enough() ? nullptr : gaps_.take_empty_chunk()) release(chunk_of(empty));
 }
 
 Pool::Chunk* Pool::commit(std::size_t bytes, Tier tier) {
   if (bytes > limit_bytes_) return nullptr;
   make_room(bytes);
   if (bytes > limit_bytes_ - committed_bytes_) return nullptr;
-  void* memory = ::operator new(bytes, std::align_val_t(line_bytes), std::nothrow);
-  if (memory == nullptr) return nullptr;
-  char* end = static_cast<char*>(memory) + bytes;
-  auto* chunk = ::new (memory) Chunk{nullptr, chunks_, tier, bytes, nullptr, end};
+  // The chunk is aligned here, because the aligned operator new leaves small pieces that malloc has to merge again.
+  void* allocation = ::operator new(bytes + line_bytes, std::nothrow);
+  if (allocation == nullptr) return nullptr;
+  char* memory = static_cast<char*>(allocation) + -reinterpret_cast<std::uintptr_t>(allocation) % line_bytes;
+  auto* chunk = ::new (memory) Chunk{nullptr, chunks_, tier, bytes, nullptr, memory + bytes, allocation};
   chunk->at = chunk->first();
   if (chunks_ != nullptr) chunks_->previous = chunk;
   chunks_ = chunk;
@@ -341,7 +358,7 @@ void Pool::release(Chunk* chunk) {
   committed_bytes_ -= chunk->bytes;
   statistics_.tier[int(chunk->tier)].committed_bytes -= chunk->bytes;
   ASAN_UNPOISON_MEMORY_REGION(chunk->first(), chunk->bytes - line_bytes);
-  ::operator delete(chunk, std::align_val_t(line_bytes));
+  ::operator delete(chunk->allocation);
 }
 
 PoolStatistics Pool::statistics() {
@@ -354,9 +371,8 @@ PoolStatistics Pool::statistics() {
 void Pool::trim() {
   collect();
   while (void* empty = gaps_.take_empty_chunk()) release(chunk_of(empty));
-  for (std::size_t c = last_medium_class + 1; c < class_count; ++c) {
-    while (void* block = pop(c)) release(chunk_of(block));
-  }
+  while (void* block = pop_largest()) release(chunk_of(block));
+  if (guard_ != nullptr) guard_->remove();
 #ifdef __GLIBC__
   malloc_trim(0);  // what was given back would stay with the process
 #endif

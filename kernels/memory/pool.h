@@ -3,6 +3,10 @@
 // blocks wait in a list that the owner empties. Memory returns to the system by trim(), with the pool, and before the
 // pool takes more: free large blocks go where too little of what it holds is live. A pool that is told to collect also
 // gives chunks of medium blocks back, and fits all blocks closely, which takes more time.
+//
+// "The system" is operator new, so the rest of the program can use what a pool gives back. A pool without a setting
+// keeps glibc from passing that memory on to the kernel, until trim(), or until it takes more memory while less than a
+// quarter of its earlier load is live.
 #pragma once
 
 #include <atomic>
@@ -40,6 +44,9 @@ struct PoolStatistics {
 inline constexpr double large_blocks_go_below = 0.75, collect_never = 0, collect_for_coordination = 0.75,
                         collect_for_training = 0.85;
 
+// Keeps the C library's heap from shrinking; only the pool uses it.
+class HeapGuard;
+
 class Pool {
  public:
   // A pool of the calling thread that commits at most `limit_bytes`; free large blocks go before it refuses.
@@ -76,8 +83,10 @@ class Pool {
   void* cut(std::size_t block_bytes, Tier tier);
   void keep_rest(Chunk& chunk);
   void push(void* block, std::size_t block_bytes, std::size_t size_class);
+  void* pop_largest();
   void* from_gap(std::size_t bytes);
   void* large_of(std::size_t bytes);
+  void guard_heap(const Chunk& chunk);
   void* commit_large(std::size_t bytes);
   void make_room(std::size_t bytes);
   Chunk* commit(std::size_t bytes, Tier tier);
@@ -88,8 +97,9 @@ class Pool {
   bool collect();
 
   Free* lists_[class_count] = {};
-  Gaps gaps_;               // medium blocks of a tight pool
-  Chunk* cutting_[2] = {};  // where new small and medium blocks are cut from
+  std::size_t top_class_ = 0;  // no list of large blocks above this class holds one
+  Gaps gaps_;                  // medium blocks of a tight pool
+  Chunk* cutting_[2] = {};     // where new small and medium blocks are cut from
   Chunk* chunks_ = nullptr;
   PoolStatistics statistics_;
   std::size_t live_bytes_ = 0, committed_bytes_ = 0, limit_bytes_;
@@ -97,6 +107,8 @@ class Pool {
   bool is_tight_;  // it is told to collect
   const void* owner_;
   std::unique_ptr<Watch> watch_;
+  std::unique_ptr<HeapGuard> guard_;                // only in a pool without a setting
+  std::size_t guarded_live_bytes_ = 0;              // the load when the guard last moved
   alignas(64) std::atomic<Free*> remote_{nullptr};  // on a line of its own: other threads write it
 };
 

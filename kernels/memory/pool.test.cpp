@@ -245,6 +245,21 @@ TEST(Pool, HoldsNoMoreThanItNeedsWithoutASetting) {
   for (const auto& [block, bytes] : live) pool.free(block, bytes);
 }
 
+TEST(Pool, GivesBackTheLargestFreeBlockFirstAndNoMoreThanItMust) {
+  constexpr std::size_t megabyte = 1 << 20;
+  Pool pool;
+  void* live = pool.allocate(4 * megabyte);
+  void* smaller = pool.allocate(megabyte / 4);
+  pool.free(pool.allocate(8 * megabyte), 8 * megabyte);
+  pool.free(smaller, megabyte / 4);
+  void* next = pool.allocate(megabyte);
+  EXPECT_EQ(pool.statistics().committed_bytes() / (megabyte / 4), 21u);
+  pool.free(next, megabyte);
+  pool.free(live, 4 * megabyte);
+  pool.trim();
+  EXPECT_EQ(pool.statistics().committed_bytes(), 0u);
+}
+
 TEST(Pool, GivesFreeBlocksBackBeforeItRefuses) {
   constexpr std::size_t block = 1 << 20;
   Pool pool(4 * block);

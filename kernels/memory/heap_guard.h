@@ -1,0 +1,81 @@
+// Keeps glibc from shrinking its heap below a block, by holding a small allocation above it.
+//
+// glibc returns the top of its heap to the kernel as soon as a few megabytes of it are free. A load that rises and
+// falls then pays for a page fault on every page each time, which takes several times as long as all the work of a
+// pool. Free memory below the guard still serves any malloc() of the program, and malloc_trim() still returns it. With
+// other C libraries, a guard does nothing.
+#pragma once
+
+#include <algorithm>
+#include <cstddef>
+#include <cstdint>
+#include <cstdlib>
+
+#ifdef __GLIBC__
+#include <sys/mman.h>
+#include <unistd.h>
+#endif
+
+namespace kernels::memory {
+
+class HeapGuard {
+ public:
+  HeapGuard() = default;
+  ~HeapGuard() { remove(); }
+  HeapGuard(const HeapGuard&) = delete;
+  HeapGuard& operator=(const HeapGuard&) = delete;
+
+  // Takes a block that malloc() has just returned. If it lies above the guard, moves the guard, and returns true.
+  bool cover([[maybe_unused]] void* block, [[maybe_unused]] std::size_t bytes) {
+#ifdef __GLIBC__
+    if (address(block) <= highest_ || is_mapped(block)) return false;
+    highest_ = address(block);
+    populate(block, bytes);
+    // If no hole was large enough for the block, a second one comes from the top, too. It stays there as it shrinks.
+    void* above = std::malloc(bytes);
+    if (address(above) < highest_ || is_mapped(above)) {
+      std::free(above);
+      return false;
+    }
+    void* shrunk = std::realloc(above, guard_bytes);
+    std::free(guard_);
+    guard_ = shrunk != nullptr ? shrunk : above;
+    highest_ = std::max(highest_, address(guard_));
+    return true;
+#else
+    return false;
+#endif
+  }
+
+  // Lets the heap shrink again.
+  void remove() {
+    std::free(guard_);
+    guard_ = nullptr;
+    highest_ = 0;
+  }
+
+ private:
+  // Smaller blocks would go to the thread's cache when they're freed, and go on pinning the heap from there.
+  static constexpr std::size_t guard_bytes = 2048;
+
+  static std::uintptr_t address(void* block) { return reinterpret_cast<std::uintptr_t>(block); }
+  // A block that glibc has mapped outside of the heap begins two words into a page.
+  static bool is_mapped(void* block) { return address(block) % 4096 == 2 * sizeof(std::size_t); }
+
+  // The heap keeps the pages that it has grown by, and one call gets them faster than a fault for each. Kernels before
+  // 5.14 refuse. Pages that the heap had before aren't populated again, because somebody wanted them returned.
+  void populate([[maybe_unused]] void* block, [[maybe_unused]] std::size_t bytes) {
+#ifdef MADV_POPULATE_WRITE
+    if (address(block) + bytes <= populated_) return;
+    populated_ = address(block) + bytes;
+    const std::size_t before = address(block) % std::size_t(getpagesize());
+    madvise(static_cast<char*>(block) - before, before + bytes, MADV_POPULATE_WRITE);
+#endif
+  }
+
+  void* guard_ = nullptr;
+  std::uintptr_t highest_ = 0;                     // the address of the guard, or of a block above it
+  [[maybe_unused]] std::uintptr_t populated_ = 0;  // the end of the highest block so far
+};
+
+}  // namespace kernels::memory
