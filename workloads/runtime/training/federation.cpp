@@ -55,10 +55,11 @@ Score judge(Mlp& net, const Examples& images, std::size_t pixels, std::size_t cl
     for (std::size_t row = 0; row < rows; ++row, p += classes) {
       const std::uint32_t label = images.labels[first + row];
       score.loss -= std::log(std::max(double(p[label]), 1e-30));
-      score.accuracy += std::size_t(std::max_element(p, p + classes) - p) == label;
+      score.accuracy += !std::isnan(p[label]) && std::size_t(std::max_element(p, p + classes) - p) == label;
     }
   }
-  score.loss /= double(count);
+  // Every comparison with NaN is false, so a loop that waits for a small loss would take it for one.
+  score.loss = std::isnan(score.loss) ? std::numeric_limits<double>::infinity() : score.loss / double(count);
   score.accuracy /= double(count);
   return score;
 }
@@ -81,6 +82,8 @@ const char* problem_of(const Examples& examples, const FederationPlan& plan, std
   if (examples.labels.size() < fewest) return "an agent has at least one batch of examples, and some are judged";
   if (examples.x.size() != examples.labels.size() * plan.widths.front())
     return "each example has as many inputs as the first layer, and one class";
+  if (!std::all_of(examples.x.begin(), examples.x.end(), [](float input) { return std::isfinite(input); }))
+    return "an input is NaN or infinite; replace it, or leave its example out";
   const auto is_class = [&plan](std::uint32_t label) { return label < plan.widths.back(); };
   if (!std::all_of(examples.labels.begin(), examples.labels.end(), is_class))
     return "a class is a number below the width of the last layer";

@@ -7,7 +7,7 @@
 //   data->of_agents = {{inputs, classes}, {other_inputs, other_classes}};
 //   data->judged = {unseen_inputs, unseen_classes};
 //   Federation federation({.widths = {64, 32, 10}, .agents = 2, .data = data}, 2);
-//   while (federation.score().loss > 0.1) federation.round();
+//   for (int round = 0; round < 1000 && federation.score().loss > 0.1; ++round) federation.round();
 //
 //   kernels::Mlp network({64, 32, 10}, 1, kernels::Activation::relu, 1);
 //   Federation::load(federation.model(), network);                     // network.forward() tells what something is
@@ -34,7 +34,7 @@ enum class Merge { mean, weighted, median, trimmed };
 // What hostile agents hand in instead of what they learnt.
 enum class Hostility { nan, huge, reversed };
 
-// Inputs, one after the other, and the class of each.
+// Inputs, one after the other, and the class of each. Every input has to be finite.
 struct Examples {
   std::vector<float> x;
   std::vector<std::uint32_t> labels;
@@ -62,7 +62,8 @@ struct FederationPlan {
 
 // Of the model on examples that no agent has.
 struct Score {
-  double loss = 0;      // mean cross-entropy, nats
+  // The mean cross-entropy, in nats. It's infinite if the model has diverged: scale the inputs, or lower the rate.
+  double loss = 0;
   double accuracy = 0;  // share of images whose likeliest class is theirs
 };
 

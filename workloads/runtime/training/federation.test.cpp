@@ -137,6 +137,48 @@ TEST(Federation, HostileAgentsRuinAMeanAndNotAMedian) {
   }
 }
 
+// Returns examples for two agents with one input, whose sign is the class.
+std::shared_ptr<TrainingData> signs_of_size(float size) {
+  Examples examples;
+  for (std::uint32_t i = 0; i < 64; ++i) {
+    examples.x.push_back(i % 2 ? size : -size);
+    examples.labels.push_back(i % 2);
+  }
+  return std::make_shared<TrainingData>(TrainingData{{examples, examples}, examples});
+}
+
+TEST(Federation, RefusesInputsThatAreNotFinite) {
+  for (const float bad : {NAN, INFINITY, -INFINITY}) {
+    for (const bool is_judged : {false, true}) {
+      const auto data = signs_of_size(1);
+      const FederationPlan plan{.widths = {1, 8, 2}, .agents = 2, .data = data};
+      EXPECT_EQ(Federation::problem(plan), nullptr);
+      (is_judged ? data->judged : data->of_agents[1]).x[5] = bad;
+      EXPECT_STREQ(Federation::problem(plan), "an input is NaN or infinite; replace it, or leave its example out");
+    }
+  }
+}
+
+TEST(Federation, ADivergedModelHasAnInfiniteLossAndNoAccuracy) {
+  Federation federation({.widths = {1, 8, 2}, .agents = 2, .hostile = 1, .data = signs_of_size(1)}, 1);
+  federation.round();
+  EXPECT_EQ(federation.score().loss, INFINITY);
+  EXPECT_EQ(federation.score().accuracy, 0);
+  EXPECT_EQ(federation.loss_of(1), INFINITY);
+}
+
+TEST(Federation, HugeInputsNeverGiveALossOfNaN) {
+  for (const float size : {1e3f, 1e10f, 1e30f}) {
+    const auto data = signs_of_size(size);
+    data->of_agents[0].labels[0] = 1;  // With a wrong label, the gradient never vanishes.
+    Federation federation({.widths = {1, 8, 2}, .agents = 2, .data = data}, 1);
+    for (int round = 0; round < 10; ++round) {
+      federation.round();
+      EXPECT_FALSE(std::isnan(federation.score().loss)) << size;
+    }
+  }
+}
+
 TEST(Federation, GoesBackToAModelThatItHad) {
   Federation federation(small(), 1);
   federation.round();
