@@ -84,7 +84,7 @@ foreach(isa ${isa_names})
 endforeach()
 
 if(NOT EMSCRIPTEN)
-  installed_library(runtime swarmperf_kernels)
+  installed_library(training swarmperf_kernels)
   if(PROJECT_IS_TOP_LEVEL)
     install(FILES ${generated}/kernels/isa/isa_table.h DESTINATION include/swarmperf/kernels/isa COMPONENT dev)
   endif()

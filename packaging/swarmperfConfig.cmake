@@ -1,5 +1,6 @@
-# find_package(swarmperf COMPONENTS ...): agents, bench, harness, runtime. Each provides the target swarmperf::<component>.
+# find_package(swarmperf COMPONENTS ...): agents, bench, harness, runtime, training. Each provides the target swarmperf::<component>.
 # bench also provides swarmperf::bench_main, and agents provides swarmperf::agents_<...> for parts that need another library.
+# training and runtime also provide swarmperf::kernels.
 set(_swarmperf_is_default FALSE)
 if(NOT swarmperf_FIND_COMPONENTS)
   set(swarmperf_FIND_COMPONENTS bench)
@@ -19,7 +20,7 @@ foreach(component ${swarmperf_FIND_COMPONENTS})
   set(swarmperf_${component}_FOUND FALSE)
   set(_swarmperf_missing)
   if(NOT EXISTS ${CMAKE_CURRENT_LIST_DIR}/swarmperf-${component}.cmake)
-    set(_swarmperf_why "swarmperf has no component '${component}'; there are agents, bench, harness and runtime")
+    set(_swarmperf_why "swarmperf has no component '${component}'; there are agents, bench, harness, runtime and training")
   else()
     _swarmperf_needs(Threads)
     if(component STREQUAL "bench")
@@ -41,8 +42,12 @@ foreach(component ${swarmperf_FIND_COMPONENTS})
     list(JOIN _swarmperf_missing ", " _swarmperf_missing)
     set(_swarmperf_why "its component '${component}' needs ${_swarmperf_missing}")
     if(NOT _swarmperf_missing)
+      if(component MATCHES "^(agents|runtime|training)$")
+        include(${CMAKE_CURRENT_LIST_DIR}/swarmperf-base.cmake)
+      endif()
       if(component STREQUAL "runtime")
         include(${CMAKE_CURRENT_LIST_DIR}/swarmperf-agents.cmake)
+        include(${CMAKE_CURRENT_LIST_DIR}/swarmperf-training.cmake)
       endif()
       include(${CMAKE_CURRENT_LIST_DIR}/swarmperf-${component}.cmake)
       if(component STREQUAL "runtime")  # linking swarmperf::agents then also brings in the parts for cooperating agents

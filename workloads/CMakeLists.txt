@@ -4,9 +4,11 @@ find_package(Threads REQUIRED)
 role_sources(sources lib ${CMAKE_CURRENT_SOURCE_DIR})
 if(EMSCRIPTEN)
   list(FILTER sources EXCLUDE REGEX "/runtime/(agents|llm|remote)/")
-else()  # runtime/CMakeLists.txt has those that agents need
-  get_target_property(sources_of_agents swarmperf::agents_alone SOURCES)
-  list(REMOVE_ITEM sources ${sources_of_agents})
+else()  # runtime/CMakeLists.txt has those that agents and training need
+  foreach(library agents_base agents_alone training)
+    get_target_property(its_sources swarmperf::${library} SOURCES)
+    list(REMOVE_ITEM sources ${its_sources})
+  endforeach()
   list(FILTER sources EXCLUDE REGEX "/runtime/(llm|remote)/")
 endif()
 # What agents do together. It may throw; nothing else here does.
@@ -40,7 +42,8 @@ if(NOT EMSCRIPTEN)
   # Its header declares other classes without the defines that the library was built with.
   find_package(PkgConfig REQUIRED)
   pkg_check_modules(httplib REQUIRED IMPORTED_TARGET cpp-httplib)
-  target_link_libraries(swarmperf_workloads PUBLIC swarmperf_agents_alone PRIVATE lz4 sodium sqlite3 xxhash PkgConfig::httplib nlohmann_json::nlohmann_json)
+  target_link_libraries(swarmperf_workloads PUBLIC swarmperf_training swarmperf_agents_alone
+                        PRIVATE lz4 sodium sqlite3 xxhash PkgConfig::httplib nlohmann_json::nlohmann_json)
   add_library(swarmperf_agents_together STATIC ${together})
   target_link_libraries(swarmperf_agents_together PUBLIC swarmperf_workloads)
   target_link_libraries(swarmperf_agents INTERFACE $<BUILD_INTERFACE:swarmperf_agents_together>)  # packaging/swarmperfConfig.cmake does, too

@@ -1,27 +1,39 @@
 # What programs with agents link, without kernels and benchmarks: swarmperf::agents, and beside it what needs a library
-# more. Each of those is left out where its library is missing.
+# more. Each of those is left out where its library is missing. swarmperf::training needs only kernels and the scheduler.
 find_package(Threads REQUIRED)
+role_sources(scheduler_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/scheduler)
+add_library(swarmperf_agents_base STATIC ${base_of_agents} ${scheduler_sources})
+target_link_libraries(swarmperf_agents_base PUBLIC Threads::Threads)
+target_compile_options(swarmperf_agents_base PRIVATE -fno-exceptions -fno-rtti)
+installed_library(base swarmperf_agents_base)
+
+if(with_training)  # Campaigns vote and pay, so they're part of swarmperf::runtime.
+  add_library(swarmperf_training STATIC ${CMAKE_CURRENT_SOURCE_DIR}/training/federation.cpp ${CMAKE_CURRENT_SOURCE_DIR}/training/images.cpp)
+  target_link_libraries(swarmperf_training PUBLIC swarmperf_kernels)
+  target_compile_options(swarmperf_training PRIVATE -fno-exceptions -fno-rtti)
+  installed_library(training swarmperf_training)
+endif()
+if(NOT with_agents)
+  return()
+endif()
+
 find_package(nlohmann_json REQUIRED)
 set(monitor ${CMAKE_CURRENT_SOURCE_DIR}/monitor)
 set(state ${CMAKE_CURRENT_SOURCE_DIR}/state)
 role_sources(agent_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/agents)
 list(APPEND agent_sources ${monitor}/gauges.cpp ${monitor}/status_file.cpp)
 # These neither throw nor look at types.
-role_sources(plain_sources lib ${CMAKE_CURRENT_SOURCE_DIR}/scheduler)
-list(APPEND plain_sources ${monitor}/monitor.cpp ${monitor}/alerts/channels.cpp ${monitor}/alerts/rules_file.cpp
-     ${state}/agent_memory.cpp ${state}/compression.cpp ${state}/sqlite_file.cpp ${state}/step_log.cpp ${state}/store.cpp)
+set(plain_sources ${monitor}/monitor.cpp ${monitor}/alerts/channels.cpp ${monitor}/alerts/rules_file.cpp
+    ${state}/agent_memory.cpp ${state}/compression.cpp ${state}/sqlite_file.cpp ${state}/step_log.cpp ${state}/store.cpp)
 set_source_files_properties(${plain_sources} PROPERTIES COMPILE_OPTIONS "-fno-exceptions;-fno-rtti")
 
-add_library(swarmperf_agents_base STATIC ${base_of_agents})
-target_link_libraries(swarmperf_agents_base PUBLIC Threads::Threads)
-target_compile_options(swarmperf_agents_base PRIVATE -fno-exceptions -fno-rtti)
 add_library(swarmperf_agents_alone STATIC ${agent_sources} ${plain_sources})
 target_link_libraries(swarmperf_agents_alone PUBLIC swarmperf_agents_base
                       PRIVATE lz4 sqlite3 xxhash $<BUILD_INTERFACE:nlohmann_json::nlohmann_json>)
 # Where there is more of the runtime, this brings it along.
 add_library(swarmperf_agents INTERFACE)
 target_link_libraries(swarmperf_agents INTERFACE swarmperf_agents_alone)
-installed_library(agents swarmperf_agents_base swarmperf_agents_alone swarmperf_agents)
+installed_library(agents swarmperf_agents_alone swarmperf_agents)
 
 # agents_library(<name> <folder> <header> <library> <package of Debian>): one that needs a library which may be missing
 function(agents_library name folder header library package)
