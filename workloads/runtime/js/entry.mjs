@@ -70,7 +70,7 @@ export function entry(platform) {
   return {
     createNetwork: factory(() => import("./network.mjs"), "createNetwork", "mlp"),
     loadNetwork: factory(() => import("./network.mjs"), "loadNetwork", "mlp"),
-    createArrays: factory(() => import("./array_operations.mjs"), "createArrays", "neural", "daa"),
+    createArrays: threaded(() => import("./array_operations.mjs"), "createArrays", "neural", "daa"),
     createLedger: factory(() => import("./ledger.mjs"), "createLedger", "economics"),
     createHashes: factory(() => import("./hashes.mjs"), "createHashes", "crypto"),
     createSwarm: factory(() => import("./swarm.mjs"), "createSwarm", "coordination"),

@@ -43,10 +43,16 @@ export interface Network extends Disposable {
 
 /** Operations on whole arrays. Matrices are dense and row-major. */
 export interface Arrays extends Disposable {
+  /** The most threads that multiply() uses, with the caller's. It's 1 in browsers, and falls to 1 if threads can't be started. */
+  readonly threads: number;
   map(values: Numbers, how: "relu" | "sigmoid" | "tanh"): Float32Array;
   /** The maximum of an empty array is -Infinity, and NaN is skipped. */
   reduce(values: Numbers, how: "sum" | "max"): number;
-  /** Computes `count` products of an m x k and a k x n matrix. The matrices are stored consecutively. */
+  /**
+   * Computes `count` products of an m x k and a k x n matrix. The matrices are stored consecutively. Under Node, several threads
+   * compute a product whose sizes are 128 to 16384, if m * n * k is at least 2^26. Its last digits may then differ from those of
+   * one thread.
+   */
   multiply(a: Numbers, b: Numbers, sizes: {m: number; n: number; k: number; count?: number}): Float32Array;
   /** Each inner point becomes centre times itself plus edge times the sum of its four neighbours. */
   stencil(grid: Numbers, sizes: {rows: number; columns: number; centre: number; edge: number}): Float32Array;
@@ -149,7 +155,8 @@ export interface Multiplier extends AsyncDisposable {
 export function createNetwork(plan: NetworkPlan): Promise<Network>;
 /** Loads a network from the bytes that save() returned. */
 export function loadNetwork(bytes: ArrayBuffer | ArrayBufferView, options?: {batchMax?: number}): Promise<Network>;
-export function createArrays(): Promise<Arrays>;
+/** `threads` limits multiply() under Node. Default: the number of cores, at most 8, and 1 inside a worker. */
+export function createArrays(plan?: {threads?: number}): Promise<Arrays>;
 export function createLedger(): Promise<Ledger>;
 export function createHashes(): Promise<Hashes>;
 export function createSwarm(plan?: {seats?: number; warm?: number; seed?: number}): Promise<Swarm>;

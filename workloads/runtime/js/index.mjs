@@ -49,6 +49,7 @@ function startWorker(own, hear, ended) {
 
 export const {createNetwork, loadNetwork, createArrays, createLedger, createHashes, createSwarm, createAgents, createMultiplier, configure, support} = entry({
   compile, startWorker, allowRelaxed() {},
+  matmulTeam: () => null,  // A page's thread may not wait for others.
   cores: () => navigator.hardwareConcurrency || 1,
   base: () => (globalThis.document ? document.baseURI : globalThis.location.href),
   threads: () => (globalThis.crossOriginIsolated ? "" : "this page is not cross-origin isolated: its server has to send the headers "

@@ -1,15 +1,23 @@
 // A thread of a MatmulTeam, until it is ended from outside.
-import {workerData} from "node:worker_threads";
+import {receiveMessageOnPort, workerData} from "node:worker_threads";
 
 import {Control, Multiplier} from "./matmul_share.mjs";
 
-const {job, control: memory, problems} = workerData;
-const control = new Control(job.m, memory);
+const {port, index} = workerData;
+let {job} = workerData;
+let control = new Control(job.m, job.counters);
 try {
   const multiplier = new Multiplier(job);
-  for (let round = control.nextRound(0);; round = control.nextRound(round)) multiplier.take(control, round);
+  for (;;) {
+    for (let round = control.nextRound(0); !control.isRetired(); round = control.nextRound(round)) {
+      if (index < job.threads) multiplier.take(control, round);
+    }
+    job = receiveMessageOnPort(port).message;  // The caller sends the next job before it retires this one.
+    control = new Control(job.m, job.counters);
+    multiplier.changeTo(job);
+  }
 } catch (error) {
-  problems.postMessage(error);  // before it is seen that there is one
+  port.postMessage(error);  // before it is seen that there is one
   control.failed();
   throw error;
 }

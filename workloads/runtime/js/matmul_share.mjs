@@ -8,14 +8,14 @@ import {instantiate} from "./instance.mjs";
 
 export const blockRows = 64;   // a packed B is read once per block
 const spins = 2000;     // some 20 µs: waking a thread takes longer
-const [roundAt, nextAt, doneAt, failedAt] = [0, 1, 2, 3];
+const [roundAt, nextAt, doneAt, failedAt, retiredAt] = [0, 1, 2, 3, 4];
 
 export class Control {
   /** @type {Int32Array} */
   #words;
 
   // `memory` of another thread's, or none for new ones.
-  constructor(rows, memory = new SharedArrayBuffer(4 * 4)) {
+  constructor(rows, memory = new SharedArrayBuffer(4 * 5)) {
     this.rows = rows;
     this.blocks = Math.ceil(rows / blockRows);
     this.memory = memory;
@@ -53,6 +53,14 @@ export class Control {
     Atomics.notify(this.#words, doneAt);
   }
 
+  // The caller retires the counters between rounds, which wakes the helpers to fetch their next job.
+  retire() {
+    Atomics.store(this.#words, retiredAt, 1);
+    this.open();
+  }
+
+  isRetired() { return Atomics.load(this.#words, retiredAt) !== 0; }
+
   // Throws where a helper failed; cause() gives why.
   waitUntilDone(round, cause = () => undefined) {
     for (;;) {
@@ -85,18 +93,22 @@ export const instanceBytes = ({n, k}) => 4 * (blockRows * (k + n) + k * n) + pac
 export class Multiplier {
   #job;
   #exports;
-  #a;
-  #b;
-  #c;
+  #a = 0;
+  #b = 0;
+  #c = 0;
   #packed = 0;
   #round = null;  // of which B is packed
 
   constructor(job) {
     this.#job = job;
     this.#exports = instantiate(job.module);
-    this.#a = allocate(this.#exports, 4 * blockRows * job.k);
-    this.#b = allocate(this.#exports, 4 * job.k * job.n);
-    this.#c = allocate(this.#exports, 4 * blockRows * job.n);
+  }
+
+  // Frees the copies of the previous job. The new ones are allocated with the first block, which a helper may never get.
+  changeTo(job) {
+    if (this.#packed !== 0) this.#exports.neural_free_packed(this.#packed);
+    if (this.#a !== 0) this.#exports.free(this.#a);
+    [this.#job, this.#a, this.#packed, this.#round] = [job, 0, 0, null];
   }
 
   // The memory may have grown since the last call, so views are made when they are used.
@@ -104,6 +116,11 @@ export class Multiplier {
 
   #pack() {
     const {b, n, k} = this.#job;
+    if (this.#a === 0) {
+      this.#a = allocate(this.#exports, 4 * (blockRows * (k + n) + k * n));
+      this.#c = this.#a + 4 * blockRows * k;
+      this.#b = this.#c + 4 * blockRows * n;
+    }
     this.#floats(this.#b, k * n).set(b);
     if (this.#packed === 0) {
       this.#packed = this.#exports.neural_pack(this.#b, n, k);

@@ -70,6 +70,24 @@ test("many short rounds in a row: no block is lost, none is done for another rou
   await team.close();
 });
 
+test("a team changes its shape, with more and with fewer threads", {skip: built}, async () => {
+  const team = new MatmulTeam(moduleOf("simd"), {m: 1, n: 1, k: 1, threads: 3});
+  for (let round = 0; round < 60; ++round) {
+    const shape = shapes[round % shapes.length];
+    team.reshape({...shape, threads: 1 + round % 3});
+    fill(team.a, round);
+    fill(team.b, round + 100);
+    team.c.fill(NaN);
+    // The caller waits here until a helper has written the end of C, so these rounds show that helpers follow the change.
+    const bits = new Int32Array(team.c.buffer, team.c.byteOffset, team.c.length);
+    const unwritten = bits.at(-1);
+    team.run(() => { while (round % 3 > 0 && Atomics.wait(bits, bits.length - 1, unwritten, 1) === "timed-out"); });
+    assertIsProduct(team, shape);
+  }
+  assert.throws(() => team.reshape({m: 0, n: 1, k: 1}), /want sizes from 1/);
+  await team.close();
+});
+
 test("blocks are handed out once, in order, across the border of 32 bits", () => {
   const control = new Control(130);
   const words = new Int32Array(control.memory);

@@ -26,6 +26,7 @@ EMSCRIPTEN_KEEPALIVE kernels::PackedMatrix* neural_pack(const float* b, std::siz
 EMSCRIPTEN_KEEPALIVE void neural_pack_again(kernels::PackedMatrix* packed, const float* b) {
   packed->assign(b, packed->n());
 }
+EMSCRIPTEN_KEEPALIVE void neural_free_packed(kernels::PackedMatrix* packed) { delete packed; }
 EMSCRIPTEN_KEEPALIVE void neural_matmul_packed(const float* a, const kernels::PackedMatrix* packed, float* c,
                                                std::size_t m) {
   kernels::gemm({.m = m,

@@ -40,6 +40,7 @@ function startWorker(own, hear, ended) {
 
 export const {createNetwork, loadNetwork, createArrays, createLedger, createHashes, createSwarm, createAgents, createMultiplier, configure, support} = entry({
   compile, startWorker, allowRelaxed,
+  matmulTeam: () => import("./matmul_team.mjs"),
   cores: () => (availableParallelism ? availableParallelism() : cpus().length),
   base: () => pathToFileURL(`${process.cwd()}/`),
   threads: () => "",

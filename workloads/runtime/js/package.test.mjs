@@ -1,7 +1,7 @@
 // Tests the package under Node as a user gets it: installed into a project, with its README's examples and its types.
 import assert from "node:assert/strict";
 import {spawnSync} from "node:child_process";
-import {existsSync, readFileSync, readdirSync, statSync, writeFileSync} from "node:fs";
+import {existsSync, readFileSync, readdirSync, renameSync, statSync, writeFileSync} from "node:fs";
 import {basename, join} from "node:path";
 import {after, before, test} from "node:test";
 import {fileURLToPath} from "node:url";
@@ -52,13 +52,13 @@ test("it is small, and has the types and the license", {skip}, () => {
   assert.ok(bytes < 2e6, `${bytes} bytes`);
   for (const name of ["LICENSE", "index.d.ts", "models.d.ts", "worker.d.ts"]) assert.ok(existsSync(join(installed, name)), name);
   const ofNode = readdirSync(installed).filter((name) => name.endsWith(".mjs") && / from "node:/.test(readFileSync(join(installed, name), "utf8")));
-  assert.deepEqual(ofNode, ["node.mjs", "node_models.mjs", "node_worker.mjs"], "what a browser loads imports nothing of Node");
+  assert.deepEqual(ofNode, ["matmul_helper.mjs", "matmul_team.mjs", "node.mjs", "node_models.mjs", "node_worker.mjs"], "what a browser loads imports nothing of Node");
 });
 
 test("the manual says what esbuild doesn't copy: all that a page loads by its address", {skip}, () => {
   const [, paths] = readFileSync(join(installed, "README.md"), "utf8").match(/^ +cp -r (.*) dist\/$/m);
   const copied = paths.split(" ").map((path) => basename(path));
-  for (const name of readdirSync(installed).filter((file) => file.endsWith(".mjs") && !file.startsWith("node"))) {
+  for (const name of readdirSync(installed).filter((file) => file.endsWith(".mjs") && !/^(node|matmul_)/.test(file))) {
     const text = readFileSync(join(installed, name), "utf8");
     const loaded = [...text.matchAll(/new URL\("\.\/([\w.]+)/g)];
     if (copied.includes(name)) loaded.push(...text.matchAll(/\bimport\("\.\/([\w.]+)"/g));  // the other scripts' imports are in the bundle
@@ -109,6 +109,8 @@ for (const [what, code, message] of [
   ["a closed network", "const net = await s.createNetwork({widths: [1, 2]}); net.close(); net.close(); net.predict([1])", /^Error: this network is closed$/],
   ["closed arrays", "const a = await s.createArrays(); a.close(); a.close(); a.map([1], 'relu')", /^Error: this set of array operations is closed$/],
   ["sizes that are missing", "(await s.createArrays()).multiply([1], [1])", /^RangeError: a: 1 values are not 1 x undefined x undefined$/],
+  ["no threads", "await s.createArrays({threads: 0})", /^RangeError: threads: 0; want 1 to 64$/],
+  ["a large matrix that is too short", "(await s.createArrays({threads: 2})).multiply([1], [1], {m: 512, n: 512, k: 512})", /^RangeError: a: 1 values are not 1 x 512 x 512$/],
   ["a message that is text", "(await s.createHashes()).sha256('abc')", /^TypeError: message: String is no Uint8Array$/],
   ["an amount that is no BigInt", "(await s.createLedger()).open(5)", /^RangeError: amount: 5; want a BigInt/],
   ["no transfer", "(await s.createLedger()).perform()", /^RangeError: account: undefined; want what open\(\) returned$/],
@@ -147,6 +149,53 @@ test("the hash of nothing, and products on several threads", {skip}, () => {
     await product.close();
     await s.createMultiplier({m: 0, n: 1, k: 1}).catch((problem) => console.log(problem.message));`),
   ["e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "180", "m, n, k: 0, 1, 1; want sizes from 1 to 16384"]);
+});
+
+// Defines right(arrays, n, count), which multiplies whole numbers, and compares the result with that of one thread.
+const largeProducts = `${started}const alone = await s.createArrays({threads: 1});
+  function right(arrays, n, count = 1) {
+    const [a, b] = [7, 11].map((period) => Float32Array.from({length: count * n * n}, (_, i) => i % period - 3));
+    const [got, want] = [arrays, alone].map((one) => one.multiply(a, b, {m: n, n, k: n, count}));
+    return got.buffer instanceof ArrayBuffer && Buffer.from(got.buffer).equals(Buffer.from(want.buffer));
+  }
+  const workers = [];
+  process.on("worker", (worker) => workers.push(worker));
+  const until = async (isDone) => { while (!isDone()) await new Promise((resolve) => setTimeout(resolve, 5)); };\n`;
+
+test("only large products start threads, and close() or the garbage collector ends them", {skip}, () => {
+  assert.deepEqual(printed(`${largeProducts}
+    let [closed, forgotten] = [await s.createArrays({threads: 2}), await s.createArrays({threads: 2})];
+    console.log(right(closed, 200), await new Promise(setImmediate).then(() => workers.length));
+    console.log(right(closed, 410), right(closed, 421, 2), right(forgotten, 410), closed.threads);
+    await until(() => workers.length === 2);
+    const codes = [];
+    for (const worker of workers) worker.on("error", console.log).on("exit", (code) => codes.push(code));
+    closed.close();
+    forgotten = null;
+    await until(() => { gc(); return codes.length === 2; });`, ["--expose-gc"]), ["true 0", "true true true 2"]);
+});
+
+test("a large product is right if the threads' script is missing, as in a bundle", {skip}, () => {
+  const helper = join(installed, "matmul_helper.mjs");
+  renameSync(helper, `${helper}.away`);
+  try {
+    assert.deepEqual(printed(`${largeProducts}
+      const arrays = await s.createArrays({threads: 2});
+      console.log(right(arrays, 410));
+      await until(() => workers[0]?.threadId === -1);
+      console.log(right(arrays, 421), arrays.threads);`), ["true", "true 1"]);
+  } finally {
+    renameSync(`${helper}.away`, helper);
+  }
+});
+
+test("the benchmark of the package's defaults names the variant and the threads", {skip}, () => {
+  const [variant, threads] = printed(`${started}console.log(s.support().variant + "\\n" + (await s.createArrays()).threads);`);
+  const suite = fileURLToPath(new URL("../../wasm/npm_suite.mjs", import.meta.url));
+  const {stdout, stderr} = spawnSync(process.execPath, [suite, "--benchmark_format=json", "--iterations=1", "--batches=1"], {encoding: "utf8"});
+  const {context, benchmarks} = JSON.parse(stdout);
+  assert.equal(JSON.parse(context.swarmperf).lane, `node/${variant}`, stderr);
+  assert.deepEqual(benchmarks.map(({name, error_message}) => [name, error_message]), [[`npm/multiply/n=1000/threads=${threads}`, undefined]]);
 });
 
 test("memory that nobody closed is collected", {skip}, () => {

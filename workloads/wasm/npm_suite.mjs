@@ -1,0 +1,39 @@
+#!/usr/bin/env node
+// A suite that measures what a user of the npm package gets by default: the package's own scripts, in a Node without flags, from
+// the call to the result. The package chooses the variant and the number of threads, so the lane and the name state both.
+//   node workloads/wasm/npm_suite.mjs --benchmark_min_time=1
+import {main} from "../../harness/bench/node/main.mjs";
+import {scriptBenchmark} from "../../harness/bench/node/script.mjs";
+import {defaultThreads} from "../runtime/js/matmul_team.mjs";
+import {createArrays, support} from "../runtime/js/node.mjs";
+import {productProblem} from "../runtime/js/product_problem.mjs";
+
+const n = 1000;
+const threads = defaultThreads();
+
+// Products of small whole numbers have one right answer, however they are summed.
+/** @param {(row: number, column: number) => number} element */
+const matrix = (element) => Float32Array.from({length: n * n}, (_, i) => element(Math.floor(i / n), i % n));
+
+async function make() {
+  const arrays = await createArrays();
+  const a = matrix((row, column) => (row * 7 + column * 3) % 5 - 2);
+  const b = matrix((row, column) => (row * 11 + column * 5) % 7 - 3);
+  let c = new Float32Array();
+  return {
+    /** @param {number} operations */
+    run(operations) {
+      for (let i = 0; i < operations; ++i) c = arrays.multiply(a, b, {m: n, n, k: n});
+      return operations;
+    },
+    check: () => (arrays.threads === threads ? productProblem(n, a, b, c, 0) : `the package used ${arrays.threads} of ${threads} threads`),
+    itemsPerOp: 2 * n ** 3,
+    close: () => arrays.close(),
+  };
+}
+
+const multiply = {name: `npm/multiply/n=${n}/threads=${threads}`, clock: "wall", threads: "multi", make};
+process.exitCode = await main(new URL(".", import.meta.url), process.argv.slice(2), {
+  lane: `node/${support().variant}`,
+  find: async () => [scriptBenchmark(multiply, "workloads/wasm/npm_suite.mjs:18", {})],
+});
