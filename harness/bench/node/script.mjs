@@ -35,7 +35,7 @@ export async function scriptBenchmarks(context) {
   const found = [];
   for (const path of benchFiles(folder)) {
     const file = join(folder, path);
-    for (const spec of (await import(pathToFileURL(file))).default) {
+    for (const spec of (await import(pathToFileURL(file).href)).default) {
       found.push(scriptBenchmark(spec, `${path}:${lineOf(spec.name, file)}`, context));
     }
   }

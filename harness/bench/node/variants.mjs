@@ -14,7 +14,7 @@ const relaxedProbe = module(
 
 // Whether it computes a * b + c, and not by another order of operands, as a draft once had it.
 function fusesRight() {
-  const {f} = new WebAssembly.Instance(new WebAssembly.Module(relaxedProbe)).exports;
+  const {f} = /** @type {any} */ (new WebAssembly.Instance(new WebAssembly.Module(relaxedProbe)).exports);
   return f(2, 3, 5) === 11 && f(3, 5, 2) === 17 && f(5, 2, -3) === 7;
 }
 
