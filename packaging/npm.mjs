@@ -1,6 +1,7 @@
 // Assembles the npm package: the scripts that its entry points need (joined.mjs), the WebAssembly modules with their hashes in
 // their names, and a package.json derived from the repository's. Prints the sizes.
 //   node packaging/npm.mjs MODULES PACKAGE [TOOL PROGRAM]
+// With --without-wasm instead of MODULES, functions that need a module reject with an error that explains how to get it.
 // TOOL is the unpacked archive of a release, and makes `npx swarmperf` work. PROGRAM then becomes a separate package with only the
 // program, which npm installs on machines that can run it. Neither the runtime nor a web page needs those 12 MB.
 import {createHash} from "node:crypto";
@@ -15,6 +16,7 @@ import {modules} from "../workloads/runtime/js/modules.mjs";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const source = join(root, "workloads/runtime/js");
 const [from, to, tool, program] = process.argv.slice(2).map((path) => resolve(path));
+const hasWasm = process.argv[2] !== "--without-wasm";
 // The keys are values of e_machine in an ELF file's header, and `cpu` is Node's name for the processor.
 const processors = {62: {cpu: "x64", name: "x86-64"}, 183: {cpu: "arm64", name: "arm64"}};
 const programPackage = ({cpu}) => `@swarmperf/linux-${cpu}`;
@@ -24,7 +26,7 @@ function moduleList() {
   const variants = {};
   const sizes = new Map();  // keyed by file, because several variants may share one
   const compressed = {};
-  for (const [name, files] of Object.entries(modules)) {
+  for (const [name, files] of Object.entries(hasWasm ? modules : {})) {
     variants[name] = {};
     for (const [variant, {url}] of Object.entries(files)) {
       const content = readFileSync(join(from, basename(url.pathname)));

@@ -6,6 +6,8 @@
 import {modules} from "./modules.mjs";
 
 const tooOld = "swarmperf needs a browser with WebAssembly, 64-bit integers and private methods: Chrome 85, Firefox 90, Safari 15, or newer";
+const noModules = "swarmperf was installed from git without Emscripten, so only swarmperf/models and createAgents() work. "
+  + "Run apt-get install emscripten binaryen cmake ninja-build libxsimd-dev and install it again, or install a .tgz that was built elsewhere";
 
 // The smallest module that uses SIMD: one function that returns i8x16.popcnt of a vector (WebAssembly 2.0, section 5.4.8).
 const vectors = Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0, 1, 5, 1, 96, 0, 1, 123, 3, 2, 1, 0, 10, 10, 1, 8, 0, 65, 0, 253, 15, 253, 98, 11);
@@ -51,6 +53,7 @@ export function entry(platform) {
   function module(name) {
     const known = loaded.get(name);
     if (known) return known;
+    if (!modules[name]) return Promise.reject(new Error(noModules));
     const {url, integrity} = modules[name][variant()];
     const from = choice.folder === null ? url : new URL(url.pathname.split("/").pop(), choice.folder);
     const found = platform.compile(from, integrity, name);

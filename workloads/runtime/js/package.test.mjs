@@ -1,7 +1,8 @@
 // Tests the package under Node as a user gets it: installed into a project, with its README's examples and its types.
 import assert from "node:assert/strict";
 import {spawnSync} from "node:child_process";
-import {existsSync, readFileSync, readdirSync, renameSync, statSync, writeFileSync} from "node:fs";
+import {cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync} from "node:fs";
+import {tmpdir} from "node:os";
 import {basename, join} from "node:path";
 import {after, before, test} from "node:test";
 import {fileURLToPath} from "node:url";
@@ -221,12 +222,38 @@ test("agents that nobody closed do not keep a program alive, and are ended when 
   assert.deepEqual(printed(code, ["--expose-gc"]), ["7", "true"]);
 });
 
-test("an installation from git builds, or says what it needs", () => {
+test("packing by hand names what it needs", () => {
   const root = fileURLToPath(new URL("../../../", import.meta.url));
   const environment = {PATH: "/nowhere", npm_lifecycle_event: "prepare"};
   const prepare = (more) => spawnSync("/bin/bash", [join(root, "scripts/package_npm")], {cwd: root, encoding: "utf8", env: {...environment, ...more}});
   assert.equal(prepare({}).status, 0, "npm ci in a clone builds nothing");
-  const {status, stderr} = prepare({npm_package_resolved: root});
+  const {status, stderr} = prepare({npm_lifecycle_event: ""});
   assert.equal(status, 2);
   assert.match(stderr, /^package_npm: emcc cmake ninja wasm-opt not found\. .*apt-get install emscripten/);
+});
+
+test("without Emscripten, an installation from git has swarmperf/models, and the rest names what it needs", (t) => {
+  const root = fileURLToPath(new URL("../../../", import.meta.url));
+  const clone = mkdtempSync(join(tmpdir(), "clone-"));
+  t.after(() => rmSync(clone, {recursive: true}));
+  for (const path of ["LICENSE", "package.json", "packaging", "scripts/package_npm", "docs/examples/digits", "workloads/runtime/js"]) {
+    cpSync(join(root, path), join(clone, path), {recursive: true});
+  }
+  symlinkSync(join(root, "node_modules"), join(clone, "node_modules"));
+  mkdirSync(join(clone, "bin"));
+  for (const program of ["/bin/mkdir", "/bin/rm"]) symlinkSync(program, join(clone, program));
+  symlinkSync(process.execPath, join(clone, "bin/node"));
+  const env = {PATH: join(clone, "bin"), npm_lifecycle_event: "prepare", npm_package_resolved: clone};
+  const prepared = spawnSync("/bin/bash", [join(clone, "scripts/package_npm")], {encoding: "utf8", env});
+  assert.equal(prepared.status, 0, prepared.stderr);
+  writeFileSync(join(clone, "program.mjs"), `${started}import {createConversation, openSteps} from "swarmperf/models";
+    const steps = await openSteps("talk.steps");
+    const model = {ask: async () => ({text: "hello", calls: [], tokens: 1, cut: false})};
+    console.log(await (await createConversation({model, steps, record: "a"})).ask("?"));
+    await steps.close();
+    const agents = await s.createAgents({workers: 1, script: "data:text/javascript,export const echo = () => (x) => x;"});
+    console.log(await agents.ask(await agents.spawn("echo"), 7));
+    await s.createArrays().catch((problem) => console.log(problem.message));`);
+  const {stdout, stderr} = spawnSync(process.execPath, ["program.mjs"], {cwd: clone, encoding: "utf8"});
+  assert.match(stdout, /^hello\n7\nswarmperf was installed from git without Emscripten.* apt-get install emscripten /, stderr);
 });
