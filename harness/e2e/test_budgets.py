@@ -18,9 +18,9 @@ def read(name):
 
 @pytest.fixture(scope="module")
 def listed():
-    """What the native suite and that of the source declare."""
+    """Returns what the native suite, the npm package's and that of the source declare."""
     entries = []
-    for suite in (str(BINARIES / "suite"), f"'{sys.executable}' '{ROOT}/ci/studies/quality.py'"):
+    for suite in (str(BINARIES / "suite"), f"node '{ROOT}/workloads/wasm/npm_suite.mjs'", f"'{sys.executable}' '{ROOT}/ci/studies/quality.py'"):
         done = swarmperf("list", "--suite", suite, "--json")
         assert done.returncode == 0, done.stderr
         entries += json.loads(done.stdout)["results"]
