@@ -179,6 +179,19 @@ def test_agents_alone_as_a_subdirectory_link_only_their_own_libraries():
     assert result.returncode == 0, result.stdout
 
 
+def test_training_alone(package):
+    build = consume("package", "training", CMAKE_PREFIX_PATH=package)
+    assert run(build / "use_training", timeout=60).stdout == "the loss fell\n"
+
+
+def test_training_as_a_subdirectory_compiles_no_consensus_payments_or_benchmarks():
+    build = configure("subdirectory", "training", SOURCE=ROOT, SWARMPERF_PARTS="training")
+    commands = run("ninja", "-C", build, "-t", "commands").stdout
+    assert set(re.findall(r"libswarmperf_(\w+)\.a", commands)) == {"agents_base", "kernels", "training"}
+    assert set(re.findall(r" -c .*/workloads/(.*)/\w+\.cpp", commands)) == {"runtime/scheduler", "runtime/training"}
+    assert not re.search(r"-l(lz4|sodium|sqlite3|xxhash)|libbenchmark|httplib", commands)
+
+
 def test_a_project_may_have_targets_of_the_same_names(tmp_path):
     """fixture/consumer has its own `agents`, `bench`, `kernels`, `runtime` and `workloads`."""
     result = run("cmake", "-G", "Ninja", "-S", ROOT / "packaging/fixture/consumer", "-B", tmp_path, "-DWAY=subdirectory",
