@@ -25,7 +25,11 @@ Agent chat(Context& self, LanguageModel model) {
   const auto show = [](const std::string& piece) { std::cout << piece << std::flush; };
   Conversation talk(self, model, {.hear = show});
   for (;;) {
-    const std::string question = co_await self.elsewhere(read);  // blocks another thread, not the agents
+    std::string question;
+    {
+      const CancelShield shield(self);           // Ctrl-C at the prompt doesn't end the chat.
+      question = co_await self.elsewhere(read);  // blocks another thread, not the agents
+    }
     if (question.empty()) co_return;
     self.stay();  // withdraws the dismissal that Ctrl-C caused
     try {
