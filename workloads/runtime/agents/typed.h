@@ -202,7 +202,7 @@ template <auto member, class Type>
 struct UnsupportedMember {
   static_assert(
       is_supported<Type>(),
-      "a struct that is sent or saved has a member of an unsupported type (see `member` and `Type` above). Use "
+      "a struct that is sent or saved has a member of an unsupported type (named above). Use "
       "numbers, bool, enums, std::string, std::vector, std::array, std::optional, std::pair, maps, and structs "
       "without constructors");
 };

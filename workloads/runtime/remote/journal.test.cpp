@@ -58,6 +58,44 @@ TEST_F(Journals, KeepMessagesAndStateForTheNextProcess) {
   }
 }
 
+TEST_F(Journals, WaitsEndOnDismissalButSavingGoesOn) {
+  System system;
+  const Remote remote = join(system);
+  std::atomic<int> cancelled{0};
+  const auto stand_by = [&](Context& self) -> Agent {
+    try {
+      co_await Journal::stand_by(self, remote, "log");
+    } catch (const Cancelled&) {
+      ++cancelled;
+    }
+  };
+  const auto dismiss_soon = [](Context& self, Address reader, Address standby) -> Agent {
+    co_await self.sleep(20ms);
+    self.dismiss(standby);
+    co_await self.ended(standby);
+    self.dismiss(reader);
+  };
+  system.spawn([&](Context& self) -> Agent {
+    Journal journal = co_await Journal::open(self, remote, "log", 60s);
+    self.spawn(dismiss_soon, self.address(), self.spawn(stand_by));
+    try {
+      co_await journal.next(self);
+    } catch (const Cancelled&) {
+      ++cancelled;
+    }
+    try {
+      co_await remote.post(self, "log", "too late", 1h);
+    } catch (const Cancelled&) {
+      ++cancelled;
+    }
+    co_await journal.save(self, "saved", 60s);
+    EXPECT_EQ(journal.state(), "saved");
+  });
+  system.run();
+  EXPECT_EQ(cancelled, 3);
+  EXPECT_EQ(system.failed(), 0u);
+}
+
 struct Visit {
   std::string page;
   int seconds = 0;
