@@ -34,7 +34,11 @@ AgentSlot::~AgentSlot() {
 void AgentSlot::receive(swarm::MessageHeader& message, swarm::Coordinator&) {
   rest_ = message.next;
   ++handled_in_turn_;
-  handle(message);
+  if (is_for_receive(kind_of(message)) && message.to == address_ && context_) [[likely]] {
+    accept(std::unique_ptr<TicketMessage>(static_cast<TicketMessage*>(&message)));
+  } else {
+    handle(message);
+  }
   if (offers_) admit_offers();
   if (rest_ == nullptr) handled_in_turn_ = 0;
 }
@@ -69,7 +73,7 @@ std::exception_ptr AgentSlot::run(const Code& code) {
 }
 
 // Until this turn ends, the message that is being handled keeps System::run() from returning.
-void AgentSlot::set_holding(bool holds) {
+inline void AgentSlot::set_holding(bool holds) {
   if (holds == holds_) return;
   holds_ = holds;
   if (holds) return core_.coordinator().hold();
@@ -161,7 +165,7 @@ void AgentSlot::handle(std::unique_ptr<TicketMessage> message) {
   }
 }
 
-void AgentSlot::accept(std::unique_ptr<TicketMessage> message) {
+inline void AgentSlot::accept(std::unique_ptr<TicketMessage> message) {
   Life& life = context_->life();
   Branch* const receiver = life.waiter_for(any_message);
   if (receiver == nullptr) return life.unread.add(std::move(message));

@@ -53,10 +53,6 @@ void Message::throw_no_message() const {
                   "; test it with `if (message)` before you use it");
 }
 
-void Wait::suspend(std::coroutine_handle<> frame, bool holds, bool is_cancellable) const {
-  self.life().suspend(frame, {.ticket = ticket, .timeout = within, .holds = holds, .is_cancellable = is_cancellable});
-}
-
 std::unique_ptr<TicketMessage> Wait::await_resume() const { return std::move(self.life().running->arrived); }
 
 bool Interruptible::await_ready() const noexcept { return self.is_dismissed(); }
@@ -67,12 +63,9 @@ std::unique_ptr<TicketMessage> CancellableWait::await_resume() const {
   return result;
 }
 
-bool NextMessage::await_ready() const noexcept { return self.life().unread.first != nullptr || self.is_dismissed(); }
-
 // A cancelled task takes no message, because nobody would use its result.
-Message NextMessage::await_resume() const {
+Message NextMessage::take_unread_or_none() const {
   Life& life = self.life();
-  if (life.running->arrived) return {life.core, as_text_message(std::move(life.running->arrived))};
   const Cancellation cancellation = life.cancellation(*life.running);
   if (cancellation == Cancellation::task) throw Cancelled();
   if (life.unread.first != nullptr) return {life.core, as_text_message(take_unread(life))};
@@ -122,8 +115,7 @@ Context::~Context() {
 
 SendResult Context::send(Address to, std::string body) {
   own(body);
-  if (!post(life_, std::make_unique<TextMessage>(Kind::message, address(), to, 0, std::move(body))))
-    throw MailboxFull();
+  if (!post(life_, std::make_unique<TextMessage>(Kind::message, address(), to, 0, &body))) throw MailboxFull();
   return {};
 }
 
@@ -133,7 +125,7 @@ SendResult Context::reply(Message& message, std::string body) {
   const bool is_question = kind_of(request) == Kind::question;
   set_kind(request, Kind::message);  // Marks the question as answered.
   if (!post(life_, std::make_unique<TextMessage>(is_question ? Kind::answer : Kind::message, address(), request.from,
-                                                 request.ticket, std::move(body))))
+                                                 request.ticket, &body)))
     throw MailboxFull();
   return {};
 }
@@ -141,7 +133,7 @@ SendResult Context::reply(Message& message, std::string body) {
 Answer Context::ask(Address to, std::string body, Duration within) {
   own(body);
   const std::uint64_t ticket = new_ticket();
-  return {*this, ticket, within, std::make_unique<Question>(Kind::question, address(), to, ticket, std::move(body))};
+  return {*this, ticket, within, std::make_unique<Question>(Kind::question, address(), to, ticket, &body)};
 }
 
 ExitWait Context::ended(Address agent, Duration within) {

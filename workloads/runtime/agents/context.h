@@ -202,6 +202,19 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   Life life_;
 };
 
+// These members of waits.h are inline, because every message passes through them.
+inline void Wait::suspend(std::coroutine_handle<> frame, bool holds, bool is_cancellable) const {
+  self.life().suspend(frame, {.ticket = ticket, .timeout = within, .holds = holds, .is_cancellable = is_cancellable});
+}
+inline bool NextMessage::await_ready() const noexcept {
+  return self.life().unread.first != nullptr || self.is_dismissed();
+}
+inline Message NextMessage::await_resume() const {
+  std::unique_ptr<TicketMessage>& arrived = self.life().running->arrived;
+  if (!arrived) return take_unread_or_none();
+  return {self.core(), std::unique_ptr<TextMessage>(static_cast<TextMessage*>(arrived.release()))};
+}
+
 // While this object exists, the code that created it isn't cancelled, and nor are the tasks that it awaits. It's for
 // cleaning up, and for steps that must not stop halfway. A with_timeout() inside of it still works.
 class CancelShield {

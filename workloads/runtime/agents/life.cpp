@@ -42,23 +42,11 @@ Life::Life(Core& owner, Quotas& quotas, AgentSlot& slot, Address agent, std::uin
 
 Life::~Life() = default;
 
-void Life::suspend(std::coroutine_handle<> frame, const WaitOptions& options) {
-  Branch& branch = *running;
-  branch.waiting = frame;
-  branch.waiting_frame = braces::running_frame;
-  branch.ticket = options.ticket;
-  branch.more_tickets = options.more_tickets;
-  branch.holds = options.holds;
-  branch.is_cancellable = options.is_cancellable;
-  branch.until_ns = never;
-  holding_waits += options.holds;
-  if (options.timeout != forever && !is_lost.load(std::memory_order_relaxed)) {
-    const std::uint64_t now = now_ns();
-    branch.until_ns = now + std::uint64_t(std::max(options.timeout, Duration(0)).count());
-    core.alarms().set_at_latest(seat, now, branch.until_ns);
-  }
-  if (&branch != this) [[unlikely]]
-    index_child(branch);
+void Life::set_deadline(Branch& branch, Duration timeout) {
+  if (is_lost.load(std::memory_order_relaxed)) return;
+  const std::uint64_t now = now_ns();
+  branch.until_ns = now + std::uint64_t(std::max(timeout, Duration(0)).count());
+  core.alarms().set_at_latest(seat, now, branch.until_ns);
 }
 
 void Life::index_child(Branch& branch) {

@@ -82,6 +82,7 @@ struct Life : Branch {
 
   // Returns whether the branch is cancelled, and why.
   Cancellation cancellation(const Branch& branch) const {
+    if (&branch == this && !is_dismissed) return Cancellation::none;
     for (const Branch* each = &branch; each != nullptr; each = each->parent) {
       if (each->shields > 0) return Cancellation::none;
       if (each->is_cancelled) return Cancellation::task;
@@ -98,7 +99,19 @@ struct Life : Branch {
     std::span<const std::uint64_t> more_tickets = {};
   };
   // Makes the running branch wait. `frame` is the coroutine to resume.
-  void suspend(std::coroutine_handle<> frame, const WaitOptions& options);
+  void suspend(std::coroutine_handle<> frame, const WaitOptions& options) {
+    Branch& branch = *running;
+    branch.waiting = frame;
+    branch.waiting_frame = braces::running_frame;
+    branch.ticket = options.ticket;
+    branch.more_tickets = options.more_tickets;
+    branch.holds = options.holds;
+    branch.is_cancellable = options.is_cancellable;
+    branch.until_ns = ~std::uint64_t(0);
+    holding_waits += options.holds;
+    if (options.timeout != Duration::max()) set_deadline(branch, options.timeout);
+    if (&branch != this) index_child(branch);
+  }
   // Returns the branch that has waited longest for this ticket, or null.
   Branch* waiter_for(std::uint64_t candidate) {
     if (children != nullptr) return child_waiting_for(candidate);
@@ -148,6 +161,7 @@ struct Life : Branch {
  private:
   struct ChildIndex;
   Branch* child_waiting_for(std::uint64_t candidate);
+  void set_deadline(Branch& branch, Duration timeout);
   void index_child(Branch& branch);
   void wake_child(Branch& branch);
   void run_children();

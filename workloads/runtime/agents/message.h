@@ -72,6 +72,9 @@ struct TicketMessage : swarm::MessageHeader, detail::CacheAllocated {
 struct TextMessage : TicketMessage {
   TextMessage(Kind message_kind, Address sender, Address recipient, std::uint64_t number, std::string text)
       : TicketMessage(message_kind, sender, recipient, number), body(std::move(text)) {}
+  // Takes the text out of `*text`. This saves the runtime a move, which copies the bytes of a short string.
+  TextMessage(Kind message_kind, Address sender, Address recipient, std::uint64_t number, std::string* text)
+      : TicketMessage(message_kind, sender, recipient, number), body(std::move(*text)) {}
   std::string body;
 };
 

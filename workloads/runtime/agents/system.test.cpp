@@ -410,6 +410,23 @@ TEST(Agents, HangsDoNotAffectOtherAgents) {
   hangs = false;
 }
 
+// The only worker hasn't queued the recipient yet when it hangs, so its replacement must find it.
+TEST(Agents, MessagesThatWereSentBeforeAHangArrive) {
+  static std::atomic<bool> hangs{true};
+  bool has_arrived = false;
+  System system({.workers = 1, .agents = 8, .turn_limit = 500ms, .on_end = [](const AgentExit&) {}});
+  const Address reader = system.spawn([&](Context& self) -> Agent { has_arrived = bool(co_await self.receive()); });
+  system.run();
+  system.spawn([reader](Context& self) -> Agent {
+    self.send(reader, "before");
+    while (hangs) std::this_thread::sleep_for(1ms);
+    co_return;
+  });
+  system.run();
+  EXPECT_TRUE(has_arrived);
+  hangs = false;
+}
+
 TEST(Agents, SpawnAndEndConcurrently) {
   System system({.workers = 2, .agents = 64});
   std::atomic<int> done{0};

@@ -1,5 +1,6 @@
 // The awaitables that Context returns, and those from which other parts of the runtime build their own waits. The
-// compiler calls their members await_ready(), await_suspend() and await_resume() for a co_await.
+// compiler calls their members await_ready(), await_suspend() and await_resume() for a co_await. Include context.h
+// instead of this file, because it defines the inline members.
 #pragma once
 
 #include <coroutine>
@@ -25,7 +26,7 @@ struct Wait {
   std::unique_ptr<TicketMessage> await_resume() const;
 
   // The steps of await_suspend() are separate functions, so that first_of() can combine several awaitables.
-  void suspend(std::coroutine_handle<> frame, bool holds, bool is_cancellable = false) const;
+  inline void suspend(std::coroutine_handle<> frame, bool holds, bool is_cancellable = false) const;
   bool holds() const { return ticket != any_message || within != forever; }  // Whether System::run() must keep running.
   void begin() const {}
 
@@ -54,9 +55,12 @@ struct CancellableWait : Interruptible {
 struct NextMessage : Interruptible {
   using Interruptible::Interruptible;
   // Returns true if a message is waiting, or the code is cancelled.
-  bool await_ready() const noexcept;
+  inline bool await_ready() const noexcept;
   // Returns the oldest unread message, or an empty one.
-  Message await_resume() const;
+  inline Message await_resume() const;
+
+ private:
+  Message take_unread_or_none() const;
 };
 using NextLetter = NextMessage;  // The earlier name.
 

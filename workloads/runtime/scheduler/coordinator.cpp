@@ -38,7 +38,13 @@ bool Coordinator::send(MessageHeader& message) {
   if (place >= agents_.size()) return false;
   traffic_.sent();
   Receiver& agent = *agents_[place];
-  if (agent.mailbox.post(message)) schedule(agent);
+  if (!agent.mailbox.post(message)) return true;
+  if (hands_over_.load(std::memory_order_relaxed) && here() == 0 && queues_.is_empty(0) &&
+      handed_over_.load(std::memory_order_relaxed) == nullptr) {
+    handed_over_.store(&agent, std::memory_order_release);
+  } else {
+    schedule(agent);
+  }
   return true;
 }
 
@@ -65,6 +71,10 @@ inline void Coordinator::work(Receiver& agent, MessageHeader* first, std::size_t
 // queue is empty, so a busy worker never pays for checking that.
 template <class Done>
 Scheduled* Coordinator::next(std::size_t worker, Done done) {
+  if (Receiver* agent = handed_over_.load(std::memory_order_acquire)) {
+    handed_over_.store(nullptr, std::memory_order_relaxed);
+    return agent;
+  }
   if (Scheduled* agent = queues_.pop_own(worker)) return agent;
   announce_if_over(worker);
   return queues_.pop(worker, done);
@@ -81,7 +91,7 @@ void Coordinator::announce_if_over(std::size_t worker) {
   }
 }
 
-void Coordinator::work(Scheduled& scheduled, std::size_t worker) {
+inline void Coordinator::work(Scheduled& scheduled, std::size_t worker) {
   work(static_cast<Receiver&>(scheduled), scheduled.mailbox.take(), 0, worker);
 }
 
@@ -113,6 +123,7 @@ void Coordinator::replace(std::size_t worker, Receiver& agent, MessageHeader* re
   const std::lock_guard lock(over_mutex_);  // Ensures that stop() joins the new thread, even if it exits at once.
   std::thread& thread = helpers_[caller_ == Caller::works ? worker - 1 : worker];
   thread.detach();
+  hands_over_ = false;
   thread = std::thread([this, worker, &agent, rest, received] {
     {
       const Traffic::Seat seat(traffic_, worker);

@@ -69,11 +69,14 @@ class Coordinator {
   // Returns the home worker of the agent in a slot.
   std::size_t home_of(std::size_t place) const { return std::size_t(place * homes_ >> 32); }
   // Abandons a worker's thread that is stuck in the agent's receive(). A new thread finishes the turn, in which
-  // `received` messages were handled and `rest` remains. The caller of run() can't be replaced.
+  // `received` messages were handled and `rest` remains. The caller of run() can't be replaced. An agent that
+  // the old thread is scheduling at this moment may have to wait for the next message to any agent.
   void replace(std::size_t worker, Receiver& agent, MessageHeader* rest, std::size_t received);
 
   // Returns how many agents are queued for a worker.
-  std::size_t queued(std::size_t worker) const { return queues_.size(worker); }
+  std::size_t queued(std::size_t worker) const {
+    return queues_.size(worker) + (handed_over_.load(std::memory_order_relaxed) != nullptr);
+  }
   // Returns the total time that the workers have waited for agents, measured with `clock` (RunQueues::waited).
   std::uint64_t waited() const { return queues_.waited(); }
 
@@ -92,6 +95,10 @@ class Coordinator {
   std::uint64_t homes_ = 0;  // Workers per agent, times 2^32.
   RunQueues queues_;
   Traffic traffic_;
+  // Nobody can steal from a single worker, so it keeps the next agent here instead of locking its queue twice. Only the
+  // worker's first thread ever fills this: after replace(), that thread may still be in the middle of doing so.
+  std::atomic<Receiver*> handed_over_{nullptr};
+  std::atomic<bool> hands_over_{workers_ == 1};
   std::atomic<bool> stop_{false};
   const Caller caller_;
   std::mutex over_mutex_;
