@@ -7,7 +7,9 @@
 #include <charconv>
 #include <cstring>
 #include <map>
+#include <thread>
 
+#include "workloads/runtime/state/file_locks.h"
 #include "workloads/runtime/state/sqlite_file.h"
 
 namespace workloads::swarm {
@@ -92,6 +94,21 @@ bool replay(View turn, std::map<AgentId, Bytes>& states) {
 }  // namespace
 
 struct StateStore::Parts {
+  explicit Parts(const std::string& path) : locks(path) {}
+
+  // The first store that writes keeps the file, so that a second program can't make the first one's saves fail.
+  bool lock() {
+    for (int retry = 0; !is_locked; ++retry) {
+      const FileLocks::Result result = locks.try_lock("state");
+      is_locked = result == FileLocks::Result::locked;
+      if (result == FileLocks::Result::failed) return file.refuse(locks.problem());
+      if (!is_locked && retry == FileLocks::retries)
+        return file.refuse("another program is saving to this file; give each program its own");
+      if (!is_locked) std::this_thread::sleep_for(FileLocks::retry_pause);
+    }
+    return true;
+  }
+
   bool open(const std::string& path) {
     if (!file.open(path)) return false;
     std::int64_t tables = 0, owner = 0, version = 0;
@@ -143,6 +160,7 @@ struct StateStore::Parts {
     return std::any_of(names.begin(), names.end(), [number](const auto& item) { return item.second == number; });
   }
   std::optional<AgentId> add_name(const std::string& name) {
+    if (!lock()) return std::nullopt;
     while (states.find(next_named) != states.end()) ++next_named;
     if (!file.change("insert into names values(?, ?)", name, next_named)) {
       file.fail("a name cannot be written");
@@ -181,12 +199,15 @@ struct StateStore::Parts {
     return row.next() && row.number(0) == last;
   }
   bool write(const Bytes& turn) {
+    if (!lock()) return false;
     Bytes compressed;
     const Bytes& data = wire::compress(turn, compressed) ? compressed : turn;
     if (!file.run("begin immediate")) return file.fail("is locked");
     const std::int64_t number = last + 1, size_bytes = std::int64_t(turn.size());
     if (!is_newest()) {
       file.refuse("another program has saved since turn " + std::to_string(last));
+      locks.unlock("state");  // This store can never save again.
+      is_locked = false;
     } else if (file.change("insert into turns values(?, ?, ?, ?)", number, size_bytes, data,
                            checksum_of(number, size_bytes, data)) &&
                file.change("delete from turns where turn <= ?", number - turns_kept) && file.run("commit")) {
@@ -198,16 +219,17 @@ struct StateStore::Parts {
     return false;
   }
 
+  FileLocks locks;
   SqliteFile file{"agents' state"};
   std::map<AgentId, Bytes> states;
   std::map<std::string, AgentId> names;
   AgentId next_named = first_named;
   std::array<std::size_t, turns_kept> class_bytes{};  // The total size of the entries in each class.
   std::int64_t last = 0;                              // The number of the last turn.
-  bool usable = false, is_too_large = false;
+  bool usable = false, is_too_large = false, is_locked = false;
 };
 
-StateStore::StateStore(const std::string& path) : parts_(std::make_unique<Parts>()) {
+StateStore::StateStore(const std::string& path) : parts_(std::make_unique<Parts>(path)) {
   parts_->usable = parts_->open(path);
 }
 StateStore::~StateStore() = default;

@@ -212,8 +212,11 @@ TEST_F(StateStoreTest, TurnsThatAreMissingAreNamed) {
 TEST_F(StateStoreTest, AWriterThatFellBehindIsRefusedAndTheFileStaysGood) {
   for (const int turns : {1, 31, 32, 40}) {
     files::remove(path);
+    {
+      StateStore first(path);
+      ASSERT_TRUE(save_one(first, 1, filled(10, 1)));
+    }
     StateStore old(path);
-    ASSERT_TRUE(save_one(old, 1, filled(10, 1)));
     {
       StateStore fresh(path);
       for (int turn = 0; turn < turns; ++turn) ASSERT_TRUE(save_one(fresh, 1, filled(10, 2 + turn)));
@@ -224,6 +227,17 @@ TEST_F(StateStoreTest, AWriterThatFellBehindIsRefusedAndTheFileStaysGood) {
     EXPECT_EQ(next.problem(), "") << turns;
     EXPECT_EQ(next.load(1), filled(10, 1 + turns));
   }
+}
+
+TEST_F(StateStoreTest, ASecondWriterIsRefusedAndTheFirstContinues) {
+  StateStore first(path);
+  ASSERT_TRUE(save_one(first, 1, filled(10, 1)));
+  files::create_symlink(path, folder + "/link.db");
+  StateStore second(folder + "/link.db");
+  EXPECT_EQ(second.load(1), filled(10, 1));
+  EXPECT_FALSE(save_one(second, 1, filled(10, 2)));
+  EXPECT_EQ(second.problem(), "agents' state: another program is saving to this file; give each program its own");
+  EXPECT_TRUE(save_one(first, 1, filled(10, 3))) << first.problem();
 }
 
 TEST_F(StateStoreTest, WhatWasRefusedStopsNoOtherAgent) {
