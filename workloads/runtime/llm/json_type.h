@@ -20,11 +20,13 @@
 
 namespace workloads::agents {
 
+// Returns the JSON schema of a struct.
 template <Typed T>
 std::string json_schema();
 // Throws std::invalid_argument, whose message names the invalid member and the expected type.
 template <Typed T>
 T from_json(std::string_view text);
+// Returns a struct as a JSON object.
 template <Typed T>
 std::string to_json(const T& value);
 
@@ -54,13 +56,57 @@ const std::vector<std::string>& enumerators() {
   return names;
 }
 
+// A type that becomes a JSON string.
 template <class T>
 concept Text = std::is_same_v<T, std::string>;
+// A type that becomes a JSON array.
 template <class T>
 concept List = typed::is_a<T, std::vector> || typed::is_array<T>;
+// A type that becomes a JSON object with one entry for each member.
 template <class T>
 concept Struct = !typed::Number<T> && !Text<T> && !List<T> && !typed::Map<T> && !typed::is_a<T, std::optional> &&
                  !typed::is_a<T, std::pair>;
+
+// Returns whether a type has a JSON form. The members of a struct are checked separately, because it may contain
+// itself.
+template <class T>
+constexpr bool is_supported() {
+  if constexpr (List<T> || typed::is_a<T, std::optional>) {
+    return is_supported<typename T::value_type>();
+  } else if constexpr (typed::Map<T>) {
+    return Text<typename T::key_type> && is_supported<typename T::mapped_type>();
+  } else if constexpr (typed::is_a<T, std::pair>) {
+    return is_supported<std::remove_const_t<typename T::first_type>>() && is_supported<typename T::second_type>();
+  } else {
+    return typed::Number<T> || Text<T> || Typed<T>;
+  }
+}
+
+// The compiler prints these template arguments before the error, and so names the member and its type.
+template <auto member, class MemberType>
+struct CheckMember {
+  static constexpr bool is_valid = is_supported<MemberType>();
+  static_assert(is_valid,
+                "this member has no JSON form; use a number, bool, enum, std::string, std::vector, std::array, "
+                "std::optional, std::pair, a map with std::string keys, or a struct of these");
+};
+// Checks the member at this index.
+template <class T, std::size_t index>
+constexpr bool check_member_at() {
+  constexpr auto address = [](const auto&... each) {
+    return typed::Pointer{std::get<index>(std::make_tuple(&each...))};
+  };
+  constexpr auto member = typed::with_members(typed::nowhere<T>.value, address);
+  return CheckMember<member, std::remove_cvref_t<decltype(*member.of)>>::is_valid;
+}
+// Returns whether all members have a JSON form. Callers skip a struct that fails, to avoid further compile errors.
+template <class T, std::size_t... index>
+constexpr bool check_members(std::index_sequence<index...>) {
+  return (check_member_at<T, index>() && ...);
+}
+// A struct whose members all have a JSON form.
+template <class T>
+inline constexpr bool has_json_members = check_members<T>(std::make_index_sequence<typed::members<T>()>());
 
 // Returns whether a member with this default value may be omitted.
 template <class T>
@@ -76,6 +122,7 @@ bool may_lack(const T& default_value) {
   }
 }
 
+// Appends the value as JSON.
 template <class T>
 void write(std::string& json, const T& value) {
   if constexpr (std::is_same_v<T, bool>) {
@@ -115,7 +162,7 @@ void write(std::string& json, const T& value) {
     json += ",\"second\":";
     write(json, value.second);
     json += '}';
-  } else {
+  } else if constexpr (has_json_members<T>) {
     json += '{';
     std::size_t i = 0;
     const auto add = [&](const auto& each) {
@@ -130,6 +177,7 @@ void write(std::string& json, const T& value) {
 
 // The schema of a recursive struct is expanded to this depth.
 inline constexpr int depth_max = 6;
+// Appends the type's JSON schema.
 template <class T>
 void describe(std::string& json, int depth = 0) {
   if constexpr (std::is_same_v<T, bool>) {
@@ -160,7 +208,6 @@ void describe(std::string& json, int depth = 0) {
     describe<typename T::value_type>(json, depth);
     json += '}';
   } else if constexpr (typed::Map<T>) {
-    static_assert(Text<typename T::key_type>, "JSON's objects have texts as keys");
     json += R"({"type":"object","additionalProperties":)";
     describe<typename T::mapped_type>(json, depth);
     json += '}';
@@ -170,7 +217,7 @@ void describe(std::string& json, int depth = 0) {
     json += ",\"second\":";
     describe<typename T::second_type>(json, depth);
     json += R"(},"required":["first","second"],"additionalProperties":false})";
-  } else {
+  } else if constexpr (has_json_members<T>) {
     if (depth == depth_max) return void(json += R"({"type":"object"})");
     json += R"({"type":"object","properties":{)";
     std::vector<std::string> required;
@@ -200,11 +247,13 @@ struct Misfit {
   std::string where, why;
 };
 
+// Records that `from` isn't the expected kind of value, and returns false.
 inline bool misfits(const JsonValue& from, const char* expected, Misfit& misfit) {
   misfit.why = std::string("want ") + expected + ", and not " + from.text();
   return false;
 }
 
+// Converts `from`. If it doesn't fit the type, fills in `misfit` and returns false.
 template <class T>
 bool read(const JsonValue& from, T& to, Misfit& misfit) {
   if constexpr (std::is_same_v<T, bool>) {
@@ -282,6 +331,8 @@ bool read(const JsonValue& from, T& to, Misfit& misfit) {
     if (!from.is_object()) return misfits(from, "an object", misfit);
     if constexpr (typed::is_a<T, std::pair>) {
       return read_member("first", to.first) && read_member("second", to.second);
+    } else if constexpr (!has_json_members<T>) {
+      return false;
     } else {
       const auto& names = member_names<T>();
       for (const std::string& name : from.names()) {

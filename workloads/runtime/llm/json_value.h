@@ -23,9 +23,9 @@ class JsonValue {
   bool read(double& to) const;
   bool read(std::string& to) const;
 
-  bool is_null() const;
-  bool is_list() const;
-  bool is_object() const;
+  bool is_null() const;                                     // Returns whether the value is null.
+  bool is_list() const;                                     // Returns whether the value is an array.
+  bool is_object() const;                                   // Returns whether the value is an object.
   std::size_t size() const;                                 // For lists.
   JsonValue at(std::size_t index) const;                    // For lists.
   std::optional<JsonValue> member(const char* name) const;  // For objects.

@@ -25,14 +25,16 @@
 
 namespace workloads::agents {
 
+// Decides whether a tool's calls are repeated, and how long they may take.
 struct ToolOptions {
   // Whether a call may safely run twice. If the program is killed during a call, the next process repeats it only if
   // this is set. Otherwise the model is informed that the outcome of the call is unknown.
   bool repeatable = false;
-  // The timeout of one call. After it, the model gets an error, and the tool is asked to end (Context::is_dismissed).
+  // The timeout of one call. After it, the model gets an error, and the tool is cancelled at its next wait.
   Duration within = std::chrono::minutes{5};
 };
 
+// A function that a model can call. tool() makes one, and so does tools_of() in mcp.h.
 struct Tool {
   ToolDefinition definition;
   ToolOptions plan;
@@ -40,12 +42,15 @@ struct Tool {
   std::function<Task<std::string>(Context& self, const std::string& arguments)> call;
 };
 
+// The implementation of tool().
 namespace tools {
 
+// True if T is a Task.
 template <class T>
 inline constexpr bool is_task = false;
 template <class T>
 inline constexpr bool is_task<Task<T>> = true;
+// Result is the type that awaiting T yields, or T itself if it isn't a Task.
 template <class T>
 struct Awaited {
   using Result = T;
@@ -55,14 +60,22 @@ struct Awaited<Task<T>> {
   using Result = T;
 };
 
+// True if a tool may return T.
+template <class T>
+inline constexpr bool is_sendable = std::is_void_v<T> || std::is_convertible_v<T, std::string> ||
+                                    json_type::is_supported<T>();
+
 // The signature of a function that takes a Context, a struct, both or neither.
 template <class Returned, class... Parameters>
 struct Shape {
   using Result = Returned;
+  // True if one of the parameters is the tool's Context.
   static constexpr bool takes_context = (std::is_same_v<std::decay_t<Parameters>, Context> || ...);
+  // The number of other parameters.
   static constexpr std::size_t arguments = sizeof...(Parameters) - takes_context;
-  static_assert(arguments <= 1, "a tool takes one struct, whose members are what the model gives");
+  // The arguments of a tool that has none.
   struct Nothing {};
+  // Type is the last of the given types, without const and reference.
   template <class...>
   struct Last {
     using Type = Nothing;
@@ -72,16 +85,42 @@ struct Shape {
     using Type = std::conditional_t<sizeof...(Rest) == 0, std::decay_t<First>, typename Last<Rest...>::Type>;
   };
   using Arguments = std::conditional_t<arguments == 0, Nothing, typename Last<Parameters...>::Type>;
+  // True if the model's arguments can be passed as one struct.
+  static constexpr bool has_valid_parameters = arguments <= 1 && Typed<Arguments>;
+  // True if the result can be sent to the model.
+  static constexpr bool has_valid_result = is_sendable<std::decay_t<typename Awaited<Returned>::Result>>;
+  static_assert(has_valid_parameters,
+                "a tool takes at most one struct, optionally after a Context&; make each argument a member, as in "
+                "struct City { std::string name; }");
+  static_assert(has_valid_result,
+                "a tool returns nothing, text, a number, a struct or a list, or a Task of one of these");
 };
+// The Shape of a function pointer or a lambda.
 template <class Function>
 struct Of : Of<decltype(&Function::operator())> {};
-template <class R, class... A>
-struct Of<R (*)(A...)> : Shape<R, A...> {};
-template <class C, class R, class... A>
-struct Of<R (C::*)(A...)> : Shape<R, A...> {};
-template <class C, class R, class... A>
-struct Of<R (C::*)(A...) const> : Shape<R, A...> {};
+template <class R, class... A, bool is_noexcept>
+struct Of<R (*)(A...) noexcept(is_noexcept)> : Shape<R, A...> {};
+template <class C, class R, class... A, bool is_noexcept>
+struct Of<R (C::*)(A...) noexcept(is_noexcept)> : Shape<R, A...> {};
+template <class C, class R, class... A, bool is_noexcept>
+struct Of<R (C::*)(A...) const noexcept(is_noexcept)> : Shape<R, A...> {};
+// True unless the function is overloaded or generic, in which case its parameters can't be determined.
+template <class Function>
+concept HasOneSignature = std::is_pointer_v<Function> || requires {
+  &Function::operator();
+};
 
+// Returns whether the function can be a tool.
+template <class Function>
+constexpr bool is_valid() {
+  if constexpr (HasOneSignature<Function>) {
+    return Of<Function>::has_valid_parameters && Of<Function>::has_valid_result;
+  } else {
+    return false;
+  }
+}
+
+// Returns text as it is, and any other result as JSON.
 template <class T>
 std::string as_text(const T& result) {
   if constexpr (std::is_convertible_v<T, std::string>) {
@@ -93,6 +132,7 @@ std::string as_text(const T& result) {
   }
 }
 
+// Parses a call's arguments. Throws std::invalid_argument, with a message for the model.
 template <class Arguments>
 Arguments read(const std::string& json) {
   try {
@@ -102,6 +142,7 @@ Arguments read(const std::string& json) {
   }
 }
 
+// Calls the function with the parameters that it takes.
 template <class Function, class Arguments>
 decltype(auto) start(Context& self, Function& function, Arguments& arguments) {
   if constexpr (std::is_invocable_v<Function&, Context&, Arguments>) {
@@ -139,15 +180,22 @@ Task<std::string> run(Context& self, std::shared_ptr<Function> function, Argumen
 
 }  // namespace tools
 
+// Makes a tool from a function or a lambda. The model sees its name, its description and the schema of its struct.
 template <class Function>
 Tool tool(std::string name, std::string description, Function function, ToolOptions options = {}) {
-  using Arguments = typename tools::Of<Function>::Arguments;
-  const auto shared_function = std::make_shared<Function>(std::move(function));
-  return {{std::move(name), std::move(description), json_schema<Arguments>()},
-          options,
-          [shared_function](Context& self, const std::string& json) {
-            return tools::run(self, shared_function, tools::read<Arguments>(json));
-          }};
+  static_assert(tools::HasOneSignature<Function>,
+                "a tool needs one signature; write its parameters' types instead of auto");
+  if constexpr (tools::is_valid<Function>()) {
+    using Arguments = typename tools::Of<Function>::Arguments;
+    const auto shared_function = std::make_shared<Function>(std::move(function));
+    return {{std::move(name), std::move(description), json_schema<Arguments>()},
+            options,
+            [shared_function](Context& self, const std::string& json) {
+              return tools::run(self, shared_function, tools::read<Arguments>(json));
+            }};
+  } else {
+    return {};  // A static_assert has failed, and more errors would only hide it.
+  }
 }
 
 }  // namespace workloads::agents
