@@ -1,7 +1,8 @@
 // A conversation with a language model that may call tools before it answers. Every answer, call and result is saved before
 // the next step begins. A restarted program asks the same questions, gets the saved answers, and continues from there.
 import {assertOptions} from "./arrays.mjs";
-import {ModelError} from "./model_client.mjs";
+import {halveHistory, historySize} from "./history.mjs";
+import {ContextFull, ModelError, ReasoningExpired, timerMax} from "./model_client.mjs";
 import {parseArguments} from "./schema.mjs";
 
 /**
@@ -9,7 +10,9 @@ import {parseArguments} from "./schema.mjs";
  * @typedef {import("./models.d.ts").Limits & {signal?: AbortSignal, hear?: (piece: string) => void}} Options for one question
  * @typedef {Required<import("./models.d.ts").Tool> & {name: string}} Tool
  * @typedef {import("./models.d.ts").Said & {role: "user" | "assistant" | "tool", tokens?: number}} Said
- * @typedef {import("./models.d.ts").Step | {question: string, key?: string} | {begun: number[]}} Step as it is saved
+ * @typedef {import("./models.d.ts").Step | {question: string, key?: string} | {begun: number[]} | {shortened: Message[]}} Step as it is saved
+ * @typedef {import("./models.d.ts").Said} Message
+ * @typedef {Options & {signal: AbortSignal, deadline: number}} Attempt
  * @typedef {{begun: boolean, result: {text: string, failed: boolean} | null, running?: Promise<void>}} OpenCall
  */
 
@@ -22,7 +25,6 @@ export class LimitReached extends ModelError {
   }
 }
 
-const timerMax = 2 ** 31 - 1;  // milliseconds; a longer timer would fire immediately
 const outcomeUnknown = "Error: This call was interrupted, so nobody knows whether it was carried out. It was not repeated.";
 const givenUp = "Error: Nobody waited for the result of this call.";
 /** @type {import("./models.d.ts").Steps} */
@@ -44,6 +46,19 @@ function textOf(result) {
   } catch (problem) {
     throw new Error("the call was carried out, but its result can't be written as JSON", {cause: problem});
   }
+}
+
+/**
+ * Rejects as soon as the signal is aborted, even if the work ignores it.
+ * @template T @param {AbortSignal} signal @param {() => T | Promise<T>} work @returns {Promise<T>}
+ */
+function untilAborted(signal, work) {
+  return new Promise((resolve, reject) => {
+    signal.throwIfAborted();
+    const stop = () => reject(signal.reason);
+    signal.addEventListener("abort", stop);
+    (async () => work())().then(resolve, reject).finally(() => signal.removeEventListener("abort", stop));
+  });
 }
 
 /** @param {string} text @param {number} most */
@@ -78,6 +93,9 @@ class Conversation {
   #messages = [];
   /** The calls of the last answer, until all have a result. @type {OpenCall[]} */
   #open = [];
+  /** The model gets these instead of the first #replaced messages. @type {Message[]} */
+  #shortened = [];
+  #replaced = 0;
   #rows = 0;
   #next = 0;  // index of the next question
   #key = "";  // unique to this conversation
@@ -105,7 +123,10 @@ class Conversation {
       this.#open.forEach(({result}, i) => this.#messages.push({role: "tool", call: calls[i].id, ...(result ?? {text: givenUp, failed: true})}));
       this.#open = [];
     };
-    if ("begun" in step) {
+    if ("shortened" in step) {
+      this.#shortened = step.shortened;
+      this.#replaced = this.#messages.length;
+    } else if ("begun" in step) {
       for (const call of step.begun) this.#open[call].begun = true;
     } else if ("result" in step) {
       this.#open[step.call].result = {text: step.result, failed: step.failed ?? false};
@@ -154,7 +175,7 @@ class Conversation {
     if (signal?.aborted) cancel();
     signal?.addEventListener("abort", cancel);
     try {
-      return await this.#answer(question, {steps, tokens, hear, signal: stop.signal});
+      return await this.#answer(question, {steps, tokens, hear, signal: stop.signal, deadline: Date.now() + Number(time)});
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener("abort", cancel);
@@ -162,7 +183,7 @@ class Conversation {
     }
   }
 
-  /** @param {string} question @param {Options & {signal: AbortSignal}} options */
+  /** @param {string} question @param {Attempt} options */
   async #answer(question, options) {
     const recorded = this.#messages[this.#next];
     const next = this.#messages.findIndex(({role}, i) => role === "user" && i > this.#next);
@@ -188,19 +209,59 @@ class Conversation {
     return /** @type {Said} */ (this.#messages.at(-1)).text;
   }
 
-  /** @param {Options} options */
-  async #step({steps = 50, tokens = Infinity, signal, hear}) {
-    const since = this.#messages.slice(this.#next), {model, instructions, answerTokens} = this.#plan;
+  /**
+   * Applies the policy for a full context, and returns the shorter history.
+   * @param {Message[]} history @param {ContextFull} problem @param {AbortSignal} signal
+   */
+  async #shorten(history, problem, signal) {
+    const {shorten} = this.#plan;
+    const shorter = shorten && await untilAborted(signal, () => shorten(structuredClone(history), {signal}));
+    if (shorter && shorter.length > 0 && historySize(shorter) < historySize(history)) return shorter;
+    const message = `${problem.message}; the conversation can't be shortened further: ask a shorter question, offer fewer tools, lower answerTokens, or set another shorten`;
+    throw problem.status === 200 ? new LimitReached(message) : new ContextFull(message, problem.status);  // with 200, the answer was truncated
+  }
+
+  /**
+   * Asks the model, and shortens the history until it fits. The caller saves a changed history with the answer, so that a question that can
+   * never fit doesn't cost the model its memory. @param {Attempt} options
+   */
+  async #askModel({signal, hear, deadline}) {
+    const {model, instructions, answerTokens} = this.#plan;
+    /** @type {Message[]} */
+    let history = [...this.#shortened, ...this.#messages.slice(this.#replaced)];
+    let wasHeard = false;
+    const listen = hear && ((/** @type {string} */ piece) => { wasHeard = true; hear(piece); });
+    for (let isChanged = false; ; isChanged = true) {
+      /** @type {Message[]} */
+      const said = instructions ? [{role: "system", text: instructions}, ...history] : history;
+      const question = {said, tools: this.#tools, tokens: answerTokens, hear: listen, signal, inConversation: true, ...(deadline < Infinity && {maxWait: deadline - Date.now()})};
+      try {
+        return {answer: await untilAborted(signal, () => model.ask(question)), said, change: isChanged ? [{shortened: history}] : []};
+      } catch (problem) {
+        if (problem instanceof ReasoningExpired && history.some(({thoughts}) => thoughts)) {
+          history = history.map((message) => ({...message, thoughts: undefined}));
+          continue;
+        }
+        if (!(problem instanceof ContextFull)) throw problem;
+        history = await this.#shorten(history, problem, signal);
+        if (!wasHeard) continue;
+        await this.#save({shortened: history});  // asking again by itself would make the listener hear two answers
+        throw new ContextFull(`${problem.message}; the conversation has been shortened, so ask the same question again`, problem.status);
+      }
+    }
+  }
+
+  /** @param {Attempt} options */
+  async #step(options) {
+    const since = this.#messages.slice(this.#next), {answerTokens} = this.#plan, {steps = 50, tokens = Infinity} = options;
     const taken = since.filter(({role}) => role === "assistant").length, spent = since.reduce((sum, one) => sum + (one.tokens ?? 0), 0);
     if (taken >= steps) throw new LimitReached(`the model has taken ${taken} steps and has not answered (steps); ask again with more, or ask something else`);
     if (spent >= tokens) throw new LimitReached(`the question has taken ${spent} tokens and has no answer (tokens); ask again with more, or ask something else`);
-    /** @type {import("./models.d.ts").Said[]} */
-    const said = instructions ? [{role: "system", text: instructions}, ...this.#messages] : this.#messages;
-    const answer = await model.ask({said, tools: this.#tools, tokens: answerTokens, hear, signal});
+    const {answer, said, change} = await this.#askModel(options);
     if (answer.cut) throw new LimitReached(`the answer is longer than ${answerTokens} tokens; set answerTokens higher`);
     const characters = said.reduce((sum, {text}) => sum + text.length, answer.text.length);
     const step = {answer: answer.text, tokens: answer.tokens || Math.ceil(characters / 4), thoughts: answer.thoughts, ...(answer.calls.length > 0 && {calls: answer.calls})};
-    await this.#save(step);
+    await this.#save(...change, step);
     this.#notify(step);
   }
 
@@ -234,6 +295,7 @@ class Conversation {
     // Results are saved as they arrive, but one at a time, because steps are numbered consecutively.
     let saved = Promise.resolve();
     const done = await Promise.allSettled(toRun.map(async ([i, tool]) => {
+      signal.throwIfAborted();  // an earlier tool may have cancelled the question
       this.#open[i].begun = true;
       const {result, ...rest} = await this.#run(tool, calls[i].input, `${this.#plan.record}${this.#key}/${place}/${i}`, signal, this.#open[i]);
       const step = {result: truncate(result, this.#plan.resultLength), ...rest, call: i};
@@ -270,6 +332,7 @@ class Conversation {
     try {
       const input = parseArguments(schema, text);
       if (open.running) await Promise.race([open.running, late]);
+      stop.signal.throwIfAborted();
       const running = (async () => run(input, {signal: stop.signal, call}))();
       open.running = running.then(() => {}, () => {});
       return {result: textOf(await Promise.race([running, late]))};
@@ -295,20 +358,22 @@ class Conversation {
     await this.#plan.steps.forget(this.#plan.record);
     this.#messages = [];
     this.#open = [];
-    this.#rows = this.#next = 0;
+    this.#shortened = [];
+    this.#rows = this.#next = this.#replaced = 0;
   }
 }
 
 /** @param {ConversationPlan} plan @returns {Promise<import("./models.d.ts").Conversation>} */
 export async function createConversation(plan) {
-  assertOptions(plan, ["model", "tools", "instructions", "steps", "record", "limits", "answerTokens", "resultLength", "onStep"], "plan");
-  const {model, tools = {}, instructions = "", steps = noSteps, record = "", limits = {}, answerTokens = 4096, resultLength = 400_000, onStep = null} = plan;
+  assertOptions(plan, ["model", "tools", "instructions", "steps", "record", "limits", "answerTokens", "resultLength", "onStep", "shorten"], "plan");
+  const {model, tools = {}, instructions = "", steps = noSteps, record = "", limits = {}, answerTokens = 4096, resultLength = 400_000, onStep = null, shorten = halveHistory} = plan;
   if (typeof model?.ask !== "function") throw new TypeError("model: want what createModel() returned");
+  if (shorten !== null && typeof shorten !== "function") throw new TypeError("shorten: want a function, or null");
   if (steps !== noSteps && record === "") throw new TypeError("record: want the name that the steps are saved under");
   assertOptions(limits, ["steps", "tokens", "time"], "limits");
   assertLimits({...limits, time: limits.time ?? Infinity}, "limits.");
   assertLimits({answerTokens, resultLength});
-  const conversation = new Conversation({model, tools, instructions, steps, record, limits, answerTokens, resultLength, onStep});
+  const conversation = new Conversation({model, tools, instructions, steps, record, limits, answerTokens, resultLength, onStep, shorten});
   await conversation.read();
   return conversation;
 }

@@ -1,6 +1,7 @@
 // Makes the tools of a Model Context Protocol server available to a conversation. The caller connects with the protocol's own
 // package and passes in the client, so this file doesn't depend on that package.
-import {nameOf} from "./model_client.mjs";
+import {timerMax} from "./model_client.mjs";
+import {nameOf} from "./model_forms.mjs";
 
 /**
  * @typedef {import("./models.d.ts").Tool} Tool
@@ -18,32 +19,39 @@ function textOf({content = [], structuredContent}) {
 const hashOf = (text) => new TextEncoder().encode(text).reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193) >>> 0, 0x811c9dc5).toString(16).padStart(8, "0");
 
 /**
- * Returns the name that models get for a tool: files_read for files.read. If another tool has that name, too, it's files_read_feef3122,
- * with a hash of its own name: saved steps have these names, and a server may list its tools in another order next time.
+ * Returns the name that models get for a tool: files_read for files.read. If another tool has that name, too, or if it's too long, it ends
+ * in a hash of its own name, as in files_read_feef3122: saved steps have these names, and a server may list its tools in another order next time.
  * llm/request_body.cpp does the same.
  * @param {string} name @param {string[]} all of the server's tools
  */
 function uniqueName(name, all) {
   const known = nameOf(name);
-  if (known === name || all.filter((other) => nameOf(other) === known).length === 1) return known;
+  if (known.length <= 64 && (known === name || all.filter((other) => nameOf(other) === known).length === 1)) return known;
   return `${known.slice(0, 55)}_${hashOf(name)}`;  // OpenAI's server allows at most 64 characters
 }
 
-/** @param {import("./models.d.ts").McpClient} client @returns {Promise<Record<string, Tool>>} */
-export async function mcpTools(client) {
-  if (typeof client?.listTools !== "function") throw new TypeError("client: want a Client of @modelcontextprotocol/sdk that is connected");
+/** @param {import("./models.d.ts").McpClient} client @param {object} call @param {AbortSignal} [signal] @returns {Promise<Result>} */
+function callTool(client, call, signal) {
+  const options = signal ? {signal, timeout: timerMax} : {};  // the signal enforces `within`, so the client's own minute mustn't end the call
+  // Version 1 of the package takes an optional schema before the options.
+  return client.callTool.length === 2 ? client.callTool(call, options) : client.callTool(call, undefined, options);
+}
+
+/** @param {import("./models.d.ts").McpClient} client @param {{signal?: AbortSignal}} options @returns {Promise<Record<string, Tool>>} */
+export async function mcpTools(client, {signal} = {}) {
+  if (typeof client?.listTools !== "function") throw new TypeError("client: want a Client of @modelcontextprotocol/sdk or @modelcontextprotocol/client that is connected");
   /** Keyed by name, because pages may overlap. @type {Map<string, Tool>} */
   const tools = new Map();
   /** @type {string | undefined} */
   let cursor;
   do {
-    const page = await client.listTools({cursor});
+    const page = await client.listTools({cursor}, {signal});
     for (const {name, description, inputSchema, annotations} of page.tools) {
       if (tools.has(name)) continue;
       tools.set(name, {
         about: description, schema: {type: "object", properties: {}, ...inputSchema}, repeatable: Boolean(annotations?.readOnlyHint || annotations?.idempotentHint),
         async run(input, about) {
-          const result = await client.callTool({name, arguments: input}, undefined, {signal: about?.signal}), text = textOf(result);
+          const result = await callTool(client, {name, arguments: input}, about?.signal), text = textOf(result);
           if (result.isError) throw new Error(text);
           return text;
         },

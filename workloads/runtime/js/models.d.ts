@@ -1,14 +1,16 @@
 // Types for `import "swarmperf/models"`: language models that call tools, in conversations that resume after a kill.
 
 export interface ModelPlan {
-  /** The base URL, without /chat/completions or /messages. */
+  /** The base URL, without /chat/completions, /messages or /responses. */
   url: string;
   /** The API key. It's refused for http:// to another machine, because it would be sent unencrypted. */
   key?: string;
   /** The model's name. */
   name?: string;
-  /** The API format. Default: "openai", which vLLM, llama.cpp and Ollama also use. */
-  form?: "openai" | "anthropic";
+  /** The API format. Default: "openai" for chat completions, which vLLM, llama.cpp and Ollama also use. "responses" is OpenAI's newer one. */
+  form?: "openai" | "anthropic" | "responses";
+  /** Extra headers for each request, which replace built-in ones of the same name. Like the key, they're refused for http:// to another machine. */
+  headers?: Record<string, string>;
   /** Extra fields for each request, such as {temperature: 0}. */
   settings?: Record<string, unknown>;
   /** The maximum number of concurrent requests. Others wait. Default: 16. */
@@ -30,14 +32,19 @@ export interface Said {
   /** For a tool message: the id of the call that produced this result. */
   call?: string;
   failed?: boolean;
-  /** For an assistant message: the reasoning that ask() returned. Servers expect to get it back. */
+  /** For an assistant message: the rest of the answer as ask() returned it, such as reasoning and signatures. Servers expect to get it back. */
   thoughts?: unknown;
 }
 export interface Model {
   /** Asks once, without running tools. createConversation() runs them. If Anthropic's server pauses to run tools of its own (pause_turn),
    *  it's asked to continue, up to ten times. */
-  ask(question: {said: Said[]; tools?: {name: string; about: string; schema: object}[]; tokens?: number; hear?: (piece: string) => void; signal?: AbortSignal}):
-    Promise<{text: string; calls: Call[]; tokens: number; cut: boolean; thoughts?: unknown}>;
+  ask(question: {
+    said: Said[]; tools?: {name: string; about: string; schema: object}[]; tokens?: number; hear?: (piece: string) => void; signal?: AbortSignal;
+    /** If a busy server asks for a longer wait than this many milliseconds, ask() rejects. Default: 300000. */
+    maxWait?: number;
+    /** Asks Anthropic's server to cache the prompt, and rejects with ContextFull if the answer fills the context. */
+    inConversation?: boolean;
+  }): Promise<{text: string; calls: Call[]; tokens: number; cut: boolean; thoughts?: unknown}>;
 }
 export function createModel(plan: ModelPlan): Model;
 
@@ -57,16 +64,16 @@ export interface Tool {
 }
 /** The methods of an MCP Client that mcpTools() uses. */
 export interface McpClient {
-  listTools(page: {cursor?: string}): Promise<{
+  listTools(page: {cursor?: string}, options?: {signal?: AbortSignal}): Promise<{
     tools: {name: string; description?: string; inputSchema: object; annotations?: {readOnlyHint?: boolean; idempotentHint?: boolean}}[];
     nextCursor?: string;
   }>;
-  callTool(call: {name: string; arguments?: any}, schema?: undefined, options?: {signal?: AbortSignal}): Promise<any>;
+  /** The options come second in version 2 of the protocol's package, and third in version 1. */
+  callTool(call: any, ...rest: any[]): Promise<any>;
 }
-/** Returns the tools of an MCP server, keyed by name. `client` is a connected Client from @modelcontextprotocol/sdk. A tool is
- *  repeatable if the server marks it as read-only or idempotent. The Client sets the timeout of a call, which is one minute by
- *  default. */
-export function mcpTools(client: McpClient): Promise<Record<string, Tool>>;
+/** Returns the tools of an MCP server, keyed by name. `client` is a connected Client from @modelcontextprotocol/client or
+ *  @modelcontextprotocol/sdk. A tool is repeatable if the server marks it as read-only or idempotent. Its `within` limits a call. */
+export function mcpTools(client: McpClient, options?: {signal?: AbortSignal}): Promise<Record<string, Tool>>;
 
 export interface Limits {
   /** The maximum number of model responses for one question, including those that call tools. Default: 50. */
@@ -89,12 +96,21 @@ export interface ConversationPlan {
   limits?: Limits;
   /** The maximum number of tokens in each answer. Default: 4096. */
   answerTokens?: number;
-  /** Tool results are truncated to this many characters, with a note of their full length. A result that's too long for the model
-   *  would end the conversation, because it's sent again with every question. Default: 400000. */
+  /** Tool results are truncated to this many characters, with a note of their full length. Default: 400000. */
   resultLength?: number;
   /** Called with each new answer and result, once it's saved. */
   onStep?: (step: Step) => void;
+  /** Called if the history, which excludes the instructions, doesn't fit the model's context. It returns a shorter one, which is sent from
+   *  then on, and it's called again while that doesn't fit. Each call in the history needs its result. If this is null, or returns a history
+   *  that isn't shorter, ask() rejects with ContextFull. `said` still has all messages. Default: halveHistory. */
+  shorten?: ((history: Said[], about: {signal: AbortSignal}) => Said[] | Promise<Said[]>) | null;
 }
+/** The default policy for a full context. It returns about half of the history, by repeating the first step that applies:
+ *  1. If one tool result or earlier question is more than half of the history, it's cut in half.
+ *  2. If the current question and its steps are more than half, their longest tool result is cut in half.
+ *  3. The oldest question is left out, with its answers and results.
+ *  The current question and its calls always stay, so that the model doesn't repeat a call that it has forgotten. */
+export function halveHistory(history: Said[]): Said[];
 export interface Conversation {
   /** Resolves with the model's answer, "" if it has nothing to add. Rejects with a ModelError if there is none, LimitReached, the
    *  signal's reason, what `hear` or `onStep` throws, or an Error if this question differs from the one that was saved in its place.
@@ -123,5 +139,7 @@ export class ModelError extends Error {
   /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
 }
+/** Thrown if the messages don't fit the model's context. A conversation first tries to shorten them. */
+export class ContextFull extends ModelError {}
 /** Thrown when a limit is reached. The conversation so far is kept: ask again with higher limits, or ask something else. */
 export class LimitReached extends ModelError {}

@@ -1,9 +1,11 @@
 // `import "swarmperf/models"` in a browser: language models that call tools, with their steps in IndexedDB.
 import {createConversation as converse, LimitReached as Limit} from "./conversation.mjs";
+import {halveHistory as halve} from "./history.mjs";
 import {mcpTools as toolsOf} from "./mcp_tools.mjs";
-import {createModel as connect, ModelError as Problem} from "./model_client.mjs";
+import {ContextFull as Full, createModel as connect, ModelError as Problem} from "./model_client.mjs";
 
 export const createConversation = converse, createModel = connect, LimitReached = Limit, mcpTools = toolsOf, ModelError = Problem;
+export const ContextFull = Full, halveHistory = halve;
 
 /** @template T @param {IDBRequest<T>} request @returns {Promise<T>} */
 const done = (request) => new Promise((resolve, reject) => {
@@ -13,6 +15,8 @@ const done = (request) => new Promise((resolve, reject) => {
 
 class Steps {
   #database;
+  /** The Web Lock of each record that this page has written. Each resolves with the function that releases it. @type {Map<string, Promise<() => void>>} */
+  #locks = new Map();
 
   /** @param {IDBDatabase} database */
   constructor(database) { this.#database = database; }
@@ -32,12 +36,35 @@ class Steps {
     return result;
   }
 
+  /**
+   * Reserves a record until close(), or until the page ends. Otherwise another page would mistake a running call for an interrupted one.
+   * Pages that aren't served securely have no locks. @param {string} record
+   */
+  async #lock(record) {
+    if (!navigator.locks) return;
+    if (!this.#locks.has(record)) {
+      this.#locks.set(record, new Promise((resolve, reject) => {
+        // A page that was just reloaded may still hold the lock for a moment.
+        const waiting = new AbortController(), timer = setTimeout(() => waiting.abort(), 1000);
+        navigator.locks.request(JSON.stringify([this.#database.name, record]), {signal: waiting.signal}, () => new Promise((release) => {
+          clearTimeout(timer);
+          resolve(() => release(null));
+        })).catch((cause) => {
+          this.#locks.delete(record);
+          reject(new Error(`another page is using the record "${record}"; close that page, or use another record`, {cause}));
+        });
+      }));
+    }
+    await this.#locks.get(record);
+  }
+
   /** @param {string} record */
   #all(record) { return IDBKeyRange.bound([record, 0], [record, Infinity]); }
   /** @param {string} record */
   read(record) { return this.#within("readonly", (store) => done(store.getAll(this.#all(record)))); }
   /** Fails if another page has already added steps with these numbers. @param {string} record @param {number} first @param {unknown[]} steps */
   async append(record, first, steps) {
+    await this.#lock(record);
     try {
       await this.#within("readwrite", (store) => steps.forEach((step, i) => store.add(step, [record, first + i])));
     } catch (problem) {
@@ -47,8 +74,14 @@ class Steps {
     }
   }
   /** @param {string} record */
-  forget(record) { return this.#within("readwrite", (store) => { store.delete(this.#all(record)); }); }
-  close() { this.#database.close(); }
+  async forget(record) {
+    await this.#lock(record);
+    await this.#within("readwrite", (store) => { store.delete(this.#all(record)); });
+  }
+  close() {
+    this.#database.close();
+    for (const lock of this.#locks.values()) lock.then((release) => release(), () => {});
+  }
 }
 
 /** @param {string} name */

@@ -1,23 +1,46 @@
 // `import "swarmperf/models"` under Node: language models that call tools, with their steps in a file.
 import {link, open, readFile, rename, rm, writeFile} from "node:fs/promises";
 import {resolve as pathOf} from "node:path";
+import {setTimeout as sleep} from "node:timers/promises";
 
 import {createConversation as converse, LimitReached as Limit} from "./conversation.mjs";
+import {halveHistory as halve} from "./history.mjs";
 import {mcpTools as toolsOf} from "./mcp_tools.mjs";
-import {createModel as connect, ModelError as Problem} from "./model_client.mjs";
+import {ContextFull as Full, createModel as connect, ModelError as Problem} from "./model_client.mjs";
 
 export const createConversation = converse, createModel = connect, LimitReached = Limit, mcpTools = toolsOf, ModelError = Problem;
+export const ContextFull = Full, halveHistory = halve;
 
-/** @param {number} pid */
-const isAlive = (pid) => {
-  try { return pid > 0 && pid !== process.pid && process.kill(pid, 0); } catch (problem) { return /** @type {NodeJS.ErrnoException} */ (problem).code === "EPERM"; }
-};
+/**
+ * Returns the state of a process from Linux's /proc, or null without that. `start` tells it apart from earlier processes that had its number.
+ * @param {number} pid
+ */
+async function statusOf(pid) {
+  const [stat, boot] = await Promise.all([`/proc/${pid}/stat`, "/proc/sys/kernel/random/boot_id"].map((path) => readFile(path, "utf8").catch(() => "")));
+  if (!stat) return null;
+  const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");  // proc(5) numbers these from 3
+  const exitingFlags = 0x404, killSignal = 0x100;
+  const isEnding = (Number(fields[6]) & exitingFlags) !== 0 || (Number(fields[28]) & killSignal) !== 0;
+  return {isDead: /[ZX]/.test(fields[0]) && Number(fields[17]) <= 1, isEnding, start: `${boot.trim()}/${fields[19]}`};
+}
+
+/** Returns whether a lock's owner still runs. A killed process has its number until its parent collects it. @param {number} pid @param {string} [start] */
+async function isAlive(pid, start) {
+  if (!(pid > 0)) return false;
+  let status = await statusOf(pid);
+  for (let i = 0; i < 250 && status?.isEnding && !status.isDead; ++i) {  // one of its threads may still be writing
+    await sleep(20);
+    status = await statusOf(pid);
+  }
+  if (status && (status.isDead || start)) return !status.isDead && status.start === start;
+  try { return pid !== process.pid && process.kill(pid, 0); } catch (problem) { return /** @type {NodeJS.ErrnoException} */ (problem).code === "EPERM"; }
+}
 
 /** Returns the pid of a lock's owner, 0 if that process is gone, or null if there is no lock. @param {string} path */
 async function ownerOf(path) {
   try {
-    const pid = Number(await readFile(path, "utf8"));
-    return isAlive(pid) ? pid : 0;
+    const [pid, start] = (await readFile(path, "utf8")).trim().split(" ");
+    return await isAlive(Number(pid), start) ? Number(pid) : 0;
   } catch (problem) {
     const {code, message} = /** @type {NodeJS.ErrnoException} */ (problem);
     if (code === "ENOENT") return null;
@@ -28,12 +51,13 @@ async function ownerOf(path) {
 /** Throws EEXIST if the lock exists. It's created with its contents, because an empty lock would look stale. @param {string} path */
 async function writeLock(path) {
   const whole = `${path}.${process.pid}`;
-  await writeFile(whole, String(process.pid));
+  const owner = `${process.pid} ${(await statusOf(process.pid))?.start ?? ""}`;
+  await writeFile(whole, owner);
   try {
     await link(whole, path);
   } catch (problem) {
     if (/** @type {NodeJS.ErrnoException} */ (problem).code === "EEXIST") throw problem;
-    await writeFile(path, String(process.pid), {flag: "wx"});  // some file systems, such as exFAT, have no hard links
+    await writeFile(path, owner, {flag: "wx"});  // some file systems, such as exFAT, have no hard links
   } finally {
     await rm(whole, {force: true});
   }
