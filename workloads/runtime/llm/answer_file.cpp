@@ -21,12 +21,16 @@ AnswerFile::AnswerFile(const std::string& path, std::uint64_t max_bytes) : path_
       "CREATE INDEX IF NOT EXISTS answers_by_number ON answers (number);";
   if (!file_.open(path) || !(file_.run(schema) || file_.fail(path + " cannot keep them")))
     throw std::runtime_error(file_.problem());
+  // Older files lack this column. Adding it fails if it exists, so the query decides.
+  file_.run("ALTER TABLE answers ADD COLUMN thoughts BLOB");
+  if (!file_.run("SELECT thoughts FROM answers LIMIT 0") && !file_.fail(path + " cannot keep them"))
+    throw std::runtime_error(file_.problem());
 }
 
 std::optional<Completion> AnswerFile::find(const std::string& question) {
   const std::lock_guard lock(mutex_);
   auto rows = file_.rows(
-      "SELECT text, is_cut, prompt_tokens, answer_tokens FROM answers WHERE number = ? AND question = ?"
+      "SELECT text, is_cut, prompt_tokens, answer_tokens, thoughts FROM answers WHERE number = ? AND question = ?"
       " AND length(text) > 0"  // Older versions stored a tool call as an empty answer.
       " ORDER BY rowid DESC LIMIT 1",
       question_hash(question), bytes_of(question));
@@ -36,14 +40,16 @@ std::optional<Completion> AnswerFile::find(const std::string& question) {
   answer.is_cut = rows.number(1) != 0;
   answer.prompt_tokens = std::uint64_t(rows.number(2));
   answer.answer_tokens = std::uint64_t(rows.number(3));
+  answer.thoughts = rows.text(4);
   answer.tries = 0;
   return answer;
 }
 
 void AnswerFile::keep(const std::string& question, const Completion& answer) {
   const std::lock_guard lock(mutex_);
-  if (file_.change("INSERT INTO answers VALUES (?, ?, ?, ?, ?, ?)", question_hash(question), bytes_of(question),
-                   bytes_of(answer.text), answer.is_cut, answer.prompt_tokens, answer.answer_tokens))
+  if (file_.change("INSERT INTO answers VALUES (?, ?, ?, ?, ?, ?, ?)", question_hash(question), bytes_of(question),
+                   bytes_of(answer.text), answer.is_cut, answer.prompt_tokens, answer.answer_tokens,
+                   bytes_of(answer.thoughts)))
     return make_room();
   file_.fail("they are not kept in " + path_);
   if (!std::exchange(has_failed_, true)) print_warning(file_.problem());

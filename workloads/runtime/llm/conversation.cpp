@@ -6,7 +6,10 @@
 
 #include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/agents/records.h"
+#include "workloads/runtime/llm/history.h"
 #include "workloads/runtime/llm/lenient_json.h"
+#include "workloads/runtime/llm/record_lock.h"
+#include "workloads/runtime/llm/server_quirks.h"
 #include "workloads/runtime/llm/tool_calls.h"
 
 namespace workloads::agents {
@@ -22,19 +25,18 @@ constexpr const char* abandoned_call = "Nobody waited for the result of this cal
 std::string truncate_result(std::string text, std::size_t max_bytes) {
   if (max_bytes == 0 || text.size() <= max_bytes) return text;
   const std::string total = std::to_string(text.size());
-  // Keeps UTF-8 characters whole.
-  while (max_bytes > 0 && (static_cast<unsigned char>(text[max_bytes]) & 0xc0) == 0x80) --max_bytes;
-  text.resize(max_bytes);
-  return text + "\n[These are the first " + std::to_string(max_bytes) + " of " + total + " bytes. Ask for less.]";
+  truncate_utf8(text, max_bytes);
+  return text + "\n[These are the first " + std::to_string(text.size()) + " of " + total + " bytes. Ask for less.]";
 }
 
 // One row of the saved record. Results and started calls refer to the preceding answer.
 struct Step {
-  enum Kind { question, answer, begun, result } kind = question;
+  enum Kind { question, answer, begun, result, shortened } kind = question;
   ChatMessage message;
-  std::uint64_t tokens = 0;        // The cost of an answer.
-  std::vector<std::size_t> calls;  // The calls that started, or the one that this result belongs to.
-  std::string key;                 // Set in the first question, and unique to this conversation.
+  std::uint64_t tokens = 0;          // The cost of an answer.
+  std::vector<std::size_t> calls;    // The calls that started, or the one that this result belongs to.
+  std::string key;                   // Set in the first question, and unique to this conversation.
+  std::vector<ChatMessage> history;  // The messages that the model gets instead of all earlier ones.
 };
 
 std::string new_key() {
@@ -44,6 +46,20 @@ std::string new_key() {
 
 // Serialises a row, and replaces bytes that aren't valid UTF-8.
 std::string dump_row(const json& row) { return row.dump(-1, ' ', false, json::error_handler_t::replace); }
+
+json serialise_calls(const std::vector<ToolCall>& calls) {
+  json list = json::array();
+  for (const ToolCall& call : calls)
+    list.push_back({{"id", call.id}, {"name", call.name}, {"arguments", call.arguments}});
+  return list;
+}
+
+std::vector<ToolCall> parse_calls(const json& row) {
+  std::vector<ToolCall> calls;
+  for (const json& call : member_at(row, "calls"))
+    calls.push_back({call.at("id"), call.at("name"), call.at("arguments")});
+  return calls;
+}
 
 std::string serialise_step(const Step& step) {
   json row = json::object();
@@ -57,8 +73,16 @@ std::string serialise_step(const Step& step) {
       row["answer"] = text;
       row["tokens"] = step.tokens;
       if (!step.message.thoughts.empty()) row["thoughts"] = step.message.thoughts;
-      for (const ToolCall& call : step.message.calls)
-        row["calls"].push_back({{"id", call.id}, {"name", call.name}, {"arguments", call.arguments}});
+      if (!step.message.calls.empty()) row["calls"] = serialise_calls(step.message.calls);
+      break;
+    case Step::shortened:
+      for (const ChatMessage& entry : step.history)
+        row["shortened"].push_back({{"role", entry.role},
+                                    {"text", entry.text},
+                                    {"calls", serialise_calls(entry.calls)},
+                                    {"call_id", entry.call_id},
+                                    {"is_failure", entry.is_failure},
+                                    {"thoughts", entry.thoughts}});
       break;
     case Step::begun:
       row["begun"] = step.calls;
@@ -82,8 +106,12 @@ Step parse_step(const std::string& text) {
     step.message = {"assistant", row["answer"]};
     step.message.thoughts = row.value("thoughts", "");
     step.tokens = row.value("tokens", std::uint64_t(0));
-    for (const json& call : row.value("calls", json::array()))
-      step.message.calls.push_back({call.at("id"), call.at("name"), call.at("arguments")});
+    step.message.calls = parse_calls(row);
+  } else if (row.contains("shortened")) {
+    step.kind = Step::shortened;
+    for (const json& entry : row["shortened"])
+      step.history.push_back({entry.at("role"), entry.at("text"), parse_calls(entry), entry.at("call_id"),
+                              entry.at("is_failure"), entry.at("thoughts")});
   } else if (row.contains("begun")) {
     step.kind = Step::begun;
     row["begun"].get_to(step.calls);
@@ -141,12 +169,16 @@ struct Conversation::Parts {
     messages.clear();
     costs.clear();
     calls.clear();
+    shortened.clear();
+    replaced = 0;
     rows = 0;
   }
   Task<> read();
   Task<> save(std::vector<Step> steps);
   Task<Records::Saved> wait_for(std::uint64_t ticket);
   Task<> run_calls(Deadline deadline);
+  Task<> ask_model(Deadline deadline);
+  Task<bool> shorten(std::vector<ChatMessage>& history);
 
   Context& self;
   LanguageModel model;
@@ -159,6 +191,10 @@ struct Conversation::Parts {
   std::size_t next = 0;              // The index that the next question has, or will have.
   std::uint64_t rows = 0;            // The number of steps in the record.
   bool is_loaded = false;
+  RecordLock lock;
+  // The model gets `shortened` instead of the first `replaced` messages.
+  std::vector<ChatMessage> shortened;
+  std::size_t replaced = 0;
 
   // The state of the last answer's tool calls, until all of them have a result.
   struct Call {
@@ -183,6 +219,10 @@ void Conversation::Parts::apply(Step step) {
       if (step.kind == Step::answer) calls.resize(step.message.calls.size());
       return add(std::move(step.message), step.tokens);
     }
+    case Step::shortened:
+      shortened = std::move(step.history);
+      replaced = messages.size();
+      return;
     case Step::begun:
       for (const std::size_t call : step.calls) calls.at(call).has_begun = true;
       return;
@@ -205,8 +245,10 @@ Task<Records::Saved> Conversation::Parts::wait_for(std::uint64_t ticket) {
 Task<> Conversation::Parts::read() {
   if (is_loaded) co_return;
   if (!record.empty()) {
+    const std::shared_ptr<Records> records = self.core().service<Records>();
+    co_await lock.acquire(self, record);
     const std::uint64_t ticket = self.new_ticket();
-    self.core().service<Records>()->read_steps(record, self.address(), ticket);
+    records->read_steps(record, self.address(), ticket);
     const Records::Saved saved = co_await wait_for(ticket);
     try {
       for (const std::string& row : saved.steps) apply(parse_step(row));
@@ -290,6 +332,82 @@ Task<> Conversation::Parts::run_calls(Deadline deadline) {
   }
 }
 
+// Applies the policy for a full context. Returns false if it can't make the history any shorter.
+Task<bool> Conversation::Parts::shorten(std::vector<ChatMessage>& history) {
+  if (!plan.shorten) co_return false;
+  std::vector<ChatMessage> shorter = co_await plan.shorten(self, history);
+  if (shorter.empty() || history_bytes(shorter) >= history_bytes(history)) co_return false;
+  history = std::move(shorter);
+  co_return true;
+}
+
+// Gets the next answer, and saves it. A shortened history is only saved once the server has accepted it, so that a
+// question that can never fit doesn't cost the model its memory.
+Task<> Conversation::Parts::ask_model(Deadline deadline) {
+  Step change;
+  change.kind = Step::shortened;
+  std::vector<ChatMessage>& history = change.history;
+  history = shortened;
+  history.insert(history.end(), messages.begin() + std::ptrdiff_t(replaced), messages.end());
+  bool is_changed = false, was_heard = false;
+  LanguageModel::Hear hear;
+  if (plan.hear) {
+    hear = [this, &was_heard](const std::string& piece) {
+      was_heard = true;
+      plan.hear(piece);
+    };
+  }
+  std::vector<Step> steps;
+  Completion completion;
+  for (;; is_changed = true) {
+    prompt.said = history;
+    if (!plan.instructions.empty()) prompt.said.insert(prompt.said.begin(), {"system", plan.instructions});
+    std::optional<ContextFull> full;
+    try {
+      completion = co_await model.begin(self, prompt, deadline.left(), hear, true);
+      break;
+    } catch (const ContextFull& e) {
+      full = e;
+    } catch (const ReasoningExpired&) {
+      bool had_reasoning = false;
+      for (ChatMessage& entry : history) had_reasoning |= !std::exchange(entry.thoughts, {}).empty();
+      if (!had_reasoning) throw;
+    } catch (const ModelError& e) {
+      if (!deadline.is_over() || self.is_dismissed()) throw;
+      throw LimitReached(std::string("the time for this question is over (Limits::time): ") + e.what());
+    }
+    if (!full) continue;
+    std::string reason = full->what();
+    if (const bool is_shorter = co_await shorten(history); !is_shorter) {
+      reason +=
+          "; the conversation can't be shortened further: ask a shorter question, offer fewer tools, lower "
+          "ConversationOptions::answer_tokens, or set another ConversationOptions::shorten";
+      if (full->status == 200) throw LimitReached(reason);  // The answer was truncated.
+      throw ContextFull(reason, full->status);
+    }
+    if (was_heard) {  // Asking again by itself would make the listener hear two answers.
+      steps.push_back(std::move(change));
+      co_await save(std::move(steps));
+      throw ContextFull(reason + "; the conversation has been shortened, so ask the same question again", full->status);
+    }
+  }
+  if (completion.is_cut)
+    throw LimitReached("the answer is longer than " + std::to_string(prompt.tokens) +
+                       " tokens; set ConversationOptions::answer_tokens higher");
+  Step answer;
+  answer.kind = Step::answer;
+  answer.tokens = completion.prompt_tokens + completion.answer_tokens;
+  if (answer.tokens == 0) {  // The server doesn't report usage, so estimate it.
+    answer.tokens = completion.text.size() / bytes_per_token + 1;
+    for (const ChatMessage& entry : prompt.said) answer.tokens += entry.text.size() / bytes_per_token;
+  }
+  answer.message = {"assistant", std::move(completion.text), std::move(completion.calls)};
+  answer.message.thoughts = std::move(completion.thoughts);
+  if (is_changed) steps.push_back(std::move(change));
+  steps.push_back(std::move(answer));
+  co_await save(std::move(steps));
+}
+
 void Conversation::Parts::check(const Limits& limits) const {
   int steps = 0;
   std::uint64_t tokens = 0;
@@ -353,30 +471,7 @@ Task<std::string> Conversation::answer(std::string question, Limits limits) {
       continue;
     }
     p.check(limits);
-    p.prompt.said = p.messages;
-    if (!p.plan.instructions.empty()) p.prompt.said.insert(p.prompt.said.begin(), {"system", p.plan.instructions});
-    Completion completion;
-    try {
-      completion = co_await p.model.ask(p.self, p.prompt, deadline.left(), p.plan.hear);
-    } catch (const ModelError& e) {
-      if (!deadline.is_over() || p.self.is_dismissed()) throw;
-      throw LimitReached(std::string("the time for this question is over (Limits::time): ") + e.what());
-    }
-    if (completion.is_cut)
-      throw LimitReached("the answer is longer than " + std::to_string(p.prompt.tokens) +
-                         " tokens; set ConversationOptions::answer_tokens higher");
-    Step answer_step;
-    answer_step.kind = Step::answer;
-    answer_step.tokens = completion.prompt_tokens + completion.answer_tokens;
-    if (answer_step.tokens == 0) {  // The server doesn't report usage, so estimate it.
-      answer_step.tokens = completion.text.size() / bytes_per_token + 1;
-      for (const ChatMessage& entry : p.prompt.said) answer_step.tokens += entry.text.size() / bytes_per_token;
-    }
-    answer_step.message = {"assistant", std::move(completion.text), std::move(completion.calls)};
-    answer_step.message.thoughts = std::move(completion.thoughts);
-    std::vector<Step> steps;
-    steps.push_back(std::move(answer_step));
-    co_await p.save(std::move(steps));
+    co_await p.ask_model(deadline);
   }
   p.next = p.messages.size();
   co_return p.messages.back().text;
@@ -395,8 +490,10 @@ Task<std::optional<std::string>> Conversation::go_to_end() {
 Task<> Conversation::forget() {
   Parts& p = *parts_;
   if (!p.record.empty()) {
+    const std::shared_ptr<Records> records = p.self.core().service<Records>();
+    co_await p.lock.acquire(p.self, p.record);
     const std::uint64_t ticket = p.self.new_ticket();
-    p.self.core().service<Records>()->forget_steps(p.record, p.self.address(), ticket);
+    records->forget_steps(p.record, p.self.address(), ticket);
     co_await p.wait_for(ticket);
   }
   p.clear();

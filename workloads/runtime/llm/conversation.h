@@ -10,6 +10,7 @@
 // Every answer, call and result is saved under the agent's record (SpawnOptions::record, in the file
 // SystemOptions::records) before the next step starts. If the program is killed, restart it with the same agents: they
 // ask the same questions, get the saved answers at once, and continue from there. Without a record, nothing is saved.
+// While a conversation exists, other processes can't use its record.
 #pragma once
 
 #include "workloads/runtime/llm/tool.h"
@@ -23,6 +24,17 @@ struct Limits {
   Duration time = forever;
 };
 
+// The default policy for a full context. It returns about half of the history, by repeating the first step that
+// applies:
+//  1. If one tool result or earlier question is more than half of the history, it's cut in half.
+//  2. If the current question and its steps are more than half, their longest tool result is cut in half.
+//  3. The oldest question is left out, with its answers and results.
+// The current question and its calls always stay, so that the model doesn't repeat a call that it has forgotten.
+std::vector<ChatMessage> halve_history(std::vector<ChatMessage> history);
+// Calls halve_history(), with the signature that ConversationOptions::shorten needs.
+Task<std::vector<ChatMessage>> shorten_by_half(Context& self, std::vector<ChatMessage> history);
+
+// The instructions, tools, limits and callbacks of a Conversation.
 struct ConversationOptions {
   std::string instructions = {};  // The system prompt.
   std::vector<Tool> tools = {};
@@ -33,9 +45,14 @@ struct ConversationOptions {
   LanguageModel::Hear hear = {};                              // Called with each piece of streamed text.
   std::function<void(const ChatMessage& step)> on_step = {};  // Called with each new answer and result, once saved.
   std::string record = {};  // Overrides SpawnOptions::record, for agents with several conversations.
-  // Longer tool results are truncated, with a note of their full size; 0 means no limit. A result that is too long for
-  // the model would end the conversation, because it's sent again with every question.
+  // Longer tool results are truncated, with a note of their full size; 0 means no limit.
   std::size_t result_bytes = 400'000;
+  // Called if the history, which excludes the instructions, doesn't fit the model's context. It returns a shorter one,
+  // which is sent from then on, and it's called again while that doesn't fit. Each call in the history needs its
+  // result. If this is null, or returns a history that isn't shorter, ask() throws ContextFull. said() still has all
+  // messages.
+  std::function<Task<std::vector<ChatMessage>>(Context& self, std::vector<ChatMessage> history)> shorten =
+      shorten_by_half;
 };
 
 // Thrown if one of the Limits is reached. The messages so far are kept, so you can ask the same question again with
@@ -52,8 +69,8 @@ class Conversation {
   Conversation(const Conversation&) = delete;
 
   // Returns the model's answer, or "" if it has nothing to add. Throws ModelError if there is no answer, LimitReached,
-  // or std::logic_error if a different question was saved at this position. After an error, asking the same question
-  // again continues where it stopped.
+  // std::logic_error if a different question was saved at this position, or std::runtime_error if another process is
+  // using the record. After an error, asking the same question again continues where it stopped.
   Task<std::string> ask(std::string question) {
     braces::own(question);
     return answer(std::move(question), limits());

@@ -50,6 +50,7 @@ Task<HttpResponse> fetch_from(Context& self, HttpRequest request, Duration timeo
   const std::string url = request.url;
   if (!url.starts_with("http://") && !url.starts_with("https://"))
     throw HttpError("an address begins with http:// or https://, and not '" + url + "'");
+  if (self.is_dismissed()) throw HttpError(url + ": the agent is asked to end, so the request wasn't sent");
   const Deadline deadline(timeout);
   const std::shared_ptr<HttpCall> call = self.core().service<Http>()->begin(std::move(request));
   HttpResponse response;

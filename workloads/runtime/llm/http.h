@@ -16,6 +16,7 @@
 
 namespace workloads::agents {
 
+// A request for fetch().
 struct HttpRequest {
   std::string url, body = {};             // With a body, the request is a POST; otherwise it's a GET.
   std::vector<std::string> headers = {};  // "Name: value"
@@ -25,6 +26,7 @@ struct HttpRequest {
   // Requests with neither a body nor a method always count as repeatable.
   bool is_repeatable = false;
 };
+// The result of fetch().
 struct HttpResponse {
   int status = 0;  // The HTTP status, such as 404.
   std::string body;
@@ -40,7 +42,8 @@ struct HttpError : std::runtime_error {
 };
 
 // Returns the whole response, whatever its status. Throws HttpError. The request is cancelled if the agent is asked to
-// end. `has_enough` is called with each piece of the body, and can return true to skip the rest.
+// end, and isn't sent if it already was. `has_enough` is called with each piece of the body, and can return true to
+// skip the rest.
 Task<HttpResponse> fetch_from(Context& self, HttpRequest request, Duration timeout,
                               std::function<bool(std::string_view piece)> has_enough = {});
 inline Task<HttpResponse> fetch(Context& self, const HttpRequest& request, Duration timeout) {
@@ -100,6 +103,7 @@ class Http : public Service {
  public:
   explicit Http(Core& core);
   ~Http() override;
+  // Ends the I/O thread, and all requests that are in progress.
   void stop() override;
 
   // Starts a request. It's cancelled when the returned pointer is released.

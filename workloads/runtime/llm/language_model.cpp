@@ -1,8 +1,9 @@
 #include "workloads/runtime/llm/language_model.h"
 
+#include <algorithm>
+#include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <random>
-#include <regex>
 
 #include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/llm/answer_cache.h"
@@ -10,80 +11,31 @@
 #include "workloads/runtime/llm/rate_limiter.h"
 #include "workloads/runtime/llm/request_body.h"
 #include "workloads/runtime/llm/response_parser.h"
+#include "workloads/runtime/llm/server_quirks.h"
 
 namespace workloads::agents {
 
 using nlohmann::json;
-
-// The request fields that this model has rejected. Later requests omit them.
-struct RejectedFields {
-  std::atomic<bool> max_tokens{false}, stream{false}, stream_options{false}, thoughts{false};
-};
 
 namespace {
 
 constexpr std::uint64_t bytes_per_token = 4;  // A rough figure for English text.
 constexpr int max_pauses = 10;                // How often Anthropic's server may pause in one answer.
 constexpr Duration min_backoff = std::chrono::milliseconds{500}, max_backoff = std::chrono::seconds{30};
+// Without a time limit, a longer Retry-After is an error, because the program would seem to hang.
+constexpr Duration max_unlimited_wait = std::chrono::minutes{5};
 
 // Returns whether the server is overloaded or a gateway failed. Other statuses mean that the request is wrong.
 bool is_transient_status(int status) {
   return status == 0 || status == 408 || status == 425 || status == 429 || (status >= 500 && status != 501);
 }
 
-// Returns whether an error means that messages mustn't contain the model's reasoning. Servers also mention reasoning if
-// it's missing, or if a setting doesn't suit a reasoning model. js/model_client.mjs does the same.
-bool refuses_thoughts(const std::string& error_body) {
-  static const std::regex name(R"re(\breasoning_content\b|['"`.]reasoning['"`\\:])re");
-  static const std::regex refusal(
-      "unsupported|(not|n't) support|unknown|unrecogni[sz]ed|unexpected|not (permitted|allowed)|forbidden|remove",
-      std::regex::icase);
-  return std::regex_search(error_body, name) && std::regex_search(error_body, refusal);
+// Returns the wait that the server asks for. OpenAI's retry-after-ms is more precise than Retry-After.
+Duration requested_wait(const HttpCall::News& response) {
+  const HttpResponse head{.body = {}, .headers = response.headers};
+  const double ms = std::strtod(head.header("retry-after-ms").c_str(), nullptr);
+  return ms > 0 ? std::chrono::milliseconds{std::int64_t(std::min(ms, 1e9))} : response.retry_after;
 }
-
-// A request body without the fields that the model has rejected. The flags show which optional fields remain.
-struct AdaptedRequest {
-  AdaptedRequest(const std::string& full_body, const RejectedFields& rejected)
-      : body(full_body),
-        has_max_tokens(!rejected.max_tokens),
-        has_stream(!rejected.stream),
-        has_stream_options(has_stream && !rejected.stream_options),
-        has_thoughts(!rejected.thoughts) {
-    if (has_max_tokens && has_stream_options && has_thoughts) return;
-    json changed = json::parse(full_body);
-    if (!has_thoughts) {
-      for (json& message : changed["messages"]) {
-        message.erase("reasoning");
-        message.erase("reasoning_content");
-      }
-    }
-    if (!has_stream) changed.erase("stream");
-    if (!has_stream_options) changed.erase("stream_options");
-    if (!has_max_tokens && changed.contains("max_tokens")) {
-      changed["max_completion_tokens"] = changed["max_tokens"];
-      changed.erase("max_tokens");
-    }
-    body = changed.dump();
-  }
-  // Records the fields that the server's error rejects. Returns true if there are any, so that a retry may succeed.
-  bool record_rejection(const std::string& error_body, RejectedFields& rejected, const std::string& url) const {
-    const bool needs_new_name = has_max_tokens && error_body.find("max_completion_tokens") != std::string::npos;
-    const bool rejects_stream = has_stream && ServerError(error_body).part == "stream";
-    const bool rejects_stream_options = has_stream_options && error_body.find("stream_options") != std::string::npos;
-    const auto has_text = [this](const char* name) { return body.find(name) != std::string::npos; };
-    const bool rejects_thoughts = has_thoughts && refuses_thoughts(error_body) &&
-                                  (has_text("\"reasoning\":\"") || has_text("\"reasoning_content\":\""));
-    if (needs_new_name) rejected.max_tokens = true;
-    if (rejects_stream) rejected.stream = true;
-    if (rejects_stream_options) rejected.stream_options = true;
-    if (rejects_thoughts && !rejected.thoughts.exchange(true))
-      print_warning(url + " refuses to get its model's thoughts back, so they're left out from now on; it said: " +
-                    ServerError(error_body).text);
-    return needs_new_name || rejects_stream || rejects_stream_options || rejects_thoughts;
-  }
-  std::string body;
-  bool has_max_tokens, has_stream, has_stream_options, has_thoughts;
-};
 
 // Exponential backoff, with jitter so that agents don't all retry at the same time.
 Duration backoff_delay(int attempt) {
@@ -109,8 +61,9 @@ std::string in_seconds(Duration time) {
 class QuestionDeadline {
  public:
   QuestionDeadline(const Context& self, const ModelOptions& options, Duration timeout)
-      : self_(self), plan_(options), time_(timeout) {}
+      : self_(self), plan_(options), time_(timeout), is_limited_(timeout < forever) {}
   Duration left() const { return time_.left(); }
+  bool is_limited() const { return is_limited_; }
   void check(const std::string& detail) const {
     if (self_.is_dismissed()) throw ModelError("the agent is asked to end, so its question was cancelled", 0);
     if (time_.is_over()) throw ModelError(plan_.url + " has not answered in time; " + detail, 0);
@@ -120,14 +73,33 @@ class QuestionDeadline {
   const Context& self_;
   const ModelOptions& plan_;
   const Deadline time_;
+  const bool is_limited_;
 };
 
-// `body` and `prompt` must outlive the task.
-Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelOptions> options,
-                                    std::shared_ptr<RateLimiter> limiter, std::shared_ptr<RejectedFields> rejected,
-                                    const std::string& body, const Prompt& prompt, QuestionDeadline deadline,
-                                    LanguageModel::Hear on_text) {
-  RateLimiter::Turn turn(*limiter, self.address(), body.size() / bytes_per_token + prompt.tokens);
+}  // namespace
+
+// The state that all copies of a LanguageModel share.
+struct LanguageModel::Client {
+  Client(Core& core, ModelOptions given, const std::vector<std::string>& extra_headers)
+      : options(std::move(given)),
+        headers(headers_of(options, extra_headers)),
+        limiter(core, options.calls, options.tokens_per_minute) {
+    if (!options.answers.empty()) cache = std::make_unique<AnswerCache>(core, options.answers, options.answers_bytes);
+  }
+  // The client, `body` and `prompt` must outlive the task.
+  Task<Completion> complete(Context& self, const std::string& body, const Prompt& prompt, QuestionDeadline deadline,
+                            Hear on_text, bool is_conversation);
+
+  const ModelOptions options;
+  const std::vector<std::string> headers;
+  RateLimiter limiter;
+  RejectedFields rejected;
+  std::unique_ptr<AnswerCache> cache;  // Null if caching is off.
+};
+
+Task<Completion> LanguageModel::Client::complete(Context& self, const std::string& body, const Prompt& prompt,
+                                                 QuestionDeadline deadline, Hear on_text, bool is_conversation) {
+  RateLimiter::Turn turn(limiter, self.address(), body.size() / bytes_per_token + prompt.tokens);
   for (;;) {
     const std::uint64_t ticket = self.new_ticket();
     const std::optional<Duration> wait = turn.wait(ticket);
@@ -142,8 +114,10 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelOp
   json parts = json::array();
   int pauses = 0;
   for (int attempt = 1;; ++attempt) {
-    const AdaptedRequest adapted(continuation.empty() ? body : continuation, *rejected);
-    HttpRequest request{address_of(*options), adapted.body, headers_of(*options), options->authorities};
+    deadline.check(reason.empty() ? "no time was left to ask it" : "before that, " + reason);
+    const AdaptedRequest adapted(continuation.empty() ? body : continuation, rejected,
+                                 is_conversation && options.form == ApiFormat::anthropic);
+    HttpRequest request{address_of(options), adapted.body(), headers, options.authorities};
     request.is_repeatable = true;
     const std::shared_ptr<HttpCall> call = self.core().service<Http>()->begin(std::move(request));
     ResponseParser parser(parts);
@@ -152,7 +126,7 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelOp
     do {
       const Duration time = deadline.left();
       progress = co_await call->next(self, time);
-      if (!progress.is_over && progress.body.empty())
+      if (!progress.is_over && (progress.body.empty() || self.is_dismissed() || time == Duration(0)))
         deadline.check(reason.empty() ? "see whether it hangs" : "before that, " + reason);
       if (progress.status == 200) {
         std::string piece = parser.read(progress.body);
@@ -166,12 +140,14 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelOp
     Completion& completion = parser.completion;
     if (progress.status == 200 && parser.is_complete() && parser.problem.empty()) {
       completion.tries = attempt;
+      const bool has_filled_context = parser.has_filled_context(prompt.tokens);
+      if (!parser.is_paused() && pauses == 0) warn_of_dropped_messages(prompt, completion, rejected, options.url);
       completion.text.insert(0, partial.text);
       completion.prompt_tokens += partial.prompt_tokens;
       completion.answer_tokens += partial.answer_tokens;
       if (parser.is_paused()) {
         if (++pauses > max_pauses)
-          throw ModelError(options->url + " gives no answer: it paused more than " + std::to_string(max_pauses) +
+          throw ModelError(options.url + " gives no answer: it paused more than " + std::to_string(max_pauses) +
                                " times to run tools; ask for less at once",
                            progress.status);
         partial = std::move(completion);
@@ -182,23 +158,29 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelOp
       }
       if (completion.prompt_tokens + completion.answer_tokens > 0)
         turn.count(completion.prompt_tokens + completion.answer_tokens);
+      if (has_filled_context && is_conversation)
+        throw ContextFull(options.url + " gives no answer: its context filled up while it was answering",
+                          progress.status);
       if (const std::string rejection = parser.rejection_reason(!prompt.tools.empty()); !rejection.empty())
-        throw ModelError(options->url + " gives no answer: " + rejection, progress.status);
+        throw ModelError(options.url + " gives no answer: " + rejection, progress.status);
       assign_call_ids(completion.calls);
       completion.thoughts = parser.thoughts();
       co_return std::move(completion);
     }
-    if ((progress.status == 400 || progress.status == 422) &&
-        adapted.record_rejection(refusal, *rejected, options->url)) {
+    const std::string& error_body = progress.status == 200 ? parser.error_body : refusal;
+    const bool is_full = means_context_full(parser.status != 0 ? parser.status : progress.status, error_body);
+    if (!is_full && (progress.status == 400 || progress.status == 422) &&
+        adapted.record_rejection(refusal, options.url)) {
       --attempt;  // Adapting the request doesn't use up an attempt.
       continue;
     }
     if (!parser.problem.empty()) {
       reason = "it said: " + parser.problem;
     } else if (progress.status == 200 && progress.problem.empty() && parser.is_unknown_format()) {
-      throw ModelError(
-          address_of(*options) + " does not answer as chat completions do: " + ServerError(parser.plain()).text,
-          progress.status);
+      throw ModelError(address_of(options) + " does not answer as " +
+                           (options.form == ApiFormat::openai ? "chat completions do: " : "a model's server does: ") +
+                           ServerError(parser.plain()).text,
+                       progress.status);
     } else if (progress.status == 200) {
       reason = "its answer broke off" + (progress.problem.empty() ? "" : " (" + progress.problem + ")");
     } else if (progress.status == 0) {
@@ -208,27 +190,32 @@ Task<Completion> request_completion(Context& self, std::shared_ptr<const ModelOp
       reason = "it answered " + std::to_string(progress.status) + ": " + error.text;
       if (json::parse(prompt.settings, nullptr, false).contains(error.part))
         reason += "; change \"" + error.part + "\" in Prompt::settings, or leave it out";
+      if (options.form == ApiFormat::openai && refusal.find("v1/responses") != std::string::npos)
+        reason += "; set ModelOptions::form to ApiFormat::responses";
     }
-    const std::string message = options->url + " gives no answer: " + reason;
+    const std::string message = options.url + " gives no answer: " + reason;
     const int status = parser.status != 0 ? parser.status : progress.status;
+    if (is_full) throw ContextFull(message, status);
+    if (status == 400 && means_reasoning_expired(error_body)) throw ReasoningExpired(message, status);
     if (status != 200 && !is_transient_status(status)) throw ModelError(message, status);
     if (on_text && !completion.text.empty())
       throw ModelError(message + "; a part of the answer was heard", progress.status);
-    if (attempt == options->tries)
+    if (attempt == options.tries)
       throw ModelError(message + "; " + std::to_string(attempt) + " tries", progress.status);
-    const Duration delay = std::max(progress.retry_after, backoff_delay(attempt - 1));
+    const Duration delay = std::max(requested_wait(progress), backoff_delay(attempt - 1));
     if (delay >= deadline.left())
       throw ModelError(message + "; the next try would be in " + in_seconds(delay) + ", and there is less time",
                        progress.status);
+    if (delay > max_unlimited_wait && !deadline.is_limited())
+      throw ModelError(message + "; the next try would be in " + in_seconds(delay) +
+                           "; to wait that long, give the question a longer time limit",
+                       progress.status);
     const std::uint64_t ticket = self.new_ticket();
     co_await Interruptible(self, ticket, delay);
-    deadline.check("before that, " + reason);
   }
 }
 
-}  // namespace
-
-LanguageModel::LanguageModel(System& system, ModelOptions options) {
+LanguageModel::LanguageModel(System& system, ModelOptions options, const std::vector<std::string>& headers) {
   while (!options.url.empty() && options.url.back() == '/') options.url.pop_back();
   const bool is_secure = options.url.rfind("https://", 0) == 0;
   if (!is_secure && options.url.rfind("http://", 0) != 0)
@@ -237,27 +224,28 @@ LanguageModel::LanguageModel(System& system, ModelOptions options) {
     throw std::invalid_argument("all could read the key on its way to " + options.url + "; use https://");
   if (options.key.find_first_of("\r\n") != std::string::npos)
     throw std::invalid_argument("ModelOptions::key has a line break; remove it");
+  if (!is_secure && !headers.empty() && !is_loopback_url(options.url))
+    throw std::invalid_argument("anyone could read the headers on their way to " + options.url + "; use https://");
+  for (const std::string& header : headers) {
+    if (header.find(':') == std::string::npos || header.find_first_of("\r\n") != std::string::npos)
+      throw std::invalid_argument("a model's header must be one line of the form 'Name: value'");
+  }
   if (options.calls == 0 || options.tries < 1)
     throw std::invalid_argument("ModelOptions::calls and ::tries are at least 1");
-  turns_ = std::make_shared<RateLimiter>(system.core(), options.calls, options.tokens_per_minute);
-  refused_ = std::make_shared<RejectedFields>();
-  if (!options.answers.empty())
-    answers_ = std::make_shared<AnswerCache>(system.core(), options.answers, options.answers_bytes);
-  plan_ = std::make_shared<const ModelOptions>(std::move(options));
+  client_ = std::make_shared<Client>(system.core(), std::move(options), headers);
 }
 
-Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration timeout, Hear on_text) const {
-  const std::shared_ptr<const ModelOptions> options = plan_;
-  const std::shared_ptr<RateLimiter> limiter = turns_;
-  const std::shared_ptr<RejectedFields> rejected = refused_;
-  const std::shared_ptr<AnswerCache> cache = answers_;
-  const QuestionDeadline deadline(self, *options, timeout);
-  const std::string body = body_of(*options, prompt);
+Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration timeout, Hear on_text,
+                                      bool is_conversation) const {
+  const std::shared_ptr<Client> client = client_;
+  AnswerCache* const cache = client->cache.get();
+  const QuestionDeadline deadline(self, client->options, timeout);
+  const std::string body = body_of(client->options, prompt);
   if (!cache || !prompt.tools.empty())
-    co_return co_await request_completion(self, options, limiter, rejected, body, prompt, deadline, on_text);
+    co_return co_await client->complete(self, body, prompt, deadline, on_text, is_conversation);
 
   ++cache->asked;
-  AnswerCache::Wish pending(*cache, options->url + "\n" + body, self.address());
+  AnswerCache::Wish pending(*cache, client->options.url + "\n" + body, self.address());
   std::optional<Completion> cached;
   for (;;) {
     const std::uint64_t ticket = self.new_ticket();
@@ -273,6 +261,7 @@ Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration tim
     ++cache->joined;
   } else {
     const auto find = [&cache, &pending] { return cache->file.find(pending.question()); };
+    const CancelShield shield(self);  // The lookup is short, and complete() reports a cancellation as ModelError.
     cached = co_await self.elsewhere(find);
     cache->kept += cached.has_value();
   }
@@ -287,21 +276,23 @@ Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration tim
   }
   Completion completion;
   try {
-    completion = co_await request_completion(self, options, limiter, rejected, body, prompt, deadline, on_text);
+    completion = co_await client->complete(self, body, prompt, deadline, on_text, is_conversation);
   } catch (const ModelError& e) {
     // The other waiting agents would get the same error.
     if (e.status != 0 && !is_transient_status(e.status)) pending.fail(std::current_exception());
     throw;
   }
   const auto keep = [&cache, &pending, &completion] { cache->file.keep(pending.question(), completion); };
+  const CancelShield shield(self);  // The answer has been paid for.
   if (!completion.text.empty()) co_await self.elsewhere(keep);
   pending.finish(completion);
   co_return completion;
 }
 
 CacheStats LanguageModel::saved() const {
-  if (!answers_) return {};
-  return {answers_->asked, answers_->kept, answers_->joined, answers_->saved_tokens};
+  const AnswerCache* const cache = client_->cache.get();
+  if (!cache) return {};
+  return {cache->asked, cache->kept, cache->joined, cache->saved_tokens};
 }
 
 }  // namespace workloads::agents

@@ -1,5 +1,5 @@
 // A language model client for agents. It works with any server that implements OpenAI's chat completions (as vLLM,
-// llama.cpp and Ollama do) or Anthropic's messages. For tool calls, see conversation.h.
+// llama.cpp and Ollama do), OpenAI's Responses or Anthropic's messages. For tool calls, see conversation.h.
 //
 //   const LanguageModel model(system, {.url = "https://models.example/v1", .key = key, .name = "large"});
 //   const Prompt prompt{.said = {{"user", "Name a colour."}}};
@@ -18,11 +18,13 @@
 
 namespace workloads::agents {
 
-// The format of a server's requests and responses.
-enum class ApiFormat { openai, anthropic };
+// The format of a server's requests and responses: OpenAI's chat completions, Anthropic's messages, or OpenAI's
+// Responses.
+enum class ApiFormat { openai, anthropic, responses };
 
+// The address of a model, and the limits for requests to it.
 struct ModelOptions {
-  std::string url = {};                 // The base URL, without /chat/completions or /messages.
+  std::string url = {};                 // The base URL, without /chat/completions, /messages or /responses.
   std::string key = {};                 // The API key. It's refused for unencrypted http:// to another machine.
   std::string name = {};                // The model's name.
   std::size_t calls = 16;               // The maximum number of concurrent requests; others are queued.
@@ -47,6 +49,7 @@ struct ToolDefinition {
   std::string name, about, schema;
 };
 
+// One message of a conversation.
 struct ChatMessage {
   std::string role;  // "system", "user", "assistant", or "tool" for the result of a call.
   std::string text;
@@ -57,6 +60,7 @@ struct ChatMessage {
 
   static constexpr const char* packed_name = "workloads::agents::Said";  // It's in saved state (typed.h).
 };
+// Everything that a model gets in one request.
 struct Prompt {
   std::vector<ChatMessage> said;  // The messages so far, oldest first.
   std::uint64_t tokens = 1024;    // The maximum length of the answer.
@@ -64,13 +68,16 @@ struct Prompt {
   std::vector<ToolDefinition> tools = {};
 };
 
+// A model's answer to a Prompt.
 struct Completion {
   std::string text;     // Empty if the model has nothing to add, or only calls tools.
   bool is_cut = false;  // Whether the answer was truncated at the token limit.
   std::uint64_t prompt_tokens = 0, answer_tokens = 0;
   int tries = 1;                     // 0 if the answer came from the cache.
   std::vector<ToolCall> calls = {};  // Calls of Prompt::tools. Each has an ID.
-  std::string thoughts = {};         // The model's reasoning, as server-specific JSON.
+  // The rest of the answer as it came, in server-specific JSON: reasoning, signatures, and the results of the server's
+  // own tools. Copy it to ChatMessage::thoughts, because servers expect to get it back.
+  std::string thoughts = {};
 };
 
 // How many of this process's questions the cache (ModelOptions::answers) has answered.
@@ -88,23 +95,29 @@ struct ModelError : std::runtime_error {
   int status;  // The HTTP status, or 0 if there was no response.
 };
 
-class AnswerCache;
-class RateLimiter;
-struct RejectedFields;
+// Thrown if the messages don't fit the model's context. A Conversation first tries to shorten them.
+struct ContextFull : ModelError {
+  using ModelError::ModelError;
+};
+
+class AnswerCache;      // See answer_cache.h.
+class RateLimiter;      // See rate_limiter.h.
+struct RejectedFields;  // See server_quirks.h.
 
 // Copies share the same rate limits.
 class LanguageModel {
  public:
-  // Throws std::invalid_argument if the options are invalid.
-  LanguageModel(System& system, ModelOptions options);
+  // `headers` ("Name: value") are sent with every request, and replace built-in ones of the same name. Like the key,
+  // they're refused for http:// to another machine. Throws std::invalid_argument if the options are invalid.
+  LanguageModel(System& system, ModelOptions options, const std::vector<std::string>& headers = {});
 
   // A callback for each piece of the streamed answer. It runs in the agent's turn.
   using Hear = std::function<void(const std::string& piece)>;
-  // Throws ModelError. Honours a busy server's Retry-After if the timeout allows. An interrupted answer is requested
-  // again, unless `on_text` has already received part of it. If Anthropic's server pauses to run its own tools
-  // (pause_turn), it's asked to continue, up to ten times.
+  // Throws ModelError. Honours a busy server's Retry-After if the timeout allows, or for up to five minutes if the
+  // timeout is `forever`. An interrupted answer is requested again, unless `on_text` has already received part of it.
+  // If Anthropic's server pauses to run its own tools (pause_turn), it's asked to continue, up to ten times.
   Task<Completion> ask(Context& self, const Prompt& prompt, Duration timeout, Hear on_text = {}) const {
-    return begin(self, prompt, timeout, std::move(on_text));
+    return begin(self, prompt, timeout, std::move(on_text), false);
   }
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
   // g++ 12 can't compile a braced list inside a co_await. Its error quotes the next line, which shows the alternative.
@@ -113,11 +126,12 @@ class LanguageModel {
   CacheStats saved() const;
 
  private:
-  Task<Completion> begin(Context& self, Prompt prompt, Duration timeout, Hear on_text) const;
-  std::shared_ptr<const ModelOptions> plan_;
-  std::shared_ptr<RateLimiter> turns_;
-  std::shared_ptr<RejectedFields> refused_;
-  std::shared_ptr<AnswerCache> answers_;  // Null if caching is off.
+  friend class Conversation;
+  struct Client;
+  // In a conversation, the server is asked to cache the prompt, and an answer that fills the context throws
+  // ContextFull.
+  Task<Completion> begin(Context& self, Prompt prompt, Duration timeout, Hear on_text, bool is_conversation) const;
+  std::shared_ptr<Client> client_;
 };
 
 }  // namespace workloads::agents

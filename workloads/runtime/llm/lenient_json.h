@@ -52,11 +52,18 @@ inline nlohmann::json read_json(std::string_view text) {
   return value;
 }
 
-// These return "" or false if the member is missing or has another type.
+// Returns null if the member is missing.
+inline const nlohmann::json& member_at(const nlohmann::json& object, const char* name) {
+  static const nlohmann::json none;
+  const auto found = object.find(name);
+  return found != object.end() ? *found : none;
+}
+// Returns "" if the member is missing or has another type.
 inline std::string text_at(const nlohmann::json& object, const char* name) {
   const auto found = object.find(name);
   return found != object.end() && found->is_string() ? found->get<std::string>() : "";
 }
+// Returns false if the member is missing or has another type.
 inline bool is_true_at(const nlohmann::json& object, const char* name) {
   const auto found = object.find(name);
   return found != object.end() && found->is_boolean() && found->get<bool>();

@@ -6,6 +6,7 @@
 #include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/llm/http.h"
 #include "workloads/runtime/llm/lenient_json.h"
+#include "workloads/runtime/llm/mcp_headers.h"
 #include "workloads/runtime/llm/mcp_process.h"
 #include "workloads/runtime/llm/request_body.h"
 
@@ -15,10 +16,30 @@ namespace {
 using nlohmann::json;
 
 constexpr const char* revision = "2025-06-18";
-constexpr int max_pages = 1000;  // A limit for the paginated list of tools.
+constexpr const char* stateless_revision = "2026-07-28";  // It has neither a handshake nor sessions.
+constexpr int max_redirects = 5, max_rounds = 100;        // A stateless server may ask for a call to be sent again.
+constexpr int max_pages = 1000;                           // A limit for the paginated list of tools.
 constexpr Duration notification_timeout = std::chrono::seconds{10};
 
 std::string dump_json(const json& value) { return value.dump(-1, ' ', false, json::error_handler_t::replace); }
+
+json client_info() { return {{"name", "swarmperf"}, {"version", "1"}}; }
+
+// Returns the address that a redirect leads to, or "" if it has another origin, which mustn't get the user's headers.
+std::string redirect_target(const std::string& url, const std::string& location) {
+  const std::size_t host = url.find("://") + 3;
+  const std::string origin = url.substr(0, url.find_first_of("/?#", host));
+  std::string target = location;
+  if (location.starts_with("//")) {
+    target = url.substr(0, host - 2) + location;
+  } else if (location.starts_with('/')) {
+    target = origin + location;
+  } else if (!location.empty() && location.find(':') >= location.find_first_of("/?#")) {
+    const std::string path = url.substr(0, url.find_first_of("?#"));
+    target = (path == origin ? origin + "/" : path.substr(0, path.rfind('/') + 1)) + location;
+  }
+  return target.starts_with(origin + "/") ? target : "";
+}
 
 // Finds the response in a stream of server-sent events. The "data:" lines up to an empty line form one message.
 class EventStream {
@@ -58,14 +79,29 @@ struct SessionEnded : McpError {
 
 class Session {
  public:
-  explicit Session(const McpServer& plan) : plan_(plan) {
+  explicit Session(const McpServer& plan) : plan_(plan), url_(plan.url) {
     if (!plan_.command.empty()) program_ = std::make_unique<McpProcess>(plan_.command);
   }
   std::string name() const { return plan_.command.empty() ? plan_.url : plan_.command.front(); }
 
-  // Returns the result. Throws McpError.
-  Task<json> ask(Context& self, std::string method, json parameters, Duration timeout) {
+  bool mirrors_arguments() const { return is_stateless_ && !program_; }
+
+  // Returns the result. Throws McpError. `schema` is the schema of the tool that is called, if any.
+  Task<json> ask(Context& self, std::string method, json parameters, Duration timeout, json schema) {
+    if (self.is_dismissed()) throw McpError("the agent is asked to end, so the MCP server " + name() + " isn't asked");
     const Deadline deadline(timeout);
+    std::vector<std::string> headers;
+    if (mirrors_arguments()) {
+      headers = mcp_argument_headers(schema, member_at(parameters, "arguments"));
+      headers.push_back(mcp_header("Mcp-Method", method));
+      if (parameters.contains("name")) headers.push_back(mcp_header("Mcp-Name", text_at(parameters, "name")));
+    }
+    if (is_stateless_) {
+      json& meta = parameters["_meta"];
+      meta["io.modelcontextprotocol/protocolVersion"] = stateless_revision;
+      meta["io.modelcontextprotocol/clientInfo"] = client_info();
+      meta["io.modelcontextprotocol/clientCapabilities"] = json::object();
+    }
     const std::uint64_t id = ++last_id_;
     json message = {{"jsonrpc", "2.0"}, {"id", id}, {"method", method}};
     if (!parameters.empty()) message["params"] = std::move(parameters);
@@ -74,7 +110,7 @@ class Session {
       if (program_) {
         response = co_await program_->ask(self, id, std::move(line), timeout);
       } else {
-        response = co_await post(self, std::move(line), timeout);
+        response = co_await post(self, std::move(line), std::move(headers), timeout);
       }
     } catch (const SessionEnded&) {
       throw;
@@ -83,7 +119,9 @@ class Session {
     }
     if (response.empty()) {
       const bool is_abandoned = deadline.is_over() || self.is_dismissed();
-      if (is_abandoned && method != "initialize") notify_cancelled(self, id);
+      // A stateless server over HTTP notices that the connection is closed.
+      if (is_abandoned && method != "initialize" && !mirrors_arguments()) notify_cancelled(self, id);
+      if (self.is_dismissed()) throw McpError("the agent is asked to end, so " + method + " was cancelled");
       throw McpError("the MCP server " + name() +
                      (is_abandoned ? " has not answered " + method + " in time"
                                    : " gives no result for " + method + (failure.empty() ? "" : ": " + failure)));
@@ -95,24 +133,48 @@ class Session {
                    (reason.empty() ? response.substr(0, 300) : reason));
   }
 
+  // The handshake is tried first, because older servers may exit or stay silent if anything precedes it. A stateless
+  // server has to reject it.
   Task<> begin(Context& self, Duration timeout) {
-    json hello = {{"protocolVersion", revision}, {"capabilities", json::object()}};
-    hello["clientInfo"] = {{"name", "swarmperf"}, {"version", "1"}};
-    const json server_info = co_await ask(self, "initialize", std::move(hello), timeout);
+    const Deadline deadline(timeout);
+    std::exception_ptr failure;
+    try {
+      co_await shake_hands(self, timeout);
+      co_return;
+    } catch (const McpError&) {
+      if (!protocol_version_.empty() || deadline.is_over() || self.is_dismissed()) throw;
+      failure = std::current_exception();
+    }
+    is_stateless_ = true;
+    protocol_version_ = stateless_revision;
+    session_id_.clear();
+    json versions;
+    try {
+      const json discovered = co_await ask(self, "server/discover", json::object(), deadline.left(), json());
+      versions = member_at(discovered, "supportedVersions");
+    } catch (const McpError&) {  // The first error is the more useful one.
+    }
+    if (std::find(versions.begin(), versions.end(), stateless_revision) == versions.end())
+      std::rethrow_exception(failure);
+  }
+
+ private:
+  Task<> shake_hands(Context& self, Duration timeout) {
+    json hello = {{"protocolVersion", revision}, {"capabilities", json::object()}, {"clientInfo", client_info()}};
+    const json server_info = co_await ask(self, "initialize", std::move(hello), timeout, json());
     protocol_version_ = text_at(server_info, "protocolVersion");
     if (protocol_version_.empty()) protocol_version_ = revision;
     const std::string ready = R"({"jsonrpc":"2.0","method":"notifications/initialized"})";
     if (program_) {
       program_->send_line(ready);
     } else {
-      co_await post(self, ready, timeout);
+      co_await post(self, ready, std::vector<std::string>(), timeout);
     }
   }
 
- private:
   HttpRequest request_of(std::string line) const {
     HttpRequest request;
-    request.url = plan_.url;
+    request.url = url_;
     request.body = std::move(line);
     request.headers = plan_.headers;
     request.headers.emplace_back("Content-Type: application/json");
@@ -137,8 +199,10 @@ class Session {
   }
 
   // The response is either one JSON object, or one event in a stream.
-  Task<std::string> post(Context& self, std::string line, Duration timeout) {
+  Task<std::string> post(Context& self, std::string line, std::vector<std::string> headers, Duration timeout) {
+    const Deadline deadline(timeout);
     HttpRequest request = request_of(std::move(line));
+    request.headers.insert(request.headers.end(), headers.begin(), headers.end());
     EventStream events;
     const auto reply = [this, &self, &events] {
       for (std::string& message : std::exchange(events.replies, {})) post_later(self, std::move(message));
@@ -148,7 +212,19 @@ class Session {
       if (!protocol_version_.empty()) reply();  // Until then, the session ID isn't known.
       return has_response;
     };
-    const HttpResponse answer = co_await fetch_from(self, std::move(request), timeout, has_answer);
+    HttpResponse answer;
+    for (int redirects = 0;; ++redirects) {
+      answer = co_await fetch_from(self, request, deadline.left(), has_answer);
+      if (answer.status < 300 || answer.status > 399) break;
+      const std::string location = answer.header("Location");
+      request.url = redirect_target(request.url, location);
+      // Only these two statuses allow a POST to be repeated.
+      if ((answer.status != 307 && answer.status != 308) || request.url.empty() || redirects == max_redirects)
+        throw HttpError("it answered " + std::to_string(answer.status) + ", and redirects to '" + location +
+                        "'; if you trust that address, set McpServer::url to it");
+      events = EventStream();
+      if (protocol_version_.empty()) url_ = request.url;  // Later, tools read it concurrently.
+    }
     // The protocol specifies 404, but many servers respond with 400: "No valid session ID provided".
     const bool is_unknown =
         answer.status == 404 || (answer.status == 400 && answer.body.find("session ID") != std::string::npos);
@@ -171,7 +247,8 @@ class Session {
   const McpServer& plan_;
   std::unique_ptr<McpProcess> program_;
   std::atomic<std::uint64_t> last_id_{0};
-  std::string protocol_version_, session_id_;  // Set by begin().
+  std::string url_, protocol_version_, session_id_;  // Set by begin().
+  bool is_stateless_ = false;                        // Likewise.
 };
 
 // The connection that all tools of one server share.
@@ -188,23 +265,24 @@ class Server {
   }
 
   // Returns the result. Throws McpError. If the server was restarted, the request is repeated in a new session.
-  Task<json> ask(Context& self, std::string method, json parameters, Duration timeout) {
+  Task<json> ask(Context& self, std::string method, json parameters, Duration timeout, json schema) {
     const Deadline deadline(timeout);
     const std::shared_ptr<Session> first = session();
     try {
-      co_return co_await first->ask(self, method, parameters, timeout);
+      co_return co_await first->ask(self, method, parameters, timeout, schema);
     } catch (const SessionEnded&) {  // Retried below, because a handler can't use co_await.
     }
     if (session() == first) co_await begin(self, deadline.left());  // Unless another agent has already done it.
     const std::shared_ptr<Session> next = session();
-    co_return co_await next->ask(self, std::move(method), std::move(parameters), deadline.left());
+    co_return co_await next->ask(self, std::move(method), std::move(parameters), deadline.left(), std::move(schema));
   }
 
- private:
   std::shared_ptr<Session> session() const {
     const std::lock_guard lock(mutex_);
     return session_;
   }
+
+ private:
   const McpServer plan_;
   mutable std::mutex mutex_;
   std::shared_ptr<Session> session_;  // The current session.
@@ -224,9 +302,20 @@ std::string content_of(const json& result) {
   return joined.empty() && result.contains("structuredContent") ? dump_json(result["structuredContent"]) : joined;
 }
 
-Task<std::string> call_tool(Context& self, std::shared_ptr<Server> server, std::string name, std::string arguments) {
+Task<std::string> call_tool(Context& self, std::shared_ptr<Server> server, std::string name, json schema,
+                            std::string arguments) {
   json parameters = {{"name", std::move(name)}, {"arguments", json::parse(arguments.empty() ? "{}" : arguments)}};
-  const json result = co_await server->ask(self, "tools/call", std::move(parameters), server->plan().call_within);
+  const Deadline deadline(server->plan().call_within);
+  json result;
+  for (int round = 1;; ++round) {
+    result = co_await server->ask(self, "tools/call", parameters, deadline.left(), schema);
+    const std::string type = text_at(result, "resultType");
+    if (type.empty() || type == "complete") break;
+    if (type != "input_required" || !member_at(result, "inputRequests").empty() || !result.contains("requestState") ||
+        round == max_rounds)
+      throw McpError("the call wasn't completed: the MCP server answered " + type + ", which this client can't serve");
+    parameters["requestState"] = result["requestState"];
+  }
   std::string content = content_of(result);
   if (is_true_at(result, "isError")) throw McpError(content);
   co_return content;
@@ -241,8 +330,8 @@ Tool tool_of(const std::shared_ptr<Server>& server, const json& description, std
   tool.definition = {std::move(model_name), text_at(description, "description"), dump_json(schema)};
   tool.plan.repeatable = is_true_at(hints, "readOnlyHint") || is_true_at(hints, "idempotentHint");
   tool.plan.within = server->plan().call_within;
-  tool.call = [server, name](Context& self, const std::string& arguments) {
-    return call_tool(self, server, name, arguments);
+  tool.call = [server, name, schema](Context& self, const std::string& arguments) {
+    return call_tool(self, server, name, schema, arguments);
   };
   return tool;
 }
@@ -254,10 +343,16 @@ Task<std::vector<Tool>> list_tools(Context& self, McpServer plan) {
   std::vector<std::string> names;
   json parameters = json::object();
   for (int page = 0; page < max_pages; ++page) {
-    const json listed = co_await server->ask(self, "tools/list", parameters, server->plan().start_within);
+    const json listed = co_await server->ask(self, "tools/list", parameters, server->plan().start_within, json());
     for (const json& description : listed.value("tools", json::array())) {
       std::string name = text_at(description, "name");
       if (std::find(names.begin(), names.end(), name) != names.end()) continue;  // Pages may overlap.
+      try {
+        if (server->session()->mirrors_arguments()) mcp_argument_headers(member_at(description, "inputSchema"), json());
+      } catch (const std::invalid_argument& e) {
+        print_warning("the tool " + name + " of " + server->plan().url + " is left out, because " + e.what());
+        continue;
+      }
       names.push_back(std::move(name));
       found.push_back(description);
     }

@@ -1,5 +1,5 @@
-// Imports the tools of a Model Context Protocol server (modelcontextprotocol.io, revision 2025-06-18). The server is
-// either started as a child process, or reached over HTTP.
+// Imports the tools of a Model Context Protocol server (modelcontextprotocol.io). It speaks revision 2025-06-18, or
+// 2026-07-28 if the server requires that. The server is either started as a child process, or reached over HTTP.
 //
 //   const McpServer files{.command = {"npx", "-y", "@modelcontextprotocol/server-filesystem", "/srv/texts"}};
 //   const std::vector<Tool> tools = co_await tools_of(self, files);
@@ -14,6 +14,7 @@
 
 namespace workloads::agents {
 
+// Describes how to start or reach a server.
 struct McpServer {
   std::vector<std::string> command = {};  // The program and its arguments. Set either this or `url`.
   std::string url = {};

@@ -1,5 +1,7 @@
 #include "workloads/runtime/llm/request_body.h"
 
+#include <strings.h>
+
 #include <algorithm>
 #include <cctype>
 #include <cstdint>
@@ -50,18 +52,26 @@ bool is_empty_answer(const ChatMessage& entry) {
   return entry.role == "assistant" && entry.calls.empty() && is_blank(entry.text);
 }
 
+std::string arguments_of(const ToolCall& call) { return is_json_object(call.arguments) ? call.arguments : "{}"; }
+
 json chat_message(const ChatMessage& entry, const Prompt& prompt) {
-  json message = {{"role", entry.role}, {"content", entry.text}};
+  json message = entry.thoughts.empty() ? json() : json::parse(entry.thoughts, nullptr, false);
+  if (message.is_string())
+    message = entry.calls.empty() ? json() : json{{"reasoning_content", message}};  // Older versions.
+  if (!message.is_object() || message.contains("parts")) message = json::object();
+  const json extras = member_at(message, "tool_calls");
+  message.erase("tool_calls");
+  message["role"] = entry.role;
+  message["content"] = entry.text.empty() && !entry.calls.empty() ? json() : json(entry.text);
   if (entry.role == "tool") message["tool_call_id"] = entry.call_id;
-  for (const ToolCall& call : entry.calls) {
-    json function = {{"name", tool_name(call, prompt)},
-                     {"arguments", is_json_object(call.arguments) ? call.arguments : "{}"}};
-    message["tool_calls"].push_back({{"id", call.id}, {"type", "function"}, {"function", std::move(function)}});
+  for (std::size_t i = 0; i < entry.calls.size(); ++i) {
+    const ToolCall& call = entry.calls[i];
+    json sent = extras.is_array() && i < extras.size() && extras[i].is_object() ? extras[i] : json::object();
+    sent["id"] = call.id;
+    sent["type"] = "function";
+    sent["function"] = {{"name", tool_name(call, prompt)}, {"arguments", arguments_of(call)}};
+    message["tool_calls"].push_back(std::move(sent));
   }
-  if (entry.text.empty() && !entry.calls.empty()) message["content"] = nullptr;
-  const json thoughts = json::parse(entry.thoughts, nullptr, false);
-  if (thoughts.is_object() && !entry.calls.empty()) message.update(thoughts);
-  if (thoughts.is_string() && !entry.calls.empty()) message["reasoning_content"] = thoughts;  // Older versions.
   return message;
 }
 
@@ -97,33 +107,67 @@ class CallIds {
   std::map<std::string, std::string> last_;
 };
 
+// Returns the parts of an answer as they came. The list is empty if they have another form, or if the program has
+// changed the answer since.
+json original_parts(const ChatMessage& entry, const json& thoughts, const char* form, const char* call_type) {
+  const json& parts = member_at(thoughts, "parts");
+  const auto is_call = [call_type](const json& part) { return text_at(part, "type") == call_type; };
+  const bool is_current = text_at(thoughts, "form") == form && parts.is_array() && text_of_parts(parts) == entry.text &&
+                          std::size_t(std::count_if(parts.begin(), parts.end(), is_call)) == entry.calls.size();
+  return is_current ? parts : json::array();
+}
+
+// Anthropic's server rejects blank text, even its own.
+json without_blank_text(const json& blocks) {
+  json kept = json::array();
+  for (const json& block : blocks) {
+    if (text_at(block, "type") != "text" || !is_blank(text_at(block, "text"))) kept.push_back(block);
+  }
+  return kept;
+}
+
+void set_container(json& request, const std::string& id) {
+  if (id.empty()) return;
+  json& container = request["container"];  // This is an object if Prompt::settings has one.
+  (container.is_object() ? container["id"] : container) = id;
+}
+
+json anthropic_blocks(const ChatMessage& entry, const json& thoughts, const Prompt& prompt, CallIds& ids) {
+  if (entry.role == "tool") {
+    json result = {{"type", "tool_result"}, {"tool_use_id", ids.of_result(entry.call_id)}, {"content", entry.text}};
+    if (entry.is_failure) result["is_error"] = true;
+    return json::array({std::move(result)});
+  }
+  json blocks = original_parts(entry, thoughts, "anthropic", "tool_use");
+  if (blocks.empty()) {
+    if (thoughts.is_array()) blocks = thoughts;  // Older versions saved only the thinking blocks.
+    blocks.push_back({{"type", "text"}, {"text", entry.text}});
+    blocks.insert(blocks.end(), entry.calls.size(), json{{"type", "tool_use"}});
+  }
+  auto call = entry.calls.begin();
+  for (json& block : blocks) {
+    if (text_at(block, "type") != "tool_use" || call == entry.calls.end()) continue;
+    block["id"] = ids.of_call(call->id);
+    block["name"] = tool_name(*call, prompt);
+    block["input"] = json::parse(arguments_of(*call++));
+  }
+  return without_blank_text(blocks);
+}
+
 // Builds Anthropic's format, in which tool results are part of the following user message.
 void add_anthropic_fields(json& body, const Prompt& prompt) {
   CallIds ids;
-  std::string system;
+  std::string system, container;
   for (const ChatMessage& entry : prompt.said) {
     if (is_empty_answer(entry)) continue;  // Its reasoning is dropped too, because no message may end with that.
     if (entry.role == "system") {
       system += (system.empty() ? "" : "\n\n") + entry.text;
       continue;
     }
-    json blocks = json::parse(entry.thoughts, nullptr, false);
-    if (!blocks.is_array()) blocks = json::array();
-    if (entry.role == "tool") {
-      blocks.push_back(
-          {{"type", "tool_result"}, {"tool_use_id", ids.of_result(entry.call_id)}, {"content", entry.text}});
-      if (entry.is_failure) blocks.back()["is_error"] = true;
-    } else if (!is_blank(entry.text)) {  // The server rejects blank text.
-      blocks.push_back({{"type", "text"}, {"text", entry.text}});
-    }
-    for (const ToolCall& call : entry.calls) {
-      json input = json::parse(call.arguments, nullptr, false);
-      if (!input.is_object()) input = json::object();
-      blocks.push_back({{"type", "tool_use"},
-                        {"id", ids.of_call(call.id)},
-                        {"name", tool_name(call, prompt)},
-                        {"input", std::move(input)}});
-    }
+    const json thoughts = json::parse(entry.thoughts, nullptr, false);
+    // Code in the server's container may be waiting for the results of the last calls.
+    if (entry.role != "tool") container = entry.calls.empty() ? "" : text_at(thoughts, "container");
+    json blocks = anthropic_blocks(entry, thoughts, prompt, ids);
     const char* const role = entry.role == "assistant" ? "assistant" : "user";
     json& messages = body["messages"];
     if (blocks.empty()) continue;
@@ -132,11 +176,53 @@ void add_anthropic_fields(json& body, const Prompt& prompt) {
     for (json& block : blocks) messages.back()["content"].push_back(std::move(block));
   }
   if (!system.empty()) body["system"] = system;
+  set_container(body, container);
   for (const ToolDefinition& tool : prompt.tools)
     body["tools"].push_back({{"name", tool.name},
                              {"description", tool.about},
                              {"input_schema", parse_object(tool.schema, tool.name + "'s schema")}});
   body["max_tokens"] = prompt.tokens;
+}
+
+// Builds the format of OpenAI's Responses, in which calls and their results are items next to the messages.
+void add_responses_fields(json& body, const Prompt& prompt) {
+  CallIds ids;
+  json input = json::array();
+  for (const ChatMessage& entry : prompt.said) {
+    if (is_empty_answer(entry)) continue;  // The server rejects reasoning that nothing follows.
+    if (entry.role == "tool") {
+      input.push_back(
+          {{"type", "function_call_output"}, {"call_id", ids.of_result(entry.call_id)}, {"output", entry.text}});
+      continue;
+    }
+    json items = original_parts(entry, json::parse(entry.thoughts, nullptr, false), "responses", "function_call");
+    if (items.empty()) {
+      if (!entry.text.empty() || entry.calls.empty())
+        items.push_back({{"type", "message"}, {"role", entry.role}, {"content", entry.text}});
+      items.insert(items.end(), entry.calls.size(), json{{"type", "function_call"}});
+    }
+    auto call = entry.calls.begin();
+    for (json& item : items) {
+      if (text_at(item, "type") == "function_call") {
+        item["call_id"] = ids.of_call(call->id);
+        item["name"] = tool_name(*call, prompt);
+        item["arguments"] = arguments_of(*call++);
+      }
+      input.push_back(std::move(item));
+    }
+  }
+  body["input"] = std::move(input);
+  // Strict mode, which is the default here, would make the model fill in optional arguments.
+  for (const ToolDefinition& tool : prompt.tools)
+    body["tools"].push_back({{"type", "function"},
+                             {"name", tool.name},
+                             {"description", tool.about},
+                             {"parameters", parse_object(tool.schema, tool.name + "'s schema")},
+                             {"strict", false}});
+  body["max_output_tokens"] = prompt.tokens;
+  // The conversation is saved here and not on the server, so its reasoning has to come along.
+  body.emplace("store", false);
+  body.emplace("include", json::array({"reasoning.encrypted_content"}));
 }
 
 }  // namespace
@@ -147,7 +233,7 @@ std::vector<std::string> names_for_models(const std::vector<std::string>& names)
   std::vector<std::string> results;
   for (const std::string& name : names) {
     std::string sanitised = sanitise_name(name);
-    if (sanitised != name && tools[sanitised] > 1) {
+    if (sanitised.size() > max_tool_name_bytes || (sanitised != name && tools[sanitised] > 1)) {
       std::uint32_t hash = 0x811c9dc5;  // FNV-1a
       for (const char c : name) hash = (hash ^ static_cast<unsigned char>(c)) * 0x01000193;
       char number[10];
@@ -163,37 +249,35 @@ std::string body_of(const ModelOptions& options, const Prompt& prompt) {
   json body = parse_object(prompt.settings, "Prompt::settings");
   if (!options.name.empty()) body["model"] = options.name;
   body["stream"] = true;
-  options.form == ApiFormat::anthropic ? add_anthropic_fields(body, prompt) : add_openai_fields(body, prompt);
+  if (options.form == ApiFormat::openai) add_openai_fields(body, prompt);
+  if (options.form == ApiFormat::anthropic) add_anthropic_fields(body, prompt);
+  if (options.form == ApiFormat::responses) add_responses_fields(body, prompt);
   return body.dump(-1, ' ', false, json::error_handler_t::replace);
 }
 
 std::string body_after_pause(const std::string& body, const ResponseParser& paused) {
-  json request = json::parse(body), content = json::array();
-  for (json part : paused.parts()) {
-    if (text_at(part, "type") == "text" && is_blank(text_at(part, "text"))) continue;  // The server rejects it.
-    if (const auto input = part.find("input"); input != part.end() && input->is_string()) {
-      const json parsed = json::parse(input->get<std::string>(), nullptr, false);  // It was streamed as text.
-      *input = parsed.is_object() ? parsed : json::object();
-    }
-    content.push_back(std::move(part));
-  }
+  json request = json::parse(body), content = without_blank_text(paused.parts());
   if (!content.empty()) request["messages"].push_back({{"role", "assistant"}, {"content", std::move(content)}});
-  if (!paused.container.empty()) {
-    json& container = request["container"];  // This is an object if Prompt::settings has one.
-    (container.is_object() ? container["id"] : container) = paused.container;
-  }
+  set_container(request, paused.container);
   return request.dump();
 }
 
 std::string address_of(const ModelOptions& options) {
+  if (options.form == ApiFormat::responses) return options.url + "/responses";
   return options.url + (options.form == ApiFormat::anthropic ? "/messages" : "/chat/completions");
 }
 
-std::vector<std::string> headers_of(const ModelOptions& options) {
+std::vector<std::string> headers_of(const ModelOptions& options, const std::vector<std::string>& extra) {
   std::vector<std::string> headers = {"Content-Type: application/json"};
   if (options.form == ApiFormat::anthropic) headers.emplace_back("anthropic-version: 2023-06-01");
-  if (options.key.empty()) return headers;
-  headers.push_back((options.form == ApiFormat::anthropic ? "x-api-key: " : "Authorization: Bearer ") + options.key);
+  if (!options.key.empty())
+    headers.push_back((options.form == ApiFormat::anthropic ? "x-api-key: " : "Authorization: Bearer ") + options.key);
+  std::erase_if(headers, [&extra](const std::string& header) {
+    return std::any_of(extra.begin(), extra.end(), [&header](const std::string& other) {
+      return strncasecmp(header.c_str(), other.c_str(), header.find(':') + 1) == 0;
+    });
+  });
+  headers.insert(headers.end(), extra.begin(), extra.end());
   return headers;
 }
 

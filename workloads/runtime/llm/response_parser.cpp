@@ -22,9 +22,13 @@ bool is_one_of(std::initializer_list<std::string_view> words, std::string_view w
 bool ends_turn(std::string_view reason) {
   return is_one_of({"stop", "end_turn", "stop_sequence", "eos", "eos_token"}, reason);
 }
+// Returns whether the answer was truncated because the context is full.
+bool is_context_limit(std::string_view reason) {
+  return is_one_of({"model_length", "model_context_window_exceeded"}, reason);
+}
 // Returns whether the answer was truncated because it reached a limit.
 bool is_truncation(std::string_view reason) {
-  return is_one_of({"length", "model_length", "max_tokens", "model_context_window_exceeded"}, reason);
+  return is_one_of({"length", "max_tokens"}, reason) || is_context_limit(reason);
 }
 // Returns whether the server failed in the middle of the answer.
 bool is_server_failure(std::string_view reason) {
@@ -44,12 +48,62 @@ void append_piece(json& text, const json& more) {
   text.get_ref<std::string&>() += more.get_ref<const std::string&>();
 }
 
+// OpenRouter streams one block of reasoning as consecutive entries of the same type, and checks the joined block
+// against its signature. Their indexes don't identify the block.
+void append_entry(json& list, const json& entry) {
+  const std::string type = text_at(entry, "type");
+  const char* const field = type == "reasoning.text" ? "text" : "summary";
+  const bool continues = is_one_of({"reasoning.text", "reasoning.summary"}, type) && !list.empty() &&
+                         text_at(list.back(), "type") == type &&
+                         (text_at(list.back(), "signature").empty() || text_at(entry, field).empty());
+  if (!continues) return list.push_back(entry);
+  for (const auto& member : entry.items()) {
+    const json& value = member.value();
+    if (member.key() == field && value.is_string()) {
+      append_piece(list.back()[field], value);
+    } else if (!value.is_null() && value != "") {
+      list.back()[member.key()] = value;
+    }
+  }
+}
+
+// Adds the members of a message or a call, except for the `known` ones. Reasoning is streamed in pieces, while other
+// strings may be repeated in every event.
+void keep_other_members(json& kept, const json& source, std::initializer_list<std::string_view> known, bool is_piece) {
+  if (!source.is_object()) return;
+  for (const auto& member : source.items()) {
+    const json& value = member.value();
+    if (is_one_of(known, member.key()) || value.empty()) continue;
+    json& to = kept[member.key()];
+    if (is_piece && value.is_string() && (member.key().starts_with("reasoning") || member.key() == "thinking")) {
+      append_piece(to, value);
+    } else if (is_piece && value.is_array()) {
+      if (!to.is_array()) to = json::array();
+      for (const json& entry : value) append_entry(to, entry);
+    } else if (value.is_object() && to.is_object()) {
+      keep_other_members(to, value, {}, is_piece);
+    } else {
+      to = value;
+    }
+  }
+}
+
 }  // namespace
+
+std::string text_of_parts(const json& parts) {
+  std::string text;
+  for (const json& part : parts) {
+    const std::string type = text_at(part, "type");
+    if (type == "text" || type == "output_text") text += text_at(part, "text");
+    if (type == "message") text += text_of_parts(member_at(part, "content"));
+  }
+  return text;
+}
 
 ServerError::ServerError(const std::string& body) : text(body.substr(0, max_error_bytes)) {
   const json parsed = json::parse(body, nullptr, false);
-  if (!parsed.is_object() || !parsed.contains("error")) return;
-  const json& error = parsed["error"];
+  if (!parsed.contains("error") && text_at(parsed, "type") != "error") return;
+  const json& error = parsed.contains("error") ? parsed["error"] : parsed;
   const auto read = [&error](const char* name, std::string& to) {
     if (error.is_object() && error.contains(name) && error[name].is_string()) to = error[name];
   };
@@ -61,10 +115,7 @@ ServerError::ServerError(const std::string& body) : text(body.substr(0, max_erro
 // A lenient view of a JSON object: members that are missing or have another type read as empty.
 struct ResponseParser::Event {
   explicit Event(const json& object) : node(object) {}
-  const json& operator[](const char* name) const {
-    static const json none;
-    return node.is_object() && node.contains(name) ? node[name] : none;
-  }
+  const json& operator[](const char* name) const { return member_at(node, name); }
   Event at(const char* name) const { return Event((*this)[name]); }
   std::string string(const char* name) const {
     const json& value = (*this)[name];
@@ -132,11 +183,33 @@ std::string ResponseParser::rejection_reason(bool has_tools) const {
   return completion.text.empty() && calls.empty() && !has_ended_turn_ ? "its answer is empty" : "";
 }
 
-std::string ResponseParser::thoughts() const {
-  json all = thoughts_;
-  for (const json& part : parts_) {
-    if (is_one_of({"thinking", "redacted_thinking"}, text_at(part, "type"))) all.push_back(part);
+bool ResponseParser::has_filled_context(std::uint64_t max_tokens) const {
+  if (!completion.is_cut || reports_full_context_) return reports_full_context_;
+  // llama.cpp reports both limits as "length". Its contexts are multiples of 256 tokens, and it may stop one short.
+  const std::uint64_t total = completion.prompt_tokens + completion.answer_tokens;
+  return total > 0 && completion.answer_tokens < max_tokens && (total + 1) % 256 <= 1;
+}
+
+json ResponseParser::parts() const {
+  json parts = parts_;
+  for (json& part : parts) {
+    if (is_responses_ || !member_at(part, "input").is_string()) continue;
+    const json input = json::parse(text_at(part, "input"), nullptr, false);  // It was streamed as text.
+    part["input"] = input.is_object() ? input : json::object();
   }
+  return parts;
+}
+
+std::string ResponseParser::thoughts() const {
+  const bool is_plain_text =
+      parts_.size() == 1 && parts_[0] == json{{"type", "text"}, {"text", text_at(parts_[0], "text")}};
+  json all = thoughts_;
+  if (!parts_.empty() && !is_plain_text) {
+    all = {{"form", is_responses_ ? "responses" : "anthropic"}, {"parts", parts()}};
+    if (!container.empty()) all["container"] = container;
+  }
+  if (std::any_of(call_extras_.begin(), call_extras_.end(), [](const json& extras) { return !extras.is_null(); }))
+    all["tool_calls"] = call_extras_;
   return all.is_null() ? "" : all.dump();
 }
 
@@ -168,10 +241,12 @@ void ResponseParser::read_event(std::string_view data, std::string& text) {
     problem = std::string(data.substr(0, max_error_bytes)) + ", which isn't JSON";
   if (!parsed.is_object()) return;
   const Event event(parsed);
-  if (!event["error"].is_null()) {
-    problem = ServerError(std::string(data)).text;
+  if (!event["error"].is_null() || event["type"] == "error") {
+    error_body = data;
+    problem = ServerError(error_body).text;
     status = int(event.at("error").number("code"));
   }
+  if (event["object"] == "response" || event.string("type").starts_with("response.")) return read_response(event, text);
   if (event["type"].is_string() && event["choices"].is_null()) return read_message(event, text);
   if (const Event usage = event.at("usage"); usage.node.is_object()) {
     completion.prompt_tokens = usage.number("prompt_tokens");
@@ -181,14 +256,16 @@ void ResponseParser::read_event(std::string_view data, std::string& text) {
   if (choices.is_array() && !choices.empty()) read_choice(Event(choices[0]), text);
 }
 
-ToolCall& ResponseParser::call_of(const ToolCall& piece, std::int64_t index) {
+std::size_t ResponseParser::position_of(const ToolCall& piece, std::int64_t index) {
   for (std::size_t i = indexes_.size(); i-- > 0;) {
     if (indexes_[i] != index) continue;
     if (starts_new_call(piece, completion.calls[i])) break;
-    return completion.calls[i];
+    return i;
   }
   indexes_.push_back(index);
-  return completion.calls.emplace_back();
+  call_extras_.emplace_back();
+  completion.calls.emplace_back();
+  return indexes_.size() - 1;
 }
 
 void ResponseParser::read_choice(const Event& choice, std::string& text) {
@@ -201,25 +278,25 @@ void ResponseParser::read_choice(const Event& choice, std::string& text) {
     for (const json& element : part["content"]) text += text_at(element, "text");
   }
   refusal_ += part.string("refusal");
-  // DeepSeek uses the first name, and vLLM and Ollama the second.
-  for (const char* const name : {"reasoning_content", "reasoning"}) {
-    if (part[name].is_string()) append_piece(thoughts_[name], part[name]);
-  }
+  keep_other_members(thoughts_, part.node, {"role", "content", "refusal", "tool_calls", "function_call"}, !is_message);
   const auto add = [this](const Event& function, std::int64_t index, const std::string& id) {
     const json& object = function["arguments"];
     const std::string arguments = object.is_object() ? object.dump() : function.string("arguments");
     const ToolCall piece{id, function.string("name"), arguments};
-    ToolCall& call = call_of(piece, index);
+    const std::size_t position = position_of(piece, index);
+    ToolCall& call = completion.calls[position];
     if (call.id.empty()) call.id = piece.id;
     if (call.name.empty()) call.name = piece.name;
     call.arguments += piece.arguments;
+    return position;
   };
   const json& calls = part["tool_calls"];
   for (std::size_t i = 0; calls.is_array() && i < calls.size(); ++i) {
     const Event call(calls[i]);
     const json& index = call["index"];
     const std::int64_t call_index = index.is_number_integer() ? index.get<std::int64_t>() : std::int64_t(i);
-    add(call.at("function"), call_index, call.string("id"));
+    const std::size_t position = add(call.at("function"), call_index, call.string("id"));
+    keep_other_members(call_extras_[position], call.node, {"index", "id", "type", "function"}, !is_message);
   }
   // llama-cpp-python also sends each call in the legacy format.
   if (const Event legacy = part.at("function_call"); legacy.node.is_object() && calls.empty()) add(legacy, 0, "");
@@ -228,6 +305,7 @@ void ResponseParser::read_choice(const Event& choice, std::string& text) {
   is_complete_ = true;
   if (is_server_failure(finish) && problem.empty()) problem = "finish_reason " + finish;
   completion.is_cut = is_truncation(finish);
+  reports_full_context_ = is_context_limit(finish);
   is_filtered_ = finish == "content_filter";
   has_nameless_call_ = finish == "tool_calls" || finish == "function_call";
   has_ended_turn_ = has_ended_turn_ || (part.node.is_object() && ends_turn(finish));
@@ -245,10 +323,11 @@ void ResponseParser::read_block(const Event& block, std::string& text) {
 void ResponseParser::extend_part(const Event& delta) {
   if (parts_.empty() || !parts_.back().is_object()) return;
   json& part = parts_.back();
-  for (const char* const name : {"text", "thinking", "signature"}) {
-    if (delta[name].is_string()) append_piece(part[name], delta[name]);
+  for (const auto& member : delta.node.items()) {
+    const std::string& name = member.key();
+    if (name == "type" || !member.value().is_string() || member.value() == "") continue;
+    append_piece(part[name == "partial_json" ? "input" : name], member.value());
   }
-  if (delta["partial_json"].is_string()) append_piece(part["input"], delta["partial_json"]);
   if (delta["citation"].is_null()) return;
   json& citations = part["citations"];
   if (!citations.is_array()) citations = json::array();
@@ -282,8 +361,50 @@ void ResponseParser::read_message(const Event& event, std::string& text) {
   if (stop.empty()) return;
   is_paused_ = stop == "pause_turn";
   completion.is_cut = is_truncation(stop);
-  if (stop == "refusal") refusal_ = "it gives no reason";
+  reports_full_context_ = is_context_limit(stop);
+  if (stop == "refusal") {
+    const Event why = details.at("stop_details");
+    refusal_ = why.string("explanation").empty() ? "it gives no reason" : why.string("explanation");
+    if (!why.string("category").empty()) refusal_ += " (" + why.string("category") + ")";
+  }
   has_ended_turn_ = ends_turn(stop) && (type != "message" || event["content"].is_array());
+}
+
+void ResponseParser::read_item(const Event& item) {
+  if (!item.node.is_object()) return;
+  parts_.push_back(item.node);
+  if (item["type"] == "function_call")
+    completion.calls.push_back({item.string("call_id"), item.string("name"), item.string("arguments")});
+  for (const json& content : item["content"]) refusal_ += text_at(content, "refusal");
+}
+
+void ResponseParser::read_response(const Event& event, std::string& text) {
+  is_responses_ = true;
+  const std::string type = event.string("type");
+  if (type == "response.output_text.delta") text += event.string("delta");
+  if (type == "response.output_item.done") read_item(event.at("item"));
+  if (!is_one_of({"", "response.completed", "response.incomplete", "response.failed"}, type)) return;
+  const Event response = type.empty() ? event : event.at("response");
+  const std::string state = type.empty() ? response.string("status") : type.substr(type.find('.') + 1);
+  is_complete_ = true;
+  if (!response["output"].empty()) {  // Some servers leave it empty, because they have streamed the items.
+    parts_.clear();
+    completion.calls.clear();
+    refusal_.clear();
+    for (const json& item : response["output"]) read_item(Event(item));
+  }
+  const std::string whole = text_of_parts(parts_), streamed = completion.text + text;
+  if (whole.starts_with(streamed)) text += whole.substr(streamed.size());
+  completion.prompt_tokens = response.at("usage").number("input_tokens");
+  completion.answer_tokens = response.at("usage").number("output_tokens");
+  has_ended_turn_ = state == "completed";
+  is_filtered_ = response.at("incomplete_details")["reason"] == "content_filter";
+  completion.is_cut = state == "incomplete" && !is_filtered_;
+  if (has_ended_turn_ || state == "incomplete") return;
+  const Event error = response.at("error");
+  error_body = error.node.dump();
+  problem = error.string("message").empty() ? "status " + state : error.string("message");
+  status = is_one_of({"", "server_error", "rate_limit_exceeded"}, error.string("code")) ? 0 : 400;
 }
 
 }  // namespace workloads::agents

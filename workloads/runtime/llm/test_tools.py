@@ -1,5 +1,5 @@
-"""Checks that agents with tools lose and repeat nothing when their process is killed, with a fake model and with llama.cpp's server.
-TOOL_STUDY="KILLS AGENTS STEPS" makes both studies larger, which may take an hour."""
+"""Checks that agents with tools lose and repeat nothing when their process is killed and their context fills up, with a fake model and with
+llama.cpp's server. TOOL_STUDY="KILLS AGENTS STEPS" makes both studies larger, which may take an hour."""
 import os
 import re
 import subprocess
@@ -19,17 +19,17 @@ LARGER = os.environ.get("TOOL_STUDY", "").split()
 pytestmark = pytest.mark.skipif(not STUDY.exists(), reason="libcurl4-openssl-dev is missing")
 
 
-def study(*arguments: str) -> tuple[int, int]:
-    """Runs the study, and returns the numbers of kills and saved steps."""
+def study(*arguments: str) -> tuple[int, int, int]:
+    """Runs the study, and returns the numbers of kills, saved steps and full contexts."""
     result = subprocess.run([STUDY, *arguments], capture_output=True, text=True, timeout=3600 if LARGER else 300)
     assert result.returncode == 0, result.stdout + result.stderr
-    kills, steps = re.match(r"(\d+) kills, \d+ agents, (\d+) steps saved, .* 0 problems", result.stdout).groups()
-    return int(kills), int(steps)
+    kills, steps, full = re.match(r"(\d+) kills, \d+ agents, (\d+) steps saved, .* (\d+) full contexts, .* 0 problems", result.stdout).groups()
+    return int(kills), int(steps), int(full)
 
 
 def test_killed_agents_resume():
-    kills, steps = study(*LARGER or ("5", "10", "6"))
-    assert kills > 0 and steps >= 10 * 6
+    kills, steps, full = study(*LARGER or ("5", "10", "10"))
+    assert kills > 0 and steps >= 10 * 6 and full > 0
 
 
 class NotFound(BaseHTTPRequestHandler):
@@ -59,6 +59,7 @@ def test_a_wrong_address_is_noticed():
 
 @pytest.mark.skipif(find_server() is None, reason="llama-server is neither on PATH nor in build/llama; scripts/setup installs it with micromamba")
 def test_killed_agents_resume_with_a_real_server():
-    with served() as url:
-        kills, steps = study(*LARGER or ("2", "3", "3"), url)
+    with served(context=1536) as url:
+        kills, steps, full = study(*LARGER or ("2", "3", "3"), url)
     assert kills > 0 and steps >= 3 * 3
+    assert full > 0 or not LARGER  # The answers are random, so a short study may never fill a context.

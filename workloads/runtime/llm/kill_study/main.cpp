@@ -4,8 +4,9 @@
 //
 // Each agent asks questions until the model has answered STEPS times. The model can call two tools, one of which is
 // repeatable. The process reports through a pipe when a call starts and when a step is saved, and it's killed after a
-// random number of these lines. Exits with 1 if a saved step is missing or duplicated, if a call is repeated although
-// its result was saved or its tool isn't repeatable, or if the model doesn't answer at all.
+// random number of these lines. Results are long enough to fill a small context. Exits with 1 if a saved step is
+// missing or duplicated, if a call is repeated although its result was saved or its tool isn't repeatable, or if an
+// agent stops getting answers.
 #include <signal.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -55,7 +56,8 @@ Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
   const auto use = [fd](const char* tool) {
     return [fd, tool](Context& context, const Name& name) {
       write_line(fd, std::string("run ") + tool + " " + context.record() + "\n");
-      return context.record() + " " + std::to_string(name.name.size());
+      const bool is_long = std::hash<std::string>()(name.name) % 8 == 0;
+      return context.record() + " " + std::string(is_long ? 5000 : 200, 'x');
     };
   };
   const std::string record = self.record();
@@ -64,7 +66,12 @@ Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
   };
   const std::vector<Tool> tools = {tool("find", "Finds something by its name.", use("find"), {.repeatable = true}),
                                    tool("order", "Orders something by its name.", use("order"))};
-  Conversation conversation(self, model, {.tools = tools, .answer_tokens = 200, .on_step = on_step});
+  const auto shorten = [fd](Context& context, std::vector<ChatMessage> history) {
+    write_line(fd, "full\n");
+    return shorten_by_half(context, std::move(history));
+  };
+  Conversation conversation(self, model,
+                            {.tools = tools, .answer_tokens = 200, .on_step = on_step, .shorten = shorten});
   const auto answers = [&conversation] {
     const std::vector<ChatMessage>& messages = conversation.said();
     return std::count_if(messages.begin(), messages.end(),
@@ -76,6 +83,8 @@ Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
       co_await conversation.ask(question);
       failures = 0;
     } catch (const ModelError& e) {  // A model with random weights may well produce an invalid answer.
+      const bool is_replay = std::string_view(e.what()).starts_with("there was no answer");
+      if (!is_replay) write_line(fd, "unanswered\n");
       if (++failures < max_failures) continue;
       write_line(fd, "failed " + record + " " + std::string(e.what()).substr(0, 400) + "\n");
       _exit(1);  // The other agents would get the same error.
@@ -98,7 +107,9 @@ Agent assistant(Context& self, LanguageModel model, int steps, int fd) {
 
 // Returns a pseudo-random answer, which is the same for equal questions.
 nlohmann::json answer(const nlohmann::json& request) {
-  std::mt19937_64 random(std::hash<std::string>()(request["messages"].dump()));
+  const std::string messages = request["messages"].dump();
+  if (messages.size() > 4000) return {{"status", 400}, {"body", "prompt is too long"}};
+  std::mt19937_64 random(std::hash<std::string>()(messages));
   if (random() % 3 == 0) return FakeModelServer::says("well " + std::to_string(random() % 1000));
   std::vector<std::pair<std::string, std::string>> calls;
   for (std::uint64_t i = 0; i <= random() % 3; ++i)
@@ -128,7 +139,7 @@ pid_t start_server(std::string& url) {
 struct EventLog {
   std::map<std::string, int> saved, has;  // Counts, keyed by agent and hash.
   std::set<std::string> runs, results, done;
-  std::size_t steps = 0, repeated = 0;
+  std::size_t steps = 0, repeated = 0, full_contexts = 0, unanswered = 0;
   int problems = 0;
 
   void add_problem(const std::string& what) {
@@ -148,6 +159,10 @@ struct EventLog {
       ++saved[first + " " + second];
       ++steps;
       if (third != "-") results.insert(third);
+    } else if (what == "full") {
+      ++full_contexts;
+    } else if (what == "unanswered") {
+      ++unanswered;
     } else if (what == "has") {
       ++has[first + " " + second];
     } else if (what == "done") {
@@ -170,8 +185,8 @@ int run_study(StudyOptions options) {
   const pid_t server = options.url.empty() ? start_server(options.url) : 0;
   EventLog events;
   std::mt19937 random(1);
-  // Estimates the total number of lines: one for each saved step, and one for the call that every other step starts.
-  const int lines_each = options.agents * options.steps * 2 / (options.kills + 1);
+  // Each answer causes at least one line, so on average the kills are over well before the agents finish.
+  const int lines_each = std::max(1, options.agents * options.steps / (options.kills + 1));
   int killed = 0;
   for (bool is_over = false; !is_over;) {
     int pipe_fds[2];
@@ -210,8 +225,11 @@ int run_study(StudyOptions options) {
     events.add_problem("not all agents came to their end");
   }
   if (server != 0) kill(server, SIGKILL);
-  std::printf("%d kills, %d agents, %zu steps saved, %zu calls, %zu of them repeated, %d problems\n", killed,
-              options.agents, events.steps, events.runs.size(), events.repeated, events.problems);
+  std::printf(
+      "%d kills, %d agents, %zu steps saved, %zu calls, %zu of them repeated, %zu full contexts, %zu questions "
+      "unanswered, %d problems\n",
+      killed, options.agents, events.steps, events.runs.size(), events.repeated, events.full_contexts,
+      events.unanswered, events.problems);
   return events.problems == 0 ? 0 : 1;
 }
 

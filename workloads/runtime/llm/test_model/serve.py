@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Serves the tiny model on this machine until it's stopped: serve.py [PORT]
+"""Serves the tiny model on this machine until it's stopped: serve.py [PORT [CONTEXT]]
 
 This runs llama.cpp's server, so that tests can use a real one. The program is looked up on PATH and in build/llama, where
 scripts/setup installs it from conda-forge if micromamba is available."""
@@ -30,8 +30,8 @@ def find_server() -> str | None:
 
 
 @contextmanager
-def served(port: int = 0) -> Iterator[str]:
-    """Runs the server, and yields its URL in the form that LanguageModel expects."""
+def served(port: int = 0, context: int = CONTEXT) -> Iterator[str]:
+    """Runs the server, and yields its URL in the form that LanguageModel expects. `context` is the number of tokens for each request."""
     program = find_server()
     if program is None:
         raise FileNotFoundError("llama-server is neither on PATH nor in build/llama; scripts/setup installs it if micromamba is there")
@@ -42,7 +42,7 @@ def served(port: int = 0) -> Iterator[str]:
         model, log = Path(folder, "tiny.gguf"), Path(folder, "log")
         write_model(model)
         command = [program, "-m", str(model), "--host", "127.0.0.1", "--port", str(port), "--jinja", "--chat-template-file", str(HERE / "tools.jinja"),
-                   "-c", str(CONTEXT * SLOTS), "-np", str(SLOTS), "-t", "1"]
+                   "-c", str(context * SLOTS), "-np", str(SLOTS), "-t", "1"]
         with log.open("w") as output, subprocess.Popen(command, stdout=output, stderr=output, env={**os.environ, "LLAMA_CACHE": folder}) as server:
             try:
                 wait_for(f"http://127.0.0.1:{port}/health", server, log)
@@ -64,7 +64,7 @@ def wait_for(address: str, server: subprocess.Popen, log: Path) -> None:
 
 if __name__ == "__main__":
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # Exiting also stops the server.
-    with served(int(sys.argv[1]) if len(sys.argv) > 1 else 0) as url:
+    with served(*map(int, sys.argv[1:3])) as url:
         print(url, flush=True)
         while True:
             time.sleep(3600)
