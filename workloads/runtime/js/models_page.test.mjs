@@ -14,7 +14,7 @@ test("a page that is loaded again goes on where it was", {skip}, async () => {
   });
   const browser = await openBrowser();
   try {
-    const page = await browser.newPage();
+    const context = await browser.newContext(), page = await context.newPage();
     const visit = async () => {
       await page.goto(server.url);
       return page.evaluate(async () => {
@@ -34,6 +34,14 @@ test("a page that is loaded again goes on where it was", {skip}, async () => {
     assert.equal(first.conflict, 'another conversation goes on with the record "a"');
     assert.deepEqual({...second, asked: 2}, first);
     assert.equal(second.asked, 0);
+    const other = await context.newPage();
+    await other.goto(server.url);
+    const refusal = await other.evaluate(async () => {
+      const steps = await (await import(/** @type {any} */ ("/models.mjs"))).openSteps("test");
+      await steps.append("b", 0, [{question: "?"}]);
+      return steps.append("a", 4, [{question: "!"}]).then(() => "none", (problem) => problem.message);
+    });
+    assert.match(refusal, /another page is using the record "a"/);
   } finally {
     await browser.close();
     await server.close();
