@@ -1,4 +1,5 @@
 // An HTTP client for language models. It limits concurrent requests, streams answers, and retries. model_forms.mjs has the servers' formats.
+/* global Headers */
 import {assertOneOf, assertOptions} from "./arrays.mjs";
 import {continueAfterPause, forms, parsed} from "./model_forms.mjs";
 import {meansContextFull, meansReasoningExpired, Quirks, requestedWait} from "./server_quirks.mjs";

@@ -88,7 +88,7 @@ function startsNewCall(piece, known) {
  */
 function appendEntry(list, entry) {
   const last = list.at(-1), field = entry?.type === "reasoning.text" ? "text" : entry?.type === "reasoning.summary" ? "summary" : "";
-  if (!field || last?.type !== entry.type || (last.signature && entry[field])) {
+  if (!field || !last || last.type !== entry.type || (last.signature && entry[field])) {
     list.push(entry);
     return;
   }
