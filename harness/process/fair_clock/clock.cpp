@@ -11,8 +11,11 @@ extern "C" __attribute__((visibility("default"))) int clock_gettime(clockid_t cl
   if (result != 0 || !fair_clock::is_steady(clock)) return result;
   const std::int64_t kernel_ns = fair_clock::ns_of(*time);
   std::int64_t own_ns = fair_clock::own_time_ns(clock, kernel_ns);
-  if (fair_clock::keeps_readings && clock == CLOCK_MONOTONIC && fair_clock::keep_reading(own_ns))
-    own_ns = fair_clock::own_time_ns(clock, kernel_ns);
+  if (fair_clock::keeps_readings && clock == CLOCK_MONOTONIC && fair_clock::keep_reading(own_ns)) {
+    // The thread may have waited since the first reading, and that wait is already subtracted.
+    fair_clock::kernel_clock(clock, time);
+    own_ns = fair_clock::own_time_ns(clock, fair_clock::ns_of(*time));
+  }
   *time = fair_clock::time_of(own_ns);
   return result;
 }
