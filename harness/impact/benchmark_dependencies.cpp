@@ -31,6 +31,14 @@ bool runs_javascript(const SuiteSpec& suite) {
   return suite.kind != SuiteKind::benchmark && !is_whole_program(suite.kind) && adapter_of(suite.kind).part_of;
 }
 
+// Whether the trials of both versions only used this file as code, so that its debug information can't matter.
+bool is_only_loaded(const std::string& file, const Footprint& own, const Footprint& other) {
+  const auto is_data_in = [&](const Footprint& trial) {
+    return trial.read.contains(file) && !trial.loaded.contains(file);
+  };
+  return (own.loaded.contains(file) || other.loaded.contains(file)) && !is_data_in(own) && !is_data_in(other);
+}
+
 std::string text_of(const CodeHash& hash) { return fmt::format("{:016x}{:016x}", hash.high, hash.low); }
 
 }  // namespace
@@ -95,9 +103,14 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
   const std::string linked = is_native ? target_in(files_.folder(), started) : "";
   std::vector<std::string> scripts;
   for (const std::string& file : touched) {
-    if (is_native && (file == linked || program(started).libraries.contains(file))) continue;
     const ManifestEntry& entry = manifest.at(file);
     const bool is_file = entry.type == ManifestEntry::Type::file;
+    const bool is_code = is_file && is_machine_code(files_.folder() + "/" + file);
+    if (is_code && !is_only_loaded(file, footprint, other) && files_.is_machine_code(file)) {
+      code.inputs.push_back({file + " differs, and the benchmark uses it", entry.hash, false, file});
+      continue;
+    }
+    if (is_native && (file == linked || program(started).libraries.contains(file))) continue;
     // Scripts are compared below by their text or their functions, which ignores the executable bit.
     const bool is_interpreted = is_file && (runs_javascript(suite) || file.ends_with(".py"));
     if (is_interpreted && access((files_.folder() + "/" + file).c_str(), X_OK) == 0)
@@ -107,8 +120,7 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
     } else if (is_file && code.functions != nullptr && file.ends_with(".py")) {
       code.inputs.push_back({"", file + '\n' + entry.hash, false, file, entry.hash});
     } else if (!is_file || is_native || !is_module(file) || !add_module(file, benchmark, code)) {
-      // A built program or library is compared without its debug information. A committed one may be a parser's input.
-      const bool is_code = is_file && is_machine_code(files_.folder() + "/" + file);
+      // A built program or library is compared without its debug information.
       const bool has_own_hash = is_code ? !entry.is_tracked : is_file && language_of(suite.kind).hash != nullptr;
       code.inputs.push_back({file + " differs, and the benchmark uses it",
                              has_own_hash ? files_.hash_for(suite.kind, file) : entry.hash, false, file});

@@ -95,6 +95,8 @@ constexpr std::string_view ignore_probes = "/swarmperf/ignore-probes", heed_prob
 // The tracer prefixes each record with one of these, and ends it with a NUL.
 constexpr char read_mark = 'r', listed_mark = 'l', probed_mark = 'p', connected_mark = 'c', slowed_mark = 's',
                breakpoint_mark = 'b';
+// An ELF file that is read gets a second record, which shows whether it's loaded as code or opened as data.
+constexpr char loaded_mark = 'x', data_mark = 'd';
 
 // A stop takes some tens of microseconds. No interpreter asks for the files of one folder this often while it starts,
 // but a benchmark that opens a file in its loop does.
@@ -142,6 +144,24 @@ bool is_in_any_folder(const std::vector<std::string>& folders, std::string_view 
   });
 }
 
+bool has_elf_magic(const fs::path& file) {
+  std::array<char, SELFMAG> magic = {};
+  std::ifstream(file, std::ios::binary).read(magic.data(), SELFMAG);
+  return std::string_view(magic.data(), SELFMAG) == ELFMAG;
+}
+
+// musl's loader doesn't count: it's also the C library, which opens files for the program.
+bool is_in_dynamic_loader(const std::string& proc_folder, std::uint64_t address) {
+  std::ifstream maps(proc_folder + "maps");
+  for (std::string line; std::getline(maps, line);) {
+    unsigned long long begin = 0, end = 0;
+    if (std::sscanf(line.c_str(), "%llx-%llx", &begin, &end) != 2 || address < begin || address >= end) continue;
+    const std::string name = line.substr(line.rfind('/') + 1);
+    return name.starts_with("ld-linux") || name.starts_with("ld-2.");
+  }
+  return false;
+}
+
 class FileTracer {
  public:
   FileTracer(const std::vector<std::string>& folders, int list) : folders_(folders), list_(list) {}
@@ -171,7 +191,13 @@ class FileTracer {
     count_stop(path.substr(0, path.rfind('/')));
     const bool only_writes = call->flags >= 0 && (arguments[call->flags] & O_ACCMODE) == O_WRONLY;
     const bool reads = call->reads && !only_writes;
-    if (resolved_.insert({path, reads}).second) follow(path, reads);
+    const auto [resolved, is_new] = elf_files_.try_emplace({path, reads});
+    if (is_new) resolved->second = follow(path, reads);
+    const std::string& elf_file = resolved->second;
+    if (elf_file.empty() || seen_.contains(data_mark + elf_file)) return;
+    const bool loads = call->number == SYS_execve || call->number == SYS_execveat ||
+                       is_in_dynamic_loader(proc_folder, info.instruction_pointer);
+    send(loads ? loaded_mark : data_mark, elf_file);
   }
 
   // Returns whether the process has hit one of the breakpoints, and can go on.
@@ -218,7 +244,8 @@ class FileTracer {
   }
 
   // Resolves the path as the kernel does, because each link on the way, and the first missing part, affect the result.
-  void follow(const fs::path& path, bool reads) {
+  // Returns the result if that's an ELF file in one of the folders, and is read. Otherwise returns "".
+  std::string follow(const fs::path& path, bool reads) {
     constexpr int most_links = 40;
     std::deque<fs::path> parts(path.begin(), path.end());
     fs::path at = "/";
@@ -228,7 +255,10 @@ class FileTracer {
       parts.pop_front();
       if (part.empty() || part == ".") continue;
       at = part == ".." ? at.parent_path() : at / part;
-      if (lstat(at.c_str(), &info) != 0) return note(probed_mark, at);
+      if (lstat(at.c_str(), &info) != 0) {
+        note(probed_mark, at);
+        return "";
+      }
       if (!S_ISLNK(info.st_mode)) continue;
       note(probed_mark, at);
       std::error_code ignored;
@@ -238,6 +268,8 @@ class FileTracer {
       ++links;
     }
     note(reads && S_ISREG(info.st_mode) ? read_mark : reads && S_ISDIR(info.st_mode) ? listed_mark : probed_mark, at);
+    return reads && S_ISREG(info.st_mode) && is_in_any_folder(folders_, at.native()) && has_elf_magic(at) ? at.string()
+                                                                                                          : "";
   }
 
   void note(char mark, const std::string& path) {
@@ -250,9 +282,9 @@ class FileTracer {
     [[maybe_unused]] const auto written = write(list_, record.c_str(), record.size() + 1);
   }
 
-  std::set<pid_t> ignoring_probes_;   // by thread
-  std::map<std::string, int> stops_;  // by folder
-  std::set<std::pair<std::string, bool>> resolved_;
+  std::set<pid_t> ignoring_probes_;                                // by thread
+  std::map<std::string, int> stops_;                               // by folder
+  std::map<std::pair<std::string, bool>, std::string> elf_files_;  // the results of follow()
   const std::vector<std::string>& folders_;
   const int list_;
   std::set<std::string> seen_;
@@ -391,8 +423,13 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
   WatchedRun run{.files = {}, .folders = {}, .has_succeeded = process.has_succeeded()};
   run.has_timed_out = !process.is_over();
   run.output = output.text();
+  std::set<std::string> read_as_data;
   for (const std::string& record : split_records(list.text())) {
-    if (record[0] == connected_mark) {
+    if (record[0] == loaded_mark) {
+      run.loaded.push_back(record.substr(1));
+    } else if (record[0] == data_mark) {
+      read_as_data.insert(record.substr(1));
+    } else if (record[0] == connected_mark) {
       run.has_connected = true;
     } else if (record[0] == slowed_mark) {
       run.was_slowed = true;
@@ -405,6 +442,7 @@ WatchedRun watched_run(const Command& command, double limit_s, const std::vector
           .push_back(record.substr(1));
     }
   }
+  std::erase_if(run.loaded, [&](const std::string& file) { return read_as_data.contains(file); });
   return run;
 }
 

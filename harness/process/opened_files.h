@@ -29,6 +29,8 @@ struct WatchedRun {
   bool was_slowed = false;     // It opened files or started threads so often that tracing slowed it down.
   std::vector<std::uint64_t> hit_breakpoints = {};
   std::string output = {};  // This is stdout, if the command asks to keep it.
+  // These `files` are ELF files that only the kernel or glibc's dynamic loader opened, so they were used only as code.
+  std::vector<std::string> loaded = {};
 };
 WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders);
 

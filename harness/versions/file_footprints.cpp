@@ -193,15 +193,12 @@ std::string state_of_installed_packages(const Footprint& footprint) {
 
 // This uses CBOR, because JSON text can't hold paths that aren't UTF-8.
 void store_footprint(const Footprint& footprint, const fs::path& file) {
-  const nlohmann::json stored = {{"benchmarks", footprint.benchmarks},
-                                 {"read", footprint.read},
-                                 {"listed", footprint.listed},
-                                 {"probed", footprint.probed},
-                                 {"outside", footprint.outside},
-                                 {"functions", footprint.functions},
-                                 {"is_full", footprint.is_full},
-                                 {"keeps_files", footprint.keeps_files},
-                                 {"packages", state_of_installed_packages(footprint)}};
+  const nlohmann::json stored = {
+      {"benchmarks", footprint.benchmarks},   {"read", footprint.read},
+      {"loaded", footprint.loaded},           {"listed", footprint.listed},
+      {"probed", footprint.probed},           {"outside", footprint.outside},
+      {"functions", footprint.functions},     {"is_full", footprint.is_full},
+      {"keeps_files", footprint.keeps_files}, {"packages", state_of_installed_packages(footprint)}};
   std::error_code ignored;
   fs::create_directories(file.parent_path(), ignored);
   std::ofstream stream(file, std::ios::binary);
@@ -210,10 +207,12 @@ void store_footprint(const Footprint& footprint, const fs::path& file) {
 
 std::optional<Footprint> load_footprint(const fs::path& file) {
   const auto stored = nlohmann::json::from_cbor(whole_file(file).value_or(""), true, false);
-  if (!stored.is_object()) return std::nullopt;  // Another process may be writing it.
+  // Another process may be writing it, or an older swarmperf wrote it.
+  if (!stored.is_object() || !stored.contains("loaded")) return std::nullopt;
   Footprint footprint;
   stored.at("benchmarks").get_to(footprint.benchmarks);
   stored.at("read").get_to(footprint.read);
+  stored.at("loaded").get_to(footprint.loaded);
   stored.at("listed").get_to(footprint.listed);
   stored.at("probed").get_to(footprint.probed);
   stored.at("outside").get_to(footprint.outside);
@@ -251,6 +250,7 @@ Footprint trace_benchmarks(const Arm& arm, const std::vector<Benchmark>& benchma
     }
   };
   for (const std::string& file : run.files) classify(source_of(file), footprint.read);
+  for (const std::string& file : run.loaded) classify(file, footprint.loaded);
   for (const std::string& folder : run.folders) classify(folder, footprint.listed);
   for (const std::string& path : run.probed) classify(source_of(path), footprint.probed);
   if (const Language& language = language_of(arm.suite.kind); !language.settings_files.empty()) {
@@ -380,10 +380,16 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
       for (const std::string& name : footprint.benchmarks) traced.succeeded.emplace(request.arm, name);
     }
     if (request.trapped != nullptr) {  // The trapped copy ran instead of this file.
-      const fs::path program =
-          (fs::path(request.arm->suite.folder) / program_path(request.arm->suite.command)).lexically_normal();
-      for (const fs::path& path : {program, fs::weakly_canonical(program)})
-        footprint.read.insert(path.lexically_relative(request.footprints->folders_.root));
+      const auto program_of = [](const Arm& arm) {
+        return (fs::path(arm.suite.folder) / program_path(arm.suite.command)).lexically_normal();
+      };
+      const std::string& root = request.footprints->folders_.root;
+      const fs::path program = program_of(*request.arm);
+      const std::string copy = fs::weakly_canonical(program_of(*request.trapped)).lexically_relative(root);
+      for (const fs::path& path : {program, fs::weakly_canonical(program)}) {
+        const std::string file = path.lexically_relative(root);
+        if (footprint.read.insert(file).second && footprint.loaded.contains(copy)) footprint.loaded.insert(file);
+      }
     }
     request.footprints->add(*request.arm, std::move(footprint));
   };

@@ -33,6 +33,8 @@ struct Footprint {
   bool has_failed = false, has_timed_out = false;
   std::string blind_spot = {};  // If set, this is why the benchmarks may depend on any other file, too.
   std::string functions = {};   // JavaScript and Python suites report these (executed_functions.h).
+  // These files of `read` are programs and libraries that were only used as code.
+  std::set<std::string> loaded = {};
 };
 
 // The folders of a version. Only `root` is required.
