@@ -149,6 +149,9 @@ class BisectSearch {
     paired.measuring = request_.measuring;
     paired.measuring.filter = Filter({filter_for(request_.benchmark)});
     paired.tolerance = tolerance;
+    paired.pairing = limits_.pairing;
+    paired.tags = limits_.tags;
+    paired.all = limits_.all;
     paired.base.text = base;
     paired.head.text = position + 1 == result_.line.size() ? request_.bad : short_commit(result_.line[position].id);
     limit_to_time_left(paired);
@@ -167,7 +170,7 @@ class BisectSearch {
       const auto cached = std::find_if(cached_verdicts_.begin(), cached_verdicts_.end(), [&](const CachedVerdict& k) {
         return !k.base_code.empty() && k.base_code == base_code && k.head_code == head_code;
       });
-      if (is_time() && cached != cached_verdicts_.end()) {
+      if (is_time() && !paired.all && cached != cached_verdicts_.end()) {
         step.session = cached->session;
         step.verdict = cached->verdict;
         return step;

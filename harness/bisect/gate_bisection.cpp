@@ -9,6 +9,8 @@
 
 #include "harness/bisect/limited_bisection.h"
 #include "harness/error.h"
+#include "harness/process/interrupt.h"
+#include "harness/process/interrupt_scopes.h"
 #include "harness/process/temporary.h"
 #include "harness/store/store.h"
 #include "harness/terminal/cause_finding.h"
@@ -33,7 +35,7 @@ std::optional<CauseCommit> bisected_commit(const ComparisonResult& result, const
                        .good = result.base.commit,
                        .bad = result.head.commit,
                        .tolerance = verdict.tolerance};
-  BisectionLimits limits{verdict, limit_s};
+  BisectionLimits limits{verdict, limit_s, request.pairing, request.tags, request.all};
   // The last step compares the commit with its parent, and both are built by then.
   std::size_t builds = std::size_t(std::bit_width(commits.size() - 1)), comparisons = builds + 1;
   // CI tests a pull request as a merge into the base, so the commits of the branch are behind the second parent.
@@ -47,6 +49,8 @@ std::optional<CauseCommit> bisected_commit(const ComparisonResult& result, const
   }
   if (double(builds) * last_build_s(repository) + double(comparisons) * measuring_s > limit_s) return std::nullopt;
 
+  // The estimate may be far too low, and a step's own limit covers neither its builds nor its wait for a core.
+  const ScheduledInterrupt at_limit(limit_s);
   // In the user's database, the last step would hide the gate as the newest comparison.
   const TemporaryFolder folder;
   const std::unique_ptr<Store> store = open_sqlite(folder.path + "/steps.db", Access::write);
@@ -65,7 +69,8 @@ std::optional<CauseCommit> bisected_commit(const ComparisonResult& result, const
 void bisect_worst_cause(ComparisonResult& result, const Request& request, Tools& tools, double measuring_s,
                         double limit_s) {
   // `bisect` builds commits in the usual way, and can't take files from another version.
-  if (request.base.kind != Source::Kind::ref || request.layout || result.base.dirty || result.head.dirty) return;
+  if (request.layout || !request.head_files.empty()) return;
+  if (request.base.kind != Source::Kind::ref || result.base.dirty || result.head.dirty) return;
   for (Finding& finding : result.findings) {
     std::optional<Cause> cause = cause_in(finding);
     if (!cause || cause->commit) continue;
@@ -74,10 +79,9 @@ void bisect_worst_cause(ComparisonResult& result, const Request& request, Tools&
     if (verdict == result.verdicts.end()) continue;
     try {
       cause->commit = bisected_commit(result, *verdict, request, tools, measuring_s, limit_s);
-    } catch (const std::exception& error) {
+    } catch (const std::exception&) {
       // No failure of the search may replace the verdict. The user gets the command instead.
-      const auto* const own = dynamic_cast<const Error*>(&error);
-      if (own != nullptr && own->is_interrupt()) throw;
+      throw_if_interrupted();
     }
     finding = finding_of(*cause);
     return;

@@ -8,8 +8,8 @@
 namespace harness {
 
 // Bisects the worst slowdown whose cause has no commit, and adds the commit to its finding. It does nothing unless all
-// steps are expected to fit into `limit_s`, if measuring one benchmark takes `measuring_s`. The steps aren't stored,
-// and only an interrupt is thrown.
+// steps are expected to fit into `limit_s`, if measuring one benchmark takes `measuring_s`, and it gives up at that
+// limit. The steps aren't stored, and only an interrupt is thrown.
 void bisect_worst_cause(ComparisonResult& result, const Request& request, Tools& tools, double measuring_s,
                         double limit_s);
 

@@ -42,6 +42,8 @@
 #include "harness/notices.h"
 #include "harness/pairing/launcher.h"
 #include "harness/pairing/layout_deck.h"
+#include "harness/process/interrupt.h"
+#include "harness/process/interrupt_scopes.h"
 #include "harness/process/started_program.h"
 #include "harness/profile/cause_search.h"
 #include "harness/versions/benchmark_selection.h"
@@ -425,12 +427,20 @@ void add_causes(ComparisonResult& result, const ComparisonContext& context, cons
   if (slowdowns.empty()) return;
   const Deadline allowed = after(launcher, cause_allowance_s(spent_s)), end = measured.end.value_or(allowed);
   const double profiling_s = seconds_until(launcher, std::min(allowed, end));
-  for (const Cause& cause : find_causes(slowdowns, context.sides, context.tools, profiling_s))
-    result.findings.push_back(finding_of(cause));
-  measured.claim.reset();
-  // A bisection may use all that is left of a limit that the user has set.
-  if (options.find_commits)
-    options.find_commits(result, measured.measuring_s / double(measured.tasks.size()), seconds_until(launcher, end));
+  try {
+    const PatientInterrupts patient;  // Reading debug information can take seconds.
+    for (const Cause& cause : find_causes(slowdowns, context.sides, context.tools, profiling_s))
+      result.findings.push_back(finding_of(cause));
+    measured.claim.reset();
+    // A bisection may use all that is left of a limit that the user has set.
+    if (options.find_commits)
+      options.find_commits(result, measured.measuring_s / double(measured.tasks.size()), seconds_until(launcher, end));
+    throw_if_interrupted();
+  } catch (const Error& error) {
+    if (!error.is_interrupt()) throw;
+    context.tools.listener.remark("note: the search for the cause was interrupted, but the verdict was already known");
+    result.exits.push_back(error.exit);
+  }
 }
 
 // Finds the source lines that declare changed benchmarks, so that CI can show each verdict next to the code.

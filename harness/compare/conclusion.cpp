@@ -61,11 +61,12 @@ Result result_of(const ComparisonResult& comparison) {
 }  // namespace
 
 std::vector<Exit> command_exits(const ComparisonResult& comparison) {
-  if (comparison.session.kind != SessionKind::ab) return comparison.exits;
-  std::vector<Exit> exits;
-  for (const Exit exit : comparison.exits) {
-    if (exit != Exit::regression && exit != Exit::no_verdict) exits.push_back(exit);
-  }
+  std::vector<Exit> exits = comparison.exits;
+  // An interrupt after the verdict doesn't change the result, but the shell and scripts have to learn of it.
+  std::stable_partition(exits.begin(), exits.end(),
+                        [](Exit exit) { return exit == Exit::interrupted || exit == Exit::terminated; });
+  if (comparison.session.kind != SessionKind::ab) return exits;
+  std::erase_if(exits, [](Exit exit) { return exit == Exit::regression || exit == Exit::no_verdict; });
   if (exits.empty()) exits.push_back(Exit::ok);
   return exits;
 }

@@ -1,11 +1,13 @@
 """Tests that a slowdown comes with its function, line and commit. Each change makes a benchmark many times as slow."""
 import json
 import pathlib
+import signal
 import sys
+import time
 from typing import Any
 
 import pytest
-from conftest import WORK_H
+from conftest import WORK_H, Result
 from test_init_languages import needs
 
 QUICK = "--tolerance", "50%", "--cores", "1"
@@ -55,11 +57,43 @@ def test_an_inlined_line_is_named_everywhere(project: Any, tmp_path: pathlib.Pat
     assert without.code == 1 and "extra time" not in without.out and "swarmperf bisect" in without.out
 
 
-def test_a_commit_without_a_slow_line_is_bisected_within_the_time_limit(project: Any) -> None:
+def commit_more_rounds(project: Any, before_build: str = "true") -> tuple[str, str]:
+    """Commits a branch that only changes a constant, so that it takes a bisection to find the commit."""
     rounds = "constexpr int rounds = 1;\n" + WORK_H.replace("i < n;", "i < n * rounds;").replace("inline std::uint64_t first", "\ninline std::uint64_t first")
-    project.write(work_dot_h=rounds)
+    settings = (project.folder / "bench.toml").read_text().replace("commands = [", f"commands = [{json.dumps(before_build)}, ")
+    project.write(work_dot_h=rounds, bench_dot_toml=settings)
     project.commit("Add rounds")
-    base, culprit = commit_branch(project, {"work.h": rounds.replace("rounds = 1", "rounds = 9")})
+    return commit_branch(project, {"work.h": rounds.replace("rounds = 1", "rounds = 9")})
+
+
+def commit_with_endless_builds(project: Any, marker: pathlib.Path) -> str:
+    """Returns the base of a branch whose inner commits create the marker, and then build for an hour."""
+    return commit_more_rounds(project, f"if grep -qs one NOTES; then touch '{marker}'; sleep 3600; fi")[0]
+
+
+def test_an_interrupt_during_the_search_keeps_the_verdict(project: Any, tmp_path: pathlib.Path) -> None:
+    marker, comment = tmp_path / "building", tmp_path / "comment.md"
+    base = commit_with_endless_builds(project, marker)
+    process = project.start("gate", "--base", base, "--filter", "first", *QUICK, "--budget", "30m", "--json", "--markdown", comment,
+                            *(f"--{name}={tmp_path / name}" for name in ("annotations", "junit", "sarif")))
+    while not marker.exists() and process.poll() is None:
+        time.sleep(0.02)
+    process.send_signal(signal.SIGINT)
+    result = Result(None, *process.communicate(timeout=300))
+    assert (process.returncode, result.json["exits"], result.json["result"]) == (130, [130, 1], "slower"), result.out + result.err
+    assert result.verdicts() == {"first": "slower"} and "the search for the cause was interrupted" in result.err
+    assert result.json["headline"] in comment.read_text()
+
+
+@pytest.mark.weekly  # It waits for the limit. process/interrupt_scopes.test.cpp covers how the build is ended.
+def test_a_bisection_ends_at_the_time_limit(project: Any, tmp_path: pathlib.Path) -> None:
+    base = commit_with_endless_builds(project, tmp_path / "building")
+    result = project.call("gate", "--base", base, "--filter", "first", *QUICK, "--budget", "90s")
+    assert result.code == 1 and "swarmperf bisect" in result.out and (tmp_path / "building").exists(), result.out + result.err
+
+
+def test_a_commit_without_a_slow_line_is_bisected_within_the_time_limit(project: Any) -> None:
+    base, culprit = commit_more_rounds(project)
     cause = cause_of(project.call("gate", "--base", base, "--filter", "first", *QUICK, "--budget", "5m", "--json"))
     assert cause["line"] is None and cause["function"] in ("first", "mix")
     assert (cause["commit"]["id"], cause["commit"]["bisected"]) == (culprit, True)
@@ -80,6 +114,18 @@ def test_debug_information_does_not_make_a_moved_line_a_change(project: Any) -> 
     project.write(work_dot_h="// A comment moves all lines.\n" + WORK_H)
     result = project.call("gate", "--base", "HEAD", "--json")
     assert [row["reason"] for row in result.json["results"]] == ["unchanged code"] * 2, result.err
+
+
+def test_debug_information_counts_if_a_benchmark_reads_the_file(project: Any) -> None:
+    commands = {"runs": "sh -c ./tool", "loads": "env LD_PRELOAD=./tool.so true", "reads": "cksum tool", "both": "sh -c './tool; cksum tool'"}
+    suites = "".join(f'[[suite]]\nname = "{name}"\nkind = "command"\ncommand = "{command}"\n' for name, command in commands.items())
+    source = "int main(void) { return 0; }\n"
+    project.write(tool_dot_c=source, bench_dot_toml='schema = 1\n[build]\ncommands = ["cc -g tool.c -o tool", "cc -g -shared tool.c -o tool.so"]\n' + suites)
+    project.commit("Add a tool")
+    project.write(tool_dot_c="// A comment moves all lines.\n" + source)
+    result = project.call("gate", "--base", "HEAD", "--json", "--budget", "1s", "--layout", "as-built")
+    assert {row["benchmark"] for row in result.json["results"] if row["reason"] == "unchanged code"} == {"runs", "loads"}, result.out + result.err
+    assert len(result.json["results"]) == len(commands)
 
 
 def gate_project(project: Any, files: dict[str, str], file: str, old: str, new: str) -> Any:

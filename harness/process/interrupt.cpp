@@ -3,15 +3,27 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include <atomic>
+#include <chrono>
 #include <csignal>
+#include <limits>
 
 #include "harness/error.h"
+#include "harness/process/interrupt_scopes.h"
 
 namespace harness {
 namespace {
 
 // The time for the code that waits to throw. Code that only computes never looks, and nothing of its work is lost.
-constexpr unsigned patience_s = 1;
+constexpr unsigned usual_patience_s = 1, long_patience_s = 60;
+std::atomic<unsigned> patience_s = usual_patience_s;
+
+constexpr double not_scheduled = std::numeric_limits<double>::infinity();
+std::atomic<double> scheduled_interrupt_s = not_scheduled;  // by the steady clock
+
+double steady_clock_s() {
+  return std::chrono::duration<double>(std::chrono::steady_clock::now().time_since_epoch()).count();
+}
 
 volatile std::sig_atomic_t caught = 0;
 int wake[2] = {-1, -1};
@@ -50,6 +62,13 @@ void throw_if_interrupted() {
   if (caught != 0) alarm(0);
   if (caught == SIGINT) throw Error(Exit::interrupted, "interrupted; finished measurements are kept");
   if (caught == SIGTERM) throw Error(Exit::terminated, "terminated; finished measurements are kept");
+  if (steady_clock_s() >= scheduled_interrupt_s) throw Error(Exit::terminated, "the time limit was reached");
 }
+
+PatientInterrupts::PatientInterrupts() { patience_s = long_patience_s; }
+PatientInterrupts::~PatientInterrupts() { patience_s = usual_patience_s; }
+
+ScheduledInterrupt::ScheduledInterrupt(double limit_s) { scheduled_interrupt_s = steady_clock_s() + limit_s; }
+ScheduledInterrupt::~ScheduledInterrupt() { scheduled_interrupt_s = not_scheduled; }
 
 }  // namespace harness

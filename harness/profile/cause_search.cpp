@@ -292,6 +292,7 @@ bool needs_cause(const Verdict& verdict) {
 }
 
 double cause_allowance_s(double spent_s) {
+  // A profile needs at least one pair of processes, and that can take longer than a fifth of a quick gate.
   constexpr double share = 0.2, least_s = 10;
   return std::max(share * spent_s, least_s);
 }

@@ -15,7 +15,7 @@ std::string no_cause_text(const Cause& cause) {
     case NoCause::spread_out:
       return "the extra time is spread out: no function of the project has half of it";
     case NoCause::waiting:
-      return "the samples miss most of the extra time, so it's probably spent waiting, not computing";
+      return "the samples miss most of the extra time, so it's spent waiting, or in code that the profiler can't see";
     case NoCause::unclear:
       return "the samples don't show one place that has the extra time";
     case NoCause::no_debug_information:

@@ -121,7 +121,7 @@ std::string totals_text(const ComparisonResult& result) {
   std::string text = gate::counts(result.verdicts) + tolerance_text(result.verdicts);
   // Results that were measured elsewhere have no session.
   if (result.session.id != 0) text += fmt::format("; session #{}", result.session.id);
-  if (result.session.kind == SessionKind::gate) return text + "; exit " + exit_text(result.exits) + "\n";
+  if (result.session.kind == SessionKind::gate) return text + "; exit " + exit_text(exits_of(result)) + "\n";
   if (result.session.id != 0 && exits_of(result).front() != result.exits.front())
     text += "; a gate would exit with " + exit_text(result.exits);
   return text + "\n";
@@ -378,8 +378,8 @@ GatePage as_page(const ComparisonResult& result) {
     page.next_title = !can_accept            ? page.next.back().first
                       : page.next.size() > 2 ? "Find the commit, or accept the slowdown"
                                              : "Accept the slowdown";
-  page.summary =
-      fmt::format("{}{}; exit {}", gate::counts(page.verdicts), tolerance_text(page.verdicts), exit_text(result.exits));
+  page.summary = fmt::format("{}{}; exit {}", gate::counts(page.verdicts), tolerance_text(page.verdicts),
+                             exit_text(exits_of(result)));
   page.base = build_text(result.base);
   page.head = build_text(result.head);
   page.environment = {{"machine", result.session.machine.machine_class},

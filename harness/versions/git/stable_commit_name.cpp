@@ -2,6 +2,7 @@
 
 #include <map>
 
+#include "harness/error.h"
 #include "harness/model.h"
 #include "harness/versions/git/commits.h"
 
@@ -10,7 +11,12 @@ namespace harness {
 std::string stable_commit_name(const std::string& label, const std::string& commit) {
   static std::map<std::pair<std::string, std::string>, bool> is_tag;  // A report calls this for every benchmark.
   const auto [found, is_new] = is_tag.try_emplace({label, commit});
-  if (is_new) found->second = !commit.empty() && named_commit("", "refs/tags/" + label).id == commit;
+  try {
+    if (is_new) found->second = !commit.empty() && named_commit("", "refs/tags/" + label).id == commit;
+  } catch (const Error& error) {
+    // A verdict is still printed after an interrupt, when git can't be started any more.
+    if (!error.is_interrupt()) throw;
+  }
   return found->second ? label : short_commit(commit);
 }
 
