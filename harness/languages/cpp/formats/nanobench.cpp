@@ -14,6 +14,7 @@
 #include "harness/formats/repeated_names.h"
 #include "harness/formats/skipped_records.h"
 #include "harness/process/terminal_text.h"
+#include "harness/trimmed.h"
 
 namespace harness::nanobench_format {
 namespace {
@@ -62,10 +63,7 @@ void read_result(std::size_t number, const json& from, Launch& launch, RepeatedN
 std::vector<std::string> cells_of(const std::string& line) {
   std::vector<std::string> cells;
   std::istringstream parts(line);
-  for (std::string cell; std::getline(parts, cell, '|');) {
-    const std::size_t begin = cell.find_first_not_of(" \t\r");
-    cells.push_back(begin == std::string::npos ? "" : cell.substr(begin, cell.find_last_not_of(" \t\r") - begin + 1));
-  }
+  for (std::string cell; std::getline(parts, cell, '|');) cells.push_back(trimmed(cell, " \t\r"));
   return cells;
 }
 
