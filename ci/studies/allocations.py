@@ -27,6 +27,7 @@ def suites(options: argparse.Namespace) -> dict[str, tuple[str, str]]:
                 f"cp $(ls -t target/release/deps/with_{tool}-* | grep -v '\\.d$' | head -1) ../{tool}", f"./{tool}")
     return {
         "benchmark": (f"{cpp} {SOURCES}/google.cpp -lbenchmark -lpthread -o google", "./google"),
+        "catch2": (f"c++ -std=c++17 {SOURCES}/catch2.cpp -o catch2", "./catch2"),
         "criterion": rust("criterion"),
         "divan": rust("divan"),
         "go": (f"go version && cp {SOURCES}/go/* .", "go test ."),

@@ -17,7 +17,8 @@ using RoundResults = std::vector<std::array<CountedAllocations, 2>>;
 constexpr double longer_run_factor = 4;
 
 std::int64_t operations_to_count(const Task& task) {
-  constexpr double wanted_s = 0.002, most = 10'000;
+  constexpr double wanted_s = 0.002;
+  const double most = task.iterations > 0 ? 1e6 : 1e4;  // Native suites can afford more, and then show rarer calls.
   return task.operation_s > 0 ? std::llround(std::clamp(wanted_s / task.operation_s, 1.0, most)) : 1;
 }
 
@@ -41,7 +42,8 @@ class CountingProcess {
   const Command& command() const { return command_; }
   Limits limits() const { return launch_.limits(); }
 
-  std::vector<CountedAllocations> finish(const Outcome& outcome) const {
+  std::vector<CountedAllocations> finish(const Outcome& outcome) {
+    job_.output = outcome.output;
     std::vector<Launch> launches = launch_.finish_each(outcome);
     const auto failed = std::ranges::find_if(launches, [](const Launch& one) { return !one.failure.empty(); });
     const std::vector<AllocationCount> counts =
@@ -78,6 +80,8 @@ class CountingProcess {
     if (task.iterations > 0) request.iterations = job_.operations[0];
     request.told_by_time = task.iterations > 0 && !arm_.listing.fixed_iterations;
     if (task.pairing == Pairing::twin) request.core = 0;  // selects the clock and the settings of the timed pairs
+    // Google Benchmark would cut a batch short if it saw how long it has waited for its processor.
+    request.compares_clocks = task.pairing == Pairing::twin && arm_.suite.kind == SuiteKind::benchmark;
     request.same_seed = round.seed;
     request.is_head = is_head;
     return request;
@@ -86,7 +90,7 @@ class CountingProcess {
   const TemporaryFolder folder_;
   const Arm& arm_;
   const AllocationCounter& counter_;
-  const CountingJob job_;
+  CountingJob job_;
   PreparedLaunch launch_;
   Command command_;
 };
@@ -142,6 +146,7 @@ bool chooses_operations(const Task& task) {
 
 AllocationCount without_fixed_costs(const AllocationCount& shorter, AllocationCount longer) {
   const double further = longer.operations - shorter.operations;
+  if (further < 0) return shorter;
   if (further < 0.5 * shorter.operations) return longer;
   const auto slope = [&](double few, double many) {
     return std::max(0.0, (many * longer.operations - few * shorter.operations) / further);

@@ -31,7 +31,7 @@ struct AllocationRound {
 // Whether the tool of this task chooses how many operations are counted.
 bool chooses_operations(const Task& task);
 
-// Returns what the further operations of `longer` allocate, or `longer` itself if it has too few of them.
+// Returns what the further operations of `longer` allocate. If it has too few, returns the run with more operations.
 AllocationCount without_fixed_costs(const AllocationCount& shorter, AllocationCount longer);
 
 void launch_allocation_round(AllocationRound& round);

@@ -31,7 +31,7 @@ struct AllocatingStack {
 
 // The allocations of one operation of a benchmark, in one process.
 struct AllocationCount {
-  std::optional<double> calls = {};  // the JVM only counts bytes
+  std::optional<double> calls = {};  // the JVM and V8 only count bytes
   double bytes = 0;
   double operations = 1;   // how many were counted
   double bytes_error = 0;  // how far the counter's own allocations can move `bytes`
@@ -59,6 +59,7 @@ struct CountingJob {
   std::vector<std::int64_t> operations;  // how many to count of each benchmark; the same in both versions
   bool finds_functions = false;
   std::string folder = {};  // empty at first, for the counter's files
+  std::string output = {};  // stdout, once the process has ended, if the adapter keeps it
 };
 
 struct AllocationCounter {
@@ -73,6 +74,7 @@ struct AllocationCounter {
   bool chooses_operations = false;  // the tool ignores the job's numbers, and goes by `seconds`
   // Functions whose names begin like this allocate on behalf of their callers.
   std::vector<std::string_view> library_prefixes = {};
+  bool is_only_on_request = false;  // counting takes so long that it's only done if allocations are a metric
 };
 
 // Returns null if the kind has no counter.

@@ -210,15 +210,23 @@ AllocationCount AllocationLog::count(std::span<const ReportedBatch> batches, boo
   return not_found();
 }
 
-AllocationCount AllocationLog::count_last_interval(double operations, double most_s) const {
+AllocationCount AllocationLog::count_intervals(double operations, const IntervalFinder& find) const {
   const auto steady_readings = [](const ClockReadings& clock) {
     return clock.readings[0].clock == CLOCK_MONOTONIC ? clock.readings.size() : 0;
   };
   const auto clock = std::ranges::max_element(clocks_, {}, steady_readings);
   if (clock == clocks_.end() || steady_readings(*clock) < 2) return not_found();
-  const std::size_t last = clock->readings.size() - 1;
-  if (1e-9 * double(clock->readings[last].ns - clock->readings[last - 1].ns) > most_s) return not_found();
-  return count_in(*clock, {{last - 1, last}}, operations);
+  const TimedIntervals intervals = find(clock->readings);
+  AllocationCount count = count_in(*clock, intervals, operations);
+  return intervals.empty() && count.problem == AllocationCount::Problem::none ? not_found() : count;
+}
+
+AllocationCount AllocationLog::count_last_interval(double operations, double most_s) const {
+  return count_intervals(operations, [&](std::span<const Reading> readings) {
+    const std::size_t last = readings.size() - 1;
+    return 1e-9 * double(readings[last].ns - readings[last - 1].ns) > most_s ? TimedIntervals()
+                                                                             : TimedIntervals{{last - 1, last}};
+  });
 }
 
 AllocationCount AllocationLog::count_in(const ClockReadings& clock, const TimedIntervals& intervals,

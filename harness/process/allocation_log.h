@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <span>
 #include <string>
 #include <utility>
@@ -44,8 +45,12 @@ class AllocationLog {
 
   // Counts the last of these batches, which followed each other. Their times are real ones, unless `is_cpu_time`.
   AllocationCount count(std::span<const ReportedBatch> batches, bool is_cpu_time = false) const;
-  // Counts the last interval of the steady clock, for tools that round their times. It has to be a batch that took
-  // at most `most_s`. Of several threads and processes, the one that read the clock most often counts.
+  // Counts the intervals that `find` chooses among the readings of the steady clock. Of several threads and processes,
+  // the one that read the clock most often counts.
+  using IntervalFinder = std::function<TimedIntervals(std::span<const allocation_log::Reading>)>;
+  AllocationCount count_intervals(double operations, const IntervalFinder& find) const;
+  // Counts the last interval of that clock, for tools that round their times. It has to be a batch that took at most
+  // `most_s`.
   AllocationCount count_last_interval(double operations, double most_s) const;
 
  private:

@@ -32,6 +32,7 @@ using allocation_log::Stack;
 using harness::address_of;
 using harness::system_call;
 
+// The log is a ring, because the last readings enclose the batches that are counted.
 constexpr std::size_t most_readings = std::size_t(1) << 21;
 
 struct AddressRange {
@@ -118,6 +119,10 @@ __attribute__((constructor)) void start_log() {
     stacks = reserve<Stack>(allocation_log::kept_stacks);
   }
   readings = reserve<Reading>(most_readings);
+  // Page faults among the first readings would hide Catch2's trials from the clock that shortens them
+  // (fair_clock/clock_readings.h), and the full trials take seconds.
+  constexpr std::size_t first_readings = std::size_t(1) << 16;
+  if (readings != nullptr) std::memset(static_cast<void*>(readings), 0, first_readings * sizeof(Reading));
 }
 
 long create_log(const char* ending) {
@@ -150,7 +155,9 @@ __attribute__((destructor)) void write_log() {
   const allocation_log::Header header{swarmperf_allocation_calls, program_calls};
   const long file = create_log(".readings");
   write_all(file, &header, sizeof header);
-  write_all(file, readings, sizeof(Reading) * (reading_count < most_readings ? reading_count : most_readings));
+  const std::size_t next = reading_count % most_readings;
+  if (reading_count >= most_readings) write_all(file, readings + next, sizeof(Reading) * (most_readings - next));
+  write_all(file, readings, sizeof(Reading) * next);
   system_call(SYS_close, file);
   if (stacks != nullptr) write_stacks(header.calls);
 }
@@ -167,11 +174,9 @@ EXPORTED int clock_gettime(clockid_t clock, timespec* time) noexcept {
   if (result != 0 || readings == nullptr || is_inside) return result;
   if (thread_id == 0) thread_id = std::int32_t(system_call(SYS_gettid));
   const std::uint64_t position = __atomic_fetch_add(&reading_count, 1, __ATOMIC_RELAXED);
-  if (position < most_readings) {
-    readings[position] = {thread_id, clock, time->tv_sec * 1'000'000'000 + time->tv_nsec,
-                          __atomic_load_n(&swarmperf_allocation_calls, __ATOMIC_RELAXED),
-                          __atomic_load_n(&swarmperf_allocation_bytes, __ATOMIC_RELAXED)};
-  }
+  readings[position % most_readings] = {thread_id, clock, time->tv_sec * 1'000'000'000 + time->tv_nsec,
+                                        __atomic_load_n(&swarmperf_allocation_calls, __ATOMIC_RELAXED),
+                                        __atomic_load_n(&swarmperf_allocation_bytes, __ATOMIC_RELAXED)};
   return result;
 }
 

@@ -1,6 +1,7 @@
 // Counts the allocations of Google Benchmark, and of other native suites that follow the suite protocol.
 #include <algorithm>
 
+#include "harness/languages/cpp/adapters/cpp_allocations.h"
 #include "harness/process/allocation_counter.h"
 #include "harness/process/allocation_log.h"
 
@@ -35,7 +36,7 @@ ALLOCATION_COUNTER({.kind = SuiteKind::benchmark,
                     .prepare = start_allocation_log,
                     .read = read_counts,
                     .chooses_operations = true,
-                    .library_prefixes = {"std::", "__gnu_cxx::", "operator new"}});
+                    .library_prefixes = cpp_library_prefixes()});
 
 }  // namespace
 }  // namespace harness::google_allocations

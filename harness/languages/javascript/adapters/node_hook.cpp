@@ -55,6 +55,7 @@ void add_node_samples(const std::string& name, const nlohmann::json& result, std
                                      foreign_unit(unit), name + ": ", result.at("operations").get<std::int64_t>()));
   };
   add("time", "s", result.at("values").get<std::vector<double>>());
+  if (result.contains("bytes")) add("allocated bytes", "B", {result["bytes"].get<double>()});
   if (!result.at("steady").get<bool>()) add(unsteady_times, "1", {1});
 }
 

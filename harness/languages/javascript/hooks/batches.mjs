@@ -1,6 +1,7 @@
 // Measures a function in batches, until the newest ones agree with those before them; these are the result. V8 recompiles a
 // function several times while it runs, and at different moments in each process.
 import {performance} from "node:perf_hooks";
+import {CountedBatches, isCounting} from "./allocations.mjs";
 import {startBeside} from "./beside.mjs";
 import {startFunctions, trialSeconds} from "./functions.mjs";
 import {PlainRun} from "./plain_run.mjs";
@@ -85,7 +86,8 @@ class SteadyBatches {
 // the seconds of that batch.
 export function startBatches() {
   if (isShort) touchHeap();
-  const batches = isPlain ? new PlainRun(seconds, now) : new SteadyBatches();
+  const timed = isPlain ? new PlainRun(seconds, now) : new SteadyBatches();
+  const batches = isCounting ? new CountedBatches(timed) : timed;
   const ends = [startFunctions(), startProfile(), startSummary(now)].reverse();
   return {
     next: () => batches.next(),

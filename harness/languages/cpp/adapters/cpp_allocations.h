@@ -1,0 +1,12 @@
+// Settings that the counters of allocations in Google Benchmark and Catch2 share.
+#pragma once
+
+#include <string_view>
+#include <vector>
+
+namespace harness {
+
+// The standard library allocates on behalf of the functions that call it.
+inline std::vector<std::string_view> cpp_library_prefixes() { return {"std::", "__gnu_cxx::", "operator new"}; }
+
+}  // namespace harness

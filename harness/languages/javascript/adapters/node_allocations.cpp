@@ -1,0 +1,49 @@
+// Counts the bytes that JavaScript benchmarks allocate. The hooks do that (hooks/allocations.mjs), and report them as a
+// further sample.
+#include <algorithm>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "harness/process/allocation_counter.h"
+
+namespace harness::node_allocations {
+namespace {
+
+std::string prepare_counting(const CountingJob& /*job*/, Command& command) {
+  command.added["SWARMPERF_HEAP_BYTES"] = "1";
+  return "";
+}
+
+AllocationCount count_launch(const Launch& launch) {
+  // V8 may report its heap in blocks, and it allocates a little for itself while the benchmark runs.
+  constexpr double block_bytes = 32 << 10, own_share = 0.01;
+  const auto sample =
+      std::ranges::find_if(launch.samples, [](const Sample& one) { return one.series.metric == "allocated bytes"; });
+  if (sample == launch.samples.end())
+    return AllocationCount::none_because(AllocationCount::Problem::failed, "its tool runs it in another way");
+  const double bytes = sample->values.at(0), operations = std::max(1.0, double(sample->iterations));
+  return {
+      .bytes = bytes, .operations = operations, .bytes_error = std::max(block_bytes / operations, own_share * bytes)};
+}
+
+std::vector<AllocationCount> read_counts(const CountingJob& /*job*/, const Command& /*command*/,
+                                         std::span<const Launch> launches) {
+  std::vector<AllocationCount> counts;
+  counts.reserve(launches.size());
+  for (const Launch& launch : launches) counts.push_back(count_launch(launch));
+  return counts;
+}
+
+// The counts are only steady after a full warm-up, which would make each gate much longer.
+AllocationCounter counter_for(SuiteKind kind) {
+  return {.kind = kind, .seconds = 0.1, .prepare = prepare_counting, .read = read_counts, .is_only_on_request = true};
+}
+
+const AllocationCounterRegistration benchmarkjs(counter_for(SuiteKind::benchmarkjs));
+const AllocationCounterRegistration mitata(counter_for(SuiteKind::mitata));
+const AllocationCounterRegistration tinybench(counter_for(SuiteKind::tinybench));
+const AllocationCounterRegistration vitest(counter_for(SuiteKind::vitest));
+
+}  // namespace
+}  // namespace harness::node_allocations

@@ -1,0 +1,55 @@
+// Counts the bytes that one operation allocates on V8's heap, if swarmperf asks for that. Optimised code allocates less, so
+// the counted batches come after those that are measured until their times are steady.
+import v8 from "node:v8";
+import {median} from "./warm_up.mjs";
+
+export const isCounting = process.env.SWARMPERF_HEAP_BYTES !== undefined;
+
+// Each long batch has twice the operations of the short one before it. Their difference has no share of what a batch, or the
+// counting, allocates once. The median leaves out a batch in which V8 compiled a function.
+const lengths = [1, 2, 1, 2, 1, 2, 1, 2, 1, 2];
+
+// Returns a function that returns the bytes allocated since this call, including those that were collected meanwhile.
+function startCounting() {
+  const collections = new v8.GCProfiler();
+  collections.start();
+  const before = v8.getHeapStatistics().used_heap_size;
+  return () => {
+    const grown = v8.getHeapStatistics().used_heap_size - before;
+    return collections.stop().statistics.reduce(
+      (sum, {beforeGC, afterGC}) => sum + beforeGC.heapStatistics.usedHeapSize - afterGC.heapStatistics.usedHeapSize, grown);
+  };
+}
+
+// Has the same methods as the batches that it wraps, and adds `bytes` to their result.
+export class CountedBatches {
+  #timed;
+  #result;
+  #bytes = [];
+  #endCounting;
+
+  constructor(timed) {
+    this.#timed = timed;
+  }
+
+  next() {
+    if (!this.#result) {
+      const operations = this.#timed.next();
+      if (operations > 0) return operations;
+      this.#result = this.#timed.result();
+    }
+    if (this.#bytes.length === lengths.length) return 0;
+    this.#endCounting = startCounting();
+    return lengths[this.#bytes.length] * this.#result.operations;
+  }
+
+  add(elapsed) {
+    if (this.#result) this.#bytes.push(this.#endCounting());
+    else this.#timed.add(elapsed);
+  }
+
+  result() {
+    const differences = this.#bytes.flatMap((bytes, i) => (lengths[i] === 2 ? [bytes - this.#bytes[i - 1]] : []));
+    return {...this.#result, bytes: Math.max(0, median(differences) / this.#result.operations)};
+  }
+}
