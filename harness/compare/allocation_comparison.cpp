@@ -12,10 +12,12 @@
 
 #include "harness/compare/allocation_counts.h"
 #include "harness/compare/counting.h"
+#include "harness/error.h"
 #include "harness/gate/policy.h"
 #include "harness/impact/allocating_function.h"
 #include "harness/languages/platforms.h"
 #include "harness/notice.h"
+#include "harness/pairing/counted.h"
 #include "harness/stats/summary.h"
 #include "harness/terminal/allocation_text.h"
 
@@ -46,12 +48,24 @@ std::optional<AllocationCount> why_not_launched(const Task& task, bool needs_ver
     if (kind == SuiteKind::command) return unsupported("whole programs need Valgrind, and counts that repeat exactly");
     if (allocation_counter_of(kind) == nullptr || kind != task.base_arm->suite.kind)
       return unsupported(fmt::format("suites of kind = \"{}\" can't be counted", text_of(kind)));
+    if (allocation_counter_of(kind)->is_only_on_request && !needs_verdict) return unsupported("it takes too long");
     if (!arm->listing.declared) continue;
     if (!is_native_platform(arm->listing.lane)) return unsupported(arm->listing.lane + " is not native code");
     // Such a suite may be a script that gets its times from elsewhere, so it's only tried on request.
     if (!arm->listing.marks_batches && !needs_verdict) return unsupported("its suite doesn't mark its batches");
   }
   return std::nullopt;
+}
+
+// Throws Error(usage) if neither a runtime's counter nor Valgrind suits any of the tasks.
+void refuse_if_none_is_countable(std::span<const Task> tasks) {
+  std::string why = "no benchmark is in both versions";
+  for (const Task& task : tasks) {
+    const std::optional<AllocationCount> obstacle = why_not_launched(task, true);
+    if (!obstacle || uncountable(task).empty()) return;
+    why = obstacle->why;
+  }
+  throw Error(Exit::usage, "allocations cannot be counted for any of the benchmarks: " + why, Setting::metrics);
 }
 
 std::vector<AllocationState> allocation_states(std::span<const BenchmarkState> timed, const Policy& policy) {
@@ -71,6 +85,7 @@ std::vector<AllocationState> allocation_states(std::span<const BenchmarkState> t
     const bool has_times = !times.head.empty() && times.series.kind == MetricKind::time;
     states.push_back({task_for_counting(state->measured.task, has_times ? stats::median(times.head) : 0)});
     AllocationState& added = states.back();
+    added.judges_small_changes = needs_verdicts;
     added.failure = why_not_launched(added.task, needs_verdicts);
     const gate::Tolerance tolerance = gate::tolerance_of(policy, added.calls().contrast.series, {});
     if (needs_verdicts && tolerance.named) added.tolerance = tolerance.share;
@@ -170,6 +185,14 @@ bool grew_in_every_pair(const JudgedAllocations& counts) {
   return !contrast.base.empty();
 }
 
+bool has_more_calls_in_any_pair(const AllocationState& state) {
+  return std::ranges::any_of(state.pairs, [](const auto& pair) { return pair[1].count.calls > pair[0].count.calls; });
+}
+
+bool shows_more_allocations(const gate::Evidence& counted) {
+  return !counted.obstacle && counted.judged.judgement.call == gate::Call::suspect;
+}
+
 // Collects the verdicts on allocations. Valgrind counts what the runtime's counter can't.
 class AllocationVerdicts {
  public:
@@ -187,8 +210,19 @@ class AllocationVerdicts {
     using Problem = AllocationCount::Problem;
     // If the times have a verdict, a benchmark that can't be judged only gets a warning, unless the change is suspect.
     const bool is_timed = measures_time(context_.policy.metrics);
+    // If instructions are a metric, Valgrind has already counted.
+    const bool may_start_valgrind =
+        !has_metric(context_.policy, Metric::instructions) && context_.tools.launcher.now() < end;
     if (!state.failure) {
       gate::Evidence counted = allocation_evidence(state, context_.policy);
+      if (!shows_more_allocations(counted)) {
+        // Valgrind's counts repeat exactly, so they can prove a growth that is too small for the runtime's counter.
+        if (may_start_valgrind && has_more_calls_in_any_pair(state)) add_from_valgrind(state.task, false);
+        const auto proves_growth = [&](const gate::Evidence& e) {
+          return is_from_valgrind(e) && shows_more_allocations(e);
+        };
+        if (std::ranges::any_of(evidence_, proves_growth)) return;
+      }
       if (counted.obstacle && std::ranges::any_of(evidence_, is_from_valgrind)) return;
       std::erase_if(evidence_, is_from_valgrind);
       if (counted.obstacle && is_timed && !grew_in_every_pair(state.calls()) && !grew_in_every_pair(state.bytes()))
@@ -200,11 +234,13 @@ class AllocationVerdicts {
     if (needs_calls)
       std::erase_if(evidence_, [&](const gate::Evidence& e) { return is_from_valgrind(e) && !has_calls(e); });
     if (std::ranges::any_of(evidence_, is_from_valgrind)) return;
-    const bool was_tried = has_metric(context_.policy, Metric::instructions);
-    if (!was_tried && context_.tools.launcher.now() < end && add_from_valgrind(state.task, needs_calls)) return;
-    if (is_timed && state.failure->problem != Problem::failed)
+    if (may_start_valgrind && add_from_valgrind(state.task, needs_calls)) return;
+    // A gate that relies on Valgrind mustn't begin to pass if that is no longer installed.
+    const std::string no_valgrind = uncountable(state.task).empty() ? context_.tools.launcher.counting_obstacle() : "";
+    if (is_timed && state.failure->problem != Problem::failed && no_valgrind.empty())
       return unsupported_[state.failure->why].push_back(state.task.base.name);
-    evidence_.push_back(without_allocation_verdict(state, "its allocations weren't counted: " + state.failure->why));
+    const std::string why = state.failure->why + (no_valgrind.empty() ? "" : "; " + no_valgrind);
+    evidence_.push_back(without_allocation_verdict(state, "its allocations weren't counted: " + why));
   }
 
   std::vector<Finding> findings() const {
@@ -254,6 +290,7 @@ std::vector<Finding> compare_allocations(const AllocationInput& input, const Com
   PairedResults untimed;
   std::unique_ptr<const FileLock> claim;
   if (has_metric(policy, Metric::allocations) && !measures_time(policy.metrics)) {
+    if (!has_metric(policy, Metric::instructions)) refuse_if_none_is_countable(input.selected);
     if (policy.metrics.size() == 1)  // no other step has claimed a core
       claim = launcher.claim_cores(1, [&](const std::string& line) { context.tools.listener.say(line); });
     untimed = calibrate_benchmarks({input.selected.begin(), input.selected.end()}, trying_share * input.left_s,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <limits>
 #include <utility>
 
 #include "harness/pairing/groups.h"
@@ -16,6 +17,9 @@ using CountProblem = AllocationCount::Problem;
 
 // Less than half a call is a cost that many operations share. Eight bytes are the smallest object of most runtimes.
 constexpr double least_calls_change = 0.5, least_bytes_change = 8, least_bytes_share = 0.01;
+// A smaller change needs this many calls in the whole counted run. Fewer may come from a container that grows once
+// more.
+constexpr double least_calls_in_run = 8;
 
 JudgedAllocations judged_allocations(const AllocationState& state, stats::Contrast contrast, bool is_bytes,
                                      double least_change) {
@@ -129,13 +133,23 @@ void keep_affordable(std::vector<AllocationState*>& states, double left_s) {
 }  // namespace
 
 JudgedAllocations AllocationState::calls() const {
-  stats::Contrast contrast;
+  stats::Contrast rounded, exact;
+  double fewest_operations = std::numeric_limits<double>::infinity();
   for (const auto& [base, head] : pairs) {
     if (!base.count.calls || !head.count.calls) continue;
-    contrast.base.push_back(std::round(100 * *base.count.calls) / 100);
-    contrast.head.push_back(std::round(100 * *head.count.calls) / 100);
+    rounded.base.push_back(std::round(100 * *base.count.calls) / 100);
+    rounded.head.push_back(std::round(100 * *head.count.calls) / 100);
+    exact.base.push_back(*base.count.calls);
+    exact.head.push_back(*head.count.calls);
+    fewest_operations = std::min({fewest_operations, base.count.operations, head.count.operations});
   }
-  return judged_allocations(*this, std::move(contrast), false, least_calls_change);
+  const auto shows_change = [](const JudgedAllocations& judged) {
+    return judged.is_clear() || judged.shift == AllocationShift::open;
+  };
+  JudgedAllocations large = judged_allocations(*this, std::move(rounded), false, least_calls_change);
+  if (!judges_small_changes || shows_change(large)) return large;
+  JudgedAllocations small = judged_allocations(*this, std::move(exact), false, least_calls_in_run / fewest_operations);
+  return shows_change(small) ? std::move(small) : std::move(large);
 }
 
 JudgedAllocations AllocationState::bytes() const {

@@ -28,6 +28,7 @@ struct AllocationState {
   std::vector<std::array<CountedAllocations, 2>> pairs = {};
   std::optional<AllocationCount> failure = {};  // with the reason why there are no more pairs
   bool has_first_look = false;
+  bool judges_small_changes = false;  // A change of less than half a call counts, too.
 
   JudgedAllocations calls() const;
   JudgedAllocations bytes() const;

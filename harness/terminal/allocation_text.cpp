@@ -23,6 +23,12 @@ std::string allocation_calls_text(double calls) {
   return digits;
 }
 
+// Rounded counts would hide a rare call.
+std::string changed_calls_text(double base, double head, const std::string& arrow) {
+  const std::string before = allocation_calls_text(base), after = allocation_calls_text(head);
+  return before != after || base == head ? before + arrow + after : fmt::format("{:g}{}{:g}", base, arrow, head);
+}
+
 // Rounded sizes would hide a small object among many.
 std::string allocation_bytes_text(const AllocationChange& change, const std::string& arrow, bool utf8) {
   const Quantity base = quantity(change.base_bytes, "B", utf8), head = quantity(change.head_bytes, "B", utf8);
@@ -74,10 +80,8 @@ std::optional<AllocationChange> allocation_change_of(const Verdict& verdict, std
 std::string allocation_text(const AllocationChange& change, bool utf8) {
   const std::string arrow = utf8 ? " → " : " -> ";
   std::string text = allocation_bytes_text(change, arrow, utf8);
-  if (change.base_calls && change.head_calls) {
-    text = fmt::format("{}{}{} ({})", allocation_calls_text(*change.base_calls), arrow,
-                       allocation_calls_text(*change.head_calls), text);
-  }
+  if (change.base_calls && change.head_calls)
+    text = fmt::format("{} ({})", changed_calls_text(*change.base_calls, *change.head_calls, arrow), text);
   return change.function.empty() ? text : text + ", more in " + change.function;
 }
 
