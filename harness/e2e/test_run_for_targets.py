@@ -29,6 +29,14 @@ def test_a_run_answers_the_targets_and_a_skip_is_no_failure(project: Any, option
     assert rows["checks"]["value"] == 1
 
 
+def test_all_suites_may_be_only_for_targets(project: Any) -> None:
+    write_project(project)
+    with (project.folder / "bench.toml").open("a") as config:
+        config.write('tags = ["targets"]\n')
+    result = project.call("run", "--targets", "--json", "--seed", "1")
+    assert result.code == 0 and "dot" in {row["benchmark"] for row in result.json["results"]}
+
+
 def test_options_that_contradict_it_are_refused(project: Any) -> None:
     write_project(project)
     for options, message in [(["--launches", "3"], "leave out --suite"), (["-f", "other"], "no target or chart uses these benchmarks")]:

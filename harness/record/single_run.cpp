@@ -180,7 +180,9 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
   const bool follows_targets = is_for_all && !request.gaps;
   const budget::Targets targets = follows_targets ? budget::read_targets("") : budget::Targets();
   std::vector<UnlistedSuite> unlisted, unlisted_for_targets;
-  auto arms = arms_of(tools.launcher, suites, lanes, &unlisted);
+  std::vector<std::unique_ptr<Arm>> arms;
+  // If all suites have the tag `targets`, they're only added below.
+  if (!suites.empty() || !is_for_all) arms = arms_of(tools.launcher, suites, lanes, &unlisted);
   if (is_for_all) {
     std::ranges::move(
         arms_for_targets(tools, unlisted_for_targets, request.is_for_targets ? &targets.budgets : nullptr),
