@@ -30,7 +30,7 @@ class Tool:
     tail: str
     build: str  # These shell commands build and run a fresh clone without swarmperf, with the tool's defaults.
     run: str
-    longer: str = ""  # These arguments of `run` measure each benchmark for 2 s, and `mean` finds the mean in the output.
+    alone: str = ""  # This command measures only the benchmark NAME, for 2 s, and `mean` finds the mean in its output. RUN stands for `run`.
     mean: str = ""
     only_first: str = ""  # A tool that takes long runs only the first benchmark with these arguments, and its time is scaled.
     lock: str = "true"  # This command writes the lock file.
@@ -60,17 +60,18 @@ TOOLS = {
     "google": Tool(
         sources.CPP, {"CMakeLists.txt": cmake("benchmark::benchmark")}, "bench.cpp", "#include <benchmark/benchmark.h>",
         "unsigned NAME();\nstatic void BM_NAME(benchmark::State& state) { for (auto _ : state) benchmark::DoNotOptimize(NAME()); }\nBENCHMARK(BM_NAME);",
-        "BENCHMARK_MAIN();", CMAKE_BUILD, "build/shop_bench", "--benchmark_min_time=2", r"BM_(?P<name>\w+) +(?P<number>[\d.]+) ns"),
+        "BENCHMARK_MAIN();", CMAKE_BUILD, "build/shop_bench", "RUN --benchmark_min_time=2 --benchmark_filter=NAME",
+        r"BM_(?P<name>\w+) +(?P<number>[\d.]+) ns"),
     "catch2": Tool(
         sources.CPP, {"CMakeLists.txt": cmake("Catch2::Catch2", "main.cpp"), "main.cpp": "#define CATCH_CONFIG_MAIN\n" + CATCH}, "bench.cpp", CATCH,
         'unsigned NAME();\nTEST_CASE("NAME", "[benchmark]") { BENCHMARK("all") { return NAME(); }; }', "", CMAKE_BUILD, "build/shop_bench"),
     "go": Tool(
         sources.GO, {"go.mod": "module example.org/shop\n\ngo 1.21\n"}, "shop_test.go", 'package shop\n\nimport "testing"\n\nvar sink uint32',
         "func Benchmark_NAME(b *testing.B) { for i := 0; i < b.N; i++ { sink += NAME() } }", "", "go test -vet off -c -o plain",
-        "./plain -test.run '^$' -test.bench .", "-test.benchtime 2s", r"Benchmark_(?P<name>\w+)\S*\s+\d+\s+(?P<number>[\d.]+) ns/op"),
+        "./plain -test.run '^$' -test.bench .", "RUN -test.benchtime 2s -test.bench NAME", r"Benchmark_(?P<name>\w+)\S*\s+\d+\s+(?P<number>[\d.]+) ns/op"),
     "pytest": Tool(
         sources.PYTHON, {}, "benchmarks/test_shop.py", "import shop", "\ndef test_NAME(benchmark):\n    benchmark(shop.NAME)", "", "true",
-        "python3 -m pytest -q benchmarks", "--benchmark-max-time=2 --benchmark-columns=mean --benchmark-time-unit=ns",
+        "python3 -m pytest -q benchmarks", "RUN -k NAME --benchmark-max-time=2 --benchmark-columns=mean --benchmark-time-unit=ns",
         r"(?m)^test_(?P<name>\w+) +(?P<number>[\d.,]+)"),
     "tinybench": Tool(
         sources.JAVASCRIPT, npm("node bench/shop.js", tinybench="4.0.1"), "bench/shop.js",
@@ -78,14 +79,15 @@ TOOLS = {
         "const bench = new Bench(process.argv.includes('--longer') ? { time: 2000 } : {});",
         "bench.add('NAME', () => { globalThis.sink = shop.NAME(); });",
         "await bench.run();\nfor (const task of bench.tasks) console.log(`${task.name}: ${task.result.latency.mean} ms`);",
-        NPM_INSTALL, "node bench/shop.js", "--longer", r"(?P<name>\w+): (?P<number>\S+) (?P<unit>ms)", lock=NPM_INSTALL),
+        NPM_INSTALL, "node bench/shop.js", "sed '/^bench.add/{/NAME/!d}' bench/shop.js > bench/alone.js && node bench/alone.js --longer",
+        r"(?P<name>\w+): (?P<number>\S+) (?P<unit>ms)", lock=NPM_INSTALL),
     "vitest": Tool(
         sources.JAVASCRIPT, npm("vitest bench --run", vitest="3.2.4"), "bench/shop.bench.js",
         "import { bench } from 'vitest';\nimport * as shop from '../src/index.js';", "bench('NAME', () => { globalThis.sink = shop.NAME(); });", "",
         NPM_INSTALL, "node_modules/.bin/vitest bench --run", lock=NPM_INSTALL),
     "divan": Tool(
         sources.RUST, cargo('divan = { version = "=0.1.21", default-features = false }'), "benches/speed.rs", "fn main() { divan::main(); }",
-        "#[divan::bench]\nfn NAME() -> u64 { shop::NAME() }", "", CARGO_BUILD, CARGO_RUN, "--min-time 2",
+        "#[divan::bench]\nfn NAME() -> u64 { shop::NAME() }", "", CARGO_BUILD, CARGO_RUN, "RUN --min-time 2 NAME",
         r"─ (?P<name>\w+) +(?:[\d.]+ \w+ +│ ){3}(?P<number>[\d.]+) (?P<unit>\w+)", lock="cargo generate-lockfile"),
     "criterion": Tool(
         sources.RUST, cargo('criterion = { version = "=0.5.1", default-features = false }'), "benches/speed.rs", "fn all(c: &mut criterion::Criterion) {",
@@ -95,7 +97,8 @@ TOOLS = {
         sources.JAVA, {"pom.xml": POM}, "src/main/java/shop/ShopBenchmark.java", "package shop;\npublic class ShopBenchmark {",
         "  @org.openjdk.jmh.annotations.Benchmark public int NAME() throws Exception { return Shop.NAME(); }", "}",
         "mvn --batch-mode --quiet compile dependency:copy-dependencies",
-        "java -Djmh.ignoreLock=true -cp 'target/classes:target/dependency/*' org.openjdk.jmh.Main", "-bm avgt -tu ns -f 1 -wi 1 -w 1s -i 1 -r 2s",
+        "java -Djmh.ignoreLock=true -cp 'target/classes:target/dependency/*' org.openjdk.jmh.Main",
+        "RUN -bm avgt -tu ns -f 1 -wi 1 -w 1s -i 1 -r 2s NAME",
         r"ShopBenchmark\.(?P<name>\w+) +avgt +(?P<number>[\d.]+) +ns/op", only_first="NAME"),
 }
 
@@ -146,7 +149,9 @@ class Project(Repository):
             self.ready.write_text(program)
 
     def plain_means(self, branch: str) -> dict[str, float]:
-        return dict(times_in(self.shell(f"{self.tool.run} {self.tool.longer}", self.work / f"plain_{branch}"), self.tool.mean))
+        """Runs each benchmark in a process of its own, because a heap that an earlier one has grown would hide its page faults."""
+        commands = [self.tool.alone.replace("NAME", name).replace("RUN", self.tool.run) for name in self.names]
+        return dict(times_in(self.shell(" && ".join(commands), self.work / f"plain_{branch}"), self.tool.mean))
 
     def plain_seconds(self, branch: str) -> float:
         started_s = time.monotonic()
