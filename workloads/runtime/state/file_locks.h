@@ -15,7 +15,6 @@
 #include <string>
 #include <string_view>
 #include <system_error>
-#include <utility>
 
 namespace workloads::swarm {
 
@@ -26,7 +25,15 @@ class FileLocks {
   static constexpr int retries = 10;
   static constexpr std::chrono::milliseconds retry_pause{50};
 
-  explicit FileLocks(std::string database) : database_(std::move(database)) {}
+  // `database` is the name that SQLite gets: a path, or a URI that begins with "file:".
+  explicit FileLocks(const std::string& database) {
+    const bool is_uri = database.starts_with("file:");
+    const std::string name = is_uri ? database.substr(5, database.find('?') - 5) : database;
+    if (name.empty() || name == ":memory:" || (is_uri && database.find("mode=memory") != std::string::npos)) return;
+    std::error_code error;
+    database_ = std::filesystem::absolute(name, error).string();  // The program may change its folder later.
+    if (error) database_ = name;
+  }
   ~FileLocks() {
     if (file_ >= 0) close(file_);
   }
@@ -36,7 +43,7 @@ class FileLocks {
   enum class Result { locked, in_use, failed };
   // Never waits. After Result::failed, problem() returns the reason.
   Result try_lock(std::string_view name) {
-    if (database_.empty() || database_ == ":memory:") return Result::locked;  // SQLite doesn't share these.
+    if (database_.empty()) return Result::locked;
     if (file_ < 0) {
       std::error_code error;
       const std::filesystem::path target = std::filesystem::canonical(database_, error);  // Links share one file.
@@ -67,7 +74,7 @@ class FileLocks {
     return fcntl(file_, F_OFD_SETLK, &range) == 0 || (errno == EINVAL && fcntl(file_, F_SETLK, &range) == 0);
   }
 
-  const std::string database_;
+  std::string database_;  // This is empty for a database in memory, which no other process can open.
   std::string path_, problem_;
   int file_ = -1;
 };

@@ -240,6 +240,12 @@ TEST_F(StateStoreTest, ASecondWriterIsRefusedAndTheFirstContinues) {
   EXPECT_TRUE(save_one(first, 1, filled(10, 3))) << first.problem();
 }
 
+TEST_F(StateStoreTest, InMemoryNeedsNoLock) {
+  StateStore first(":memory:"), second(":memory:");
+  EXPECT_TRUE(save_one(first, 1, filled(10, 1))) << first.problem();
+  EXPECT_TRUE(save_one(second, 1, filled(10, 2))) << second.problem();
+}
+
 TEST_F(StateStoreTest, WhatWasRefusedStopsNoOtherAgent) {
   StateStore store(path);
   const Bytes large = filled(65 << 20, 0), small = filled(10, 1);
