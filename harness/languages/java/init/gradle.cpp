@@ -42,7 +42,8 @@ bool declares_benchmarks(const std::string& file) {
   static const std::set<std::string> endings = {".groovy", ".java", ".kt", ".scala"};
   if (!endings.contains(fs::path(file).extension())) return false;
   const std::string text = whole_file(file).value_or("");
-  return text.find("org.openjdk.jmh") != std::string::npos && text.find("@Benchmark") != std::string::npos;
+  return text.find("@org.openjdk.jmh.annotations.Benchmark") != std::string::npos ||
+         (text.find("org.openjdk.jmh") != std::string::npos && text.find("@Benchmark") != std::string::npos);
 }
 
 // A subproject needs no build file of its own, so the usual layout PROJECT/src/SET/ decides.

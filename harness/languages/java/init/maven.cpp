@@ -34,8 +34,10 @@ std::vector<std::string> modules_in(const std::vector<std::string>& files) {
 // Returns whether a module has benchmarks. A parent module may only list JMH's version.
 bool has_benchmarks(const std::string& module, const std::vector<std::string>& files) {
   return std::any_of(files.begin(), files.end(), [&](const std::string& file) {
-    return (module == "." || file.starts_with(module + "/")) && file.ends_with(".java") &&
-           whole_file(file).value_or("").find("@Benchmark") != std::string::npos;
+    if ((module != "." && !file.starts_with(module + "/")) || !file.ends_with(".java")) return false;
+    const std::string source = whole_file(file).value_or("");
+    return source.find("@Benchmark") != std::string::npos ||
+           source.find("@org.openjdk.jmh.annotations.Benchmark") != std::string::npos;
   });
 }
 
@@ -104,7 +106,12 @@ struct Module {
   std::string build_command() const {
     const std::string selection =
         folder == "." ? "" : (has_modules() ? "--also-make --projects " : "--file ") + harness::quoted(folder) + " ";
-    return "mvn --batch-mode --quiet " + selection + "-DskipTests package";
+    // A value of skipTests in a pom.xml overrides the command line's, but Surefire has an older option, too.
+    const bool sets_skip_tests = std::ranges::any_of(files, [](const std::string& file) {
+      return file.ends_with("pom.xml") && whole_file(file).value_or("").find("<skipTests>") != std::string::npos;
+    });
+    return "mvn --batch-mode --quiet " + selection + (sets_skip_tests ? "-Dmaven.test.skip.exec " : "") +
+           "-DskipTests package";
   }
 
   // Returns what went wrong, or "".

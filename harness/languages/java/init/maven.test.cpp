@@ -19,7 +19,7 @@ void write_program(const std::string& name, const std::string& lines) {
 }
 
 // Returns what init finds in a library with this pom.xml, whose benchmarks are in the folder "speed".
-Recipe recipe_for(const std::string& pom) {
+Recipe recipe_for(const std::string& pom, const std::string& annotation = "@Benchmark") {
   const harness::TemporaryFolder folder;
   const fs::path before = fs::current_path();
   fs::current_path(folder.path);
@@ -28,7 +28,7 @@ Recipe recipe_for(const std::string& pom) {
   std::ofstream("pom.xml") << pom;
   std::ofstream("speed/pom.xml")
       << "<project><artifactId>jmh-core</artifactId><artifactId>parser</artifactId></project>";
-  std::ofstream("speed/src/Parse.java") << "@Benchmark";
+  std::ofstream("speed/src/Parse.java") << annotation;
   write_program("mvn", "mkdir -p speed/target/classes");
   write_program("jar", "");
   write_program("java",
@@ -53,6 +53,19 @@ TEST(MavenProjects, AModuleGetsItsSiblingsFromTheSameBuild) {
   EXPECT_EQ(recipe.commands[1],
             "mvn --batch-mode --quiet --also-make --projects speed -DskipTests package "
             "dependency:copy-dependencies -DoutputDirectory=target/libraries");
+}
+
+TEST(MavenProjects, TestsAreSkippedEvenIfThePomEnablesThem) {
+  const Recipe recipe = recipe_for("<project><module>speed</module><skipTests>false</skipTests></project>");
+  ASSERT_EQ(recipe.commands.size(), 2U);
+  EXPECT_NE(recipe.commands[1].find(" -Dmaven.test.skip.exec -DskipTests "), std::string::npos);
+}
+
+TEST(MavenProjects, TheAnnotationMayHaveItsFullName) {
+  const Recipe recipe =
+      recipe_for("<project><module>speed</module></project>", "@org.openjdk.jmh.annotations.Benchmark");
+  ASSERT_EQ(recipe.suites.size(), 1U);
+  EXPECT_EQ(recipe.suites[0].problem, "");
 }
 
 TEST(MavenProjects, ASeparateProjectMeasuresTheLibraryOfItsCommit) {
