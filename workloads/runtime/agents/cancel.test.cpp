@@ -71,15 +71,20 @@ Task<> block_in(Context& self, SilentWorld& world, Blocker blocker) {
     co_await when_all(block_in(self, world, Blocker::sleep), with_timeout(1h, block_in(self, world, Blocker::ask)),
                       first_of(block_in(self, world, Blocker::ended), block_in(self, world, Blocker::ended)));
   }
-  while (blocker == Blocker::connect) {  // Loopback connects at once, so it takes many attempts to be cancelled in one.
-    const Listener listener(world.system);
-    co_await Connection::open(self, "127.0.0.1", listener.port(), 1h);
+  if (blocker == Blocker::connect) {
+    for (;;) {  // Loopback connects at once, so it takes many attempts to be cancelled in one.
+      const Listener listener(world.system);
+      co_await Connection::open(self, "127.0.0.1", listener.port(), 1h);
+    }
   }
   if (blocker == Blocker::read || blocker == Blocker::write) {
     Connection connection = co_await Connection::open(self, "127.0.0.1", world.deaf.port(), 1h);
-    if (blocker == Blocker::read) co_await connection.read_line(self, 1h);
+    if (blocker == Blocker::read) {
+      co_await connection.read_line(self, 1h);
+      co_return;
+    }
     const std::string bytes(1 << 18, 'x');
-    while (blocker == Blocker::write) co_await connection.write(self, bytes, 1h);
+    for (;;) co_await connection.write(self, bytes, 1h);
   }
 }
 
@@ -94,6 +99,7 @@ TEST(Cancelling, DismissalAndTheEndOfAParentEndEveryWait) {
     SilentWorld world(2);
     world.system.spawn([&](Context& self) -> Agent {
       std::vector<Address> children;
+      children.reserve(std::size_t(Blocker::count));
       for (int i = 0; i < int(Blocker::count); ++i)
         children.push_back(self.spawn({.restarts = 3}, block_then_act, &world, Blocker(i), &acts));
       co_await self.sleep(30ms);

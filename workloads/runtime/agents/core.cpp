@@ -94,7 +94,7 @@ Core::Core(SystemOptions options)
   probe_ = probe.get();
   coordinator_.add(std::move(probe));
   for (std::size_t i = 0; i < seats_.size(); ++i) vacant_[coordinator_.home_of(i)].push_back(seats_[i]);
-  const auto ring = [this](Alarm& alarm) { static_cast<AgentSlot&>(alarm).ring(); };
+  const auto ring = [](Alarm& alarm) { static_cast<AgentSlot&>(alarm).ring(); };
   // A hung agent is detected at most a quarter of the limit late.
   const Duration max_poll_interval = std::chrono::milliseconds{250};
   const Duration poll_interval =
