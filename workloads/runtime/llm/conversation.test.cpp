@@ -273,10 +273,10 @@ TEST_F(Conversations, RepeatACallOnceItHasEnded) {
   const auto take_long = [&](Context& context) -> Task<std::string> {
     const std::string state = "run " + std::to_string(runs + 1);
     co_await context.save(state);
-    if (++runs == 1) {
-      while (!context.is_dismissed()) co_await context.sleep(1ms);
-      co_await context.sleep(100ms);
-    }
+    if (++runs > 1) co_return state;
+    co_await context.receive();  // This returns when the call is cancelled.
+    const CancelShield shield(context);
+    co_await context.sleep(100ms);
     co_return state;
   };
   const auto wait_for_it = [&](Context& context) -> Task<> {
