@@ -85,6 +85,7 @@ constexpr bool is_supported() {
 // The compiler prints these template arguments before the error, and so names the member and its type.
 template <auto member, class MemberType>
 struct CheckMember {
+  // True if the member has a JSON form.
   static constexpr bool is_valid = is_supported<MemberType>();
   static_assert(is_valid,
                 "this member has no JSON form; use a number, bool, enum, std::string, std::vector, std::array, "

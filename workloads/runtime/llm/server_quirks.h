@@ -41,6 +41,7 @@ bool means_context_full(int status, const std::string& error_body);
 struct ReasoningExpired : ModelError {
   using ModelError::ModelError;
 };
+// Returns whether an error reports such expired reasoning.
 bool means_reasoning_expired(const std::string& error_body);
 
 // Warns once if the server has counted far fewer tokens than the prompt must have. Ollama drops the messages that don't

@@ -55,6 +55,7 @@ template <class T>
 struct Awaited {
   using Result = T;
 };
+// Awaiting a Task yields its value.
 template <class T>
 struct Awaited<Task<T>> {
   using Result = T;
