@@ -23,6 +23,8 @@ from repository import BrokenCase, Repository, work_folder
 COMMITS = 8
 NEAR_LINES = 2
 STATEMENT = r"(?m)^(?=(?P<indent>[ \t]+)(?:return|if|for|while|let|const|final|auto|\w+ :?=) )"
+# The work in PROJECTS calls System.nanoTime(), which Flight Recorder can't sample (docs/cause.md).
+JAVA_WORK = "for (int planted = 0; planted < 300; planted++) Math.random();"
 CHECKS = "function", "line", "wrong place", "commit"
 
 
@@ -76,7 +78,7 @@ def run_case(options: argparse.Namespace, language: str, seed: int, work: Path) 
     project = PROJECTS[language]
     repository = set_up(options, language, work)
     if not repository.shell(f"git branch --list seed-{seed}"):
-        statement = project.work.removeprefix(r"\g<indent>").strip()
+        statement = JAVA_WORK if language == "java" else project.work.removeprefix(r"\g<indent>").strip()
         plant(repository, dataclasses.replace(project, function=STATEMENT, work=rf"\g<indent>{statement}"), seed)
     planted = commit_branch(repository, project, seed)
     answer = repository.gate(options, "main", f"eight-{seed}", "--quiet", *options.gate.split())
