@@ -50,7 +50,7 @@ double spread_of_alignments(const PairedTask& task, bool is_head) {
 
 std::optional<Finding> alignment_note(const BenchmarkState& state, const std::vector<std::string>& changed_functions) {
   const Task& task = state.measured.task;
-  // In such suites, as in Go's, layout numbers are unrelated to alignment.
+  // In suites with random alignment, such as Go's, layout numbers are unrelated to alignment.
   if (has_random_alignment(task.base_arm->suite.kind)) return std::nullopt;
   const PairedTask& pairs = state.fresh.pairs.size() > state.measured.pairs.size() ? state.fresh : state.measured;
   const double spread = std::max(spread_of_alignments(pairs, false), spread_of_alignments(pairs, true));

@@ -76,7 +76,7 @@ std::vector<AllocationState> allocation_states(std::span<const BenchmarkState> t
         state.measured.pairs.empty() ? needs_verdicts && state.measured.failure.empty() : !evidence_of(state).obstacle;
     if (!state.is_control && is_comparable) runnable.push_back(&state);
   }
-  // If time runs out, those whose time may have changed have been counted.
+  // Count the benchmarks whose time may have changed first, in case time runs out.
   std::stable_partition(runnable.begin(), runnable.end(),
                         [](const BenchmarkState* state) { return state->judged.judgement.call != gate::Call::same; });
   std::vector<AllocationState> states;
@@ -152,7 +152,8 @@ gate::Evidence allocation_verdict(const JudgedAllocations& counts, gate::Call ca
   return {.contrast = contrast, .judged = judged, .tolerance = tolerance};
 }
 
-// A benchmark gets one row. It's about the calls, unless only the bytes have a worse result or any change.
+// A benchmark gets one row. The row reports the calls, unless the bytes have a worse result or are the only metric that
+// changed.
 gate::Evidence allocation_evidence(const AllocationState& state, const Policy& policy) {
   using gate::AllocationShift;
   std::vector<JudgedAllocations> metrics = {state.calls(), state.bytes()};
@@ -208,7 +209,8 @@ class AllocationVerdicts {
              (series.lane == lane || (state.failure && lane == avx512_platform && series.lane == avx2_platform));
     };
     using Problem = AllocationCount::Problem;
-    // If the times have a verdict, a benchmark that can't be judged only gets a warning, unless the change is suspect.
+    // If the times have a verdict, a benchmark that can't be judged only gets a warning, unless its allocations grew in
+    // every pair.
     const bool is_timed = measures_time(context_.policy.metrics);
     // If instructions are a metric, Valgrind has already counted.
     const bool may_start_valgrind =
@@ -269,8 +271,9 @@ class AllocationVerdicts {
   std::map<std::string, std::vector<std::string>> unsupported_;  // benchmarks by reason
 };
 
-// Without verdicts, the first pair of each benchmark gets a tenth of the time that the times took. With them, counting
-// goes on even if the times have used up the limit, because the gate would otherwise have no verdict.
+// If no verdicts are needed, the first pairs of all benchmarks together get a tenth of the time that timing took. If
+// verdicts are needed, counting continues even if timing has used up the limit, because the gate would otherwise have
+// no verdict.
 AllocationPlan allocation_plan(const AllocationInput& input, const Policy& policy, const Launcher& launcher) {
   constexpr double first_looks_share = 0.1, shortest_s = 2;
   if (has_metric(policy, Metric::allocations)) {
@@ -295,7 +298,7 @@ std::vector<Finding> compare_allocations(const AllocationInput& input, const Com
       claim = launcher.claim_cores(1, [&](const std::string& line) { context.tools.listener.say(line); });
     untimed = calibrate_benchmarks({input.selected.begin(), input.selected.end()}, trying_share * input.left_s,
                                    context.tools, context.random);
-    // The counting of instructions has already reported the benchmarks that don't run.
+    // Instruction counting has already reported the benchmarks that don't run.
     if (!has_metric(policy, Metric::instructions))
       std::ranges::move(untimed.uncalibrated, std::back_inserter(evidence));
   }

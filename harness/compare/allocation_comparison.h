@@ -1,5 +1,5 @@
 // Compares the allocations of two versions, after their times (docs/allocations.md). A clear change always becomes a
-// finding. If the policy has the metric `allocations`, each benchmark also gets a verdict on them.
+// finding. If the policy has the metric `allocations`, each benchmark also gets a verdict on its allocations.
 #pragma once
 
 #include <span>
@@ -12,12 +12,12 @@ namespace harness {
 struct AllocationInput {
   std::span<const BenchmarkState> timed;  // used if time is a metric
   std::span<const Task> selected;         // used otherwise
-  double timing_s = 0;                    // how long the times took
-  double left_s = 0;                      // until the time limit
+  double timing_s = 0;                    // how long the timing step took
+  double left_s = 0;                      // seconds until the time limit
 };
 
-// Adds the verdicts' evidence, and returns the findings. If `evidence` has Valgrind's counts of allocations, they only
-// stay where no others replace them.
+// Adds the verdicts' evidence, and returns the findings. If `evidence` has Valgrind's counts of allocations, they're
+// kept unless the new counts replace them.
 std::vector<Finding> compare_allocations(const AllocationInput& input, const ComparisonContext& context,
                                          std::vector<gate::Evidence>& evidence);
 

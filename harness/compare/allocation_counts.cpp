@@ -15,7 +15,8 @@ namespace {
 using gate::AllocationShift;
 using CountProblem = AllocationCount::Problem;
 
-// Less than half a call is a cost that many operations share. Eight bytes are the smallest object of most runtimes.
+// A change of less than half a call per operation is a cost that's spread over many operations. Eight bytes is the
+// smallest object size in most runtimes.
 constexpr double least_calls_change = 0.5, least_bytes_change = 8, least_bytes_share = 0.01;
 // A smaller change needs this many calls in the whole counted run. Fewer may come from a container that grows once
 // more.
@@ -51,7 +52,7 @@ std::optional<AllocationCount> problem_in(const std::array<CountedAllocations, 2
   if (base.problem == CountProblem::failed && head.problem == CountProblem::failed)
     return AllocationCount::none_because(CountProblem::unsupported, head.why);
   if (base.problem == head.problem) return base.problem == CountProblem::none ? std::nullopt : std::optional(head);
-  // A change that makes a benchmark uncountable mustn't pass as one that never could be counted.
+  // A change that makes a benchmark uncountable mustn't be treated as if the benchmark had never been countable.
   AllocationCount worse = head.problem != CountProblem::none ? head : base;
   if (worse.problem == CountProblem::unsupported) worse.problem = CountProblem::failed;
   return worse;
@@ -62,7 +63,7 @@ void add_allocation_pair(AllocationState& state, std::array<CountedAllocations, 
   state.failure = problem_in(pair);
   if (state.failure) return;
   state.pairs.push_back(std::move(pair));
-  // A rough pair only shows whether a closer look is worth its time.
+  // A rough pair only shows whether a closer look is worthwhile.
   if (is_rough && needs_allocation_pair(state, false)) state.pairs.clear();
 }
 
@@ -88,7 +89,7 @@ AllocationRound new_allocation_round(Launcher& launcher, Random& random) {
   return round;
 }
 
-// Takes one more pair of each state, as far as the time allows.
+// Takes one more pair for each benchmark, as long as there's time.
 void take_allocation_round(const std::vector<AllocationState*>& states, bool is_rough, Deadline end, Launcher& launcher,
                            Random& random) {
   const std::vector<std::vector<AllocationState*>> groups = counting_groups(states);
@@ -119,7 +120,7 @@ void take_allocation_round(const std::vector<AllocationState*>& states, bool is_
 // Removes the benchmarks whose operations are too slow for the time that's left. A deadline alone isn't enough, because
 // one process counts a whole group, and isn't interrupted.
 void keep_affordable(std::vector<AllocationState*>& states, double left_s) {
-  constexpr double versions = 2, fewest_operations = 4;  // including those that warm up
+  constexpr double versions = 2, fewest_operations = 4;  // including warm-up operations
   std::vector<AllocationState*> kept;
   for (AllocationState* state : states) {
     const double cost_s = versions * (state->task.prepared_s + fewest_operations * state->task.operation_s);
@@ -158,7 +159,7 @@ JudgedAllocations AllocationState::bytes() const {
   for (const auto& [base, head] : pairs) {
     contrast.base.push_back(std::round(base.count.bytes));
     contrast.head.push_back(std::round(head.count.bytes));
-    // Without calls, the bytes alone have to show one more small object.
+    // If calls aren't counted, the bytes alone have to reveal one extra small object.
     least_change = std::max({least_change, base.count.bytes_error, head.count.bytes_error,
                              base.count.calls ? least_bytes_share * base.count.bytes : 0});
   }

@@ -1,4 +1,4 @@
-// Takes pairs of allocation counts: one for each benchmark, and more only for those whose versions differ.
+// Takes pairs of allocation counts: one pair for each benchmark, and more only if its versions differ.
 #pragma once
 
 #include <array>
@@ -14,7 +14,7 @@ namespace harness {
 
 // The counts of calls or of bytes, with their judgement.
 struct JudgedAllocations {
-  stats::Contrast contrast = {};  // it has no values if the runtime doesn't count this
+  stats::Contrast contrast = {};  // has no values if the runtime doesn't count this metric
   double least_change = 0;
   gate::AllocationShift shift = gate::AllocationShift::none;
 
@@ -26,7 +26,7 @@ struct AllocationState {
   Task task;
   double tolerance = 0;  // as a fraction; a smaller change doesn't count
   std::vector<std::array<CountedAllocations, 2>> pairs = {};
-  std::optional<AllocationCount> failure = {};  // with the reason why there are no more pairs
+  std::optional<AllocationCount> failure = {};  // holds the reason why there are no more pairs
   bool has_first_look = false;
   bool judges_small_changes = false;  // A change of less than half a call counts, too.
 
@@ -35,7 +35,7 @@ struct AllocationState {
 };
 
 struct AllocationPlan {
-  bool needs_verdicts = false;  // otherwise only clear changes matter, and counting ends as soon as there's none
+  bool needs_verdicts = false;  // if false, counting stops as soon as a clear change is ruled out
   Deadline first_looks_end, end;
 };
 
@@ -45,7 +45,7 @@ Task task_for_counting(Task task, double operation_s);
 void take_allocation_pairs(std::span<AllocationState> states, const AllocationPlan& plan, Launcher& launcher,
                            Random& random);
 
-// Launches one more pair that finds out which functions allocate. Returns nothing if that fails.
+// Launches one more pair to find out which functions allocate. Returns nothing if that fails.
 std::optional<std::array<AllocationCount, 2>> count_by_function(const Task& task, Launcher& launcher, Random& random);
 
 }  // namespace harness

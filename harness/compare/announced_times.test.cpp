@@ -1,4 +1,4 @@
-// Compares the remaining time that a comparison shows with the time that it then takes.
+// Compares the remaining time that a comparison shows with the time that it actually takes.
 #include <gmock/gmock.h>
 
 #include <limits>
@@ -12,7 +12,8 @@ namespace {
 
 class AnnouncedTimes : public Sessions {
  protected:
-  // From the plan on, each remaining time that's shown has to be right within a factor of two, give or take `spare_s`.
+  // Once the plan is printed, each estimate of the remaining time has to be right to within a factor of two, give or
+  // take `spare_s`.
   void expect_right_times(const Request& request = {}, double spare_s = 0.01) {
     struct Announced : Listener {
       explicit Announced(const ScriptedLauncher& launcher) : clock(launcher) {}
@@ -35,8 +36,9 @@ class AnnouncedTimes : public Sessions {
   }
 };
 
-// Three benchmarks have a bad pair in the first look, so only these go on, and starts take most of the remaining time.
-TEST_F(AnnouncedTimes, IncludeTheStartsThatAFewBenchmarksNeed) {
+// Three benchmarks have a bad pair in the first look, so only they continue, and process start-up takes most of the
+// remaining time.
+TEST_F(AnnouncedTimes, IncludeStartupCostWhenFewBenchmarksRemain) {
   for (std::size_t i = 0; i < 10; ++i) {
     launcher_.benchmarks["b" + std::to_string(i)] = [i](std::size_t pair) {
       return scattered(1e-3, i % 4 == 0 && pair == 2 ? 1.06 : 1)(pair);
@@ -61,10 +63,10 @@ TEST_F(AnnouncedTimes, EndWithTheTimeLimit) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   Request request;
   request.measuring.time_limit_s = 100 * ScriptedLauncher::pair_s;
-  expect_right_times(request, 7 * ScriptedLauncher::pair_s);  // it ends as soon as the rest would decide nothing
+  expect_right_times(request, 7 * ScriptedLauncher::pair_s);  // it stops once more pairs can't decide anything
 }
 
-TEST_F(AnnouncedTimes, AreLeftOutWhileInstructionsAreCountedBeforeAnythingElse) {
+TEST_F(AnnouncedTimes, AreUnknownDuringInitialInstructionCounting) {
   for (const std::string name : {"a", "b", "c"}) {
     launcher_.benchmarks[name] = scattered(1e-3, 1);
     launcher_.instructions[name] = {500, 500};

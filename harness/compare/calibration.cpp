@@ -23,7 +23,7 @@ namespace {
 
 constexpr double notable_preparation_s = 1;  // a shorter preparation may be due to a busy machine
 
-// Returns the group's first name, and how many others it has.
+// Returns the name of the group's first benchmark, followed by the number of other benchmarks.
 std::string names_of(const std::vector<Task>& tasks, const std::vector<std::size_t>& group) {
   const std::string& first = tasks[group[0]].base.name;
   return group.size() == 1 ? first : fmt::format("{} and {} more", first, group.size() - 1);
@@ -47,7 +47,8 @@ GroupCalibration calibrate_task_group(const std::vector<Task>& all, const std::v
   return calibration;
 }
 
-// A process that failed next to another one may have needed the same port or file. One that hung isn't retried.
+// A process that failed while another was running may have needed the same port or file. A process that hung isn't
+// retried.
 bool may_have_collided(const GroupCalibration& calibration) {
   const auto has_failed = [](const Launch& launch) { return !launch.failure.empty() && !launch.skipped; };
   const Task& first = calibration.tasks[0];
@@ -91,7 +92,7 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
   const auto show = [&](std::size_t group) {
     const double elapsed_s = seconds_since(tools.launcher, start);
     const double left_s = std::min(pace.left_s(), limit_s / trying_share - elapsed_s);
-    // Calibrating the self-checks is instant, and doesn't predict how long the others take.
+    // Calibrating the self-checks is instant, and doesn't predict how long the benchmarks take.
     if (!are_controls)
       tools.listener.show(elapsed_s / (elapsed_s + left_s + 1e-9), left_s, "trying " + names_of(tasks, groups[group]));
   };
@@ -107,7 +108,7 @@ PairedResults calibrate_tasks(std::vector<Task> tasks, bool are_controls, double
   };
 
   std::vector<std::size_t> at_once;
-  std::vector<Random> seeded;  // drawn first, so that they don't depend on which core is faster
+  std::vector<Random> seeded;  // drawn first, so that the seeds don't depend on which core is faster
   for (std::size_t group = 0; group < groups.size() && cores > 1; ++group) {
     if (tasks[groups[group][0]].pairing != Pairing::twin) continue;
     at_once.push_back(group);

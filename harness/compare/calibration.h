@@ -1,4 +1,5 @@
-// Calibrates each benchmark before its first pair. That shows how long a pair takes, and what can't be compared.
+// Calibrates each benchmark before its first pair. Calibration shows how long a pair takes, and which benchmarks can't
+// be compared.
 #pragma once
 
 #include <memory>
@@ -22,7 +23,7 @@ struct PairedResults {
 
 // Benchmarks that can't start within `limit_s` stay uncalibrated.
 PairedResults calibrate_benchmarks(std::vector<Task> tasks, double limit_s, Tools& tools, Random& random);
-// The same for self-checks, which have no time limit. If one fails, its pairs will report that.
+// The same for self-checks, which have no time limit. If a self-check fails here, its pairs will report the failure.
 PairedResults calibrate_self_checks(std::vector<Task> tasks, Tools& tools, Random& random);
 
 }  // namespace harness

@@ -1,6 +1,6 @@
-// Estimates how long a measurement will take while its benchmarks are still being calibrated. One that wasn't
-// calibrated yet is expected to take as long as the others of its suite, because a C++ program starts in milliseconds,
-// and Vitest or JMH in seconds.
+// Estimates how long a measurement will take while its benchmarks are still being calibrated. A benchmark that hasn't
+// been calibrated yet is expected to take as long as the others in its suite, because a C++ program starts in
+// milliseconds, whereas Vitest or JMH takes seconds.
 #pragma once
 
 #include <cstddef>
@@ -16,7 +16,7 @@ class CalibrationForecast {
   void expect(const Task& task) { ++suites_[task.base_arm].left; }
   // Records a finished calibration. Measuring the benchmark will take `later_s`.
   void tried(const Task& task, double calibration_s, double later_s);
-  // Returns the seconds until all are measured, or infinity until the first calibration has ended.
+  // Returns the seconds until all benchmarks are measured, or infinity until the first calibration has ended.
   double left_s() const;
 
  private:

@@ -1,4 +1,4 @@
-// Tests how a session judges a benchmark whose operations handle more than before.
+// Tests how a session judges a benchmark whose operations handle more items than before.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

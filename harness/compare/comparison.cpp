@@ -105,8 +105,9 @@ std::vector<Finding> rename_findings(const std::vector<gate::Evidence>& unmatche
   return {several_may_be_renamed("", renames.size(), all)};
 }
 
-// Lists the benchmarks of both sides, and selects those that the request asks for. `policy` is the effective one.
-// Throws Error(usage) if none matches, if one doesn't support the requested pairing, or if there is nothing to measure.
+// Lists the benchmarks of both sides, and selects those that the request asks for. `policy` is the effective policy.
+// Throws Error(usage) if no benchmark matches, if a benchmark doesn't support the requested pairing, or if there is
+// nothing to measure.
 SelectedBenchmarks select_benchmarks(const Request& request, const VersionPair& sides, const Policy& policy,
                                      Launcher& launcher) {
   std::vector<UnlistedSuite> not_in_base, not_in_head;
@@ -150,7 +151,7 @@ constexpr Notice<double, std::string> enters_fewer_functions{
 constexpr Notice<double, std::string> prints_new_warning{
     "W133", "it's {:.0f} times as fast, and only the new version prints: {}", {"suspicious_speedup", "warning"}};
 
-// Numbers and paths differ between any two runs.
+// Removes numbers and paths from a warning, because they differ between any two runs.
 std::string wording_of(const std::string& warning) {
   std::istringstream words(warning);
   std::string wording;
@@ -180,7 +181,7 @@ std::vector<std::string> new_warnings(const Task& task, std::span<const std::arr
     now += head.printed_errors;
   }
   if (warnings_only_in(now, before).empty() || !launcher.measures()) return {};
-  // Those processes may have run other benchmarks, too.
+  // The pairs' processes may have run other benchmarks, too, so launch this benchmark alone.
   Task alone;
   alone.base = task.head;
   alone.base_arm = task.head_arm;
@@ -191,7 +192,7 @@ std::vector<std::string> new_warnings(const Task& task, std::span<const std::arr
 // A benchmark that has become five times as fast may no longer do its work. This reports functions of the project that
 // it no longer enters (W132), and warnings that only the new version prints (W133).
 // If the new version is faster and leaves coroutines that never run, the evidence becomes `incomparable`. `pairs` are
-// those that were measured.
+// the benchmark's measured pairs.
 std::vector<Finding> check_suspicious_speedup(gate::Evidence& evidence, const Task& task,
                                               std::span<const std::array<Launch, 2>> pairs, const VersionPair& sides,
                                               const Policy& policy, Launcher& launcher) {
@@ -220,7 +221,7 @@ std::vector<Finding> check_suspicious_speedup(gate::Evidence& evidence, const Ta
   return findings;
 }
 
-// If other programs use more than this fraction of the CPU time, a gate without a verdict mentions that.
+// If other programs use more than this fraction of the CPU time, a gate without a verdict mentions the load.
 constexpr double busy_share = 0.25;
 
 // Returns the JSON details that every session of the comparison stores.
@@ -263,7 +264,7 @@ std::vector<Finding> skip_unaffected_benchmarks(const ComparisonContext& context
   const bool are_refs = context.request.base.kind == Source::Kind::ref;
   BuildCode base = are_refs ? BuildCode(base_side) : code_in_place(base_side);
   BuildCode head = are_refs ? BuildCode(head_side) : code_in_place(head_side);
-  if (!are_refs || !context.sides.is_one_build) {  // Otherwise, the benchmarks would be traced only for this.
+  if (!are_refs || !context.sides.is_one_build) {  // avoids tracing benchmarks just to store their identities
     keep_code(context.tools.store, base_side.build, base, tasks, Side::base);
     keep_code(context.tools.store, head_side.build, head, tasks, Side::head);
   }
@@ -278,7 +279,8 @@ std::size_t cores_for(std::span<const Task> tasks) {
   return fits ? std::numeric_limits<std::size_t>::max() : 1;
 }
 
-// Links the first layouts of what will be measured. A program whose copies behave differently is measured as built.
+// Links the first layouts of the programs that will be measured. If a program's relinked copies behave differently, the
+// original build is measured.
 std::vector<Finding> check_layouts(std::span<const Task> tasks, SelectedBenchmarks& benchmarks) {
   std::vector<Finding> findings;
   for (const auto* arms : {&benchmarks.base_arms, &benchmarks.head_arms}) {
@@ -328,8 +330,8 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
   // If time isn't a metric, only whole programs need pairs, for their peak memory.
   if (rule == nullptr && !timed)
     std::erase_if(tasks, [&](const Task& task) { return !compares_memory || !is_program(task); });
-  // Shards are assigned before anything runs: a benchmark may run other functions on another machine, and all machines
-  // have to reach the same assignment.
+  // Shards are assigned before anything runs: a benchmark may run different functions on another machine, and all
+  // machines have to reach the same assignment.
   if (shard.of > 1) {
     for (const Task& task : remove_other_shards(tasks, shard, tools.store, sides.head.build))
       collected.evidence.push_back(unmeasured(task, {VerdictKind::missing, "the part that has it did not report"}));
@@ -341,7 +343,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
   const auto budget_s = TimeLimit::after_entering_s(policy.budget_s, seconds_since(tools.launcher, trials_start));
   if (request.pair.empty() && shard.of == 1) {
     collected.changed_files = account_for_changes(sides.base, sides.head, selected, tasks);
-    // A benchmark that is new, or that a filter leaves out, may well run the other functions.
+    // A benchmark that is new, or that a filter leaves out, may well run the functions that seem uncovered.
     const bool has_all = collected.evidence.empty() && request.measuring.filter.patterns().empty();
     if (timed && has_all && !selected.empty())
       collected.coverage_notes = find_uncovered_functions(sides.edited, untouched, tasks);
@@ -353,7 +355,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
         tools.launcher.claim_cores(std::min(most_cores, cores_for(tasks)),
                                    [&listener = tools.listener](const std::string& line) { listener.say(line); });
 
-  collected.diagnostics.add(check_layouts(tasks, benchmarks));  // like the builds, this comes before the time limit
+  collected.diagnostics.add(check_layouts(tasks, benchmarks));  // like the builds, this precedes the time limit
   const TimeLimit limit(budget_s, tools.launcher);
   const Deadline measuring_start = tools.launcher.now();
   if (budget_s) measured.end = after(tools.launcher, *budget_s);
@@ -407,7 +409,7 @@ ComparisonEvidence measure(const ComparisonContext& context, const Shard& shard,
   return collected;
 }
 
-// Adds findings about the causes of the worst slowdowns, and then gives the cores back. The comparison has taken
+// Adds findings about the causes of the worst slowdowns, and then releases the cores. The comparison has taken
 // `spent_s` so far.
 void add_causes(ComparisonResult& result, const ComparisonContext& context, const ComparisonOptions& options,
                 MeasuredBenchmarks measured, double spent_s) {
@@ -445,7 +447,7 @@ void add_causes(ComparisonResult& result, const ComparisonContext& context, cons
 
 // Finds the source lines that declare changed benchmarks, so that CI can show each verdict next to the code.
 void find_declarations(std::vector<Verdict>& verdicts, const Build& head, const Launcher& launcher) {
-  constexpr int most = 30;  // git reads all files for each
+  constexpr int most = 30;  // git reads all files for each search
   constexpr double most_s = 5;
   const Deadline end = after(launcher, most_s);
   int searches = 0;

@@ -14,12 +14,13 @@ namespace harness {
 
 struct ComparisonOptions {
   std::optional<std::int64_t> parent = {};  // the gate that this comparison is a part of
-  std::string release = {};                 // the name of base, if that is the last release
+  std::string release = {};                 // base's name, if base is the last release
   // May add to the result before the session is concluded.
   std::function<void(ComparisonResult&)> then = {};
   Shard shard = {};
   double prepared_s = 0;  // how long building the versions took
-  // May add commits to the findings of causes. It gets the time that measuring one benchmark took, and its own limit.
+  // May add the responsible commits to the findings about causes. `measuring_s` is how long one benchmark took to
+  // measure, and `limit_s` is the time limit for the search.
   std::function<void(ComparisonResult&, double measuring_s, double limit_s)> find_commits = {};
 };
 

@@ -1,5 +1,5 @@
-// Before a comparison measures, it finds out which benchmarks run changed code. The launcher is scripted, and the
-// builds are files.
+// Tests how a comparison finds out which benchmarks run changed code before it measures. The launcher is scripted, and
+// the builds are files.
 #include "harness/compare/comparison.h"
 
 #include <gmock/gmock.h>
@@ -70,7 +70,7 @@ TEST_F(EditedCode, LosesNoTimeByWaitingForOtherMeasurements) {
   EXPECT_EQ(compare(100).exits, std::vector{Exit::ok});
 }
 
-TEST_F(EditedCode, IsMeasuredAndNamedIfTheTrialsTakeTooLong) {
+TEST_F(EditedCode, IsMeasuredWithANoteIfTheTrialsTakeTooLong) {
   launcher_.probes_s = 130;
   const ComparisonResult result = compare(200);
   EXPECT_EQ(result.exits, std::vector{Exit::ok});
@@ -85,7 +85,7 @@ TEST_F(EditedCode, HasLessTimeForPairsAfterLongTrials) {
   EXPECT_LT(launcher_.pairs, 5u * 8);
 }
 
-// If one processor lacks instructions that the other one has, benchmarks run different functions there.
+// If one processor lacks instructions that the other one has, a benchmark runs different functions on each.
 TEST_F(EditedCode, IsJudgedAsAWholeIfMachinesRunDifferentPartsOfIt) {
   sides_.head.build.commit_time_s = 1;  // so that no shard uses the times of another
   Tools tools{*store_, launcher_, listener_};

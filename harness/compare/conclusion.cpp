@@ -23,7 +23,7 @@ bool is_withheld(const ComparisonResult& comparison) {
                      [](const Verdict& v) { return v.withholds; });
 }
 
-// Returns why there is no verdict. The comparison with the release counts as much as that with base.
+// Returns why there is no verdict. The comparison with the release counts as much as the comparison with base.
 Result why_no_verdict(const ComparisonResult& comparison) {
   const auto holds_for_either = [&](auto holds) {
     return holds(comparison) || std::any_of(comparison.since_release.begin(), comparison.since_release.end(), holds);

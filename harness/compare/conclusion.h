@@ -15,8 +15,8 @@ Conclusion conclusion_of(const ComparisonResult& comparison);
 Conclusion conclusion_of(const Error& error);
 Result result_of(Exit error);
 
-// Stores a session for a gate that failed before it had one, so that `log` and the report agree with its exit code.
-// Usage errors aren't stored.
+// Stores a session for a gate that failed before its session was opened, so that `log` and the report agree with its
+// exit code. Usage errors aren't stored.
 void store_failed_gate(Store& store, const NewSession& gate, const Error& error);
 
 }  // namespace harness

@@ -129,9 +129,9 @@ void settle_suspects(std::span<BenchmarkState* const> suspects, const SessionRul
   for (std::size_t i = 0; i < suspects.size(); ++i) store_confirmation(*suspects[i], settled[i], rule, false);
 }
 
-// A file's rounds don't grow with its number of benchmarks. But it wasn't stopped early based on its data, so all
-// rounds can be used for the multiple-comparison correction, and the later ones only have to repeat the result. Eight
-// of them suffice, however many benchmarks there are.
+// A file doesn't have more rounds just because it has more benchmarks. But its measurement wasn't stopped early based
+// on the data, so all rounds can be used for the multiple-comparison correction, and the later rounds only have to
+// reproduce the result. Eight rounds suffice, however many benchmarks there are.
 void settle_recorded_suspects(std::span<BenchmarkState> states, const SessionRule& rule) {
   std::vector<BenchmarkState*> suspects = suspects_among(states);
   for (BenchmarkState* suspect : suspects) suspect->fresh.pairs = unused_recorded_pairs(*suspect);

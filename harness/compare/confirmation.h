@@ -1,4 +1,4 @@
-// A benchmark that looks slower or faster is measured again with new pairs, and only what they confirm is reported.
+// A benchmark that looks slower or faster is measured again with new pairs, and only confirmed changes are reported.
 #pragma once
 
 #include <cstddef>
@@ -11,7 +11,8 @@ namespace harness {
 
 std::vector<BenchmarkState*> suspects_among(std::span<BenchmarkState> states);
 
-// Prepares each suspect's new pairs. Returns how many each may get within `left_s`; fewer suffice if all of them agree.
+// Prepares each suspect's new pairs. Returns how many pairs each suspect may get within `left_s`; fewer suffice if all
+// the pairs agree.
 std::vector<std::size_t> plan_confirmation(std::span<BenchmarkState* const> suspects, const SessionRule& rule,
                                            double left_s);
 

@@ -10,7 +10,7 @@ namespace harness {
 
 namespace {
 
-// The injected slowdown is twice the tolerance. The control suite takes whole per cents, up to 1000.
+// The injected slowdown is twice the tolerance. The control suite takes whole percentages, up to 1000.
 int injected_percent_for(double tolerance) { return int(std::ceil(std::clamp(200 * tolerance - 1e-9, 1.0, 1000.0))); }
 
 }  // namespace

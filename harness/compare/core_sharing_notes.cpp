@@ -31,7 +31,7 @@ const char* reason(NoSharingReason why) {
 std::vector<Finding> core_sharing_notes(std::span<const BenchmarkState> states) {
   std::map<NoSharingReason, std::vector<std::string>> names;
   for (const BenchmarkState& state : states) {
-    // The first collision may come with the pairs that confirm a change.
+    // The first collision may not happen until the pairs that confirm a change.
     const Task& task =
         state.fresh.task.turns_for == NoSharingReason::collision ? state.fresh.task : state.measured.task;
     if (task.turns_for != NoSharingReason::nothing) names[task.turns_for].push_back(task.base.name);

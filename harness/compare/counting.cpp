@@ -27,14 +27,14 @@ constexpr std::size_t repeats = 2;
 
 bool is_counted(Metric metric) { return metric == Metric::instructions || metric == Metric::allocations; }
 
-// Whoever has the session counted tells which suites cannot be listed.
+// Ignores suites that can't be listed, because the caller reports them.
 std::vector<std::unique_ptr<Arm>> listed(Launcher& launcher, const std::vector<SuiteSpec>& suites,
                                          const std::vector<std::string>& lanes) {
   std::vector<UnlistedSuite> told;
   return arms_of(launcher, suites, lanes, &told);
 }
 
-// Of the lanes that would be timed those that can be counted, or what stands in for them.
+// Returns the timed lanes that can be counted, with native/avx2 standing in for native/avx512.
 std::vector<std::string> countable_lanes(Launcher& launcher, const std::vector<SuiteSpec>& suites,
                                          const std::vector<std::string>& asked) {
   std::set<std::string> lanes;
@@ -81,8 +81,8 @@ std::string change_note(double change, double base) {
   return std::abs(percent) < 0.01 ? "within 0.01 %" : fmt::format("{:+.2f} %", percent);
 }
 
-// The function whose own instructions changed most, where that is about the change: half of it to half as much again.
-// What was only renamed or inlined moves more than that, to and fro.
+// Names the function whose own instruction count changed most, if its change is 0.5 to 1.5 times the total change.
+// Functions that were only renamed or inlined change by more than that, in opposite directions.
 std::string moved_most(const std::vector<CountedLaunch>& pair, double change) {
   const std::map<std::string, double> moved = changed_functions(pair[0].counts, pair[1].counts);
   const auto most = std::max_element(
@@ -91,12 +91,12 @@ std::string moved_most(const std::vector<CountedLaunch>& pair, double change) {
   return fmt::format(", {:+.6g} in {}", most->second, most->first);
 }
 
-// `name` is the first of so many.
+// `benchmarks` is the number of affected benchmarks, and `name` is the first of them.
 Finding not_counted(const std::string& name, std::size_t benchmarks, const std::string& why) {
   return benchmarks == 1 ? notices::not_counted(name, why) : notices::several_not_counted(name, benchmarks - 1, why);
 }
 
-// Names those that cannot be counted in findings, and returns why the first of them cannot.
+// Removes the tasks that can't be counted, and reports them in `findings`. Returns one of the reasons, or "".
 std::string leave_out_uncountable(std::vector<Task>& tasks, std::vector<Finding>& findings) {
   std::map<std::string, std::vector<std::string>> left_out;
   std::erase_if(tasks, [&](const Task& task) {
@@ -115,12 +115,12 @@ std::string leave_out_uncountable(std::vector<Task>& tasks, std::vector<Finding>
               Setting::metrics);
 }
 
-// A benchmark's launches under the counter, both sides' twice, or what went wrong.
+// A benchmark's counted launches, two for each side, or the reason why counting failed.
 struct Rounds {
   std::vector<std::vector<CountedLaunch>> launches;
   std::string why;
-  Launch tried = {};                            // without the counter; where it failed, nothing was counted
-  Unmeasured reason = Unmeasured::not_counted;  // where `why` says something
+  Launch tried = {};                            // an uncounted launch; if it failed, nothing was counted
+  Unmeasured reason = Unmeasured::not_counted;  // only meaningful if `why` isn't empty
 };
 
 Rounds counted_rounds(const CountingContext& with, Task& task) {
@@ -133,11 +133,11 @@ Rounds counted_rounds(const CountingContext& with, Task& task) {
                                                           Misses::ignored, std::numeric_limits<double>::infinity()));
     for (const CountedLaunch& counted : rounds.launches.back()) {
       const Launch& launch = counted.launch;
-      // What runs by itself may be too slow for the counter, or meet an instruction that it does not know.
+      // A benchmark that runs natively may be too slow under the counter, or use an unsupported instruction.
       if (!launch.failure.empty()) rounds.why = fmt::format("{}, counted: {}", launch.side, launch.failure);
     }
   }
-  // A benchmark is counted or it is not: of one that failed in its second round the first count is not kept.
+  // Counting is all or nothing: if the second round fails, the first round's counts aren't stored.
   std::vector<Launch> kept;
   for (const std::vector<CountedLaunch>& round : rounds.launches) {
     for (const CountedLaunch& counted : round) {
@@ -148,7 +148,7 @@ Rounds counted_rounds(const CountingContext& with, Task& task) {
   return rounds;
 }
 
-// Counts the tasks one after the other, as far as the budget goes, and gives each to `take`.
+// Counts the tasks one after the other, until the time limit is reached, and passes each result to `take`.
 void count_each(const CountingContext& with, std::vector<Task>& tasks, std::vector<Finding>& findings,
                 const std::function<void(const Task&, const Rounds&)>& take) {
   const Deadline start = with.tools.launcher.now();
@@ -177,7 +177,7 @@ Series instructions_of(const Task& task) {
   return series;
 }
 
-// Where no time is measured beside it, what cannot be judged is unsure.
+// Judges one counted metric. Counts that can't be judged get an unsure verdict, unless time is measured, too.
 void judge(const Policy& policy, const Rounds& rounds, Metric metric, CountResults& found) {
   const gate::Contrast c = contrast_of(rounds.launches, text_of(metric));
   const gate::Tolerance tolerance = gate::tolerance_of(policy, c.series, c.base);

@@ -1,5 +1,5 @@
-// Counts the instructions and allocations of one operation on each side. Everything is counted twice. If both sides
-// repeat exactly, the verdict needs neither statistics nor a confirmation.
+// Counts the instructions and allocations of one operation on each side. Everything is counted twice. If both sides'
+// counts are exactly reproducible, the verdict needs neither statistics nor a confirmation.
 #pragma once
 
 #include <optional>
@@ -24,7 +24,7 @@ struct CountingContext {
   bool more_follows = false;  // other steps follow, so the total time is unknown
 };
 
-// Whether any of the metrics is a counted one. Throws Error(no_verdict) if so, and the launcher can't count.
+// Whether any of the metrics is a counted one. Throws Error(no_verdict) if one is but the launcher can't count.
 bool counts_something(const Launcher& launcher, std::span<const Word<Metric>> metrics);
 
 // The same for comparisons, which count allocations without Valgrind if they can (allocation_comparison.h).
@@ -39,7 +39,8 @@ struct CountResults {
 CountResults count_both(const CountingContext& context, const Policy& policy, const VersionPair& sides,
                         const std::vector<std::string>& lanes, const Selection& selection);
 
-// Judges the allocations of one task. Returns nothing if Valgrind can't count them, or if they don't repeat.
+// Judges the allocations of one task. Returns nothing if Valgrind can't count them, or if the counts aren't
+// reproducible.
 std::optional<gate::Evidence> count_allocations_with_valgrind(const CountingContext& context, const Policy& policy,
                                                               Task task);
 

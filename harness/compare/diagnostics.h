@@ -11,7 +11,7 @@ namespace harness {
 
 struct Diagnostics {
   std::vector<Finding> findings = {};
-  std::vector<Finding> doubts = {};  // the findings that make it untrustworthy, or withhold a verdict
+  std::vector<Finding> doubts = {};  // the findings that make the session untrustworthy, or withhold a verdict
 
   void add(const Finding& finding) {
     // Both sides may report the same finding.

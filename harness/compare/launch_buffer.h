@@ -1,5 +1,5 @@
 // Buffers launches for the store. A transaction waits for the disk several times, which disturbs measurements and takes
-// longer than a short benchmark. The launches of a fifth of a second therefore share one.
+// longer than a short benchmark. All launches within a fifth of a second therefore share one transaction.
 #pragma once
 
 #include <chrono>

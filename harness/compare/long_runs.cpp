@@ -16,13 +16,13 @@
 namespace harness {
 namespace {
 
-// A single process may be unlucky, so a disagreement has to last. Four pairs also have all code alignments.
+// A single process may be unlucky, so a disagreement has to persist. Four pairs also cover all code alignments.
 constexpr std::size_t most_long_pairs = 4, disagreeing_long_pairs = 3;
-// Single pairs differ by this much for no reason, however small the tolerance is.
+// Single pairs differ by this much by chance, however small the tolerance is.
 constexpr double least_long_run_margin = 0.02;
-// A large change is rarely of exactly the same size in both kinds of runs.
+// A large change rarely has exactly the same size in short and long runs.
 constexpr double margin_share_of_change = 0.15;
-// Below this fraction of real time, CPU time can't replace it.
+// If CPU time is below this fraction of real time, it can't be used instead of real time.
 constexpr double least_long_run_cpu_share = 0.97;
 // Runs that replace the short pairs are longer, so that they include a rare cost often enough to get its size right.
 constexpr double replacing_length = 1.4;
@@ -69,7 +69,7 @@ bool has_waited(const Task& task, const LongPair& pair) {
   return task.compares_clocks && std::ranges::min(cpu_shares_of(pair)) < least_long_run_cpu_share;
 }
 
-// Returns the log ratio of each long pair, by real time if a version waited.
+// Returns the log ratio of each long pair, based on real time if a version waited.
 std::vector<double> long_differences(const PairedTask& task) {
   const gate::Contrast contrast = contrast_of(task);
   std::vector<double> differences;

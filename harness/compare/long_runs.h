@@ -1,6 +1,6 @@
-// Short batches miss costs that come rarely, and the settings that make them quiet can hide others. Each benchmark
-// therefore also gets a long pair: one plain, unbroken run of each version. If such pairs keep disagreeing with the
-// short ones, they replace them.
+// Short batches miss rare costs, and the settings that reduce their noise can hide other costs. Each benchmark
+// therefore also gets a long pair: one plain, unbroken run of each version. If the long pairs keep disagreeing with the
+// short pairs, the short pairs are replaced by long ones.
 #pragma once
 
 #include <cstddef>
@@ -13,8 +13,8 @@ namespace harness {
 // Plans the long pair of a benchmark that has just been calibrated, unless a longer run can't show anything new.
 void plan_long_run(BenchmarkState& state);
 
-// Call this once the short pairs are judged. Returns how many more of `state.long_pairs` have to be taken. If they
-// replace the short pairs, it returns 0, and the benchmark starts again without pairs.
+// Call this once the short pairs are judged. Returns how many more of `state.long_pairs` have to be taken. If long
+// pairs replace the short ones, returns 0, and the benchmark starts again without pairs.
 std::size_t check_long_runs(BenchmarkState& state);
 
 // Returns the launches of a long pair, marked as set aside so that readers don't mix them with the short ones.

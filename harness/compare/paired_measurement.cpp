@@ -38,7 +38,7 @@
 namespace harness {
 namespace {
 
-// "both versions share a core, 4 pairs at once (7 of them), or run one after the other (2 of them)"
+// Example: "both versions share a core, 4 pairs at once (7 of them), or run one after the other (2 of them)"
 std::string pairings_text(std::span<const BenchmarkState> states, Launcher& launcher) {
   std::map<Pairing, std::size_t> by_pairing;
   for (const BenchmarkState& state : states) ++by_pairing[state.measured.task.pairing];
@@ -64,9 +64,9 @@ std::string limit_text(double estimate_s, const TimeForPairs& time) {
                      duration_text(time.longest_s));
 }
 
-// Describes the plan of a comparison in one line.
-// "plan   3 benchmarks and 2 self-checks; ...; about 40 s if nothing changed, at most 5 min; seed 7". The estimate uses
-// earlier comparisons on this kind of machine. If preparing data takes most of the time, the line mentions that.
+// Describes the plan of a comparison in one line, such as "plan   3 benchmarks and 2 self-checks; ...; about 40 s if
+// nothing changed, at most 5 min; seed 7". The estimate uses earlier comparisons on this kind of machine. If preparing
+// data takes most of the time, the line mentions that.
 std::string plan_text(std::span<const BenchmarkState> states, const TimeForPairs& time, std::uint64_t seed,
                       Launcher& launcher) {
   std::vector<RemainingWork> pairs;
@@ -125,7 +125,7 @@ std::vector<Finding> findings_of(const PairedTask& task) {
   }
   if (const std::optional<Finding> changing = never_steady(task)) findings.push_back(*changing);
   const bool is_program = task.task.base_arm != nullptr && is_whole_program(task.task.base_arm->suite.kind);
-  // Plain runs are long enough for warm caches, and a version that waits measures less on purpose.
+  // Plain runs are long enough for warm caches, and a version that waits has shorter batches on purpose.
   const bool should_be_equal = task.task.iterations == 0 && !is_program && !task.task.is_plain && !task.task.cpu_shares;
   if (const double ratio = unequal_batches(task); should_be_equal && ratio > 2)
     findings.push_back(notices::unequal_iterations(name, ratio));
@@ -159,7 +159,7 @@ std::vector<Finding> add_noise_notes(std::span<BenchmarkState> states, bool is_o
   return findings;
 }
 
-// Most benchmarks are decided by short batches, for which it pays to share a process. The long pair checks them.
+// Most benchmarks are decided by short batches, for which sharing a process pays. The long pair checks the result.
 void plan_rounds(BenchmarkState& state) {
   Task& task = state.measured.task;
   if (can_shorten(task) && first_share(task.base_arm->suite.kind) < 1) {
@@ -180,8 +180,8 @@ TimeForPairs time_for(std::span<const BenchmarkState> states, const TimeLimit& l
   return limit.for_pairs(first_look_s, confirmations_s);
 }
 
-// Notes how many pairs each benchmark needed in earlier comparisons on this kind of machine. If its values never vary,
-// one is enough.
+// Notes how many pairs each benchmark needed in earlier comparisons on this kind of machine. A benchmark whose values
+// never vary needs only one pair.
 void remember_pairs(std::span<BenchmarkState> states, const RememberedSpreads& remembered, double tolerance) {
   for (BenchmarkState& state : states) {
     const std::optional<double> spread = remembered.of(state.measured.task);
@@ -233,7 +233,7 @@ void measure(std::span<BenchmarkState> states, const ComparisonContext& context,
   if (confirmation_session) confirmation_session->done();
 }
 
-// Judges the session's self-checks, and adds a blocking finding for each that failed or didn't finish.
+// Judges the session's self-checks, and adds a blocking finding for each one that failed or didn't finish.
 SelfCheck self_check_of(std::span<const BenchmarkState> states, Diagnostics& diagnostics) {
   const std::vector<Finding> failed = judge_controls(states), unfinished = unfinished_controls(states);
   diagnostics.add_blocking(failed);

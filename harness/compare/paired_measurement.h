@@ -24,7 +24,7 @@ struct ComparisonContext {
 // Measures the times of both versions, along with self-checks. The judgements are in the result's `states`.
 PairedResults compare_times(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit);
 
-// Launches whole programs only for their peak memory. The pairs of a first look suffice for that.
+// Launches whole programs only for their peak memory. The first look has enough pairs for that.
 PairedResults measure_peak_memory(std::vector<Task> tasks, const ComparisonContext& context, const TimeLimit& limit);
 
 }  // namespace harness

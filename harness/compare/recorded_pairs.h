@@ -1,5 +1,5 @@
-// Judges pairs that another tool measured, as closely to the rule of runner.h as possible. All rounds form one look. A
-// suspect is confirmed by the rounds after the look that would have found it, if there are enough of them.
+// Judges pairs that another tool measured, following the rule in runner.h as closely as possible. All rounds form one
+// look. A suspect is confirmed by the rounds after the look that would have found it, if there are enough such rounds.
 #pragma once
 
 #include <string>

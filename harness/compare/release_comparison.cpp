@@ -15,7 +15,8 @@ namespace {
 
 bool is_pattern(const std::string& name) { return name.find_first_of("*?[") != std::string::npos; }
 
-// Returns the ref to compare with, or "" if no tag matches the pattern yet. Throws Error(usage) if it's no commit.
+// Returns the ref to compare with, or "" if no tag matches the pattern yet. Throws Error(usage) if the ref isn't a
+// commit.
 std::string release_ref(const std::string& wanted, const Build& base, const std::string& store) {
   Repository repository = repository_here(store);
   if (is_pattern(wanted)) return repository.newest_tag(wanted, base.commit);

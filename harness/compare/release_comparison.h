@@ -11,18 +11,18 @@
 namespace harness {
 
 struct Release {
-  Request request;  // the gate's, with the release as base
+  Request request;  // the gate's request, with the release as base
   VersionPair sides;
-  std::optional<Error> problem;  // set if it can't be built
+  std::optional<Error> problem;  // set if the release can't be built
 };
 
-// Builds the release that the request or base's policy names. Returns nothing if base is the release, or if there is
-// none to compare with, which is noted in the findings of `sides`. Throws Error(usage) for an unknown ref.
+// Builds the release that the request or base's policy names. Returns nothing if base is the release, or if there is no
+// release to compare with; the latter is noted in the findings of `sides`. Throws Error(usage) for an unknown ref.
 std::optional<Release> release_of(const Request& request, VersionPair& sides, Tools& tools);
 
 // Compares head with the release by the same rule. Adds to `result` the exit codes, and a finding for each benchmark
 // that is slower or withholds a verdict, and for any error (P408). Benchmarks that only one version has aren't
-// reported, unless that holds for all of them, because releases lack new benchmarks.
+// reported, because releases lack new benchmarks, unless the versions have no benchmark in common.
 void compare_with_release(const Release& release, Tools& tools, ComparisonResult& result);
 
 // The same in two steps, for shards: each machine measures its part against the release without judging it, and then

@@ -30,7 +30,7 @@ Session reopen_newest(Store& store, SessionKind kind, const Build& base, const B
 void restore_pairs(Store& store, std::int64_t session, std::span<BenchmarkState> states) {
   using Key = std::tuple<std::string, std::string, std::string>;  // lane, impl, benchmark
   std::map<Key, std::map<std::int64_t, std::array<std::optional<Launch>, 2>>> rounds;
-  // Plain runs that replaced short batches can't be mixed with new short ones, so these benchmarks begin again.
+  // Plain runs that replaced short batches can't be mixed with new short ones, so such benchmarks start over.
   std::set<Key> had_long_run, restarted;
   for (Launch& launch : store.launches(session)) {
     const bool is_pair = launch.mode == Mode::time && launch.side != Side::solo;  // excludes instruction counts

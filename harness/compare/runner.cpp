@@ -38,13 +38,13 @@ class ProgressForecast {
                    const TimeBudget& budget)
       : states_(states), launcher_(launcher), rule_(rule), budget_(budget) {}
 
-  // From now on, only the suspects get pairs: `most` of them each, until `end`.
+  // From now on, only the suspects are measured: up to `most` pairs each, until `end`.
   void expect_confirmation(std::span<BenchmarkState* const> suspects, std::span<const std::size_t> most, Deadline end);
 
   Estimate after_pair_of(const PairedTask& task);
 
  private:
-  // How many pairs a benchmark will probably have in the end, predicted when it had `from` of them.
+  // How many pairs a benchmark will probably have in the end, predicted when it had `from` pairs.
   struct ExpectedPairs {
     std::size_t from = 0, of_looks = 0;
     bool seems_changed = false;
@@ -81,7 +81,7 @@ std::size_t likely_pairs_of_looks(const BenchmarkState& state, const gate::Judge
     enough = std::max(gate::expected_pairs(judged.judgement.spread, std::max(size, tolerance)),
                       double(have) * wider * wider);
   }
-  // The first interval spans all pairs, so a single bad one leaves the benchmark open.
+  // The first interval spans all pairs, so a single bad one leaves the benchmark undecided.
   const auto is_wrong = [&](double difference) { return std::abs(difference) >= tolerance; };
   if (have < first && size < tolerance && std::ranges::any_of(judged.differences, is_wrong)) next = next_look(next);
   return std::size_t(std::clamp(enough, double(next), double(gate::looks.back().pairs)));
@@ -106,7 +106,7 @@ const ProgressForecast::ExpectedPairs& ProgressForecast::expected_pairs(const Be
   const std::size_t have = state.measured.pairs.size();
   const auto [found, is_new] = expected_.try_emplace(&state);
   ExpectedPairs& expected = found->second;
-  // After the first look, nothing new is known until the next one.
+  // After the first look, nothing new is known until the next look.
   const bool is_current = have == expected.from || (expected.from >= gate::looks.front().pairs &&
                                                     have > expected.from && have < next_look(expected.from));
   if (!is_new && is_current) return expected;
@@ -261,7 +261,8 @@ class Runner {
   ProgressForecast forecast_{states_, launcher_, rule_, budget_};
 };
 
-// Checks whether an operation handles more or less than in the old version. One pair suffices, because all agree.
+// Checks whether an operation handles more or less data than in the old version. One pair suffices, because the amount
+// is the same in all pairs.
 gate::ChangedWork changed_work_of(const PairedTask& task) {
   gate::Work base, head;
   if (task.pairs.empty()) return {};

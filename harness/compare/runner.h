@@ -1,7 +1,7 @@
-// Runs a session: it measures pairs until each benchmark is decided or time is over, and then measures new pairs of
-// those that look slower or faster. gate, ab, bisect, comparisons of files and the simulations of validate all use this
-// code, each with its own launcher. docs/judging.md explains the rule, and sequential_test.h, long_runs.h and
-// confirmation.h have its parts. time_budget.h rations the time.
+// Runs a session: it measures pairs until each benchmark is decided or time runs out, and then measures new pairs of
+// the benchmarks that look slower or faster. gate, ab, bisect, comparisons of files and the simulations of validate all
+// use this code, each with its own launcher. docs/judging.md explains the rule, and sequential_test.h, long_runs.h and
+// confirmation.h implement its parts. time_budget.h rations the time.
 #pragma once
 
 #include <functional>
@@ -25,14 +25,14 @@ struct BenchmarkState {
   gate::Judged judged = {};
   gate::Tolerance tolerance = 0.0;
   PairedTask fresh = {};                                 // the confirmation's new pairs
-  std::optional<gate::ConfirmationResult> recheck = {};  // their result
+  std::optional<gate::ConfirmationResult> recheck = {};  // the confirmation's result
   std::string remark = {};                               // a note for the user
   std::optional<double> layout_spread = {};
   bool does_same_work = false;          // according to counted instructions
   double usual_pairs = 0;               // how many pairs decided it in earlier sessions; 0 if there were none
-  std::optional<Task> usual_task = {};  // if its first pairs are shorter than usual
+  std::optional<Task> usual_task = {};  // the full-length task, if the first pairs are shortened
   PairedTask long_pairs = {};
-  bool needs_long_run = false;  // long pairs haven't yet agreed with the others, or replaced them
+  bool needs_long_run = false;  // long pairs have neither agreed with the short ones nor replaced them yet
   std::string long_run_note = {};
 
   const std::string& name() const { return measured.name(); }
@@ -42,10 +42,10 @@ struct SessionRule {
   Policy policy = {};
   double time_limit_s = std::numeric_limits<double>::infinity();
   // Replaces the time limit if so many benchmarks look slower or faster that there's no time left for new pairs.
-  // Ignored if it's shorter.
+  // Ignored if it's shorter than the time limit.
   double planned_s = 0;
   double longest_s = 0;      // replaces the time limit if a busy machine makes the first look slow
-  std::size_t versions = 1;  // compared with the same base, so that they share the error of a confirmation
+  std::size_t versions = 1;  // versions compared with the same base; they share the confirmation's error rate
   double precision = 0;      // keep measuring until intervals are this narrow (relative); 0: off
 };
 

@@ -13,10 +13,10 @@
 namespace harness {
 namespace {
 
-// Short batches scatter more. A benchmark is only too noisy once longer ones have had their chance.
+// Short batches are noisier, so a benchmark only counts as too noisy once longer batches have been tried.
 constexpr std::size_t pairs_before_giving_up = 24;
 
-// Whether the judgement is up to date. One made at a look is also final, unless it asked for more pairs.
+// Whether the judgement is up to date. A judgement made at a look also counts as final, unless it asked for more pairs.
 bool is_judged(const BenchmarkState& state, bool final) {
   const std::size_t pairs = state.measured.pairs.size();
   if (state.judged.differences.size() != pairs) return false;
@@ -61,7 +61,7 @@ std::size_t pairs_until_next_look(const BenchmarkState& state, const gate::Judge
 }
 
 bool needs_no_longer_batches(const BenchmarkState& state, const SessionRule& rule) {
-  constexpr double most_spread_share = 0.6;  // of the distance to the tolerance; 16 pairs then decide most benchmarks
+  constexpr double most_spread_share = 0.6;  // fraction of the distance to the tolerance; 16 pairs then usually decide
   const gate::Judgement& j = state.judged.judgement;
   if (state.measured.pairs.size() >= pairs_before_giving_up || rule.precision > 0) return false;
   // If most of the time goes into starting processes, longer batches cost little, and save pairs.

@@ -42,7 +42,7 @@ TEST_F(BatchGrowth, NoiseAndCloseCallsNeedLongerBatches) {
   EXPECT_FALSE(stays_short({0.055, 0.035, 0.05, 0.04, 0.045, 0.03, 0.06, 0.042}));
 }
 
-TEST_F(BatchGrowth, ASlowStartOrAPrecisionAlwaysGetsLongerBatches) {
+TEST_F(BatchGrowth, SlowStartupOrRequestedPrecisionGetsLongerBatches) {
   rule_.precision = 0.005;
   EXPECT_FALSE(stays_short(one_outlier_));
   rule_.precision = 0;

@@ -66,8 +66,8 @@ double relative_range(const std::vector<double>& values) {
   return (stats::quantile(values, 0.9) - stats::quantile(values, 0.1)) / stats::median(values);
 }
 
-// A script doesn't say how many requests it sent. If their bytes vary far more than its duration, it stops by the
-// clock.
+// A load script doesn't report how many requests it sent. If the request bytes vary far more than the script's
+// duration, it probably stops after a fixed time.
 bool seems_to_run_for_fixed_time(const PairedTask& measured) {
   constexpr double least_range = 0.05, clearly_more = 3;
   const Launch& first = measured.pairs[0][0];
@@ -92,7 +92,7 @@ std::string peak_memory_note(const PairedTask& measured) {
                      with_unit(stats::median(peaks[1]), "B"));
 }
 
-// These apply to both benchmarks of a load, and are reported once.
+// These findings apply to both benchmarks of a load, and are reported once.
 std::vector<Finding> setup_findings(const PairedTask& measured, const std::string& load) {
   constexpr double long_turn_s = 1;
   std::vector<Finding> findings;

@@ -11,7 +11,7 @@
 namespace harness {
 
 // Does nothing unless the task is a server's. The evidence becomes `incomparable` if the new version is faster but
-// sends much more or less, or if the load seems to run for a fixed time.
+// sends much more or much less data, or if the load seems to run for a fixed time.
 std::vector<Finding> check_server(gate::Evidence& evidence, const PairedTask& measured, const Policy& policy);
 
 }  // namespace harness

@@ -13,7 +13,7 @@ namespace harness {
 namespace {
 
 struct ScriptedServer {
-  double time_s = 0.05, request_bytes = 100, response_bytes = 1000;  // no bytes: they weren't counted
+  double time_s = 0.05, request_bytes = 100, response_bytes = 1000;  // 0 bytes: not counted
   std::int64_t requests = 1;
 };
 

@@ -28,7 +28,7 @@ TEST_F(Sessions, StopAtTheFirstLookIfNothingChanged) {
   EXPECT_EQ(store_->sessions()[0].state, "done");
 }
 
-TEST_F(Sessions, ConfirmASuspectByNewPairsInASessionOfTheirOwn) {
+TEST_F(Sessions, ConfirmASuspectWithNewPairsInASeparateSession) {
   launcher_.benchmarks = {{"slow", scattered(1e-3, 1.2)}, {"fast", scattered(1e-3, 0.8)}, {"same", scattered(1e-3, 1)}};
   const ComparisonResult result = compare();
   EXPECT_EQ(verdict(result, "slow").verdict, "slower");
@@ -43,8 +43,8 @@ TEST_F(Sessions, ConfirmASuspectByNewPairsInASessionOfTheirOwn) {
   EXPECT_EQ(store_->launches(confirm.id).size(), 2u * 2 * 13) << "all of them agree";
 }
 
-TEST_F(Sessions, RefuseASuspectThatNewPairsDoNotShow) {
-  // It's slower until the first look, but not in later pairs.
+TEST_F(Sessions, LeaveASuspectUnsureIfNewPairsDoNotConfirmIt) {
+  // The benchmark is slower until the first look, but not in later pairs.
   launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 1.2 : 1)(pair); }}};
   const ComparisonResult result = compare();
   EXPECT_EQ(verdict(result, "a").verdict, "unsure");
@@ -54,7 +54,7 @@ TEST_F(Sessions, RefuseASuspectThatNewPairsDoNotShow) {
 }
 
 TEST_F(Sessions, PassWithAnUnconfirmedSpeedup) {
-  // Faster until the first look, and then as before: an unconfirmed improvement is no reason to stop a change.
+  // The benchmark is faster until the first look, and then unchanged. An unconfirmed speedup shouldn't block a change.
   for (const bool strict : {false, true}) {
     launcher_ = {};
     launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.88 : 1)(pair); }}};
@@ -92,13 +92,13 @@ TEST_F(Sessions, NeverShowZeroTimeLeftWhileARuleIsUndecided) {
   EXPECT_THAT(plans.left, testing::Each(testing::Gt(0)));
   EXPECT_EQ(launcher_.announced_s, plans.left.back()) << "others who wait for the core are told, too";
   plans.left.clear();
-  rule.fewest_pairs = 30, rule.usual_pairs = 0;  // so it's known beforehand
+  rule.fewest_pairs = 30, rule.usual_pairs = 0;  // so the number of pairs is known in advance
   harness::compare({}, sides_of("suite", ""), tools, rule);
   ASSERT_EQ(plans.left.size(), 30u);
   EXPECT_DOUBLE_EQ(plans.left.front() - plans.left.back(), 29 * ScriptedLauncher::pair_s);
 }
 
-TEST_F(Sessions, AnnounceNoTimeBeforeAnythingIsDone) {
+TEST_F(Sessions, ShowNoEstimateBeforeAnyProgress) {
   struct Beginnings : Listener {
     void show(double share, double left_s, const std::string&) override {
       if (share == 0) left.push_back(left_s);
@@ -137,7 +137,7 @@ TEST_F(Sessions, ReportLikelyRenamesInOneFinding) {
   EXPECT_EQ(std::count(texts.begin(), texts.end(), '\n'), 1) << texts;
 }
 
-TEST_F(Sessions, PassWhatBothSidesSkip) {
+TEST_F(Sessions, PassIfBothSidesSkipABenchmark) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"special", scattered(1e-3, 1)}};
   launcher_.skipped = {"special old", "special new"};
   const ComparisonResult result = compare({.kind = SessionKind::gate});
@@ -147,7 +147,7 @@ TEST_F(Sessions, PassWhatBothSidesSkip) {
   EXPECT_EQ(store_->verdicts(result.session.id).size(), 2u);
 }
 
-TEST_F(Sessions, FailWhatHeadAloneSkips) {
+TEST_F(Sessions, FailIfOnlyHeadSkipsABenchmark) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"special", scattered(1e-3, 1)}};
   launcher_.skipped = {"special new"};
   const ComparisonResult result = compare({.kind = SessionKind::gate});
@@ -158,7 +158,7 @@ TEST_F(Sessions, FailWhatHeadAloneSkips) {
   EXPECT_EQ(verdict(compare({.kind = SessionKind::gate}), "special").verdict, "new");
 }
 
-TEST_F(Sessions, SkipWhatFailsInBothVersionsAlike) {
+TEST_F(Sessions, SkipABenchmarkThatFailsTheSameWayInBothVersions) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"rival", scattered(1e-3, 1)}};
   launcher_.broken = {{"rival old", "rival: no arrays"}, {"rival new", "rival: no arrays"}};
   const ComparisonResult result = compare({.kind = SessionKind::gate});
@@ -181,7 +181,7 @@ TEST_F(Sessions, FailOnACommonFailureIfNothingElseIsMeasured) {
   EXPECT_EQ(result.exits, std::vector{Exit::benchmark});
 }
 
-TEST_F(Sessions, HaveNoVerdictWhereEverythingIsSkipped) {
+TEST_F(Sessions, HaveNoVerdictIfEverythingIsSkipped) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   launcher_.skipped = {"a old", "a new"};
   const ComparisonResult result = compare({.kind = SessionKind::gate});
@@ -189,7 +189,7 @@ TEST_F(Sessions, HaveNoVerdictWhereEverythingIsSkipped) {
   EXPECT_THAT(result.doubts.at(0).text, HasSubstr("both versions skip every benchmark"));
 }
 
-TEST_F(Sessions, MeasureTheOthersWhereASuiteCannotBeListed) {
+TEST_F(Sessions, MeasureOtherSuitesIfOneCannotBeListed) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"tool/b", scattered(1e-3, 1)}};
   const Request gate{.kind = SessionKind::gate};
   const VersionPair both = sides_of("suite", "tool");
@@ -209,7 +209,7 @@ TEST_F(Sessions, MeasureTheOthersWhereASuiteCannotBeListed) {
   EXPECT_EQ(repaired.findings.at(0).code, "W123");
 }
 
-TEST_F(Sessions, AskASuiteThatCannotBeListedOnlyForWhatItMayHave) {
+TEST_F(Sessions, IgnoreAnUnlistableSuiteThatTheFilterExcludes) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"tool/b", scattered(1e-3, 1)}};
   launcher_.unlisted = {"tool new"};
   const VersionPair both = sides_of("suite", "tool");
@@ -230,7 +230,7 @@ TEST_F(Sessions, TakeMorePairsOfNoisyBenchmarks) {
   EXPECT_GT(verdict(result, "a").pairs, 8);
 }
 
-TEST_F(Sessions, SettleSomeOfAPlanThatIsTooLargeForAnyDefault) {
+TEST_F(Sessions, DecideSomeBenchmarksIfThePlanExceedsTheDefaultLimit) {
   for (int i = 0; i < 300; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.predicted_fraction = 0.3;
   const ComparisonResult result = compare({.kind = SessionKind::gate});
@@ -240,7 +240,7 @@ TEST_F(Sessions, SettleSomeOfAPlanThatIsTooLargeForAnyDefault) {
 }
 
 TEST_F(Sessions, GiveALargePlanTheTimeThatItNeeds) {
-  // A third of them are undecided after the first look.
+  // A third of the benchmarks are undecided after the first look.
   for (int i = 0; i < 70; ++i)
     launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1, i % 3 == 0 ? 0.05 : 0.002);
   launcher_.takes_s = 0.4;  // the first look then fills the looks' share of the default five minutes
@@ -257,7 +257,7 @@ TEST_F(Sessions, ConfirmManyChangesWithTheDefaultLimit) {
   for (const Verdict& v : result.verdicts) EXPECT_EQ(v.verdict, "slower") << v.series.benchmark;
 }
 
-TEST_F(Sessions, StartASlowSuiteAFewTimesForAllOfItsBenchmarks) {
+TEST_F(Sessions, ShareProcessesAmongBenchmarksOfASlowStartingSuite) {
   for (int i = 0; i < 40; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.start_s = 5;
   const ComparisonResult result = compare({.kind = SessionKind::gate});
@@ -267,8 +267,8 @@ TEST_F(Sessions, StartASlowSuiteAFewTimesForAllOfItsBenchmarks) {
   EXPECT_EQ(store_->launches(result.session.id).size(), 42u * 8 * 2) << "each benchmark has launches of its own";
 }
 
-// In half of them, one pair of the first look went wrong. If each had processes of its own, the starts would take ten
-// minutes.
+// Half of the benchmarks have one bad pair in the first look. If each benchmark had its own processes, starting them
+// would take ten minutes.
 TEST_F(Sessions, KeepSharingProcessesIfTheSuiteStartsSlowly) {
   for (std::size_t i = 0; i < 6; ++i) {
     launcher_.benchmarks["b" + std::to_string(i)] = [i](std::size_t pair) {
@@ -308,7 +308,7 @@ TEST_F(Sessions, CompareTwoBenchmarksOfOneBuild) {
   EXPECT_THROW(compare({.pair = "old"}), Error);
 }
 
-TEST_F(Sessions, GiveTheLimitToTheFirstSuspectWhereItIsShort) {
+TEST_F(Sessions, ConfirmTheLargestChangeFirstIfTimeIsShort) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1.1)}, {"b", scattered(1e-3, 1.5)}};
   Request request;
   request.measuring.time_limit_s = 48 * ScriptedLauncher::pair_s;  // 32 first pairs, controls included, and 15 more
@@ -331,7 +331,7 @@ TEST_F(Sessions, HaveNoVerdictIfASelfCheckFails) {
   EXPECT_EQ(compare({.kind = SessionKind::gate}).doubts.at(0).code, "C502");
 }
 
-TEST_F(Sessions, CheckNothingWhereNothingIsMeasured) {
+TEST_F(Sessions, SkipTheSelfCheckIfNothingIsMeasured) {
   launcher_.benchmarks = {{"tool/b", scattered(1e-3, 1)}};
   launcher_.unlisted = {"tool old"};
   const ComparisonResult result = compare({.kind = SessionKind::gate}, sides_of("suite", "tool"));
@@ -340,7 +340,7 @@ TEST_F(Sessions, CheckNothingWhereNothingIsMeasured) {
   EXPECT_EQ(launcher_.pairs, 0u);
 }
 
-TEST_F(Sessions, AreCheckedByThePartsThatMeasureSomething) {
+TEST_F(Sessions, RunSelfChecksOnlyInShardsThatMeasureSomething) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   Tools tools{*store_, launcher_, listener_};
   for (const std::size_t part : {1, 2})
@@ -351,7 +351,7 @@ TEST_F(Sessions, AreCheckedByThePartsThatMeasureSomething) {
   EXPECT_EQ(joined.session.conclusion.self_check, SelfCheck::passed);
 }
 
-TEST_F(Sessions, SkipWhatFailsInBothVersionsIfAnotherPartMeasuresSomething) {
+TEST_F(Sessions, SkipACommonFailureIfAnotherShardMeasuresSomething) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
   launcher_.broken = {{"a old", "no"}, {"a new", "no"}};
   VersionPair sides = sides_of("suite", "");
@@ -367,8 +367,8 @@ TEST_F(Sessions, SkipWhatFailsInBothVersionsIfAnotherPartMeasuresSomething) {
   EXPECT_EQ(joined().exits, std::vector{Exit::benchmark});
 }
 
-TEST_F(Sessions, AreJoinedUnderTheirStrictPolicy) {
-  // It looks faster, and new pairs don't confirm it.
+TEST_F(Sessions, KeepAStrictPolicyWhenShardsAreJoined) {
+  // The benchmark looks faster, but new pairs don't confirm that.
   launcher_.benchmarks = {{"a", [](std::size_t pair) { return scattered(1e-3, pair < 8 ? 0.88 : 1)(pair); }}};
   VersionPair sides = sides_of("suite", "");
   sides.policy.strict = true;
@@ -377,7 +377,7 @@ TEST_F(Sessions, AreJoinedUnderTheirStrictPolicy) {
   EXPECT_EQ(join_shards(*store_, "", false).exits, std::vector{Exit::no_verdict});
 }
 
-TEST_F(Sessions, CountByTheLauncherThatTheyAreGiven) {
+TEST_F(Sessions, CountInstructionsWithTheGivenLauncher) {
   launcher_.benchmarks = {{"more", scattered(1e-3, 1)}, {"equal", scattered(1e-3, 1)}};
   launcher_.instructions = {{"more", {1000, 1200}}, {"equal", {500, 500}}};
   VersionPair sides = sides_of("suite", "");
@@ -388,7 +388,7 @@ TEST_F(Sessions, CountByTheLauncherThatTheyAreGiven) {
   EXPECT_EQ(launcher_.pairs, 0u) << "nobody asked for times";
 }
 
-TEST_F(Sessions, CountAllBenchmarksInEachPart) {
+TEST_F(Sessions, CountAllBenchmarksInEachShard) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}, {"b", scattered(1e-3, 1)}};
   launcher_.instructions = {{"a", {500, 500}}, {"b", {500, 500}}};
   VersionPair sides = sides_of("suite", "");
@@ -398,7 +398,7 @@ TEST_F(Sessions, CountAllBenchmarksInEachPart) {
   EXPECT_EQ(part.verdicts.size(), 2u) << "no other part has to report one";
 }
 
-TEST_F(Sessions, RefuseToCountWhereTheLauncherCannot) {
+TEST_F(Sessions, RefuseToCountIfTheLauncherCannot) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   VersionPair sides = sides_of("suite", "");
   sides.policy.metrics = {Metric::instructions};
@@ -469,13 +469,13 @@ TEST_F(Sessions, BlameASuiteOnlyForBenchmarksThatItHas) {
   EXPECT_THAT([&] { arms("tool/b"); }, testing::ThrowsMessage<Error>(HasSubstr("tool wants an argument")));
 }
 
-TEST_F(Sessions, AskEachSuiteOnce) {
+TEST_F(Sessions, ListEachSuiteOnce) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1)}};
   compare();
   EXPECT_EQ(launcher_.listed, 2u + 4u) << "each side, and the arms of two self-checks";
 }
 
-TEST_F(Sessions, StoreWhatAGateFoundSlowerAsARegression) {
+TEST_F(Sessions, StoreASlowdownFoundByAGateAsARegression) {
   launcher_.benchmarks = {{"a", scattered(1e-3, 1.2)}};
   compare({.kind = SessionKind::gate});
   ASSERT_EQ(store_->history().regressions().size(), 1u);

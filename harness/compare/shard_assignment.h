@@ -18,8 +18,8 @@ struct Shard {
 Shard parse_shard(const std::string& text);
 
 // Removes the tasks of other shards, and returns them. Shards are balanced by the durations in earlier comparisons.
-// Those that began after `head` was committed are ignored, so that all machines agree, whichever stores its results
-// first.
+// Comparisons that began after `head` was committed are ignored, so that all machines agree, no matter which one stores
+// its results first.
 std::vector<Task> remove_other_shards(std::vector<Task>& tasks, const Shard& shard, Store& store, const Build& head);
 
 }  // namespace harness

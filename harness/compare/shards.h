@@ -1,5 +1,6 @@
-// Splits a gate across machines. Each measures a part of the plan, with both sides of every pair, and one command
-// judges all parts together. Confirmations are corrected for the number of shards, as they are for several versions.
+// Splits a gate across machines. Each machine measures a part of the plan, with both sides of every pair, and one
+// command judges all parts together. Confirmations are corrected for the number of shards, as they are for several
+// versions.
 #pragma once
 
 #include <string>
@@ -11,7 +12,7 @@
 
 namespace harness {
 
-// Measures one shard. Its verdicts are only input for join_shards(), which needs those of all shards.
+// Measures one shard. Its verdicts are only input for join_shards(), which needs the verdicts of all shards.
 ComparisonResult measure_shard(const Request& request, const Shard& shard, Store& store, Listener& listener);
 
 // Judges the newest results of all shards for `commit`; "" means the newest commit that was measured in shards.

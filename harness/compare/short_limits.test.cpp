@@ -40,7 +40,8 @@ TEST_F(Sessions, KeepTheLimitIfCalibrationIsSlow) {
 TEST_F(Sessions, DecideSomeIfTheLimitIsTooShortForAll) {
   for (int i = 0; i < 20; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   Request request;
-  // 70 for looks: 16 pairs of self-checks, and 54. Nothing has to be confirmed, so another 12, 6 and 3 follow.
+  // The looks get time for 70 pairs: 16 for the self-checks and 54 for the benchmarks. Nothing has to be confirmed, so
+  // another 12, 6 and 3 pairs follow.
   request.measuring.time_limit_s = 100 * ScriptedLauncher::pair_s;
   const ComparisonResult result = compare(request);
   const auto settled = std::count_if(result.verdicts.begin(), result.verdicts.end(),
@@ -64,9 +65,9 @@ TEST_F(Sessions, DecideTheLargestChangeFirst) {
   EXPECT_GT(unsure, 0) << "the time would have sufficed";
 }
 
-// One start takes as long as measuring 60 benchmarks. If each benchmark counted only as its share of a start, many
-// would be begun, and none decided.
-TEST_F(Sessions, SettleASuiteThatStartsSlowlyInLittleTime) {
+// One start takes as long as measuring 60 benchmarks. If each benchmark were charged only its share of a start, many
+// would be started but none decided.
+TEST_F(Sessions, DecideASlowStartingSuiteWithinAShortLimit) {
   for (int i = 0; i < 30; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1);
   launcher_.start_s = 8;
   launcher_.takes_s = 0.13;
@@ -75,8 +76,8 @@ TEST_F(Sessions, SettleASuiteThatStartsSlowlyInLittleTime) {
   for (const Verdict& v : compare(request).verdicts) EXPECT_EQ(v.verdict, "same") << v.series.benchmark << v.note;
 }
 
-TEST_F(Sessions, FindALargeChangeAmongManyInLittleTime) {
-  // b9 is the last one by name, so that it isn't measured just because its turn comes.
+TEST_F(Sessions, FindALargeChangeAmongManyWithinAShortLimit) {
+  // b9 is the last one by name, so that it isn't measured just because it comes early in the list.
   for (const int benchmarks : {50, 70}) {
     launcher_ = {};
     for (int i = 0; i < benchmarks; ++i)
@@ -93,7 +94,7 @@ TEST_F(Sessions, FindALargeChangeAmongManyInLittleTime) {
   }
 }
 
-// Only Google Benchmark can be made to measure so briefly that there's time for a pair of each.
+// Only Google Benchmark can be made to measure so briefly that there's time for a pair of each benchmark.
 TEST_F(Sessions, FindALargeChangeAmongManyByCalibration) {
   for (const double factor : {4.0, 0.25}) {
     launcher_ = {};
@@ -108,7 +109,7 @@ TEST_F(Sessions, FindALargeChangeAmongManyByCalibration) {
   }
 }
 
-TEST_F(Sessions, NameALargeChangeThatThereIsNoTimeToDecide) {
+TEST_F(Sessions, ReportALargeChangeEvenWithoutTimeToDecideIt) {
   const auto compare_in = [&](double limit_s) {
     launcher_ = {};
     for (int i = 0; i < 10; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, i == 9 ? 4 : 1);

@@ -65,7 +65,7 @@ TEST_F(SlowPlans, DoNotCountCalibrationTimeTwice) {
 
 TEST_F(SlowPlans, ReserveTheExtraTimeForASlowFirstLook) {
   for (int i = 0; i < 55; ++i) launcher_.benchmarks["b" + std::to_string(i)] = scattered(1e-3, 1.2);
-  const Deadline start = launcher_.now();  // the first look takes 456 s, and new pairs of all would take 990 s
+  const Deadline start = launcher_.now();  // the first look takes 456 s, and confirming them all would take 990 s
   const ComparisonResult result = run_gate();
   EXPECT_THAT(log_.line("plan"), HasSubstr(", at most 15 m 00 s, or 19 m "));
   EXPECT_LE(seconds_since(launcher_, start), 900);

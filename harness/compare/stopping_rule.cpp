@@ -12,7 +12,7 @@
 namespace harness {
 namespace {
 
-constexpr std::size_t exact_pairs = 2;  // enough to see whether a size or count repeats
+constexpr std::size_t exact_pairs = 2;  // enough to see whether a size or count is reproducible
 
 void judge(BenchmarkState& state, const StoppingRule& rule, std::size_t benchmarks, bool final) {
   if (state.measured.pairs.empty()) return;
@@ -43,7 +43,8 @@ void judge(BenchmarkState& state, const StoppingRule& rule, std::size_t benchmar
                                            .is_first_look = true};
 }
 
-// Adds one pair per core, or an eighth if that's more, because a single pair then changes little.
+// Adds one pair per core, or an eighth of the pairs so far if that's more, because by then a single pair changes
+// little.
 std::size_t next_pairs(std::size_t have, std::size_t fewest, std::size_t cores) {
   return std::max(fewest, have + std::max(cores, have / 8));
 }

@@ -13,10 +13,11 @@
 namespace harness {
 
 struct StoppingRule {
-  // Judges one of `benchmarks` by its differences: log ratios, or fractions of base; positive is worse. Call::open asks
-  // for more pairs; with `final`, there won't be any. Call::faster needs no confirmation.
+  // Judges one benchmark, out of `benchmarks` in total, by its differences. These are log ratios or fractions of base,
+  // and positive is worse. Call::open asks for more pairs; with `final`, no more will follow. Call::faster needs no
+  // confirmation.
   std::function<gate::Judgement(std::span<const double> differences, std::size_t benchmarks, bool final)> judge;
-  std::size_t fewest_pairs = 6;  // before `judge` is first called
+  std::size_t fewest_pairs = 6;  // pairs to take before `judge` is first called
   double tolerance = 0;          // a fraction; only for exact metrics
   std::size_t usual_pairs = 0;   // for the time estimate; 0: always fewest_pairs
 };
@@ -28,7 +29,7 @@ void run_by_rule(std::span<BenchmarkState> states, Launcher& launcher, Random& r
 PairedResults compare_by_rule(std::vector<Task> tasks, const ComparisonContext& context, const StoppingRule& rule,
                               const TimeLimit& limit);
 
-// Like compare() of comparison.h, but with the custom rule.
+// Like compare() in comparison.h, but with the custom rule.
 ComparisonResult compare(const Request& request, const VersionPair& sides, Tools& tools, const StoppingRule& rule);
 
 }  // namespace harness

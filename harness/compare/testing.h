@@ -31,7 +31,7 @@ class ScriptedLauncher final : public Launcher {
 
   // The benchmarks of both versions, "old" and "new". A name such as "tool/a" belongs to the suite "tool".
   std::map<std::string, Times> benchmarks;
-  std::map<std::string, Times> plain;              // for long runs that have other times
+  std::map<std::string, Times> plain;              // for long runs whose times differ
   std::map<std::string, std::size_t> plain_pairs;  // counts each benchmark's long pairs
   std::set<std::string> skipped, unlisted;         // keys such as "a old": a benchmark or suite, and a version
   std::map<std::string, std::string> broken;       // the same keys, with failure messages
@@ -44,7 +44,7 @@ class ScriptedLauncher final : public Launcher {
   std::size_t interrupt_at = 0;  // the pair that a signal interrupts; 0: none
   std::size_t pairs = 0, listed = 0;
   double takes_s = pair_s;
-  std::map<std::string, double> longer;  // a factor on a benchmark's pairs that calibration misses
+  std::map<std::string, double> longer;  // extra factor on a pair's duration that calibration misses
   double predicted_fraction = 1;         // the fraction of a pair's time that calibration predicts
   double calibration_s = 0;              // the duration of a calibration
   double usual_s = 0;                    // a usual launch's measuring time; shorter ones save time
@@ -53,10 +53,10 @@ class ScriptedLauncher final : public Launcher {
   std::size_t starts = 0;                // counts pairs of processes, without calibration
   double announced_s = 0;                // the last value passed to will_take()
   bool has_threads = false;              // each benchmark needs several cores
-  bool reads_wall_clock = false;         // as most tools do
+  bool reads_wall_clock = false;         // most tools read the wall clock
   std::size_t claimed = 0;               // the last claim's maximum number of cores
   double waits_s = 0;                    // how long a claim waits for its cores
-  // The benchmarks that the coverage probe finds to run changed code, and the total seconds of all probes.
+  // The benchmarks that the coverage probe reports as running changed code, and the total seconds of all probes.
   std::set<std::string> run_changes;
   double probes_s = 0;
 
@@ -87,7 +87,7 @@ class ScriptedLauncher final : public Launcher {
 
   Launch alone(const Task& task, std::int64_t, Random&, const Meanwhile&) override {
     const bool has_traps = task.base_arm->suite.command.at(0).find(".trapped-") != std::string::npos;
-    if (has_traps) {  // it runs in a thread of its own, so untimed_places() lets its time pass
+    if (has_traps) {  // a probe runs in its own thread, so untimed_places() advances the clock instead
       Launch probe = launch(task, 0);
       if (run_changes.contains(task.base.name)) probe.failure = "exit code 99";
       return probe;
@@ -234,7 +234,8 @@ class ScriptedLauncher final : public Launcher {
   Deadline now_ = {};
 };
 
-// A time that scatters by `spread` around `seconds`, by the number of the pair; head is `factor` times as slow.
+// Returns times for which base takes `seconds`, and head `factor` times as long. Head's time has noise of up to
+// `spread`, derived from the pair's index.
 inline ScriptedLauncher::Times scattered(double seconds, double factor, double spread = 0.002) {
   return [=](std::size_t pair) {
     const double noise = spread * (double((pair * 37) % 11) - 5) / 5;
@@ -245,7 +246,7 @@ inline ScriptedLauncher::Times scattered(double seconds, double factor, double s
 // Runs whole sessions with such a launcher.
 class Sessions : public testing::Test {
  protected:
-  // Inside this repository, each gate would search all its files for the benchmarks' declarations.
+  // Inside this repository, each gate would search all of the repository's files for the benchmarks' declarations.
   Sessions() { std::filesystem::current_path(folder_.path); }
   ~Sessions() override { std::filesystem::current_path(first_folder_); }
 
@@ -253,7 +254,7 @@ class Sessions : public testing::Test {
     Tools tools{*store_, launcher_, listener_};
     return harness::compare(request, sides, tools);
   }
-  // Its suites have no long runs, so that tests can count pairs and seconds.
+  // The suites have no long runs, so that tests can count pairs and seconds.
   static VersionPair sides_of(const std::string& suite, const std::string& another) {
     VersionPair sides;
     for (Version* version : {&sides.base, &sides.head}) {

@@ -40,7 +40,7 @@ double cost_of_requests_s(const PairRequests& requests) {
   return time_left(all, true);
 }
 
-// Returns infinity if all looks together wouldn't decide it.
+// Returns infinity if all looks together wouldn't decide the benchmark.
 double pairs_until_decided(const PairRequest& request) {
   const std::size_t have = request.task->pairs.size();
   if (is_for_long_pairs(request) || have < gate::looks.front().pairs) return double(request.pairs);
@@ -76,7 +76,8 @@ void fill_processes(const PairRequests& open, const std::vector<std::vector<std:
   for (std::size_t launch = 0; launch < groups.size(); ++launch) {
     const std::vector<std::size_t>& group = groups[launch];
     if (std::ranges::none_of(group, [&](std::size_t i) { return chosen[i]; })) continue;
-    // If there's too little time even for the chosen ones, the others may take as long as the starts do.
+    // If there's too little time even for the chosen benchmarks, the added ones may use as much time as the process
+    // start-ups take.
     double& spare_s = left_s < 0 ? starts_s[launch] : left_s;
     for (const std::size_t i : group) {
       if (chosen[i] || own_s(i) > spare_s) continue;
@@ -86,8 +87,8 @@ void fill_processes(const PairRequests& open, const std::vector<std::vector<std:
   }
 }
 
-// Chooses the self-checks, without which no result is trusted, and the benchmarks that can be decided in time. If
-// none can and `begins_one` is set, it chooses the most urgent or else the cheapest one.
+// Chooses the self-checks, without which no result is trusted, and the benchmarks that can be decided in time. If no
+// benchmark can be, and `begins_one` is set, chooses the most urgent benchmark, or else the cheapest.
 PairRequests affordable_requests(const PairRequests& requests, double left_s, bool begins_one) {
   const auto is_self_check = [](const PairRequest& r) { return r.state->is_control && is_essential(r); };
   PairRequests granted = requests_where(requests, is_self_check);
@@ -133,8 +134,9 @@ TimeBudget::TimeBudget(const Launcher& launcher, const SessionRule& rule)
       first_looks_end_(after(launcher, longest_s_ * looks_share)),
       looks_end_(after(launcher, usual_s_ * looks_share)) {}
 
-// If time may be short, every benchmark gets one pair before any gets its second. That shows which of them changed a
-// lot, and what pairs really cost. Only those with a large change in calibration go first, and may use half the time.
+// If time may be short, every benchmark gets one pair before any gets its second. That shows which benchmarks changed a
+// lot, and what pairs really cost. The exception is benchmarks that showed a large change in calibration: they go
+// first, and may use half the time.
 PairRequests TimeBudget::first_pairs(const PairRequests& requests, double left_s) const {
   constexpr double busy = 3;  // On a busy machine, pairs take this many times as long as calibration predicted.
   const auto is_unseen = [](const PairRequest& r) { return !r.state->is_control && r.state->measured.pairs.empty(); };
@@ -148,8 +150,8 @@ PairRequests TimeBudget::first_pairs(const PairRequests& requests, double left_s
   return requests_where(unseen, [](const PairRequest& r) { return urgency_of_request(r) > 0; });
 }
 
-// Looks may borrow the time for confirmations while there are no suspects. They get half of it each time, so that a
-// later suspect can still be confirmed, and none if that would decide nothing.
+// Looks may borrow the time for confirmations while there are no suspects. They get half of the remaining time on each
+// call, so that a later suspect can still be confirmed, and no time at all if half wouldn't decide anything.
 double TimeBudget::spare_confirmation_s(std::span<const PairRequest> requests) const {
   double cheapest_s = std::numeric_limits<double>::infinity(), whole_s = usual_s_;
   for (const PairRequest& request : requests) {

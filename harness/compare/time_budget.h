@@ -23,7 +23,8 @@ struct TimeGrant {
 };
 
 // Returns the size of a benchmark's apparent change if that's at least twice the tolerance; else 0. Such a benchmark
-// goes first, because users most want to know about large changes. Until it has a pair, its calibration is used.
+// goes first, because users most want to know about large changes. Until the benchmark has a pair, the change is
+// estimated from its calibration.
 double urgency_of(const BenchmarkState& state, const gate::Judged& judged);
 
 class TimeBudget {
@@ -31,11 +32,12 @@ class TimeBudget {
   // The clock starts now.
   TimeBudget(const Launcher& launcher, const SessionRule& rule);
 
-  // Returns nothing once the time for measuring is over. The rest is kept for confirmations if there `are_suspects`.
+  // Returns nothing once the time for measuring is over. If `are_suspects` is set, the remaining time is reserved for
+  // confirmations.
   std::optional<TimeGrant> grant(const std::vector<PairRequest>& requests, bool are_suspects);
 
-  // Returns when the last pair has to be done, if first looks take `needed_s` more. Only a first look that turns out to
-  // be slow gets more time than planned.
+  // Returns when the last pair has to be done, given that first looks need another `needed_s` seconds. Only a first
+  // look that turns out to be slow gets more time than planned.
   Deadline likely_end(double needed_s) const;
 
  private:

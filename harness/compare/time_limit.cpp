@@ -35,7 +35,8 @@ TimeForPairs TimeLimit::for_pairs(double first_look_s, double confirmations_s) c
   const double usual_s = std::clamp(first_look_s / first_look_share, default_s, longest_default_s);
   // Every benchmark may have to be confirmed.
   const double confirmed_s = std::clamp(usual_s * (1 - recheck_share) + confirmations_s, usual_s, longest_default_s);
-  // Only the first look gets more, and it may be twice as slow as calibration predicted. CI jobs end after 45 minutes.
+  // Only the first look gets more time than that, and it may be twice as slow as calibration predicted. CI jobs end
+  // after 45 minutes.
   constexpr double busy = 2, longest_look_s = 1800;
   const double with_look_s = first_look_s / looks_share;
   const double planned_s = std::clamp(with_look_s, confirmed_s, longest_look_s);

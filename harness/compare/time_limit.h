@@ -7,12 +7,12 @@
 
 namespace harness {
 
-// The fraction for counting, if times are measured too; and the fraction of the rest for calibration, which is cheap
-// unless the machine is busy.
+// `counting_share` is the fraction of the limit for counting, if times are measured too. `trying_share` is the fraction
+// of the rest for calibration, which is cheap unless the machine is busy.
 inline constexpr double counting_share = 0.5, trying_share = 0.4;
 
-// Fractions of the remaining time. Confirmations may use what the looks leave over, and the looks may borrow from the
-// confirmations while there are no suspects.
+// Fractions of the remaining time. Confirmations may use the time that the looks don't use, and the looks may borrow
+// from the confirmations while there are no suspects.
 inline constexpr double recheck_share = 0.25, layout_share = 0.05, looks_share = 1 - recheck_share - layout_share;
 
 // The time for pairs and all later steps.
@@ -27,7 +27,7 @@ class TimeLimit {
   static constexpr double default_s = 300;
 
   // Returns the time for the trials that show which benchmarks enter a changed function. They get half of the limit,
-  // but some seconds even of a tiny one, because measuring a benchmark takes much longer than its trial.
+  // but at least 15 s even if the limit is tiny, because measuring a benchmark takes much longer than its trial.
   static double for_entering_s(std::optional<double> set_s);
   // The part of a limit that's left after those trials.
   static std::optional<double> after_entering_s(std::optional<double> set_s, double spent_s);

@@ -27,7 +27,7 @@ TEST(TimeLimit, GivesAPlanWhatItNeeds) {
   EXPECT_EQ(limit.for_pairs(9000, 0).longest_s, 1800) << "if a CI job has the time";
 }
 
-TEST(TimeLimit, GivesTrialsHalfOfItOrSomeSeconds) {
+TEST(TimeLimit, GivesTrialsHalfTheLimitButAtLeast15Seconds) {
   EXPECT_EQ(TimeLimit::for_entering_s(10), 15);
   EXPECT_EQ(TimeLimit::for_entering_s(600), 300);
   EXPECT_EQ(TimeLimit::for_entering_s({}), std::numeric_limits<double>::infinity());

@@ -6,8 +6,8 @@
 
 namespace harness {
 
-// For a benchmark that base skipped or failed in its calibration, `base_launch`. A short launch of head shows whether
-// the change repaired it, or whether both versions skip it or fail the same way.
+// For a benchmark that was skipped or failed in base's calibration launch, `base_launch`. A short launch of head shows
+// whether the change fixed the benchmark, or whether both versions skip it or fail the same way.
 gate::Obstacle why_not_run(const Task& task, const Launch& base_launch, const Effort& effort, Launcher& launcher,
                            Random& random);
 

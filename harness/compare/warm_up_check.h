@@ -1,5 +1,5 @@
 // Warns about benchmarks that never finished warming up. Suites in JIT-compiled languages wait for steady times, and
-// report if they didn't get them.
+// report if the times never settled.
 #pragma once
 
 #include <optional>
@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// Returns W126 if that happened in more processes than noise explains.
+// Returns W126 if more processes were unsteady than noise can explain.
 std::optional<Finding> never_steady(const PairedTask& task);
 
 }  // namespace harness
