@@ -31,7 +31,7 @@ TEST(Affordable, ChoosesAtLeastOne) {
   EXPECT_THAT(affordable(std::vector<double>{never}, 4), ElementsAre(true));
   EXPECT_TRUE(affordable({}, 4).empty());
 }
-TEST(Affordable, TheFirstOfALaunchPaysForItsStart) {
+TEST(Affordable, FirstBenchmarkOfALaunchPaysTheStartupCost) {
   std::vector<Cost> costs = {{.own_s = 1, .start_s = 8}, {.own_s = 1, .start_s = 8}, {.own_s = 6, .launch = 1}};
   EXPECT_THAT(affordable_together(costs, 10), ElementsAre(true, true, false));
   EXPECT_THAT(affordable_together(costs, 8), ElementsAre(false, false, true)) << "5 each is the cost of both together";

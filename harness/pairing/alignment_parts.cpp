@@ -16,7 +16,7 @@ namespace harness {
 namespace {
 
 constexpr auto parts_of_pair = std::int64_t(alignment_count);
-constexpr std::int64_t batches_for_median = 3;  // so that one may be disturbed
+constexpr std::int64_t batches_for_median = 3;  // so that the median tolerates one disturbed batch
 
 template <typename Value>
 std::optional<Value> mean(std::span<const Launch> parts, std::optional<Value> Launch::*value) {
@@ -28,7 +28,7 @@ std::optional<Value> mean(std::span<const Launch> parts, std::optional<Value> La
   return sum / Value(parts.size());
 }
 
-// Whether more processes would cost little apart from the time for which they measure.
+// Whether more processes would cost little beyond their measuring time.
 bool starts_quickly(const Task& task, const Launch& calibration) {
   // Other tools take a fixed number of samples in each process, however slow an operation is.
   constexpr double calibration_operations = 2;
@@ -93,7 +93,7 @@ void join_sample(Sample& sample, std::span<const Launch> parts, std::vector<doub
   sample.values.clear();
   for (std::size_t i = 0; i < count; ++i) {
     std::vector<double> values;
-    // A part with fewer batches gives its value at the same quantile.
+    // A part with fewer batches contributes its value at the same quantile.
     for (const std::vector<double>& part : part_values) values.push_back(part[(2 * i + 1) * part.size() / (2 * count)]);
     sample.values.push_back(average_of_parts(values, sample.series));
   }

@@ -1,7 +1,7 @@
-// The speed of a loop can depend on its offset in a cache line, which any edit above it changes. So if a program starts
-// quickly, a pair is made of several pairs of processes, one for each offset, and its value is their average. The
-// offset then adds nothing to the scatter between pairs. The parts take no longer than one process that measures as
-// much.
+// The speed of a loop can depend on its offset in a cache line, and any edit earlier in the code changes that offset.
+// So if a program starts quickly, a pair is made of several pairs of processes, one for each offset, and its value is
+// their average. The offset then adds nothing to the variation between pairs. The parts take no longer than a single
+// process with the same total measuring time.
 #pragma once
 
 #include <functional>
@@ -11,7 +11,7 @@
 
 namespace harness {
 
-// Whether such a suite repeats a benchmark as often as it's asked to, and each time for as long. Others decide that
+// Whether this kind of suite honours the requested number and length of repetitions. Other kinds choose both for
 // themselves in each process.
 bool measures_as_long_as_asked(SuiteKind kind);
 
@@ -24,8 +24,9 @@ Task whole(Task task);
 // Calls `part` once for each part, and merges the results into one pair. Stops at the first part that fails.
 std::array<Launch, 2> pair_in_parts(const Task& task, const std::function<std::array<Launch, 2>()>& part);
 
-// Merges several launches into one. Its first value is the average of the parts' smallest values, its second one that
-// of their next values, and so on. Its median is thus the average of their medians, and ignores a disturbed batch.
+// Merges several launches into one. The result's first value is the average of the parts' smallest values, its second
+// is the average of their second smallest, and so on. Its median is thus the average of the parts' medians, and ignores
+// a disturbed batch.
 Launch joined(std::span<const Launch> parts);
 
 }  // namespace harness

@@ -30,14 +30,14 @@ TEST(Parts, AreMergedIntoOneLaunch) {
   EXPECT_FALSE(all.steal.has_value());
 }
 
-TEST(Parts, CountEachAlignmentButNoDisturbedBatch) {
+TEST(Parts, AverageAlignmentsAndIgnoreDisturbedBatches) {
   const Launch parts[] = {launch_of({10, 90, 10}), launch_of({16, 16, 90}), launch_of({90, 16, 16}), launch_of({16})};
   const Launch all = joined(parts);
   EXPECT_EQ(stats::median(all.samples[0].values), 14.5);
   EXPECT_EQ(all.values_by_alignment, (std::vector<double>{10, 16, 16, 16}));
 }
 
-// The gate multiplies them to see whether an operation handles as many bytes as before.
+// The gate multiplies rate by time to see whether an operation handles as many bytes as before.
 TEST(Parts, KeepARateInStepWithItsTime) {
   std::vector<Launch> parts = {launch_of({2, 1}), launch_of({4, 8})};
   for (Launch& part : parts) {
@@ -64,7 +64,7 @@ Task split_after(Arm& arm, double calibration_s, const Change& change) {
   return task;
 }
 
-TEST(Parts, AreWorthwhileWhereLayoutsMatterAndStartingCostsLittle) {
+TEST(Parts, AreUsedIfLayoutsMatterAndStartupIsCheap) {
   const auto parts = [](double calibration_s, const auto& change) {
     Arm arm;
     return split_after(arm, calibration_s, [&](Task& task) { change(task, arm); }).parts;

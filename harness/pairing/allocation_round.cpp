@@ -22,7 +22,7 @@ std::int64_t operations_to_count(const Task& task) {
   return task.operation_s > 0 ? std::llround(std::clamp(wanted_s / task.operation_s, 1.0, most)) : 1;
 }
 
-// One version's process, from its command to its counts.
+// Builds the command for one version's process, and reads its counts afterwards.
 class CountingProcess {
  public:
   CountingProcess(const AllocationRound& round, bool is_head, double length_factor)
@@ -35,7 +35,7 @@ class CountingProcess {
   std::string prepare(const AllocationRound& round, const CountingProcess* other) {
     if (other != nullptr) launch_.run_beside(other->launch_);
     command_ = launch_.command();
-    command_.added.erase("SWARMPERF_BESIDE");  // they needn't wait for each other
+    command_.added.erase("SWARMPERF_BESIDE");  // the two processes needn't wait for each other
     command_.cores = fits_one_core(*round.tasks[0]) ? round.cores : std::vector<int>();
     return counter_.prepare(job_, command_);
   }
@@ -73,7 +73,7 @@ class CountingProcess {
     LaunchRequest request;
     request.benchmarks = job_.benchmarks;
     request.lane_arguments = arm_.lane_arguments;
-    // Several batches are recognised more surely among the readings of the clock, but slow ones aren't worth it.
+    // Several batches are easier to recognise among the clock readings, but slow batches aren't worth repeating.
     constexpr double slow_batch_s = 0.01;
     request.batches = round.tasks.size() == 1 && task.prepared_s + task.operation_s > slow_batch_s ? 1 : 3;
     request.min_time_s = length_factor * counter_.seconds / double(request.batches);
@@ -95,7 +95,8 @@ class CountingProcess {
   Command command_;
 };
 
-// Runs these versions at once, and fills in their results. If one can't be counted, none is started.
+// Runs the versions in `sides` concurrently, and fills in their results. If either can't be counted, nothing is
+// started.
 void count_sides(const AllocationRound& round, const std::vector<bool>& sides, double length_factor,
                  RoundResults& results) {
   std::vector<std::unique_ptr<CountingProcess>> processes;
@@ -109,7 +110,7 @@ void count_sides(const AllocationRound& round, const std::vector<bool>& sides, d
     if (!why.empty()) {
       for (auto& pair : results)
         pair[sides[i] ? 1 : 0].count = AllocationCount::none_because(AllocationCount::Problem::failed, why);
-      continue;  // it matters whether the other version has the same problem
+      continue;  // go on, to find out whether the other version has the same problem
     }
     commands.push_back(processes[i]->command());
     limits.push_back(processes[i]->limits());

@@ -1,4 +1,4 @@
-// Launches both versions to count their allocations. These processes aren't timed, and start after all that are.
+// Launches both versions to count their allocations. These processes aren't timed, and start after all timed ones.
 #pragma once
 
 #include <array>
@@ -16,12 +16,12 @@ struct CountedAllocations {
 };
 
 struct AllocationRound {
-  // The tasks belong to one group (groups.h), whose kind has a counter. `operation_s` is that of the slower version.
+  // The tasks belong to one group (groups.h), whose kind has a counter. `operation_s` is the slower version's.
   std::vector<const Task*> tasks = {};
   std::vector<int> cores = {};  // for benchmarks with one thread
   std::uint32_t seed = 1;
-  // If the tool chooses how many operations it runs, they share whatever a batch allocates once, and the result depends
-  // on the speed. This option adds a longer run, and counts only what the further operations allocate.
+  // If the tool chooses how many operations it runs, a batch's one-time allocations are spread over them, so the result
+  // depends on speed. This option adds a longer run, and counts only what the additional operations allocate.
   bool excludes_fixed_costs = false;
   bool finds_functions = false;
 

@@ -10,9 +10,9 @@
 namespace harness {
 namespace {
 
-// Google Benchmark tries longer and longer runs, and aims the last one at this many times the time that it's asked for.
+// Google Benchmark tries longer and longer runs, and sizes the last one to take this multiple of the requested time.
 constexpr double last_run_factor = 1.4;
-// All those runs together take about this much longer than the last one.
+// All those runs together take about this many times as long as the last one.
 constexpr double search_factor = 1.3;
 
 }  // namespace
@@ -24,7 +24,7 @@ bool can_shorten(const Task& usual) {
 Task shortened(Task task, double share) {
   const double usual_batches = double(task.batches);
   if (task.iterations > 0) {
-    // Batches of a fixed length only count while both versions run, which takes a few turns of the scheduler.
+    // Batches of a fixed length only count while both versions run, which takes a few scheduler time slices.
     const std::int64_t fewest = std::min<std::int64_t>(task.batches, task.parts > 1 ? 2 : 4);
     task.batches = std::max<std::int64_t>(fewest, std::llround(usual_batches * share));
     task.measured_s *= double(task.batches) / usual_batches;
@@ -58,7 +58,7 @@ Task as_plain_run(Task usual, double seconds) {
     const double operation_s = task.operation_s * std::max(1.0, task.pilot_ratio / most_times_as_long);
     const std::int64_t operations = std::max<std::int64_t>(1, std::llround(seconds / operation_s));
     if (task.base_arm->listing.fixed_iterations) {
-      // Such a suite keeps its state from batch to batch, and may allocate something for each operation of one.
+      // Such a suite keeps its state from batch to batch, and may allocate something for each operation in a batch.
       task.batches = std::max<std::int64_t>(1, operations / task.iterations);
     } else {
       task.iterations = operations;
@@ -73,7 +73,7 @@ Task as_plain_run(Task usual, double seconds) {
 void set_length(PairedTask& paired, const Task& model) {
   Task& task = paired.task;
   const double longer_s = 2 * (model.measured_s - task.measured_s) / double(paired.cores);
-  constexpr double least_share = 0.2;  // because starting takes time, too
+  constexpr double least_share = 0.2;  // because start-up takes time, too
   paired.pair_s = std::max(paired.pair_s + longer_s, least_share * paired.pair_s);
   task.batches = model.batches;
   task.min_time_s = model.min_time_s;

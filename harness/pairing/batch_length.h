@@ -17,7 +17,7 @@ bool has_plain_run(const Task& usual);
 // Returns the task as one unbroken run of about `seconds`, without any noise reduction.
 Task as_plain_run(Task usual, double seconds);
 
-// Gives later pairs the length of `model`, and adjusts their expected cost.
+// Makes later pairs measure for as long as `model` does, and adjusts their expected cost.
 void set_length(PairedTask& paired, const Task& model);
 
 }  // namespace harness

@@ -56,7 +56,7 @@ TEST_F(CalibrationTest, VersionsShareACore) {
   EXPECT_EQ(launcher_.asked, 1u);
 }
 
-TEST_F(CalibrationTest, IfTheirTimeWouldBeWrongTheyTakeTurns) {
+TEST_F(CalibrationTest, VersionsTakeTurnsIfSharingWouldDistortTimes) {
   launcher_.reason = NoSharingReason::several_threads;
   EXPECT_EQ(pairing_for(cpu_clock), Pairing::twin);
   EXPECT_EQ(pairing_for(wall_clock), Pairing::alternate);

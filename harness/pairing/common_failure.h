@@ -1,4 +1,4 @@
-// Finds benchmarks that fail the same way in both versions, so that the change isn't to blame.
+// Finds benchmarks that fail the same way in both versions, which means that the change isn't to blame.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 namespace harness {
 
 // Returns the message with which both launches failed, without the benchmark's name and the build folder. Returns "" if
-// one of them didn't fail, or if their messages differ.
+// either launch didn't fail, or if their messages differ.
 std::string common_failure(const Task& task, const Launch& base, const Launch& head);
 
 }  // namespace harness

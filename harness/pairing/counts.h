@@ -11,13 +11,13 @@ namespace harness {
 struct Counts {
   double instructions = 0;
   double stalls = 0;                          // cycles lost to misses, if caches are simulated
-  double allocations = 0;                     // outside calls of malloc and similar, such as operator new
+  double allocations = 0;                     // calls to malloc, operator new and the like from other code
   std::map<std::string, double> by_function;  // each function's own instructions
   std::map<std::string, double> inclusive;    // the same, including its callees
   std::map<std::string, double> calls;        // how often each function was called by another
 };
 
-// Whether misses of caches and of branch prediction are simulated. That takes about twice as long.
+// Whether cache misses and branch mispredictions are simulated. Simulating them takes about twice as long.
 enum class Misses { ignored, simulated };
 
 struct CountedLaunch {

@@ -1,4 +1,5 @@
-// Detects benchmarks that need the machine to themselves: neither the other version nor another core may run meanwhile.
+// Detects benchmarks that need the machine to themselves: nothing may be launched at the same time, neither the other
+// version nor work on another core.
 #pragma once
 
 #include <algorithm>
@@ -9,8 +10,8 @@
 
 namespace harness {
 
-// A suite's `prepare` counts, too, because it may reset something that all its processes use. Servers are both
-// prepared before either starts, and no other pair runs meanwhile.
+// A suite with a `prepare` command also runs exclusively, because the command may reset something that all of the
+// suite's processes use. Servers are exempt: both are prepared before either starts, and no other pair runs meanwhile.
 inline bool needs_exclusive_run(const Task& task) {
   const auto prepares = [](const Arm* arm) {
     return arm != nullptr && !arm->suite.prepare.empty() && arm->suite.kind != SuiteKind::server;
@@ -20,8 +21,8 @@ inline bool needs_exclusive_run(const Task& task) {
 
 inline bool has_collided(const Launch& launch) { return !find_collision_error(launch.failure).empty(); }
 
-// Call this with launches that ran concurrently with other processes. If one of them collided, it returns true, and the
-// task runs exclusively from now on.
+// Call this with launches that ran concurrently with other processes. If any launch collided with another process over
+// a resource, this returns true, and the task runs exclusively from now on.
 inline bool separate_if_collided(Task& task, std::span<const Launch> launches) {
   if (std::ranges::none_of(launches, has_collided)) return false;
   task.turns_for = NoSharingReason::collision;

@@ -13,12 +13,13 @@ constexpr double assumed_s = 0.1;           // for a benchmark that wasn't calib
 constexpr std::size_t max_group_size = 50;  // keeps twins from drifting apart
 
 double measured_s(const Task& task) {
-  // Plain runs of twins really fill that time, and each has only half of the core.
+  // Plain runs of twins use all of `measured_s`, and each twin has only half of the core.
   return (task.measured_s > 0 ? task.measured_s : assumed_s) * (task.is_plain ? 2 : 1);
 }
 
 // Catch2 runs whole test cases, and gives all benchmarks of a process the same number of samples. A long run therefore
-// has a process for each test case. Otherwise, slow benchmarks of other cases would leave a quick one few samples.
+// has a process for each test case. Otherwise, slow benchmarks of other cases would leave a quick benchmark with few
+// samples.
 bool runs_by_test_case(const Task& task) {
   return task.is_plain && tool_of(task.base_arm->suite.kind).is_test_framework;
 }
@@ -42,20 +43,21 @@ bool can_join(const Task& task) {
 bool can_share_launch(const Task& a, const Task& b) {
   if (runs_by_test_case(a) && test_case_of(a) != test_case_of(b)) return false;
   if (is_server(a)) {
-    // One launch measures both clocks, but their plain runs have different cores.
+    // One launch measures both clocks, but plain runs use different cores for each clock.
     const bool fits_cores = a.is_plain == b.is_plain && (!a.is_plain || a.base.clock == b.base.clock);
     return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && fits_cores;
   }
   const bool on_one_core =
       (a.base.clock == wall_clock) == (b.base.clock == wall_clock) && fits_one_core(a) == fits_one_core(b);
-  // A group uses its first task's batches. That's better than another slow start.
+  // A group uses its first task's batches. Unequal batches are accepted if that saves a slow start-up.
   const bool has_equal_batches = a.batches == b.batches && a.min_time_s == b.min_time_s;
   const bool fits_batches = a.parts == b.parts && a.is_plain == b.is_plain && a.compares_clocks == b.compares_clocks &&
                             (has_equal_batches || start_s(a) >= slow_start_s || a.base_arm->listing.measures_all);
   return a.base_arm == b.base_arm && a.head_arm == b.head_arm && a.pairing == b.pairing && on_one_core && fits_batches;
 }
 
-// The last of several groups may be nearly empty. Groups of equal length end together if they run on several cores.
+// The last of several groups may be nearly empty. This evens out the groups, so that they finish together if they run
+// on several cores.
 void balance_groups(std::vector<std::vector<std::size_t>>& groups, std::vector<double>& lengths_s,
                     std::span<const Task* const> tasks) {
   for (std::size_t to = groups.size(); to-- > 0;) {

@@ -1,5 +1,5 @@
-// Lets one launch measure several benchmarks of a suite, if it would otherwise spend most of its time on starting:
-// because the suite is slow to start, or because the batches are short.
+// Lets one launch measure several benchmarks of a suite, if the launch would otherwise spend most of its time starting
+// up, either because the suite is slow to start, or because the batches are short.
 #pragma once
 
 #include <functional>
@@ -16,13 +16,13 @@ inline constexpr double slow_start_s = 0.3;  // several times as long as a launc
 double start_s(const Task& task);
 
 // Whether a process that measures the task also measures the rest of its group, so that dividing the group only costs
-// time. That holds for suites that can't select, and for the long runs of a Catch2 test case.
+// time. That holds for suites that can't select benchmarks, and for the long runs of a Catch2 test case.
 bool is_indivisible(const Task& task);
 
 // Splits tasks into groups that share a launch or pair, in order, and returns their positions. A task stays alone if
 // its `grouping` requires that, or if its suite can't measure several benchmarks at once.
 std::vector<std::vector<std::size_t>> groups_of(std::span<const Task* const> tasks);
-// The same for anything that has a task, which `task_of` returns.
+// Groups any elements that contain a task. `task_of` returns an element's task.
 template <class All, class TaskOf>
 std::vector<std::vector<std::size_t>> groups_of(const All& all, const TaskOf& task_of) {
   std::vector<const Task*> tasks;

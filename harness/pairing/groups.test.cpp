@@ -17,7 +17,7 @@ TEST(Groups, StayWithinTheTimeLimitOfAProcess) {
   }
   const auto groups = [&] { return groups_of(tasks, [](const Task& task) -> const Task& { return task; }).size(); };
   EXPECT_EQ(groups(), 2u);
-  arm.listing.measures_all = true;  // then a launch for one of them takes as long
+  arm.listing.measures_all = true;  // a launch then takes as long for one task as for all
   EXPECT_EQ(groups(), 1u);
 }
 

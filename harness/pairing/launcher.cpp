@@ -32,7 +32,7 @@ constexpr std::int64_t fewest_batches = 3;
 constexpr std::int64_t third_party_batches = 3;  // for a suite that chooses its own iterations
 constexpr double slow_preparation_s = 0.3;       // three times as long as a launch measures
 
-// Threaded work needs all cores. Single-threaded work on the wall clock is pinned, or it would migrate between them.
+// Threaded work needs all cores. Single-threaded work on the wall clock is pinned, or it would migrate between cores.
 bool has_own_core(const Task& task, bool is_head) {
   const Benchmark& benchmark = is_head ? task.head : task.base;
   const Arm& arm = is_head ? *task.head_arm : *task.base_arm;
@@ -63,8 +63,9 @@ LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int 
   return request;
 }
 
-// Whether the suite behind this pipe is only waiting for its turn. It then reads the token, which a hung suite doesn't.
-// Writers aren't notified when a pipe is read, so this polls for a tenth of a second. It's only called after a timeout.
+// Whether the suite behind this pipe is only waiting for its turn. A waiting suite reads the token, but a hung one
+// doesn't. Writers aren't notified when a pipe is read, so this polls for a tenth of a second. This function is only
+// called after a timeout.
 bool is_waiting_for_turn(int read_end) {
   constexpr int polls = 20, poll_us = 5000;
   const int write_end = open(fmt::format("/proc/self/fd/{}", read_end).c_str(), O_WRONLY | O_NONBLOCK | O_CLOEXEC);
@@ -165,8 +166,9 @@ void prepare_calibration(Task& task) {
   task.min_time_s = calibration_time_s;
 }
 
-// Makes the last call of Google Benchmark's search measure for as long as three repetitions would, unless the search
-// would need another call for that. Each call has ten times as many iterations as the one before.
+// Makes the last call in Google Benchmark's search for an iteration count measure for as long as three repetitions
+// would, unless the search would need another call for that. Each call has ten times as many iterations as the one
+// before.
 void lengthen_last_call(Task& task, double per_op_s) {
   constexpr double safety_factor = 0.8;  // because the other version may be faster
   if (per_op_s >= task.min_time_s) return;
@@ -175,9 +177,9 @@ void lengthen_last_call(Task& task, double per_op_s) {
   task.min_time_s = std::clamp(safety_factor * longest_s, task.min_time_s, task.measured_s);
 }
 
-// Google Benchmark calls a benchmark again and again until it has found how many iterations fill the time, and then for
-// each further repetition. If every call takes long to prepare its data, this reduces the number of calls. Version 1.8
-// and later need only one, and another launch shows how long it takes.
+// Google Benchmark calls a benchmark again and again until it has found how many iterations fill the time, and then
+// once for each further repetition. If every call takes long to prepare its data, this reduces the number of calls.
+// Version 1.8 and later need only one call, and another launch shows how long that call takes.
 void call_rarely(Task& task, Launch& launch, double per_op_s, Launcher& launcher, Random& random) {
   constexpr double tries = 5;  // the most calls that the search needs, not counting the preparation
   const auto started_s = [&] { return double(launch.elapsed_ns) * 1e-9 - task.base_arm->listing.start_s; };
@@ -303,10 +305,11 @@ std::vector<Launch> calibrate_together(std::span<Task* const> tasks, const Effor
 
 double longer_than_calibration_s(const Task& task, double measured_s) {
   const Arm& arm = *task.base_arm;
-  const bool has_set_iterations = task.iterations > 0 && !arm.listing.fixed_iterations;  // by call_rarely()
+  const bool has_set_iterations = task.iterations > 0 && !arm.listing.fixed_iterations;  // see call_rarely()
   if (has_set_iterations || is_whole_program(arm.suite.kind)) return 0;
   if (measures_as_long_as_asked(arm.suite.kind)) return measured_s;
-  // Other tools get one time for all repetitions. If an operation takes longer, the calibration already included that.
+  // Other tools get one time for all repetitions. If an operation takes longer than that, the calibration launch
+  // already included the excess.
   return std::min(measured_s, task.min_time_s * double(task.batches));
 }
 
@@ -344,7 +347,7 @@ std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, in
       run(tapped_command(tap, prepared.command()), prepared.limits(), notifying_taps({tap}, meanwhile));
   const std::optional<double> by_others = taken.share(1e-9 * double(outcome.user_ns + outcome.system_ns));
   std::vector<Launch> launches = prepared.finish_each(outcome);
-  // A browser doesn't wait for all processes that it starts, and their time would count as that of others.
+  // A browser doesn't wait for all processes that it starts, and their time would be attributed to other programs.
   if (is_browser_platform(arm.listing.lane)) return launches;
   for (Launch& launch : launches) launch.steal = by_others;
   return launches;
@@ -352,7 +355,7 @@ std::vector<Launch> launch_alone_together(std::span<const Task* const> tasks, in
 
 namespace {
 
-// Returns why this version can't share a core. `launches` gets its results, unless it failed.
+// Returns why this version can't share a core. Stores the results in `launches`, unless the process failed.
 NoSharingReason check_core_sharing(std::span<const Task* const> tasks, bool is_head, int core, Random& random,
                                    std::vector<Launch>& launches) {
   const Arm& arm = is_head ? *tasks[0]->head_arm : *tasks[0]->base_arm;
@@ -367,7 +370,7 @@ NoSharingReason check_core_sharing(std::span<const Task* const> tasks, bool is_h
   if (!outcome.failure.empty() || outcome.exit != 0)
     return NoSharingReason::not_loaded;  // the preloaded clock may have made it fail
   launches = prepared.finish_each(outcome);
-  // Without the clock, a script that starts the program would look like a program with helpers.
+  // Without the preloaded clock, a script that starts the program would look like a program with helpers.
   const bool is_unknown = tasks[0]->compares_clocks && !loads_shared_core_clock(command);
   return is_unknown ? NoSharingReason::other_clock : turns_for(prepared.command());
 }
@@ -411,7 +414,7 @@ class PairOfProcesses {
   void run(const Meanwhile& meanwhile, std::array<Tap*, 2> taps) {
     Tap *const first_tap = taps[head_first_], *const second_tap = taps[!head_first_];
     if (pairing_ != Pairing::twin && pairing_ != Pairing::lockstep) {
-      // Each is prepared right before it runs, because the first one may undo what `prepare` did.
+      // Each launch is prepared right before it runs, because the first one may undo what `prepare` did.
       const auto alone = [](const PreparedLaunch& launch, Tap* tap, const Meanwhile& then) {
         return harness::run(tapped_command(tap, launch.command()), launch.limits(), notifying_taps({tap}, then));
       };

@@ -1,5 +1,5 @@
-// Launches a benchmark: one version alone, or both as a pair. Their processes run on the measuring core. The session's
-// random numbers decide which version starts first, and every seed.
+// Launches a benchmark: one version alone, or both as a pair. The processes run on the measuring core. The session's
+// random number generator chooses which version starts first, and supplies every seed.
 #pragma once
 
 #include <array>
@@ -22,7 +22,7 @@
 
 namespace harness {
 
-// A suite of one build in one lane. Each launch measures an arm, or two of them.
+// A suite of one build in one lane. A single launch measures one arm, and a pair measures two.
 struct Arm {
   SuiteSpec suite;
   Listing listing;
@@ -30,8 +30,8 @@ struct Arm {
 };
 
 // How long one launch measures. The scheduler switches between twins at least once in a batch of 5 ms. In lockstep, the
-// arms take turns after each batch. That batch is long enough for several garbage collections of V8, and to evict the
-// other arm's data from the caches.
+// arms take turns after each batch. A lockstep batch is long enough for several V8 garbage collections, and to evict
+// the other arm's data from the caches.
 struct Effort {
   double batch_s = 0.005;
   double lockstep_batch_s = 0.016;
@@ -55,37 +55,38 @@ struct Task {
   std::optional<double> seen = {};  // an exact metric's value during calibration
   Word<Pairing> pairing;
   NoSharingReason turns_for = NoSharingReason::nothing;  // why the versions can't share a core, if known
-  // The layouts of base and head. Without them, each launch gets random ones.
+  // The layouts of base and head. If unset, each launch gets a random layout.
   std::optional<std::array<std::size_t, 2>> held_layouts;
-  // The time of head divided by that of base, if calibration launched both. It's too rough for a verdict.
+  // Head's time divided by base's, if calibration launched both. It's too rough for a verdict.
   double pilot_ratio = 1;
   double operation_s = 0;  // how long one operation took during calibration; 0 if unknown
   Grouping grouping = Grouping::if_start_is_slow;
   bool is_plain = false;  // each launch is one unbroken run, judged by its mean (batch_length.h)
-  // Google Benchmark's clock is the main thread's CPU time, but the benchmark is judged by real time instead. The CPU
-  // time of base and head is this share of their real time.
+  // Google Benchmark's clock is the main thread's CPU time, but the benchmark is judged by real time instead. These are
+  // base's and head's CPU times as fractions of their real times.
   std::optional<std::array<double, 2>> cpu_shares = {};
-  // Calibration and plain runs check whether real time differs from CPU time. Calibration turns this off if they can't.
+  // Calibration and plain runs check whether real time differs from CPU time. Calibration turns this off if the two
+  // can't differ.
   bool compares_clocks = false;
 };
 
 using Random = std::mt19937_64;
 
-// Whether each launch needs only one core, so that others can be measured at the same time.
+// Whether each launch needs only one core, so that other tasks can be measured at the same time.
 bool fits_one_core(const Task& task);
 
 // Chooses twins for single-threaded work, and lockstep for other work if both suites can take turns. Otherwise, the
 // arms alternate.
 Pairing best_pairing(const Task& task);
-// Whether both arms support this pairing. All of them can alternate.
+// Whether both arms support this pairing. Every arm supports alternating.
 bool can_pair(const Task& task, Pairing pairing);
 
 // Observes a process while it runs, for example to profile it.
 class Tap {
  public:
   virtual ~Tap() = default;
-  virtual Command instead_of(const Command& command) = 0;  // returns what to start in its place
-  virtual void started() = 0;                              // called once it runs
+  virtual Command instead_of(const Command& command) = 0;  // returns the command to run instead
+  virtual void started() = 0;                              // called after the process has started
 };
 
 // Called while the launch's processes run.
@@ -121,8 +122,8 @@ class Launcher {
   virtual std::vector<Launch> watched(const Task& task, std::int64_t round, Random& random, std::array<Tap*, 2> taps);
   // Returns why counted() doesn't work here, and what would help; "" if it works.
   virtual std::string counting_obstacle() const;
-  // Counts what `operations` of each arm execute, and returns base and head, or only base if there's no head. A launch
-  // that takes longer than `limit_s` fails.
+  // Counts the instructions that `operations` operations execute in each arm, and returns base and head, or only base
+  // if there's no head. A launch that takes longer than `limit_s` fails.
   virtual std::vector<CountedLaunch> counted(const Task& task, std::int64_t round, std::int64_t operations,
                                              Misses misses, double limit_s);
   // Launches both arms to count their allocations, and fills in the round's results. Returns false if this launcher
@@ -130,15 +131,15 @@ class Launcher {
   virtual bool count_allocations(AllocationRound& /*round*/) { return false; }
   // All deadlines use this clock.
   virtual Deadline now() const { return Deadline::clock::now(); }
-  // Returns false if no more can be measured, as with a file.
+  // Returns false if no new measurements can be taken, as when they come from a file.
   virtual bool measures() const { return true; }
   // Returns one launcher per core. They can work at the same time.
   virtual std::vector<Launcher*> places() { return {this}; }
-  // Returns per-core launchers for work that isn't timed, and therefore needs no claim. They run it at low priority, if
-  // possible on unclaimed cores. The next call invalidates them.
+  // Returns per-core launchers for work that isn't timed, and therefore needn't reserve cores. The work runs at low
+  // priority, if possible on unclaimed cores. The next call invalidates the launchers.
   virtual std::vector<Launcher*> untimed_places() { return places(); }
-  // The session calls this periodically with its estimated remaining time, which is shown to other sessions that wait
-  // for this machine.
+  // The session calls this periodically with its estimated remaining time, which is shown to other sessions that are
+  // waiting for this machine.
   virtual void will_take(double /*seconds*/) {}
   // Reserves up to `most_cores` cores for as long as the result lives, so that several comparisons can share the
   // machine.
@@ -150,8 +151,8 @@ class Launcher {
   virtual std::unique_ptr<const FileLock> claim_machine(const std::function<void(const std::string&)>& /*say*/) {
     return nullptr;
   }
-  // Returns why the versions of these tasks, which belong to one group, can't share a core, although their programs
-  // load the clock for that. Called before the first pair if a suite measures by the wall clock.
+  // Returns why the versions of these tasks, which belong to one group, can't share a core, even though their programs
+  // load the shared-core clock. Called before the first pair if a suite measures by the wall clock.
   virtual NoSharingReason turns_for(std::span<const Task* const> /*tasks*/, Random& /*random*/) {
     return NoSharingReason::nothing;
   }
@@ -176,12 +177,12 @@ double seconds_since(const Launcher& launcher, Deadline start);
 // take turns from now on instead of sharing a core.
 Launch calibrate(Task& task, const Effort& effort, Launcher& launcher, Random& random);
 
-// The same for several tasks of one group (groups.h), in one launch. Each benchmark that fails there is tried again
-// alone.
+// The same for several tasks of one group (groups.h), in one launch. Each benchmark that fails in that launch is
+// retried alone.
 std::vector<Launch> calibrate_together(std::span<Task* const> tasks, const Effort& effort, Launcher& launcher,
                                        Random& random);
 
-// Returns by how many seconds later launches, which measure for `measured_s`, exceed the last calibration launch.
+// Returns how many seconds longer than the last calibration launch a launch takes if it measures for `measured_s`.
 double longer_than_calibration_s(const Task& task, double measured_s);
 
 // Returns the task with shorter launches. They suffice to detect a change that is many times the noise.
@@ -200,8 +201,8 @@ inline NoSharingReason launch_for_sharing(std::span<const Task* const> tasks, in
   return launch_each_alone(tasks, core, random).why;
 }
 
-// Launches both arms: at once on one core (twin), at once but batch by batch in turn (lockstep), or one after the other
-// (alternate). Launches and taps are in the order base, head. Lockstep supports no taps.
+// Launches both arms: simultaneously on one core (twin), taking turns after each batch (lockstep), or one after the
+// other (alternate). Launches and taps are in the order base, head. Lockstep supports no taps.
 std::array<Launch, 2> launch_pair(const Task& task, std::int64_t round, int core, Random& random,
                                   const Meanwhile& meanwhile = {}, std::array<Tap*, 2> taps = {});
 

@@ -34,7 +34,7 @@ std::string problem_of_first_copy(const Arm& arm) {
   const std::string program = std::filesystem::path(copy.folder) / program_path(copy.command);
   const std::string checked = layouts_checked_file(executable_of(arm));
   if (!std::filesystem::exists(program) || std::filesystem::exists(checked)) return "";
-  // The command may set LD_LIBRARY_PATH, so that the original lacks the library, too.
+  // The command may set LD_LIBRARY_PATH, in which case the original also appears to lack the library.
   if (const std::string library = missing_library(program);
       !library.empty() && missing_library(executable_of(arm)).empty())
     return "a copy that was linked again doesn't find " + library;
@@ -74,8 +74,8 @@ void LayoutDeck::link(const Arm& arm, std::size_t layout) {
   linked = count;
 }
 
-// Returns the first of `parts` consecutive layouts, and counts them as used. It prefers the alignment that these
-// benchmarks had least often, and then the layout that they had least often.
+// Returns the first of `parts` consecutive layouts, and counts them as used. Prefers the alignment that these
+// benchmarks have used least often, and then the least used layout.
 std::size_t LayoutDeck::least_used(std::span<const Task* const> tasks, std::size_t layouts, std::size_t parts) {
   std::vector<std::vector<std::size_t>*> all_uses;
   std::vector<std::size_t> layout_uses(layouts), alignment_uses(alignment_count);

@@ -24,8 +24,8 @@ std::string layouts_problem(const Arm& arm);
 
 class LayoutDeck {
  public:
-  // Returns the task with the layouts for its next launch. If it already holds layouts, they're linked and kept. It
-  // gets none if an arm's layouts have a problem.
+  // Returns the task with the layouts for its next launch. If the task already holds layouts, they're linked and kept.
+  // The task gets no layouts if an arm's layouts have a problem.
   Task dealt(const Task& task, Random& random);
   // Returns the first task with the layouts for one launch of the whole group.
   Task dealt_together(std::span<const Task* const> tasks);
@@ -42,7 +42,7 @@ class LayoutDeck {
   // new arm may reuse an old one's address.
   std::map<std::pair<const Arm*, std::string>, std::size_t> linked_;
   std::map<std::pair<const Arm*, std::string>, bool> problems_;
-  // Counts how often a benchmark had each layout. Plain runs, and pairs of several parts, are counted separately.
+  // Counts how often a benchmark has used each layout. Plain runs, and pairs of several parts, are counted separately.
   std::map<std::tuple<const Arm*, std::string, bool, std::size_t>, std::vector<std::size_t>> uses_;
 };
 

@@ -45,7 +45,7 @@ TEST(LayoutDeck, GivesEachLaunchAnUnusedLayout) {
   EXPECT_LT((*deck.dealt(task, random).held_layouts)[0], 24U) << "then they come again";
 }
 
-TEST(LayoutDeck, GivesEachBenchmarkOfAGroupEachAlignmentInFourLaunches) {
+TEST(LayoutDeck, CoversAllAlignmentsInFourLaunchesPerBenchmark) {
   const Arm arm = arm_with(48);
   Task a, b;
   a.base_arm = b.base_arm = &arm;
@@ -100,7 +100,7 @@ TEST(LayoutDeck, DistinguishesProgramsAtTheSameAddress) {
   for (int launch = 0; launch < 8; ++launch) EXPECT_EQ((*deck.dealt(task, random).held_layouts)[0], 0U);
 }
 
-TEST(LayoutDeck, DealsNoCopyThatListsOtherBenchmarks) {
+TEST(LayoutDeck, RejectsACopyThatListsDifferentBenchmarks) {
   for (const auto& [script, is_usable] : {std::pair("echo a; echo b", true), {"echo a", false}, {"exit 1", false}}) {
     const TemporaryFolder folder;
     Arm arm;

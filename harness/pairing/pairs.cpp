@@ -18,7 +18,7 @@
 namespace harness {
 namespace {
 
-// Returns the launch that failed, or null. If both did, it's the one that didn't fail just because the other one had.
+// Returns the launch that failed, or null. If both failed, prefers the launch that wasn't merely waiting for the other.
 const Launch* failed_launch_of(const std::array<Launch, 2>& pair) {
   const Launch* failed = nullptr;
   for (const Launch& launch : pair) {
@@ -42,15 +42,18 @@ bool discard_if_disturbed(PairedTask& task, std::array<Launch, 2>& pair) {
   std::string why = disturbance(pair[0], pair[1]);
   std::size_t most_repeated = task.wanted / 4;
   if (chooses_iterations(task.task)) {
-    // The other version interrupts a short search all the time. That only matters if next to nothing is measured.
+    // The other version often interrupts a short search for the iteration count. That only matters if next to nothing
+    // is measured.
     constexpr double short_s = 0.004, short_share = 0.1;
     const double least_s = task.task.min_time_s * (task.task.min_time_s < short_s ? short_share : 1);
     task.fills_time |= std::max(batch_s(pair[0]), batch_s(pair[1])) >= least_s;
-    // One that never fills its time, because it sets its own number of iterations or waits, is tried again only once.
+    // A benchmark that never fills its time, because it waits or sets its own number of iterations, is retried only
+    // once.
     const bool can_fill = task.fills_time || task.repeated == 0;
     if (why.empty()) {
       why = cut_short(pair[0], pair[1], least_s, can_fill);
-      // Such a pair is far off, and would take many more to outvote. It often hits the first benchmark of a process.
+      // A pair that was cut short is far off, and many more pairs would be needed to outweigh it. This often happens to
+      // the first benchmark of a process.
       if (task.fills_time && least_s < task.task.min_time_s) most_repeated = task.wanted;
     }
   }
@@ -77,7 +80,7 @@ GroupPairs measure_single_pair(const PairedTask& task, Launcher& launcher, Rando
   const Deadline start = launcher.now();
   auto pair = launcher.pair(task.task, 0, random, meanwhile);  // add_pair() sets the round
   if (both_failed(pair) && pair[0].pairing != Pairing::alternate && std::ranges::none_of(pair, has_collided)) {
-    // One may have made the other fail, as when it takes all the memory. So they run again, one after the other.
+    // One version may have made the other fail, for example by using all the memory, so run them again in sequence.
     Task sequential = task.task;
     sequential.pairing = Pairing::alternate;
     auto apart = launcher.pair(sequential, 0, random, {});
@@ -87,7 +90,7 @@ GroupPairs measure_single_pair(const PairedTask& task, Launcher& launcher, Rando
 }
 
 // Measures one pair for each benchmark, all in the same two processes. A crash doesn't show which benchmark caused it,
-// so those that failed are launched again alone.
+// so the benchmarks that failed are launched again alone.
 GroupPairs measure_group_pairs(const Group& group, Launcher& launcher, Random& random, const Meanwhile& meanwhile) {
   if (group.size() == 1) return measure_single_pair(*group[0], launcher, random, meanwhile);
   std::vector<const Task*> tasks;
@@ -96,7 +99,7 @@ GroupPairs measure_group_pairs(const Group& group, Launcher& launcher, Random& r
   GroupPairs measured{launcher.pair_together(tasks, random, meanwhile), 0};
   measured.pair_s = seconds_since(launcher, start) / double(group.size());
   for (std::size_t i = 0; i < group.size(); ++i) {
-    // The loads of a server don't share processes, and another try would hide one that only fails now and then.
+    // The loads of a server don't share processes, and a retry would hide a load that fails intermittently.
     const bool is_own_failure = is_server(group[i]->task) && !both_failed(measured.pairs[i]);
     if (failed_launch_of(measured.pairs[i]) != nullptr && !is_own_failure)
       measured.pairs[i] = std::move(measure_single_pair(*group[i], launcher, random, {}).pairs[0]);
@@ -105,7 +108,7 @@ GroupPairs measure_group_pairs(const Group& group, Launcher& launcher, Random& r
 }
 
 void add_pair(PairedTask& task, std::array<Launch, 2>& pair, std::size_t cores) {
-  // Concurrent pairs are numbered here, in the order of their arrival. Only the first failure is reported.
+  // Concurrent pairs are numbered here, in order of completion. Only the first failure is reported.
   for (Launch& launch : pair) launch.round = std::int64_t(task.pairs.size());
   const bool ran_concurrently = cores > 1 || pair[0].pairing == Pairing::twin || pair[0].pairing == Pairing::lockstep;
   if (ran_concurrently && task.failure.empty() && separate_if_collided(task.task, pair)) {
@@ -160,11 +163,11 @@ std::vector<Group> groups_of_round(std::span<PairedTask* const> tasks, std::size
   return groups;
 }
 
-// Only twins run next to another pair of their own, since they already run next to each other.
+// Only twins may overlap with another pair of the same benchmark, since their versions already run concurrently.
 bool can_overlap(const Group& group) { return group[0]->task.pairing == Pairing::twin; }
 
-// Appends later rounds, so that no core waits for the end of this one. If some benchmarks have to wait for that end,
-// they mustn't fall far behind, so the others are then only a few rounds ahead.
+// Appends later rounds, so that no core sits idle until this round ends. If some benchmarks have to wait for the end of
+// the schedule, only a few rounds are appended, so that those benchmarks don't fall far behind.
 void append_later_rounds(std::vector<Group>& schedule, bool do_others_wait, std::size_t cores, Random& random) {
   constexpr std::size_t enough_per_core = 4;
   const bool is_unlimited = !do_others_wait && std::ranges::all_of(schedule, can_overlap);
@@ -204,8 +207,8 @@ std::vector<Group> with_last_groups_divided(const std::vector<Group>& schedule, 
   return divided;
 }
 
-// Measures single-core groups on all cores, each on the next one that is free. Their seeds are drawn beforehand, so
-// that they don't depend on which core is faster. A failure outdates the schedule, so nothing begins after it.
+// Measures single-core groups on all cores, each on the next free core. Their seeds are drawn beforehand, so that they
+// don't depend on which core is faster. A failure invalidates the schedule, so no group starts after a failure.
 bool take_on_cores(const std::vector<Group>& groups, std::span<Launcher* const> cores, Random& random,
                    const std::function<bool()>& in_time, const OnPair& on_pair, Deferred& pending_report) {
   std::vector<Random> seeded;
@@ -307,7 +310,7 @@ OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& ev
     }
     double left_s = time_left(rest, true);
     if (launcher != nullptr) {
-      const double launch_s = current.pair_s * double(current.together * current.cores);  // it can't be cut short
+      const double launch_s = current.pair_s * double(current.together * current.cores);  // runs to its end
       left_s = std::min(left_s, std::max(seconds_until(*launcher, end), launch_s));
     }
     event(current, pair, done_s / (done_s + left_s + 1e-9), left_s);

@@ -22,14 +22,14 @@ struct PairedTask {
   std::size_t wanted = 0;                         // how many pairs to take
   std::size_t expected = 0;                       // the likely total, if more will be wanted later
   std::string failure = {};                       // "" or which side failed, and how
-  std::string base_failure = {};                  // how it failed, if that was base
-  std::string common_failure = {};                // how both fail, if each does so alone and alike
+  std::string base_failure = {};                  // how base failed, if it did
+  std::string common_failure = {};                // the error, if both versions fail the same way when run alone
   double pair_s = 0;                              // the last pair's cost to the session
   std::size_t together = 1;                       // benchmarks that shared the last pair's processes
   std::size_t repeated = 0;                       // pairs that were taken again because something disturbed them
   std::size_t disturbed = 0;                      // pairs that were kept despite a disturbance
   std::string disturbance = {};                   // describes the last disturbance
-  bool fills_time = false;                        // a version has measured for as long as it should
+  bool fills_time = false;                        // a version has measured for the full requested time
   std::size_t cores = 1;                          // how many such pairs run at once
   double pace = 1;                                // actual duration divided by planned duration
   bool may_have_collided = false;                 // a version that worked before failed while other processes ran
@@ -37,18 +37,20 @@ struct PairedTask {
   const std::string& name() const { return task.base.name; }
 };
 
-// Called for every pair, in order, with both launches: while the next one runs, or before take_pairs() returns or
+// Called for every pair, in order, with both launches: while the next pair runs, or before take_pairs() returns or
 // throws.
 using OnPair = std::function<void(PairedTask&, std::span<const Launch>)>;
 
-// The cost of a pair if its processes measure `together` benchmarks: a share of their start, and its own time.
+// The cost of a pair if its processes measure `together` benchmarks: a share of their start-up time, plus the
+// benchmark's own time.
 double pair_cost_s(const PairedTask& task, std::size_t together);
 double start_cost_s(const PairedTask& task);  // the whole start-up, not one benchmark's share
 double own_cost_s(const PairedTask& task);
 // Describes `pairs` more pairs of this task for time_left().
 RemainingWork remaining_work(const PairedTask& task, double pairs);
 
-// Expects benchmarks without a pair to exceed their plans by as much as the others did, as on a busy machine.
+// Scales the planned cost of benchmarks that have no pair yet by how much the other benchmarks overran theirs, which
+// happens on a busy machine.
 void rescale_planned_costs(std::span<PairedTask* const> tasks);
 
 // Like OnPair, but it also gets the fraction of all pairs that is done, and the remaining seconds, estimated from the
@@ -59,8 +61,8 @@ OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& ev
                          Deadline end = {});
 
 // Takes pairs until every task has as many as it wants or has failed. Returns false if the deadline came first. A
-// disturbed pair (overlap.h) is reported with the disturbance as its failure, and measured again. Once a quarter of
-// the wanted pairs were repeated, disturbed ones are kept.
+// disturbed pair (overlap.h) is reported with the disturbance as its failure, and measured again. Once a quarter of the
+// wanted pairs have been repeated, disturbed ones are kept.
 bool take_pairs(std::span<PairedTask* const> tasks, Launcher& launcher, Random& random, Deadline deadline,
                 const OnPair& on_pair);
 // The same for a single task.

@@ -149,7 +149,7 @@ TEST(Pairs, UntimedWorkAvoidsClaimedCores) {
     const Arm arm = arm_of("[ $(env -u OMP_NUM_THREADS nproc) = " + std::to_string(others) + " ] && answer", 20);
     Task task;
     task.base.name = task.base.suite_name = "a";
-    task.base.clock = wall_clock;  // so that it may have all cores
+    task.base.clock = wall_clock;  // so that the process isn't pinned to one core
     task.base_arm = &arm;
     Random random(7);
     ProcessLauncher launcher;
@@ -158,7 +158,7 @@ TEST(Pairs, UntimedWorkAvoidsClaimedCores) {
   unsetenv("SWARMPERF_LOCK");
 }
 
-TEST(Pairs, ASuiteIsAskedOnceForAllCoresWhetherItTakesIterations) {
+TEST(Pairs, IterationSupportIsQueriedOnceForAllCores) {
   const TemporaryFolder folder;
   setenv("SWARMPERF_LOCK", (folder.path + "/lock").c_str(), 1);
   {
@@ -169,7 +169,7 @@ TEST(Pairs, ASuiteIsAskedOnceForAllCoresWhetherItTakesIterations) {
     for (Launcher* place : launcher.places()) EXPECT_TRUE(place->takes_iterations(arm));
     EXPECT_EQ(whole_file(asked).value_or(""), "x");
   }
-  leave_cores({});  // other tests may use all of them again
+  leave_cores({});  // other tests may use all cores again
   unsetenv("SWARMPERF_LOCK");
 }
 
@@ -270,7 +270,7 @@ TEST(Pairs, NoCoreWaitsForTheEndOfARound) {
   for (const PairedTask& task : tasks) EXPECT_EQ(task.pairs.size(), 8U);
 }
 
-// Both versions fail: always, or only at the same time.
+// Both versions fail, either always or only when they run concurrently.
 class BothFailLauncher final : public Launcher {
  public:
   explicit BothFailLauncher(bool always) : always_(always) {}
@@ -320,7 +320,7 @@ TEST(Pairs, OnlyCpuTimeIsComparedByItsUndisturbedBatches) {
   EXPECT_EQ(comparable(sample_of(cpu_clock, MetricKind::time, {5})), 5);
 }
 
-// The core ran at half its speed from the second batch of the base on, and from the third of the head.
+// The core ran at half its speed starting at base's second batch, and at head's third.
 TEST(Pairs, SimultaneousBatchesAreCompared) {
   const Sample base = sample_of(wall_clock, MetricKind::time, {10, 20, 20, 20, 10});
   const Sample head = sample_of(wall_clock, MetricKind::time, {11, 11, 22, 22, 11});
@@ -329,7 +329,7 @@ TEST(Pairs, SimultaneousBatchesAreCompared) {
   EXPECT_NEAR(comparable(head) / comparable(base), 0.55, 1e-9) << "as those that took turns are";
 }
 
-TEST(Pairs, BatchesWithoutACounterpartAreComparedByTheirLaunches) {
+TEST(Pairs, UnmatchedBatchesFallBackToLaunchEstimates) {
   const Sample one = sample_of(wall_clock, MetricKind::time, {1, 2, 3}),
                other = sample_of(wall_clock, MetricKind::time, {4, 5});
   EXPECT_EQ(comparable(one, other), (std::array{2.0, 4.5}));

@@ -16,8 +16,8 @@
 namespace harness {
 
 // `work(piece, core)` runs in one thread per core, and `take(piece, result)` in the calling thread. Stops starting
-// pieces once `may_begin` is false, and returns whether all were started. Rethrows the first exception after all have
-// ended.
+// pieces once `may_begin` is false, and returns whether all were started. Rethrows the first exception after all
+// threads have finished.
 template <class Result>
 bool parallel_for_each(std::size_t pieces, std::size_t cores, const std::function<bool()>& may_begin,
                        const std::function<Result(std::size_t piece, std::size_t core)>& work,

@@ -34,7 +34,7 @@ TEST(ParallelForEach, RunsEachPieceOnceAndHandlesResultsInTheCaller) {
   EXPECT_FALSE(threads.contains(caller));
 }
 
-TEST(ParallelForEach, BeginsNothingAfterTheDeadlineAndLosesNothing) {
+TEST(ParallelForEach, StopsAtTheDeadlineWithoutLosingResults) {
   std::atomic<int> begun = 0;
   int taken = 0;
   EXPECT_FALSE(parallel_for_each<int>(

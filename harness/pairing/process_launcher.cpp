@@ -11,8 +11,8 @@
 namespace harness {
 namespace {
 
-// Runs a process at low priority. If it has no core of its own, because it may need several, it gets all but those on
-// which others measure.
+// Runs a process at low priority. If the process isn't pinned, because it may need several cores, it gets every core
+// that no other session is measuring on.
 struct LowPriority final : Tap {
   Command instead_of(const Command& command) override {
     Command lower = command;
@@ -94,7 +94,7 @@ bool ProcessLauncher::count_allocations(AllocationRound& round) {
 
 CoreSharingCheck ProcessLauncher::try_sharing(std::span<const Task* const> tasks, Random& random) {
   const Task& first = *tasks[0];
-  // Whole programs are timed from outside, by the kernel's clock, and so are those that can't load ours.
+  // Whole programs are timed from outside, by the kernel's clock, and so are programs that can't load our clock.
   const bool loads_clock = first.compares_clocks ? first.base_arm->listing.loads_libraries
                                                  : first.base_arm->suite.kind != SuiteKind::command;
   const bool is_clock_wrong = loads_clock && [&] {
@@ -160,7 +160,7 @@ std::unique_ptr<const FileLock> ProcessLauncher::claim_cores(std::size_t most_co
 std::unique_ptr<const FileLock> ProcessLauncher::claim_machine(const std::function<void(const std::string&)>& say) {
   auto lock = std::make_unique<MachineClaim>(MachineClaim::whole_machine, say);
   places_ = launchers_for(lock->cores(), this);
-  leave_core(core_);  // the only one where something is measured alone
+  leave_core(core_);  // single launches only run on this core
   return lock;
 }
 

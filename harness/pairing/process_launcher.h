@@ -18,8 +18,8 @@ namespace harness {
 
 class ProcessLauncher final : public Launcher {
  public:
-  // With `gives_way`, whatever it launches alone runs at low priority. A per-core launcher queries suites through
-  // `all`, the launcher for all cores, so that each suite is queried once.
+  // With `gives_way`, single (unpaired) launches run at low priority. A per-core launcher queries suites through `all`,
+  // the launcher for all cores, so that each suite is queried once.
   explicit ProcessLauncher(int core = measuring_core(), bool gives_way = false, ProcessLauncher* all = nullptr)
       : core_(core), gives_way_(gives_way), all_(all) {}
 

@@ -18,7 +18,8 @@ double changed_instructions(const Counts& base, const Counts& head) {
 }  // namespace
 
 bool is_same_work(const Counts& base, const Counts& head, double tolerance) {
-  // The simulated caches match no real processor. Misses can therefore only refute equality, at half the tolerance.
+  // The simulated caches don't match any real processor, so misses are only used to rule out equal work, with half the
+  // tolerance.
   const double half = tolerance / 2, cycles = base.instructions + base.stalls;
   return changed_instructions(base, head) <= std::min(max_changed_fraction, half) * base.instructions &&
          std::abs(head.stalls - base.stalls) <= half * cycles;

@@ -6,7 +6,7 @@
 
 namespace harness {
 
-// Takes counts of one operation, with simulated misses. `tolerance` is the relative change of time that matters.
+// Takes counts of one operation, with simulated misses. `tolerance` is the relative change in time that matters.
 bool is_same_work(const Counts& base, const Counts& head, double tolerance);
 
 }  // namespace harness

@@ -30,8 +30,8 @@ struct ServerCores {
   std::vector<int> server, load;
 };
 
-// A lock only costs time if threads run in parallel, so a plain run for the wall time gives the server several cores.
-// The CPU time would only become noisier.
+// Lock contention only shows if threads run in parallel, so a plain run that measures wall time gives the server
+// several cores. For CPU time, more cores would only add noise.
 ServerCores cores_for_server(const Task& task, int core) {
   const std::vector<int> all = allowed_cores();
   if (task.is_plain && task.base.clock == wall_clock) {
@@ -47,7 +47,7 @@ ServerCores cores_for_server(const Task& task, int core) {
   return {{core}, {core}};
 }
 
-// Both versions get the new version's load, so that a change of the load can't look like a change of the server.
+// Both versions get the new version's load, so that a change to the load can't look like a change to the server.
 ServerLoad load_for_version(const Task& task, bool is_head) {
   const bool uses_head = is_head || (task.head_arm != nullptr && task.head.suite_name == task.base.suite_name);
   return uses_head ? load_of(task.head_arm->suite, task.head) : load_of(task.base_arm->suite, task.base);
@@ -110,7 +110,7 @@ class ServerSchedule {
   }
 
  private:
-  // Returns how many servers are left.
+  // Applies `step` to each server that hasn't failed, and returns how many servers are left.
   std::size_t for_each_run(const std::function<void(ServerRun&)>& step) {
     std::size_t left = 0;
     for (ServerRun* run : runs_) {
@@ -144,7 +144,8 @@ class ServerSchedule {
     if (run.tap != nullptr) run.tap->started();
   }
 
-  // Gives each server one turn, and returns false if none is left. Only their average time decides how many follow.
+  // Gives each server one turn, and returns false if no server is left. The number of turns depends only on the
+  // servers' average time.
   bool take_turns() {
     double sum_s = 0;
     const std::size_t left = for_each_run([&](ServerRun& run) {
@@ -167,7 +168,7 @@ class ServerSchedule {
         for_each_run([](ServerRun& run) { run.is_steady = run.has_steady_times(); });
         const auto is_done = [](const ServerRun* run) { return run->is_steady || !run->launch.failure.empty(); };
         if (std::ranges::all_of(runs_, is_done)) break;
-        next_check = rounds_ + rounds_ / 2;  // frequent checks would end it by chance
+        next_check = rounds_ + rounds_ / 2;  // frequent checks would end the warm-up by chance
       }
       if (loaded_s_ >= most_warm_up_s) break;
     }
@@ -199,7 +200,7 @@ Sample time_of_turns(const Series& series, std::span<const ServerTurn> turns, bo
   return {series, requests, {all_s / double(requests)}};
 }
 
-// `benchmarks` share the run, and each gets its part of the time.
+// `benchmarks` is the number of benchmarks that share the run. Each gets an equal part of the elapsed time.
 Launch launch_of_server(const ServerRun& run, const Benchmark& benchmark, std::int64_t benchmarks, bool is_plain) {
   Launch launch = run.launch;
   launch.lane = run.arm->listing.lane;
@@ -239,7 +240,7 @@ Launch launch_of_server(const ServerRun& run, const Benchmark& benchmark, std::i
   return launch;
 }
 
-// Measures tasks that have the same load, and returns the launches of base, and of head if `is_pair`, for each.
+// Measures tasks that have the same load. For each task, returns base's launch and, if `is_pair`, head's.
 std::vector<std::array<Launch, 2>> launch_one_load(std::span<const Task* const> tasks, bool is_pair, int core,
                                                    Random& random, const Meanwhile& meanwhile,
                                                    std::array<Tap*, 2> taps) {
@@ -288,7 +289,7 @@ std::vector<std::array<Launch, 2>> launch_one_load(std::span<const Task* const> 
   return launches;
 }
 
-// Each load gets new servers, so that its result doesn't depend on which others are still being measured.
+// Each load gets new servers, so that its result doesn't depend on which other loads are still being measured.
 std::vector<std::array<Launch, 2>> launch_each_load(std::span<const Task* const> tasks, bool is_pair, int core,
                                                     Random& random, const Meanwhile& meanwhile,
                                                     std::array<Tap*, 2> taps) {

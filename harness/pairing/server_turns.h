@@ -14,8 +14,8 @@ namespace harness {
 // A server's launches have these metrics in addition to their time. They aren't judged.
 namespace server_metrics {
 inline constexpr std::string_view request_bytes = "request_bytes", response_bytes = "response_bytes";  // if known
-inline constexpr std::string_view load_cpu_share = "load_cpu_share";  // the load's own CPU time, of its wall time
-// These two are only there if they apply.
+inline constexpr std::string_view load_cpu_share = "load_cpu_share";  // the load's CPU time over its wall time
+// These two metrics are only present if they apply.
 inline constexpr std::string_view listens_beyond_loopback = "listens_beyond_loopback";
 inline constexpr std::string_view ignores_children = "ignores_children";
 }  // namespace server_metrics
@@ -28,7 +28,7 @@ inline bool is_server(const Task& task) {
 }
 
 // Whether the server's CPU time per request has stopped falling: the last third of the turns isn't clearly quicker than
-// the third before. The longer the warm-up has lasted, the slower a decline this notices.
+// the third before. The longer the warm-up has lasted, the more gradual a decline this can detect.
 bool is_warmed_up(std::span<const double> cpu_s);
 
 // These work like launch_alone_together() and launch_pair_together().

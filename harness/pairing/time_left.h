@@ -1,4 +1,4 @@
-// Estimates how long the next launches will take from what the last ones took. A process that starts slowly takes
+// Estimates how long the next launches will take from the duration of the last ones. A process that starts slowly takes
 // almost as long for one benchmark as for thirty, so the time that's left doesn't shrink with the number of benchmarks.
 #pragma once
 
@@ -19,7 +19,7 @@ struct RemainingWork {
 };
 
 // Returns the part of a launch's duration that hardly depends on the number of benchmarks: the start-up of its
-// processes, or all of it if the suite always measures everything.
+// processes, or the whole duration if the suite always measures everything.
 double shared_start_s(const Task& task, double launch_s, std::size_t together);
 
 // Returns the seconds until all work is done. With `fills_cores`, a launch is repeated on idle cores if there are fewer

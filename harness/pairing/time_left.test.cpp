@@ -7,7 +7,7 @@
 namespace harness {
 namespace {
 
-// Vitest, for instance: a pair takes 8 s until both processes have started, and then 4 s for 30 benchmarks.
+// Vitest, for instance: a pair needs 8 s to start both processes, and then 4 s for 30 benchmarks.
 class TimeLeft : public testing::Test {
  protected:
   TimeLeft() {
@@ -23,14 +23,14 @@ class TimeLeft : public testing::Test {
   std::vector<RemainingWork> all_;
 };
 
-TEST_F(TimeLeft, AFewBenchmarksNeedAsManyStartsAsAll) {
+TEST_F(TimeLeft, StartupCostIsIndependentOfBenchmarkCount) {
   EXPECT_NEAR(time_left(all_, true), 8 * 12, 1e-9);
   EXPECT_NEAR(time_left(std::span(all_).first(3), true), 8 * 8.4, 1e-9);
   for (std::size_t i = 3; i < all_.size(); ++i) all_[i].launches = 1;
   EXPECT_NEAR(time_left(all_, true), 12 + 7 * 8.4, 1e-9);
 }
 
-TEST_F(TimeLeft, ASuiteThatMeasuresEverythingTakesAsLongForOne) {
+TEST_F(TimeLeft, OneBenchmarkCostsAFullRunIfTheSuiteCannotSelect) {
   arm_.listing.measures_all = true;
   EXPECT_NEAR(time_left(std::span(all_).first(1), true), 8 * 12, 8 * 0.4);
 }
