@@ -50,8 +50,9 @@ std::vector<int> version_components(const std::string& version) {
   return numbers;
 }
 
-// Caches the results of the last process. Its benchmarks are finished one by one, and parsing them all for each would
-// take quadratic time. Returns none if a benchmark failed, because only a request for that one alone identifies it.
+// Caches the results of the last process. Its benchmarks are finished one by one, and parsing all results for each
+// benchmark would take quadratic time. Returns no results if a benchmark failed, because only a separate request for
+// each benchmark can show which one it was.
 const std::vector<Sample>& all_results(const Adapter& adapter, const AdapterRequest& request, const Outcome& outcome) {
   thread_local std::pair<std::string, std::int64_t> last_process;
   thread_local std::vector<Sample> results;
@@ -67,7 +68,7 @@ const std::vector<Sample>& all_results(const Adapter& adapter, const AdapterRequ
   return results;
 }
 
-// Returns results that include those of `benchmarks`, which may be a subset of those in the request.
+// Returns at least the results of `benchmarks`, which may be a subset of the request's benchmarks.
 std::vector<Sample> results_for(const Adapter& adapter, const AdapterRequest& request,
                                 std::span<const Benchmark> benchmarks, const Outcome& outcome) {
   if (benchmarks.size() == 1 && request.benchmarks.size() > 1) {
@@ -166,7 +167,7 @@ Listing list_adapted(const SuiteSpec& suite) {
   listing.measures_all = adapter.measures_all;
   std::set<std::string> seen;
   const auto add = [&](const std::string& name, double about_s) {
-    if (!seen.insert(name).second) return;  // criterion lists one in each group that has it
+    if (!seen.insert(name).second) return;  // criterion lists a benchmark once for each group that has it
     Benchmark b;
     b.name = b.suite_name = name;
     b.tags = suite.tags;

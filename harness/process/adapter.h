@@ -21,7 +21,7 @@ inline constexpr const char* unsteady_times = "unsteady_times";
 
 // The work that one process of a tool is asked to do.
 struct AdapterRequest {
-  std::vector<Benchmark> benchmarks = {};  // to measure; if empty, the tool lists them as quickly as it can
+  std::vector<Benchmark> benchmarks = {};  // to measure; if empty, the tool lists its benchmarks as quickly as it can
   double seconds = 0;                      // approximate measuring time for each benchmark
   std::int64_t repetitions = 3;            // tools that support repetitions divide that time among them
   bool shares_core = false;                // if so, a warm-up gets only half of the core
@@ -33,7 +33,8 @@ struct AdapterRequest {
   bool is_plain = false;
 };
 
-// The versions of a tool that are known to work (docs/formats.md). Error messages mention it if another one is used.
+// The versions of a tool that are known to work (docs/formats.md). Error messages point out if a different version is
+// used.
 struct TestedVersions {
   std::string tool;
   std::string oldest, newest;                          // "1.18" to "1.26" includes 1.26.3
@@ -59,7 +60,7 @@ struct Adapter {
   // Parses the tool's list of benchmarks. If unset, the names come from the results of an empty request.
   std::function<std::vector<std::string>(const std::string& output)> names = {};
   // Returns the part of the suite that contains a benchmark, such as a file, or "" if the suite has no parts. Only set
-  // for tools that run a benchmark once when given no time, and read no more than that part needs.
+  // for tools that run a benchmark once when given no time, and load only what that part needs.
   std::function<std::string(const std::string& name)> part_of = {};
   // The version of the tool's benchmarks. Raise it if the tool is started differently, so that new times aren't
   // compared with old ones.
@@ -67,7 +68,8 @@ struct Adapter {
   // Extracts the reason for a failure, or "", for tools whose last lines of output are about something else.
   std::function<std::string(const Outcome&)> reason = {};
   std::vector<TestedVersions> tested = {};
-  // Checks `takes_several` for a tool whose older versions can't. It gets the command that listed the benchmarks.
+  // Checks `takes_several` for a tool whose older versions can't select several benchmarks. It receives the command
+  // that listed the benchmarks.
   std::function<bool(Command, const Limits&)> can_select_several = {};
 };
 

@@ -1,6 +1,6 @@
 // Describes how the allocations of a kind of suite are counted (docs/allocations.md). A counter changes the command of
-// an ordinary launch, whose times are then thrown away. It registers itself with ALLOCATION_COUNTER, next to the
-// ADAPTER.
+// an ordinary launch, whose times are then thrown away. Each counter registers itself with ALLOCATION_COUNTER, next to
+// the ADAPTER.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +18,7 @@
 
 namespace harness {
 
-// A place in native code, which still has to be looked up in the file's symbols.
+// A location in native code, which still has to be looked up in the file's symbols.
 struct CodePlace {
   std::string file;
   std::uint64_t offset = 0;
@@ -33,7 +33,7 @@ struct AllocatingStack {
 struct AllocationCount {
   std::optional<double> calls = {};  // the JVM and V8 only count bytes
   double bytes = 0;
-  double operations = 1;   // how many were counted
+  double operations = 1;   // how many operations were counted
   double bytes_error = 0;  // how far the counter's own allocations can move `bytes`
   // If functions were requested, a counter fills in one of these two.
   std::map<std::string, double> calls_by_function = {};
@@ -56,7 +56,7 @@ struct CountingJob {
   const SuiteSpec& suite;
   const Listing& listing;
   std::vector<Benchmark> benchmarks;
-  std::vector<std::int64_t> operations;  // how many to count of each benchmark; the same in both versions
+  std::vector<std::int64_t> operations;  // how many to count for each benchmark; the same in both versions
   bool finds_functions = false;
   std::string folder = {};  // empty at first, for the counter's files
   std::string output = {};  // stdout, once the process has ended, if the adapter keeps it
@@ -67,12 +67,12 @@ struct AllocationCounter {
   double seconds;  // the measuring time that the tool is asked for
   // Changes the command that the adapter has prepared. Returns why the suite can't be counted here, or "".
   std::function<std::string(const CountingJob&, Command&)> prepare;
-  // Returns a count for each of the job's benchmarks. It gets their launches, which have all succeeded.
+  // Returns a count for each of the job's benchmarks. It receives their launches, which have all succeeded.
   std::function<std::vector<AllocationCount>(const CountingJob&, const Command&, std::span<const Launch>)> read;
   // Returns whether one process can count several benchmarks, given that it can measure several.
   std::function<bool(const SuiteSpec&, const Listing&)> takes_several = [](auto&&...) { return true; };
-  bool chooses_operations = false;  // the tool ignores the job's numbers, and goes by `seconds`
-  // Functions whose names begin like this allocate on behalf of their callers.
+  bool chooses_operations = false;  // the tool ignores the job's numbers, and runs for `seconds` instead
+  // Functions whose names begin with one of these prefixes allocate on behalf of their callers.
   std::vector<std::string_view> library_prefixes = {};
   bool is_only_on_request = false;  // counting takes so long that it's only done if allocations are a metric
 };
@@ -88,9 +88,10 @@ struct AllocationCounterRegistration {
 // chooses the form, as in add_option().
 void replace_option(Command& command, const std::string& name, const std::string& value, char joint = '=');
 
-// These two talk to code inside the suite. It finds the path of a file in SWARMPERF_ALLOCATIONS, which has a line
-// "OPERATIONS NAME" for each benchmark. It appends a line of JSON for each to that path plus ".counts", with "name",
-// "calls" and "bytes". If SWARMPERF_ALLOCATING_FUNCTIONS is set, it adds "functions", an object with the calls of each.
+// These two functions communicate with a hook inside the suite. SWARMPERF_ALLOCATIONS gives the hook the path of a file
+// with one line "OPERATIONS NAME" per benchmark. For each benchmark, the hook appends a line of JSON with "name",
+// "calls" and "bytes" to that path plus ".counts". If SWARMPERF_ALLOCATING_FUNCTIONS is set, the hook adds "functions",
+// an object with each function's number of calls.
 void ask_hook_to_count(const CountingJob& job, Command& command);
 std::vector<AllocationCount> counts_from_hook(const CountingJob& job);
 

@@ -31,7 +31,7 @@ class BatchSearch {
       timed_ns_[i + 1] = timed_ns_[i - 1] + readings[i].ns - readings[i - 1].ns;
   }
 
-  // Returns the intervals of the last batch if it ends at `end`, and the others come right before it.
+  // Returns the intervals of the last batch if it ends at `end`, and the other batches come right before it.
   TimedIntervals ending_at(std::size_t end, std::span<const ReportedBatch> batches) const {
     const std::int64_t ns = std::llround(1e9 * batches.back().seconds);
     const auto earlier = batches.first(batches.size() - 1);
@@ -77,7 +77,7 @@ class BatchSearch {
   }
 
   std::span<const Reading> readings_;
-  // At i + 1, it has the sum of every other interval, backwards from the one that ends with reading i.
+  // Element i + 1 is the sum of every second interval, going backwards from the one that ends with reading i.
   std::vector<std::int64_t> timed_ns_;
 };
 
@@ -110,7 +110,7 @@ class MappedFiles {
   std::map<std::uint64_t, std::pair<std::uint64_t, CodePlace>> by_end_;
 };
 
-// Returns none if later allocations have overwritten some of the stacks.
+// Returns no stacks if later allocations have overwritten some of the stacks.
 std::vector<AllocatingStack> logged_stacks(const std::string& process, std::uint64_t all_calls,
                                            std::span<const Reading> readings, const TimedIntervals& intervals,
                                            double operations) {
@@ -171,7 +171,8 @@ TimedIntervals find_last_batch(std::span<const Reading> readings, std::span<cons
   for (std::size_t end = readings.size(); end-- > 1;) {
     TimedIntervals intervals = search.ending_at(end, batches);
     if (intervals.empty()) continue;
-    // Among many close readings, as of a benchmark that pauses, some fit by accident. Each batch can fit in four ways.
+    // Among many closely spaced readings, as when a benchmark pauses, some fit by accident. Each batch can fit in four
+    // ways.
     constexpr double ways_to_fit = 4, most_accidents = 0.05;
     const double spacing_ns =
         double(readings[end].ns - readings[intervals[0].first].ns) / double(end - intervals[0].first);

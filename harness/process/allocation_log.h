@@ -18,9 +18,10 @@
 
 namespace harness {
 
-// Loads the library before all others, so that it sees the clock that the program sees. Returns why it can't, or "".
+// Loads the library before all others, so that it sees the same clock as the program. Returns why the library can't be
+// loaded, or "".
 std::string load_allocation_counter(const CountingJob& job, Command& command);
-// The same, and makes it write a log.
+// Like load_allocation_counter(), but also makes the library write a log.
 std::string start_allocation_log(const CountingJob& job, Command& command);
 
 // A batch as its tool reports it.
@@ -30,11 +31,12 @@ struct ReportedBatch {
 // Returns a batch for each value of a sample of times.
 std::vector<ReportedBatch> batches_of(const Sample& times);
 
-// The positions of the readings that start and stop the clock. A batch has several if it pauses.
+// Each interval holds the positions of the readings that start and stop the clock. A batch that pauses has several
+// intervals.
 using TimedIntervals = std::vector<std::pair<std::size_t, std::size_t>>;
 
 // Finds consecutive batches in one thread's readings of one clock, and returns the intervals of the last batch, or
-// none. If the batches occur more than once, the latest ones count.
+// none. If the batches occur more than once, the latest occurrence is used.
 TimedIntervals find_last_batch(std::span<const allocation_log::Reading> readings,
                                std::span<const ReportedBatch> batches);
 
@@ -43,7 +45,7 @@ class AllocationLog {
  public:
   explicit AllocationLog(const CountingJob& job);
 
-  // Counts the last of these batches, which followed each other. Their times are real ones, unless `is_cpu_time`.
+  // Counts the last of these consecutive batches. Their times are real (wall-clock) times, unless `is_cpu_time` is set.
   AllocationCount count(std::span<const ReportedBatch> batches, bool is_cpu_time = false) const;
   // Counts the intervals that `find` chooses among the readings of the steady clock. Of several threads and processes,
   // the one that read the clock most often counts.
@@ -55,7 +57,7 @@ class AllocationLog {
 
  private:
   struct ClockReadings {
-    std::string process;  // the path of its files, without the ending
+    std::string process;  // the path of its files, without the extension
     allocation_log::Header header;
     std::vector<allocation_log::Reading> readings;
   };

@@ -64,7 +64,7 @@ CoreContention::Seconds CoreContention::read() const {
       if (i != idle && i != waiting) totals.taken += ticks[i] / ticks_per_s;
     }
   }
-  // If all cores measure, this program starts processes and stores their results on these cores, too.
+  // If all cores are used for measuring, this program starts processes and stores their results on these cores, too.
   totals.taken -= cpu_seconds_of(RUSAGE_SELF);
   return totals;
 }

@@ -27,7 +27,8 @@ class CoreContention {
  public:
   explicit CoreContention(std::vector<int> cores);  // starts measuring the cores that the process may use
   // Returns the fraction of these cores' time that other programs and the host took from a process that used `own_s`
-  // itself. This program isn't one of the others. The kernel counts in ticks, so fewer than three count as 0.
+  // itself. The harness doesn't count as another program. The kernel counts in ticks, so less than three ticks counts
+  // as 0.
   std::optional<double> share(double own_s) const;
 
  private:

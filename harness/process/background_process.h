@@ -11,7 +11,7 @@ namespace harness {
 
 class BackgroundProcess {
  public:
-  // The thread that creates the object has to outlive it, because the kernel ends the process with that thread.
+  // The thread that creates the object has to outlive it, because the kernel kills the process when that thread exits.
   explicit BackgroundProcess(Command command);
   // Sends SIGTERM to the process's group, and kills the group if the process hasn't ended after 0.4 s. If the command
   // is `measured`, descendants in other groups are killed, too.
@@ -20,9 +20,9 @@ class BackgroundProcess {
   int id() const;
   // Sends SIGTERM without waiting, so that several processes can shut down at once.
   void ask_to_end();
-  // Waits up to `wait_ms` for the end. Throws Error if the user interrupts swarmperf.
+  // Waits up to `wait_ms` for the process to end. Throws Error if the user interrupts swarmperf.
   bool has_ended(int wait_ms = 0);
-  // Returns how it ended, without its output.
+  // Returns how the process ended, without its output.
   Outcome outcome() const;
   // Returns the end of stdout and stderr. Call it regularly, because it also frees the earlier output.
   std::string output();

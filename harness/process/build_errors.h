@@ -1,5 +1,5 @@
 // Extracts the error from a build's output. Compilers, linkers, CMake and similar tools each mark errors differently,
-// and parallel builds keep printing after one.
+// and parallel builds keep printing after an error.
 #pragma once
 
 #include <string>

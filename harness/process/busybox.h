@@ -5,8 +5,9 @@
 
 namespace harness {
 
-// `init` writes `env -C folder program` for the packages of a workspace, but BusyBox's env has no such option. If that
-// env would run, this moves the folder into the command's working folder. Other commands stay as they are.
+// `init` writes `env -C folder program` for the packages of a workspace, but BusyBox's env has no such option. If `env`
+// is BusyBox's, this removes the option and makes its folder the command's working folder. Other commands are returned
+// unchanged.
 Command for_busybox_env(Command command);
 
 }  // namespace harness

@@ -1,4 +1,4 @@
-// Reads a container's CPU limit, which makes it slower than an otherwise equal machine.
+// Reads a container's CPU limit, which makes the container slower than an otherwise equal machine.
 #pragma once
 
 #include <optional>
@@ -6,9 +6,9 @@
 
 namespace harness {
 
-// Returns the limit in processors, such as 1.5, or nothing if there is none. `root` contains proc and sys. With nested
-// groups, the tightest limit counts. See cpu.max in the kernel's Documentation/admin-guide/cgroup-v2.rst, and
-// Documentation/scheduler/sched-bwc.rst for version 1.
+// Returns the limit in processors, such as 1.5, or nothing if there is none. `root` is the folder that contains proc
+// and sys. With nested groups, the tightest limit counts. See cpu.max in the kernel's
+// Documentation/admin-guide/cgroup-v2.rst, and Documentation/scheduler/sched-bwc.rst for version 1.
 std::optional<double> cpu_quota(const std::string& root = "/");
 
 }  // namespace harness

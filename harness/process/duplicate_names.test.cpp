@@ -17,7 +17,7 @@ std::vector<Entry> timed(const std::vector<double>& seconds) {
 }
 
 TEST(DuplicateNames, AreMergedByTheGeometricMeanOfEachBatch) {
-  const auto merged = merge_duplicates(timed({1, 4, 100, 25}), 2);  // two batches of the first, then two of the second
+  const auto merged = merge_duplicates(timed({1, 4, 100, 25}), 2);  // two batches of each copy
   ASSERT_EQ(merged.size(), 2u);
   EXPECT_NEAR(merged[0].cpu_time_s, 10, 1e-9);
   EXPECT_NEAR(merged[1].cpu_time_s, 10, 1e-9);

@@ -1,10 +1,10 @@
 // Moves a suite's heap by a random number of bytes.
 //
 // The kernel moves the heap by whole pages, so an object has the same offset within its page in every process. That
-// offset decides whether it straddles cache lines, and with which other addresses it collides. A change that allocates
-// 16 bytes more at the start can therefore make an unrelated loop 14 % slower in every process, and so can one more
-// environment variable in Go. With another offset in each pair, that's noise, which the interval accounts for. Both
-// versions get the same offset, so it adds no noise if they allocate alike.
+// offset determines whether the object straddles cache lines, and which other addresses it collides with. A change that
+// allocates 16 bytes more at the start can therefore make an unrelated loop 14 % slower in every process, and so can
+// one more environment variable in Go. With a different offset in each pair, the effect becomes noise, which the
+// interval accounts for. Both versions get the same offset, so it adds no noise if they allocate the same way.
 #pragma once
 
 #include <cstdint>

@@ -196,7 +196,7 @@ std::vector<int> unclaimed(std::span<const MachineUser> queue, std::vector<int> 
 std::vector<int> cores_for_untimed(std::span<const MachineUser> queue, const std::vector<int>& measuring,
                                    const std::vector<int>& allowed) {
   if (std::vector<int> spare = unclaimed(queue, measuring); !spare.empty()) return spare;
-  // Several of the others may be threads of one physical core, so only one of them is used.
+  // Several of the other cores may be hardware threads of one physical core, so only one of them is used.
   const std::vector<int> others = unclaimed(queue, allowed);
   return others.empty() ? measuring : std::vector{others.front()};
 }

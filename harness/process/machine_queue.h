@@ -1,10 +1,10 @@
 // A queue that assigns the machine's cores to the processes that measure. Comparisons can share the machine, because
-// both versions of a benchmark share a core and are disturbed alike. A run for the history needs the whole machine,
-// because its times are compared with those of other days.
+// both versions of a benchmark share a core and are disturbed equally. A run for the history needs the whole machine,
+// because its times are compared with times from other days.
 //
-// Each process that measures or waits has a file in one folder, numbered in order of arrival. It holds a lock on that
-// file, which the kernel releases however the process ends; unlocked files are ignored. Containers see each other if
-// they share the folder (SWARMPERF_LOCK).
+// Each process that measures or waits has a file in one folder, numbered in order of arrival. The process holds a lock
+// on that file, which the kernel releases however the process ends; unlocked files are ignored. Containers see each
+// other if they share the folder (SWARMPERF_LOCK).
 #pragma once
 
 #include <chrono>
@@ -32,8 +32,8 @@ struct MachineUser {
   std::vector<int> siblings = {};  // the other hardware threads of its cores
 };
 
-// Returns up to `max_cores` of `cores` for `queue[self]`, or none if it has to wait. Nobody overtakes, and a user with
-// several cores gives some back as soon as others need them.
+// Returns up to `max_cores` of `cores` for `queue[self]`, or none if it has to wait. No user can jump the queue, and a
+// user with several cores gives some back as soon as others need them.
 std::vector<int> granted_cores(std::span<const MachineUser> queue, std::size_t self, std::span<const int> cores,
                                std::size_t max_cores);
 
@@ -42,7 +42,7 @@ std::vector<int> granted_cores(std::span<const MachineUser> queue, std::size_t s
 std::vector<int> unclaimed(std::span<const MachineUser> queue, std::vector<int> cores);
 
 // Chooses cores for work that isn't timed, and so doesn't queue: the `measuring` cores that nobody has claimed, or else
-// one other core of the `allowed` ones. If all are claimed, it has to share the measuring ones.
+// one other core of the `allowed` ones. If all are claimed, the work has to share the measuring cores.
 std::vector<int> cores_for_untimed(std::span<const MachineUser> queue, const std::vector<int>& measuring,
                                    const std::vector<int>& allowed);
 
@@ -51,8 +51,8 @@ std::string user_text(const MachineUser& user, std::int64_t now_s);
 
 // Describes which user `queue[self]` waits for, for how long, and how many others are ahead of it.
 std::string waiting_text(std::span<const MachineUser> queue, std::size_t self, std::int64_t now_s);
-// Returns waiting_text() and adds the named process to `announced`. If it was there already, returns "" unless a minute
-// has passed since `last_message_s`, which is the time of the last message or the start of the wait.
+// Returns waiting_text() and adds the named process to `announced`. If that process was already announced, returns ""
+// unless a minute has passed since `last_message_s`, which is the time of the last message or the start of the wait.
 std::string waiting_news(std::span<const MachineUser> queue, std::size_t self, std::int64_t now_s,
                          std::set<std::int64_t>& announced, std::int64_t& last_message_s);
 

@@ -54,7 +54,7 @@ TEST(MachineQueue, GivesOneComparisonAllCoresAndSeveralAnEqualShare) {
   EXPECT_THAT(granted({on({3, 2})}, 0), ElementsAre(3, 2, 1, 0)) << "and has them again when it is alone";
 }
 
-TEST(MachineQueue, LetsNobodyOvertake) {
+TEST(MachineQueue, ServesUsersInOrder) {
   EXPECT_THAT(granted({on({3}), on({2}), on({1}), on({0}), waits(), waits()}, 4), IsEmpty());
   EXPECT_THAT(granted({on({3}), waits(), waits()}, 2), IsEmpty()) << "the one before it waits";
   EXPECT_THAT(granted({wants_all({0}), waits()}, 1), IsEmpty());
@@ -135,7 +135,7 @@ TEST_F(MachineClaims, EndWithAProcessThatIsKilled) {
   }
   char byte = 0;
   ASSERT_EQ(read(ready[0], &byte, 1), 1);
-  std::atomic<bool> has_announced = false;  // that it's waiting for the child
+  std::atomic<bool> has_announced = false;  // the claim has reported that it's waiting for the child
   std::jthread killer([&] {
     has_announced.wait(false);
     kill(child, SIGKILL);

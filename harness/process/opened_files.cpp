@@ -53,8 +53,8 @@ constexpr std::uint32_t native_audit_arch = AUDIT_ARCH_AARCH64;
 constexpr std::uint32_t native_audit_arch = AUDIT_ARCH_X86_64;
 #endif
 
-// Makes the registers of a process that has hit a breakpoint point at it, and returns its address. The processor stops
-// before arm64's brk, but after x86-64's int3.
+// Rewinds the instruction pointer of a process that has hit a breakpoint, and returns the breakpoint's address. The
+// processor stops before arm64's brk, but after x86-64's int3.
 #ifdef __aarch64__
 constexpr std::size_t breakpoint_size = 4;
 std::uint64_t rewind_to_breakpoint(user_regs_struct& registers) { return registers.pc; }
@@ -75,7 +75,7 @@ constexpr PathCall path_calls[] = {
 #ifdef SYS_open
     {SYS_open, -1, 0, 1, true},      {SYS_stat, -1, 0, -1},
     {SYS_lstat, -1, 0, -1},          {SYS_access, -1, 0, -1},
-    {SYS_readlink, -1, 0, -1},       {SYS_link, -1, 0, -1, true},  // It can read the file by its new name.
+    {SYS_readlink, -1, 0, -1},       {SYS_link, -1, 0, -1, true},  // counts as a read through the new name
     {SYS_rename, -1, 0, -1, true},   {SYS_mkdir, -1, 0, -1},
 #endif
     {SYS_openat, 0, 1, 2, true},     {SYS_openat2, 0, 1, -1, true},
@@ -89,7 +89,7 @@ constexpr PathCall path_calls[] = {
 };
 
 // pytest asks for the status of every file next to the tests, to see whether it's a folder. Our plugin probes these two
-// paths before and after that, because the answers only decide which tests there are.
+// marker paths before and after that scan, so that the scan is ignored: it only affects which tests are found.
 constexpr std::string_view ignore_probes = "/swarmperf/ignore-probes", heed_probes = "/swarmperf/heed-probes";
 
 // The tracer prefixes each record with one of these, and ends it with a NUL.
@@ -200,7 +200,7 @@ class FileTracer {
     send(loads ? loaded_mark : data_mark, elf_file);
   }
 
-  // Returns whether the process has hit one of the breakpoints, and can go on.
+  // Returns whether the process has hit one of the breakpoints, and can continue.
   bool remove_breakpoint([[maybe_unused]] pid_t process, [[maybe_unused]] const Breakpoints& breakpoints) {
 #if defined(__x86_64__) || defined(__aarch64__)
     user_regs_struct registers{};
@@ -237,7 +237,7 @@ class FileTracer {
   }
 
  private:
-  // The C library asks such services for the names of users and hosts.
+  // Ignores connections to nscd and systemd, which the C library uses to look up the names of users and hosts.
   void note_connection(pid_t process, std::uint64_t address) {
     const std::string path = read_tracee_string(process, address + sizeof(sa_family_t));
     if (path.find("/nscd/") == std::string::npos && !path.starts_with("/run/systemd/")) send(connected_mark, "");
@@ -342,7 +342,7 @@ void exec_traced_command(const Command& command, int output) {
   for (const auto& [name, value] : command.added) setenv(name.c_str(), value.c_str(), 1);
   // LeakSanitizer uses ptrace itself, and a process can have only one tracer.
   setenv("LSAN_OPTIONS", "detect_leaks=0", 1);
-  // With io_uring, some versions of Node open files without a system call for each.
+  // With io_uring, some versions of Node open files without making a system call for each file.
   setenv("UV_USE_IO_URING", "0", 1);
   std::vector<char*> arguments;
   for (const std::string& argument : command.arguments) arguments.push_back(const_cast<char*>(argument.c_str()));

@@ -1,5 +1,5 @@
 // Traces which files a command and its child processes read. A program's own report doesn't prove which version runs,
-// because a path in the environment, in a script or in a package can lead to another one.
+// because a path in the environment, in a script or in a package can lead to a different version.
 #pragma once
 
 #include <cstdint>
@@ -21,11 +21,11 @@ struct WatchedRun {
   std::vector<std::string> files;    // as files_opened_by() returns them
   std::vector<std::string> folders;  // the folders that it opened, usually to list them
   bool has_succeeded = false;        // it exited with 0 in time
-  // It depends on these paths without having read them: it asked for their status, didn't find them, wrote to them, or
-  // followed them as links.
+  // The command depends on these paths without having read them: it asked for their status, didn't find them, wrote to
+  // them, or followed them as links.
   std::vector<std::string> probed = {};
   bool has_timed_out = false;
-  bool has_connected = false;  // to a server, which may read files on its behalf
+  bool has_connected = false;  // it connected to a server, which may read files on its behalf
   bool was_slowed = false;     // It opened files or started threads so often that tracing slowed it down.
   std::vector<std::uint64_t> hit_breakpoints = {};
   std::string output = {};  // This is stdout, if the command asks to keep it.
@@ -39,7 +39,7 @@ struct Breakpoints {
   std::string file = {};                         // a canonical path
   std::map<std::uint64_t, char> originals = {};  // each replaced byte, by its offset in the file
 };
-// The same, but a process that hits a breakpoint gets the original instruction back, and goes on.
+// The same, but a process that hits a breakpoint gets the original instruction back, and continues.
 WatchedRun watched_run(const Command& command, double limit_s, const std::vector<std::string>& folders,
                        const Breakpoints& breakpoints);
 

@@ -66,7 +66,7 @@ TEST_F(OpenedFiles, ComeWithThePathsThatWereOnlyProbed) {
 }
 
 // Node 20.3 opened files through io_uring, which hid them from swarmperf.
-TEST_F(OpenedFiles, AreOpenedBySystemCallsOfNode) {
+TEST_F(OpenedFiles, AreNotHiddenByNodesIoUring) {
   EXPECT_THAT(files_opened_by_script("test \"$UV_USE_IO_URING\" = 0 && cat a", {folder_}),
               UnorderedElementsAre(folder_ + "/a"));
 }

@@ -54,7 +54,7 @@ std::optional<PrintedMetric> metric_in(const std::string& line) {
 }
 
 // Returns the first group of the last match. std::regex recurses over every character, so a long line is searched in
-// pieces, from its end. Each piece has margins, because a match may reach into its neighbours.
+// pieces, from its end. The pieces overlap, because a match may reach into its neighbours.
 std::optional<std::string> last_match(const std::string& line, const std::regex& expression) {
   constexpr std::size_t piece = 2000, margin = 1000;
   for (std::size_t end = line.size(); end > 0;) {

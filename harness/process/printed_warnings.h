@@ -7,8 +7,8 @@
 
 namespace harness {
 
-// Returns the first few different ones, a line each, without the file and line in front of them. pytest prints them on
-// stdout, so that's searched, too.
+// Returns the first few distinct warnings, one per line, without their leading file name and line number. pytest prints
+// warnings on stdout, so stdout is searched, too.
 std::string printed_warnings(const Outcome& outcome);
 
 }  // namespace harness

@@ -59,7 +59,8 @@ class OwnFolders {
     std::error_code failed;
     fs::permissions(folder, fs::status(folder.parent_path(), failed).permissions(),
                     failed);  // a server may change user
-    // A socket's path has at most 107 characters, so one that fits the user's TMPDIR has to fit this one.
+    // A socket's path has at most 107 characters, and a socket name that fits in the user's TMPDIR has to fit in this
+    // folder, too.
     if (folder.parent_path().native().size() <= link.native().size()) return;
     fs::create_directory_symlink(folder, link, failed);
     if (!failed) link_ = link;
@@ -84,7 +85,8 @@ struct FoldersInUse {
   std::mutex mutex;
   std::map<std::tuple<std::string, std::vector<std::string>, FolderUse>, OwnFolders> all;
 
-  // The key is a build's folder. Commands that the user typed have none, so they and first runs use the command.
+  // The key is a build's folder. Commands that the user typed have no folder, so they're keyed by the command, as first
+  // runs are.
   static auto key_of(const SuiteSpec& suite, FolderUse use) {
     const bool by_command = suite.folder.empty() || use == FolderUse::first_run;
     return std::tuple(suite.folder, by_command ? suite.command : std::vector<std::string>(), use);

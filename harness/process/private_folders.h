@@ -1,5 +1,5 @@
 // Each version of a suite has its own TMPDIR and XDG_CACHE_HOME, so that it never finds what the other one computed.
-// They're empty at first, and last until swarmperf ends.
+// The folders are empty at first, and last until swarmperf ends.
 #pragma once
 
 #include <string>
@@ -9,11 +9,12 @@
 
 namespace harness {
 
-// Sets both variables. Tools that start suites, such as go and uv, keep the caches that they have in the user's folder.
+// Sets both variables. Tools that start suites, such as go and uv, keep using their existing caches in the user's cache
+// folder.
 void use_own_folders(Command& command, const SuiteSpec& suite);
 
-// Returns another TMPDIR, for the second of two processes that run at once if a build is compared with itself. Both get
-// the same seed, so they'd choose the same names.
+// Returns a separate TMPDIR for the second of two concurrent processes when a build is compared with itself. Both
+// processes get the same seed, so they'd choose the same file names.
 std::string second_temporary_folder(const SuiteSpec& suite);
 
 // A suite with this `prepare` command has a second pair of folders, which are emptied before each of its runs.

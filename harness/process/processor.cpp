@@ -85,8 +85,8 @@ bool Processor::is_virtual() const {
   return std::filesystem::exists(root_ + "sys/bus/virtio/devices/virtio0", ignored);
 }
 
-// Only the ratio between two cores has a meaning. Intel's hybrid processors list their efficiency cores (Linux,
-// tools/perf/Documentation/intel-hybrid.txt), and others may give each core a capacity.
+// Only the ratio between two cores is meaningful. Intel's hybrid processors list their efficiency cores (Linux,
+// tools/perf/Documentation/intel-hybrid.txt), and other processors may give each core a capacity.
 double Processor::relative_speed(int core) const {
   if (const std::string efficient = line_of("sys/devices/cpu_atom/cpus"); !efficient.empty())
     return has_core(cores_in_list(efficient), core) ? 1 : 2;

@@ -1,4 +1,4 @@
-// Reads what Linux says about the processor: its model, its kinds of cores, and which hardware threads share a core.
+// Reads what Linux reports about the processor: its model, its kinds of cores, and which hardware threads share a core.
 #pragma once
 
 #include <span>
@@ -9,13 +9,13 @@
 namespace harness {
 
 struct ProcessorModel {
-  std::string name;      // for people
-  std::string identity;  // This is a part of the machine's class, so a new wording would end all histories.
+  std::string name;      // for display
+  std::string identity;  // part of the machine's class, so changing its wording would break all histories
 };
 
 class Processor {
  public:
-  // `root` contains proc and sys, and ends with a slash.
+  // `root` is the folder that contains proc and sys. It has to end with a slash.
   explicit Processor(std::string root = "/") : root_(std::move(root)) {}
 
   ProcessorModel model(int core) const;
@@ -23,7 +23,7 @@ class Processor {
 
   // Returns "performance" or "efficiency", or "" if all cores of the machine are alike.
   std::string kind_of(int core) const;
-  // Returns those of `cores` that are of the fastest kind among them.
+  // Filters `cores` down to the fastest kind among them.
   std::vector<int> fastest_of(std::vector<int> cores) const;
 
   // Keeps the first hardware thread of each physical core.

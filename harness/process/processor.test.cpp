@@ -38,7 +38,7 @@ class ProcessorFiles : public testing::Test {
   const Processor processor_{root_.path + "/"};
 };
 
-TEST_F(ProcessorFiles, AnX86ModelKeepsTheTextOfItsHistory) {
+TEST_F(ProcessorFiles, AnX86ModelHasAStableIdentity) {
   write("proc/cpuinfo",
         "processor\t: 0\ncpu family\t: 6\nmodel\t\t: 85\nmodel name\t: Xeon @ 2.00GHz\nflags\t\t: fpu sse");
   write("sys/class/dmi/id/sys_vendor", "Amazon EC2");
@@ -58,7 +58,7 @@ TEST_F(ProcessorFiles, AnArm64ModelIsThatOfTheGivenCore) {
   EXPECT_EQ(processor_.model(7).identity, processor_.model(0).identity) << "a container may renumber the cores";
 }
 
-TEST_F(ProcessorFiles, AVirtualArm64MachineIsKnownByItsFirmwareOrDevices) {
+TEST_F(ProcessorFiles, AVirtualArm64MachineIsDetectedByItsFirmwareOrDevices) {
   write("proc/cpuinfo", arm64_block(0, "0xd0c"));
   const auto is_virtual = [&](const char* vendor, const char* product) {
     write("sys/class/dmi/id/sys_vendor", vendor);
@@ -94,7 +94,7 @@ TEST_F(ProcessorFiles, SiblingsAreTheOtherThreadsOfACore) {
   EXPECT_THAT(processor_.one_thread_each({1, 2, 3}), ElementsAre(1, 2));
 }
 
-TEST_F(ProcessorFiles, WithoutAnyAllCoresAreAlikeAndSeparate) {
+TEST_F(ProcessorFiles, MissingFilesMeanIdenticalIndependentCores) {
   EXPECT_THAT(processor_.one_thread_each(processor_.fastest_of({0, 1})), ElementsAre(0, 1));
   EXPECT_EQ(processor_.kind_of(0), "");
 }

@@ -2,7 +2,7 @@
 //
 // Python, Perl and V8 seed their string hashes in each process, to resist attacks. The seed decides which keys collide,
 // and so how fast a table is: looking up 20 words in a V8 Map takes 157 ns in one process and 176 ns in the next. Each
-// pair gets a new seed, so the result doesn't depend on a single one.
+// pair gets a new seed, so the result doesn't depend on a single seed.
 #pragma once
 
 #include <cstdint>

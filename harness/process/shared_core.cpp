@@ -16,9 +16,10 @@ namespace {
 
 constexpr const char* clock_library = "swarmperf-clock.so";
 
-// These are fractions of the busiest thread's CPU time. The measuring thread may wait for others only so long that its
-// times stay within 3 %. Other threads may compute, as a runtime's compilers and garbage collectors do. Above a half,
-// the work is most likely parallel, and a single core would slow it down.
+// These are fractions of the busiest thread's CPU time. The measuring thread may wait for other threads only briefly,
+// so that its times stay accurate to within 3 %. Other threads may compute, as a runtime's compilers and garbage
+// collectors do. If they use more than half as much CPU time, the work is most likely parallel, and a single core would
+// slow it down.
 constexpr double max_blocked_fraction = 0.03, max_other_threads_fraction = 0.5;
 
 // The clock needs dlsym(). Before glibc 2.34, that's in a separate library, which not every program loads; newer
@@ -85,7 +86,7 @@ std::int64_t elapsed_without_waiting_ns(const Command& command, const Outcome& o
 NoSharingReason turns_for(const Command& command) {
   const auto program_report = read_report_lines(command, fair_clock::waiting_variable, 3);
   if (!program_report.empty()) {
-    // The waits of its other threads and child processes wouldn't be counted.
+    // The waits of the program's other threads and child processes wouldn't be counted.
     return program_report[0][1] <= max_blocked_fraction * program_report[0][0] ? NoSharingReason::nothing
                                                                                : NoSharingReason::several_threads;
   }
@@ -135,7 +136,8 @@ std::optional<double> clock_to_cpu_time_ratio(int core) {
 
 bool has_right_clock(int core) {
   constexpr double tolerance = 0.05;
-  // A correct clock seems wrong while the host takes the core away. A broken one is always three times too fast.
+  // A correct clock seems wrong while the host takes the core away. A broken one is always three times too fast,
+  // because three processes share the core.
   constexpr int tries = 5;
   if (!has_shared_core_clock()) return false;
   for (int i = 0; i < tries; ++i) {

@@ -11,7 +11,8 @@ namespace harness {
 
 // Returns whether the clock library is installed next to this program, and the user doesn't preload any libraries.
 bool has_shared_core_clock();
-// Preloads it into the command and its children. Its reports go to `folder`, which must exist until they're read.
+// Preloads the clock library into the command and its children. Its reports go to `folder`, which must exist until
+// they're read.
 void load_shared_core_clock(Command& command, const std::string& folder);
 void unload_shared_core_clock(Command& command);
 bool loads_shared_core_clock(const Command& command);
@@ -28,8 +29,8 @@ NoSharingReason turns_for(const Command& command);
 // clock with their CPU time. It takes a tenth of a second, or ten seconds if a wait hangs.
 bool has_right_clock(int core);
 
-// Runs a suite's listing command, and detects whether it loads the clock. If it fails with the clock, it's retried
-// without.
+// Runs a suite's listing command, and detects whether it loads the clock. If the command fails with the clock, it's
+// retried without the clock.
 struct RunWithClock {
   Outcome outcome;
   bool loads_clock = false;

@@ -30,7 +30,7 @@ TEST(SharedCore, RequiresASingleThreadThatReadsTheFairClock) {
       {{binaries + "/clock_probe", "thread", "reads the clock"}, NoSharingReason::several_threads},
       {{"/bin/sh", "-c", binaries + "/clock_probe compute; exit 0"}, NoSharingReason::nothing},
       {{"/usr/bin/env", "LD_PRELOAD=", binaries + "/clock_probe", "compute"}, NoSharingReason::not_loaded},
-      {{binaries + "/scripted_times"}, NoSharingReason::not_loaded}};  // it is static
+      {{binaries + "/scripted_times"}, NoSharingReason::not_loaded}};  // it's linked statically
   for (const Case& c : cases) {
     Command command;
     command.arguments = c.command;
@@ -41,8 +41,8 @@ TEST(SharedCore, RequiresASingleThreadThatReadsTheFairClock) {
   }
 }
 
-// JMH measures in a thread that it starts, and whose name Java shortens for the kernel. The benchmark may leave its
-// work to yet another thread.
+// JMH measures in a thread that it starts, and whose name Java shortens for the kernel. The benchmark may hand its work
+// to yet another thread.
 TEST(SharedCore, UsesTheThreadThatTheToolNames) {
   const auto why = [](const std::vector<std::string>& threads) {
     Command command;
@@ -59,7 +59,7 @@ TEST(SharedCore, UsesTheThreadThatTheToolNames) {
   EXPECT_EQ(why({"org.x.Sort.run-", "pool-1-thread-1"}), NoSharingReason::several_threads);
 }
 
-TEST(SharedCore, IsNotForAProcessInWhichAnyBenchmarkWaitsForOtherThreads) {
+TEST(SharedCore, IsDisabledIfAnyBenchmarkWaitsForOtherThreads) {
   Command command;
   const TemporaryFolder folder;
   load_shared_core_clock(command, folder.path);
@@ -76,7 +76,7 @@ TEST(SharedCore, IsDisabledIfTheUserPreloadsALibrary) {
   unsetenv("LD_PRELOAD");
 }
 
-TEST(SharedCore, IsNotForJavaBefore17) {
+TEST(SharedCore, IsDisabledForJavaBefore17) {
   Command command;
   command.arguments = {binaries + "/clock_probe", "compute"};
   const TemporaryFolder folder;
@@ -86,7 +86,7 @@ TEST(SharedCore, IsNotForJavaBefore17) {
   EXPECT_EQ(int(turns_for(command)), int(NoSharingReason::other_clock));
 }
 
-TEST(SharedCore, SubtractsTheWaitingOfASingleThreadedProgram) {
+TEST(SharedCore, SubtractsTheWaitTimeOfASingleThreadedProgram) {
   harness::mark_as_measuring();
   const auto run_and_report = [](const std::vector<std::string>& arguments, std::size_t at_once) {
     const TemporaryFolder folder;
@@ -108,7 +108,7 @@ TEST(SharedCore, SubtractsTheWaitingOfASingleThreadedProgram) {
     for (std::size_t i = 0; i < at_once; ++i) std::filesystem::remove_all(folder.path + std::to_string(i));
     return std::tuple(elapsed_ns, own_ns, why);
   };
-  // Each of them computes for a tenth of a second.
+  // Each probe computes for a tenth of a second.
   const auto [elapsed_ns, own_ns, why] = run_and_report({binaries + "/clock_probe", "compute"}, 3);
   EXPECT_EQ(why, NoSharingReason::nothing);
   EXPECT_GT(elapsed_ns, 0.45e9) << "they did not share a core, so this test has seen nothing";

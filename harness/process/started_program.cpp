@@ -33,7 +33,7 @@ void leave_out_env(StartedCommand& started) {
     const std::string option = with_short_name(words[at++]);
     if (option == "-" || option == "--") break;
     const std::size_t letter = option.starts_with("--") ? std::string::npos : option.find_first_of("CSu");
-    if (letter == std::string::npos) continue;  // it has no value
+    if (letter == std::string::npos) continue;  // the option takes no value
     std::string value = option.substr(letter + 1);
     if (value.empty() && at < words.size()) value = words[at++];
     if (option[letter] == 'C') folder = value;

@@ -13,7 +13,7 @@ namespace harness {
 
 struct StartedCommand {
   std::vector<std::string> arguments;  // the program and its own arguments
-  std::filesystem::path entered = {};  // its working folder, relative to that of the whole command
+  std::filesystem::path entered = {};  // its working folder, relative to the whole command's working folder
   bool is_split = false;               // whether some arguments come from the text of `env -S`
 };
 
@@ -25,7 +25,7 @@ StartedCommand without_env_prefix(std::vector<std::string> command);
 // where the program isn't a separate word.
 std::size_t program_index(const std::vector<std::string>& command);
 
-// Returns its path relative to the command's working folder, or only its name if it's found through PATH.
+// Returns the program's path relative to the command's working folder, or only its name if it's found through PATH.
 std::string program_path(const std::vector<std::string>& command);
 
 struct StartedProgram {

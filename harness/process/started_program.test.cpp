@@ -32,7 +32,7 @@ TEST(StartedPrograms, AreFoundBehindEnv) {
   }
 }
 
-TEST(StartedPrograms, AreFoundInTextsThatEnvSplits) {
+TEST(StartedPrograms, AreFoundInStringsThatEnvSplits) {
   const StartedCommand started = without_env_prefix({"env", "-S", "-C part A=1 ./bench 'a b'", "3"});
   EXPECT_EQ(started.arguments, (std::vector<std::string>{"./bench", "a b", "3"}));
   EXPECT_EQ(started.entered.string(), "part");

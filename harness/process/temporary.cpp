@@ -64,7 +64,7 @@ void remove_abandoned_once() {
   seen = folder;
 }
 
-// Maps each folder to its lock. It's never destroyed, because older static variables may still hold folders.
+// Maps each folder to its lock. The map is never destroyed, because older static variables may still hold folders.
 std::map<std::string, int>& locks() {
   static auto& held = *new std::map<std::string, int>;
   return held;

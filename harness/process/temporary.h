@@ -16,8 +16,8 @@ struct TemporaryFolder {
   const std::string path;
 };
 
-// Throws Error(store) if the disk of `folder` is full. Call it after another program failed, because few programs
-// report that themselves. The message begins with `failed`, and suggests setting `variable` to another folder.
+// Throws Error(store) if the disk of `folder` is full. Call it after another program has failed, because few programs
+// report a full disk themselves. The message begins with `failed`, and suggests setting `variable` to another folder.
 void refuse_full_disk(const std::string& failed, const std::string& folder, const std::string& variable);
 // The same for the folder of temporary files.
 void refuse_full_disk(const std::string& failed);

@@ -45,7 +45,7 @@ TEST(TemporaryFolder, IsRemovedByALaterProcessIfItsOwnerWasKilled) {
 
 // The handler is registered first, so it runs after the static variables that the folder initialised are destroyed.
 TEST(TemporaryFolderDeathTest, MayLiveUntilTheProgramEnds) {
-  testing::GTEST_FLAG(death_test_style) = "threadsafe";  // a new process, which has had no folder yet
+  testing::GTEST_FLAG(death_test_style) = "threadsafe";  // a new process, which hasn't created a folder yet
   static const TemporaryFolder* folder = nullptr;
   const auto end_with_a_folder = [] {
     std::atexit([] {

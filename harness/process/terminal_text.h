@@ -1,4 +1,4 @@
-// Reads what a program wrote for a terminal: with colours, links and titles, and with lines that it draws again.
+// Parses output that was written for a terminal, with colours, links, titles and redrawn lines.
 // ECMA-48 defines the escape sequences.
 #pragma once
 
@@ -9,11 +9,12 @@
 namespace harness {
 
 // Returns every state of every line in the order in which it was drawn, without escape sequences and blank lines. A
-// carriage return, or a move to another line, begins the next state. Moving left within a line deletes what is passed.
-// A terminal would keep the end of a longer state visible, but "loss: 2" over "loss: 0.55" doesn't mean 2.55.
+// carriage return, or a move to another line, begins the next state. Moving left within a line deletes the characters
+// that the cursor moves over. A terminal would keep the end of a longer state visible, but "loss: 2" over "loss: 0.55"
+// doesn't mean 2.55.
 std::vector<std::string> drawn_lines(std::string_view output);
 
-// Returns the last state of one line that isn't blank, or "".
+// Returns the last non-blank state of a single line, or "".
 std::string final_line(std::string_view line);
 
 // Applies final_line() to each line, so that line numbers stay the same.

@@ -8,7 +8,7 @@
 namespace allocation_log {
 
 inline constexpr const char* folder_variable = "SWARMPERF_ALLOCATION_LOG";     // nothing is written without it
-inline constexpr const char* stacks_variable = "SWARMPERF_ALLOCATION_STACKS";  // any value requests stacks
+inline constexpr const char* stacks_variable = "SWARMPERF_ALLOCATION_STACKS";  // stacks are logged if it's set
 
 // PID.readings begins with this header, which is followed by the readings in order.
 struct Header {

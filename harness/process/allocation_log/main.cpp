@@ -1,6 +1,6 @@
-// swarmperf-allocations.so: counts the calls of malloc and its relatives, and logs the totals whenever the program
-// reads a clock. allocation_log.h explains how they become counts for each operation. It's never loaded into timed
-// runs.
+// swarmperf-allocations.so: counts the calls to malloc and its relatives, and logs the totals whenever the program
+// reads a clock. allocation_log.h explains how the totals become counts per operation. The library is never loaded into
+// timed runs.
 #include <fcntl.h>
 #include <link.h>
 #include <sys/mman.h>
@@ -70,7 +70,8 @@ void count(std::size_t bytes, const void* caller) {
   is_inside = false;
 }
 
-// Returns null if it's called from within the lookup itself. Older versions of dlsym() call calloc(), and accept that.
+// Returns null if it's called from within the lookup itself. Older versions of dlsym() call calloc(), and tolerate a
+// null result.
 template <class Function>
 Function original(Function& cached, const char* name) {
   if (const Function known = __atomic_load_n(&cached, __ATOMIC_RELAXED); known != nullptr || is_inside) return known;
@@ -115,7 +116,7 @@ __attribute__((constructor)) void start_log() {
   dl_iterate_phdr(note_if_c_library, nullptr);
   if (std::getenv(allocation_log::stacks_variable) != nullptr && backtrace != nullptr) {
     void* first[1];
-    backtrace(first, 1);  // the first call loads a library, which isn't safe inside of malloc
+    backtrace(first, 1);  // the first call loads a library, which isn't safe inside malloc
     stacks = reserve<Stack>(allocation_log::kept_stacks);
   }
   readings = reserve<Reading>(most_readings);

@@ -8,7 +8,8 @@
 
 #include "harness/process/fair_clock/thread_time.h"
 
-// Finds the symbol version that programs use. This library links with no other, so direct calls could get an older one.
+// Finds the symbol version that programs use. This library isn't linked against any other, so direct calls could bind
+// to an older version.
 #define RESOLVED(function) reinterpret_cast<decltype(&function)>(dlsym(RTLD_DEFAULT, #function))
 
 namespace fair_clock {

@@ -1,5 +1,5 @@
-// Checks that timed waits work with this clock. A wait that ends too late, or never, hangs a program, and its measured
-// times wouldn't show that.
+// Checks that timed waits work with this clock. A wait that ends too late, or never, hangs a program, and the measured
+// times wouldn't reveal the problem.
 #pragma once
 
 namespace fair_clock {

@@ -111,13 +111,13 @@ INSTANTIATE_TEST_SUITE_P(Functions, Deadlines,
                                          "sem_clockwait", "clock_nanosleep", "timerfd_settime", "futex"),
                          [](const auto& param_info) { return param_info.param; });
 
-TEST(DeadlinesOfASharedCore, HoldWhenTheThreadWaitsForItsProcessorBeforeTheWaitBegins) {
+TEST(DeadlinesOfASharedCore, HoldIfTheThreadIsPreemptedBeforeTheWait) {
   for (const auto& waited : run_probes("pthread_mutex_clocklock", {}, 3, SWARMPERF_BINARIES "/waits_first.so"))
     EXPECT_THAT(waited, testing::ElementsAre(testing::Ge(19e6)));
 }
 
-// run_probes() checks that they succeed.
-TEST(DeadlinesOfASharedCore, AreGivenToTheFunctionThatTheProgramWouldHaveCalled) {
+// run_probes() checks that the probes succeed.
+TEST(DeadlinesOfASharedCore, AreForwardedToTheCurrentSymbolVersion) {
   for (const char* function : {"pthread_cond_timedwait", "timer_settime"})
     run_probes(function, {}, 2, SWARMPERF_BINARIES "/old_versions.so");
 }

@@ -19,7 +19,7 @@ class IntervalFilter {
  public:
   // Returns the interval since the last reading: 0 if it's dropped, and negated if the previous one was dropped.
   std::int64_t until(std::int64_t now_ns) {
-    constexpr std::int64_t short_ns = 5000;  // a sample of Catch2 takes as long as a thousand readings, or longer
+    constexpr std::int64_t short_ns = 5000;  // a Catch2 sample takes at least as long as a thousand readings
     const std::int64_t passed_ns = std::max<std::int64_t>(1, now_ns - last_ns_);
     const bool follows_a_gap = short_streak_ > 1;
     last_ns_ = now_ns;
@@ -34,15 +34,15 @@ class IntervalFilter {
   std::int64_t last_ns_ = 0, short_streak_ = 0;
 };
 
-// Detects the end of a trial in which Catch2 estimates the clock's resolution. That takes one to two seconds, while
-// measuring takes a tenth. Catch2 reads the clock 10,000 times, then 20,000 times, and so on: first until a trial has
-// taken a tenth of a second, then until one has taken half a second. The first trial is enough, so the clock is set
-// forward when it ends, and Catch2 takes it to have been long enough.
+// Detects the end of a trial in which Catch2 estimates the clock's resolution. The estimate takes one to two seconds,
+// while measuring takes a tenth of a second. Catch2 reads the clock 10,000 times, then 20,000 times, and so on: first
+// until a trial has taken a tenth of a second, then until one has taken half a second. The first trial is enough, so
+// the clock is set forward when it ends, and Catch2 concludes that the trial was long enough.
 class ResolutionTrialDetector {
  public:
   // Returns whether a trial ends with this reading. Many machines interrupt a program every millisecond, so the trial
-  // may have begun after any recent pause. With a slow clock, it takes up to 50 ms. If a trial were missed, the warm-up
-  // of a benchmark could be mistaken for one, and its first sample would be too long.
+  // may have begun after any recent pause. With a slow clock, a trial takes up to 50 ms. If a trial were missed, a
+  // benchmark's warm-up could be mistaken for one, and the benchmark's first sample would be too long.
   bool end_with_reading(bool follows_a_pause) {
     ++readings_;
     if (!follows_a_pause) return false;
@@ -67,8 +67,8 @@ class ResolutionTrialDetector {
 };
 
 extern bool keeps_readings;
-// Any thread may call it, but only readings of the main thread are kept. Returns whether it has set the clock forward,
-// so that the program has to be given a later time.
+// Any thread may call this, but only the main thread's readings are kept. Returns true if it has set the clock forward,
+// in which case the program has to be given the new time.
 bool keep_reading(std::int64_t now_ns);
 
 }  // namespace fair_clock

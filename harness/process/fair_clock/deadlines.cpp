@@ -1,13 +1,13 @@
 // Wraps the functions that take an absolute deadline. A program computes a deadline from the fair clock, which is
-// behind the kernel's. The kernel would wake it too early, and a runtime that retries would keep the core busy. So each
-// wrapper moves the deadline to a later time.
+// behind the kernel's. The kernel would wake the program too early, and a runtime that retries would keep the core
+// busy. So each wrapper moves the deadline to a later time.
 //
 // The thread may be preempted between reading the clock and setting the kernel's timer, which then expires early. So
 // the deadline is converted as late as possible, and a wait that ended early is resumed.
 //
-// Not every function names its clock: condition variables and files of timerfd_create() store their own. Deadlines in
-// the time of day are recognised by their size instead: they're more than 30 years after 1970, while steady clocks
-// start at boot.
+// Not every function names its clock: condition variables and timerfd_create() descriptors store their own. Time-of-day
+// deadlines are recognised by their magnitude instead: they're more than 30 years after 1970, while steady clocks start
+// at boot.
 #include <linux/futex.h>
 #include <pthread.h>
 #include <semaphore.h>
@@ -26,7 +26,7 @@ namespace {
 using fair_clock::next;
 
 constexpr std::time_t longest_uptime_s = 1'000'000'000;
-// Updating the clock takes a few microseconds, which it excludes from its time.
+// Updating the clock takes a few microseconds, which the clock doesn't count.
 constexpr std::int64_t tolerated_ns = 50'000;
 
 // Converts a deadline from the program's clock to the kernel's.
@@ -56,7 +56,7 @@ class KernelDeadline {
   std::int64_t own_ns_ = 0;
 };
 
-// Calls `wait` with the converted deadline, and repeats it if it timed out early.
+// Calls `wait` with the converted deadline, and calls it again if it timed out early.
 template <class Wait, class HasTimedOut>
 auto wait_until(const timespec* deadline, const Wait& wait, const HasTimedOut& has_timed_out) {
   for (;;) {
@@ -74,7 +74,7 @@ auto wait_until(const timespec* deadline, const Wait& wait, const HasTimedOut& h
 
 #pragma GCC visibility push(default)
 
-// The signatures below are those of the C library's manual.
+// The signatures below are taken from the C library's manual.
 #define WRAP_TIMED_WAIT(function, timed_out, parameters, arguments)                                                 \
   extern "C" int function parameters {                                                                              \
     static decltype(&function) cached;                                                                              \

@@ -1,4 +1,4 @@
-// Appends a line of numbers to a file. It uses a single write, so that lines of several processes don't interleave.
+// Appends a line of numbers to a file. It uses a single write, so that lines from several processes don't interleave.
 #pragma once
 
 #include <cstdint>

@@ -5,13 +5,13 @@
 
 #include <initializer_list>
 
-// It's weak because musl doesn't have it.
+// The declaration is weak because musl doesn't have it.
 extern "C" void* dlvsym(void* handle, const char* name, const char* version) noexcept __attribute__((weak));
 
 namespace fair_clock {
 
-// Before glibc 2.36, dlsym(RTLD_NEXT) finds the oldest version of a function, whose arguments may have another layout.
-// `since` names the symbol version that current programs use.
+// Before glibc 2.36, dlsym(RTLD_NEXT) finds the oldest version of a function, whose arguments may have a different
+// layout. `since` names the symbol version that current programs use.
 inline void* find_next(const char* name, const char* since) {
   void* found = dlsym(RTLD_NEXT, name);
   if (since != nullptr && dlvsym != nullptr && found == dlvsym(RTLD_NEXT, name, "GLIBC_2.2.5"))

@@ -51,7 +51,7 @@ bool has_given_name() {
 // order of creation, with 0 for the main thread, and a thread with the given name comes first.
 long thread_rank() {
   if (has_given_name()) return -1;
-  // Thread ids wrap around after some millions. The difference is then negative, and the cast makes it large.
+  // Thread ids wrap around after a few million. The difference is then negative, and the cast makes it large.
   return std::uint32_t(system_call(SYS_gettid) - process);
 }
 

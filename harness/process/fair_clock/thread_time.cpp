@@ -16,7 +16,7 @@ namespace {
 // How long the counters are trusted after an update, which bounds the length of a missed wait. With rseq, waits are
 // only missed on kernels that don't clear the field when a thread blocks. Without rseq, time is the only signal.
 constexpr std::int64_t trusted_ns = 1'000'000, trusted_without_rseq_ns = 50'000;
-// A longer update was interrupted, and the next one accounts for that wait.
+// An update that takes longer than this was interrupted, and the next update accounts for the wait.
 constexpr std::int64_t longest_update_ns = 50'000;
 constexpr int max_update_attempts = 10;
 constexpr int clocks = CLOCK_BOOTTIME + 1;
@@ -113,7 +113,8 @@ std::int64_t own_time_ns(clockid_t clock, std::int64_t kernel_ns) {
   const bool is_up_to_date =
       has_rseq ? ran_without_break() && since_ns < trusted_ns : since_ns < trusted_without_rseq_ns;
   // The thread may be preempted between an update and the clock reading that belongs to it. Newer kernels (seen in 7.3)
-  // don't clear the rseq field if that happens in a system call, and an update makes several, so it's timed, too.
+  // don't clear the rseq field if that happens in a system call, and an update makes several, so the update is timed,
+  // too.
   for (int tries = is_up_to_date ? 0 : max_update_attempts; tries > 0; --tries) {
     const std::int64_t began_ns = now_ns(clock);
     update_counters();
@@ -122,7 +123,8 @@ std::int64_t own_time_ns(clockid_t clock, std::int64_t kernel_ns) {
   }
   // The scheduler's clock and this one differ by a few parts per million.
   const std::int64_t own_ns = kernel_ns - thread_clock.behind_ns + __atomic_load_n(&forward_ns, __ATOMIC_RELAXED);
-  // If too much was subtracted, the clock creeps until it has caught up. criterion drops a benchmark that took no time.
+  // If too much was subtracted, the clock advances by 1 ns per reading until it has caught up. It doesn't stop
+  // entirely, because criterion drops a benchmark that took no time.
   return thread_clock.last[clock] = own_ns < thread_clock.last[clock] ? thread_clock.last[clock] + 1 : own_ns;
 }
 

@@ -4,8 +4,9 @@
 // Documentation/scheduler/sched-stats.rst). Reading it takes microseconds, so it's only read if the thread may have
 // waited.
 //
-// A busy thread has its own time. A thread that slept continues with the time of its process, which is that of the
-// thread that waited most. So a deadline that one thread sets and another waits for is right to a few milliseconds.
+// A busy thread has its own time. A thread that has slept adopts its process's time, which is the time of the thread
+// that has waited longest. So a deadline that one thread sets and another waits for is accurate to within a few
+// milliseconds.
 #pragma once
 
 #include <cstdint>
@@ -32,7 +33,7 @@ std::int64_t own_time_ns(clockid_t clock, std::int64_t kernel_ns);
 // Returns the calling thread's current lag behind the kernel's clock.
 std::int64_t behind_ns();
 
-// Lets the time of all threads jump forward. Only the main thread may call it.
+// Sets the time of all threads forward. Only the main thread may call it.
 void set_forward(std::int64_t ns);
 
 }  // namespace fair_clock

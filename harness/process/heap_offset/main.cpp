@@ -1,10 +1,10 @@
 // swarmperf-heap.so: allocates one block before the program starts, and never frees it. glibc's malloc puts all later
-// blocks behind it. heap_offset.h gives the reason.
+// blocks after it. heap_offset.h gives the reason.
 #include <cstdlib>
 
 namespace {
 
-void* volatile padding_block;  // the compiler may not drop the call, and leak checkers find the block here
+void* volatile padding_block;  // keeps the compiler from dropping the call, and leak checkers from reporting it
 
 __attribute__((constructor)) void move_heap() {
   const char* digit = std::getenv("SWARMPERF_HEAP_OFFSET");

@@ -1,8 +1,8 @@
 // swarmperf-launch REPORT FILE ARGUMENTS...: starts FILE, waits for it, and writes its resource usage to the file
 // descriptor REPORT. ARGUMENTS begin with the program's name. On Linux, a process's peak memory is at least what its
 // parent held when it was started, because fork() inherits the high-water mark and exec() keeps it. So programs
-// are started by this one, which is smaller than all of them, and not by the harness, which is larger than most. It
-// also kills any daemons that a program leaves behind, and the program with all its descendants if the harness dies.
+// are started by this launcher, which is smaller than all of them, and not by the harness, which is larger than most.
+// It also kills any daemons that a program leaves behind, and the program with all its descendants if the harness dies.
 //
 // It runs for every launch, so it avoids the C library, whose startup queries the CPU's features. In a virtual machine
 // that takes 0.5 ms, four times as long as this whole program. It therefore supports only Linux on x86-64 and aarch64.
@@ -125,7 +125,8 @@ void kill_daemons() {
   end(128 + SIGKILL);
 }
 
-// The harness asked for SIGKILL at its death, which would leave the program's children running.
+// The harness arranged for this process to get SIGKILL if the harness dies, but that would leave the program's children
+// running. This switches to a signal whose handler kills the whole tree.
 void kill_tree_with_harness() {
   constexpr std::uintptr_t has_restorer = 0x04000000;  // x86-64 requires one, although the handler never returns
   kill_tree_action.handler = kill_tree_action.restorer = reinterpret_cast<std::uintptr_t>(&kill_tree);

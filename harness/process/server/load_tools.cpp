@@ -16,7 +16,8 @@
 namespace harness {
 namespace {
 
-// The expression applies from the first line that contains `start`. Its groups are counts. Without any, a match is 1.
+// The expression applies from the first line that contains `start`. Its groups are counts. If it has no groups, a match
+// counts as 1.
 struct OutputRule {
   std::string_view start;
   std::regex line;
@@ -45,7 +46,7 @@ const std::vector<OutputRule>& error_rules() {
       // hey, oha
       {"Status code distribution:", std::regex(R"(^\[[45]\d\d\] (\d+) responses)")},
       {"Error distribution:", std::regex(R"(^\[(\d+)\] (?!\d+ responses|aborted due to deadline))")},
-      // k6, before and since version 1. A threshold puts a mark in front of the name.
+      // k6, both before and since version 1. A threshold puts a mark in front of the name.
       {"_failed...", std::regex(R"(\b(?:http_req|checks)_failed\.+: \S+% (?:✓ )?(\d+))")},
       {"checks...", std::regex(R"(\bchecks\.+: (?:\S+% ✓ \d+ ✗ (\d+)))")},
       {"checks...", std::regex(R"(\bchecks\.+: \d\d?\.\d+% \d+ out of)")},
@@ -59,13 +60,13 @@ const std::vector<OutputRule>& error_rules() {
   return rules;
 }
 
-// Calls `use` with each line that matches, with single spaces, and with the sum of its counts.
+// Calls `use` for each matching line, passing the line with its whitespace collapsed, and the sum of its counts.
 void for_each_count(const std::string& output, const OutputRule& rule, const auto& use) {
   const std::size_t start = output.find(rule.start);
   if (start == std::string::npos) return;
   std::istringstream lines(output.substr(output.rfind('\n', start) + 1));
   for (std::string raw; std::getline(lines, raw);) {
-    std::istringstream words(without_escapes(raw));  // which also cuts what's too long for std::regex
+    std::istringstream words(without_escapes(raw));  // also truncates lines that are too long for std::regex
     std::string line;
     for (std::string word; words >> word;) line += (line.empty() ? "" : " ") + word;
     std::smatch match;

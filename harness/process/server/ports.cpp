@@ -38,7 +38,8 @@ int call_with_address(int (*call)(int, const sockaddr*, socklen_t), const FileDe
   return result == 0 ? 0 : errno;
 }
 
-// This doesn't set SO_REUSEADDR, because the server may not either, and then closed connections block the port.
+// This doesn't set SO_REUSEADDR, because the server might not set it, and recently closed connections would then block
+// the port.
 bool is_port_free(int port) {
   return call_with_address(bind, tcp_socket(Loopback::ipv4), Loopback::ipv4, port) == 0 &&
          call_with_address(bind, tcp_socket(Loopback::ipv6), Loopback::ipv6, port) != EADDRINUSE;
@@ -57,7 +58,8 @@ FileDescriptor lock_port(int port) {
 }  // namespace
 
 ReservedPort::ReservedPort() {
-  // Linux gives outgoing connections the ports from 32768 on, so none of them takes the port before the server does.
+  // Linux assigns ports from 32768 upwards to outgoing connections, so no connection takes the port before the server
+  // does.
   constexpr int first = 12000, last = 26999, tries = 200;
   std::random_device random;  // not the session's seed, which parallel sessions may share
   for (int i = 0; i < tries; ++i) {
@@ -99,14 +101,14 @@ std::vector<ListeningSocket> listening_sockets() {
   for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
     std::ifstream lines(table);
     std::string line;
-    std::getline(lines, line);  // the titles
+    std::getline(lines, line);  // skip the header
     while (std::getline(lines, line)) {
       std::istringstream fields(line);
       std::string local, state, skipped;
       ListeningSocket entry;
       fields >> skipped >> local >> skipped >> state >> skipped >> skipped >> skipped >> skipped >> skipped >>
           entry.inode;
-      if (state != "0A") break;  // these come first, and a load leaves thousands of others
+      if (state != "0A") break;  // listening sockets come first, and a load leaves thousands of others
       const std::string address = local.substr(0, local.find(':'));
       entry.port = std::stoi(local.substr(address.size() + 1), nullptr, 16);
       // The address consists of little-endian words: 127.0.0.1 is 0100007F.

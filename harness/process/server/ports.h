@@ -33,7 +33,7 @@ struct ListeningSocket {
   std::uint64_t inode = 0;
   bool is_loopback = false;
 };
-// Returns all TCP sockets of this network namespace that listen.
+// Returns all listening TCP sockets in this network namespace.
 std::vector<ListeningSocket> listening_sockets();
 
 }  // namespace harness

@@ -19,7 +19,8 @@
 namespace harness {
 namespace {
 
-// A process may exit at any moment. These two then return what they have read, whereas the standard library throws.
+// A process may exit at any moment. These two functions then return what they've read so far, whereas the standard
+// library would throw.
 std::string proc_text(const std::string& path) {
   const FileDescriptor file(open(path.c_str(), O_RDONLY | O_CLOEXEC));
   std::string text;
@@ -42,7 +43,7 @@ std::vector<std::string> proc_entries(const std::string& folder) {
 struct TreeMember {
   int id = 0;
   std::string folder = {};
-  std::vector<std::string> threads = {};  // their folders
+  std::vector<std::string> threads = {};  // the threads' folders in /proc
 };
 
 std::vector<TreeMember> members_of_tree(int root) {
@@ -64,7 +65,8 @@ std::vector<TreeMember> members_of_tree(int root) {
   return members;
 }
 
-// Returns the file `stat` from its third field on. The second is the program's name, which may contain anything.
+// Returns the file `stat` starting at its third field. The second field is the program's name, which may contain
+// anything.
 std::string stat_after_name(const std::string& folder) {
   const std::string text = proc_text(folder + "/stat");
   const std::size_t end = text.rfind(") ");
@@ -74,7 +76,7 @@ std::string stat_after_name(const std::string& folder) {
 void add_process_usage(const TreeMember& member, TreeUsage& usage) {
   std::istringstream stat(stat_after_name(member.folder));
   const std::vector<std::string> fields(std::istream_iterator<std::string>(stat), {});
-  // These are the numbers of proc(5).
+  // These are the field numbers in proc(5).
   constexpr std::size_t first = 3, utime = 14, cutime = 16, sigignore = 33;
   if (fields.size() <= sigignore - first) return;
   const auto user_and_system_ns = [&](std::size_t user) {

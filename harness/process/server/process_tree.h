@@ -1,5 +1,5 @@
-// Reads from /proc what a running process and all its descendants use. It needs no privileges, unlike control groups
-// and performance counters.
+// Reads from /proc the resource usage of a running process and all its descendants. It needs no privileges, unlike
+// control groups and performance counters.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,7 @@ struct TreeUsage {
   std::int64_t cpu_ns = 0;
   // The part of `cpu_ns` from processes that their parents have waited for. The kernel reports it in steps of 10 ms.
   std::int64_t reaped_ns = 0;
-  bool is_busy = false;  // a thread runs, or waits for a core
+  bool is_busy = false;  // a thread is running or waiting for a core
   // A process ignores SIGCHLD, so the kernel drops the CPU time of its children when they exit.
   bool ignores_children = false;
 };
@@ -26,7 +26,7 @@ TreeUsage usage_of_tree(int root);
 // Returns the sum of the living processes' peak resident memory. Pages that they share count for each of them.
 std::int64_t peak_memory_of_tree(int root);
 
-// Returns the inodes of their sockets, or nothing if a process hides them, as one with file capabilities does.
+// Returns the inodes of the tree's sockets, or nothing if a process hides them, as one with file capabilities does.
 std::optional<std::set<std::uint64_t>> sockets_of_tree(int root);
 
 }  // namespace harness

@@ -27,7 +27,7 @@ std::string with_each_replaced(std::string text, const std::string& from, const 
   return text;
 }
 
-// Returns the last three lines, or the one that names the error if a stack follows it.
+// Returns the last three lines, or only the line that names the error if a stack trace follows it.
 std::string last_output_lines(const std::string& output) {
   constexpr std::size_t most_lines = 3, longest_line = 200;
   std::vector<std::string> lines;
@@ -175,7 +175,7 @@ void RunningServer::wait_until_idle(double limit_s) {
   int wait_ms = 1;
   while ((usage_ = usage_of_tree(process_->id())).is_busy && monotonic_s() < end_s) {
     fail_if_ended("under load", wait_ms);
-    wait_ms = std::min(2 * wait_ms, 16);  // on a single core, each look takes time from the server
+    wait_ms = std::min(2 * wait_ms, 16);  // on a single core, each check takes time from the server
   }
   fail_if_ended("under load");
   process_->output();
@@ -189,7 +189,7 @@ std::optional<Traffic> RunningServer::count_traffic(const ServerLoad& load, cons
     traffic = counter.finish();
     if (outcome.took_too_long) fail("the load failed: " + outcome.failure + "; let it send fewer requests");
     const LoadReport report = read_load_output(outcome.output, load.suite->server.pattern);
-    // A failure may be due to the other port. If it isn't, the next turn reports it.
+    // A failure may be due to going through the relay's port. If it isn't, the next turn reports it.
     const bool has_worked = outcome.exit == 0 && report.errors.empty() && traffic->is_complete;
     was_missed_by_load_ = traffic->connections == 0 && traffic->is_complete && outcome.failure.empty();
     if (has_worked && was_missed_by_load_)

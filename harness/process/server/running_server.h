@@ -32,14 +32,14 @@ struct ServerLoad {
 // One run of the load.
 struct ServerTurn {
   double wall_s = 0;
-  double cpu_s = 0;            // The server used this since the end of its previous turn.
-  bool is_cpu_coarse = false;  // it includes processes that have exited (process_tree.h)
+  double cpu_s = 0;            // the server's CPU time since the end of its previous turn
+  bool is_cpu_coarse = false;  // `cpu_s` includes processes that have exited (process_tree.h)
   double load_cpu_s = 0;
   std::int64_t requests = 1;  // 1 if the number is unknown
   Launch::Batch when = {};
 };
 
-// Return the command with the port filled in, and with PORT in its environment.
+// These return the command with the port filled in, and with PORT in its environment.
 Command server_command(const SuiteSpec& suite, int port);
 Command client_command(const SuiteSpec& suite, const std::vector<std::string>& arguments, int port);
 
@@ -54,7 +54,7 @@ class RunningServer {
 
   Command& command() { return command_; }
   void start() { process_.emplace(command_); }
-  // Also checks that it's this server that listens on the port.
+  // Also checks that the process listening on the port belongs to this server.
   void wait_until_ready();
   // Runs the load once through a TrafficCounter. Returns nothing if that doesn't work with this server or load.
   std::optional<Traffic> count_traffic(const ServerLoad& load, const std::vector<int>& cores);
@@ -81,9 +81,9 @@ class RunningServer {
   const ReservedPort port_;
   Command command_;
   std::optional<BackgroundProcess> process_;
-  std::optional<Loopback> address_;  // nothing if it doesn't use TCP
+  std::optional<Loopback> address_;  // nothing if the server doesn't use TCP
   bool listens_beyond_loopback_ = false, was_missed_by_load_ = false;
-  std::optional<std::int64_t> requests_;  // The previous turn had this many.
+  std::optional<std::int64_t> requests_;  // the number of requests in the previous turn
   TreeUsage usage_;
 };
 

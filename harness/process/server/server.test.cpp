@@ -101,7 +101,7 @@ void wait_for_socket(const FileDescriptor& fd, short event) {
   ASSERT_EQ(poll(&ready, 1, 60'000), 1);
 }
 
-// Sends `bytes` and then the end of the stream, and returns how many bytes arrive before that.
+// Sends `bytes` and then the end of the stream, and returns how many bytes arrive before the end of the stream.
 std::size_t transfer_between(const FileDescriptor& from, const FileDescriptor& to, std::size_t bytes) {
   std::string buffer(1 << 18, 'x');
   for (std::size_t received = 0;;) {

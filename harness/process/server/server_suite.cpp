@@ -55,7 +55,7 @@ bool load_traced_server(const SuiteSpec& suite, const std::vector<Benchmark>& be
   }
   for (const ServerSettings::Load& load : suite.server.loads) {
     const auto uses_it = [&](const Benchmark& benchmark) { return load_of(suite, benchmark).load == &load; };
-    // The measurement reports a load that fails.
+    // If a load fails, the measurement will report that.
     if (!has_ended && std::ranges::any_of(benchmarks, uses_it)) succeeds(load.command);
   }
   return true;
@@ -102,7 +102,7 @@ WatchedRun trace_server(const SuiteSpec& suite, const std::vector<Benchmark>& be
   std::future<bool> was_loaded = std::async(std::launch::async, [&] {
     if (!load_traced_server(suite, benchmarks, port.number(), has_ended)) return false;
     const int process = std::atoi(whole_file(id_file).value_or("").c_str());
-    if (process > 0 && !has_ended) kill(process, SIGKILL);  // The tracer then kills the others.
+    if (process > 0 && !has_ended) kill(process, SIGKILL);  // The tracer then kills the other processes.
     return true;
   });
   WatchedRun run;

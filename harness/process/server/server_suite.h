@@ -12,14 +12,14 @@
 
 namespace harness {
 
-// Starts the server once, so that one that never gets ready is reported once, and not for each benchmark. Throws
-// Error(benchmark) then, and if a load runs for a fixed time.
+// Starts the server once, so that a server that never becomes ready is reported once rather than for each benchmark.
+// Throws Error(benchmark) in that case, or if a load runs for a fixed time.
 Listing list_server(const SuiteSpec& suite);
 
 ServerLoad load_of(const SuiteSpec& suite, const Benchmark& benchmark);
 
 // Lets `trace` run the server's command, while another thread runs the benchmarks' loads and then ends the server.
-// The run has succeeded if the server got ready.
+// The run counts as successful if the server became ready.
 WatchedRun trace_server(const SuiteSpec& suite, const std::vector<Benchmark>& benchmarks,
                         const std::function<WatchedRun(Command)>& trace);
 

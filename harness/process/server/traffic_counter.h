@@ -1,5 +1,6 @@
 // Counts the bytes between a load and a server, whatever their protocol is, by relaying TCP connections. The kernel has
-// no such counter for one process, and only some load tools print one. Relaying takes time, so it's never timed.
+// no such counter for one process, and only some load tools print one. Relaying adds overhead, so relayed runs are
+// never timed.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +21,7 @@ struct Traffic {
 
 class TrafficCounter {
  public:
-  // Starts a thread that passes each connection to port() on to the server.
+  // Starts a thread that accepts connections on port(), and forwards them to the server.
   TrafficCounter(Loopback server_address, int server_port);
   ~TrafficCounter();
 
