@@ -48,7 +48,7 @@ struct PreparedCommit {
   std::vector<std::unique_ptr<Arm>> arms = {};
   std::vector<UnlistedSuite> unlisted = {};  // suites that couldn't be listed
   std::vector<Task> tasks = {};
-  std::map<std::pair<const Arm*, std::string>, std::string> code = {};  // by arm and name in its suite
+  std::map<std::pair<const Arm*, std::string>, std::string> code = {};  // keyed by arm and benchmark name
   std::unique_ptr<OpenSession> session = nullptr;
 };
 
@@ -176,7 +176,8 @@ class Backfill {
 
   void measure() {
     const auto claim = tools_.launcher.claim_machine(say_);
-    // Open them in commit order, because the history orders commits of the same second by their sessions' start.
+    // Open the sessions in commit order, because the history orders commits with the same timestamp by when their
+    // sessions started.
     for (PreparedCommit& ready : ready_) {
       ready.session = stored_.open(ready.side.build, seed_);
       record_code_identities(ready);
@@ -228,7 +229,7 @@ class Backfill {
                     ready_.size(), distinct));
   }
 
-  // Returns what could not be counted, or "".
+  // Returns why something couldn't be counted, or "".
   std::string count(const PreparedCommit& ready, double limit_s) {
     const std::int64_t session = ready.session->id();
     try {
@@ -271,7 +272,7 @@ class Backfill {
   std::optional<Config> current_config_;  // for commits without a bench.toml
   std::vector<LineCommit> commits_;
   std::vector<PreparedCommit> ready_;
-  std::optional<Error> first_error_;  // the first error
+  std::optional<Error> first_error_;
   Backfilled result_;
 };
 

@@ -18,7 +18,8 @@ namespace {
 // Whether the task runs on its suite's default platform.
 bool is_best(const Task& task) { return task.base_arm->lane_arguments.empty(); }
 
-// A page's clock has steps of 5 microseconds, so the latencies that a benchmark measures itself may be 0 there.
+// A web page's clock has a resolution of 5 microseconds, so the latencies that a benchmark measures itself may be 0
+// there.
 bool needs_finer_clock(const Task& task) {
   return is_browser_platform(task.base_arm->listing.lane) &&
          std::ranges::any_of(task.base.metrics,
@@ -56,7 +57,7 @@ std::vector<budget::Place> places_on(const std::set<std::string>& lanes, std::ve
   return places;
 }
 
-// Returns what the target or row uses, if our side is among `own`.
+// Returns the needs of a target or chart row. The project's own side of each need is chosen from `own`.
 std::vector<Need> needs_at(const budget::Budget& b, const std::vector<budget::Place>& own,
                            const std::vector<budget::Place>& offered, bool is_for_chart) {
   std::vector<Need> needs;

@@ -33,8 +33,9 @@ struct Need {
   bool is_for_chart = false;
 };
 
-// Returns all that targets and charts use of the offered tasks, with their bounds. A need may occur several times.
-// Charts take the best platform of each suite, and a platform of a suite for targets if a target needs that anyway.
+// Returns the values and ratios that targets and charts need from the offered tasks, including their bounds. A need may
+// occur several times. Charts use the best platform of each suite. They also use a platform of a target-only suite if a
+// target needs that platform anyway.
 std::vector<Need> needs_of(std::span<const budget::Budget> targets, std::span<const budget::Budget> chart_rows,
                            std::span<const Task> offered);
 
@@ -42,7 +43,8 @@ std::vector<Need> needs_of(std::span<const budget::Budget> targets, std::span<co
 PlanForTargets plan_for_targets(const std::vector<budget::Budget>& targets, std::vector<Task> offered,
                                 const Selection& selection, std::span<const budget::Budget> chart_rows = {});
 
-// Returns one line on the must-haves: how many are reached, and which are missed or unsure, with their values.
+// Returns a one-line summary of the must-haves: how many are reached, and which are missed or unsure, with their
+// values.
 std::string must_haves_summary(const std::vector<budget::Budget>& targets, const Scorecard& card);
 
 }  // namespace harness

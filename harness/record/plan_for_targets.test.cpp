@@ -51,7 +51,7 @@ TEST(PlanForTargets, PutsMustHavesFirstAndAddsOnlyComparedPlatforms) {
   EXPECT_THAT(names(plan.then), UnorderedElementsAre("dot native/avx2", "agents native/avx2", "dot native/scalar"));
 }
 
-TEST(PlanForTargets, StartsABrowserOnlyForWhatIsComparedWithIt) {
+TEST(PlanForTargets, StartsABrowserOnlyForBenchmarksComparedWithIt) {
   const Platforms platforms;
   std::vector<budget::Budget> targets = {target("alike", "d*", 1)};
   targets[0].differs_from = "lane=chromium/simd";
@@ -62,7 +62,7 @@ TEST(PlanForTargets, StartsABrowserOnlyForWhatIsComparedWithIt) {
               UnorderedElementsAre("dot native/avx2", "relu native/avx2", "agents native/avx2", "dot chromium/simd"));
 }
 
-TEST(PlanForTargets, ChartsTakeTheBestPlatformAndABrowserThatTargetsStartAnyway) {
+TEST(PlanForTargets, ChartsUseABrowserOnlyIfATargetNeedsIt) {
   Platforms platforms;
   const std::vector<budget::Budget> rows = {target("row", "agents", 3)};
   std::vector<budget::Budget> targets = {target("alike", "dot", 1)};

@@ -14,9 +14,9 @@ namespace {
 constexpr double job_batch_s = 0.005;
 constexpr double first_batch_s = 0.01;  // the only batch of a benchmark's first launch
 constexpr std::int64_t shared_batches = 5, own_batches = 6;
-constexpr double whole_experiment_s = 0.5;  // after such an operation, metrics are as good as after several
+constexpr double whole_experiment_s = 0.5;  // one operation this long gives metrics as good as several would
 
-// The suite finds the number of iterations itself, because that differs between the benchmarks of a process.
+// The suite finds the number of iterations itself, because the number differs between the benchmarks of a process.
 Task for_shared_process(Task task, const RoundJob& job) {
   task.batches = job.is_brief ? 1 : shared_batches;
   task.min_time_s = job.is_brief ? first_batch_s : job_batch_s;
@@ -31,7 +31,7 @@ Task for_own_process(const RoundTask& t) {
   task.min_time_s = job_batch_s;
   if (task.base_arm->listing.fixed_iterations)
     task.iterations = std::max<std::int64_t>(1, std::llround(job_batch_s / t.operation_s));
-  // Metrics may add up over the batches, so a benchmark that has some gets as many batches as in any other run.
+  // Metrics may add up over the batches, so a benchmark with metrics gets as many batches as in any other run.
   const double long_s = task.base.metrics.empty() ? 0.1 : whole_experiment_s;
   const std::int64_t fitting = std::llround(job_batch_s * double(own_batches) / std::max(job_batch_s, t.operation_s));
   task.batches = t.operation_s >= long_s ? 1 : std::max<std::int64_t>(3, fitting);
@@ -53,7 +53,8 @@ std::vector<const Task*> addresses_of_tasks(const std::vector<Task>& tasks) {
   return addresses;
 }
 
-// A suite that reports the failure of one benchmark exits with an error, but the values of the others are still good.
+// A suite that reports the failure of one benchmark exits with an error, but the other benchmarks' values are still
+// valid.
 void keep_values_beside_failure(std::vector<Launch>& of_process) {
   const auto has_own_failure = [](const Launch& launch) { return launch.samples.empty() && !launch.skipped; };
   if (of_process[0].exit <= 0 || std::ranges::none_of(of_process, has_own_failure)) return;

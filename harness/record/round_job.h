@@ -12,7 +12,7 @@ namespace harness {
 struct JobLaunch {
   std::size_t task;  // a position in the list of tasks
   Launch launch;
-  bool is_calibration = false;  // it only found out how long an operation takes, and its values don't count
+  bool is_calibration = false;  // only measured how long an operation takes; its values don't count
 };
 
 // Returns a launch for each task of the job. Their side is `solo`, and the halves of a ratio have a pairing. If a

@@ -15,14 +15,15 @@
 namespace harness {
 namespace {
 
-constexpr double long_operation_s = 0.02;  // Several batches of it aren't worth their time.
+constexpr double long_operation_s = 0.02;  // an operation this slow isn't worth several batches
 constexpr double longest_group_s = 5;      // longer jobs leave the other cores idle at the end of a round
 
 bool runs_natively(const Task& task) { return is_native_platform(task.base_arm->listing.lane); }
 bool runs_in_browser(const Task& task) { return is_browser_platform(task.base_arm->listing.lane); }
 bool takes_seconds(const Task& task) { return std::ranges::count(task.base.tags, "no-warm-up") > 0; }
 
-// Whether it reports a number that other work can't change, such as a size or the quality of the source.
+// Whether the benchmark reports a number that other work can't change, such as a size or a measure of source code
+// quality.
 bool ignores_other_work(const Task& task) {
   const std::vector<MetricInfo>& metrics = task.base.metrics;
   const auto primary = std::ranges::find_if(metrics, &MetricInfo::primary);
@@ -35,7 +36,7 @@ bool needs_whole_machine(const Task& task) {
   return needs_exclusive_run(task) || (!fits_one_core(task) && !ignores_other_work(task));
 }
 
-// Before a benchmark's first launch, this guesses, so that jobs that may take long start early.
+// Before a benchmark's first launch, the result is a guess that lets potentially long jobs start early.
 double expected_launch_s(const RoundTask& t) {
   if (t.operation_s > 0) return t.launch_s;
   if (takes_seconds(t.task) || ignores_other_work(t.task)) return 10;
@@ -70,7 +71,7 @@ class RoundPlanner {
     if (has_value_.contains(own)) return;
     const RoundTask& t = tasks_[own];
     const bool is_quiet = t.has_history || needs_whole_machine(t.task);
-    // A native history gets a process of its own, as in any other run, because that costs little.
+    // A native benchmark with a history gets a process of its own, as in any other run, because that costs little.
     const bool is_grouped = can_share_process(t.task) && !(is_quiet && runs_natively(t.task));
     add({.method = is_grouped ? JobMethod::one_process : JobMethod::own_processes,
          .is_quiet = is_quiet,
@@ -88,7 +89,7 @@ class RoundPlanner {
           part.is_brief = part.is_brief || t.operation_s == 0 || t.operation_s > long_operation_s;
         }
       }
-      // A second start of a browser would take longer than any operation.
+      // Starting a browser a second time would take longer than any operation.
       if (has_browser(part)) part.is_brief = false;
       const auto group = part.method == JobMethod::own_processes ? open.end() : open.find(group_key(part));
       if (group != open.end() && has_room(all[group->second], part)) {
@@ -106,7 +107,7 @@ class RoundPlanner {
   }
 
  private:
-  // Method, quiet, brief, both arms, and a text with what else has to be equal.
+  // Method, quiet, brief, both arms, and a string with the other properties that have to match.
   using GroupKey = std::tuple<JobMethod, bool, bool, const Arm*, const Arm*, std::string>;
 
   const Task& leader(const RoundJob& job) const { return tasks_[job.first[0]].task; }
@@ -116,7 +117,8 @@ class RoundPlanner {
   bool has_browser(const RoundJob& job) const { return runs_in_browser(leader(job)) || runs_in_browser(partner(job)); }
 
   // Only benchmarks of one category share a process, so that a kernel's garbage doesn't slow down the loading of a
-  // module. In lockstep, each process has one implementation, so that both come to a benchmark at the same time.
+  // module. In lockstep, each process has one implementation, so that both processes reach a benchmark at the same
+  // time.
   GroupKey group_key(const RoundJob& job) const {
     const Task &a = leader(job), &b = partner(job);
     std::string kind = has_browser(job) ? "" : a.base.name.substr(0, a.base.name.find('/'));
@@ -152,7 +154,7 @@ class RoundPlanner {
   }
 
   std::span<const RoundTask> tasks_;
-  std::vector<RoundJob> parts_;  // each is about one benchmark
+  std::vector<RoundJob> parts_;  // each part covers one benchmark
   std::map<std::tuple<const Arm*, std::string, bool>, std::size_t> by_name_;
   std::set<std::size_t> has_value_;
 };
@@ -164,7 +166,7 @@ bool has_exact_value(const Task& task) {
                              [](const MetricInfo& metric) { return metric.primary && metric.exact; });
 }
 
-// A native suite reads a benchmark's metrics after every batch unless it's told the number of iterations, and that
+// A native suite reads a benchmark's metrics after every batch unless it's given the number of iterations, and that
 // number is the same for all benchmarks of a process.
 bool can_share_process(const Task& task) {
   if (needs_exclusive_run(task) || takes_seconds(task) || !task.base.single_threaded) return false;

@@ -1,5 +1,5 @@
 // Plans one round of round_timing.h: which benchmarks share a process, how the halves of each ratio are kept close
-// together in time, and what needs the machine to itself.
+// together in time, and which jobs need the machine to themselves.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,8 @@ namespace harness {
 // A benchmark with one implementation on one platform, and what's known about it so far.
 struct RoundTask {
   Task task;
-  // Its times are compared with those of other runs. Only launches that had the machine to themselves count for that.
+  // Whether the benchmark's times are compared with those of other runs. Only launches that had the machine to
+  // themselves count towards such a history.
   bool has_history = false;
   double operation_s = 0;  // 0 until it has been launched
   double launch_s = 0;     // how long measuring it once takes
@@ -29,15 +30,15 @@ struct RoundRequest {
 
 enum class JobMethod {
   one_process,    // all of `first` in one process, in which the halves of a ratio follow each other
-  lockstep,       // `first` and `second` in a process each, which take turns on one core after each batch
-  own_processes,  // each of `first`, which are one or two, in a process of its own, one after the other
+  lockstep,       // one process each for `first` and `second`; they take turns on one core after each batch
+  own_processes,  // a separate process for each of the one or two tasks in `first`, run in sequence
 };
 
 // Work for one core, or for the whole machine.
 struct RoundJob {
   JobMethod method = JobMethod::own_processes;
   bool is_quiet = false;  // nothing else may run meanwhile
-  bool is_brief = false;  // its shared processes measure one batch, because an operation takes long, or may do so
+  bool is_brief = false;  // shared processes measure only one batch, because an operation is or may be slow
   std::vector<std::size_t> first = {}, second = {};
   double expected_s = 0;
 };
@@ -45,10 +46,10 @@ struct RoundJob {
 // Whether the benchmark's primary value is the same in every launch.
 bool has_exact_value(const Task& task);
 
-// Whether it can be measured in one process with others.
+// Whether the benchmark can share a process with other benchmarks.
 bool can_share_process(const Task& task);
 
-// Whether a launch of the task in this job counts for its own value, and not only for a ratio.
+// Whether a launch of the task in this job counts towards the task's own value, and not only for a ratio.
 bool counts_for_value(const RoundTask& task, const RoundJob& job);
 
 // Returns jobs that serve all requests, the longest first. A value gets no launch of its own if a ratio provides one.

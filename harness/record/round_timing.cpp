@@ -26,14 +26,14 @@
 namespace harness {
 namespace {
 
-constexpr std::int64_t usual_rounds = 3;  // a comparison with an earlier run needs as many launches
+constexpr std::int64_t usual_rounds = 3;  // a comparison with an earlier run needs this many launches
 constexpr std::int64_t chart_rounds = 6;  // for the quick ratios of a chart; the fewest that give an exact interval
 constexpr std::int64_t most_rounds = 24;
 constexpr double quick_ratio_s = 0.3, costly_launch_s = 1.5, costly_history_s = 5;
-// Undecided targets get this share of the time that the usual rounds took, and at least these seconds.
+// Undecided targets get `deciding_share` of the time that the usual rounds took, but at least `least_deciding_s`.
 constexpr double deciding_share = 0.25, least_deciding_s = 10;
 
-// A value or a ratio, and how much has been spent on it.
+// A value or a ratio, and how much time has been spent on it.
 struct RoundQuestion {
   RoundRequest request;
   bool is_for_target = false, is_for_chart = false;
@@ -42,9 +42,9 @@ struct RoundQuestion {
 };
 
 struct RoundTally {
-  std::int64_t launches = 0, disturbed = 0;  // both of those that count for its value
+  std::int64_t launches = 0, disturbed = 0;  // both only include launches that count towards the task's value
   bool was_repeated = false, has_failed = false;
-  std::vector<double> quiet_s = {}, beside_s = {};  // the times of a history, without and with other work
+  std::vector<double> quiet_s = {}, beside_s = {};  // history times without and with concurrent work
 };
 
 class RoundTiming {
@@ -113,7 +113,7 @@ class RoundTiming {
   double cost_s(const RoundQuestion& q) const {
     return tasks_[q.request.own].launch_s + (q.request.other ? tasks_[*q.request.other].launch_s : 0);
   }
-  // Few benchmarks are left to share a process after the usual rounds, so its start counts, too.
+  // Few benchmarks are left to share a process after the usual rounds, so the process's start-up time counts, too.
   double deciding_cost_s(const RoundQuestion& q) const {
     double start_s = 0;
     for (const std::size_t i : members_of(q)) start_s = std::max(start_s, tasks_[i].task.base_arm->listing.start_s);
@@ -123,13 +123,13 @@ class RoundTiming {
     return q.request.other ? q.pairs : tallies_[q.request.own].launches;
   }
 
-  // Returns how often it's measured even if no target is left undecided.
+  // Returns how often the question is measured even if no target is left undecided.
   std::int64_t fewest(const RoundQuestion& q) const {
     const RoundTask& own = tasks_[q.request.own];
     if (has_exact_value(own.task)) return q.request.other ? 2 : 1;
     if (has_browser(q)) return q.is_for_target ? usual_rounds : 2;
     if (!q.request.other) return cost_s(q) < (own.has_history ? costly_history_s : costly_launch_s) ? usual_rounds : 2;
-    // A slow baseline is called once. Our own launches tell how much such a value scatters.
+    // A slow baseline is called once. The launches of our own implementation show how much such a value varies.
     if (cost_s(q) >= costly_launch_s && !tasks_[*q.request.other].has_history) return 1;
     return q.is_for_chart && cost_s(q) < quick_ratio_s ? chart_rounds : usual_rounds;
   }
@@ -173,7 +173,7 @@ class RoundTiming {
       for (const budget::Place& place : places) {
         RoundRequest request{positions_.at(place)};
         if (!arm.empty()) request.other = positions_.at(budget::arm_of(place, arm));
-        question_for(request);  // the plan lacks it if both halves were only measured for other targets
+        question_for(request);  // adds the question if its halves were only measured for other targets
         keys.insert(key_of(request));
       }
     }
@@ -185,7 +185,7 @@ class RoundTiming {
     return found;
   }
 
-  // Each undecided question gets about the same time, so that a slow one can't use up that of many quick ones.
+  // Each undecided question gets about the same time, so that a slow one can't use up the time of many quick ones.
   void decide_targets() {
     constexpr double allowance_step_s = 1;
     const double begin_s = elapsed_s();
@@ -200,7 +200,8 @@ class RoundTiming {
           std::max(allowance_s + allowance_step_s, spent_after_next_s(std::ranges::min(open, {}, spent_after_next_s)));
       std::vector<RoundRequest> requests;
       for (RoundQuestion* q : open) {
-        // A slow question that was cut short goes on at once, because one more launch narrows its interval the most.
+        // A slow question with fewer than the usual launches is measured right away, because one more launch narrows
+        // its interval the most.
         if (spent_after_next_s(q) > allowance_s && taken(*q) >= usual_rounds) continue;
         q->deciding_s = spent_after_next_s(q);
         requests.push_back(q->request);
@@ -212,7 +213,7 @@ class RoundTiming {
                       number_of(at_first, "target")));
   }
 
-  // Returns how long the concurrent jobs took, and how long the quiet ones.
+  // Returns how long the concurrent jobs took, and how long the quiet ones took.
   std::pair<double, double> take_round(const std::vector<RoundRequest>& requests) {
     const double begin_s = elapsed_s();
     std::vector<RoundJob> jobs = plan_round(tasks_, requests);
@@ -225,7 +226,7 @@ class RoundTiming {
         [&](std::size_t i, std::size_t core) { return run_job(jobs[i], before, *cores_[core], seeded[i]); },
         [&](std::size_t i, std::vector<JobLaunch> launches) { take(jobs[i], std::move(launches)); });
     const double middle_s = elapsed_s();
-    // This plans again, because the launches so far have shown how long operations take, and which benchmarks fail.
+    // Plan again, because the launches so far have shown how long operations take, and which benchmarks fail.
     std::vector<RoundRequest> working = requests;
     std::erase_if(working, [&](const RoundRequest& request) { return has_failed({request}); });
     jobs = plan_round(tasks_, working);
@@ -235,13 +236,13 @@ class RoundTiming {
     return {middle_s - begin_s, elapsed_s() - middle_s};
   }
 
-  // Records the launches of a job. They get a round of their own, by which the halves of a pair find each other.
+  // Records the launches of a job. They get a unique round number, which is used to match up the halves of a pair.
   void take(const RoundJob& job, std::vector<JobLaunch> results) {
     std::vector<Launch> launches;
     std::set<std::size_t> measured;
     for (JobLaunch& result : results) {
       result.launch.round = jobs_taken_;
-      if (tallies_[result.task].has_failed) continue;  // in another job of this round
+      if (tallies_[result.task].has_failed) continue;  // it failed in another job of this round
       if (result.launch.failure.empty()) note_duration(tasks_[result.task], result.launch, job);
       if (result.is_calibration) continue;
       if (take_launch(result.task, result.launch, job)) measured.insert(result.task);
@@ -258,7 +259,8 @@ class RoundTiming {
   static void note_duration(RoundTask& t, const Launch& launch, const RoundJob& job) {
     constexpr double least_launch_s = 0.05;
     t.operation_s = stats::median(launch.samples.front().values);
-    // The time of a shared process can't be divided among its benchmarks. Each calls its operation at least twice.
+    // The time of a shared process can't be divided among its benchmarks. Each benchmark calls its operation at least
+    // twice.
     t.launch_s = job.method == JobMethod::own_processes ? double(launch.elapsed_ns) * 1e-9
                                                         : std::max(least_launch_s, 2 * t.operation_s);
   }
@@ -276,7 +278,7 @@ class RoundTiming {
       failures_.push_back(failed(context_.session, t.task, launch));
       return false;
     }
-    // While all cores measure, our other processes can't be told from other programs.
+    // While all cores are measuring, our own processes can't be distinguished from other programs.
     if (!job.is_quiet) launch.steal.reset();
     const std::string why = t.task.base.clock == cpu_clock || has_exact_value(t.task) ? "" : disturbance(launch);
     if (!why.empty() && !std::exchange(tally.was_repeated, true)) {
@@ -301,7 +303,7 @@ class RoundTiming {
     if (!names.empty()) context_.tools.store.add(context_.session, disturbed_finding(*names.begin(), names.size() - 1));
   }
 
-  // Shows what the history would lose if it were measured on all cores, too.
+  // Reports how much the history's times would change if they were measured on all cores at once, too.
   void report_effect_of_other_work() {
     constexpr std::size_t fewest_benchmarks = 10;
     std::vector<double> changes;

@@ -2,7 +2,7 @@
 //
 // Each round first measures ratios on all cores, each as a pair on one core. Then it gives the machine to one process
 // at a time: to benchmarks with several threads, and to those whose times make up the history. After about three
-// rounds, only undecided targets go on, the cheap ones first.
+// rounds, only undecided targets are measured further, the cheap ones first.
 #pragma once
 
 #include <cstdint>
@@ -24,7 +24,7 @@ struct RoundContext {
 };
 
 // Stores every launch in the session, and returns the benchmarks that failed or were skipped. `offered` has a task for
-// each place of the needs, and their suites follow docs/suite-protocol.md with a declaration.
+// each place in `needs`, and every task's suite has a declaration (docs/suite-protocol.md).
 std::vector<BenchmarkFailure> time_in_rounds(const RoundContext& context, std::span<const Task> offered,
                                              std::span<const Need> needs);
 

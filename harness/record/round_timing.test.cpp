@@ -1,5 +1,5 @@
-// Tests a run for targets on a simulated machine: what is launched, with what, how often, and what the targets then
-// say.
+// Tests a run for targets on a simulated machine: which benchmarks are launched, which run together, how often they
+// run, and what results the targets get.
 #include "harness/record/round_timing.h"
 
 #include <gmock/gmock.h>
@@ -25,11 +25,11 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-// Each process meets a core that's either quick or 60 % slower, as on a virtual machine.
+// Each process gets a core that's either quick or 60 % slower, as on a virtual machine.
 struct SimulatedMachine {
-  std::map<std::string, double> seconds;  // One operation takes this long, by "name impl lane".
+  std::map<std::string, double> seconds;  // seconds per operation, keyed by "name impl lane"
   std::set<std::string> crashing, skipped;
-  int exit = -11;  // A crashing benchmark's process ends with this. If it's positive, the others were reported.
+  int exit = -11;  // exit status after a crash; if it's positive, the other benchmarks still report their values
   double noise = 0, scatter = 0.002, beside_factor = 1;
   std::map<std::string, std::size_t> launches, beside;
   std::size_t processes = 0;
@@ -160,7 +160,7 @@ class TimedInRounds : public testing::Test {
   std::vector<BenchmarkFailure> failures_;
 };
 
-TEST_F(TimedInRounds, PairsDecideARatioThatTheNoiseOfProcessesWouldHide) {
+TEST_F(TimedInRounds, PairsDecideARatioDespiteNoiseBetweenProcesses) {
   machine_.noise = 0.6;
   offer("core/dot", "own", simd_, 1e-6);
   offer("core/dot", "own", scalar_, 4.2e-6);
@@ -174,7 +174,7 @@ TEST_F(TimedInRounds, PairsDecideARatioThatTheNoiseOfProcessesWouldHide) {
   EXPECT_NEAR(results[1].value.value_or(0), 5.7, 0.03);
 }
 
-TEST_F(TimedInRounds, OnlyTargetsNearTheirLimitGoOn) {
+TEST_F(TimedInRounds, OnlyTargetsNearTheirLimitGetMoreRounds) {
   const std::map<std::string, double> speedups = {{"far", 20}, {"near", 4.2}, {"on", 4}};
   for (const auto& [name, speedup] : speedups) {
     offer(name, "own", simd_, 1e-6);
@@ -231,7 +231,7 @@ TEST_F(TimedInRounds, ManyBenchmarksShareAProcess) {
   EXPECT_EQ(machine_.processes, 9U) << "in each of three rounds, a pair of processes and one for the history";
 }
 
-TEST_F(TimedInRounds, ACrashCostsOnlyItsOwnBenchmarkAndASkipIsNoFailure) {
+TEST_F(TimedInRounds, ACrashFailsOnlyItsBenchmarkAndASkipIsNotAFailure) {
   for (const char* name : {"core/crashes", "core/skips", "core/works"}) {
     offer(name, "own", simd_, 1e-6);
     target(name, "< 1 s");
@@ -246,7 +246,7 @@ TEST_F(TimedInRounds, ACrashCostsOnlyItsOwnBenchmarkAndASkipIsNoFailure) {
                                      testing::Field(&BenchmarkFailure::skipped, true)));
 }
 
-TEST_F(TimedInRounds, AReportedFailureRepeatsNoOtherBenchmark) {
+TEST_F(TimedInRounds, AReportedFailureDoesNotRelaunchOtherBenchmarks) {
   for (const char* name : {"core/wrong", "core/works"}) offer(name, "own", simd_, 1e-6);
   target("core/*", "< 1 s");
   machine_.crashing = {"core/wrong"};
@@ -256,7 +256,7 @@ TEST_F(TimedInRounds, AReportedFailureRepeatsNoOtherBenchmark) {
   EXPECT_EQ(machine_.launches["core/works own node/simd"], 3U);
 }
 
-TEST_F(TimedInRounds, TheFirstRoundIsCompleteHoweverShortTheTime) {
+TEST_F(TimedInRounds, TheFirstRoundCompletesDespiteTheTimeLimit) {
   for (const char* name : {"a", "b"}) offer(name, "own", simd_, 1e-6);
   target("*", "< 1 s");
   run(0.001);

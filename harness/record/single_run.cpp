@@ -38,7 +38,7 @@ void keep_gaps(std::vector<Task>& tasks, Tools& tools) {
   const budget::Targets targets = budget::read_targets("");
   const Scorecard card = budget::scorecard(targets, tools.store, this_machine().machine_class);
   std::vector<budget::Place> offered;
-  std::set<std::string> best;  // a suite's best lane is the one that it takes without arguments
+  std::set<std::string> best;  // a suite's best lane is the one that it uses without arguments
   for (const Task& task : tasks) {
     offered.push_back(place_of_task(task));
     if (task.base_arm->lane_arguments.empty()) best.insert(task.base_arm->listing.lane);
@@ -64,7 +64,7 @@ bool has_targets() {
                               std::filesystem::exists(project + "/" + budget::budgets_path));
 }
 
-// Returns the suite's default platform, and those that a target names. Listing any other could take seconds.
+// Returns the suite's default platform, and those that a target names. Listing any other platform could take seconds.
 std::vector<std::string> named_lanes(const Listing& listing, const std::vector<budget::Budget>& targets) {
   std::vector<std::string> lanes = {listing.lane};
   for (const auto& lane : listing.lanes) {
@@ -76,8 +76,8 @@ std::vector<std::string> named_lanes(const Listing& listing, const std::vector<b
   return lanes;
 }
 
-// Returns the arms of suites that exist only for targets: all, or those that `named_by` needs. It's no failure if one
-// can't be listed, for instance because this machine has no browser.
+// Returns the arms of suites that exist only for targets: all of them, or only those that the targets in `named_by`
+// need. It isn't a failure if such a suite can't be listed, for instance because this machine has no browser.
 std::vector<std::unique_ptr<Arm>> arms_for_targets(Tools& tools, std::vector<UnlistedSuite>& unlisted,
                                                    const std::vector<budget::Budget>* named_by) {
   std::vector<std::unique_ptr<Arm>> arms;
@@ -94,8 +94,8 @@ std::vector<std::unique_ptr<Arm>> arms_for_targets(Tools& tools, std::vector<Unl
   return arms;
 }
 
-// Node and browsers start slowly, so they start once for several benchmarks if a rough answer suffices. Nobody compares
-// versions of these, so they need no fixed number of iterations.
+// Node and browsers start slowly, so they start once for several benchmarks if a rough answer suffices. These
+// benchmarks are never compared between versions, so they need no fixed number of iterations.
 class GroupingArms {
  public:
   const Arm* of(const Arm* arm) {
@@ -115,7 +115,7 @@ class GroupingArms {
 struct NeededTasks {
   std::vector<Need> needs = {};
   std::vector<Task> in_rounds = {};  // for the needs
-  std::vector<Task> alone = {};      // a suite without a declaration can't be told to measure briefly, or to take turns
+  std::vector<Task> alone = {};      // suites without a declaration can't measure briefly or take turns on request
 };
 
 NeededTasks needed_tasks(const std::vector<budget::Budget>& targets, const std::vector<budget::Budget>& chart_rows,
@@ -166,7 +166,7 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
              counts = counts_something(tools.launcher, request.metrics);
   const std::uint64_t seed = measuring.seed.value_or(drawn_seed());
   Random random(seed);
-  const Effort effort{.batches = 6};                    // more batches wouldn't help: processes differ more
+  const Effort effort{.batches = 6};                    // more batches wouldn't help: most noise is between processes
   double limit_s = measuring.time_limit_s.value_or(0);  // 0: no limit
   Selection selection;
   selection.filter = measuring.filter;

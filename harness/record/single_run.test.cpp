@@ -1,4 +1,4 @@
-// A run in a project with targets, from bench.toml to the stored session. No process is started.
+// Tests a run in a project with targets, from bench.toml to the stored session. No process is started.
 #include "harness/record/single_run.h"
 
 #include <gmock/gmock.h>
@@ -40,7 +40,7 @@ benchmark = "relu"
 versus = "lane=native/scalar"
 )";
 
-// Each platform has the same three benchmarks; vectors are five times as fast.
+// Each platform has the same three benchmarks; the vectorised platforms are five times as fast as the scalar one.
 class Suites final : public Launcher {
  public:
   bool has_browser = true;

@@ -49,7 +49,7 @@ struct SoloProgress {
 
 Key benchmark_of(const TimedTask& t) { return {t.task.base.name, t.task.base.impl, t.task.base_arm->listing.lane}; }
 
-// Returns in how many of the first `rounds` the task is launched.
+// Returns how often the task is launched in the first `rounds` rounds.
 std::int64_t turns_in(const TimedTask& t, std::int64_t rounds) { return (rounds - t.turn + t.turns - 1) / t.turns; }
 
 class SoloTiming {
@@ -129,7 +129,7 @@ class SoloTiming {
     return std::ranges::min(tasks_, {}, [](const TimedTask& t) { return t.wanted.fewest; }).wanted.fewest;
   }
 
-  // Whether another core may measure at the same time. The first launch runs alone, as a baseline for the next.
+  // Whether another core may measure at the same time. The first launch runs alone, as a baseline for the next one.
   bool runs_concurrently(const TimedTask& t) {
     const bool is_long = t.launch_s >= long_launch_s && t.wanted.from_single_values;
     return (t.taken > 0 || is_long) && may_run_concurrently(t);
@@ -150,7 +150,7 @@ class SoloTiming {
       t.wanted = {.fewest = t.taken + 1,
                   .share = std::numeric_limits<double>::infinity(),
                   .from_single_values = t.wanted.from_single_values};
-      any = any || !has_enough(t);  // one that took its expected time isn't launched again
+      any = any || !has_enough(t);  // a benchmark that took its expected time isn't launched again
     }
     return any;
   }
@@ -178,7 +178,7 @@ class SoloTiming {
     const double first_s = time_left(first, false), then_s = time_left(then, false);
     if (context_.limit_s == 0 || then.empty()) return first_s + then_s;
     const double spare_s = context_.limit_s - seconds_since(context_.tools.launcher, start_) - first_s;
-    const double launch_s = then[0].launch_s * double(then[0].together);  // the last one may end after the limit
+    const double launch_s = then[0].launch_s * double(then[0].together);  // the last launch may overrun the limit
     return first_s + (spare_s > 0 ? std::min(then_s, std::max(spare_s, launch_s)) : 0);
   }
 
@@ -350,7 +350,8 @@ class SoloTiming {
       context_.tools.store.add(t.session, std::span(&*calibration, 1));
   }
 
-  // Returns the calibration launch once another value agrees with it. It then counts, which saves one process start.
+  // Returns the calibration launch once another value agrees with it. The calibration then counts as a launch, which
+  // saves one process start.
   std::optional<Launch> confirmed_calibration(TimedTask& t) {
     SoloProgress& progress = progress_of(t);
     if (!progress.calibration || !progress.history.confirm(*progress.calibration, t.wanted)) {
@@ -407,7 +408,7 @@ class SoloTiming {
     progress_of(t).history.add(launch);
   }
 
-  // Launches each benchmark that needs another launch. Returns false after the last round, or if time is over.
+  // Launches each benchmark that needs another launch. Returns false after the last round, or if time has run out.
   bool take_round(std::int64_t round, Deferred& storing) {
     draw_order();
     Group wanted;
@@ -473,7 +474,7 @@ class SoloTiming {
   const Deadline start_ = context_.tools.launcher.now();
   std::vector<TimedTask> tasks_;
   std::vector<Launcher*> cores_;
-  std::set<std::int64_t> builds_;  // their sessions
+  std::set<std::int64_t> builds_;  // the session ID of each build
   bool is_adaptive_ = false;       // stop once a benchmark is precise enough; calibration counts
   std::int64_t rounds_ = 0;        // launches per benchmark, at most; 0 during calibration
   double share_ = 0;               // the fraction that is done, for the listener

@@ -16,7 +16,7 @@ namespace harness {
 namespace {
 
 struct Answer {
-  double seconds, by_others = 0;  // `by_others`: the fraction of the core that others took
+  double seconds, by_others = 0;  // `by_others`: the fraction of the core that other programs took
 };
 // Returns the time of a launch, given its number and whether another core measures meanwhile.
 using Times = std::function<Answer(std::size_t number, bool is_beside)>;
@@ -24,7 +24,7 @@ using Times = std::function<Answer(std::size_t number, bool is_beside)>;
 struct Script {
   std::map<std::string, Times> benchmarks;
   std::map<std::string, std::size_t> launches, beside;  // without calibration
-  std::map<std::string, std::int64_t> batches;          // of the newest launch
+  std::map<std::string, std::int64_t> batches;          // the number of batches in the newest launch
   double calibration_factor = 1;                        // calibration's time, relative to a launch's
   std::mutex mutex;
 };
@@ -49,7 +49,7 @@ class Core : public Launcher {
     launch.samples = {{series_of(task.base, "native"), 1000, {answer.seconds, answer.seconds}}};
     return launch;
   }
-  // One start serves all of them.
+  // All tasks share one process start.
   std::vector<Launch> alone_together(std::span<const Task* const> tasks, Random& random) override {
     std::vector<Launch> launches;
     for (const Task* task : tasks) {
@@ -128,7 +128,7 @@ TEST_F(TimedAlone, ThreeLaunchesSufficeIfTheyAgree) {
   EXPECT_EQ(script_.beside["steady"], 1u) << "the first one has the machine for itself";
 }
 
-TEST_F(TimedAlone, TheLastOneOfASuiteNeedsWholeStarts) {
+TEST_F(TimedAlone, EstimateIncludesFullStartupForTheLastBenchmark) {
   arm_.listing.takes_several = true;
   arm_.listing.start_s = 4;
   for (int i = 0; i < 9; ++i)
