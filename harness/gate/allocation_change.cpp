@@ -6,7 +6,8 @@
 namespace gate {
 namespace {
 
-// Noise would rarely give differences of nearly one size, or leave a gap that's wider than itself.
+// Noise rarely produces differences that are all about the same size, or a gap between the versions that's wider than
+// the range of either.
 bool is_clearly_above(std::span<const double> low, std::span<const double> high, double least, double most) {
   constexpr double widest_ratio = 1.5;
   const auto [low_least, low_most] = std::ranges::minmax(low);

@@ -12,7 +12,7 @@ inline constexpr std::size_t allocation_pairs = 5;
 
 enum class AllocationShift {
   none,  // no pair differs
-  open,  // all pairs differ in one direction, but they're too few
+  open,  // all pairs differ in one direction, but there are too few of them
   more,  // the new version clearly allocates more
   fewer,
   unsteady,  // the pairs disagree

@@ -18,7 +18,8 @@ constexpr std::string_view instructions = "instructions";  // a whole program's 
 // Matches our instruction counter, but not a suite's own metric of the same name.
 bool is_instructions(const harness::Series& s) { return s.mode == harness::Mode::insn && s.metric == instructions; }
 
-// Returns the tolerance on the scale of the differences. Other exact counts have none, unless the user set one.
+// Returns the tolerance on the scale of the differences. Exact counts other than sizes and instructions have no
+// tolerance unless the user set one.
 double exact_tolerance(const Contrast& c, const Tolerance& tolerance) {
   const bool sized = c.series.kind == harness::MetricKind::bytes || is_instructions(c.series);
   const double share = tolerance.named ? tolerance.share : sized ? size_tolerance : 0.0;

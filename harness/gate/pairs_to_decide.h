@@ -11,9 +11,9 @@ struct ObservedInterval {
   double spread;  // robust standard deviation of the pairs
 };
 
-// Returns how many pairs would decide a benchmark that `have` pairs leave undecided. A bound of the interval has to
-// pass the tolerance, or zero if the estimate already exceeds the tolerance. Returns 0 if even the last look has too
-// few.
+// Returns how many pairs are needed to decide a benchmark that's still undecided after `have` pairs. A bound of the
+// interval has to pass the tolerance, or zero if the estimate already exceeds the tolerance. Returns 0 if even the last
+// look (interim analysis) has too few pairs.
 std::size_t pairs_to_decide(const ObservedInterval& interval, std::size_t have, double tolerance);
 
 }  // namespace gate

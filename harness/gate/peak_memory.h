@@ -1,5 +1,5 @@
 // Judges the peak memory of whole programs. The kernel reports it for every launch, and it hardly depends on the
-// machine's load. All launches of one version are therefore compared with all of the other, without pairing.
+// machine's load. All launches of one version are therefore compared with all launches of the other, without pairing.
 #pragma once
 
 #include <optional>

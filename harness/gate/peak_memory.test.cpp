@@ -15,7 +15,7 @@ harness::Launch launch_of(const char* program, std::int64_t peak) {
   return launch;
 }
 
-// Eight launches of each version; the peaks of small programs differ by some pages.
+// Eight launches of each version; the peaks of small programs differ by a few pages.
 Contrast peaks_of(const char* program, std::int64_t base, std::int64_t head) {
   Contrast c;
   for (std::int64_t i = 0; i < 8; ++i) {
@@ -45,7 +45,7 @@ TEST(Peaks, AreReportedOnlyForWholePrograms) {
   EXPECT_FALSE(peak_of(launch)) << "the suite has a share in it";
 }
 
-TEST(Peaks, AreJudgedByEightLaunches) {
+TEST(Peaks, AreJudgedFromEightLaunches) {
   const harness::Verdict more = verdict_on(peaks_of("convert", 50'000'000, 200'000'000));
   EXPECT_EQ(more.verdict, "slower");
   EXPECT_NEAR(std::exp(*more.change), 4, 0.01);
@@ -60,7 +60,7 @@ TEST(Peaks, NeedNoMoreLaunchesWithManyPrograms) {
   EXPECT_EQ(verdict_on(peaks_of("convert", 50'000'000, 60'000'000), 99).verdict, "slower");
 }
 
-TEST(Peaks, ThatDifferFromLaunchToLaunchAreUnsure) {
+TEST(Peaks, AreUnsureIfTheyVaryBetweenLaunches) {
   Contrast c = peaks_of("convert", 50'000'000, 50'000'000);
   for (std::size_t i = 0; i < 8; ++i) c.head[i] *= i % 2 == 0 ? 0.8 : 1.25;
   const harness::Verdict v = verdict_on(c);
@@ -68,7 +68,7 @@ TEST(Peaks, ThatDifferFromLaunchToLaunchAreUnsure) {
   EXPECT_NE(v.note.find("from process to process"), std::string::npos) << v.note;
 }
 
-TEST(Peaks, OfFewLaunchesAreUnsure) {
+TEST(Peaks, AreUnsureWithTooFewLaunches) {
   Contrast c = peaks_of("convert", 50'000'000, 50'000'000);
   c.base.resize(3);
   c.head.resize(3);

@@ -34,7 +34,8 @@ bool lacks_pairs(const Confirmation& c, std::size_t pairs, const Judged& first) 
 }
 
 // Returns the fewest pairs that could confirm the change if all of them agree. Each pair halves the probability of an
-// accidental agreement. That's multiplied by the number of benchmarks to confirm, which is inferred from `adjusted_p`.
+// accidental agreement. That probability is multiplied by the number of benchmarks to confirm, which is inferred from
+// `adjusted_p`.
 std::size_t fewest_pairs(const Confirmation& c, double adjusted_p, std::size_t pairs, const Judged& first) {
   const double comparisons = c.p > 0 ? std::max(1.0, adjusted_p / c.p) : 1;
   const auto fewest = std::size_t(std::ceil(std::log2(comparisons / confirmation_error)));
@@ -250,7 +251,7 @@ Verdict decide(const Evidence& e, const Policy& policy, Date today) {
   v.source = e.source;
   v.pairing = e.pairing;
   v.layout_spread = e.layout_spread;
-  if (e.pairing != Pairing::none) v.spread = e.judged.judgement.spread;  // counts have none
+  if (e.pairing != Pairing::none) v.spread = e.judged.judgement.spread;  // counts have no spread
   const char* const direction = e.judged.judgement.call == Call::suspect ? "slower" : "faster";
   if (e.recheck && !e.recheck->failure.empty()) {
     v.verdict = VerdictKind::failed;

@@ -12,8 +12,8 @@
 
 namespace gate {
 
-// Why a benchmark has no pairs. `kind` is missing, added, incomparable, failed, skipped or unsure. Only the last two
-// can have several reasons.
+// Why a benchmark has no pairs. `kind` is missing, added, incomparable, failed, skipped or unsure. Only skipped and
+// unsure have more than one possible `reason`.
 struct Obstacle {
   harness::VerdictKind kind;
   std::string why;  // a message for the user
@@ -28,7 +28,7 @@ struct ConfirmationResult {
   std::size_t pairs = 0;
   double base_median = 0, head_median = 0;
   std::string failure = {};       // the error message, or ""
-  std::string base_failure = {};  // the same, if the old version failed
+  std::string base_failure = {};  // the old version's error message, or ""
   bool recorded = false;          // uses rounds of a file that weren't judged before, instead of new pairs
   bool is_first_look = false;     // these values weren't judged before, so no new pairs were needed
 };
@@ -46,12 +46,12 @@ struct Evidence {
   std::string source = {};                          // file:line where head declares it
   bool runs_unchanged_code = false;                 // the same machine code on the same data: nothing was measured
   std::vector<std::string> changed_functions = {};  // only those that the benchmark reaches
-  bool does_same_work = false;                      // according to counted instructions, which decide if times can't
+  bool does_same_work = false;                      // by instruction counts, used when times are inconclusive
   bool lacks_long_run = false;                      // time ran out before long runs could rule out a rare cost
 };
 
 // Whether instruction counts can decide: the times show no change, but could hide a slowdown. If the times suggest a
-// critical one, only more timing can decide, because the same instructions can run at different speeds.
+// critical slowdown, only more timing can decide, because the same instructions can run at different speeds.
 bool is_open_to_counts(const Evidence& evidence, const harness::Policy& policy, harness::Date today);
 
 harness::Verdict decide(const Evidence& evidence, const harness::Policy& policy, harness::Date today);

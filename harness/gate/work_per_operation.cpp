@@ -39,7 +39,7 @@ double per_second(const Series& s, double value) { return s.kind == MetricKind::
 
 bool counts_operations(const Series& s) { return s.metric == "time" || (s.primary && s.metric == "items_per_second"); }
 
-// Google Benchmark 1.9 counts the work of all threads, and older versions that of a single thread.
+// Google Benchmark 1.9 counts the work of all threads, but older versions count the work of a single thread.
 bool has_threads(const std::string& benchmark) { return benchmark.find("/threads:") != std::string::npos; }
 
 bool are_alike(double a, double b, double error) { return std::abs(a - b) <= error * std::max(a, b); }

@@ -1,6 +1,6 @@
 // Finds out how many bytes or items an operation handles. Benchmarks report a rate along with their time (Go's
-// SetBytes, criterion's Throughput, Google Benchmark's SetBytesProcessed), and the amount is their product. If a change
-// makes each operation handle twice as much, taking twice as long isn't a slowdown.
+// SetBytes, criterion's Throughput, Google Benchmark's SetBytesProcessed), and the amount is rate times time. If a
+// change makes each operation handle twice as much, taking twice as long isn't a slowdown.
 #pragma once
 
 #include <map>
@@ -33,8 +33,8 @@ using ChangedWork = std::map<WorkKey, ChangedAmount>;
 // Returns the benchmarks whose amount is known for both versions, and differs.
 ChangedWork changed_work(const Work& base, const Work& head);
 
-// Divide the new version's times, and its sizes and counts per operation, by this to get those of the old amount of
-// work. It's 1 for anything that doesn't grow with the work.
+// Returns the factor by which the work per operation grew. Dividing the new version's times, sizes and counts per
+// operation by this factor scales them to the old amount of work. It's 1 for anything that doesn't grow with the work.
 double growth(const harness::Series& series, const ChangedWork& changed);
 void convert(harness::Launch& head, const ChangedWork& changed);
 
