@@ -18,7 +18,7 @@ std::string read_chart_arm(TomlReader& reader, const char* key, const std::strin
   return arm;
 }
 
-// Reads the keys that a chart and its rows both have. A row inherits the chart's values.
+// Reads the keys that are common to a chart and its rows. A row inherits the chart's values.
 Budget read_chart_selection(TomlReader& reader, Budget row) {
   row.lane = reader.text("lane", row.lane);
   row.impl = reader.text("impl", row.impl);

@@ -33,7 +33,7 @@ TEST(Target, ReadsBoundsRangesAndUnits) {
   }
 }
 
-TEST(Target, RefusesWhatIsNone) {
+TEST(Target, RejectsMalformedText) {
   for (const char* text : {"", "50 ms", "< ms", "< 1,000", "85..70 %", "< 1..2 s", "70.. %", "< nan s", "< inf s"})
     EXPECT_THROW(parse_target(text, "target"), Error) << text;
 }

@@ -19,7 +19,8 @@ const SessionValues::SeriesValues* SessionValues::find(const Series& series) con
 void SessionValues::add(std::span<const Launch> launches) {
   for (const Launch& launch : launches) {
     const bool counts = launch.failure.empty();
-    // A launch that's kept out of the history because other work ran at the same time still serves for its ratio.
+    // A launch that's kept out of the history because other work ran at the same time can still be used for its pair's
+    // ratio.
     const bool is_paired =
         launch.pairing != harness::Pairing::solo && (counts || launch.aside == harness::Aside::apart);
     if (launch.side != harness::Side::solo || launch.mode != harness::Mode::time || (!counts && !is_paired)) continue;
@@ -38,10 +39,10 @@ void SessionValues::add(std::span<const Launch> launches) {
 }
 
 double SessionValues::share_of_others(const Series& series) const {
-  constexpr double much = 0.1;  // as for pairing/overlap.h
+  constexpr double much = 0.1;  // the same limit as in pairing/overlap.h
   const SeriesValues* values = find(series);
   if (values == nullptr || values->shares_of_others.empty()) return 0;
-  // The value is a median, too, so a few disturbed launches don't move it.
+  // The measured value is a median, too, so a few disturbed launches don't move it.
   const double share = stats::median(values->shares_of_others);
   return share > much ? share : 0;
 }

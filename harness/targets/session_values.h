@@ -1,5 +1,5 @@
-// Indexes the launches of one run for the evaluation of targets. It knows two things that a history doesn't keep: which
-// launches were measured as a pair, and how much other programs disturbed them.
+// Indexes the launches of one run for the evaluation of targets. The index has two facts that a history doesn't keep:
+// which launches were measured as a pair, and how much other programs disturbed them.
 #pragma once
 
 #include <cstdint>
@@ -18,17 +18,17 @@ class SessionValues {
  public:
   void add(std::span<const harness::Launch> launches);
 
-  // Returns the share of the cores' time that other programs took from the typical launch, or 0 if it's small.
+  // Returns the fraction of CPU time that other programs took during the median launch, or 0 if it's small.
   double share_of_others(const harness::Series& series) const;
   // Returns the value of each launch that was half of a pair. Both halves have the same round.
   ValuesByRound pairs(const harness::Series& series) const;
-  // Returns sources that consist of these launches alone. They refer to this object.
+  // Returns sources that consist of only these launches. The sources hold a pointer to this object.
   Sources sources() const;
 
  private:
   struct SeriesValues {
     harness::Series series;
-    std::vector<double> medians = {}, shares_of_others = {};  // Only launches that count are included.
+    std::vector<double> medians = {}, shares_of_others = {};  // Failed launches are left out.
     ValuesByRound pairs = {};
   };
   // Benchmark, implementation, platform, metric and clock.

@@ -13,7 +13,7 @@ namespace budget {
 
 inline constexpr std::string_view skipped_code = "N041";
 
-// The launch's `failure` is the suite's reason.
+// The launch's `failure` holds the reason that the suite gave.
 harness::Finding skipped_finding(const harness::Launch& launch);
 
 // Returns the benchmark, implementation, platform and reason of each such finding.

@@ -12,7 +12,7 @@ namespace budget {
 
 struct TargetTally {
   std::size_t met = 0, measured = 0;  // `measured` counts the targets that have a value
-  std::size_t missed_musts = 0;       // as many as missed_must_haves() returns
+  std::size_t missed_musts = 0;       // the number of results from missed_must_haves()
   std::size_t unmeasured = 0, unmeasurable = 0;
 
   std::string text() const;  // "47 of 71 targets are reached"
@@ -20,8 +20,8 @@ struct TargetTally {
   std::string open() const;  // "31 targets aren't measured yet, and 16 can't be measured here.", or ""
 };
 
-// Returns the missed targets of tier 1, in their order. Of several that the same value of one benchmark misses, it
-// returns only the first, because there's only one thing to mend.
+// Returns the missed targets of tier 1, in their original order. If the same value of one benchmark misses several
+// targets, only the first is returned, because there's only one thing to fix.
 std::vector<const harness::BudgetResult*> missed_must_haves(const harness::Scorecard& card);
 
 // Returns nothing if no benchmark has measured any target, because the results then belong to another project.

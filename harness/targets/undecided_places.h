@@ -8,9 +8,9 @@
 
 namespace budget {
 
-// Returns the benchmarks whose further processes could decide the target: none if one of them clearly misses it, and
-// otherwise all that don't clearly reach it. "Clearly" asks for more than evaluate() does. A few processes often agree
-// by chance, so their interval has to clear the limit by a margin, which shrinks as their number grows.
+// Returns the benchmarks for which more processes could decide the target: none if any benchmark clearly misses the
+// target, and otherwise all that don't clearly reach it. "Clearly" is stricter than evaluate(). A few processes often
+// agree by chance, so their interval has to clear the limit by a margin, which shrinks as their number grows.
 std::vector<Place> undecided_places(const Budget& budget, const Sources& sources);
 
 }  // namespace budget
