@@ -1,4 +1,4 @@
-// Tests the keys built_by and folder of a suite.
+// Tests a suite's `built_by` and `folder` keys.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -14,7 +14,7 @@ Config config_with_suite(const std::string& keys) {
   return parse_config("schema = 1\n[[suite]]\nname = 'a/b'\n" + keys, "bench.toml", ".");
 }
 
-TEST(BuiltBy, StandsForABuildAndACommand) {
+TEST(BuiltBy, ExpandsToABuildAndACommand) {
   const Config config = config_with_suite(
       "kind = 'criterion'\nfolder = './my crate/'\nbuilt_by = \"cargo bench --bench b -F 'x y' -- --quick\"");
   EXPECT_EQ(config.suites.at(0).command, split_arguments("env -C 'my crate' ../target/swarmperf/a+b --quick"));

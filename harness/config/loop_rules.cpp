@@ -25,7 +25,7 @@ LoopRules parse_loop_rules(const std::string& text, const std::string& shown_as)
   LoopRules rules = section ? read_loop_rules(*section) : LoopRules();
   for (const SuiteSpec& suite : config.suites) {
     rules.suites.push_back({suite.kind, fmt::format("{}", fmt::join(suite.command, " "))});
-    // A load only measures, as a benchmark's program does, so all files that it names are protected.
+    // Like a benchmark program, a load command exists only to measure, so all files that it names are protected.
     for (const ServerSettings::Load& load : suite.server.loads)
       rules.suites.push_back({SuiteKind::benchmark, fmt::format("{}", fmt::join(load.command, " "))});
   }

@@ -18,18 +18,19 @@ struct SuiteCommand {
 
 struct LoopRules {
   std::vector<std::string> checks = {};      // must succeed; the shell runs them in bench.toml's folder
-  std::vector<std::string> benchmarks = {};  // Filter patterns for the ones to speed up; empty: all
+  std::vector<std::string> benchmarks = {};  // Filter patterns for the benchmarks to speed up; empty means all
   double least = 0.005;                      // the smallest gain worth keeping, as a fraction
-  // Git pathspecs, relative to bench.toml. They correct the guess of which files an idea must leave alone.
+  // Git pathspecs, relative to bench.toml. They override the guess about which files an attempted optimisation must not
+  // change.
   std::vector<std::string> protected_paths = {}, editable_paths = {};
   std::vector<SuiteCommand> suites = {};
 };
 
 LoopRules read_loop_rules(TomlReader& reader);  // reads only the section, so `suites` stays empty
-// Parses the text of a whole bench.toml. Messages call the file `shown_as`. Throws Error(usage).
+// Parses the text of a whole bench.toml. `shown_as` is the file's name in messages. Throws Error(usage).
 LoopRules parse_loop_rules(const std::string& text, const std::string& shown_as);
 
-// Whether two texts are valid TOML with the same values, so that they differ in comments and layout at most.
+// Whether two texts are valid TOML with the same values, that is, they differ only in comments and layout, if at all.
 bool have_same_values(const std::string& one, const std::string& other);
 
 }  // namespace harness

@@ -5,7 +5,7 @@
 
 namespace harness {
 
-// Returns what's wrong with it, such as "isn't a regular expression: ...", or "". An empty pattern is fine.
+// Returns what's wrong with the pattern, such as "isn't a regular expression: ...", or "". An empty pattern is fine.
 std::string pattern_problem(const std::string& pattern, const std::string& example);
 
 }  // namespace harness
