@@ -1,4 +1,4 @@
-// The part of the study that counts false alarms. It takes less than half as long as the whole.
+// The part of the study that counts false alarms. It takes less than half as long as the whole study.
 #pragma once
 
 #include <vector>
@@ -7,7 +7,7 @@
 
 namespace validate {
 
-// Returns the same rows as session_table(), but without the sessions in which a slowdown is planted.
+// Returns the same rows as session_table(), but without the sessions in which a slowdown is injected.
 std::vector<SessionRow> unchanged_session_table(const StudySize& size);
 
 }  // namespace validate

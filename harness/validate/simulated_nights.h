@@ -18,14 +18,14 @@ struct NightSize {
   std::uint64_t seed = 1;
 };
 
-// With `has_good`, 12 % of the ideas make the program 1 to 8 % faster. 18 % always make it slower, and the others
-// change nothing.
+// With `has_good`, 12 % of the ideas make the program 1 to 8 % faster. With or without it, 18 % make the program
+// slower, and the rest change nothing.
 struct NightRow {
   std::string_view machine;
   bool has_good = true;
   double spread = 0;          // the noise of an unchanged program's pairs
-  Share worthless = {};       // among the ideas that were kept
-  double mean_worthless = 0;  // their mean fraction per night; 0 for a night that keeps none
+  Share worthless = {};       // worthless ideas among those that were kept
+  double mean_worthless = 0;  // mean of that fraction over the nights; a night that keeps no idea counts as 0
   Share nights_that_keep = {};
   Share good_kept = {};
   double gained = 0, claimed = 0, worst_claim = 0;  // real and reported gain; the largest error in one night

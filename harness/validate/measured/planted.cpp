@@ -16,7 +16,7 @@ namespace {
 
 using namespace harness;
 constexpr double tolerance = 0.05;
-constexpr std::size_t most_launches = 24;  // for another tool's rule
+constexpr std::size_t most_launches = 24;  // the most launches that another tool's rule gets
 
 void run_planted_session(const Task& task, Launcher& launcher, Random& random, Planted& row) {
   const Policy policy{.tolerance = tolerance};
