@@ -40,7 +40,7 @@ int list(const std::vector<Case>& cases, const nlohmann::json& declared, const S
 
 double monotonic_s();
 
-// Runs one case. It's set up before its first batch, and reused for the others.
+// Runs one case. The case is set up before the first batch, and reused for later batches.
 class Runner {
  public:
   Runner(Case declared, const SuiteArguments& options) : case_(std::move(declared)), options_(options) {}
