@@ -1,4 +1,4 @@
-// A file that differs between two commits, and how a comparison has covered it.
+// A file that differs between two commits, and how well a comparison covers it.
 #pragma once
 
 #include <array>
@@ -12,10 +12,10 @@ namespace harness {
 
 enum class FileCoverage {
   measured,        // The benchmarks touch it, and were measured.
-  untraced,        // They may touch it, and were measured.
-  built,           // None touches it, but they use build output that differs, and were measured.
-  same_functions,  // They load it, but run none of its changed code.
-  unused           // None touches it, or runs built code that differs.
+  untraced,        // The benchmarks may touch it, and were measured.
+  built,           // No benchmark touches it, but some use build output that differs, and were measured.
+  same_functions,  // The benchmarks load it, but run none of its changed code.
+  unused           // No benchmark touches it or runs compiled code that differs.
 };
 constexpr std::array<std::string_view, 5> words_of(FileCoverage) {
   return {"measured", "untraced", "built", "same functions", "unused"};

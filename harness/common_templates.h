@@ -1,6 +1,6 @@
-// Lists large templates that many sources use, so that they're compiled once, in common_templates.cpp, and not in each
-// batch. Only the precompiled header includes this file. The classes are internals of their libraries, so other
-// versions of those simply compile them everywhere.
+// Lists large templates that many sources use, so that they're compiled once, in common_templates.cpp, rather than in
+// each batch of sources. Only the precompiled header includes this file. The classes are internals of their libraries,
+// so with other library versions they're simply compiled wherever they're used.
 #pragma once
 
 #include <nlohmann/json.hpp>

@@ -1,4 +1,4 @@
-// Receives the progress of a measurement. This base class ignores it.
+// Receives the progress of a measurement. This base class ignores every call.
 #pragma once
 
 #include <string>
@@ -13,8 +13,8 @@ class Listener {
   // Called with a warning that a result is unsure, partial or incomparable. Show it even if the user has turned
   // progress messages off.
   virtual void remark(const std::string& line) { say(line); }
-  // Called while a step runs. The fraction `share` of it is done, and it will take about `left_s` more seconds, or
-  // infinity if that's unknown. `now` names the current work.
+  // Called while a step runs. `share` is the fraction that's done, `left_s` the estimated number of seconds left
+  // (infinity if unknown), and `now` describes the current work.
   virtual void show([[maybe_unused]] double share, [[maybe_unused]] double left_s,
                     [[maybe_unused]] const std::string& now) {}
 };

@@ -1,5 +1,5 @@
-// Describes how a comparison ended. Each screen writes its own sentences from these values, and code that decides
-// something reads the values, never a sentence.
+// Describes how a comparison ended. Each screen writes its own sentences from these values, and code that makes
+// decisions reads the values, never the sentences.
 #pragma once
 
 #include <fmt/core.h>
@@ -13,14 +13,14 @@
 
 namespace harness {
 
-// The result of a whole comparison. An exit code can have several reasons, and this identifies which one. Sessions
-// that compare nothing or never finished have `none`.
+// The result of a whole comparison. It distinguishes outcomes that share an exit code. Sessions that compare nothing or
+// never finished have `none`.
 enum class Result {
   none,
   passed,
   accepted,             // something is slower, but accepted
   only_new,             // the old version has none of the benchmarks
-  slower,               // than base
+  slower,               // slower than base
   slower_than_release,  // but not slower than base
   not_run,              // a benchmark crashed, hung or computed a wrong result
   incomparable,
@@ -29,7 +29,7 @@ enum class Result {
   unmeasured,    // nothing was measured, or both versions skip everything
   release_lost,  // the comparison with the last release did not finish
   unbuilt,       // a version did not build
-  stopped,       // by a signal
+  stopped,       // stopped by a signal
   error
 };
 constexpr std::array<std::string_view, 15> words_of(Result) {
@@ -56,14 +56,14 @@ enum class Unmeasured {
   none,
   unchanged_code,  // both versions execute the same machine code on the same data
   only_in_base,
-  only_in_head,  // or only the new version can run it
+  only_in_head,  // also if only the new version can run it
   incomparable,  // its version, clock or metric changed
-  skipped,       // by both versions
+  skipped,       // both versions skip it
   failed,
   no_time,
-  not_counted,    // or the counts do not repeat
-  unpaired,       // no round of a file has a value of both versions
-  failed_in_both  // in the same way, so the change isn't to blame
+  not_counted,    // also if the counts aren't reproducible
+  unpaired,       // no round in a file has values for both versions
+  failed_in_both  // both fail in the same way, so the change isn't to blame
 };
 constexpr std::array<std::string_view, 11> words_of(Unmeasured) {
   return {"",       "unchanged code", "only in base", "only in head", "incomparable",  "skipped",

@@ -1,4 +1,4 @@
-// Removes padding from both ends of a text.
+// Removes padding from both ends of a string.
 #pragma once
 
 #include <cstddef>

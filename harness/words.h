@@ -1,4 +1,4 @@
-// Enums for the words in the database, in files and on the command line, so that a misspelt one doesn't compile. Next
+// Enums for the words in the database, in files and on the command line, so that a misspelt word doesn't compile. Next
 // to each enum, words_of() lists its words in the order of the enumerators:
 //
 //   enum class Side { base, head, solo };
