@@ -1,6 +1,6 @@
-// Stores the names that each comparison uses for its builds. One build can belong to several commits, and sessions may
-// name it differently: "work tree" before a commit, "HEAD" after it, and "main" once it is merged. The build's own row
-// has only the first name.
+// Stores the names that each comparison uses for its builds. One build can belong to several commits, and different
+// sessions may give it different names: "work tree" before a commit, "HEAD" after it, and "main" once it is merged. The
+// build's own row has only the first name.
 #pragma once
 
 #include <string>

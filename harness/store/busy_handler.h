@@ -1,5 +1,5 @@
-// SQLite's busy handler. A slow query in another process must not lose a measurement, and shrinking the database must
-// not fail a gate. Connections therefore wait for minutes, and report which process they're waiting for.
+// SQLite's busy handler. A measurement must not be lost, nor a gate fail, because another process is running a slow
+// query or shrinking the database. Connections therefore wait for minutes, and report who holds the lock.
 #pragma once
 
 #include <chrono>
@@ -12,7 +12,7 @@ namespace harness {
 
 class BusyHandler {
  public:
-  // Installs this object as the connection's busy handler. It must live as long as the connection.
+  // Installs this object as the connection's busy handler. The object must live as long as the connection.
   explicit BusyHandler(sqlite3* connection);
   BusyHandler(const BusyHandler&) = delete;
   BusyHandler& operator=(const BusyHandler&) = delete;
@@ -30,7 +30,7 @@ class BusyHandler {
   std::string told_;                   // the lock holder that was last reported
 };
 
-// Returns the program that locks the file, such as "swarmperf db prune (process 4711)", or "" if it isn't visible.
+// Returns the program that locks the file, such as "swarmperf db prune (process 4711)", or "" if none is found.
 std::string holder_of(const std::string& path);
 
 }  // namespace harness

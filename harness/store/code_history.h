@@ -1,5 +1,5 @@
-// Stores a hash of the code that each benchmark ran in each build (code_identity in docs/data-model.md). It's separate
-// from History, because most readers do not need it.
+// Stores a hash of the code that each benchmark ran in each build (code_identity in docs/data-model.md). This interface
+// is separate from History, because most readers do not need it.
 #pragma once
 
 #include <cstdint>
@@ -26,7 +26,7 @@ class CodeHistory {
   virtual void keep_code(const Build& build, std::span<const CodeIdentity> code) = 0;
   // Returns all hashes of the build with this key, sorted by lane and benchmark.
   virtual std::vector<CodeIdentity> code_of(const std::string& build) = 0;
-  // Returns the hashes of a series by session. For a session without a hash, the benchmark's code is unknown.
+  // Returns the code hashes of a series, keyed by session id. Sessions whose code is unknown have no entry.
   virtual std::map<std::int64_t, std::string> codes(std::int64_t series) = 0;
 };
 

@@ -34,7 +34,7 @@ class CommitNames : public testing::Test {
   const Build named_{"k2", "topic", "def", 8, false, R"({"subject": "Check bounds", "author": "Ann"})"};
 };
 
-TEST_F(CommitNames, AreKeptAndLearntFromARepository) {
+TEST_F(CommitNames, AreFilledInOnlyIfMissing) {
   add_session(one_, "u1", unnamed_, named_);
   EXPECT_EQ(names(one_), "abc:: def:Check bounds:Ann");
   EXPECT_EQ(unnamed_commits(one_), std::vector<std::string>{"abc"});

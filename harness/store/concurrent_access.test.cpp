@@ -32,7 +32,7 @@ class ConcurrentAccess : public testing::Test {
   const std::string path_ = folder_.path + "/x.db";
 };
 
-// Another process holds a read or write lock until this one reports that it's waiting.
+// Another process holds a read or write lock until the test process reports that it's waiting.
 class LockHolder : public ConcurrentAccess, public testing::WithParamInterface<const char*> {};
 
 TEST_P(LockHolder, IsWaitedForAndNamed) {
@@ -113,7 +113,7 @@ TEST_F(ConcurrentAccess, AWalFileCanBeWrittenWhileOpenElsewhere) {
   EXPECT_EQ(alone.database().execAndGet("PRAGMA journal_mode").getString(), "truncate");
 }
 
-TEST_F(ConcurrentAccess, AProcessOfAnotherContainerIsNotTakenForDead) {
+TEST_F(ConcurrentAccess, AProcessInAnotherContainerIsNotAssumedDead) {
   const std::int64_t here = process_start(getpid());
   const std::int64_t other_container = here ^ std::int64_t(1) << 32, other_boot = here ^ std::int64_t(1) << 42;
   EXPECT_EQ(life_of(getpid(), here), Life::alive);

@@ -1,5 +1,5 @@
-// Embeds the hashes of benchmarks' code (code_history.h) in a build's details when sessions are exported. The file
-// formats then need no section for them, and an earlier version of swarmperf preserves them unchanged.
+// Embeds the benchmarks' code hashes (code_history.h) in a build's details when sessions are exported. The file
+// formats then need no section for the hashes, and earlier versions of swarmperf preserve them unchanged.
 #pragma once
 
 #include <string>

@@ -28,7 +28,7 @@ struct Idea {
   std::string words = {};  // the user's description
   Word<Answer> answer = {};
   std::string reason = {};
-  std::string best = {}, commit = {};  // the version that it was compared with, and its own
+  std::string best = {}, commit = {};  // the best version so far, and the idea's own commit
   std::string benchmark = {};
   std::int64_t pairs = 0;
   std::optional<double> change = {}, lo = {}, hi = {};

@@ -65,7 +65,7 @@ TEST_F(JournalFile, IsMergedOnce) {
   EXPECT_EQ(all[1].words, "one");
 }
 
-TEST_F(JournalFile, ASecondMergeBringsALaterAnswer) {
+TEST_F(JournalFile, ASecondMergeUpdatesTheAnswer) {
   Idea idea = open_journal(path_)->begin({.start = "abc"}, no_change);
   const std::string into = folder_.path + "/all.db";
   merge(into, path_);

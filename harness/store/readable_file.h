@@ -1,5 +1,6 @@
 // Support for read-only databases, such as archived ones. SQLite has to write in order to read some of them: an earlier
-// schema must be migrated, and a write-ahead log needs an index. That's done in a temporary copy, removed at exit.
+// schema must be migrated, and a write-ahead log needs an index. These writes go to a temporary copy, which is removed
+// at exit.
 #pragma once
 
 #include <string>
@@ -14,7 +15,8 @@ std::string readable_file(const std::string& path);
 // Returns whether the file exists, but this process may not write to it or to the folder of its journal.
 bool is_read_only(const std::string& path);
 
-// For commands that store their result if they can, and still show it if they can't.
+// Returns write access if the file allows it, and read access otherwise. Used by commands that show their result even
+// if they can't store it.
 inline Access best_access(const std::string& path) { return is_read_only(path) ? Access::read : Access::write; }
 
 }  // namespace harness

@@ -34,8 +34,8 @@ std::map<std::int64_t, std::string> SqliteHistory::codes(std::int64_t series) {
     const bool is_empty = !any.executeStep();
     any.tryReset();
     if (is_empty) return out;
-    // CROSS JOIN fixes the order: there are few sessions, while code_identity has a row for each benchmark of each
-    // build.
+    // CROSS JOIN forces the join order: there are few sessions, while code_identity has a row for each benchmark of
+    // each build.
     SQLite::Statement& row = connection_.query(
         "SELECT session.id, code_identity.hash FROM series CROSS JOIN session CROSS JOIN code_identity ON "
         "code_identity.build = session.head AND code_identity.lane = series.lane AND code_identity.benchmark = "

@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// The first two return the id of the new row. Related rows are passed by their ids.
+// write_session() and write_launch() return the id of the new row. Related rows are passed by their ids.
 std::int64_t write_session(Connection& connection, Session session, std::int64_t machine,
                            std::optional<std::int64_t> base, std::optional<std::int64_t> head);
 std::int64_t write_launch(Connection& connection, std::int64_t session, std::int64_t arm, const Launch& launch);

@@ -16,7 +16,7 @@ std::string masked(std::string_view text);
 void reject_mistyped_address(const std::string& db);
 
 // Throws Error(usage) if the address is ambiguous or wrongly encoded. libpq's own error message might quote a part of
-// the password, which couldn't be recognised and masked.
+// the password, and masked() wouldn't recognise that part.
 void check_address(const std::string& address);
 
 // Rewrites the address for an older libpq (`version` is PQlibVersion()). Hosted databases use newer options:

@@ -55,7 +55,8 @@ class Download {
     return names;
   }
 
-  // Binds the cells of a row, starting at `first`. A session's parent may arrive later, so it's set at the end.
+  // Binds the cells of a row, starting at `first`. A session's parent may arrive later, so take_sessions() sets it
+  // last.
   void bind(SQLite::Statement& statement, const SharedTable& table, Server::Row row, std::size_t first) {
     int index = 0;
     for (const SharedColumn& c : table.columns) {
@@ -146,7 +147,7 @@ class Download {
   }
 
   void check_same_unit(const SharedTable& table, Server::Row row, std::int64_t id) {
-    // The direction of a series only counts if both databases know it.
+    // The direction of a series (`better`) is compared only if the series is judged in both databases.
     const std::string better = cell(table, row, "better");
     SQLite::Statement& known = file_.query("SELECT kind, unit, iif(judged AND ?, better, ?) FROM series WHERE id = ?",
                                            value(table, row, "judged"), better, id);

@@ -16,7 +16,7 @@ TEST(LongText, ShortenedKeysFitAnIndexAndStayDistinct) {
   EXPECT_EQ(known, (LongTexts{{one, name + "1"}, {other, name + "2"}}));
 }
 
-TEST(LongText, NoCharacterIsCutInTwo) {
+TEST(LongText, ShorteningNeverSplitsACharacter) {
   for (std::size_t shift = 0; shift < 4; ++shift) {
     std::string name(shift, 'x');
     for (int i = 0; i < 1000; ++i) name += "\xF0\x9F\x90\x9D";  // a bee, in four bytes

@@ -47,15 +47,17 @@ std::string reason_of(const PGresult* result) {
   return hint.empty() ? what : fmt::format("{} (hint: {})", what, hint);
 }
 
-// Decides by the class of the SQLSTATE (https://www.postgresql.org/docs/current/errcodes-appendix.html): wrong number
-// of rows, data, constraints, views, limits, triggers, and internal errors such as a value that is too large.
+// Returns whether the data caused the error, judging by the class of the SQLSTATE
+// (https://www.postgresql.org/docs/current/errcodes-appendix.html): cardinality violations, data exceptions, constraint
+// and view check violations, exceeded limits, errors from triggers, and internal errors such as a value that is too
+// large.
 bool is_about_data(const PGresult* result) {
   const std::string state = field(result, PG_DIAG_SQLSTATE).substr(0, 2);
   return state == "21" || state == "22" || state == "23" || state == "44" || state == "54" || state == "P0" ||
          state == "XX";
 }
 
-// glibc looks up host and user names either itself or through NSS modules that the system's settings name. A static
+// glibc looks up host and user names either itself or through the NSS modules listed in nsswitch.conf. A static
 // program must not load those modules, because they're built for the system's own C library.
 void disable_nss_modules() {
 #ifdef SWARMPERF_WITHOUT_SHARED_LIBRARIES

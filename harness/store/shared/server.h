@@ -15,7 +15,7 @@
 
 namespace harness {
 
-// The server rejected this data, and would do so again. It may still accept other data.
+// The server rejected this data, and would reject it again. The server may still accept other data.
 struct DataRejected : Error {
   DataRejected(const std::string& text, std::string why, Exit code = Exit::store)
       : Error(code, text, Setting::store), reason(std::move(why)) {}
@@ -32,8 +32,8 @@ class Server {
   // Called repeatedly during every operation. It may throw to cancel the operation, for example after Ctrl-C.
   static inline std::function<void()> each_step = [] {};
 
-  // Begins a transaction. The settings are repeated for each one, because behind pgbouncer, each transaction may run in
-  // another session.
+  // Begins a transaction. The settings are repeated for each one, because behind pgbouncer, each transaction may run on
+  // a different server connection.
   void begin(const std::string& mode = "");
   // Runs statements, and discards their rows.
   void run(const std::string& sql);

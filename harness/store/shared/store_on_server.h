@@ -15,7 +15,7 @@ struct StoreOnServer {
   std::int64_t revision = 0;
 };
 
-// Reads the server's store. Throws Error(store) if it has another schema.
+// Reads the server's store. Throws Error(store) if its schema version differs from ours.
 StoreOnServer store_on(Server& server);
 // Like store_on(), but creates the tables if there are none. If several clients race, only one creates them.
 StoreOnServer make_store(Server& server, const std::vector<SharedTable>& tables);

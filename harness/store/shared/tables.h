@@ -1,5 +1,6 @@
-// Describes how the tables of a database file map to a server. They have the same columns, in the schema `swarmperf`,
-// so that people can query them. The columns are read from the file, so that only store/schema/ defines them.
+// Describes how the tables of a database file map to a server. The server's tables are in the schema `swarmperf` and
+// have the same columns, so that people can query them. The columns are read from the file, so that only store/schema/
+// defines them.
 //
 // A file's ids are meaningless elsewhere. An entity that several files may share (a `thing`) gets a server id that is
 // derived from its key. Clients therefore never request an id, and a repeated upload finds the rows that it wrote.
@@ -25,7 +26,7 @@ struct SharedTable {
   enum class Kind {
     thing,  // an entity: has an id in the file, and one derived from its key on the server
     fact,   // describes entities, and is identified only by its key
-    part,   // belongs to a session or a series, and is replaced with it; `id` is its position there
+    part,   // belongs to a session or a series, and is replaced with it; `id` is its position in the owner
   } kind;
   std::vector<std::string> key;
   // Resolves conflicts: "" keeps the existing row, "*" takes the latest write, and a column name takes the greater
@@ -44,7 +45,8 @@ std::vector<SharedTable> shared_tables(Connection& file);
 // Returns the statements that create the tables on a server.
 std::string create_tables_sql(const std::vector<SharedTable>& tables);
 
-// An SQL expression over a row of `session` that changes whenever a finished session does. It works in both databases.
+// An SQL expression over a row of `session` that changes whenever a finished session changes. It's valid in both SQLite
+// and PostgreSQL.
 extern const char* const session_stamp;
 
 }  // namespace harness

@@ -23,8 +23,8 @@ struct TransferResult {
 // A local `copy` of a server records its upload state (upload_state.h). Any `other` file is compared in full each time.
 enum class FileRole { copy, other };
 
-// Downloads everything that the file lacks. Throws Error(store) if the server refuses, disconnects or has another
-// schema; the file is then unchanged. A server without a store has nothing to download.
+// Downloads everything that the file lacks. Throws Error(store) if the server refuses, disconnects or has a different
+// schema version; the file is then unchanged. A server without a store has nothing to download.
 TransferResult download(const std::string& address, const std::string& file, FileRole role);
 
 // Uploads everything that the server lacks. The first upload creates the tables. After an error, the rest stays

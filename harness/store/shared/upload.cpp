@@ -255,7 +255,7 @@ class Upload {
       theirs.push_back(fmt::format("EXCLUDED.\"{}\"", c.name));
     }
     std::string update = fmt::format("DO UPDATE SET {}", fmt::join(set, ", "));
-    if (table.name == "session") return update;  // at least its parts have changed
+    if (table.name == "session") return update;  // its parts have changed, even if its own row hasn't
     if (table.newer == "*")
       return fmt::format("{} WHERE ({}) IS DISTINCT FROM ({})", update, fmt::join(ours, ", "), fmt::join(theirs, ", "));
     return fmt::format("{0} WHERE {1}.{2} < EXCLUDED.{2}", update, table.name, table.newer);
@@ -361,7 +361,7 @@ class PendingUploads {
   }
 
   void hold(const std::string& kind, std::int64_t id, const DataRejected& error) {
-    constexpr std::size_t max_rejections = 10;  // more rejections have a common cause, and each costs several attempts
+    constexpr std::size_t max_rejections = 10;  // more suggest a common cause, and each costs several attempts
     if (result_.refused.size() == max_rejections) throw Error(error);
     if (kind != "session") {
       result_.refused.push_back({kind == "trend_look" ? "a result of trend" : "a " + kind, 0, error.reason});

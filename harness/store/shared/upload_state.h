@@ -17,15 +17,15 @@ inline constexpr std::array kinds_sent = {"session", "regression", "trend_look",
 
 class UploadState {
  public:
-  // Unless `is_persistent` is set, the state starts empty and isn't saved. That suits a file that isn't a server's
-  // copy.
+  // Unless `is_persistent` is set, the state starts empty and isn't saved. Use that mode for a file that isn't the
+  // local copy of a server.
   UploadState(Connection& file, bool is_persistent);
 
   struct Item {
     std::int64_t id = 0;
-    std::string stamp;  // changes whenever the item does
+    std::string stamp;  // changes whenever the item changes
   };
-  // Returns the items that the server lacks or has an older state of. `kind` is one of `kinds_sent`. Items of a running
+  // Returns the items that are missing or out of date on the server. `kind` is one of `kinds_sent`. Items of a running
   // measurement are left out, and so are derived results whose sessions haven't been uploaded yet.
   std::vector<Item> waiting(const std::string& kind);
   // Records that the items were uploaded.

@@ -18,7 +18,7 @@ constexpr std::array counted = {"launches", "nanoseconds", "samples",  "operatio
 
 struct Totals {
   std::array<std::int64_t, counted.size()> counts{};
-  double sum = 0;  // the sum of the values; its last digits depend on the order
+  double sum = 0;  // the sum of the values; its last digits depend on the order of summation
 };
 
 struct Contents {
