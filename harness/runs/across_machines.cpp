@@ -61,7 +61,8 @@ std::map<std::string, const Session*> newest_runs_by_machine(const std::vector<S
   return out;
 }
 
-// Resolves `name` to the newest measured commit that it matches. Returns "" if there is none, or if it names a session.
+// Resolves `name` to the newest measured commit that it matches. Returns "" if there is none, or if `name` refers to a
+// session.
 std::string resolve_measured_commit(const std::vector<Session>& sessions, const std::string& name) {
   constexpr std::size_t shortest = 4, shortest_uuid = 6;
   if (name.size() < shortest && name.find_first_not_of("0123456789") == std::string::npos) return "";

@@ -26,7 +26,7 @@ struct ResultsByMachine {
   std::vector<MachineResult> said;  // one result for each kind of machine
 };
 
-// Whether the machines with a clear verdict agree. It's `unknown` if fewer than two have one.
+// Whether the machines with a clear verdict agree. It's `unknown` if fewer than two have such a verdict.
 enum class Agreement { unknown, agree, differ };
 constexpr std::array<std::string_view, 3> words_of(Agreement) { return {"unknown", "yes", "no"}; }
 Agreement agreement(const ResultsByMachine& row);
@@ -41,16 +41,17 @@ std::string machine_independent_key(const Series& series);
 struct TwoCommits {
   std::string base, head;
 };
-// Returns nothing unless both names are commits that the store knows. A name is a hash prefix or a git ref.
+// Resolves both names, or returns nothing unless they are two different commits in the store. A name is a hash prefix
+// or a git ref.
 std::optional<TwoCommits> two_commits(const std::vector<Session>& sessions, const std::string& base,
                                       const std::string& head);
 
-// Returns every benchmark that was measured at both commits, with a result for each kind of machine: the verdict of its
-// newest paired comparison of the two commits, or else a comparison of its newest runs of them.
+// Returns every benchmark that was measured at both commits, with a result for each kind of machine. The result is the
+// verdict of the newest paired comparison of the two commits, or else a comparison of the newest run of each commit.
 std::vector<ResultsByMachine> compare_on_each_machine(Store& store, const TwoCommits& commits, const Filter& filter,
                                                       const gate::Tolerance& tolerance);
 
-// Returns the newest runs of both commits on one kind of machine, preferably this one.
+// Returns the newest runs of both commits on one kind of machine, preferably the kind that swarmperf is running on.
 std::optional<std::pair<StoredRun, StoredRun>> runs_on_same_machine(Store& store, const TwoCommits& commits);
 
 }  // namespace harness

@@ -92,7 +92,7 @@ StoredRun merge_runs(std::vector<StoredRun> runs) {
 }
 
 std::pair<StoredRun, StoredRun> two_benchmarks(const StoredRun& base, const StoredRun& head, const std::string& names) {
-  // A command may contain commas itself, so try each comma until one separates two known benchmarks.
+  // A command may itself contain commas, so try each comma until one separates two known benchmarks.
   for (std::size_t comma = names.find(','); comma != std::string::npos; comma = names.find(',', comma + 1)) {
     const std::string base_name = names.substr(0, comma), head_name = names.substr(comma + 1);
     if (base_name.empty() || head_name.empty()) continue;

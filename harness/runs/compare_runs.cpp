@@ -53,7 +53,7 @@ void add_peaks(std::vector<Launch>& launches) {
   }
 }
 
-// Applies the gate's rule to values that are the same in every launch. Returns false if they vary.
+// Applies the gate's rule to values that are the same in every launch. Returns false if the values vary.
 bool compare_exactly(const gate::Tolerance& tolerance, ComparedSeries& row) {
   gate::Contrast c{row.head.series, row.base.per_launch, row.head.per_launch};
   if (!c.series.exact) return false;
@@ -99,7 +99,7 @@ std::size_t split_single_process_series(std::vector<Launch>& launches, Metrics m
   for (const Launch& launch : launches) {
     for (const Sample& sample : launch.samples) ++processes[key_of(sample.series)];
   }
-  // Keyed by lane and index, because a separate launch for each value would take gigabytes.
+  // Series share the extra launches, keyed by lane and value index. One launch for each value would take gigabytes.
   std::map<std::pair<std::string, std::size_t>, Launch> extra_launches;
   std::size_t split = 0;
   for (Launch& launch : launches) {
@@ -140,7 +140,8 @@ std::vector<SeriesSummary> summarise_matching(std::vector<Launch> launches, cons
   return all;
 }
 
-// Returns whether a secondary metric deserves a row. Too few processes give no interval, but the value may differ.
+// Returns whether a secondary metric deserves a row. With too few processes for an interval, the estimate alone
+// decides.
 bool has_changed(const ComparedSeries& row, const gate::Tolerance& tolerance) {
   if (row.verdict != VerdictKind::unsure) return row.verdict != VerdictKind::same;
   return std::isinf(row.change.lo) && std::isinf(row.change.hi) &&

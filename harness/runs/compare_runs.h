@@ -27,7 +27,8 @@ struct ComparedRuns {
   std::vector<Finding> findings;
 };
 
-// Selects the metrics that get a row: those that a benchmark is judged by, those plus any that changed, or all.
+// Selects the metrics that get a row: the main ones, by which a benchmark is judged; the main ones plus any that
+// changed; or all.
 enum class Metrics { main, changed, all };
 
 // `versions` is the number of versions compared with the same base. The intervals' error rate is divided among them.

@@ -65,7 +65,7 @@ std::string go_rate(double ns, double bytes) {
   return text;
 }
 
-TEST_F(ComparedFiles, TwiceTheWorkIsNoSlowdown) {
+TEST_F(ComparedFiles, TwiceTheWorkIsNotASlowdown) {
   EXPECT_THAT(compare(go_rate(1000, 4096), go_rate(1900, 8192)), ElementsAre("BenchmarkDecode [time]: faster -5.0 %"));
   EXPECT_THAT(findings, HasSubstr("W210 BenchmarkDecode: each operation now handles 8 KiB instead of 4 KiB"));
   EXPECT_THAT(compare(go_rate(1000, 4096), go_rate(1900, 4096)), ElementsAre("BenchmarkDecode [time]: slower +90.0 %"))
@@ -121,7 +121,7 @@ TEST_F(ComparedFiles, ASecondPackageRenamesNothing) {
   EXPECT_THAT(compare(cache, queue), IsEmpty()) << "another package's";
 }
 
-TEST_F(ComparedFiles, FilesOfOneSideMayBeOfSeveralPackages) {
+TEST_F(ComparedFiles, OneSideMayCombineFilesFromSeveralPackages) {
   const auto side = [&](double cache, double queue) {
     return merge_runs(
         {run("a", "pkg: cache\n" + go("BenchmarkF", cache)), run("b", "pkg: queue\n" + go("BenchmarkF", queue))});
@@ -170,7 +170,7 @@ TEST_F(ComparedFiles, DifferentConditionsAreReported) {
   EXPECT_EQ(both.findings.at(0).text, "the files of one version differ in Python: 3.11.2 and 3.12.1");
 }
 
-TEST_F(ComparedFiles, TwoBenchmarksOfTwoFilesAreCompared) {
+TEST_F(ComparedFiles, DifferentlyNamedBenchmarksFromTwoFilesAreCompared) {
   const auto hyperfine = [](const std::string& command, double s) {
     return fmt::format(R"({{"results":[{{"command":"{}","times":[{},{},{},{},{}]}}]}})", command, s, 1.01 * s, s, s, s);
   };
@@ -189,7 +189,7 @@ TEST_F(ComparedFiles, PairedFamiliesShowBothFullNames) {
   EXPECT_THAT(compare(base, head), ElementsAre(HasSubstr("BenchmarkOld/4 -> BenchmarkNew/4 [time]")));
 }
 
-TEST_F(ComparedFiles, AnotherContextOfNanobenchIsAnotherBenchmark) {
+TEST_F(ComparedFiles, DifferentNanobenchContextsAreDifferentBenchmarks) {
   const auto table = [](int threads) {
     return fmt::format(
         "| relative | threads | ns/op | op/s | err% | benchmark\n| 100.0% | {} | 9.00 | 1 | 0.4% | `sum`\n", threads);

@@ -1,5 +1,5 @@
-// Compares the conditions of two runs, as far as their result files record them: the version of Python, Java or Go, the
-// number of processors, and debug builds.
+// Compares the conditions of two runs, to the extent that their result files record them: the version of Python, Java
+// or Go, the number of processors, and debug builds.
 #pragma once
 
 #include <string>
@@ -13,7 +13,7 @@ struct ConditionDifference {
 };
 
 // Returns the conditions that differ. `base` and `head` are the machine details, as JSON written by the benchmark tool.
-// A condition that only one of them records isn't a difference.
+// A condition that only one run records isn't a difference.
 std::vector<ConditionDifference> other_conditions(const std::string& base, const std::string& head);
 
 }  // namespace harness

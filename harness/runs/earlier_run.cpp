@@ -15,7 +15,7 @@ namespace harness {
 namespace {
 
 constexpr double earlier_run_tolerance = 0.05;
-constexpr std::size_t many_benchmarks = 20;  // from this number on, some of them differ by chance in every run
+constexpr std::size_t many_benchmarks = 20;  // with this many, some benchmarks differ by chance in every run
 
 // Drops benchmarks timed by fewer than three processes. On a virtual machine, single processes can differ by 50 %.
 StoredRun only_repeated_benchmarks(StoredRun run) {
@@ -34,9 +34,9 @@ bool is_measured_time(const ComparedSeries& row) {
   return row.head.series.kind == MetricKind::time && !row.head.series.exact;
 }
 
-// Returns the logarithm of the change that this machine makes by itself, or 0 if there are too few benchmarks to tell.
-// Two things show it: how far the processes of one benchmark are apart, and how far the reference implementations
-// moved, whose code doesn't change. It takes the 95th percentile of either, whichever is larger.
+// Returns the machine's noise as a log ratio, or 0 if there are too few benchmarks to estimate it. There are two
+// indicators: the spread between the processes of each benchmark, and the change of the reference implementations,
+// whose code is fixed. The result is the larger of their 95th percentiles.
 double machine_noise(const ComparedRuns& compared) {
   std::vector<double> ranges, references;
   for (const ComparedSeries& row : compared.rows) {
@@ -59,7 +59,8 @@ double machine_noise(const ComparedRuns& compared) {
   return std::max(near_largest(std::move(ranges)), near_largest(std::move(references)));
 }
 
-// With many benchmarks, they share the 5 % chance of an error (Bonferroni), and a change has to exceed the noise.
+// If there are many benchmarks, the 5 % error rate is divided among them (Bonferroni), and a change has to exceed the
+// noise.
 ComparedRuns compare_beyond_noise(StoredRun base, const StoredRun& head) {
   std::set<std::pair<std::vector<std::string>, std::string>> own;
   for (const Launch& launch : head.launches) {

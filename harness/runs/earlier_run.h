@@ -1,5 +1,5 @@
-// Compares a run with the previous one. Two runs at different times only suggest a change; a history of six can prove
-// it.
+// Compares a run with the previous one. Two runs made at different times can only suggest a change; proving it takes a
+// history of at least six runs.
 #pragma once
 
 #include <optional>
@@ -10,8 +10,8 @@
 
 namespace harness {
 
-// Compares with the newest earlier run on the same kind of machine that shares a benchmark. Returns nothing if none
-// does.
+// Compares with the newest earlier run on the same kind of machine that has a benchmark in common with `run`. Returns
+// nothing if there is no such run.
 std::optional<ComparedRuns> compare_with_earlier(const Session& run, Store& store);
 
 // Returns the rows of the project's own implementation that have this verdict, the largest change first.

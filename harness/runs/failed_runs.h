@@ -1,4 +1,4 @@
-// Reports the failed runs of a benchmark. A comparison ignores their values, so it has to mention them.
+// Reports the failed runs of a benchmark. A comparison ignores their values, so it has to mention the failures.
 #pragma once
 
 #include <span>

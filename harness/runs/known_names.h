@@ -19,8 +19,8 @@ class KnownNames {
   void add(const std::vector<Launch>& launches);
   void add(const Packages& packages);  // if a name changed, the later one wins
 
-  // Renames benchmarks to their stored names. A benchmark of another package whose name collides with a known one gets
-  // its package as a prefix.
+  // Renames benchmarks to their stored names. If a name collides with a known benchmark from another package, it's
+  // prefixed with its own package.
   void rename(std::vector<Launch>& launches, Packages& packages) const;
 
  private:

@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view digits = "0123456789";
 
-// Returns the position of the suffix ", 8 cpus" in a name without a clock rate, or npos if it has another form.
+// Returns the position of the suffix ", 8 cpus" in a name without a clock rate, or npos if there is no such suffix.
 std::size_t end_of_host(const std::string& machine) {
   constexpr std::string_view before = ", ", after = " cpus";
   if (!machine.ends_with(after)) return std::string::npos;
@@ -93,7 +93,7 @@ std::string without_clock_rate(const std::string& machine_class) {
 bool are_different_machines(const std::string& a, const std::string& b) {
   const std::string one = without_clock_rate(a), other = without_clock_rate(b);
   return !one.empty() && !other.empty() && !one.starts_with(other) &&
-         !other.starts_with(one);  // one of them may add its core count
+         !other.starts_with(one);  // one name may append the core count
 }
 
 std::vector<SeriesHistory> join_machines(std::vector<SeriesHistory> histories) {

@@ -32,7 +32,8 @@ class ImplementationIndex {
 };
 
 // Returns the history of `wanted`. `reference` is a frozen implementation, such as naive; dividing by it cancels the
-// machine's own drift. It's used if at least 9 in 10 points have it, and points without it are then dropped.
+// machine's own drift. The reference is used if at least 9 in 10 points measured it, and the other points are then
+// dropped.
 SeriesHistory history_of(History& history, const StoredSeries& wanted, const ImplementationIndex& index,
                          const std::string& reference);
 

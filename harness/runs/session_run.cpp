@@ -1,5 +1,5 @@
-// Loads runs from the database. It's separate from find_run(), so that users of the engine needn't link the file
-// formats.
+// Loads runs from the database. This file is separate from find_run(), so that users of the engine don't have to link
+// the file formats.
 #include <fmt/format.h>
 
 #include <algorithm>

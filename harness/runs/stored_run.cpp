@@ -90,7 +90,7 @@ StoredRun find_run(const std::string& db, const std::string& name) {
       throw Error(Exit::usage, fmt::format("{}: this run does not exist; {}", name, available));
     return stored_run(*store, name == "@last" ? runs.back() : before_newest(runs));
   }
-  if (name == "@last-good") {  // skips the newest run, because that's the one it will be compared with
+  if (name == "@last-good") {  // skips the newest run, which is the other side of the comparison
     const std::vector<Session> good = last_good(*store, this_machine().machine_class, 2);
     for (const Session& session : good) {
       if (session.id != runs.back().id) return stored_run(*store, session);
