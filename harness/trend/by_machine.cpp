@@ -15,7 +15,7 @@ namespace {
 
 using namespace harness;
 
-constexpr std::size_t level_points = 10, min_level_points = 3;  // a step needs as many on each side
+constexpr std::size_t level_points = 10, min_level_points = 3;  // points on each side of a step
 constexpr std::int64_t never = std::numeric_limits<std::int64_t>::max();
 
 // The time range in which a change happened: later than `after`, and no later than `by`.

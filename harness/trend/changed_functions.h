@@ -1,4 +1,4 @@
-// Finds the functions that a commit changed, from its source text, because a history stores no machine code.
+// Finds the functions that a commit changed. This uses the source text, because a history stores no machine code.
 #pragma once
 
 #include <string>
@@ -7,7 +7,8 @@
 namespace trend {
 
 // Returns the functions that differ between two commits and that the benchmark calls, judging by names in the source.
-// If it calls none, returns all changed functions if there are few. Returns none if the repository lacks the commits.
+// If the benchmark calls none of them, returns all changed functions, provided there are only a few. Returns an empty
+// list if the repository lacks the commits.
 std::vector<std::string> edited_functions(const std::string& project, const std::string& before,
                                           const std::string& after, const std::string& benchmark);
 

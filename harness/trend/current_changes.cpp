@@ -27,7 +27,7 @@ bool is_open(const Regression& r) {
 // An entry of a block, with the data that decides which block it belongs to.
 struct BlockCandidate {
   CurrentChange standing = {};
-  const ChangePoint* change = nullptr;  // null if a gate found it, and the history does not show it
+  const ChangePoint* change = nullptr;  // null if only a gate found the change
   std::int64_t session = 0;
   std::string before = {}, after = {};
   std::int64_t opened_ns = 0;

@@ -17,17 +17,17 @@ struct RemainingSlowdown {
   const harness::ChangePoint* change;  // the change that opened the regression
   double size;                         // a log ratio or a difference; positive is worse
 };
-// `changes` are those of the regression's series, in history order. Returns nothing if none of them matches the
-// regression; only its recorded size is known then.
+// `changes` lists the change points of the regression's series, in history order. Returns nothing if none of them
+// matches the regression, in which case only the regression's recorded size is known.
 std::optional<RemainingSlowdown> remaining_slowdown(const harness::Regression& regression,
                                                     std::span<const harness::ChangePoint> changes);
 
 // A change of one benchmark that is still in effect.
 struct CurrentChange {
   const harness::SeriesHistory* history = nullptr;
-  std::int64_t regression = 0;  // 0 if it became faster, or if the better direction is unknown
+  std::int64_t regression = 0;  // 0 for a speed-up, or if the better direction is unknown
   std::string owner;
-  std::int64_t session = 0;             // the first session that shows it
+  std::int64_t session = 0;             // the first session that shows the change
   double size = 0, was = 0;             // the current and the original size; positive is worse
   std::optional<double> before, after;  // the levels, in the history's unit
 };
@@ -47,7 +47,7 @@ std::vector<Block> faster(const ScanResult& scan);
 // Returns the changes of counters whose better direction is unknown.
 std::vector<Block> changed(const ScanResult& scan);
 
-// Returns the time that orders a point in the history: that of its commit, or else that of its measurement.
+// Returns the time by which a point is sorted in the history: its commit time, or else its measurement time.
 std::int64_t when_ns(const harness::Point& point);
 
 }  // namespace trend

@@ -12,7 +12,8 @@ namespace {
 constexpr std::size_t fewest_pairs = 5;  // fewer pairs of processes give no usable estimate
 constexpr double pair_median = 0.9539;   // the median of |a - b| for standard normal a and b
 constexpr double median_error = 1.2533;  // standard error of a median, relative to that of a mean
-// Builds of the same code differ in their layout, and a machine varies more from day to day than between processes.
+// Builds of the same code differ in their layout, and a machine varies more from day to day than it does between
+// processes.
 constexpr double between_builds = 0.005, between_days = 0.02;
 constexpr double day_ns = 86400e9;
 

@@ -50,7 +50,7 @@ void check_history(const SeriesHistory& h, std::vector<Finding>& out) {
   }
 }
 
-// Returns the hash of the benchmark's code at each point, or "" where it's unknown.
+// Returns the hash of the benchmark's code at each point, or "" if the hash is unknown.
 std::vector<std::string> codes_of(History& history, const SeriesHistory& h) {
   std::map<std::int64_t, std::string> by_session;
   for (const std::int64_t part : h.parts) by_session.merge(code_history(history).codes(part));
@@ -59,8 +59,8 @@ std::vector<std::string> codes_of(History& history, const SeriesHistory& h) {
   return codes;
 }
 
-// A regression that trend closed may be reopened. One that a person closed stays closed, and a later change becomes a
-// new regression. Events by a person have no session.
+// A regression that `trend` closed may be reopened. A regression that a person closed stays closed, and a later change
+// becomes a new regression. Events that a person created have no session.
 bool is_closed_by_a_person(History& history, const Regression& r) {
   const std::vector<RegressionEvent> events = history.events(r.id);
   // Assigning an owner afterwards adds another event with the same state.
@@ -69,7 +69,7 @@ bool is_closed_by_a_person(History& history, const Regression& r) {
   return other != events.rbegin() && !other.base()->session;
 }
 
-// Returns the values on the scale of the changes, where larger is worse.
+// Returns the values on the same scale as the changes, with larger meaning worse.
 std::vector<double> levels_of(const SeriesHistory& h) {
   const Series& s = h.stored.series;
   const bool is_ratio =

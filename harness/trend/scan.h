@@ -25,7 +25,7 @@ struct ScanResult {
   std::vector<harness::SeriesHistory> histories;
   std::vector<harness::ChangePoint> changes;
   std::vector<Turn> turns;                       // changes of the regressions' states
-  std::vector<harness::Regression> regressions;  // those of these histories, after `turns`
+  std::vector<harness::Regression> regressions;  // the regressions of `histories`, with `turns` applied
   std::int64_t newest = 0;                       // the session of the latest point in any history
   std::vector<harness::Finding> findings;
   std::size_t short_ones = 0;   // the number of histories with too few points
@@ -34,7 +34,7 @@ struct ScanResult {
 
 ScanResult scan_histories(const ScanRequest& request, harness::History& history);
 
-// Adds a finding if blame ranges name commits that the repository around `project` does not have.
+// Adds a finding if blame ranges name commits that are missing from the repository containing `project`.
 void find_rewritten(ScanResult& scan, const std::string& project);
 
 // Stores the changes, the regressions' new states and the time of the scan. Gives new regressions their ids.

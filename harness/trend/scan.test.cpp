@@ -87,7 +87,7 @@ TEST_F(TrendScan, ARegressionStaysOpenUntilTheSlowdownEnds) {
   EXPECT_THAT(slower(run_scan()), IsEmpty());
 }
 
-TEST_F(TrendScan, ACountersDirectionIsInferredFromItsName) {
+TEST_F(TrendScan, CounterDirectionIsInferredFromTheName) {
   const auto day = [&](double allocations) {
     std::vector<Sample> samples = {{Series{}, 1000, {1e-7}}};
     for (const char* name : {"allocs_per_iter", "errors", "max_bytes_used"}) {
@@ -113,7 +113,7 @@ TEST_F(TrendScan, ACountersDirectionIsInferredFromItsName) {
   EXPECT_THAT(names(faster(now)), ElementsAre("BM_Parse [allocs_per_iter]", "BM_Parse [max_bytes_used]"));
 }
 
-TEST_F(TrendScan, ACountsToleranceIsRelativeToItsCurrentLevel) {
+TEST_F(TrendScan, CountToleranceIsRelativeToTheCurrentLevel) {
   Series allocations;
   allocations.metric = "allocs_per_iter";
   allocations.unit = "1";

@@ -15,7 +15,7 @@ constexpr std::size_t max_recent_runs = 3 * few_points;  // more runs would only
 }  // namespace
 
 // This works by injection: it makes the newest runs slower, then faster, and runs the detector on each result. Both
-// must be detected, because a real but hidden slowdown would strengthen one and weaken the other.
+// injected changes must be detected, because a real but hidden slowdown would strengthen one and weaken the other.
 bool could_miss_large_change(std::span<const double> all, std::optional<double> noise,
                              std::span<const Change> changes) {
   std::vector<double> values;

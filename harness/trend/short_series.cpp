@@ -12,7 +12,7 @@
 namespace trend {
 namespace {
 
-constexpr double t_threshold_factor = 2;  // Student's t must reach this times ln n; real noise has modes and long tails
+constexpr double t_threshold_factor = 2;  // Student's t must reach this * ln n: noise is multimodal and long-tailed
 // A level of fewer than five points may be a spike that isn't over yet. Spikes are seldom ten times the noise.
 constexpr double spike_noise_ratio = 10;
 constexpr double position_drop = 3;  // the drop in log-likelihood that bounds the position, as in steps.cpp
@@ -87,8 +87,8 @@ double step_significance(std::span<const double> before, std::span<const double>
   return distance / (needed * noise);
 }
 
-// Returns whether each level is long enough without the points that belong to its neighbours. The best fit may have
-// borrowed such points to turn a spike into a level.
+// Returns whether each level is long enough, not counting the points that belong to its neighbours. The best fit may
+// have borrowed such points to turn a spike into a level.
 bool are_levels_long_enough(std::span<const double> values, const Starts& starts) {
   std::vector<double> levels;
   for_segments(starts, values.size(), [&](std::size_t begin, std::size_t end) {

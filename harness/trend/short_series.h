@@ -1,8 +1,8 @@
-// Detects steps in short series, and at the ends of a long history. Those have too few points to estimate the
-// distribution of the noise. The levels must then be far apart compared with the noise. The noise is estimated from the
-// points, with `noise` as a lower bound, because a handful of points can agree by chance. Sources: Student, "The
-// probable error of a mean", 1908; R. Bellman, "On the approximation of curves by line segments using dynamic
-// programming", 1961 (for the best fit).
+// Detects steps in short series, and at the ends of a long history. Both have too few points to estimate the
+// distribution of the noise, so a step must be large relative to the noise. The noise is estimated from the points,
+// with `noise` as a lower bound, because a handful of points can agree by chance. Sources: Student, "The probable error
+// of a mean", 1908; R. Bellman, "On the approximation of curves by line segments using dynamic programming", 1961 (for
+// the best fit).
 #pragma once
 
 #include <cstddef>
@@ -22,7 +22,8 @@ inline constexpr double usual_noise = 0.025;    // relative noise between runs; 
 std::vector<Step> find_steps_in_short_series(std::span<const double> values, double noise);
 
 // Adds the steps among the first and last `few_points` of a longer history whose other steps are known. The
-// density-based detector needs more points to see them. A step found with three points is still found with more.
+// density-based detector needs more points to find such steps. A step that is found from three points is still found as
+// more points arrive.
 void add_steps_at_ends(std::span<const double> values, double noise, std::vector<Step>& steps);
 
 }  // namespace trend

@@ -23,7 +23,8 @@ std::vector<std::size_t> steps(std::span<const double> values, std::optional<dou
   return out;
 }
 
-// Returns a history with `processes` per run, which vary by `noise`. Runs of the same code differ by `between`.
+// Returns a history with `processes` processes in each run, whose values vary by `noise`. Runs of the same code differ
+// by `between`.
 harness::SeriesHistory history(std::span<const double> levels, std::size_t processes, double noise, double between,
                                std::uint64_t seed) {
   std::mt19937_64 random(seed);

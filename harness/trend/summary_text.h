@@ -17,7 +17,8 @@ struct Commits {
   std::string project;                               // a folder of their repository, or ""
   std::map<std::string, harness::CommitName> names;  // by hash
 };
-// Reads them from the database at `db`, and from the repository around `project` for changes that the database lacks.
+// Reads the subjects and authors from the database at `db`. Blamed commits that the database lacks are looked up in the
+// repository containing `project`.
 Commits commits_of(const ScanResult& scan, const std::string& db, const std::string& project);
 
 struct BlockName {
@@ -26,7 +27,8 @@ struct BlockName {
 };
 BlockName name_of(const Block& block, const Commits& commits);
 
-// Returns "2 of 4 benchmarks became slower and still are", "No benchmark is slower", or that the runs are too noisy.
+// Returns "2 of 4 benchmarks became slower and still are", "No benchmark is slower", or a note that the runs are too
+// noisy.
 std::string headline(const ScanResult& scan, std::span<const Block> slower);
 // Returns the sentences below the headline: how many commits are to blame, what's new, and what else changed.
 std::vector<std::string> grounds(const ScanResult& scan, std::span<const Block> slower);
