@@ -24,8 +24,8 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-// Limits on processor time. A program that only prints its usage ends at once, and a long one is too expensive, because
-// each gate starts it about twenty times.
+// Limits on processor time. A program that only prints its usage exits immediately. A long-running program is too
+// expensive, because each gate starts it about twenty times.
 constexpr double shortest_work_s = 0.02, longest_work_s = 20;
 constexpr double busy_machine_factor = 6;  // wall time may be this many times the processor time on a busy machine
 
@@ -53,7 +53,7 @@ Command with_limit(Command command, const std::string& wrapper, double most_s) {
 }
 
 // Returns the processor time of a command under Valgrind, or nothing if it exceeds `most_s`. Instructions are
-// translated one by one, because with larger blocks, a simple loop takes hardly twice its native time.
+// translated one by one, because with larger blocks, a simple loop takes barely twice its native time.
 std::optional<double> time_under_valgrind_s(const Command& plain, double most_s) {
   const Command command =
       with_limit(plain, "valgrind --quiet --tool=none --vex-guest-max-insns=1 --trace-children=yes ", most_s);
@@ -126,7 +126,7 @@ std::string problem_of_program(const FoundSuite& suite) {
   Limits limits;
   limits.seconds = busy_machine_factor * longest_work_s;
   const Outcome outcome = run(with_limit(command, "", longest_work_s), limits);
-  // The kernel ends a process at its limit, give or take a tick of its clock.
+  // The kernel kills a process at its CPU time limit, give or take a clock tick.
   if (outcome.took_too_long || processor_s(outcome) >= 0.99 * longest_work_s)
     return fmt::format("it runs for more than {:.0f} s", longest_work_s);
   if (outcome.exit != 0 || !outcome.failure.empty()) return "it fails without arguments: " + how_it_ended(outcome);
@@ -165,7 +165,7 @@ void add_programs(const std::vector<Program>& programs, Search& search, Recipe& 
     const std::optional<SuiteKind> kind = framework_of(program.path);
     const bool is_benchmark = program.is_benchmark || has_benchmark_name(program.path);
     if (!kind && !is_benchmark) continue;
-    if (!seen.insert(hash_text(program_contents(program.path))).second) continue;  // a copy of another one
+    if (!seen.insert(hash_text(program_contents(program.path))).second) continue;  // a duplicate program
     std::string command = program.path.find('/') == std::string::npos ? "./" + program.path : program.path;
     command = harness::quoted(command);
     for (const std::string& variable : program.variables) command.insert(0, harness::quoted(variable) + " ");

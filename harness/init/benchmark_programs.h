@@ -9,21 +9,21 @@
 
 namespace setup {
 
-// Returns the benchmark framework in an executable, or in the one that a libtool script starts, if there is any.
+// Returns the benchmark framework that an executable uses, if any. For a libtool script, it examines the real program.
 std::optional<harness::SuiteKind> framework_of(const std::string& path);
 
 // Returns the kind of a program that the user named: its framework, or `command` if it has none. Scripts and programs
 // that aren't built yet are assumed to use Google Benchmark.
 harness::SuiteKind kind_of(const std::string& path);
 
-// Returns why a program without a framework can't be timed as a whole, or "". It may fail or end at once without
-// arguments, run for too long, or run for a fixed time.
+// Returns why a program without a framework can't be timed as a whole, or "". The possible reasons are that it fails or
+// exits immediately without arguments, runs for too long, or runs for a fixed time.
 std::string problem_of_program(const FoundSuite& suite);
 
 // Returns whether a program, a target or a file has a name that's typical of benchmarks.
 bool has_benchmark_name(const std::string& path);
 
-// Returns the sorted paths of the executables below a folder, without scripts and nested repositories.
+// Returns the sorted paths of the executables below a folder, skipping scripts and nested repositories.
 std::vector<std::string> executables_below(const std::string& folder);
 
 struct Program {

@@ -7,7 +7,7 @@
 namespace setup {
 namespace {
 
-TEST(Programs, ABenchmarkIsKnownByItsName) {
+TEST(Programs, ABenchmarkIsRecognisedByItsName) {
   for (const char* name : {"bench", "build/bench_parse", "parse-bench", "src/parseBenchmark", "benchmarks", "test_perf",
                            "microbench", "benchmark-set"})
     EXPECT_TRUE(has_benchmark_name(name)) << name;
@@ -21,7 +21,7 @@ TEST(Programs, AProgramWithoutAFrameworkIsTimedAsAWhole) {
   EXPECT_EQ(kind_of("isn't/there/yet"), harness::SuiteKind::benchmark);
 }
 
-// `make bench` runs the programs that it depends on, so those are built instead.
+// `make bench` runs the programs that it depends on, so init builds those programs instead.
 TEST(MakeTargets, ProgramsAreChosenOverTargetsThatRunThem) {
   const std::string database =
       "# Files\n\nall: prog bench_parse\n\nbench: bench_parse bench_write\n\nbench_parse: bench_parse.o\n"

@@ -5,7 +5,7 @@
 
 namespace setup {
 
-// Returns a folder that is safe to reconfigure: it holds neither one of the user's own builds nor any sources.
+// Returns a folder that is safe to reconfigure: it contains neither the user's own build nor any sources.
 std::string free_build_folder();
 
 // Writes a marker file, by which init later recognises the folder as its own.

@@ -32,7 +32,7 @@ bool takes_next_word(const CommandWrapper& wrapper, const std::string& option) {
   return with_value != option.end() && with_value + 1 == option.end();
 }
 
-// Returns the first command in a text for `sh -c`, or nothing if it begins with a loop or a condition.
+// Returns the first command in the argument of `sh -c`, or nothing if the argument begins with a loop or a condition.
 std::vector<std::string> command_in(std::string text) {
   static const std::set<std::string> keywords = {"case", "for", "if", "test", "until", "while"};
   std::ranges::replace_if(
@@ -82,7 +82,7 @@ harness::StartedCommand strip_wrappers(std::vector<std::string> words) {
       command.is_split = command.is_split || started.is_split;
     }
     std::vector<std::string>& remaining = command.arguments;
-    const fs::path program = remaining[0];  // ./time is the project's own
+    const fs::path program = remaining[0];  // ./time is the project's program, not the wrapper
     const auto wrapper = wrappers.find(program.is_absolute() ? program.filename() : program);
     if (wrapper == wrappers.end()) return command;
     std::size_t at = 1, own_words = wrapper->second.own_words;
@@ -102,7 +102,8 @@ harness::StartedCommand strip_wrappers(std::vector<std::string> words) {
 std::string suite_name_from_command(const std::vector<std::string>& words) {
   static const std::regex interpreter(
       "(Rscript|bash|bun|dash|deno|java|julia|lua|node|nodejs|perl|php|pypy|python|ruby|sh|tsx|zsh)[0-9.]*");
-  // Scripts are recognised by their extension, because after `env -C` or `cd`, the path doesn't exist from here.
+  // Scripts are recognised by their extension, because after `env -C` or `cd`, the path isn't relative to the current
+  // folder.
   static const std::regex script(R"([^-=][^=]*\.(R|[cm]?[jt]s|jl|lua|php|pl|py|rb|sh))");
   static const std::regex command_option("-[a-z]*c");
   const std::vector<std::string> command = strip_wrappers(words).arguments;

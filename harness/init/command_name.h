@@ -8,8 +8,8 @@
 
 namespace setup {
 
-// Strips wrappers from a command: it returns `./speed 3` for `env A=1 nice -n 5 ./speed 3`. Neither `words` nor the
-// result is empty.
+// Strips wrappers from a command: it returns `./speed 3` for `env A=1 nice -n 5 ./speed 3`. `words` must not be empty,
+// and the result never is.
 harness::StartedCommand strip_wrappers(std::vector<std::string> words);
 
 // Returns the name of the program, script or module that has the benchmarks, ignoring wrappers: "speed" for

@@ -1,5 +1,5 @@
-// The kinds of projects that init supports. Each is one source file that registers itself with ECOSYSTEM. It checks
-// whether the folder has such a project, builds it once, and lists the benchmarks of each suite.
+// The kinds of projects that init supports. Each is one source file that registers itself with ECOSYSTEM. An ecosystem
+// checks whether the folder has such a project, builds it once, and lists the benchmarks of each suite.
 #pragma once
 
 #include <functional>
@@ -19,7 +19,7 @@ struct Search {
   TakenNames taken = {};     // the names of the benchmarks found so far
   std::string program = {};  // the program that the user named as a suite, if the project has to build it
   // Tries to run the build commands in the cache, so that the gate can reuse the result. Returns whether the project's
-  // folder now has the products. If not, the caller builds them there.
+  // folder now has the products. If not, the caller builds them in that folder.
   std::function<bool(const std::vector<std::string>& commands, const std::vector<std::string>& products)> build_shared =
       [](const std::vector<std::string>&, const std::vector<std::string>&) { return false; };
 };
@@ -29,7 +29,7 @@ struct Ecosystem {
   int rank;
   // A C or C++ project often supports several build systems. The first one that yields a suite is used.
   bool builds_native = false;
-  // If set, it's only searched if no other ecosystem has a suite, because many projects use a Makefile for chores.
+  // If set, this ecosystem is searched only if no other has a suite. Many projects use a Makefile just for chores.
   bool is_last_resort = false;
   std::function<Recipe(Search&)> find;
 };

@@ -30,7 +30,7 @@ void set_built_by(FoundSuite& suite, const std::string& built_by, const std::str
 
 std::string failed_attempt_line(const std::string& problem) {
   const std::string line = problem.substr(0, problem.find('\n'));
-  // A listing's error begins with the command, which the line before has shown.
+  // A listing's error begins with the command, which the previous progress line already showed.
   const std::size_t reason = line.find("\"): ", line.find("(kind = \""));
   return "  that failed: " + (reason == std::string::npos ? line : line.substr(reason + 4));
 }

@@ -1,4 +1,4 @@
-// A candidate suite that init found. Once it's built, init lists its benchmarks to check that it works.
+// A candidate suite that init found. Once the suite is built, init lists its benchmarks to check that it works.
 #pragma once
 
 #include <functional>
@@ -17,7 +17,7 @@ using TakenNames = std::set<std::pair<std::string, std::string>>;
 struct FoundSuite {
   std::string name;
   std::string command;       // relative to the folder of bench.toml
-  std::string problem = {};  // why it cannot be measured as it is, or ""
+  std::string problem = {};  // why the suite cannot be measured yet, or ""
   harness::Word<harness::SuiteKind> kind = harness::SuiteKind::benchmark;
   std::vector<harness::PrintedNumbers::Number> numbers = {};  // the metrics that it prints, if any
   // The commands of the recipe that only this suite needs. `artefacts` is unused.
@@ -30,26 +30,27 @@ struct FoundSuite {
 
 harness::SuiteSpec spec_of(const FoundSuite& suite);
 
-// Sets `built_by` and `folder`, and the commands that they stand for.
+// Sets `built_by` and `folder`, and the commands that they expand to.
 void set_built_by(FoundSuite& suite, const std::string& built_by, const std::string& folder);
 
-// Returns the progress line for an attempt that has failed, with the beginning of its problem.
+// Returns the progress line for a failed attempt, which quotes the first line of `problem`.
 std::string failed_attempt_line(const std::string& problem);
 
-// Lists the benchmarks like list_benchmarks_of(), and tells the user each command and why it failed.
+// Lists the benchmarks like list_benchmarks_of(), and reports each command and any failure to the user.
 void try_listing(std::vector<FoundSuite>& suites, const std::function<void(const std::string&)>& say);
 
 // Lists the benchmarks of each suite, and records a problem for each suite that fails or has none.
 void list_benchmarks_of(std::vector<FoundSuite>& suites);
 
-// Reserves the benchmarks' names in `taken`. If one is already taken, the suite's name becomes their prefix.
+// Reserves the benchmarks' names in `taken`. If any is already taken, the suite's name is prefixed to all its
+// benchmarks.
 void reserve_names(std::vector<FoundSuite>& suites, TakenNames& taken);
 
 // Lists the benchmarks of each suite, and then reserves their names.
 void list_benchmarks_of(std::vector<FoundSuite>& suites, TakenNames& taken);
 
-// Removes each suite whose benchmarks all appear in another one, so that none is measured twice. The names must match,
-// and `runs` must confirm that the other suite runs the same code. Call this before reserve_names().
+// Removes each suite whose benchmarks all appear in another suite, so that nothing is measured twice. The names must
+// match, and `runs` must confirm that the other suite runs the same code. Call this before reserve_names().
 void remove_redundant_suites(std::vector<FoundSuite>& suites,
                              const std::function<bool(const FoundSuite& whole, const FoundSuite& part)>& runs);
 

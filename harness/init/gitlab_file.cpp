@@ -98,8 +98,8 @@ std::string gitlab_config_with_includes(const std::string& root) {
 std::string stage_for_new_job(const std::string& text) {
   std::vector<std::string> stages = stages_in(text);
   if (stages.empty() || std::count(stages.begin(), stages.end(), "test") > 0) return "";
-  // Use the last stage, so that no other job waits for this one. A pipeline doesn't start if all its jobs are in .pre
-  // and .post.
+  // Use the last stage, so that no other job waits for ours. Skip .pre and .post, because a pipeline doesn't start if
+  // all its jobs are in those stages.
   std::erase_if(stages, [](const std::string& stage) { return stage == ".pre" || stage == ".post"; });
   return stages.empty() ? "" : stages.back();
 }

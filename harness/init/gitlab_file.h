@@ -1,5 +1,5 @@
-// Reads as much of a project's .gitlab-ci.yml as is needed to add a job. That takes no full YAML parser, because
-// top-level keys begin their lines.
+// Reads as much of a project's .gitlab-ci.yml as is needed to add a job. No full YAML parser is needed, because
+// top-level keys start in the first column.
 #pragma once
 
 #include <string>
@@ -8,10 +8,10 @@ namespace setup {
 
 // Returns the text of the job `performance`, or "" if there is none.
 std::string performance_job_in(const std::string& text);
-// Returns the text without that job, and without the one that builds swarmperf for it.
+// Returns the text without the job `performance` and the job that builds swarmperf for it.
 std::string without_performance_job(const std::string& text);
 
-// Returns whether the text has anything other than those two jobs and comments.
+// Returns whether the text has anything other than comments and the two jobs that init writes.
 bool has_other_content(const std::string& text);
 
 // Returns the text of the repository's .gitlab-ci.yml, followed by the local files that it includes.

@@ -27,7 +27,7 @@ TEST(GitlabFile, AMergeRequestJobSplitsThePipelineWithoutWorkflowRules) {
       << "no other job";
 }
 
-TEST(GitlabFile, TheJobIsReplacedAndAllElseStays) {
+TEST(GitlabFile, TheJobIsReplacedAndTheRestIsKept) {
   const std::string job = "performance:\n  script:\n    - |\n      a\n\n      b\n", comment = "# Ours.\n";
   const std::string builds = "swarmperf:\n  # Once.\n  script: c\n";
   const std::string text = "image: x\n" + job + builds + comment + tests;

@@ -9,14 +9,15 @@
 
 namespace setup {
 
-// Returns paths relative to the current folder. Without git, it returns all files below it that aren't hidden.
+// Returns paths relative to the current folder. Without git, it returns all files below that folder, except hidden
+// ones.
 std::vector<std::string> project_files();
 
-// Returns the untracked files that git doesn't ignore. An untracked folder is one entry that ends with a slash. Returns
-// none without git.
+// Returns the untracked files that git doesn't ignore. An untracked folder is one entry that ends with a slash. Without
+// git, the list is empty.
 std::vector<std::string> unknown_to_git();
 
-// This is only declared, for the reason that data_files.h gives.
+// Declared only to keep older programs compiling, and never defined (see compat/data_files.h).
 std::vector<std::string> data_read_by(const FoundSuite& suite, const std::vector<std::string>& files,
                                       const std::vector<std::string>& arguments = {});
 

@@ -32,7 +32,7 @@ bool has_file(const ProjectFileList& files, const char* name) {
   return std::binary_search(files.begin(), files.end(), name);
 }
 
-// Returns whether any file matches `name` with its path and `text` with its contents.
+// Returns whether any file has a path that matches `name` and contents that match `text`.
 bool any_file_matches(const ProjectFileList& files, const std::regex& name, const std::regex& text) {
   return std::any_of(files.begin(), files.end(), [&](const std::string& file) {
     return std::regex_search(file, name) && std::regex_search(whole_file(file).value_or(""), text);
@@ -46,7 +46,7 @@ OwnTests run_by(const std::string& program, const std::string& arguments) {
 // Uses the test target of the project's own Makefile, which may run tests in any language.
 OwnTests run_by_make() {
   std::optional<std::string> makefile;
-  for (const char* file : {"GNUmakefile", "makefile", "Makefile"}) {  // make reads the first one that's there
+  for (const char* file : {"GNUmakefile", "makefile", "Makefile"}) {  // make reads the first that exists
     if (!makefile) makefile = whole_file(file);
   }
   if (!makefile || makefile->find("CMAKE generated file") != std::string::npos) return {};
@@ -131,7 +131,7 @@ OwnTests find_project_tests(const std::vector<std::string>& cmake_arguments,
     found.push_back(run_by(manager, manager == "bun" ? "run test" : "test"));  // `bun test` ignores the script.
   }
   std::erase_if(found, [](const OwnTests& tests) { return tests.commands.empty(); });
-  // Projects in other languages have Python scripts, too.
+  // Projects in other languages have Python scripts too, so a Python test alone doesn't make a Python project.
   if ((found.empty() || is_python_project(files)) && any_file_matches(files, python, python_test))
     found.push_back(run_by_pytest(files, any_file_matches(files, python, std::regex("benchmark"))));
   if (found.empty()) return {};

@@ -32,7 +32,7 @@ class ProjectsWithTests : public testing::Test {
   const harness::TemporaryFolder folder_;
 };
 
-TEST_F(ProjectsWithTests, RunThemByTheUsualCommand) {
+TEST_F(ProjectsWithTests, GetTheUsualTestCommand) {
   EXPECT_EQ(found_in({{"Makefile", "check: words\n\t./words\n"}}).commands, Commands{"make check"});
   EXPECT_EQ(found_in({{"Makefile", "test:\n\tpytest\n"}, {"test_a.py", "def test_a(): pass\n"}}).commands,
             Commands{"make test"});

@@ -20,7 +20,8 @@ void append(std::vector<T>& to, const std::vector<T>& more) {
   to.insert(to.end(), more.begin(), more.end());
 }
 
-// Merges the recipe of one ecosystem into the project's. A project can have several, such as Go and Python.
+// Merges the recipe of one ecosystem into the project's recipe. A project can have several ecosystems, such as Go and
+// Python.
 void add(Recipe& all, Recipe more) {
   if (!more.has_suite()) {  // keep its suites only to report their problems
     if (!more.obstacle.empty()) all.left_out.push_back(more.what + ": " + more.obstacle);
@@ -89,7 +90,7 @@ Recipe recipe_here(Search search) {
   std::stable_sort(ecosystems.begin(), ecosystems.end(),
                    [](const Ecosystem& a, const Ecosystem& b) { return a.rank < b.rank; });
   Recipe found;
-  std::vector<Recipe> unfinished;  // without a suite
+  std::vector<Recipe> unfinished;  // recipes without a usable suite
   bool has_native = false;
   for (const Ecosystem& ecosystem : ecosystems) {
     if (ecosystem.builds_native && (has_native || !search.has_native)) continue;
@@ -104,7 +105,7 @@ Recipe recipe_here(Search search) {
     }
   }
   if (found.what.empty()) {
-    // A part that failed may be the one with the benchmarks, so it comes before those that simply have none.
+    // An ecosystem that failed may be the one with the benchmarks, so prefer it to those that simply have none.
     std::vector<Recipe> failed;
     std::ranges::copy_if(unfinished, std::back_inserter(failed),
                          [](const Recipe& recipe) { return !recipe.problem().empty(); });

@@ -27,8 +27,8 @@ struct SetupAction {
 // The setup that a CI job needs before it can build the project.
 struct Preparation {
   std::vector<std::string> packages = {};  // Debian packages
-  std::vector<std::string> commands = {};  // shell commands that then run in the project's folder
-  std::string programs = {};               // folders to add to PATH, which the commands fill, or ""
+  std::vector<std::string> commands = {};  // shell commands to run afterwards in the project's folder
+  std::string programs = {};               // folders that `commands` install into, for PATH; or ""
   std::string image = {};                  // for GitLab, whose machines have no compilers; "" for Debian
   std::vector<SetupAction> actions = {};   // GitHub's counterpart of the image
 };
@@ -36,7 +36,7 @@ struct Preparation {
 struct Recipe {
   std::string what = {};  // a description for the user; "" if the folder has no such project
   std::vector<std::string> commands = {};
-  std::vector<std::string> artefacts = {};  // only those that the user names
+  std::vector<std::string> artefacts = {};  // only artefacts that the user specified
   std::vector<FoundSuite> suites = {};
   Preparation preparation = {};
   std::string build_folder = {};           // a folder that holds only the build, or ""
@@ -46,7 +46,7 @@ struct Recipe {
   bool has_build = true;                   // false if the build system is unknown
   bool sure = true;                        // false if nothing can be measured yet
   OwnTests tests = {};
-  std::string runner = {};  // The user has to type this before swarmperf, such as "uv run ".
+  std::string runner = {};  // the prefix that the user has to type before swarmperf, such as "uv run "
 
   bool has_suite() const;  // whether any suite can be measured as it is
   // Explains why nothing can be measured; "" if something can, or if the project simply has no benchmark.

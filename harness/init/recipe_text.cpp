@@ -37,7 +37,8 @@ std::string commented(const std::string& text) {
   return out;
 }
 
-// Returns the `better` setting for the printed metrics. If there are several, only those that it names are measured.
+// Returns the `better` setting for the printed metrics. If there are several metrics, only those listed in the setting
+// are measured.
 std::string better_line(std::vector<harness::PrintedNumbers::Number> numbers) {
   const auto has_no_direction = [](const harness::PrintedNumbers::Number& number) { return !number.better; };
   const bool is_alone = numbers.size() < 2,
@@ -59,7 +60,7 @@ void move_builds_to_suites(Recipe& recipe) {
   const bool has_several = std::count_if(recipe.suites.begin(), recipe.suites.end(), is_usable) > 1;
   for (FoundSuite& suite : recipe.suites) {
     if ((!has_several && suite.built_by.empty()) || !is_usable(suite)) suite.build.clear();
-    // With --build, the recipe has other commands.
+    // Keep only the commands that are in the recipe, because --build may have replaced the suite's commands.
     std::erase_if(suite.build, [&](const std::string& command) { return std::erase(recipe.commands, command) == 0; });
   }
 }

@@ -36,7 +36,7 @@ std::string archive_at(const std::string& address) {
   if (std::smatch project; std::regex_match(address, project, on_github))
     folder = project[1].str() + "/releases/download/v{version}";
   while (folder.ends_with('/')) folder.pop_back();
-  // The job runs on an x86-64 runner by default, whichever processor this machine has.
+  // The job runs on an x86-64 runner by default, regardless of this machine's processor.
   if (!folder.ends_with(".tar.xz")) folder += "/swarmperf-{version}-linux-x86_64.tar.xz";
   replace_all(folder, "{version}", SWARMPERF_VERSION);
   return folder;

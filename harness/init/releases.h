@@ -15,17 +15,18 @@ struct Sources {
   std::string commit;
 };
 
-// Returns the address of the releases that this program belongs to, or "" if it isn't an official build.
+// Returns the address at which this program's releases are published, or "" if this isn't an official build.
 std::string built_in_releases();
 
-// Returns the URL of this version's archive. `address` is a folder, in which {version} is replaced, a GitHub project,
-// or the archive itself. Throws Error(usage) for an invalid address.
+// Returns the URL of this version's archive. `address` is a folder (which may contain the placeholder {version}), a
+// GitHub project, or the archive itself. Throws Error(usage) for an invalid address.
 std::string archive_at(const std::string& address);
 
 // Downloads the archive and returns its checksum, or "" if that fails.
 std::string sha256_of(const std::string& archive);
 
-// The clone that this program was built in, if others can reach its origin (cmake/built_from.cmake).
+// The repository and commit that this program was built from, if others can reach that repository
+// (cmake/built_from.cmake).
 extern const Sources built_from;
 
 // Parses the argument of `init --sources`: ADDRESS or ADDRESS#COMMIT. The default commit is the one that this program

@@ -85,7 +85,8 @@ bool installs_or_publishes(const std::string& program, const ShellWords& words) 
       program.starts_with("pip") || program.starts_with("python") ||
       is_listed(program, {"cargo", "cmake", "conda", "corepack", "cypress", "gem", "go", "make", "mamba", "maturin",
                           "meson", "mvn", "ninja", "pdm", "playwright", "poetry", "pre-commit", "rustup", "uv"});
-  // With a variable such as PREFIX=out, make may well install into the project. Its dry run shows that.
+  // With a variable such as PREFIX=out, make may well install into the project. The dry run of that call shows where it
+  // writes.
   if (program == "make" &&
       std::ranges::any_of(words, [](const std::string& word) { return word.find('=') != std::string::npos; }))
     return false;

@@ -11,8 +11,8 @@ struct ShellEffects {
   std::string outside_change = {};  // the first command that installs, publishes or writes outside the project, or ""
 };
 
-// The lines start in `folder`, or in the one that make's "Entering directory" names. The project is the repository
-// around the current folder. Scripts that the commands start aren't read.
+// Each line runs in `folder`, or in the folder given by make's "Entering directory" message. The project is the
+// repository that contains the current folder. Scripts that the commands start aren't read.
 ShellEffects effects_of(const std::string& lines, const std::string& folder = ".");
 
 }  // namespace setup

@@ -16,7 +16,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The project is a folder in a temporary one, so that ../changed is outside of it.
+// The project is a subfolder of a temporary folder, so that ../changed is outside the project.
 class ProjectChores : public testing::Test {
  protected:
   ProjectChores() {
@@ -34,7 +34,7 @@ class ProjectChores : public testing::Test {
   const harness::TemporaryFolder folder_;
 };
 
-TEST_F(ProjectChores, AreKnownByTheirCommands) {
+TEST_F(ProjectChores, AreRecognisedByTheirCommands) {
   for (const char* line : {"pip install -r dev.txt", "cc a.c && CC=cc python3 -m pip install .", "sudo ldconfig",
                            "npm i -g tsx", "npx playwright install", "go install ./...", "cp words /usr/local/bin",
                            "touch ../x", "echo x >> ~/.bashrc", "cd .. && mkdir x", "cc -o ../x a.c", "make install",
@@ -56,7 +56,7 @@ TEST_F(ProjectChores, AreNotRunByADryRun) {
   EXPECT_FALSE(dry_run_make("").is_build());
 }
 
-TEST_F(ProjectChores, AreSeenInOtherMakefiles) {
+TEST_F(ProjectChores, AreDetectedInNestedMakefiles) {
   std::ofstream("Makefile") << "all:\n\tfor d in sub; do $(MAKE) -C $$d; done\n";
   std::ofstream("sub/Makefile") << "all:\n\tcc -o ../words ../words.c\n";
   EXPECT_TRUE(dry_run_make("").is_build());
@@ -75,7 +75,7 @@ TEST_F(ProjectChores, AreNotRunAsTheDefaultTarget) {
   EXPECT_TRUE(recipe_here({}).commands.empty()) << "in a Python project, not even if it compiles";
 }
 
-TEST_F(ProjectChores, AreNotRunOnTheWayToABenchmark) {
+TEST_F(ProjectChores, AreNotRunAsPrerequisitesOfABenchmark) {
   std::ofstream("Makefile") << "all:\nbench_words: words.c tools\n\tcc -o $@ $<\ntools:\n\ttouch ../changed\n";
   EXPECT_NE(recipe_here({}).problem().find("init didn't run `make bench_words`"), std::string::npos);
 }

@@ -44,7 +44,7 @@ std::string variables_of(const std::string& command) {
   return env_prefix.empty() ? "" : "env" + env_prefix + " ";
 }
 
-// For example, `cargo bench` also runs divan benches.
+// Returns whether the tool's command runs suites of this kind. For example, `cargo bench` also runs divan benches.
 bool tool_runs_suite(SuiteKind tool, SuiteKind suite) {
   return suite == tool || (tool_of(tool).command_compiles && &language_of(tool) == &language_of(suite));
 }
@@ -81,8 +81,9 @@ std::string unknown_build_message(const std::string& program, const std::string&
       program, harness::quoted(command));
 }
 
-// Returns the recipe for a command that starts a known benchmark tool. The project's needs are taken from the suites
-// that init finds itself. cargo and go compile as they run, so the programs that they build are started instead.
+// Returns the recipe for a command that starts a known benchmark tool. The build steps and environment are taken from
+// the suites that init finds by itself. cargo and go compile every time they run, so the recipe starts the built
+// programs instead.
 Recipe recipe_for_tool(const std::string& command, SuiteKind kind, Search& search) {
   search.may_build = true;
   search.has_native = false;
@@ -160,7 +161,7 @@ std::optional<SuiteKind> tool_that_printed(const Outcome& outcome) {
   return std::nullopt;
 }
 
-// Runs the suite once to detect its kind, as far as the output shows it. Throws Error(usage) if it fails.
+// Runs the suite once to detect its kind, judging by its output. Throws Error(usage) if the run fails.
 void detect_kind_by_running(FoundSuite& suite, const std::string& program) {
   const std::string& command = suite.command;
   const Outcome outcome = run_with(command, {});
@@ -262,7 +263,7 @@ Recipe recipe_for_command(const std::string& given, const std::vector<std::strin
     Recipe recipe = recipe_for_tool(command, *tool, search);
     if (!build.empty()) {
       recipe.commands = build;
-      recipe.remarks.clear();  // they were about the commands that init found
+      recipe.remarks.clear();  // they refer to the replaced commands
     }
     return recipe;
   }

@@ -1,5 +1,5 @@
 // Sets up a suite that the user gives as a command, such as './tool 3000000' or 'python3 -m pytest bench'. The command
-// is run before it's written to bench.toml, because only that shows its kind and its requirements.
+// is run before it's written to bench.toml, because only running it reveals its kind and its requirements.
 #pragma once
 
 #include <optional>
@@ -10,8 +10,8 @@
 
 namespace setup {
 
-// Returns a recipe with only this suite. It's built by `build`, or else by the project's build system. Throws
-// Error(usage) if the command is invalid or fails.
+// Returns a recipe with only this suite. The suite is built by the commands in `build`, or else by the project's build
+// system. Throws Error(usage) if the command is invalid or fails.
 Recipe recipe_for_command(const std::string& given, const std::vector<std::string>& build, Search search);
 
 // Infers the better direction from a metric's name, if it's unambiguous: less for parse_ms, more for words_per_second.

@@ -43,7 +43,7 @@ class UserSuites : public testing::Test {
   const harness::TemporaryFolder folder_;
 };
 
-TEST_F(UserSuites, ToolsAreKnownByTheirNames) {
+TEST_F(UserSuites, ToolsAreRecognisedByName) {
   const auto tool = [](const std::string& command) { return tool_in(harness::split_arguments(command)); };
   EXPECT_EQ(tool("python3 -m pytest benchmarks"), SuiteKind::pytest);
   EXPECT_EQ(tool("env A=1 cargo bench --bench speed"), SuiteKind::criterion);
@@ -90,7 +90,7 @@ TEST_F(UserSuites, OtherKindsAreDetectedFromTheOutput) {
             SuiteKind::nanobench);
 }
 
-// Running a jar of JMH to its end takes many minutes, but it lists its benchmarks in a moment.
+// A full run of a JMH jar takes many minutes, but listing its benchmarks is quick.
 TEST_F(UserSuites, AJmhJarIsOnlyListed) {
   std::ofstream("speed.jar") << "META-INF/BenchmarkList";
   write_script(
@@ -153,7 +153,7 @@ TEST_F(UserSuites, FindTheBuiltProgramBehindWrappers) {
   EXPECT_TRUE(lacks_build_of("nice ./unbuilt", "unbuilt"));
 }
 
-TEST(BetterByName, IsOnlyKnownIfTheNameLeavesNoDoubt) {
+TEST(BetterByName, IsInferredOnlyFromUnambiguousNames) {
   for (const char* name : {"tables_per_second", "tokens/s", "bytes_per_ms"})
     EXPECT_EQ(better_by_name(name), harness::Better::more) << name;
   for (const char* name : {"parse_ms", "total_seconds", "peak_bytes"})
@@ -206,7 +206,7 @@ TEST_F(UserSuites, AGoOrRustProgramIsBuiltByItsTool) {
             Commands{"cargo build --release --example speed"});
 }
 
-TEST_F(UserSuites, ACommittedMakefileStaysAsItIsUnlessItNeedsConfigure) {
+TEST_F(UserSuites, ConfigureIsSkippedUnlessACommittedMakefileNeedsIt) {
   write_script("echo done");
   fs::copy("tool", "configure");
   std::ofstream("tool.c").flush();
@@ -295,7 +295,7 @@ TEST_F(UserSuites, CratesOutsideOfTheWorkspaceAreBuiltToo) {
       << recipe.commands[1];
 }
 
-// The script prints output for cargo that can't be parsed.
+// When the script is called as cargo, it prints output that can't be parsed.
 TEST_F(UserSuites, AreKeptIfAnotherToolOfTheProjectFails) {
   for (const char* file : {"go.mod", "Cargo.toml"}) std::ofstream(file).flush();
   std::ofstream("x_test.go") << "func BenchmarkSum(b *testing.B) {}\n";

@@ -15,7 +15,7 @@ namespace {
 
 using namespace harness;
 
-// Replaces the first occurrence of `what`. The templates contain every such text, so a missing one is a bug.
+// Replaces the first occurrence of `what`. The template must contain `what`; if it doesn't, that's a bug.
 void replace_in_template(std::string& text, const std::string& what, const std::string& replacement) {
   const std::size_t at = text.find(what);
   if (at == std::string::npos) throw Error(Exit::internal, "the workflow has no '" + what + "'");
@@ -120,7 +120,7 @@ JobFile file_of_job(Ci ci, const std::string& root, const std::string& folder) {
   const auto is_free = [&](const std::string& text) {
     return text.empty() || text.find(line_of_folder(ci, folder)) != std::string::npos;
   };
-  // GitLab prefers a job of the main file to one of the same name in an included file.
+  // In GitLab, a job in the main file overrides a job of the same name in an included file.
   const std::string first = ci == Ci::gitlab ? text_of(main_file) : "", job = performance_job_in(first);
   if (ci == Ci::gitlab && (first.empty() || (!job.empty() && !has_other_content(first))) && is_free(job))
     return {main_file, Job().name};

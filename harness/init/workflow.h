@@ -1,5 +1,6 @@
 // Generates the CI jobs that init writes, from the templates in ci/, which the build embeds. pull_request.yml and
-// gitlab.yml install a release. The files of the same names in ci/sources replace that step by building swarmperf.
+// gitlab.yml install a release. The files of the same names in ci/sources replace the installation with a build from
+// source.
 #pragma once
 
 #include <string>
@@ -34,7 +35,7 @@ Ci ci_here();
 bool uses_lfs(const std::string& root);
 
 // file_of_job() returns the file, relative to the repository's `root`, and the name for the job of `folder`. If a job
-// exists for another folder, that one keeps its file, and the new one gets a different name.
+// already exists for another folder, it keeps its file, and the new job gets a different name.
 struct JobFile {
   std::string path, name;
 };

@@ -25,7 +25,7 @@ TEST(JobText, WithAReleaseNothingIsBuilt) {
   }
 }
 
-TEST(JobText, WithoutAReleaseTheSourcesAreBuiltAndKept) {
+TEST(JobText, WithoutAReleaseTheSourcesAreBuiltAndCached) {
   for (const Ci ci : {Ci::github, Ci::gitlab}) {
     // The step that installs packages comes next, so test both with and without it.
     for (const Preparation& needed : {Preparation{}, Preparation{.packages = {"libbenchmark-dev"}}}) {
