@@ -162,7 +162,7 @@ class RandomIdeas : public TryApply, public testing::WithParamInterface<unsigned
     return files;
   }
 
-  // Makes room for a file, replacing folders by files and the reverse. Ignored files are never touched.
+  // Makes room for a file, replacing folders with files or vice versa. Ignored files are never touched.
   bool clear(const std::string& path) {
     const auto collides = [&](const auto& file) {
       return (file.first + "/").starts_with(path + "/") || path.starts_with(file.first + "/");

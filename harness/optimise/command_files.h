@@ -21,7 +21,7 @@ std::vector<SimpleCommand> simple_commands(const std::string& text, const std::s
 // Returns the lines of a Makefile that define `target`: each rule with its recipe.
 std::string make_rule(const std::string& makefile, const std::string& target);
 
-// Returns the command of a script of package.json, with those that npm runs before and after it.
+// Returns the command of a script in package.json, along with those of its `pre` and `post` scripts.
 std::string npm_script(const std::string& package, const std::string& name);
 
 }  // namespace referee

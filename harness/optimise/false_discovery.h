@@ -4,7 +4,7 @@
 //
 // Each idea gets a share of the 5 %, and all shares add up to 1. That alone gives the second guarantee. The share grows
 // with the number of ideas kept so far: after ten kept ideas, one more mistake is a smaller fraction of them. This is
-// e-LOND. Its first guarantee holds even though each idea depends on earlier answers, and several ideas are tried at
+// e-LOND. The first guarantee holds even though each idea depends on earlier answers, and several ideas are tried at
 // the same time. Source: Z. Xu and A. Ramdas, "Online multiple testing with e-values", 2024.
 #pragma once
 

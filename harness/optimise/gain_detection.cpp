@@ -14,7 +14,7 @@ namespace {
 
 using gate::Call;
 
-// The bet sizes that are averaged. The best one is the change divided by the variance: it's 128 for a change of 8 %
+// The bet sizes that are averaged. The optimal size is the change divided by the variance: 128 for a change of 8 %
 // with a standard deviation of 2.5 %, 312 for 0.5 % with 0.4 %, and 8 for 0.5 % with 2.5 %.
 constexpr std::array stakes = {12.5, 50.0, 200.0, 800.0, 3200.0};
 

@@ -79,7 +79,8 @@ void replace_submodules(const std::string& root, const std::string& from, const 
   }
 }
 
-// Git creates only an empty folder for a submodule that `from` lacks. Its clone still exists, so nothing is fetched.
+// Git creates only an empty folder for a submodule that `from` lacks. The submodule's clone still exists, so nothing is
+// fetched.
 void restore_missing_submodules(const std::string& root, const std::string& from, const std::string& to) {
   for (const Difference& difference : differences(root, 'A', from, to)) {
     if (difference.is_submodule && !fs::exists(root + "/" + difference.path + "/.git")) {
@@ -187,7 +188,8 @@ std::vector<std::string> LoopRepository::add_new_files(const LoopVersions& loop,
   };
   std::vector<std::string> paths =
       git_paths("ls-files -z --others --exclude-standard -- " + harness::only_sources(root_, store_, environment));
-  // After an edit of the rules, `git add --all` stages ignored files by accident. `git add --force` is no accident.
+  // After the ignore rules are edited, `git add --all` may stage formerly ignored files by accident, so check staged
+  // files too. Files added with `git add --force` are deliberate, and are kept.
   const std::vector<std::string> staged = git_paths("diff-index --cached -z --name-only --diff-filter=A HEAD");
   if (!staged.empty()) {
     std::set<std::string> unforced(staged.begin(), staged.end());
@@ -245,7 +247,7 @@ bool LoopRepository::was_rebased(const std::string& best) const {
   const std::string head = this->head();
   const std::string last = harness::git(fmt::format("rev-parse --verify --quiet {}", last_head_ref), root_).output;
   if (last.empty() || is_ancestor(last, head) || is_ancestor(best, head)) return false;
-  // An amended commit has the same parents as before. A new message or a squash changes no files.
+  // An amended commit has the same parents as before. Rewording or squashing commits doesn't change the tree.
   const auto parents = [&](const std::string& commit) {
     return git("show --no-patch --format=%P " + commit, "looking at your branch");
   };
@@ -272,7 +274,7 @@ void LoopRepository::advance(const std::string& commit) {
                 "the idea is kept, but your branch has a new commit, so add it yourself: git add --all && git commit");
   }
   try {
-    // Update the index first. An interruption in between then leaves the idea staged, rather than its reversal.
+    // Update the index first. An interruption before HEAD moves then leaves the idea staged, not its revert.
     reset_index(commit, activity);
     git(fmt::format("update-ref -m 'swarmperf try' HEAD {0} {0}^1", commit), activity);
   } catch (const Error& error) {
@@ -295,7 +297,7 @@ std::vector<std::string> LoopRepository::skipped_commit_steps() const {
 
 void LoopRepository::replace(const std::string& from, const LoopVersions& loop) {
   const std::string activity = "restoring the best version", &to = loop.based_on;
-  // An idea contains ignored files only if they were committed or added by force. They stay in the work tree.
+  // An idea contains ignored files only if they were committed or added by force. Such files stay in the work tree.
   std::vector<std::string> added;
   for (const Difference& difference : differences(root_, 'D', from, to)) added.push_back(difference.path);
   const std::set<std::string> ignored = ignored_files(loop).among(added);
@@ -307,7 +309,8 @@ void LoopRepository::replace(const std::string& from, const LoopVersions& loop) 
     check_nothing_in_the_way(root_, difference, removed);
   ShellResult dry_run;
   try {
-    // Pretend that `from` is checked out, so that git changes only the files that differ, and none edited since.
+    // Pretend that `from` is checked out, so that git changes only the files that differ, and never one that was edited
+    // since.
     reset_index(from, activity);
     update_index("--force-remove", {ignored.begin(), ignored.end()}, root_, activity);
     // Don't overwrite files that exist but aren't in `from`. They were ignored, so no idea's commit has a copy.
@@ -344,7 +347,8 @@ std::vector<std::string> LoopRepository::new_files(const LoopVersions& loop) con
 bool LoopRepository::is_half_replaced() const {
   const ShellResult from =
       harness::git("rev-parse --verify --quiet " + quoted(fmt::format("{}^{{tree}}", replacement_ref)), root_);
-  // The index holds the old files until replace() finishes. If the user has changed it since, they've dealt with them.
+  // The index holds the old files until replace() finishes. If the index has changed since, assume that the user has
+  // already cleaned up.
   return from.exit == 0 && harness::git("write-tree", root_).output == from.output;
 }
 
@@ -353,12 +357,12 @@ std::optional<UnfinishedOperation> LoopRepository::unfinished_operation() const 
   const auto has_ref = [&](const std::string& name) {
     return harness::git("rev-parse --verify --quiet " + name, root_).exit == 0;
   };
-  // A rebase comes first, because it merges and picks commits itself.
+  // Check for a rebase first, because a rebase itself merges and cherry-picks commits.
   if (has_file("rebase-apply/applying")) return UnfinishedOperation{"git am", "git am --continue"};
   if (has_file("rebase-apply") || has_file("rebase-merge"))
     return UnfinishedOperation{"a rebase", "git rebase --continue"};
   if (has_ref("MERGE_HEAD")) return UnfinishedOperation{"a merge", "git commit --no-edit"};
-  // Between two commits of a series, only the list of the remaining ones shows that it isn't finished.
+  // Between two commits of a series, only git's to-do list shows that the series isn't finished.
   std::string next;
   std::ifstream(folder_ + "/sequencer/todo") >> next;
   if (next == "revert" || has_ref("REVERT_HEAD")) return UnfinishedOperation{"a revert", "git revert --continue"};

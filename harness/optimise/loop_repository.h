@@ -19,13 +19,13 @@ struct SavedFiles {
   std::vector<std::string> left_out;           // files that git used to ignore, although it no longer does
 };
 
-// The start of a loop, and the version that a work tree is based on. An idea can't un-ignore a file that either
-// ignores.
+// The start of a loop, and the version that a work tree is based on. An idea can't un-ignore a file that is ignored in
+// either version.
 struct LoopVersions {
   std::string start, based_on;
 };
 
-// A git command that has stopped for the user, such as "a rebase", and the command that finishes it.
+// A git command that is paused and waiting for the user, such as "a rebase", and the command that finishes it.
 struct UnfinishedOperation {
   std::string name, finish;
 };
@@ -54,15 +54,15 @@ class LoopRepository {
 
   std::string based_on() const;  // "" if no loop has run in this work tree
   void base_on(const std::string& commit);
-  // Returns whether the branch has lost both the commit that was checked out at the last try and every commit with the
-  // files of `best`, as happens in a rebase onto newer commits.
+  // Returns whether the branch contains neither the commit that was checked out at the last try nor any commit with the
+  // same files as `best`. This happens after a rebase onto newer commits.
   bool was_rebased(const std::string& best) const;
 
   // Returns whether the first parent of `commit` is the checked-out commit.
   bool can_advance(const std::string& commit) const;
   // Moves the branch and HEAD to `commit`, whose files must already be in the work tree.
   void advance(const std::string& commit);
-  // Returns what `git commit` would do here and advance() doesn't, such as "run your pre-commit hook".
+  // Returns the steps that `git commit` would perform here but advance() skips, such as "run your pre-commit hook".
   std::vector<std::string> skipped_commit_steps() const;
   // Replaces the files, which must match `from`, with those of the best version, including submodules. Ignored files
   // stay. Throws Error(usage) if files were changed in the meantime, or if a file that must stay is in the way.

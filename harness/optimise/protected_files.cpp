@@ -39,7 +39,8 @@ bool is_prose(const fs::path& path) {
   return Names{".md", ".rst", ".log"}.contains(path.extension()) || path.filename() == ".gitignore";
 }
 
-// Returns whether a path contains one of the words. "ParserBenchmark.java" and "parser_benchmark.cc" have "benchmark".
+// Returns whether a path contains one of the words. For example, "ParserBenchmark.java" and "parser_benchmark.cc" both
+// contain "benchmark".
 bool has_path_word(const std::string& path, const Names& words) {
   std::string word;
   unsigned char last = 0;
@@ -87,7 +88,7 @@ class EditReview {
     const Names editable = changed(rules_.editable_paths), protected_paths_changed = changed(rules_.protected_paths);
     for (const std::string& path : changed({":/"})) {
       const std::string shown = from_project(path);
-      if (shown == "bench.toml" && !files_.contains(path)) continue;  // init has just written the first rules
+      if (shown == "bench.toml" && !files_.contains(path)) continue;  // init has just created the file
       if (shown == "bench.toml" || shown == "baselines/acknowledged.toml") {
         if (!harness::have_same_values(text_in(best_, path), text_in(idea_, path)))
           reviewed.refused.push_back({Protection::rules, shown});
@@ -208,7 +209,7 @@ class EditReview {
     Names paths;
     for (const std::string& name :
          harness::split_at_nul(harness::checked_output(found, versions_.root(), review_activity)))
-      paths.insert(name.substr(best_.size() + 1));  // git puts "COMMIT:" before it
+      paths.insert(name.substr(best_.size() + 1));  // strips git's prefix "COMMIT:"
     return paths;
   }
 
@@ -282,7 +283,7 @@ class EditReview {
   const fs::path project_folder_;                        // the project's folder
   Names files_;                                          // all files of the best version
   Names benchmark_files_, check_files_, suite_scripts_;  // named by the commands in bench.toml
-  std::map<std::string_view, Names> declaring_;          // by marker
+  std::map<std::string_view, Names> declaring_;          // files that contain each marker
   std::optional<std::string> benchmark_sources_;
 };
 

@@ -28,7 +28,7 @@ struct ReviewedEdits {
   std::vector<std::string> unmatched = {};  // patterns of LoopRules::protected_paths that match no file
 };
 
-// Compares two commits. `project` is the folder of bench.toml, and `rules` are those of `best`.
+// Compares two commits. `project` is the folder of bench.toml, and `rules` come from the commit `best`.
 ReviewedEdits review_edits(const LoopRepository& versions, const std::string& project, const harness::LoopRules& rules,
                            const std::string& best, const std::string& idea);
 

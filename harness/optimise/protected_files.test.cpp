@@ -50,7 +50,7 @@ TEST_F(EditsOfAnIdea, MayChangeOnlyTheCommentsOfTheRules) {
               UnorderedElementsAre("bench.toml", "baselines/acknowledged.toml"));
 }
 
-TEST_F(EditsOfAnIdea, MayNotChangeABenchmarkInAnyLanguageWhateverItsFileIsCalled) {
+TEST_F(EditsOfAnIdea, MayNotChangeBenchmarksRegardlessOfLanguageOrFileName) {
   const Texts benchmarks = {{"google.cpp", "BENCHMARK(parse);"},
                             {"catch.cpp", "  BENCHMARK(\"parse\") {"},
                             {"nano.cc", "ankerl::nanobench::Bench().run("},

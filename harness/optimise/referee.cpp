@@ -22,7 +22,7 @@ using namespace harness;
 
 namespace {
 
-constexpr double quick_check_s = 5;  // checks this quick run before the measurement
+constexpr double quick_check_s = 5;  // checks that take at most this long run before the measurement
 constexpr double longest_check_s = 3600;
 
 bool is_kept(const Idea& idea) { return idea.answer == Answer::kept; }
@@ -49,7 +49,7 @@ std::string describe_commits(std::string text, const Idea& idea) {
   return text;
 }
 
-// Stores the total gain, given a verdict that compares the best version with the start.
+// Sets the idea's total gain from a verdict that compares the best version with the start.
 void set_total_gain(const Verdict& v, Idea& idea) {
   idea.total = relative_change(v.change, v), idea.total_lo = relative_change(v.lo, v),
   idea.total_hi = relative_change(v.hi, v);
@@ -493,7 +493,7 @@ void Referee::report_newer_best(const Loop& loop, TryResult& result) const {
 void Referee::suggest_merge_commands(const std::string& files, bool is_faster, TryResult& result) const {
   if (result.newer_best.empty()) return;
   const std::string head = versions_.head(), committed = versions_.tree_of(head), &idea = result.idea.commit;
-  // git stash takes a new file only if it's in the index, and git merge doesn't overwrite one that isn't.
+  // git stash saves a new file only if it's in the index, and git merge refuses to overwrite an untracked file.
   if (versions_.tree_of(files) != committed)
     result.merge = fmt::format("git reset -q {} :/ && git stash && ", short_commit(files));
   result.merge += "git merge --no-edit " + short_commit(result.newer_best);

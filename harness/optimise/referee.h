@@ -40,7 +40,7 @@ struct TryResult {
   harness::Exit broken_by = harness::Exit::build;
   std::string newer_best = {}, newer_best_words = {};  // set if another work tree kept a version
   std::string merge = {};                              // the command that merges that version into this branch
-  std::string pick = {};  // the command that then puts this idea on top, if that may be even faster
+  std::string pick = {};  // the command that reapplies this idea after the merge, if that may be even faster
   std::vector<std::string> remarks = {};
   bool has_checks = false;
 };
@@ -54,7 +54,7 @@ struct TotalGain {
 
 class Referee {
  public:
-  // Calls Engine::compare() with the given stopping rule, or with the gate's if it's null.
+  // Calls Engine::compare() with the given stopping rule, or with the gate's rule if the pointer is null.
   using Compare = std::function<harness::ComparisonResult(const harness::Request&, const harness::StoppingRule*)>;
 
   Referee(Compare compare, LoopRepository& versions, harness::Journal& journal, harness::Listener& listener)

@@ -306,7 +306,7 @@ TEST_F(OptimisationLoop, ReportsFilesThatACheckWrote) {
   EXPECT_THAT(result.remarks[0], HasSubstr("other.log and 1 more are neither committed nor ignored"));
 }
 
-// Users do this with notes that must survive. Git ignores them, so no idea's commit has a copy.
+// Users untrack notes that must survive a restore. Git then ignores the notes, so no idea's commit has a copy.
 TEST_F(OptimisationLoop, LeavesFilesThatAreNoLongerTracked) {
   for (const char* name : {"notes.txt", "same.txt", "removed.txt"}) project_.write(fs::path("tree") / name, "best");
   project_.git("add --all");
