@@ -35,7 +35,7 @@ void join_aggregates(Launch& launch) {
     const auto is_smaller = [&](const Sample& spread) {
       return spread.iterations == iterations && spread.values[0] < mean->second->values[0];
     };
-    // A deviation of 0 was left out, because no time is 0.
+    // A deviation of 0 has no row, because importers drop times of 0.
     const bool has_deviation = deviation == times.end() ? iterations > 1 : is_smaller(*deviation->second);
     if (median->second->iterations != iterations || !has_deviation) continue;
     stems.insert(stem);

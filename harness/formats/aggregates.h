@@ -1,5 +1,5 @@
 // Google Benchmark prints a benchmark with repetitions as X_mean, X_median, X_stddev and X_cv, and tools that copy its
-// rows keep them as four benchmarks. They're one, whose value is the median.
+// rows keep them as four benchmarks. They are really one benchmark, whose value is the median.
 #pragma once
 
 #include "harness/model.h"

@@ -1,5 +1,5 @@
-// Parses numbers in local notations, as spreadsheets save them: most of Europe writes 1.170,5, France 1 170,5 and
-// Switzerland 1'170.5. If nothing in a file shows whether 1.170 means 1170, the number is rejected.
+// Parses numbers in locale-specific notations, as spreadsheets save them: most of Europe writes 1.170,5, France 1 170,5
+// and Switzerland 1'170.5. If nothing in a file shows whether 1.170 means 1170, the number is rejected.
 #pragma once
 
 #include <array>
@@ -19,8 +19,8 @@ class Decimals {
   // Returns the number with a decimal point and no thousands separators. Other text is returned unchanged. Throws
   // BadFormat if the number is ambiguous, such as 1.170 in a file that also has 900.
   std::string with_point(const std::string& text, const std::string& group = "") const;
-  // Returns a number that was assumed to have decimals without any evidence in the file, or "". That only happens in
-  // files with semicolons.
+  // Returns the first number whose separator was assumed to be a decimal separator without any evidence in the file, or
+  // "". Such guesses are reported only for semicolon-separated files.
   std::string guessed() const;
 
  private:

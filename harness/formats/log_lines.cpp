@@ -37,7 +37,7 @@ std::size_t time_stamp_length(std::string_view text) {
 }  // namespace
 
 std::string printed_line(std::string_view line) {
-  // GitHub's command line puts job and step before the time, with tabs between them.
+  // GitHub's CLI prints the job and the step before the time stamp, separated by tabs.
   for (std::size_t begin = 0; begin < std::min(line.size(), max_log_prefix);) {
     if (const std::size_t stamp = time_stamp_length(line.substr(begin)); stamp > 0) {
       line.remove_prefix(begin + stamp);

@@ -12,7 +12,7 @@ namespace harness {
 
 class RepeatedNames {
  public:
-  // Returns "sum" the first time, then "sum #2", and adds a finding about that.
+  // Returns "sum" the first time, then "sum #2" and so on. Adds a finding for each numbered name.
   std::string next(const std::string& name);
 
   std::vector<Finding> findings;

@@ -12,8 +12,8 @@ namespace harness {
 
 class SkippedRecords {
  public:
-  // Calls `read`, which either reads a whole record or throws BadFormat. `where` is the prefix of the message about a
-  // member of the wrong type.
+  // Calls `read`, which either reads a whole record or throws BadFormat. `where` is the location that prefixes the
+  // message if a JSON member has the wrong type.
   void attempt(const std::string& where, const std::function<void()>& read);
   // `what` begins with the location in the file, like the message of BadFormat.
   void add(const std::string& what) { reasons_.push_back(what); }

@@ -1,4 +1,5 @@
-// Decodes files that are compressed with gzip, are in UTF-16 as PowerShell's > writes it, or have a byte-order mark.
+// Decodes files that are compressed with gzip, are in UTF-16 (which PowerShell's > operator writes), or have a
+// byte-order mark.
 #pragma once
 
 #include <string>
@@ -8,8 +9,8 @@ namespace harness {
 // Returns UTF-8 without a byte-order mark. Throws BadFormat if gzip data is damaged, truncated or too large.
 std::string plain_text(std::string bytes);
 
-// Converts text that isn't valid UTF-8 from Windows code page 1252, which includes Latin-1. Returns whether it did;
-// text that isn't valid in that code page either is left unchanged.
+// If the text isn't valid UTF-8, converts it from Windows code page 1252, which includes Latin-1. Returns whether the
+// text was converted. Text that isn't valid in that code page either is left unchanged.
 bool make_utf8(std::string& text);
 
 }  // namespace harness

@@ -61,7 +61,7 @@ std::string jmh(const std::string& mode, const std::string& unit, const std::str
          more + "}";
 }
 
-TEST_F(FormatsForeign, ModesOfJmhAreSeveralSeries) {
+TEST_F(FormatsForeign, EachJmhModeIsASeparateSeries) {
   EXPECT_THAT(
       read("[" + jmh("thrpt", "ops/us", R"("rawData":[[0.5]])") + "," + jmh("avgt", "min/op", R"("rawData":[[2.0]])") +
            "," + jmh("sample", "us/op", R"("rawDataHistogram":[[[[1.5,9],[50,1]]]])") + "," +
@@ -161,7 +161,7 @@ TEST_F(FormatsForeign, GoTextIsRead) {
               ElementsAre("BenchmarkA/n-10 time s less: 5e-09", "BenchmarkA/n-100 time s less: 7e-09"));
 }
 
-TEST_F(FormatsForeign, GoResultsOfSeveralSettingsStayApart) {
+TEST_F(FormatsForeign, GoResultsWithDifferentSettingsAreKeptSeparate) {
   EXPECT_THAT(read("commit: a\nBenchmarkF-8 9 100 ns/op\nBenchmarkF-8 9 101 ns/op\nBenchmarkG-8 9 7 ns/op\n"
                    "commit: b\nBenchmarkF-8 9 200 ns/op\n"),
               ElementsAre("BenchmarkF/commit=a time s less: 1e-07 1.01e-07", "BenchmarkG time s less: 7e-09",
@@ -182,7 +182,7 @@ TEST_F(FormatsForeign, GoNamesMayContinueInLowerCase) {
   EXPECT_THAT(findings, HasSubstr("BenchmarkB: not imported")) << "spaces instead of tabs";
 }
 
-TEST_F(FormatsForeign, JmhResultsOfSeveralSettingsStayApart) {
+TEST_F(FormatsForeign, JmhResultsWithDifferentSettingsAreKeptSeparate) {
   EXPECT_THAT(read("[" + jmh("avgt", "s/op", R"("rawData":[[1]])", R"(,"threads":1)") + "," +
                    jmh("avgt", "s/op", R"("rawData":[[4]])", R"(,"threads":4)") + "]"),
               ElementsAre("a.B/threads=1 time s less: 1", "a.B/threads=4 time s less: 4"));
@@ -326,7 +326,7 @@ TEST_F(FormatsForeign, BrokenRowsAreReported) {
     EXPECT_THAT(findings, HasSubstr(row));
 }
 
-TEST_F(FormatsForeign, TablesAreReadAsATerminalShowsThem) {
+TEST_F(FormatsForeign, TerminalControlCodesInTablesAreHandled) {
   EXPECT_THAT(read("c  \x1b[1mfastest\x1b[0m │ slowest │ median │ mean │ samples │ iters\n"
                    "50%\r╰─ a  1 ns │ 3 ns │ \x1b[32m2 ns\x1b[0m │ 2 ns │ 1 │ 1\n"),
               ElementsAre("c::a time s less: 2e-09"));
@@ -349,7 +349,7 @@ TEST_F(FormatsForeign, ThreadedTimesAgreeAcrossGoogleBenchmarkVersions) {
   EXPECT_THAT(findings, HasSubstr("the sum was divided by their number"));
 }
 
-TEST_F(FormatsForeign, ATableIsReadAsASpreadsheetSavesIt) {
+TEST_F(FormatsForeign, ReadsCsvSavedByASpreadsheet) {
   EXPECT_THAT(read("Results of Monday\n\nBenchmark;Value;Unit\nx;812,4;ns\ny;1.000,5;ns\nTotal;1812,9;ns\n"),
               ElementsAre("x time s less: 8.124e-07", "y time s less: 1.0005e-06"));
   EXPECT_THAT(findings, HasSubstr("Total: not imported: line 6 sums up the others"));

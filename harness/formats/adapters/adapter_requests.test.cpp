@@ -115,7 +115,7 @@ TEST(Rounds, ReadTheResultsOfAProcessOnce) {
   EXPECT_EQ(reads, 1);
 }
 
-TEST(Catch2Suites, SpendLittleOnBenchmarksThatWereNotAskedFor) {
+TEST(Catch2Suites, SpendLittleTimeOnUnrequestedBenchmarks) {
   const std::vector<Benchmark> all = benchmarks_named({"t/a", "t/b", "t/c", "t/d", "t/e", "u/a"});
   const auto arguments_with = [&](std::size_t index, double seconds) {
     return arguments_for(SuiteKind::catch2, {.benchmarks = {all[index]}, .seconds = seconds, .all = all});
@@ -125,7 +125,7 @@ TEST(Catch2Suites, SpendLittleOnBenchmarksThatWereNotAskedFor) {
   EXPECT_THAT(arguments_with(0, 0.06), HasSubstr("--benchmark-samples 300 --benchmark-warmup-time 2 "));
 }
 
-TEST(GoSuites, SelectEachBenchmarkByAnAlternative) {
+TEST(GoSuites, SelectEachBenchmarkByARegexAlternative) {
   EXPECT_THAT(arguments_for(SuiteKind::go, {.benchmarks = benchmarks_named({"B/x/y", "C", "A/y", "B/x"})}),
               HasSubstr("-test.bench=^C$|^A$/^y$|^B$/^x$ "));
   SuiteSpec spec;
@@ -134,7 +134,7 @@ TEST(GoSuites, SelectEachBenchmarkByAnAlternative) {
   unsetenv("OLD_GO");
 }
 
-// Otherwise, the only sample would be the first call, with all lazy initialisation.
+// A single sample would measure only the first call, which includes all lazy initialisation.
 TEST(DivanSuites, GetSeveralSamplesEvenIfDivanStartsSlowly) {
   std::vector<Benchmark> benchmarks = benchmarks_named({"m::a"});
   benchmarks[0].about_s = 0.005;
@@ -145,7 +145,7 @@ TEST(DivanSuites, GetSeveralSamplesEvenIfDivanStartsSlowly) {
               HasSubstr(" --max-time=0.0700 "));
 }
 
-TEST(DivanSuites, SetTheThreadsOnlyIfAllNamesGiveThem) {
+TEST(DivanSuites, SetThreadCountsOnlyIfEveryNameHasOne) {
   const auto arguments_with = [](const std::vector<std::string>& names) {
     return arguments_for(SuiteKind::divan, {.benchmarks = benchmarks_named(names), .seconds = 0.01});
   };

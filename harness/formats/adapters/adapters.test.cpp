@@ -149,7 +149,7 @@ TEST(VitestSuites, RunTheirFilesInTheSameOrderInBothVersions) {
 }
 
 // pnpm installs Vitest in the folder of a workspace's package, which is where init's command starts it.
-TEST(VitestSuites, HaveTheVersionOfTheFolderInWhichTheyStart) {
+TEST(VitestSuites, UseTheVersionInstalledInTheirWorkingDirectory) {
   const TemporaryFolder folder;
   std::filesystem::create_directories(folder.path + "/packages/one/node_modules/vitest");
   std::ofstream(folder.path + "/packages/one/node_modules/vitest/package.json") << R"({"version": "5.1.2"})";
@@ -190,7 +190,7 @@ TEST(UntestedTools, AreComparedAtThePrecisionOfTheLimits) {
   EXPECT_EQ(why_untested(mitata, "1.0.34"), "");
 }
 
-// A garbage collector that assumes more cores than there are gets in the way of the measuring thread.
+// A garbage collector that assumes more cores than are available disturbs the measuring thread.
 TEST(GoSuites, HaveOneThreadOnASharedCore) {
   const auto processors = [](bool shares_core, bool spreads, const std::vector<std::string>& arguments) {
     const TemporaryFolder folder;
@@ -251,8 +251,8 @@ TEST(Catch2Suites, ReportTheFirstFailure) {
   EXPECT_THAT(reason(""), HasSubstr("name their tag in the command, as in ./tests '[bench]'")) << "it ends with 2";
 }
 
-// Their mean alone would be spoilt by one interruption, such as the millisecond here.
-TEST(Catch2Suites, HaveTheirSamplesFromTheClockOfASharedCore) {
+// Catch2 reports only the mean, which a single interruption would distort, such as the 1 ms delay in this test.
+TEST(Catch2Suites, TakeSamplesFromClockReadingsOnASharedCore) {
   const TemporaryFolder folder;
   const AdapterRequest question = {.shares_core = true, .answer = folder.path + "/answer"};
   Command command;
@@ -261,7 +261,7 @@ TEST(Catch2Suites, HaveTheirSamplesFromTheClockOfASharedCore) {
   adapter.ask(question, command);
   ASSERT_EQ(command.added.at(fair_clock::readings_variable), question.answer);
 
-  // Catch2 reads the clock again and again to warm up, then before and after each sample.
+  // Catch2 reads the clock repeatedly to warm up, then before and after each sample.
   std::ofstream file(question.answer, std::ios::binary);
   fair_clock::IntervalFilter intervals;
   std::int64_t now_ns = 0;
@@ -306,7 +306,7 @@ TEST(AsvSuites, MaySkipABenchmarkWhileItRuns) {
   EXPECT_EQ(launch.failure, "it needs a file");
 }
 
-TEST(AsvSuites, MeasureSeveralBenchmarksWithOneStart) {
+TEST(AsvSuites, MeasureSeveralBenchmarksInOneProcess) {
   SuiteSpec spec;
   spec.kind = SuiteKind::asv;
   spec.command = {"env", "PYTHONPATH=" SWARMPERF_SOURCES "/harness/formats/adapters/fixture", "python3", "benchmarks"};
@@ -352,7 +352,7 @@ TEST(GoSuites, SelectWithoutTheGomaxprocsSuffix) {
   EXPECT_EQ(pattern("4"), "-test.bench=^BenchmarkSort$/^of-10-4$") << "then the reader knows it";
 }
 
-// JMH refuses to start while another one runs on the machine.
+// By default, JMH refuses to start while another JMH instance is running on the machine.
 TEST(JmhSuites, AreListedWhileOthersRun) {
   Command command;
   command.arguments = {"java", "-jar", "x.jar"};
@@ -371,7 +371,7 @@ TEST(JmhSuites, AreListedWithoutRunningUnlessAnErrorWouldEndTheList) {
   }
 }
 
-// Without this name, swarmperf would judge by JMH's main thread, which only waits for the one that measures.
+// Without this name, swarmperf would judge by JMH's main thread, which only waits for the measuring thread.
 TEST(JmhSuites, NameTheMeasuringThread) {
   Benchmark one;
   one.suite_name = "org.x.Sort.run/size=10";
@@ -381,7 +381,7 @@ TEST(JmhSuites, NameTheMeasuringThread) {
   EXPECT_EQ(command.added["SWARMPERF_CLOCK_THREAD"], "org.x.Sort.run-jmh-worker-1");
 }
 
-// JMH exits with 0 in that case, and its results lack the benchmark.
+// If a benchmark fails, JMH still exits with 0, and omits the benchmark from its results.
 TEST(JmhSuites, ListAFailingBenchmarkAndReportItsError) {
   SuiteSpec spec;
   spec.kind = SuiteKind::jmh;
@@ -422,7 +422,7 @@ TEST(CriterionSuites, OldVersionsGetWholeSeconds) {
   EXPECT_EQ(seconds({"env", "-C", "part", "SIZE=1", "./new"}), "0.0100");
 }
 
-TEST(CriterionSuites, GetNoNumberOfSamplesInQuickMode) {
+TEST(CriterionSuites, GetNoSampleSizeInQuickMode) {
   const auto arguments_for_request = [](std::vector<std::string> arguments) {
     Command command;
     command.arguments = std::move(arguments);
@@ -473,8 +473,8 @@ TEST(AdapterOfScripts, AFailedBenchmarkDoesNotHideOthersInItsProcess) {
   EXPECT_EQ(launches[2].samples.at(0).series.benchmark, "Sort/a, b");
 }
 
-// The example of docs/suite-protocol.md.
-TEST(AdapterOfTheManual, MakesASuiteOfAnyProgram) {
+// Tests the example in docs/suite-protocol.md.
+TEST(AdapterOfTheManual, TurnsAnyProgramIntoASuite) {
   SuiteSpec spec;
   spec.command = {"python3", SWARMPERF_SOURCES "/docs/examples/adapter.py", "printf",
                   "begin\nparse 12.5 ms\nsort 3 us\n"};

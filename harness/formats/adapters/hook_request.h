@@ -14,8 +14,8 @@ bool is_short_run(const AdapterRequest& request);
 // Writes the request as JSON next to its result file, and returns the path.
 std::string write_hook_request(const AdapterRequest& request);
 
-// Returns whether the request includes this benchmark; an empty one includes all. Parsers skip the others, so that a
-// failed benchmark doesn't hide those that were measured in the same process.
+// Returns whether the request includes this benchmark; an empty request includes all. Parsers skip benchmarks that
+// weren't requested, so that one failure doesn't hide the other results from the same process.
 bool is_requested(const AdapterRequest& request, const std::string& name);
 
 }  // namespace harness

@@ -12,10 +12,11 @@ namespace harness {
 // are merged. `format` is the name of an import format. Both throw BadFormat.
 std::vector<Sample> samples_at(const std::string& path, const std::string& format);
 std::vector<Sample> samples_in(const std::string& text, const std::string& format);
-// The same for records that have already been parsed.
+// Merges the samples of records that have already been parsed, in the same way.
 std::vector<Sample> joined_samples(std::vector<Record> records);
 
-// Replaces the values of each sample by their mean. A plain run has several if the user's command asks for them.
+// Replaces the values of each sample with their mean. A plain run has several values if the user's command asks for
+// repetitions.
 std::vector<Sample> with_mean_values(std::vector<Sample> samples);
 
 }  // namespace harness
