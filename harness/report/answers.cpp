@@ -23,7 +23,7 @@ json answer_facts(const std::string& question, const std::string& answer, const 
   return {{"question", visible(question)}, {"answer", answer}, {"tone", tone}, {"text", visible(text)}, {"to", to}};
 }
 
-// Returns a text such as "6 faster, 3 level", without the counts that are 0.
+// Returns a text such as "6 faster, 3 level", omitting counts of 0.
 std::string nonzero_counts(const std::vector<std::pair<std::size_t, const char*>>& counts) {
   std::vector<std::string> parts;
   for (const auto& [count, word] : counts) {
@@ -131,7 +131,7 @@ void add_answers(const Plan& plan, json& page) {
                        page);
     }
   }
-  if (answers.empty()) return;  // the headline already tells whether the must-haves are reached
+  if (answers.empty()) return;  // the headline already shows whether the must-haves are reached
   if (const std::optional<json> must_haves = must_have_answer(card))
     answers.insert(answers.begin() + std::ptrdiff_t(must_have_position), *must_haves);
   page["answers"] = std::move(answers);

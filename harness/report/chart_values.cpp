@@ -31,7 +31,7 @@ std::vector<Series> series_of_chart_row(const Budget& row, const std::vector<Ser
   return all;
 }
 
-// Returns a target that's about this series alone. Its limit doesn't matter, but its unit has to fit.
+// Returns a dummy target that selects only this series. The target's limit doesn't matter, but its unit has to match.
 Budget query_for_series(const Budget& row, const Series& series, const std::string& versus) {
   Budget query = row;
   query.benchmark = series.benchmark;
@@ -43,7 +43,8 @@ Budget query_for_series(const Budget& row, const Series& series, const std::stri
   return query;
 }
 
-// `speedup` is how many times as good ours is as the bound. It's at most 1, because the machine allows what ours does.
+// Returns the best value that the machine allows. `speedup` is our implementation's speed relative to the bound. It's
+// capped at 1, because the machine evidently allows whatever ours achieves.
 double chart_limit(const ChartValue& own, double speedup) {
   const bool more_is_better = own.result.unit == "x" || with_direction(own.series).better == Better::more;
   return more_is_better ? *own.result.value / speedup : *own.result.value * speedup;
@@ -72,7 +73,7 @@ std::vector<std::vector<ChartValue>> chart_values(const std::vector<budget::Char
     ++series_counts[s.series.lane];
     stored.push_back(std::move(s.series));
   }
-  // All charts share one scorecard, because making one reads every process of the run.
+  // All charts share one scorecard, because computing a scorecard reads every process of the run.
   std::vector<std::vector<ChartValue>> values(charts.size());
   budget::Targets queries;
   for (std::size_t chart = 0; chart < charts.size(); ++chart) {

@@ -1,5 +1,5 @@
 // Finds the values of the charts that a project declares. They're computed by the code that evaluates targets, so a
-// benchmark has the same number in a chart as in a target's row.
+// benchmark shows the same value in a chart as in the table of targets.
 #pragma once
 
 #include <cstddef>
@@ -15,14 +15,14 @@ namespace page {
 // One bar, or one point of a line.
 struct ChartValue {
   std::size_t row = 0;                // an index into the chart's rows
-  harness::Series series = {};        // the project's own side, if the value is a ratio
+  harness::Series series = {};        // for a ratio, the project's own implementation
   harness::BudgetResult result = {};  // always has a value
   std::optional<double> limit = {};   // the value of the row's `bound`, in the same unit
-  bool is_from_earlier_run = false;   // the newest run didn't measure it
+  bool is_from_earlier_run = false;   // the newest run lacks this value
 };
 
-// Returns the values of each chart, from the machine of the newest run. Of several platforms of one family, such as
-// native/avx2 and native/avx512, a row shows only the one that has the most results.
+// Returns the values of each chart, from the machine of the newest run. If a family has several platforms, such as
+// native/avx2 and native/avx512, a row shows only the platform with the most results.
 std::vector<std::vector<ChartValue>> chart_values(const std::vector<budget::Chart>& charts, harness::Store& store);
 
 }  // namespace page

@@ -24,7 +24,8 @@ namespace {
 
 using namespace harness;
 
-// Converts a change to the number that a chart shows: per cent if it's relative, else in the unit of the values.
+// Converts a change to the number that a chart shows: a percentage if the change is relative, and otherwise a
+// difference in the unit of the values.
 double chart_value(double change, const Series& series, double base) {
   const double signed_change = series.better == Better::more ? -change : change;
   if (const auto rate = ratio_of_rate(change, series, base)) return 100 * (*rate - 1);
@@ -76,7 +77,7 @@ json result_of(const Verdict& v, const ReportData& report) {
               {"steps", json::array()}});
   for (const std::string& function : v.changed_functions) out["functions"].push_back(visible(function));
   out.update(estimate_and_interval(v, base));
-  if (runs_unchanged_code(v))  // its verdict has a change of 0, which nobody measured
+  if (runs_unchanged_code(v))  // the verdict's change of 0 is assumed, not measured
     out.update({{"change", ""}, {"interval", ""}, {"middle", nullptr}, {"low", nullptr}, {"high", nullptr}});
   return out;
 }

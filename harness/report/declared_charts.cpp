@@ -26,7 +26,7 @@ std::string chart_value_text(double value, const std::string& unit) {
   return fmt::format("{:.{}f}×", value, value < 9.995 ? 2 : value < 99.95 ? 1 : 0);
 }
 
-// Returns the most important target that sets a limit on this very number, or null.
+// Returns the most important target that sets a limit on exactly this value, or null.
 const Budget* target_of_chart_value(const ChartValue& value, const Budget& row, const Plan& plan) {
   const Budget* found = nullptr;
   const Series& s = value.series;
@@ -101,7 +101,8 @@ json chart_bars(const budget::Chart& chart, const std::vector<ChartValue>& value
   return rows;
 }
 
-// Splits "swarm/agents=10/workers=2" at "agents" into 10 and "swarm/workers=2". The number is 0 if there is none.
+// Splits "swarm/agents=10/workers=2" at "agents" into 10 and "swarm/workers=2". The number is 0 if the parameter is
+// missing.
 std::pair<double, std::string> split_at_parameter(const std::string& benchmark, const std::string& parameter) {
   const std::size_t begin = benchmark.find("/" + parameter + "=");
   if (begin == std::string::npos) return {0, benchmark};

@@ -56,7 +56,7 @@ std::string state_text(const Session& s) {
              : "This session did not finish. The page shows what it had measured by then.";
 }
 
-// Returns the name that people use for a build: its ref or file, or its commit if the label is less informative.
+// Returns a readable name for a build: its ref, branch or file, or else its commit hash.
 std::string name_of(const std::optional<Build>& build) {
   if (!build) return "";
   const json details = json::parse(build->details, nullptr, false);

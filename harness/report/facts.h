@@ -12,8 +12,8 @@ json facts(harness::Store& store, const ReportOptions& options);
 std::optional<json> facts_of_two(harness::Store& store, const std::string& before, const std::string& after,
                                  const ReportOptions& options);
 
-// Reports on a session that is still running. `interim` holds its current verdicts, and `confirmations` those of the
-// benchmarks that are being measured again.
+// Reports on a session that is still running. `interim` holds its current verdicts, and `confirmations` holds the
+// verdicts of the benchmarks that are being measured again.
 json facts_so_far(harness::Store& store, const harness::Session& session, const std::vector<harness::Verdict>& interim,
                   const std::vector<harness::Verdict>& confirmations);
 

@@ -27,7 +27,7 @@ using trend::Block;
 using trend::CurrentChange;
 
 constexpr std::size_t max_charted_benchmarks = 2000, max_blocks = 40;
-constexpr std::size_t max_searched_blocks = 3;  // git looks up the changed functions for this many blocks
+constexpr std::size_t max_searched_blocks = 3;  // changed functions are looked up in git for this many blocks
 
 std::string size_text(const CurrentChange& s, double size) {
   const double base = s.history->reference.empty() ? s.before.value_or(0) : 0;
@@ -79,7 +79,8 @@ class BenchmarkCharts {
     }
   }
 
-  // Records a change that still persists. The first call for a benchmark wins, and the largest change comes first.
+  // Records a change that still persists. The first call for a benchmark wins, and callers pass the largest change
+  // first.
   void record_change(const CurrentChange& s, const Block& block, const std::string& tone, const json& steps) {
     json& benchmark = benchmarks_.at(machine_independent_key(s.history->stored.series));
     if (benchmark["change"] != "") return;

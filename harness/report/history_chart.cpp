@@ -77,7 +77,8 @@ json change_of(const ChangePoint& c, const SeriesHistory& h, const TimeAxis& axi
                                             level_text(c.after, c.reference, shown_unit(series)))}};
 }
 
-// Changes of times and rates are shown in per cent of the old value, those of fractions and counts as differences.
+// Changes of times and rates are shown as a percentage of the old value. Changes of fractions and counts are shown as
+// differences.
 bool has_relative_changes(const Series& series) {
   return has_ratios(series.kind) || (series.kind == MetricKind::count && is_rate(series.unit));
 }
@@ -87,8 +88,9 @@ double displayed_difference(double difference, const Series& series) {
   return series.kind == MetricKind::share ? 100 * difference : difference;
 }
 
-// Estimates how much two runs can differ without a change, in the unit of changes. 4.5 times the median distance of
-// neighbours is three standard deviations of normal noise, and is robust to a single step. A short history gives null.
+// Estimates how much two runs can differ without a change, in the unit of changes. For normal noise, 4.5 times the
+// median difference between consecutive runs is three standard deviations of that difference, and the median is robust
+// to a single step. Returns null for a short history.
 json noise_of(const std::vector<double>& values, const Series& series) {
   constexpr std::size_t min_steps = 10;
   std::vector<double> steps;

@@ -7,7 +7,7 @@
 
 namespace page {
 
-// `histories` has one entry for each kind of machine. The one with the newest value becomes the last line.
+// `histories` has one entry for each kind of machine. The history with the newest value becomes the last line.
 json chart_of(std::vector<const harness::SeriesHistory*> histories, const ReportData& report, const TimeAxis& axis);
 
 }  // namespace page

@@ -111,7 +111,7 @@ std::string as_html(json facts) {
   facts.erase("entry");
   typeset(facts);
   const std::string data = script_safe_json(facts);
-  // The nonce is the hash of all texts. No text can contain that hash, so no injected script can run.
+  // The nonce is the hash of all the page's data. The data can't contain its own hash, so no injected script can run.
   const std::string nonce = harness::hash_text(data);
   const std::string policy = fmt::format(
       "default-src 'none'; img-src data: blob:; style-src-elem 'nonce-{0}'; style-src-attr 'unsafe-inline'; script-src "

@@ -1,5 +1,5 @@
-// Writes the report as one HTML file that opens offline: the template of app/ with styles, script and facts inlined.
-// Users' text is escaped, and the content security policy forbids any script other than the program's.
+// Writes the report as one HTML file that opens offline: the template in app/, with styles, script and facts inlined.
+// User-supplied text is escaped, and the content security policy forbids any script other than our own.
 #pragma once
 
 #include <string>

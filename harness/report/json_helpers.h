@@ -14,7 +14,7 @@ namespace page {
 
 // Returns the anchor of a benchmark, which is the same in every report and on every machine: "bm-parse-3f9a1c22".
 std::string address_of(const harness::Series& series);
-// Returns the details that distinguish it from others of the same name: "node/simd, naive", or "".
+// Returns the details that distinguish a series from others with the same benchmark name: "node/simd, naive", or "".
 std::string about(const harness::Series& series, const ReportData& report);
 // Returns {"id", "name", "about"}.
 json named(const harness::Series& series, const ReportData& report);

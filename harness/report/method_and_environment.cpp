@@ -136,7 +136,7 @@ void add_method(const ReportData& report, json& page) {
   std::size_t repeated = 0, extra_runs = 0;
   for (const Launch& l : report.measured.launches) {
     repeated += l.aside == Aside::repeated;
-    extra_runs += l.aside == Aside::apart && l.side != Side::solo;  // a run only sets halves of ratios apart
+    extra_runs += l.aside == Aside::apart && l.side != Side::solo;  // in `run`, `apart` only marks halves of ratios
     if (set_aside(l) || (l.failure.empty() && l.exit == 0)) continue;
     const std::string why = !l.failure.empty() ? l.failure
                             : l.exit < 0       ? fmt::format("signal {}", -l.exit)

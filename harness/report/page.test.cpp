@@ -145,7 +145,7 @@ TEST_F(Page, ShowsWhichCommitMadeABenchmarkSlower) {
               HasSubstr("| BM_Parse | +50.0 % | 5.010 µs → 7.515 µs | Change 20, Ann, 21 Nov 2026 (a000000014) |"));
 }
 
-TEST_F(Page, EndsWithTheMachineThatMeasuredLast) {
+TEST_F(Page, DrawsTheMachineWithTheNewestRunLast) {
   for (int i = 0; i < 41; ++i) {
     const bool is_first = i % 2 == 0;
     run(i, (i < 20 ? 5e-6 : 7.5e-6) * (is_first ? 1 : 2), is_first ? "a machine" : "another one");
@@ -370,7 +370,7 @@ TEST_F(Page, HandlesZeroAndNegativeBaseValues) {
   EXPECT_EQ(results[1]["tolerance"], 0.25);
 }
 
-TEST_F(Page, BeginsWithWhatIsSlowerThanTheLastRelease) {
+TEST_F(Page, ListsSlowdownsSinceTheLastReleaseFirst) {
   Verdict v;
   v.series = Series{.benchmark = name_, .machine_class = "a machine"};
   v.verdict = VerdictKind::same;

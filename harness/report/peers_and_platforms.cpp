@@ -20,7 +20,7 @@ namespace {
 
 using namespace harness;
 
-// Uses only a run, because the times measured in a comparison aren't a version's absolute times.
+// Uses only the times from a run, because a comparison doesn't measure a version's absolute times.
 std::vector<SeriesSummary> times_of(const ReportData& report) {
   std::vector<SeriesSummary> out;
   if (!report.run) return out;

@@ -1,4 +1,5 @@
-// A project's plan: its targets and its declared charts, with their results. The top of the report shows it.
+// A project's plan: its targets and its declared charts, with their results. The plan is shown at the top of the
+// report.
 #pragma once
 
 #include <vector>
@@ -18,7 +19,7 @@ struct Plan {
 void add_declared_charts(const Plan& plan, json& page);  // the key `charts`
 void add_answers(const Plan& plan, json& page);          // the key `answers`: the score, must-haves and questions
 
-// Adds a warning about a file of the plan. The rest of the page doesn't need that file.
+// Adds a warning about a file of the plan. The rest of the page is still built without that file.
 void add_plan_warning(const std::string& subject, const std::string& text, json& page);
 
 }  // namespace page

@@ -143,7 +143,7 @@ TEST_F(PlanPage, DrawsLinesAcrossAParameterAndAnswersByATarget) {
   EXPECT_THAT(as_markdown(page), HasSubstr("**No** (50 agents: 50.00 ms"));
 }
 
-TEST_F(PlanPage, BeginsWithTheScoreAndCountsABenchmarkOnceAmongTheMustHaves) {
+TEST_F(PlanPage, ShowsTheScoreFirstAndCountsEachMissedBenchmarkOnce) {
   measure("dot", "own", 5e-6);
   const json page = report("", R"(target = [
     {id = "a", title = "a", tier = 1, target = "< 4 us", benchmark = "dot", group = "execution", bound = "memory is slow"},
@@ -156,7 +156,7 @@ TEST_F(PlanPage, BeginsWithTheScoreAndCountsABenchmarkOnceAmongTheMustHaves) {
   EXPECT_FALSE(page.contains("charts"));
 }
 
-TEST_F(PlanPage, WarnsOfAWrongDeclarationAndShowsTheRest) {
+TEST_F(PlanPage, WarnsAboutAnInvalidChartAndShowsTheRest) {
   measure_ratio("dot", 2);
   const auto warning = [&](const std::string& keys) {
     const json page = report("[[chart]]\ntitle = \"A\"\n" + keys);
@@ -175,7 +175,7 @@ TEST_F(PlanPage, WarnsOfAWrongDeclarationAndShowsTheRest) {
               HasSubstr("no target has the id 'x'"));
 }
 
-TEST_F(PlanPage, LeavesOutChartsThatAreAboutOtherBenchmarks) {
+TEST_F(PlanPage, OmitsChartsIfNoneOfTheirBenchmarksWasMeasured) {
   measure("parse", "own", 1e-6);
   const json page = report(chart_against_eigen);
   EXPECT_FALSE(page.contains("charts") || page.contains("answers"));

@@ -23,7 +23,7 @@ struct ReportOptions {
   std::string baseline = {};    // an earlier session whose values are also shown, or ""
   std::string repository = {};  // the project's URL, for links to commits, or ""
   std::string project = {};     // the folder with bench.toml, whose repository has the commits, or ""
-  std::string journal = {};     // the database with the ideas of optimisation loops; "" means the same one
+  std::string journal = {};     // the database with the ideas of optimisation loops; "" means the report's database
   bool is_served = false;       // if set, the page can link to the URLs of `serve`
 };
 
@@ -60,7 +60,8 @@ struct ReportData {
   void find_platforms();     // fills `platforms` from the session's launches
 };
 
-// Returns the session with that name, or the newest finished one for "". Returns nothing unless exactly one matches.
+// Returns the session with that name, or the newest finished session if `name` is empty. Returns nothing unless exactly
+// one matches.
 std::optional<harness::Session> session_by_name(const std::vector<harness::Session>& all, const std::string& name);
 
 // Returns nothing if no session has a report of its own. Throws Error(usage) for an unknown session name.

@@ -1,6 +1,7 @@
 // Charts how throughput scales with the number of agents, compared with linear scaling. The linear reference levels off
-// at the available parallelism: 1 for work timed by a thread's own clock, else the workers given in the name, else
-// the machine's cores. It never levels off for agents that wait for a server (delay_ms), because they need no core.
+// at the available parallelism: 1 for work timed by a thread's own clock, otherwise the number of workers in the
+// benchmark's name, or failing that the machine's core count. The reference never levels off for agents that wait for a
+// server (delay_ms), because they need no core.
 
 #include <algorithm>
 #include <limits>

@@ -64,7 +64,7 @@ std::string run_text(const Session& session) {
 void add_earlier(const ReportData& report, json& page) {
   const auto is_long = [](const SeriesHistory& h) { return h.points.size() >= trend::fewest_points; };
   const std::vector<SeriesHistory>& histories = report.trends.histories;
-  if (report.is_comparison() || std::any_of(histories.begin(), histories.end(), is_long)) return;  // use the history
+  if (report.is_comparison() || std::any_of(histories.begin(), histories.end(), is_long)) return;  // trend covers it
   const std::optional<ComparedRuns> compared = compare_with_earlier(report.measured.session, *report.store);
   if (!compared) return;
   page["grounds"].push_back(changes_since(*compared) + ".");
@@ -139,7 +139,7 @@ void add_slowdowns(const ReportData& report, json& page) {
   std::set<std::int64_t> known;
   for (const Regression& r : all) known.insert(r.id);
   for (Regression& r : report.store->history().regressions()) {
-    if (!known.contains(r.id)) all.push_back(std::move(r));  // it's on another metric, or one without a history
+    if (!known.contains(r.id)) all.push_back(std::move(r));  // its series wasn't scanned or has no history
   }
   const auto rank = [](const Regression& r) {
     return std::pair(r.state == RegressionState::fixed          ? 2

@@ -12,7 +12,7 @@ class TimeAxis {
  public:
   explicit TimeAxis(const ReportData& report);
 
-  // Returns the position of a session, or nothing if it's in no history.
+  // Returns the position of a session, or nothing if no history contains it.
   std::optional<std::size_t> position(std::int64_t session) const;
   std::size_t size() const { return points_.size(); }
   // Describes the period from the first run to the last: "30 commits, 1 to 30 Nov 2026".

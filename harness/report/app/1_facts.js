@@ -1,4 +1,4 @@
-// Reads the facts of this page. harness/report/ writes them, with every number, verdict and command; the other scripts only draw them.
+// Reads the facts of this page: every number, verdict and command, as computed by the C++ code in harness/report/. The other scripts only draw them.
 const facts = JSON.parse(document.getElementById("facts").textContent);
 const {benchmarks = [], results = [], profiles = [], processes = []} = facts;
 

@@ -46,7 +46,7 @@ function drawBars({rows, axis, ratio, textOf, pitch}, width, height) {
     }
     y += pitch * Math.max(1, bars.length) + 7;
   }
-  // A tick has no text if that would overlap the previous one.
+  // A tick's label is omitted if it would overlap the previous label.
   let taken = -Infinity;
   const ticks = axis.ticks.map(([value, text]) => {
     const half = letter * text.length / 2 + 2, hasRoom = x(value) - half > taken;

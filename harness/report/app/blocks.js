@@ -1,4 +1,4 @@
-// Shows the open slowdowns, grouped by the commit that caused them: the largest with its chart and next steps, the others below it.
+// Shows the open slowdowns, grouped by the commit that caused them. The largest slowdown gets a chart and next steps, and the others are listed below it.
 // If there are many commits, only the first is expanded, and the others form a list with sparklines.
 
 // The colour comes from the block, because one benchmark may be slower on one machine and faster on another.
@@ -17,7 +17,7 @@ function blocks(id, open = true) {
       drawnLater(benchmark)));
     card.fill = () => {
       card.fill = () => {};
-      // A slowdown that a gate found on a branch is in no run, so the chart wouldn't show it.
+      // A slowdown that a gate found on a branch doesn't appear in any run, so the chart wouldn't show it.
       const isRun = !to || runs.some(({commit}) => commit === to);
       card.append(make("div.two", isRun ? history(benchmark) : make("p.muted", "A gate found this. The history has no run of the commit."), steps(first.steps)));
       if (!others.length) return;
@@ -43,7 +43,7 @@ const drawnLater = (benchmark) => {
   return whenSeen(place, () => place.replaceChildren(spark(benchmark)));
 };
 
-// Lists every benchmark, those that changed first.
+// Lists every benchmark, starting with those that changed.
 function allBenchmarks() {
   const newest = (one) => (linesOf(one).at(-1)?.points.at(-1)?.value ?? 0) / 10 ** one.decimals;
   const rowOf = (one) => [listed(one), drawnLater(one), changeOf(one.tone, one.change, one.since && `since ${one.since}`), [one.value, newest(one)]];

@@ -1,5 +1,5 @@
 // Compares two runs, at #compare=OLDER..NEWER. This is the only thing that the page computes itself, from its histories.
-const hasSessions = facts.served && !facts.live;  // `serve` has a page for each session and for any two commits; `watch` hasn't
+const hasSessions = facts.served && !facts.live;  // `serve` has a page for each session and for any two commits; `watch` doesn't
 
 function chooser(from, to) {
   const choose = (label, chosen) => make("select", {"aria-label": label, change: () => { location.hash = `compare=${ends.map((end) => end.value).join("..")}`; }},

@@ -22,7 +22,7 @@ function make(kind, ...parts) {
 const counted = (number, word) => `${number.toLocaleString("en")} ${word}${number === 1 ? "" : word.endsWith("s") ? "es" : "s"}`;
 const signs = {worse: "▲ ", better: "▼ ", "": ""};
 
-// Finds a long prefix that most names share. It's omitted from lists, because narrow columns would show nothing else.
+// Finds a long prefix that most names share. The prefix is omitted from lists, because narrow columns would show nothing else.
 const common = (() => {
   const names = [...new Set([...benchmarks, ...results].map((one) => one.name))].sort(), middle = names[names.length >> 1] || "";
   const beginnings = [...middle.matchAll(/[/:.]/g)].map(({index}) => middle.slice(0, index + 1)).filter(({length}) => length >= 16 && length < 1000);
@@ -42,7 +42,7 @@ function listed(one) {
   return make("span", name, one.about && make("small", one.about));
 }
 
-// The program's sentences have commands and names in backticks.
+// Converts the backticks around commands and names in swarmperf's sentences to <code> elements.
 const prose = (text) => text.split("`").map((part, i) => i % 2 ? make("code", part) : part);
 
 const link = (words, address) => /^https?:/.test(address || "") ? make("a", {href: address, rel: "noreferrer"}, words) : words;
@@ -68,7 +68,7 @@ function steps(list, title = "Next", way = "") {
     make("p", what, " ", make("button.copy", {type: "button", "aria-label": `Copy: ${what}`, click: copy(command)}, "Copy"), make("code", wordsOf(command)))));
 }
 
-// Creates a collapsible section. A collapsed one is only built when it's opened, searched or printed.
+// Creates a collapsible section. The content of a collapsed section is only built when it's opened, searched or printed.
 function part(id, title, note, build, open = true) {
   const node = make("details.part", {id, open}, make("summary", make("h2", title), note && make("span.muted", note)));
   node.fill = () => {

@@ -1,5 +1,6 @@
-// Wraps a chart with a caption, a link, and a button that saves it as an image. The chart is drawn when it scrolls into view, and again
-// for a new width, a new colour scheme or printing. `draw(width, zoom)` returns an element, with all sizes multiplied by `zoom`.
+// Wraps a chart with a caption, a link, and a button that saves it as an image. The chart is drawn when it scrolls into view, and
+// redrawn when the width or the colour scheme changes, and for printing. `draw(width, zoom)` returns an element, with all sizes
+// multiplied by `zoom`.
 const waiting = new Map();
 const seen = new IntersectionObserver((entries) => {
   for (const {target, isIntersecting} of entries) if (isIntersecting) drawNow(target);

@@ -6,7 +6,7 @@ function history(benchmark, {height = 230} = {}) {
   const {tolerance, changes, limits = [], tone} = benchmark, unit = 10 ** benchmark.decimals;
   const columnOf = (points) => points.reduce((column, {at, value}) => { column[position.get(at)] = value; return column; }, new Array(places.length).fill(null));
   const columns = lines.map(({points}) => columnOf(points));
-  // A change that persists is coloured from the run in which it appeared, on the machine that shows it.
+  // If a change persists, the points from its first run onwards are coloured, on the line of the machine that shows it.
   const began = tone ? changes.findLast((change) => change.tone === tone && change.kind !== "spike")?.at : undefined;
   const changed = lines.find(({points}) => points.some(({at}) => at === began));
   const coloured = columnOf(changed ? changed.points.filter(({at}) => at >= began) : []);

@@ -1,4 +1,4 @@
-// Draws values against a parameter, such as the number of agents. The colour shows the platform, and the dashes the benchmark.
+// Draws values against a parameter, such as the number of agents. The colour shows the platform, and the dash pattern shows the benchmark.
 function lineChart({id, title, lines, axis, across}) {
   const dashes = lineDashes(lines, lines.map(({name}) => name)), height = 200;
   const stroke = (i, d) => make(`path.${platformClass(lines[i].platform)}`, {d, "stroke-dasharray": dashes[i].join(" ")});
@@ -13,7 +13,7 @@ function drawLines({lines, axis, across, stroke}, width, height) {
   const left = longest(axis.ticks.map(([, text]) => text)) + 10, right = width - longest(lines.map(endOf)) - 10, top = 8, bottom = height - 20;
   const along = axisPosition({log: first > 0 && last > 100 * first, from: first, to: last}), up = axisPosition(axis);
   const x = (value) => left + (right - left) * (last > first ? along(value) : 0.5), y = (value) => bottom - (bottom - top) * up(value);
-  // Each line ends with its last value. These texts move up if they would overlap.
+  // Each line is labelled with its last value. Labels move up if they would overlap.
   let free = bottom + 4;
   const ends = [...lines].sort((a, b) => a.points.at(-1).value - b.points.at(-1).value).map((line) => {
     const at = Math.min(free, y(line.points.at(-1).value) + 4);

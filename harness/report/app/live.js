@@ -1,5 +1,5 @@
 // Adds the live parts of `watch`: the progress of a session, and this machine's queue. The page reloads when the state changes, but not
-// while text is selected or the keyboard is in use, because the reader would lose their position each second. If the program doesn't
+// while text is selected or the keyboard is in use, because the reader would lose their position each second. If swarmperf doesn't
 // respond, the page keeps the last state.
 function progress() {
   if (!facts.live) return undefined;

@@ -17,7 +17,7 @@ let seed = 1;
 const random = () => { seed = seed * 48271 % 2147483647; return seed / 2147483647; };
 const page = (kind, title, more) => ({schema: 1, tool: "0.1.0", kind, title, kicker: ["sample"], headline: [[title, "worse"]], grounds: ["One sentence with `code`."], repository: "", served: false, ...more});
 
-// Every tenth benchmark became slower, by up to 60 %, each at a commit of its own.
+// Every tenth benchmark became slower, by up to 60 %, each at a different commit.
 function history({commits = 30, count = 4, name = (i) => `BM_${i}`, subject = (i) => `Change number ${i}`} = {}) {
   const benchmarks = Array.from({length: count}, (_, i) => {
     const at = i % 10 ? -1 : 5 + (i * 7) % (commits - 10), size = 1.1 + (i % 60) / 120, levels = [];

@@ -3,7 +3,7 @@ const platformColours = new Map([["native", "native"], ["node", "node"], ["chrom
 const platformColour = (platform = "") => platformColours.get(platform.split("/")[0]) || "ink";
 const platformClass = (platform) => `platform.${platformColour(platform)}`;
 
-// Returns a dash pattern for each line. Lines with the same key get the same one; by default, those of one colour differ.
+// Returns a dash pattern for each line. Lines with the same key get the same pattern. By default, lines of the same colour get different patterns.
 function lineDashes(lines, keys = lines.map(({platform}, i) => lines.slice(0, i).filter((other) => platformColour(other.platform) === platformColour(platform)).length)) {
   const patterns = [[], [6, 4], [2, 3], [10, 3, 2, 3]], distinct = [...new Set(keys)];
   return keys.map((key) => patterns[distinct.indexOf(key) % patterns.length]);

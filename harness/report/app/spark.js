@@ -1,4 +1,4 @@
-// Draws a history as a sparkline. All share one scale, so that equal heights mean equal changes in every row.
+// Draws a history as a sparkline. All sparklines share one scale, so that equal heights mean equal changes in every row.
 const spark = (() => {
   const width = 300, height = 40, edge = 4;
   const middleOf = ({tolerance, lines}, values) => tolerance ? (tolerance.low + tolerance.high) / 2 : lines.length ? [...values].sort((a, b) => a - b)[values.length >> 1] : 1;

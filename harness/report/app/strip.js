@@ -1,4 +1,4 @@
-// Draws a strip plot: the change of each pair as a point, in front of the tolerance. It shows why the verdict is slower, same or unsure.
+// Draws a strip plot: the change of each pair as a point, over the tolerance band. The plot shows why the verdict is slower, same or unsure.
 // The scale is linear within the tolerance and logarithmic far from it, so that 3 % and 900 % both fit.
 function stripScale(some) {
   const own = some.filter((one) => one.pairs?.length), unit = own[0]?.unit, alike = own.filter((one) => one.unit === unit);

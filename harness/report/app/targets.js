@@ -13,7 +13,7 @@ function missedMustHaves() {
   return missed.length > 0 && make("section.card", {id: "must-haves"}, make("h2", "Must-haves that are missed"), missedTable(missed));
 }
 
-// The reason why this machine can't reach a target comes first. The note begins with it, too.
+// The reason why this machine can't reach a target is shown first. The note also begins with that reason, so restOfNote() strips it.
 const reasonOf = (one) => one.limited_by && make("span.reason", one.limited_by);
 const restOfNote = ({note, limited_by: reason = ""}) => reason && note.startsWith(reason) ? note.slice(reason.length).replace(/^; /, "") : note;
 

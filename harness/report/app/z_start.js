@@ -43,7 +43,7 @@ const overview = make("div",
   notes(true).length > 0 && make("section.notice", noted(notes(true))),
   isComparison ? [allResults(), queue(), failures(), answers(), missedMustHaves()]
     : [queue(), failures(), sinceTheRunBefore(), blocks("slower"), !facts.slower?.length && steps(facts.steps, "", "flat")],
-  // A project that declares its charts doesn't need those that are guessed from the names of benchmarks.
+  // A project that declares its charts doesn't need the charts that are inferred from benchmark names.
   declaredCharts(), eachTarget(), make("div.half", !facts.charts && [peers(), platforms(), growth()], score()),
   whereTimeGoes(),
   benchmarks.length > 0 && allBenchmarks(),

@@ -95,7 +95,7 @@ void send_more(Connection& connection) {
                              connection.response.size() - connection.sent, MSG_DONTWAIT | MSG_NOSIGNAL);
   if (count < 0 && errno != EAGAIN && errno != EINTR) connection.is_finished = true;
   connection.sent += std::size_t(std::max<ssize_t>(count, 0));
-  // The client closes the connection. Closing it here would discard data that the client hasn't read yet.
+  // Leave it to the client to close the connection. Closing it here would discard data that the client hasn't read yet.
   if (connection.has_sent()) shutdown(connection.fd, SHUT_WR);
 }
 

@@ -1,7 +1,8 @@
 // Serves a few small texts to browsers on this machine, over HTTP/1.1 with one connection per request. It listens only
 // on 127.0.0.1, and rejects requests that name another host, which defeats DNS rebinding.
 //
-// It's written from scratch because the program links no shared library, and Debian's HTTP servers for C++ are shared.
+// It's written from scratch because swarmperf is linked statically, and Debian ships its C++ HTTP servers only as
+// shared libraries.
 #pragma once
 
 #include <cstdint>
