@@ -1,5 +1,5 @@
-"""Allocations that are counted without Valgrind: shown next to the time, and judged if they're a metric. The suites are those of
-ci/studies/allocations.py, which allocate once more in each operation if EXTRA=1."""
+"""Tests counting allocations without Valgrind. The counts are shown next to the time, and judged if they're a selected metric. The
+suites come from ci/studies/allocations.py, and make one extra allocation in each operation if EXTRA=1."""
 
 import shutil
 import subprocess
@@ -35,7 +35,7 @@ BENCHMARK_MAIN();
 
 @pytest.fixture(scope="module")
 def suites(tmp_path_factory, quick_tool):
-    """A project with the suites, and a tool that has its preloaded libraries."""
+    """Creates a project with the suites, and a copy of swarmperf that includes the preloaded libraries."""
     folder = tmp_path_factory.mktemp("allocations")
     shutil.copytree(quick_tool.parent, folder / "tool", symlinks=True)
     for library in TOOL.parent.glob("swarmperf-*.so"):
@@ -55,7 +55,7 @@ def gate(project, command, *more, extra=1, kind="benchmark", metrics="allocation
 
 
 def changes(result):
-    """Returns the calls before and after, and the function, for each benchmark."""
+    """Returns, for each slower benchmark, the number of allocations before and after, and the function responsible."""
     assert result.code == 1, result.out + result.err
     found = {row["benchmark"]: row["allocations"] for row in result.json["results"] if row["verdict"] == "slower"}
     return {name: (round(change["base_calls"]), round(change["head_calls"]), change["function"]) for name, change in found.items()}
@@ -76,7 +76,7 @@ def test_an_unchanged_program_passes(suites):
 
 
 @pytest.mark.measures
-def test_a_change_is_shown_beside_the_time_and_does_not_block(suites):
+def test_a_change_is_shown_next_to_the_time_and_does_not_block(suites):
     comment = suites.folder / "comment.md"
     result = gate(suites, "./google", "-f", "tables", "--tolerance", "100%", "--markdown", str(comment), metrics="time")
     assert result.code == 0, result.out + result.err
@@ -85,7 +85,7 @@ def test_a_change_is_shown_beside_the_time_and_does_not_block(suites):
     assert "| 100 → 101 (" in comment.read_text().split("<details>")[0]
 
 
-def test_an_own_allocator_is_no_silent_pass(suites):
+def test_a_custom_allocator_does_not_pass_silently(suites):
     result = gate(suites, "./own", "-f", "tables")
     assert result.code == 3 and "an allocator of its own" in result.out, result.out + result.err
 
@@ -145,7 +145,7 @@ def test_python_counts_objects_that_are_freed_again(suites):
 
 @pytest.mark.skipif(shutil.which("go") is None, reason="needs Go")
 @pytest.mark.weekly
-def test_go_leaves_out_the_preparation(suites):
+def test_go_excludes_allocations_during_setup(suites):
     shutil.copytree(SOURCES / "go", suites.folder / "go")
     found = changes(gate(suites, "go test -C go .", "--json", "-f", "Prepared", kind="go"))
     assert found == {"BenchmarkPrepared": (1, 2, "allocating.copyToken")}

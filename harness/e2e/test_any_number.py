@@ -73,7 +73,7 @@ def test_try_handles_an_unchanged_metric_and_an_increase_from_zero(trained):
     assert trained.call("try", "-q").out == "dropped  train's errors is higher\n"
 
 
-def test_several_numbers_have_directions_of_their_own(trained):
+def test_each_metric_has_its_own_direction(trained):
     trained.write(bench_dot_toml=BENCH_TOML + 'exact = true\nbetter = { loss = "less", speed = "more" }\n',
                   train_dot_sh="echo METRIC loss=2.5; echo METRIC speed=100; echo METRIC hits=3\n")
     trained.commit("two numbers")
@@ -163,7 +163,7 @@ def test_init_infers_the_direction_from_common_names(theirs):
 
 
 @pytest.mark.parametrize("command", ["sh speed.sh", "npm run speed"])
-def test_init_keeps_the_name_by_which_results_are_stored(theirs, command):
+def test_init_keeps_the_existing_suite_name(theirs, command):
     theirs.write(speed_dot_sh="echo METRIC tables_per_second=208\n", speed_dot_txt="METRIC tables_per_second=208\n",
                  package_dot_json='{"scripts": {"speed": "cat speed.txt"}}',
                  bench_dot_toml=f'schema = 1\n[[suite]]\nname = "sh"\nkind = "metric"\ncommand = "{command}"\n')

@@ -74,7 +74,8 @@ fn main() {
 
 
 def add_crate_with_dependency(project: Any) -> pathlib.Path:
-    """The dependency comes from a folder that replaces the registry. It's a macro, which cargo builds as a shared library."""
+    """Adds a crate whose dependency comes from a folder that replaces the registry. The dependency is a procedural macro, which cargo builds as a
+    shared library."""
     home, log = project.folder.parent / "cargo", project.folder.parent / "log"
     crate = home / "crates/dependency"
     (crate / "src").mkdir(parents=True)

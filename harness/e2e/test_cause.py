@@ -1,4 +1,4 @@
-"""Tests that a slowdown comes with its function, line and commit. Each change makes a benchmark many times as slow."""
+"""Tests that a slowdown is reported with the function, line and commit that caused it. Each change makes a benchmark many times slower."""
 import json
 import pathlib
 import signal
@@ -25,7 +25,7 @@ def cause_of(result: Any) -> Any:
 
 
 def commit_branch(project: Any, files: dict[str, str]) -> tuple[str, str]:
-    """Commits the files between two commits that edit a note. Returns the base, and the commit with the files."""
+    """Commits the files between two commits that edit a note. Returns the base commit, and the commit that changed the files."""
     base = project.git("rev-parse", "HEAD")
     project.write(NOTES="one")
     project.commit("Add a note")
@@ -101,7 +101,7 @@ def test_a_commit_without_a_slow_line_is_bisected_within_the_time_limit(project:
 
 
 @pytest.mark.parametrize("flags, reason", [("-Wl,--strip-debug", "no debug information"), ("-s", "stripped")])
-def test_one_line_says_why_there_is_no_cause(project: Any, flags: str, reason: str) -> None:
+def test_a_note_explains_why_no_cause_is_named(project: Any, flags: str, reason: str) -> None:
     project.write(bench_dot_toml=(project.folder / "bench.toml").read_text().replace("c++ bench.o", f"c++ {flags} bench.o"), work_dot_h=SPLIT_H)
     project.commit("Strip it")
     project.write(work_dot_h=SLOW_H)
@@ -145,14 +145,14 @@ GO = {"go.mod": "module example.org/somebody/table\n\ngo 1.21\n",
 
 @pytest.mark.weekly
 @needs("go")
-def test_go_names_the_head_of_a_longer_loop(project: Any) -> None:
+def test_go_blames_the_loop_header_if_a_loop_gets_longer(project: Any) -> None:
     cause = gate_project(project, GO, "t.go", "1000", "9000")
     assert (cause["function"], cause["file"], cause["line"]) == ("table.Total", "t.go", 4)
 
 
 @pytest.mark.weekly
 @needs("go")
-def test_computing_is_not_blamed_for_a_sleep(project: Any) -> None:
+def test_a_longer_sleep_is_reported_as_waiting(project: Any) -> None:
     waiting = {"wait.go": 'package table\n\nimport "time"\n\nconst pause = 0\n\nfunc Wait() { time.Sleep(pause * time.Millisecond) }\n',
                "t.go": GO["t.go"].replace("1000", "500000"), "t_test.go": GO["t_test.go"].replace("sink += Total()", "sink += Total()\n\t\tWait()")}
     assert gate_project(project, GO | waiting, "wait.go", "pause = 0", "pause = 5")["reason"] == "waiting"

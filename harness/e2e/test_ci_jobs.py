@@ -83,7 +83,7 @@ def test_the_gitlab_job_coexists_with_other_jobs(theirs, gitlab, text, stage, or
 
 @pytest.mark.parametrize("way", ["copied before", "copied behind", "included"])
 def test_a_sharded_gate_on_gitlab(theirs, gitlab, way):
-    """As ci/gitlab_parts.yml promises, the order doesn't matter, and no other job measures."""
+    """As ci/gitlab_parts.yml promises, the order of the jobs doesn't matter, and only the shard job measures."""
     on_gitlab(theirs)
     main, parts = theirs.folder / ".gitlab-ci.yml", (ROOT / "ci/gitlab_parts.yml").read_text()
     job = main.read_text().replace("\nperformance:\n", "\n.performance:\n")
@@ -112,7 +112,7 @@ tar --create --xz --file build/tool/packages/swarmperf-1-linux-x86_64.tar.xz swa
 @pytest.fixture
 def runner(project, tmp_path):
     """Simulates a CI machine for the job that `init` writes. The packages that the job would install are already there, and swarmperf's
-    sources are replaced by a repository whose build packs the tool under test."""
+    sources are replaced by a repository whose build packages the tool under test."""
     sources, programs = tmp_path / "sources", tmp_path / "programs"
     files = {sources / "scripts/package": PACKAGE, sources / "swarmperf-1/bin/swarmperf": f'#!/bin/sh\nexec "{TOOL}" "$@"\n',
              programs / "docker": DOCKER, programs / "sudo": "#!/bin/sh\n", programs / "apt-get": "#!/bin/sh\n"}

@@ -1,5 +1,5 @@
-"""Runs the GitHub job that `init` writes for projects of uv, Poetry, pnpm, Yarn, Bun, Gradle and Git LFS, with the real tools and their
-registries. The job gets a fresh clone, and none of the packages that `init` ran with."""
+"""Runs the GitHub job that `init` writes for projects that use uv, Poetry, pnpm, Yarn, Bun, Gradle and Git LFS, with the real tools and their
+registries. The job gets a fresh clone, and none of the packages that were installed when `init` ran."""
 import base64
 import http.server
 import json
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.weekly
 def ci(runner: Any) -> Any:  # noqa: F811
     runner.git("rm", "-q", "bench.toml", "bench.cpp", "work.h")
     runner.environment["GIT_CONFIG_GLOBAL"] = runner.environment["HOME"] + "/.gitconfig"
-    runner.environment["HOME"] = os.environ["HOME"]  # It has the settings and caches of the package managers.
+    runner.environment["HOME"] = os.environ["HOME"]  # The real home has the package managers' settings and caches.
     return runner
 
 
@@ -32,7 +32,8 @@ def run(project: Any, command: str, folder: pathlib.Path | None = None) -> None:
 
 
 def check_job(project: Any, file: str, prefix: str = "", options: str = "", hidden: str = "", **variables: str) -> None:
-    """Runs init, makes the 1000 in `file` 20 times as large, and expects the job to find that. The program `hidden` fails unless the job installs it."""
+    """Runs init, changes the 1000 in `file` to 20000, and expects the job to detect the slowdown. The program named by `hidden` is replaced with one that
+    fails, so the job has to install it."""
     yaml = pytest.importorskip("yaml")
     work = project.folder.parent
     run(project, f"{prefix} '{project.tool}' init {' '.join(project.origins['release'])} {options}")
@@ -64,7 +65,7 @@ PyMODINIT_FUNC PyInit_work(void) { return PyModule_Create(&module); }
 
 
 @needs("uv")
-def test_a_workspace_of_uv(ci: Any) -> None:
+def test_a_uv_workspace(ci: Any) -> None:
     root = PROJECT.replace("'work'", "'app'") + "dependencies = ['work']\n[tool.uv.workspace]\nmembers = ['work']\n[tool.uv.sources]\nwork.workspace = true\n"
     add(ci, {"pyproject.toml": root + GROUP, "tests/test_work.py": TEST_PY, "work/src/work/__init__.py": WORK_PY, ".gitignore": "__pycache__\n",
              "work/pyproject.toml": PROJECT + "[build-system]\nrequires = ['uv_build']\nbuild-backend = 'uv_build'\n"})
@@ -119,7 +120,7 @@ def test_gradle(ci: Any) -> None:
 
 @needs("git-lfs")
 def test_a_private_repository_with_lfs(ci: Any) -> None:
-    """The server only answers with the job's token, and the benchmark reads a file from it."""
+    """The LFS server only accepts requests with the job's token, and the benchmark reads a file that's stored there."""
     objects = ci.folder / ".git/lfs/objects"
     token = "basic " + base64.b64encode(b"x-access-token:origin/main").decode()  # run_steps() gives all of GitHub's expressions this value.
 

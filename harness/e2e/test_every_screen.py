@@ -27,7 +27,7 @@ until = 2099-12-31
 
 
 def two_commits(base, head, **more):
-    """Returns a function that creates two commits, and returns the gate's arguments."""
+    """Returns a setup function, which creates two commits and returns the gate's arguments."""
     def prepare(project):
         old = commit(project, base, **more)
         commit(project, head, "# newer\n")

@@ -1,4 +1,4 @@
-"""Tests that commands scale linearly: ten times an ordinary input takes ten times the instructions, not a hundred. Instructions are
+"""Tests that commands scale linearly: an input ten times as large takes ten times as many instructions, not a hundred times. Instructions are
 counted because times depend on the machine's load."""
 
 import re

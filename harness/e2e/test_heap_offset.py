@@ -1,4 +1,5 @@
-"""Tests that heap objects have the same offset within a page in both versions of a pair, and other offsets in other pairs."""
+"""Tests that heap objects have the same offset within a page in both versions of a pair, and that the offset varies between
+pairs."""
 
 import collections
 import shutil
@@ -50,7 +51,7 @@ func BenchmarkWork(b *testing.B) {
 def compare(project, build, kind, *arguments):
     """Compares a commit with itself, and returns the object's page offsets, grouped by the heap offset of the pair."""
     places = project.folder.parent / "places"
-    project.tool = TOOL  # the libraries are in the same folder
+    project.tool = TOOL  # the preloaded libraries are next to the real executable
     project.environment |= {"PLACES": str(places), "SWARMPERF_LOCK": str(project.folder.parent / "lock")}
     project.write(bench_dot_toml=f'schema = 1\n[build]\ncommands = ["{build}"]\nartefacts = ["bench"]\n'
                                  f'[[suite]]\nname = "work"\nkind = "{kind}"\ncommand = "./bench"\n')

@@ -67,7 +67,8 @@ def test_a_project_that_is_too_old_for_cmake_4_is_still_configured(theirs):
 
 @pytest.mark.skipif(not shutil.which("valgrind"), reason="not installed: valgrind")
 def test_programs_in_a_benchmark_folder_are_timed(theirs):
-    """They use no framework, and their names don't suggest benchmarks. Their folder is a CMake project with Google Benchmark's name."""
+    """The programs use no framework, and their names don't suggest benchmarks. Their folder is a CMake project that has the same name as Google
+    Benchmark's."""
     work = "volatile unsigned x;\nint main() { for (int i = 0; i < 200000000; ++i) x += i; }\n"
     add(theirs, {"CMakeLists.txt": PROJECT + 'option(THEIRS_BENCHMARKS "" OFF)\noption(THEIRS_TESTS "" OFF)\nadd_executable(tool tool.cpp)\n'
                  "if(THEIRS_BENCHMARKS AND NOT THEIRS_TESTS)\n  add_subdirectory(benchmark)\nendif()\n",
@@ -115,7 +116,7 @@ def test_a_broken_suite_does_not_affect_the_others(theirs):
     assert "picky: left out" in result.out and "--target quick twice\"" in text
     assert "once what was left out works, add it: swarmperf init --force\n" in result.out
     for _ in "before its files are committed", "after":
-        gate = theirs.call("gate", "--filter", "is:first", "--budget", "5m", "--json")  # it stops as soon as it has a verdict
+        gate = theirs.call("gate", "--filter", "is:first", "--budget", "5m", "--json")  # the gate stops as soon as it has a verdict
         assert gate.code == 1 and gate.verdicts() == {"first": "slower"}, gate.err
         theirs.commit("measure") if theirs.git("status", "--porcelain") else None
 

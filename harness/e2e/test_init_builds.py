@@ -56,7 +56,7 @@ PyMODINIT_FUNC PyInit__fast(void) { return PyModule_Create(&module); }
 
 
 def add_package(project: Any, place: str, files: dict[str, str]) -> None:
-    """The package falls back on Python code if its extension module is missing."""
+    """Adds a package that falls back on Python code if its extension module is missing."""
     pytest.importorskip("setuptools", reason="not installed: setuptools")
     if not pathlib.Path(sysconfig.get_path("include"), "Python.h").exists():
         pytest.skip("not installed: python3-dev")
@@ -69,7 +69,7 @@ def add_package(project: Any, place: str, files: dict[str, str]) -> None:
 @pytest.mark.usefixtures("with_python")
 @pytest.mark.parametrize("place", [".", "src"])
 def test_the_compiled_package_is_the_one_that_pytest_imports(theirs: Any, place: str) -> None:
-    """pytest's own settings put the sources first."""
+    """The project's pytest settings put the source folder first on the import path."""
     add_package(theirs, place, {"pytest.ini": f"[pytest]\npythonpath = {place}\n", "Makefile": "all:\n\ttouch ../changed\n",
                                 "tests/test_speed.py": "import pytest, tally\n@pytest.mark.parametrize('n', [tally.rounds()])\n"
                                 "def test_rounds(benchmark, n):\n    benchmark(tally.rounds)\n"})
@@ -99,7 +99,7 @@ def test_an_optional_extension_module_that_does_not_compile_is_reported(theirs: 
 
 
 def test_a_build_cannot_prompt_on_the_terminal(theirs: Any) -> None:
-    """The build would wait forever, because init hides its output."""
+    """A build that prompts would wait forever, because init hides its output."""
     controller, terminal = os.openpty()
     take_terminal = lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0)
     proc = subprocess.run([theirs.tool, "init", "--no-ci", "--build", "read answer < /dev/tty", "--suite", "./speed"], cwd=theirs.folder,

@@ -114,7 +114,7 @@ def test_python(theirs, place):
 
 
 @pytest.mark.usefixtures("with_python")
-def test_python_without_a_package_that_one_file_imports(theirs):
+def test_python_with_a_missing_import_in_one_file(theirs):
     add(theirs, {"pyproject.toml": "[project]\nname = 'slug'\nversion = '1'\n",
                  "slug/__init__.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "benchmarks/test_slug.py": PYTHON_TEST,
                  "benchmarks/test_others.py": "import absent_package\n\n\ndef test_absent(benchmark):\n    benchmark(absent_package.run)\n"})
@@ -125,7 +125,7 @@ def test_python_without_a_package_that_one_file_imports(theirs):
 
 @pytest.mark.usefixtures("with_python")
 @pytest.mark.parametrize("folder", ["benchmarks/gpu", "gpu"])
-def test_python_without_a_package_that_a_conftest_imports(theirs, folder):
+def test_python_with_a_missing_import_in_a_conftest(theirs, folder):
     add(theirs, {"slug.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "benchmarks/test_slug.py": PYTHON_TEST,
                  f"{folder}/conftest.py": "import absent_package\n", f"{folder}/test_gpu.py": "def test_gpu(benchmark):\n    benchmark(int)\n"})
     output = check_init(theirs, "benchmarks/test_slug.py::test_slug")
@@ -134,13 +134,13 @@ def test_python_without_a_package_that_a_conftest_imports(theirs, folder):
 
 @pytest.mark.usefixtures("with_python")
 def test_python_application_that_is_not_a_package(theirs):
-    """The package below it would be imported from wherever it's installed, so its benchmark is left alone."""
+    """The package in the subfolder would be imported from wherever it's installed, so init skips its benchmark."""
     add(theirs, {"requirements.txt": "", "slug.py": "def slug(text):\n    return text.lower().replace(' ', '-')\n", "test_slug.py": PYTHON_TEST,
                  "client/pyproject.toml": "", "client/tests/test_client.py": "def test_client(benchmark):\n    benchmark(int)\n"})
     check_init(theirs, "test_slug.py::test_slug")
 
 
-def test_python_packages_of_an_environment_that_is_not_active(theirs, tmp_path):
+def test_python_packages_in_an_inactive_environment(theirs, tmp_path):
     add(theirs, {"pyproject.toml": "[project]\nname = 'slug'\nversion = '1'\n", "slug/__init__.py": "", "benchmarks/test_slug.py": PYTHON_TEST})
     for program in tmp_path / "python", tmp_path / "python3", tmp_path / "pytest", theirs.folder / ".venv/bin/python":
         program.parent.mkdir(parents=True, exist_ok=True)
@@ -177,7 +177,7 @@ def test_meson_disables_a_missing_optional_dependency(theirs):
 
 @needs("meson", "ninja", "valgrind")
 def test_a_program_behind_a_wrapper_is_detected(theirs):
-    """Meson's variables need `env`, and libtool adds a script. Such a wrapper isn't the program that does the work."""
+    """Meson's environment variables need `env`, and libtool adds a wrapper script. Such a wrapper isn't the program that does the work."""
     add(theirs, {"meson.build": "project('x', 'cpp')\nplace = environment()\nplace.set('PLACE', meson.source_root())\n"
                  "benchmark('work', executable('work', 'work.cpp'), env: place)\n", "work.cpp": OWN_WORK})
     check_init(theirs, "work")
@@ -214,7 +214,7 @@ def test_make_with_a_shared_library_that_the_loader_does_not_find(theirs):
 
 
 @needs("make")
-def test_make_after_a_configure_script_that_was_written_by_hand(theirs):
+def test_make_with_a_custom_configure_script(theirs):
     """There's no Makefile until the script has run."""
     (theirs.folder / "configure").touch(0o755)
     add(theirs, {"configure": "#!/bin/sh\nsed s/@flags@/-O1/ Makefile.in > Makefile\n",
@@ -264,7 +264,7 @@ def has_criterion():
 
 @pytest.mark.skipif(not has_criterion(), reason="not installed: cargo, librust-criterion-dev")
 def test_cargo(theirs, tmp_path):
-    """criterion needs a crate of the same name as this package."""
+    """criterion depends on a crate with the same name as this package."""
     cargo = tmp_path / "cargo home"
     cargo.mkdir()
     (cargo / "config.toml").write_text('[source.crates-io]\nreplace-with = "debian"\n[source.debian]\n'
@@ -286,7 +286,7 @@ SORTS_JS = 'import {Bench} from "tinybench";\nawait new Bench().add("few", () =>
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
 def test_npm(theirs):
-    """tinybench is a file of the project, so that npm needs no network."""
+    """tinybench is vendored in the project, so that npm needs no network."""
     shutil.copytree(TINYBENCH, theirs.folder / "tools/tinybench")
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "file:tools/tinybench"}}',
                  "bench/sorts.js": 'import {Bench} from "tinybench";\nconst bench = new Bench();\n'
@@ -337,7 +337,7 @@ def test_a_script_that_another_one_imports_is_measured_once(theirs):
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
 def test_npm_with_a_package_for_the_benchmarks(theirs):
-    """It has no lock file, a script that only works if another starts it, and a package whose own installation fails."""
+    """The project has no lock file, one script only works if another script starts it, and the root package's own installation fails."""
     shutil.copytree(TINYBENCH, theirs.folder / "tools/tinybench")
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "scripts": {"postinstall": "exit 1"}}', ".npmrc": "offline=true\naudit=false\n",
                  "bench/package.json": '{"private": true, "type": "module", "dependencies": {"tinybench": "file:../tools/tinybench"}}',
@@ -374,7 +374,7 @@ def test_a_package_that_cannot_be_installed_does_not_affect_the_others(theirs):
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
 def test_a_workspace_is_installed_as_a_whole(theirs):
-    """npm alone doesn't know the packages that pnpm and yarn link to each other ("workspace:*")."""
+    """On its own, npm can't resolve the packages that pnpm and yarn link to each other ("workspace:*")."""
     shutil.copytree(TINYBENCH, theirs.folder / "tools/tinybench")
     add(theirs, {"package.json": '{"name": "x", "private": true, "workspaces": ["./packages/*"]}', ".npmrc": "offline=true\naudit=false\n",
                  "packages/speed/package.json": '{"name": "speed", "version": "1.0.0", "type": "module", '
@@ -409,7 +409,7 @@ def test_a_workspace_package_may_have_its_own_vitest(theirs):
 
 
 @needs("npm")
-def test_vitest_of_a_workspace_finds_the_settings_of_each_package(theirs):
+def test_a_shared_vitest_runs_in_each_packages_folder(theirs):
     """The fake Vitest needs a file that only exists in the package's own folder."""
     add(theirs, {"package.json": '{"name": "x", "private": true, "workspaces": ["packages/*"], "devDependencies": {"vitest": "file:tools/vitest"}}',
                  ".npmrc": "offline=true\naudit=false\n", ".gitignore": "node_modules\n", "tools/vitest/cli.js": VITEST.replace("dist/", ""),
@@ -460,7 +460,7 @@ def test_a_lock_file_that_is_too_old_for_pnpm_is_left_out(theirs, tmp_path):
 
 @needs("npm")
 @pytest.mark.skipif(not TINYBENCH.exists(), reason="not installed: tinybench (scripts/setup)")
-def test_yarn_from_version_2_on_has_options_of_its_own(theirs, tmp_path):
+def test_yarn_2_and_later_get_different_options(theirs, tmp_path):
     """Uses a fake Yarn. Like the real one, it writes archives unless a setting selects node_modules."""
     add(theirs, {"package.json": '{"name": "x", "version": "1.0.0", "type": "module", "devDependencies": {"tinybench": "*"}}',
                  "yarn.lock": "__metadata:\n  version: 8\n", ".gitignore": "node_modules\n.pnp.cjs\n",

@@ -1,5 +1,5 @@
 """Tests that `init` uses the project's own package manager, lock file and build tool. Shell scripts replace the tools here;
-test_ci_tools.py has the real ones."""
+test_ci_tools.py uses the real ones."""
 import pathlib
 import shutil
 import subprocess
@@ -16,7 +16,7 @@ PYPROJECT = "[project]\nname = 'slug'\nversion = '1'\n"
 
 
 def install_scripts(project: Any, **scripts: str) -> pathlib.Path:
-    """Puts the scripts into PATH. Returns a file with all their calls."""
+    """Puts the scripts into PATH. Returns the path of a log of all their calls."""
     folder = project.folder.parent / "scripts"
     folder.mkdir()
     for name, text in scripts.items():
@@ -53,7 +53,7 @@ def test_the_manager_that_installs_also_runs_the_scripts(theirs: Any, manager: s
     ("uv.lock", "[dependency-groups]\nspeed = ['Pytest_Benchmark>=3', 'absent; os_name == \"nt\"']\ndocs = ['absent']\n", "uv sync --locked --group speed\n"),
     ("poetry.lock", "[tool.poetry.group.speed.dependencies]\npytest-benchmark = '*'\n", "poetry install --with speed\n"),
     ("README", "[project.optional-dependencies]\nspeed = ['pytest']\ndocs = ['pytest', 'absent']\n", " pytest '.[speed]'\n")])
-def test_the_job_installs_the_groups_that_work_here(theirs: Any, lock: str, groups: str, step: str) -> None:
+def test_the_job_installs_the_dependency_groups_that_are_installed_locally(theirs: Any, lock: str, groups: str, step: str) -> None:
     add(theirs, {"pyproject.toml": PYPROJECT + groups, lock: "", **SLUG})
     assert step in init_job(theirs).replace(" pytest uv ", " pytest ")
 
@@ -67,7 +67,7 @@ def test_uv_compiles_the_package_of_a_project_that_uses_it(theirs: Any) -> None:
 
 
 @pytest.mark.usefixtures("with_python")
-def test_init_says_what_it_tries_and_ends_with_one_step(theirs: Any) -> None:
+def test_init_logs_each_attempt_and_suggests_one_next_step(theirs: Any) -> None:
     add(theirs, {"pytest.ini": "[pytest]\naddopts = --no-such-option\n", **SLUG})
     result = theirs.call("init", "--no-ci")
     assert result.code == 0, result.err
@@ -77,7 +77,7 @@ def test_init_says_what_it_tries_and_ends_with_one_step(theirs: Any) -> None:
     assert result.out.endswith("\nnext\n  swarmperf ab main     build your files and main, and compare them\n")
 
 
-def test_both_names_of_asvs_settings_are_known(theirs: Any) -> None:
+def test_asv_is_detected_by_its_jsonc_config_too(theirs: Any) -> None:
     install_scripts(theirs, python="exit 1", python3="exit 1")
     add(theirs, {"pyproject.toml": PYPROJECT, "asv.conf.jsonc": "{}"})
     assert "found a Python project with asv" in theirs.call("init", "--no-ci").err
@@ -133,7 +133,7 @@ def test_only_a_repository_with_lfs_gets_a_step_for_it(theirs: Any) -> None:
 
 
 @pytest.mark.parametrize("parts", [[], ["parts"], ["parts/part-1", "parts/part-2"]], ids=["none", "one", "two"])
-def test_a_sharded_job_joins_the_parts_that_are_left(theirs: Any, parts: list[str]) -> None:
+def test_a_sharded_job_joins_whichever_parts_exist(theirs: Any, parts: list[str]) -> None:
     yaml = pytest.importorskip("yaml")
     calls = install_scripts(theirs, swarmperf='[ "$1" = gate ] || [ -e "$3" ]')
     for part in parts:

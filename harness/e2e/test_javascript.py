@@ -62,7 +62,8 @@ def measured(javascript):
 
 
 def unchanged(project, *sides):
-    """Returns the benchmarks that are skipped as unchanged, and the codes of the findings. One second is enough to decide that."""
+    """Returns the benchmarks that are skipped as unchanged, and the codes of the findings. A limit of one second is enough to decide which are
+    skipped."""
     result = project.call("ab", *sides, "--json", "-q", "--budget", "1s")
     rows = {row["benchmark"]: row["reason"] for row in result.json["results"]}
     assert set(rows) == {"first", "second", "third"}, result.out + result.err

@@ -1,4 +1,4 @@
-"""Tests that a benchmark is only skipped if it reaches no change in a trial that lasts as long as a long pair."""
+"""Tests that a benchmark is only skipped if it reaches no changed code during a probe that lasts as long as a long run."""
 import json
 import shutil
 import sys
@@ -115,13 +115,13 @@ def test_a_javascript_function_that_is_called_late_is_measured(clocked):
 
 
 @needs_node
-def test_comments_count_in_a_module_that_a_package_reads(project):
+def test_a_comment_change_counts_if_a_package_reads_the_module(project):
     commit(project, SCRIPT | {"bench.mjs": 'import {read} from "./node_modules/reader.cjs";\nawait read("shop.mjs");\n' + BENCH_MJS})
     assert measured(project, {"shop.mjs": "// A comment.\n" + SHOP_MJS})[0] == {"idle", "put"}
 
 
 @needs_node
-def test_the_mode_of_a_file_counts_in_javascript(project):
+def test_a_file_mode_change_counts_in_javascript(project):
     commit(project, SCRIPT | {"bench.mjs": 'import {statSync} from "node:fs";\nstatSync("hook");\n' + BENCH_MJS, "hook": ""})
     (project.folder / "hook").chmod(0o755)
     assert measured(project, {})[0] == {"idle", "put"}
@@ -175,7 +175,7 @@ def test_a_faster_version_that_leaves_a_coroutine_unawaited_is_incomparable(proj
     assert result.code == 4 and rows["put"]["verdict"] == "incomparable" and "coroutine 'put' was never awaited" in rows["put"]["note"], result.out
 
 
-@pytest.mark.weekly  # It starts pytest almost a hundred times. The two tests above cover the verdict and the finding.
+@pytest.mark.weekly  # This test starts pytest almost a hundred times. The two tests above cover the verdict and the finding.
 def test_a_function_that_became_a_coroutine_is_incomparable(project):
     pytest.importorskip("pytest_benchmark", reason="not installed: pytest-benchmark")
     commit(project, {"bench.toml": PYTEST, "shop.py": "def put():\n    return sum(range(9000))\n", "test_shop.py": TEST_PY})

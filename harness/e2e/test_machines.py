@@ -61,14 +61,14 @@ def test_one_core_is_enough_for_a_verdict(theirs, tmp_path, compiler):
     assert "N060" not in {finding["code"] for finding in result.json["findings"]}, "the versions share the core"
 
 
-def test_doctor_knows_one_core_and_alpine(theirs, tmp_path):
+def test_doctor_detects_a_single_core_and_alpine(theirs, tmp_path):
     theirs.environment["PATH"] = str(programs_in(tmp_path / "bin", apk="", ldd="echo '/lib/ld-musl-x86_64.so.1 (0x7f00)'"))
     rows = {row["code"]: row["text"] for row in on_one_core(theirs, "doctor", "--json").json["results"]}
     assert "the same one" in rows["N021"] and "musl" in rows["W180"]
     assert rows["N032"].endswith("apk add git")
 
 
-def test_a_suite_enters_its_folder_although_busybox_has_no_option_for_that(theirs, tmp_path):
+def test_a_suite_changes_directory_although_busybox_env_lacks_the_option(theirs, tmp_path):
     programs = programs_in(tmp_path / "bin", busybox='case $1 in -C) exit 1 ;; esac; exec /usr/bin/env "$@"')
     (programs / "env").symlink_to("busybox")
     theirs.environment["PATH"] = f"{programs}:{os.environ['PATH']}"
@@ -83,7 +83,7 @@ def test_a_suite_enters_its_folder_although_busybox_has_no_option_for_that(their
 
 
 @pytest.mark.parametrize("address, processor, runner", [("1.0", "x86_64", "ubuntu-latest"), ("a-linux-aarch64.tar.xz", "aarch64", "ubuntu-24.04-arm")])
-def test_the_jobs_runner_fits_its_archive(project, address, processor, runner):
+def test_the_ci_runner_matches_the_architecture_of_the_archive(project, address, processor, runner):
     result = project.call("init", "--only-ci", "--releases", f"https://example.invalid/{address}", "--sha256", "0" * 64)
     assert result.code == 0, result.err
     job = (project.folder / ".github/workflows/performance.yml").read_text()

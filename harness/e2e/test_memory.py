@@ -36,7 +36,7 @@ def test_without_whole_programs_there_is_nothing_to_compare(project):
     assert 'kind = "command"' in result.err
 
 
-def test_compare_shows_the_memory_of_a_file(project, tmp_path):
+def test_compare_shows_peak_memory_from_result_files(project, tmp_path):
     for name, peak in (("old", 50_000_000), ("new", 200_000_000)):
         times = [0.5 + i / 1000 for i in range(10)]
         result = {"command": "convert big.png", "times": times, "memory_usage_byte": [peak + 4096 * i for i in range(10)], "exit_codes": [0] * 10}

@@ -1,4 +1,4 @@
-"""Tests names from users: benchmarks that look like options or patterns, and commits that get another label later."""
+"""Tests user-supplied names: benchmarks that look like options or patterns, and commits that get another label later."""
 import scripted
 
 

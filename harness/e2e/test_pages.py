@@ -99,7 +99,7 @@ def manual(tmp_path_factory, quick_tool):
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: page.name)
 def test_every_example_of_a_page_runs(page, manual):
-    (manual.folder / "baselines/acknowledged.toml").unlink(missing_ok=True)  # try would refuse what another page has accepted
+    (manual.folder / "baselines/acknowledged.toml").unlink(missing_ok=True)  # `try` refuses to run if another page's `accept` left this file
     for example in dict.fromkeys(examples(page)):
         if any(re.match(f"swarmperf ({pattern})", example) for pattern in COVERED_ELSEWHERE):
             continue

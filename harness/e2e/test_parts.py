@@ -32,7 +32,7 @@ def join(project, *parts):
     return project.call("gate", "--join", "--head", "HEAD", "--json", "--db", "joined.db")
 
 
-def test_all_parts_together_are_one_gate(changed):
+def test_all_parts_join_into_one_gate(changed):
     for part in ("1/3", "2/3", "3/3"):
         assert f"part {part[0]} of 3: 2 of 6 benchmarks measured" in measure(changed, part).out
     joined = join(changed, 1, 2, 3)
@@ -109,8 +109,8 @@ def test_the_joined_gate_does_not_pass_if_a_part_lacks_the_release(project):
     assert joined.code == 4 and "P408" in {f["code"] for f in joined.json["findings"]}
 
 
-def test_parts_take_equally_long(changed):
-    """Shards are balanced by the durations of an earlier gate. Here, one benchmark takes as long as all the others."""
+def test_parts_are_balanced_by_duration(changed):
+    """Shards are balanced by the durations of an earlier gate. Here, one benchmark takes as long as all the others combined."""
     assert changed.call("gate", "--base", "HEAD~1", "--head", "HEAD~1", "--all", "--db", "1.db").code in (0, 3)
     with sqlite3.connect(changed.folder / "1.db") as store:
         store.execute("UPDATE session SET started_ns = 1")

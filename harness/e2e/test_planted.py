@@ -1,4 +1,5 @@
-"""Runs a few cheap cases of the study ci/studies/planted. The gate must not skip the benchmark; its verdict isn't checked, so no time matters."""
+"""Runs a few cheap cases of the study ci/studies/planted. The gate must not skip the benchmark; its verdict isn't checked, so timing doesn't
+matter."""
 import json
 import os
 import subprocess
@@ -14,8 +15,8 @@ NO_VERDICT = 3, 4
 
 
 @pytest.mark.parametrize("name", [
-    pytest.param("cpp/option_default", marks=pytest.mark.weekly),  # ForgetCachedOptions... in versions/builds/builder.test.cpp
-    pytest.param("cpp/stat_of_added_file", marks=pytest.mark.weekly),  # the probe "exists" in test_unread.py
+    pytest.param("cpp/option_default", marks=pytest.mark.weekly),  # covered by ForgetCachedOptions... in versions/builds/builder.test.cpp
+    pytest.param("cpp/stat_of_added_file", marks=pytest.mark.weekly),  # covered by the probe "exists" in test_unread.py
     "cpp/read_by_second_benchmark", "python/pytest_pythonpath"])
 def test_a_planted_slowdown_is_not_left_out_as_unchanged(name, tmp_path, quick_tool):
     if name.startswith("python/"):

@@ -77,7 +77,7 @@ def test_a_new_release_of_a_dependency_is_measured(shop, file, before, now):
     assert sorted(shop.site.rglob("*")) == installed and "300" in (shop.site / "madeup.py").read_text()
 
 
-def test_a_removed_dependency_is_gone_and_environments_are_kept(shop):
+def test_a_removed_dependency_is_absent_and_environments_are_cached(shop):
     install(shop, "speedups", 1)
     result = change(shop, "requirements.txt", "madeup==3\nspeedups\n", "madeup==3\n")
     assert result.code == 1, result.out + result.err

@@ -1,4 +1,4 @@
-"""Tests that every reading command works on a read-only database of every schema, and leaves it unchanged."""
+"""Tests that every command that only reads works on a read-only database of every schema, and leaves it unchanged."""
 
 import ctypes
 import datetime
@@ -40,7 +40,7 @@ def obey_permissions() -> None:
 
 
 def write_database(path: pathlib.Path, schema: int, journal: str) -> None:
-    """The runs are stored in the first schema, and then migrated as the versions up to `schema` did. Half of them take twice as long."""
+    """Stores runs in the first schema, and then applies the migrations up to `schema`. Half of the runs take twice as long."""
     with closing(sqlite3.connect(path, isolation_level=None)) as db:
         db.executescript("PRAGMA synchronous = OFF;" + SCHEMAS[0].read_text() + """
             INSERT INTO machine VALUES (1, 'f', 'a machine', '{}');

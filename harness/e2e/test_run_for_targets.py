@@ -19,7 +19,7 @@ def write_project(project: Any) -> None:
 
 
 @pytest.mark.parametrize("options, more", [(["--targets"], set()), ([], {"other"})], ids=["for targets", "everything"])
-def test_a_run_answers_the_targets_and_a_skip_is_no_failure(project: Any, options: list[str], more: set[str]) -> None:
+def test_a_run_covers_the_targets_and_a_skip_is_not_a_failure(project: Any, options: list[str], more: set[str]) -> None:
     write_project(project)
     result = project.call("run", "--json", "--seed", "1", *options)
     assert result.code == 0 and {row["benchmark"] for row in result.json["results"]} == {"dot", "drawn"} | more

@@ -51,14 +51,14 @@ def compare(site, habit, *more, load=LOAD):
 
 @pytest.fixture
 def example(site):
-    """Commits the example of the guide, with fewer requests."""
+    """Commits the example from docs/servers.md, with fewer requests."""
     text = re.search(r"```toml\n(.*?)```", (ROOT / "docs/servers.md").read_text(), flags=re.DOTALL)[1]
     site.write(bench_dot_toml=text.replace("python3", f"{sys.executable} -S").replace("[1-100]", "[1-10]"), habits="")
     site.commit("Add a server")
     return site
 
 
-def test_the_example_of_the_guide_measures_work_and_waiting(example):
+def test_the_documented_example_measures_work_and_waiting(example):
     """Each of the ten requests computes for 5 ms and sleeps for 10 ms. A busy machine can only add to these times."""
     example.write(habits="works sleeps")
     result = example.call("run", "--launches", "1", "--json")
@@ -69,7 +69,7 @@ def test_the_example_of_the_guide_measures_work_and_waiting(example):
 
 
 @pytest.mark.weekly
-def test_the_example_of_the_guide_finds_a_slowdown(example):
+def test_the_documented_example_finds_a_slowdown(example):
     example.write(habits="works sleeps")
     result = example.call("gate", "--base", "HEAD", "--json", timeout=1200)
     assert (result.code, result.verdicts()) == (1, {"api/cpu": "slower", "api/wall": "slower"}), result.err
@@ -86,7 +86,7 @@ def test_a_server_is_measured_if_only_its_load_script_changes(example):
 
 
 @pytest.mark.weekly
-def test_empty_responses_are_no_speed_up(site):
+def test_empty_responses_do_not_count_as_a_speed_up(site):
     code, said = compare(site, "answers-nothing", "--filter", "wall")
     assert code == 4 and "it takes less time, but sends" in said, said
 
@@ -150,7 +150,7 @@ load.many = "sh -c 'curl -fs http://127.0.0.1:$PORT/ && echo && echo sent 100000
 @pytest.mark.parametrize("how", [signal.SIGINT, signal.SIGKILL], ids=lambda how: how.name)
 def test_no_process_outlives_swarmperf(site, how):
     process = site.start("ab", "--kind", "server", f"{SERVER} leaks", f"{SERVER} leaks works", "--load", LOAD)
-    wait_until(lambda: len(processes_in(site.folder)) >= 8)  # both servers, each with its launcher and two others
+    wait_until(lambda: len(processes_in(site.folder)) >= 8)  # both servers, each with its launcher and two leaked processes
     process.send_signal(how)
     process.communicate()
     wait_until(lambda: not processes_in(site.folder))

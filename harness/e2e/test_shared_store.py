@@ -130,7 +130,7 @@ def test_a_round_trip_through_the_server_changes_nothing(server, database, tmp_p
     for table in "regression", "regression_event", "trend_look", "change_point":
         columns = ", ".join(name for _, name, *_ in rows(source, f"PRAGMA table_info({table})") if name != "id")
         assert rows(back, f"SELECT {columns} FROM {table} ORDER BY 1, 2, 3") == rows(source, f"SELECT {columns} FROM {table} ORDER BY 1, 2, 3")
-    # The reading commands show the same for the file and for the server.
+    # Commands that only read give the same output for the file and for the server.
     for command in (["log", "--json"], ["trend", "--json", "--dry-run"], ["regressions", "--json"]):
         assert checked_output(call(*command, "--db", source, cache=tmp_path)) == checked_output(call(*command, "--db", address, cache=tmp_path))
     assert server.query(database, "SELECT count(*), round(min((SELECT min(v) FROM unnest(data) v))::numeric * 1000000, 1) FROM swarmperf.sample") == "280|1.0"
@@ -205,7 +205,7 @@ def test_an_interrupted_upload_is_rolled_back_and_repeated(server, database, tmp
     address, source = server.address(database), tmp_path / "source.db"
     checked_output(call("import", run_file(tmp_path / "run.json", 1, [100, 101]), "--db", address, cache=tmp_path / "one"))
     history(source, "a machine", lambda i: 1)
-    # The connection ends in the middle of the transaction, after the process runs.
+    # The connection ends in the middle of the transaction, after the launches have been written.
     server.query(database, "CREATE FUNCTION swarmperf.cut() RETURNS trigger LANGUAGE plpgsql AS "
                  "$$ BEGIN PERFORM pg_terminate_backend(pg_backend_pid()); RETURN NEW; END $$; "
                  "CREATE TRIGGER cut BEFORE INSERT ON swarmperf.session EXECUTE FUNCTION swarmperf.cut()")
@@ -226,7 +226,7 @@ def test_a_reset_server_gets_all_results_again(server, database, tmp_path):
 
 
 def test_names_of_any_length_are_shared(server, database, tmp_path):
-    """A PostgreSQL index allows 2,704 bytes per row. The letters are random, because it would compress repetitive ones."""
+    """A PostgreSQL index allows 2,704 bytes per row. The letters are random, because PostgreSQL would compress repetitive ones."""
     letters = random.Random(5)
     names = ["".join(letters.choices("abcdefghijklmnopqrstuvwxyz0123456789/é", k=length)) for length in (2500, 3000, 9900)]
     address, source, back = server.address(database), tmp_path / "source.db", tmp_path / "back.db"
@@ -242,9 +242,9 @@ def test_names_of_any_length_are_shared(server, database, tmp_path):
     checked_output(call("db", "copy", address, back, cache=tmp_path))
     for table in "code_identity", "budget_result", "metric_value":
         assert rows(back, f"SELECT * FROM {table} ORDER BY 1, 2, 3") == rows(source, f"SELECT * FROM {table} ORDER BY 1, 2, 3")
-    # Earlier versions had no such table, and wrote names in full as long as they fitted in the index.
+    # Earlier versions had no long_text table, and wrote names in full as long as they fitted in the index.
     server.query(database, "UPDATE swarmperf.code_identity SET benchmark = whole FROM swarmperf.long_text WHERE short = benchmark AND length(whole) = 2500")
-    # Users who can read the other tables can read this one, too.
+    # Users who can read the other tables can read long_text, too.
     server.query(database, f"CREATE ROLE {database}_reader LOGIN PASSWORD '{PASSWORD}'; GRANT USAGE ON SCHEMA swarmperf TO {database}_reader; "
                  f"GRANT SELECT ON ALL TABLES IN SCHEMA swarmperf TO {database}_reader; DROP TABLE swarmperf.long_text")
     checked_output(call("db", "copy", source, address, cache=tmp_path))
@@ -285,7 +285,7 @@ def test_a_rejected_session_does_not_block_other_uploads(server, database, tmp_p
     assert sent() == "run1 run2 run3"
 
 
-def test_another_unit_stops_neither_uploads_nor_commands(server, database, tmp_path):
+def test_a_unit_mismatch_blocks_neither_other_uploads_nor_commands(server, database, tmp_path):
     address, source = server.address(database), tmp_path / "source.db"
     checked_output(call("import", run_file(tmp_path / "run.json", 1, [100, 101]), "--db", address, cache=tmp_path / "one"))
     copy, = (tmp_path / "one/databases").glob("*.db")
@@ -297,7 +297,7 @@ def test_another_unit_stops_neither_uploads_nor_commands(server, database, tmp_p
     checked_output(call("db", "merge", tmp_path / "more.db", "--db", source, cache=tmp_path))
     result = call("db", "copy", source, address, cache=tmp_path)
     assert result.returncode == 4 and "copied 3 sessions" in result.stdout and "another version" in result.stderr
-    # If the server's results don't fit those of this machine, commands continue with this machine's.
+    # If the server's results conflict with the local ones, commands continue with the local results.
     server.query(database, "UPDATE swarmperf.store SET revision = revision + 1; UPDATE swarmperf.series SET unit = 'B', kind = 'bytes', "
                  "revision = (SELECT revision FROM swarmperf.store)")
     result = call("log", "--db", address, cache=tmp_path / "one")
@@ -371,7 +371,7 @@ def test_a_wrong_address_is_reported_once_and_loses_no_result(server, database, 
     assert "copied 1 session" in checked_output(call("db", "copy", kept, address, cache=tmp_path)), "the file can be sent to the right one"
 
 
-def test_ctrl_c_ends_an_upload_and_the_next_one_sends_all(server, database, tmp_path):
+def test_ctrl_c_ends_an_upload_and_the_next_upload_sends_everything(server, database, tmp_path):
     address, source = server.address(database), tmp_path / "source.db"
     checked_output(call("import", run_file(tmp_path / "run.json", 1, [100, 101]), "--db", address, cache=tmp_path / "one"))
     history(source, "a machine", lambda i: 1)

@@ -111,7 +111,7 @@ def test_a_program_that_fills_a_cache_is_reported_unless_prepare_empties_it(thei
     assert result.code == 1 and "W128" not in codes(result), result.out + result.err
 
 
-def test_prepare_runs_right_before_each_process_of_typed_commands(theirs):
+def test_prepare_runs_right_before_each_process_of_command_line_suites(theirs):
     theirs.shares_machine = True
     commands = [f"sh -c 'echo run >> log; echo METRIC cost={cost}'" for cost in (1, 2)]
     compare = lambda prepare: theirs.call("ab", "--base-suite", commands[0], "--head-suite", commands[1], "--kind", "metric", "--better", "less",
@@ -157,7 +157,7 @@ def test_a_cargo_executable_gets_its_variables_and_its_panic_is_quoted(theirs):
 
 
 def test_a_change_of_cargos_variables_is_measured(theirs):
-    """The fake bench only lists itself, so measuring it fails."""
+    """The fake bench can only list its benchmark, so measuring it fails."""
     (theirs.folder / ".cargo").mkdir()
     theirs.write(bench="echo 'a: benchmark'", bench_dot_toml='schema = 1\n[[suite]]\nname = "a"\nkind = "criterion"\ncommand = "sh bench"\n')
     commit_both(theirs, ".cargo/config.toml", 'env.SIZE = "1"\n', 'env.SIZE = "2"\n')

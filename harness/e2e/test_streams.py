@@ -19,7 +19,7 @@ def test_a_report_is_appended_to_redirected_standard_output(project, tmp_path):
 
 
 def test_a_pipe_gets_one_comment(project, tmp_path):
-    """The reader exits after the first text, so a second write would block forever."""
+    """The reader exits after reading one comment, so a second write would block forever."""
     pipe, read = tmp_path / "pipe", []
     os.mkfifo(pipe)
     reader = threading.Thread(target=lambda: read.append(pipe.read_text()), daemon=True)

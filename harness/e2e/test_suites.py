@@ -33,7 +33,7 @@ def test_two_commands_are_compared_without_a_bench_toml(project):
 
 
 @pytest.mark.parametrize("kind", ["go", "nanobench"])
-def test_a_project_has_suites_of_other_tools(project, kind):
+def test_a_project_may_use_other_benchmark_tools(project, kind):
     tool = ROOT / "harness/formats/adapters/fixture/tool.py"
     project.write(bench_dot_toml=f'schema = 1\n[[suite]]\nname = "tool"\nkind = "{kind}"\ncommand = "{sys.executable} {tool} {kind}"\n')
     result = project.call("run", "--launches", "2", "--json", "-q")

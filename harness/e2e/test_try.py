@@ -126,7 +126,7 @@ def test_dropping_an_idea_keeps_the_database_of_a_linked_work_tree(loop, tmp_pat
     assert (other / "swarmperf.db").exists() and (loop.folder / "swarmperf.db").exists()
 
 
-def test_the_report_of_each_work_tree_has_the_ideas_of_all(loop, tmp_path):
+def test_each_report_lists_the_ideas_from_all_work_trees(loop, tmp_path):
     other = tmp_path / "other"
     loop.git("worktree", "add", "-q", "-b", "other", str(other))
     (other / "train.sh").write_text("echo METRIC loss=2\n")
@@ -198,7 +198,7 @@ def test_an_answer_has_at_most_three_lines_despite_a_long_description(loop, tmp_
     assert len(answer) == 3 and " (a better start); to go on from there: " in answer[1], answer
 
 
-def test_quiet_hides_nothing_that_makes_an_answer_doubtful(loop):
+def test_quiet_still_prints_notes_that_affect_the_answer(loop):
     loop.write(written="by a benchmark\n")
     assert "note: the result is stored as one of" in loop.call("run", "-q").err
     loop.write(train_dot_sh="echo METRIC loss=2\n")

@@ -29,7 +29,7 @@ def project(theirs: Any) -> Any:
     return theirs
 
 
-def test_an_idea_that_removes_a_check_is_refused_and_fails_it_if_allowed(project: Any) -> None:
+def test_removing_a_check_is_refused_and_the_check_still_runs_with_allow_edits(project: Any) -> None:
     for flags, reason in ([], "the idea changes the rules (bench.toml)"), (["--allow-edits"], "the check 'test "):
         project.write(bench_dot_toml=BENCH_TOML, loss_dot_txt="1\n")
         answer = project.call("try", "--apply", "-q", *flags)

@@ -1,4 +1,4 @@
-"""Runs the tutorial from start to end: its commands build the project, and the gate detects the change that it makes."""
+"""Runs the tutorial from start to finish: its commands build the project, and the gate detects the change that the tutorial makes."""
 
 import re
 import subprocess

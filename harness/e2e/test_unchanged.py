@@ -60,7 +60,7 @@ WIDE = "--tolerance", "50%", *AS_BUILT
 
 
 def gate(project, *arguments, rules=A_SECOND):
-    if rules == WIDE:  # Functions can only be compared with these flags, which swarmperf would otherwise add.
+    if rules == WIDE:  # Functions can only be compared with these flags, which swarmperf doesn't add with --layout as-built.
         project.environment["CXXFLAGS"] = "-ffunction-sections -fdata-sections"
     result = project.call("gate", "--base", "HEAD~1", "--head", "HEAD", "--json", *rules, *arguments)
     assert "results" in result.json, result.out
@@ -92,7 +92,7 @@ int print(int n) { int h = n < 0 ? refuse(n) : 1; for (int i = 0; i < 500; ++i) 
 """
 
 
-# The first edit reaches no benchmark. The second is reachable from all of them, but a coverage probe shows that it doesn't run.
+# The first edit reaches no benchmark. The second edits a function that all benchmarks can reach, but a coverage probe shows that it never runs.
 @pytest.mark.parametrize("edit", [{"README": "more\n"}, {"parse.cpp": BRANCHED.replace("x * 3", "x * 5 + 1")}])
 def test_a_change_that_no_benchmark_runs_does_not_wait_for_the_machine(linked, edit):
     linked.write(**{"parse.cpp": BRANCHED})
@@ -164,7 +164,7 @@ def test_code_that_may_run_in_a_child_process_is_measured(linked):
     assert {name: row["reason"] for name, row in rows.items()} == {"BM_parse/100": None, "BM_parse/1000": None, "BM_print": "unchanged code"}
 
 
-def test_readers_of_a_variable_that_a_removed_constructor_set_are_measured(linked):
+def test_removing_a_constructor_measures_the_readers_of_its_variable(linked):
     constructor = "__attribute__((constructor)) void tune() { step = 2; }\n"
     tuned = "int step = 1;\n" + constructor + PARSE.replace("++i) sum", "i += step) sum")
     linked.write(**{"parse.cpp": tuned})

@@ -1,4 +1,5 @@
-"""Tests that a changed file only affects the benchmarks that read it, and in Python those that run its changed functions."""
+"""Tests that a changed file only affects the benchmarks that read it, and that a changed Python file only affects those that run its changed
+functions."""
 import json
 import subprocess
 import sys
@@ -27,7 +28,7 @@ def test_split(benchmark):
 
 
 def measured_after(project, files):
-    """Commits the files, and returns the benchmarks that the gate measures, and its reasons."""
+    """Commits the files, and returns the benchmarks that the gate measures, with the reasons that it gives."""
     project.write(**files)
     project.commit("an edit")
     result, rows = gate(project)

@@ -1,4 +1,4 @@
-"""Tests `watch --http`: the pages of a measurement and of running agents, and which requests it accepts."""
+"""Tests `watch --http`: the pages of a measurement and of running agents, and which requests the server accepts."""
 
 import http.client
 import json
@@ -39,7 +39,7 @@ def facts(port):
     return json.loads(re.search(r'id="facts">(.*?)</script>', http_request(port, "/")[1], re.DOTALL)[1])
 
 
-def test_it_shows_the_newest_session_and_the_status_of_running_agents(project, port):
+def test_the_page_shows_the_newest_session_and_the_status_of_running_agents(project, port):
     response, page = http_request(port, "/")
     assert response.status == 200 and page.lstrip().startswith("<!doctype html>")
     assert "default-src 'none'" in response.headers["Content-Security-Policy"]
@@ -68,7 +68,7 @@ def test_it_shows_the_newest_session_and_the_status_of_running_agents(project, p
         assert "has no status of running agents" in state(port)["agents"]["missing"], text
 
 
-def test_it_shows_a_session_that_was_stopped_and_not_the_one_before(project, port):
+def test_the_page_shows_the_newest_session_even_if_it_was_stopped(project, port):
     scripted.write(project.folder, {"a": 100})
     for _ in range(2):
         assert project.call("run", "--launches", "2").code == 0
@@ -77,7 +77,7 @@ def test_it_shows_a_session_that_was_stopped_and_not_the_one_before(project, por
     assert facts(port)["environment"][0][1][0] == ["number", "2"]
 
 
-def test_it_shows_all_processes_with_sibling_status_files(project, port):
+def test_the_page_shows_all_processes_with_sibling_status_files(project, port):
     now = time.time_ns()
     for name, changed in {"agents": {"process": 1}, "agents-2": {"process": 2}, "agents-3": {"process": 3, "written_ns": now - 60 * 10**9},
                           "agents-4": {"process": 4, "state": "ended"}, "others": {"process": 5}}.items():
@@ -86,7 +86,7 @@ def test_it_shows_all_processes_with_sibling_status_files(project, port):
     assert [one["process"] for one in [status["agents"], *status["others"]]] == [1, 2]
 
 
-def test_it_only_answers_requests_for_localhost(port):
+def test_the_server_only_answers_requests_for_localhost(port):
     assert http_request(port, host=f"localhost:{port}")[0].status == 200
     for host in ("example.org", f"example.org:{port}", "127.0.0.1.example.org", "localhost.", ""):
         assert http_request(port, host=host or " ")[0].status == 403, host

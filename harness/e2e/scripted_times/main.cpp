@@ -1,7 +1,7 @@
 // The fake suite of harness/e2e/scripted.py, which reports the times in times.txt. Each line is "name nanoseconds",
 // optionally followed by percentages such as "0,6" that are added to successive launches in rotation. In place of a
-// time, "wrong" reports a wrong result, and "skipped" a benchmark that doesn't run here. This is a compiled program
-// because a session starts it a hundred times, and starting awk took most of the tests' time.
+// time, "wrong" reports a wrong result, and "skipped" reports a benchmark that doesn't run here. This is a compiled
+// program because a session starts it a hundred times, and starting awk took most of the tests' time.
 // The environment variable SCRIPTED_MS sets the duration of each launch, for tests that interrupt a session.
 //   scripted_times FILTER PLANTED OUT    PLANTED: a slowdown of all benchmarks, in per cent
 //   scripted_times --FLAG...             acts as the whole suite, without its shell script; takes the protocol's flags
@@ -32,8 +32,8 @@ double centred_random(std::uint64_t seed) {
   return double((seed ^ (seed >> 31)) >> 11) / double(std::uint64_t(1) << 53) - 0.5;
 }
 
-// Returns the number of this launch. Each launch adds a byte to a file in the suite's folder, and two may do so at the
-// same time.
+// Returns the number of this launch. Each launch adds a byte to a file in the suite's folder, which works even if two
+// launches do so at the same time.
 int next_launch() {
   const int file = open("count", O_WRONLY | O_CREAT | O_APPEND, 0644);
   if (file < 0 || write(file, "x", 1) != 1) return 0;
@@ -75,7 +75,7 @@ Options parse_options(char** arguments) {
   return options;
 }
 
-// When it acts as the control suite, its files are next to the executable.
+// When this program acts as the control suite, its data files are next to the executable.
 bool enter_data_folder(const char* program) {
   const char* const slash = std::strrchr(program, '/');
   if (slash == nullptr || std::strcmp(slash, "/swarmperf-control") != 0) return true;

@@ -1,4 +1,5 @@
-"""A small HTTP server for test_servers.py: server.py PORT [HABIT...]. The file `habits` in its folder adds more of them."""
+"""A small HTTP server for test_servers.py: server.py PORT [HABIT...]. A habit selects a behaviour, such as `dies`. The file
+`habits` in the working directory adds more habits."""
 import os
 import signal
 import socket
@@ -18,7 +19,7 @@ def work() -> None:
 
 
 def leak_children() -> None:
-    """Starts an orphan in a session of its own, and a child. Both ignore SIGTERM."""
+    """Starts a child process, and an orphan in its own session. Both ignore SIGTERM."""
     if os.fork() == 0:
         signal.signal(signal.SIGTERM, signal.SIG_IGN)
         if os.fork() == 0:
@@ -31,7 +32,8 @@ def leak_children() -> None:
 
 def answer(number: int) -> bytes:
     if "dies" in HABITS and number == 25:
-        # An exception would close the connection first, and on a busy machine, the load would fail long before the server.
+        # An exception would close the connection first, and on a busy machine, the load would fail long before the server
+        # exits.
         print("out of tea", flush=True)
         os._exit(1)
     if "works" in HABITS:

@@ -1,4 +1,4 @@
-// What strangers do with Google Benchmark beside measuring: skip, report aggregates alone, register a name twice.
+// Google Benchmark features that third-party suites use: skipping, reporting only aggregates, and duplicate names.
 #include <benchmark/benchmark.h>
 
 namespace {
