@@ -1,7 +1,7 @@
-"""Which tests a change can affect: those that reach a changed file by #include, import or name, nearest first.
+"""Finds the tests that a change can affect: those that depend on a changed file through an #include, an import or a name, nearest first.
 
-A header leads to the files that implement it, and an end-to-end test to the commands that it calls. What configures the
-build or the tests affects all of them.
+A header depends on the files that implement it, and an end-to-end test on the commands that it calls. A file that configures the
+build or the tests affects all tests.
 """
 import re
 import subprocess
@@ -11,7 +11,7 @@ from pathlib import Path
 EVERYTHING = re.compile(r"(^|/)(CMakeLists\.txt|CMakePresets\.json|[^/]*\.cmake|package(-lock)?\.json|conftest\.py)$"
                         r"|^scripts/(build|setup|test|packages\.txt|run_tests\.py|affected\.py)$|^harness/store/schema/")
 TEST = re.compile(r"(^|/)(test_[^/]*\.py|[^/]*\.test\.(cpp|mjs))$")
-NOT_LINKED = re.compile(r"\.(test|bench|peer)\.cpp$")  # with the header of their name
+NOT_LINKED = re.compile(r"\.(test|bench|peer)\.cpp$")  # these don't implement the header of the same name
 STYLE = "scripts/test_tidy.py"  # reads every file
 
 
@@ -21,19 +21,19 @@ def git(root: Path, *arguments: str) -> list[str]:
 
 
 def changed_files(root: Path) -> list[str]:
-    """What differs from where this branch left the main one, whether it is committed or not."""
+    """Returns the files that changed since this branch diverged from the main branch, whether committed or not."""
     names = "@{upstream}", "origin/HEAD", "origin/main", "main"
     base = next((found[0] for name in names if (found := git(root, "merge-base", "HEAD", name))), "HEAD")
     return sorted({*git(root, "diff", "--name-only", base), *git(root, "ls-files", "--others", "--exclude-standard")})
 
 
 class Links:
-    """What each file of the tree leads to."""
+    """The direct dependencies of each file in the tree."""
 
     def __init__(self, texts: dict[str, str]):
         self.texts = texts
-        self.parts: dict[tuple[str, str], list[str]] = {}  # of a header: the files that implement it
-        self.modules: dict[str, list[str]] = {}  # Python, by the name that an import says
+        self.parts: dict[tuple[str, str], list[str]] = {}  # the files that implement each header, by folder and stem
+        self.modules: dict[str, list[str]] = {}  # Python files, by module name
         self.commands: dict[str, str] = {}
         self.in_module = {path for path in texts if path.endswith(".cpp") and path.startswith(("kernels/", "workloads/", "harness/bench/"))
                           and not re.search(r"(\.test|\.peer|\.native\.bench|native_main|_host)\.cpp$", path)}
@@ -66,7 +66,7 @@ class Links:
 
 
 def affected(texts: dict[str, str], changed: list[str]) -> list[str]:
-    """The tests among `texts`, nearest first; `texts` has the sources of the tree by path."""
+    """Returns the affected tests, nearest first. `texts` maps the path of each source file to its contents."""
     tests = sorted(path for path in texts if TEST.search(path))
     if any(EVERYTHING.search(path) for path in changed):
         return tests
@@ -82,17 +82,17 @@ def affected(texts: dict[str, str], changed: list[str]) -> list[str]:
         for user in leads_here.get(path, set()) - distance.keys():
             distance[user] = distance[path] + 1
             waiting.append(user)
-    # A file that no line names, such as an asset, belongs to the tests of its folder.
+    # A file that isn't source code, such as an asset, affects the tests in its folder.
     for path in changed:
         if path not in texts:
             distance |= {test: 1 for test in tests if Path(test).parent == Path(path).parent and test not in distance}
     if changed and STYLE in texts:
         distance.setdefault(STYLE, 0)
-    # test_gate.py is the first to know of a change in gate/.
+    # A test that is named after a changed folder runs first: test_gate.py for a change in gate/.
     named = {f"test_{Path(path).parent.name}.py" for path in changed}
     return sorted((test for test in tests if test in distance), key=lambda test: (Path(test).name not in named, distance[test], test))
 
 
 def test_suites(text: str) -> list[str]:
-    """The names of GoogleTest's suites in a file."""
+    """Returns the names of the GoogleTest suites in a file."""
     return sorted(set(re.findall(r"^(?:TYPED_)?TEST(?:_F|_P)?\((\w+),", text, re.MULTILINE)))

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
-"""The linters and type checkers of each language, on files that are new since a commit.
+"""Runs each language's linters and type checkers on the files that are new since the commit SINCE.
 
-Which files are looked at, and by what:
-  1. A file is new if git finds none in SINCE that it was moved or copied from; what is not committed yet counts, too.
+Which tool checks which files:
+  1. A file is new unless it existed in SINCE, or git finds that it was moved or copied from a file that did. Uncommitted files count, too.
   2. flake8, eslint and shellcheck read all new files, tests included.
   3. mypy and tsc read new sources, without tests.
-  4. clang-tidy takes ten seconds a file: it reads the new ones that differ from the main branch, 20 at most, and all of them with --all.
+  4. clang-tidy takes ten seconds per file, so it reads at most 20 new files that differ from the main branch, or all new files with --all.
      It skips a file that has passed before with the same text, headers and options.
 """
 import argparse
@@ -27,9 +27,9 @@ SINCE = "af2430b"
 CHECKS = ("-*,bugprone-*,-bugprone-easily-swappable-parameters,-bugprone-narrowing-conversions,-bugprone-exception-escape,"
           "-bugprone-implicit-widening-of-multiplication-result,performance-*,-performance-enum-size")
 TSC = ("node_modules/.bin/tsc", "--noEmit", "--allowJs", "--checkJs", "--target", "es2022", "--module", "nodenext", "--skipLibCheck")
-# Written without annotations, or importing such scripts. What users see of them is typed in workloads/runtime/js/index.d.ts.
+# These scripts have no type annotations, or import scripts that have none. Their public API is typed in workloads/runtime/js/index.d.ts.
 UNTYPED = re.compile(r"^(workloads/(runtime/js|wasm)|packaging|ci/studies/fixture|harness/languages/javascript/hooks)/")
-TIDY_MOST = 20  # the tests have 25 minutes
+TIDY_MOST = 20  # the tests must finish within 25 minutes
 ESLINT_CACHE = "--cache", "--cache-strategy=content", "--cache-location=build/eslint/"
 FLAKE8 = "--max-line-length=160", "--extend-ignore=E731,W503"
 
@@ -46,7 +46,7 @@ def moved_old_files(root: Path) -> set[str]:
 
 
 def new_files(root: Path) -> list[str]:
-    """Raises LookupError where the history does not reach back to SINCE."""
+    """Returns the files that were added since SINCE. Raises LookupError if the history does not reach back that far."""
     if not git(root, "rev-parse", "--verify", "--quiet", SINCE + "^{commit}"):
         raise LookupError(f"commit {SINCE} is not in this clone: git fetch --unshallow")
     added = git(root, "-c", "diff.renameLimit=5000", "diff", "--name-only", "--find-copies", "--diff-filter=A", SINCE)
@@ -54,7 +54,7 @@ def new_files(root: Path) -> list[str]:
 
 
 def language(root: Path, path: str) -> str:
-    """The ending of a file's name; of a script without one, what runs it."""
+    """Returns a file's extension. For a script without one, the extension is inferred from the shebang line."""
     file = root / path
     if file.suffix or not file.is_file():
         return file.suffix
@@ -63,7 +63,7 @@ def language(root: Path, path: str) -> str:
 
 
 def commands(files: dict[str, str], changed: set[str], tidy_all: bool) -> dict[str, list[str]]:
-    """What to run, by name; `files` has the language of each new file."""
+    """Returns the command for each checker, keyed by name. `files` maps each new file to its language."""
     def of(kind: str, tests: bool = True) -> list[str]:
         return [path for path, its in files.items() if its == kind and (tests or not TEST.search(path))]
 
@@ -83,7 +83,7 @@ def commands(files: dict[str, str], changed: set[str], tidy_all: bool) -> dict[s
 
 
 def without_compiled_headers(build: Path) -> None:
-    """A folder with the build's commands as clang can follow them: it cannot read what g++ made of headers beforehand."""
+    """Writes a copy of the build's compile commands without precompiled headers, because clang cannot read those of g++."""
     if not build.exists():
         raise FileNotFoundError(f"clang-tidy needs {build.relative_to(ROOT)}, which isn't there: run scripts/build release")
     folder = build / "lint"
@@ -93,7 +93,7 @@ def without_compiled_headers(build: Path) -> None:
 
 
 def run(command: list[str]) -> str:
-    """What it complains about, or nothing."""
+    """Runs a checker, and returns its output if it fails, or an empty string if it passes."""
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     return "" if done.returncode == 0 else done.stdout + done.stderr
 
@@ -129,7 +129,7 @@ def clang_tidy_jobs(command: list[str], build: Path) -> list[Callable[[], str]]:
 
 
 def lint(tidy_all: bool = False) -> dict[str, str]:
-    """The complaints of each checker that had a file to read."""
+    """Returns the problems that each checker found. Checkers without any file to check are omitted."""
     files = {path: language(ROOT, path) for path in new_files(ROOT)}
     chosen = commands(files, set(changed_files(ROOT)), tidy_all)
     jobs: dict[str, list[Callable[[], str]]]

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""The tables of the manual that the code knows best. harness/e2e/test_pages.py fails until the pages agree with it.
+"""Generates the manual's reference tables from the code. harness/e2e/test_pages.py fails if the pages are out of date.
 
-`scripts/reference.py` writes the commands and exit codes of docs/commands.md again, and the list of tools in README.md. The keys of
-bench.toml are read from harness/config/; their meaning is written by hand.
+`scripts/reference.py` regenerates the commands and exit codes in docs/commands.md, and the list of tools in README.md. The keys of
+bench.toml are read from harness/config/; their descriptions are not generated.
 """
 import re
 import subprocess
@@ -14,19 +14,19 @@ PAGE = ROOT / "docs/commands.md"
 
 
 def printed(program: Path, *arguments: str) -> str:
-    """What the program prints, in lines that are long enough for every text."""
+    """Returns the program's output, formatted for a fixed width of 100 columns."""
     return subprocess.run([program, *arguments], capture_output=True, text=True, check=True, env={"COLUMNS": "100"}).stdout
 
 
 def commands(program: Path) -> str:
-    """The list of `swarmperf --help`: a title for each task, and below it examples with their descriptions."""
+    """Returns the command list of `swarmperf --help` as a table: a heading for each task, followed by examples with their descriptions."""
     rows = ["| command | what it does |", "|---|---|"]
     for line in printed(program, "--help").split("[OPTIONS]\n")[1].split("\nThe arguments")[0].splitlines():
         if entry := re.match(r"  (\S.*?)\s{2,}(\S.*)", line):
             rows.append(f"| `{entry[1]}` | {entry[2]} |".replace(" | man -l -`", "`"))
         elif line.startswith("   "):
             rows[-1] = f"{rows[-1][:-2]} {line.strip()} |"
-        elif line.startswith("  "):  # too long for a description next to it
+        elif line.startswith("  "):  # the example is so long that its description is on the next line
             rows.append(f"| `{line.strip()}` | |")
         elif line:
             rows.append(f"| **{line}** | |")
@@ -34,28 +34,28 @@ def commands(program: Path) -> str:
 
 
 def exit_codes(program: Path) -> str:
-    """The exit status of the manual page."""
+    """Returns the EXIT STATUS section of the man page as a table."""
     section = printed(program, "man").split(".SH EXIT STATUS\n")[1].split(".SH")[0].replace("\\-", "-")
     found = re.findall(r"^\.TP\n\\fB(\d+)\\fR\n(.*)$", section, re.MULTILINE)
     return "\n".join(["| exit | meaning |", "|---|---|", *(f"| {code} | {text} |" for code, text in found)])
 
 
 def page(program: Path, text: str) -> str:
-    """The page with both tables as the program has them."""
+    """Returns the page's text with the tables of commands and exit codes regenerated from the program."""
     for name, table in {"commands": commands(program), "exit codes": exit_codes(program)}.items():
         text = re.sub(rf"(<!-- {name} -->\n).*?(<!-- end -->)", lambda mark: f"{mark[1]}{table}\n{mark[2]}", text, flags=re.DOTALL)
     return text
 
 
 def languages() -> dict[str, dict[str, str]]:
-    """The kinds and titles of each language's tools, from the descriptions in harness/languages/."""
+    """Returns the kinds and titles of each language's tools, from the descriptions in harness/languages/."""
     texts = [path.read_text() for path in ROOT.glob("harness/languages/*/*_language.cpp")]
     return dict(sorted((re.findall(r'\{\s*\.name = "(.*?)"', text)[0], dict(re.findall(r'\.kind = SuiteKind::(\w+),\s+\.title = "(.*?)"', text)))
                        for text in texts))
 
 
 def readme(text: str) -> str:
-    """README.md with the list of tools as the descriptions have it."""
+    """Returns the text of README.md with the list of tools regenerated from the language descriptions."""
     rows = "".join(f"| {name} | {', '.join(tools.values())} |\n" for name, tools in languages().items())
     rows = rows.replace("Google Benchmark", "[Google Benchmark](https://github.com/google/benchmark)")
     before, header, rest = text.partition("| language | benchmarks that `init` finds |\n|---|---|\n")
@@ -66,7 +66,7 @@ KINDS = {"text": "string", "texts": "strings", "flag": "true or false", "parse_s
 
 
 def default(kind: str, value: str) -> str:
-    """What the reader of bench.toml assumes, as one would write it there; empty if it assumes nothing."""
+    """Converts a key's default from C++ to the syntax of bench.toml. Returns an empty string if there is no default."""
     if field := re.search(r"policy\.(\w+)", value):
         found = re.search(rf"\b{field[1]} = (.*?);", (ROOT / "harness/config/policy.h").read_text().split("struct Policy ")[1])
         value = found[1] if found else ""
@@ -77,7 +77,7 @@ def default(kind: str, value: str) -> str:
 
 
 def keys() -> dict[str, tuple[str, str]]:
-    """Type and default of each key of bench.toml, by the calls that read it."""
+    """Returns the type and default of each key of bench.toml, extracted from the C++ calls that read the key."""
     text = "".join((ROOT / "harness/config" / name).read_text() for name in ("config.cpp", "loop_rules.cpp"))
     found = {}
     sections = {"read_suite": "suite", "read_gate": "gate", "read_override": "override", "read_rename": "rename", "parse_config": "build",

@@ -1,4 +1,5 @@
-"""A change runs the tests that can see it, and no change of the build or the fixtures runs less than all."""
+"""Tests that a change selects the tests that depend on it, and that a change to the build or the fixtures selects all
+tests."""
 import subprocess
 
 from affected import affected, changed_files, test_suites as suites_in
@@ -24,7 +25,7 @@ TREE = {
 STYLE = ["scripts/test_tidy.py"]
 
 
-def test_what_reaches_a_changed_file_runs_nearest_first():
+def test_tests_that_depend_on_a_changed_file_run_nearest_first():
     assert affected(TREE, ["gate/inner.h"]) == ["harness/e2e/test_gate.py", *STYLE, "gate/judge.test.cpp"]
     assert affected(TREE, ["trend/trend.h"]) == [*STYLE, "trend/trend.test.cpp"]
     assert affected(TREE, ["web/a.mjs"]) == [*STYLE, "web/a.test.mjs"]
@@ -32,11 +33,11 @@ def test_what_reaches_a_changed_file_runs_nearest_first():
     assert affected(TREE, ["gate/judge.test.cpp"]) == ["gate/judge.test.cpp", *STYLE]
 
 
-def test_a_file_that_nothing_names_belongs_to_its_folder():
+def test_an_asset_affects_the_tests_in_its_folder():
     assert affected(TREE, ["web/style.css"]) == [*STYLE, "web/a.test.mjs", "web/b.test.mjs"]
 
 
-def test_no_change_runs_nothing_and_the_build_runs_all():
+def test_an_empty_change_runs_nothing_and_a_build_change_runs_everything():
     assert affected(TREE, []) == []
     everything = {path for path in TREE if "test" in path.rsplit("/", 1)[-1]} - {"harness/e2e/conftest.py"}
     for path in "CMakeLists.txt", "harness/e2e/conftest.py", "scripts/build":
@@ -47,7 +48,7 @@ def test_suites_of_a_file():
     assert suites_in(TREE["gate/judge.test.cpp"]) == ["Judge", "Others"]
 
 
-def test_changes_are_those_since_the_main_branch_and_of_the_work_tree(tmp_path):
+def test_changed_files_include_branch_commits_and_uncommitted_changes(tmp_path):
     def git(*arguments):
         subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.org", *arguments], cwd=tmp_path, check=True,
                        capture_output=True)

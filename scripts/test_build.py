@@ -38,14 +38,14 @@ def test_bench_builds_no_tests_and_the_native_programs_first(build):
     assert build("bench") == ["setup bench", NATIVE_BENCH, WASM]
 
 
-def test_the_tests_are_added_to_the_folder_of_bench_and_stay_there(build):
+def test_release_adds_the_tests_to_a_bench_build_and_keeps_them(build):
     build("bench")
     assert build("release") == ["setup", "--preset release -DSWARMPERF_PARTS=all", "--build --preset release"]
     assert build("bench") == ["setup bench", NATIVE_BENCH, WASM]
     assert build("release") == ["setup", "--build --preset release"]
 
 
-def test_libraries_are_looked_for_again_if_the_list_of_packages_changed(build, tmp_path):
+def test_the_build_is_reconfigured_if_the_package_list_changed(build, tmp_path):
     build("release")
     os.utime(tmp_path / "build/release/.configured", (999, 999))
     assert build("release") == ["setup", "--preset release", "--build --preset release"]

@@ -1,4 +1,4 @@
-"""New files pass the linters and type checkers of their language."""
+"""Tests lint.py, and that new files pass the linters and type checkers of their language."""
 import shutil
 import subprocess
 
@@ -32,13 +32,13 @@ def test_an_old_file_that_was_rewritten_and_moved_is_not_new(tmp_path, monkeypat
     assert lint.new_files(tmp_path) == ["new.py"]
 
 
-def test_a_script_without_an_ending_has_the_language_of_its_first_line(tmp_path):
+def test_the_shebang_gives_the_language_of_a_script_without_an_extension(tmp_path):
     for name, text, its in ("a", "#!/usr/bin/env bash\n", ".sh"), ("b", "#!/usr/bin/env python3\n", ".py"), ("c", "words\n", ""), ("d.mjs", "", ".mjs"):
         (tmp_path / name).write_text(text)
         assert lint.language(tmp_path, name) == its
 
 
-def test_type_checkers_read_no_tests_and_clang_tidy_what_has_changed():
+def test_type_checkers_skip_tests_and_clang_tidy_skips_unchanged_files():
     files = {"test_a.py": ".py", "a.py": ".py", "a.test.mjs": ".mjs", "a.cpp": ".cpp", "b.cpp": ".cpp", "fuzz/c.cpp": ".cpp"}
     last = {name: [word for word in command if word in files] for name, command in lint.commands(files, {"b.cpp"}, False).items()}
     assert last == {"flake8": ["test_a.py", "a.py"], "eslint": ["a.test.mjs"], "mypy": ["a.py"], "clang-tidy": ["b.cpp"]}

@@ -1,4 +1,4 @@
-"""cmake/unity.cmake compiles each source once, and none beside one that would see its functions."""
+"""Tests that cmake/unity.cmake compiles each source once, and never puts sources with conflicting names into the same batch."""
 import json
 import subprocess
 from pathlib import Path
@@ -19,10 +19,10 @@ cmake_language(DEFER CALL unity some)
 """
 
 
-def test_no_batch_has_two_that_meet(tmp_path):
+def test_no_batch_has_sources_with_conflicting_names(tmp_path):
     twice = "namespace {\n\nint twice(int n) { return 2 * n; }\n\n}  // namespace\n"
     meet = {f"defines_{i}.cpp": f"{twice}int f{i}(int n) {{ return twice(n); }}\n" for i in range(9)}
-    meet["calls.cpp"] = "int twice(long n);\nint g() { return twice(1); }\n"  # which it would no longer call
+    meet["calls.cpp"] = "int twice(long n);\nint g() { return twice(1); }\n"  # in a shared batch, g() would call twice(int) instead
     meet["second.cpp"] = "namespace {\n\nconstexpr int once = 1, twice = 2, more = 3;\n\n}  // namespace\nint s() { return once + twice + more; }\n"
     own = {f"own_{i}.cpp": f"namespace a::own_{i}_verb {{\n{twice}}}\n" for i in range(9)}
     others = {f"other_{i}.cpp": f"// twice()\nint h{i}(int twice) {{ return twice; }}\n" for i in range(9)}

@@ -25,7 +25,7 @@ def test_habits(path, line, found):
     assert bool(wording.habits(path, line)) == found
 
 
-def test_only_new_lines_are_looked_at(tmp_path):
+def test_only_new_lines_are_checked(tmp_path):
     def git(*arguments):
         subprocess.run(["git", "-c", "user.name=t", "-c", "user.email=t@example.org", *arguments], cwd=tmp_path, check=True)
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Habits of wording that stop a native reader, looked for in text that is new since the main branch.
+"""Finds phrases that a native English reader would stumble over, in text that was added since the main branch.
 
-It reads the manual, the messages of the harness, and the comments of the files that lint.py counts as new. Old text is left alone
+It checks the manual, the messages of the harness, and the comments of the files that lint.py counts as new. Old text is left alone
 until somebody edits its line, even if its file moves. tidy.py runs the rule; `scripts/wording.py FILE ...` checks whole files.
 """
 import re
@@ -11,7 +11,7 @@ from pathlib import Path
 from affected import git
 from lint import new_files
 
-# What is written, and what an English writer uses instead.
+# Maps the pattern of each unidiomatic phrase to advice on what to write instead.
 HABITS = {
     r"\b(it|they|which|that|page|file|flag|option|number|column|table|row|line|[CHNPW]\d{3}) (says?|tells?|told)\b(?! you)":
         "only people say or tell: shows, reports, prints, means, is set by",
@@ -27,7 +27,7 @@ PATTERNS = [(re.compile(pattern), advice) for pattern, advice in HABITS.items()]
 PROSE = re.compile(r"^(README|CONTRIBUTING)\.md$|^docs/.*\.md$|^harness/(?!.*\.test\.).*\.(cpp|h)$")
 LITERAL = re.compile(r'"((?:[^"\\]|\\.)*)"')
 SOURCE = re.compile(r"^(?!(.*/)?(fixtures?|seeds|stranger)/).*\.(cpp|h|py|mjs|js)$")
-# Strings are matched too, so that a comment sign inside one isn't taken for a comment.
+# Strings are matched too, so that a comment marker inside a string isn't mistaken for a comment.
 STRING = r'"(?:[^"\\\n]|\\.)*"|' + r"(?<!\d)'(?:[^'\\\n]|\\.)*'"
 C_COMMENT = re.compile(r'(?P<comment>//[^\n]*(?:\n[ \t]*//[^\n]*)*|/\*.*?\*/)|R"(\w*)\(.*?\)\2"|`[^`]*`|' + STRING, re.DOTALL)
 PYTHON_COMMENT = re.compile(r'(?P<comment>#[^\n]*(?:\n[ \t]*#[^\n]*)*|^[ \t]*"{3}.*?"{3})|("{3}|\'{3}).*?\2|' + STRING, re.DOTALL | re.MULTILINE)
@@ -35,14 +35,14 @@ NO_SUBJECT = re.compile(r"(Of|What|Who|Where|As long as)\b", re.IGNORECASE)
 
 
 def prose_of(path: str, line: str) -> list[str]:
-    """The parts of a line that people read: text of a page outside of code, or messages in a source file."""
+    """Returns the prose in a line: the text of a Markdown page outside code spans, or the messages in a source file."""
     if path.endswith(".md"):
         return [] if line.startswith(("    ", "#", "```")) else [re.sub(r"`[^`]*`|\]\([^)]*\)", "_", line)]
     return [] if line.lstrip().startswith("//") else [text for text in LITERAL.findall(line) if text.count(" ") >= 2]
 
 
 def habits(path: str, line: str) -> list[str]:
-    """What is wrong with one line of that file."""
+    """Returns a description of each problem in one line of the file at `path`."""
     return [f"'{found[0].strip()}': {advice}"
             for text in prose_of(path, line) for pattern, advice in PATTERNS if (found := pattern.search(text))]
 
@@ -59,7 +59,7 @@ def comment_habits(path: str, source: str) -> list[tuple[int, str]]:
             if is_first and (found := NO_SUBJECT.match(text)):
                 problems.append((number, f"'{found[0]}': begin a comment with its subject, or with a verb such as Returns"))
             else:
-                # The line before is context, because `there` may end it and `is no` begin this one.
+                # Include the previous line as context, because it may end with `there` while this line begins with `is no`.
                 problems += [(number, f"'{found[0].strip()}': {advice}") for pattern, advice in PATTERNS
                              if (found := pattern.search(previous + text, len(previous)))]
             is_first, previous = is_first and not text, text + " " if text else ""
@@ -67,7 +67,7 @@ def comment_habits(path: str, source: str) -> list[tuple[int, str]]:
 
 
 def new_lines(root: Path) -> list[tuple[str, int, str]]:
-    """Path, number and text of each line that was added since the main branch; on that branch, since the last commit."""
+    """Returns the path, number and text of each line added since the main branch. On the main branch itself, returns uncommitted lines."""
     bases = (git(root, "merge-base", "HEAD", branch) for branch in ("origin/HEAD", "origin/main", "main"))
     since = next((base[0] for base in bases if base), "HEAD")
     lines, path, number = [], "", 0
