@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The checks that scripts/elsewhere runs on another system, as the user that starts it. They unpack the archive and use it. Each check
+"""The checks that scripts/elsewhere runs on another system, as the current user. They unpack the release archive and use it. Each check
 prints its name, the versions that it used, and "right", "not there" or the error. A doubling of the work must always be detected."""
 from __future__ import annotations
 
@@ -107,7 +107,7 @@ def report() -> None:
 
 
 def trend() -> None:
-    """Measures three commits before the change and three from it on. With so few runs, a busy machine can hide a doubling of the work."""
+    """Measures three commits without the change and three with it. With so few runs, a busy machine can hide a doubling of the work."""
     run("swarmperf", "backfill", "HEAD~6..HEAD", "--filter", "BM_numbers")
     answer = json.loads(run("swarmperf", "trend", "--json"))
     slow = shell("git log --format=%H --grep='Do ten times'").strip()
@@ -154,7 +154,7 @@ def tinybench() -> str:
 
 def criterion() -> str:
     used, built = package("librust-criterion-dev"), HERE / "criterion"
-    if not built.exists():  # built once, by root, who runs first, because it takes minutes
+    if not built.exists():  # the build takes minutes, so only the first run (as root) does it
         shell(f"cp -r {SUITES}/rust/* . && mkdir .cargo")
         Path(".cargo/config.toml").write_text(CRATES)
         shell(f"sed -i 's/version = \"0.3\"/version = \"{used.rpartition('.')[0]}\"/' Cargo.toml")

@@ -18,7 +18,8 @@ function assertKnown(name, text) {
 // Rewrites a script's imports to refer to the scripts that precede it in the joined file.
 const linked = (text) => text.replace(staticImport, (_, names, from) => `const {${names.replaceAll(" as ", ": ")}} = $${from};\n`);
 
-// Converts a library's scripts to the runtime's style, for `replaced`. They're found by following imports, starting from `names`.
+// Converts a library's scripts to the runtime's style, for the `replaced` argument of joinedScripts(). The scripts are found by following imports,
+// starting from `names`.
 export function libraryScripts(folder, names) {
   const scripts = {}, wanted = new Set(names);
   for (const name of wanted) {

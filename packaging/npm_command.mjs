@@ -32,7 +32,7 @@ function programPath() {
 }
 
 const program = programPath();
-// The handlers come first, so that no signal leaves the program behind.
+// Install the handlers before spawning, so that a signal can't leave the program running as an orphan.
 // A terminal sends Ctrl-C to both processes, and the program must only get it once.
 process.on("SIGINT", () => [0, 1, 2].some((stream) => isatty(stream)) || child.kill("SIGINT"));
 process.on("SIGTERM", () => child.kill("SIGTERM"));

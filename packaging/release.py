@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Writes what a release has besides its packages: install.sh, SHA256SUMS, and RELEASE.md, the text of its page, from CHANGELOG.md.
+"""Writes the extra files of a release: install.sh, SHA256SUMS, and RELEASE.md (the text of the release page, from CHANGELOG.md).
 
-    packaging/release.py FOLDER [PROJECT]      FOLDER has the packages of one or both processors; PROJECT is the project's address
-    packaging/release.py --version [TAG]       prints the version; ends with 1 if the tag or a file names another one
+    packaging/release.py FOLDER [PROJECT]      FOLDER has the packages for one or both processors; PROJECT is the project's URL
+    packaging/release.py --version [TAG]       prints the version; exits with 1 if the tag or a file has a different version
 """
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ def changes(number: str) -> str:
 
 
 def files_of(folder: Path) -> dict[Processor, dict[str, str]]:
-    """Returns the names of the packages, for each processor that has any. Exits if its set is incomplete."""
+    """Returns the names of the packages, for each processor that has any. Exits if a processor lacks some of its packages."""
     found = {}
     for processor in PROCESSORS:
         patterns = {kind: pattern.format(**processor._asdict()) for kind, (pattern, _) in FILES.items()}

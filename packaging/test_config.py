@@ -21,7 +21,7 @@ message("found ${{swarmperf_FOUND}}, bench ${{swarmperf_bench_FOUND}}, harness $
     ("COMPONENTS harness", "found 0, bench , harness FALSE"),
     ("REQUIRED COMPONENTS nonsense", "has no component 'nonsense'"),
 ])
-def test_only_required_components_have_to_be_there(tmp_path, arguments, said):
+def test_only_required_components_must_be_present(tmp_path, arguments, said):
     """The package has only the bench component, as on a system that lacks the others."""
     shutil.copy(CONFIG, tmp_path)
     (tmp_path / "swarmperf-bench.cmake").write_text("add_library(swarmperf::bench INTERFACE IMPORTED)\n")

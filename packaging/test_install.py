@@ -93,7 +93,7 @@ def test_an_unsupported_architecture_is_reported(installed, tmp_path):
 
 
 def test_two_executables_are_compared(call, installed, tmp_path):
-    """The self-checks are ordinary suites. This compares one with itself, because no test may depend on timing."""
+    """The self-checks are ordinary suites. This test compares one of them with itself, because no test may depend on timing."""
     suite = tmp_path / "my suite"
     shutil.copy(installed / "libexec/swarmperf/swarmperf-control", suite)
     result = call("swarmperf", "ab", str(suite), str(suite), "--filter", "control/compute", "--budget", "20s", "--json")
@@ -104,13 +104,13 @@ def test_two_executables_are_compared(call, installed, tmp_path):
         assert report.returncode == 0, report.stderr
 
 
-def test_a_teams_database_needs_nothing_else(call):
+def test_postgresql_support_is_built_in(call):
     """There is no server, so the error comes from the PostgreSQL library itself."""
     result = call("swarmperf", "log", "--db", "postgresql://me@/results?host=/nowhere")
     assert "/nowhere" in result.stderr and "without PostgreSQL" not in result.stderr
 
 
-def test_no_path_of_the_build_is_in_the_archive(installed):
+def test_the_archive_contains_no_build_paths(installed):
     """Looks for our own subfolders, because a clone at /src, as in many containers, would also match paths in third-party libraries."""
     own = [f"{ROOT}/{folder}/".encode() for folder in ("build", "harness", "kernels", "workloads")]
     for program in (installed / "libexec/swarmperf").iterdir():
@@ -150,7 +150,7 @@ def consume(way: str, components: str, **settings) -> Path:
 
 def test_find_package(package, tmp_path):
     examples = [ROOT / "docs/examples" / name for name in ("echo_agent.cpp", "waiting_agents.cpp")]
-    examples.append(ROOT / "packaging/fixture/consumer/earlier.cpp")  # headers at their old paths, classes of compat/
+    examples.append(ROOT / "packaging/fixture/consumer/earlier.cpp")  # uses old header paths and the classes in compat/
     build = consume("package", "bench;harness;runtime", CMAKE_PREFIX_PATH=package, EXAMPLES=";".join(map(str, examples)))
     assert run(build / "use_bench", "--benchmark_list_tests").stdout == "consumer/sum\n"
     assert run(build / "use_harness", tmp_path / "store.db").stdout == "a store and an engine\n"
@@ -160,7 +160,8 @@ def test_find_package(package, tmp_path):
     assert run(build / "waiting_agents", timeout=60).stdout.startswith("60 answers.")
 
 
-# A build as a subdirectory compiles all sources of the agents again, which takes minutes. The next test checks what that build consists of.
+# Building as a subdirectory recompiles all the agents' sources, which takes minutes. The next test checks that build's commands without running
+# them.
 @pytest.mark.parametrize("way", ["package", pytest.param("subdirectory", marks=pytest.mark.weekly)])
 def test_agents_alone(package, way):
     """The agents component needs neither the kernels, nor Google Benchmark, nor the libraries of other parts."""

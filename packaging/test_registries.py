@@ -52,7 +52,7 @@ def test_the_wheel(archive, unpacked, tmp_path):
 
 
 def modules_in(folder):
-    """Returns a folder with the runtime's modules. If they aren't built yet, it has empty files instead, because the program needs none."""
+    """Returns a folder with the runtime's modules. If they aren't built yet, the folder has empty placeholders, which the program doesn't use."""
     code = f'import {{modules}} from "{ROOT.as_uri()}/workloads/runtime/js/modules.mjs"; ' \
            'for (const one of Object.values(modules)) for (const {url} of Object.values(one)) console.log(url.pathname.split("/").at(-1));'
     names = run("node", "--input-type=module", "--eval", code).stdout.split()
@@ -109,7 +109,8 @@ def test_the_npm_package_without_the_program(npm_packages, tmp_path):
 
 
 def fake_tool(folder, machine):
-    """Creates an unpacked archive for the ELF machine of this number. Its program prints its arguments, and exits with 3 unless the first is "wait"."""
+    """Creates an unpacked archive whose ELF header has `machine` as its e_machine. The program prints its arguments, and exits with 3 unless the first
+    is "wait"."""
     (folder / "libexec/swarmperf").mkdir(parents=True)
     (folder / "libexec/swarmperf/swarmperf").write_bytes(bytes(18) + machine.to_bytes(2, "little"))
     (folder / "bin").mkdir()
@@ -118,8 +119,8 @@ def fake_tool(folder, machine):
     return folder
 
 
-def test_node_starts_the_program_of_its_processor(tmp_path):
-    """Yarn doesn't execute a package's command, but gives it to Node."""
+def test_node_starts_the_program_for_its_architecture(tmp_path):
+    """Yarn runs a package's command through Node instead of executing it directly."""
     runtime, modules = tmp_path / "node_modules/swarmperf", modules_in(tmp_path / "modules")
     for machine, cpu in (62, "x64"), (183, "arm64"):
         program = tmp_path / f"node_modules/@swarmperf/linux-{cpu}"
@@ -152,7 +153,7 @@ def run_step(step, folder, **values):
 
 
 def path_on(machine, folder):
-    """Returns a PATH whose uname names this machine."""
+    """Returns a PATH in which uname prints `machine`."""
     (folder / "uname").write_text(f"#!/bin/sh\necho {machine}\n")
     (folder / "uname").chmod(0o755)
     return f"{folder}:{os.environ['PATH']}"

@@ -27,7 +27,8 @@ def run(*command, **options):
 
 @pytest.fixture
 def packages(tmp_path):
-    """Creates archives with a program that prints its first argument, and a file with their processor. The other packages are empty."""
+    """Creates archives that contain a program that prints its first argument, and a file that names the processor. The other packages are
+    empty."""
     folder = tmp_path / "packages"
     folder.mkdir()
     for name in NAMES:
@@ -68,7 +69,7 @@ def install_on(machine, packages, folder):
     return run("sh", packages / "install.sh", env={"HOME": str(folder), "PATH": f"{folder}:/usr/bin:/bin"})
 
 
-def test_the_script_installs_the_archive_of_the_processor(packages, tmp_path):
+def test_the_script_installs_the_archive_for_this_processor(packages, tmp_path):
     release.write(packages, "")
     for processor in ARCHIVES:
         assert install_on(f"Linux {processor}", packages, tmp_path).returncode == 0
@@ -115,7 +116,7 @@ def test_the_script_installs_into_a_bin_folder_that_is_a_link(packages, tmp_path
     assert run(tmp_path / "tools/bin/swarmperf", "again").stdout == "called again\n"
 
 
-def test_the_script_refuses_another_archive(packages, tmp_path):
+def test_the_script_refuses_an_archive_with_a_wrong_checksum(packages, tmp_path):
     release.write(packages, "")
     checksum = hashlib.sha256((packages / ARCHIVE).read_bytes()).hexdigest()
     assert checksum in (packages / "install.sh").read_text()
@@ -127,7 +128,7 @@ def test_the_script_refuses_another_archive(packages, tmp_path):
 
 @pytest.fixture
 def clone(tmp_path):
-    """Returns a repository, a function that commits to it, and a function that returns the origin that a build of it records."""
+    """Returns a repository and two functions: one makes a commit, and the other returns the origin that a build would record."""
     git = ["git", "-C", tmp_path, "-c", "user.name=t", "-c", "user.email=t@example.org"]
     run("git", "init", "-q", tmp_path)
 
@@ -151,7 +152,7 @@ def clone(tmp_path):
     ("ssh://git@example.org:2222/a/b.git", "https://example.org/a/b.git"),
     ("http://127.0.0.1:8080/a/b", ""), ("ssh://git@localhost/a/b", ""),
     ("/a/path", ""), ("file:///a/path", ""), ("../a", ""), ("https://example.org/$(id)", ""), ("", "")])
-def test_a_build_knows_the_address_of_its_clone_without_credentials(clone, origin, address):
+def test_a_build_records_its_origin_without_credentials(clone, origin, address):
     _, commit, recorded_origin = clone
     first = commit()
     assert recorded_origin(origin) == [address, first if address else ""]

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Makes a Python wheel of the archive that scripts/package packs: `pip install` then brings the same program, which needs no
-other package. Figures for papers do: `pip install 'swarmperf[report]'` brings them.
+"""Builds a Python wheel from the archive that scripts/package creates. `pip install` then installs the same program, which needs no
+other package. Only figures for papers need matplotlib, which `pip install 'swarmperf[report]'` adds.
 
     packaging/wheel.py ARCHIVE FOLDER        writes FOLDER/swarmperf-VERSION-py3-none-PLATFORM.whl, and prints its name
 """

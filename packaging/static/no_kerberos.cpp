@@ -26,7 +26,7 @@ NO_KERBEROS(gss_unwrap)
 NO_KERBEROS(gss_wrap)
 NO_KERBEROS(gss_wrap_size_limit)
 
-// Without a connection, libpq calls none of the others.
+// Without a connection, libpq calls none of the other LDAP functions.
 void* ldap_init() { return nullptr; }
 #define NO_LDAP(function) \
   int function() { return -1; }
