@@ -2,7 +2,7 @@
 
     python3 reports/figures.py facts.json FOLDER
 
-It computes nothing: harness/report/README.md says what the facts are. Needs matplotlib.
+This script only draws; harness/report/README.md describes the facts that it reads. It needs matplotlib.
 """
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ MAX_FIGURES = 40  # figures of each kind; benchmarks that changed come first
 
 
 def plain(text: str) -> str:
-    """Escapes dollar signs, which matplotlib would take for a formula."""
+    """Escapes dollar signs, which matplotlib would interpret as a formula."""
     return text.replace("$", r"\$")
 
 
@@ -116,7 +116,7 @@ def write(folder: Path, name: str, title: str, draw, *arguments: object, height:
 
 
 def main(facts: dict, folder: Path) -> int:
-    """Writes every figure for which there is data, and returns their number."""
+    """Writes every figure for which there is data, and returns how many there are."""
     folder.mkdir(parents=True, exist_ok=True)
     pyplot.rcParams.update({"font.size": 7, "svg.hashsalt": "swarmperf"})
     count = 0
