@@ -1,4 +1,5 @@
-// Fuzzes the import and export formats. Each must parse or reject any file, because --format can force it.
+// Fuzzes the import and export formats. Each importer must parse or reject any file, because --format can force its
+// use.
 #include <cstdint>
 #include <nlohmann/json.hpp>
 #include <string>

@@ -1,4 +1,5 @@
-// Fuzzes the frames between processes: any bytes must be rejected or yield messages, and written frames must read back.
+// Fuzzes the frames that processes exchange. Any input must either be rejected or yield messages, and a written frame
+// must survive a round trip.
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>

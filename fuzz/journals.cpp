@@ -1,5 +1,5 @@
-// Fuzzes the journals of a bank and of a council member. They must read valid records, and reject or skip the rest.
-// Records that they append afterwards must restore the same state.
+// Fuzzes the journals of a bank and of a council member. Both must read valid records, and reject or skip the rest.
+// After they append records, reopening the journal must restore the same state.
 #include <sys/mman.h>
 #include <unistd.h>
 #include <xxhash.h>
@@ -36,7 +36,8 @@ class Journal {
   const int file_;
 };
 
-// Fixes the lengths and checksums, so that all input is valid records and the fuzzer reaches more of their parsers.
+// Fixes the lengths and checksums, so that any input forms valid records, and the fuzzer reaches more of the record
+// parsers.
 std::string as_records(std::string bytes) {
   for (std::size_t at = 0; bytes.size() - at >= 16;) {
     std::uint64_t size;

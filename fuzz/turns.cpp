@@ -1,4 +1,5 @@
-// Fuzzes the agents' state store, which has a row for each turn. It must reject a row, or read it and stay usable.
+// Fuzzes the agents' state store, which has a row for each turn. The store must either reject a row, or read it and
+// stay usable.
 #include <sqlite3.h>
 
 #include <cstdint>
@@ -29,7 +30,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   std::memcpy(&size_bytes, data, sizeof size_bytes);
   sqlite3* database = nullptr;
   if (sqlite3_open(path, &database) != SQLITE_OK) std::abort();
-  // This is the schema from before rows had checksums, so the store adds valid ones.
+  // This is the schema from before rows had checksums, so the store adds valid checksums itself.
   run(database,
       "pragma application_id = 1398227282; create table turns(turn integer primary key, size_bytes integer, data "
       "blob)");
