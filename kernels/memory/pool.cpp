@@ -236,9 +236,12 @@ void* Pool::refill(std::size_t size_class, std::size_t bytes) {
   return commit_large(block_bytes);
 }
 
-// Large blocks that went are soon needed again, unless most of the load has gone.
+// Released blocks are soon needed again, unless most of the load has gone.
 void Pool::guard_heap(const Chunk& chunk) {
   if (live_bytes_ < guarded_live_bytes_ / 4) guard_->remove();
+  // glibc maps larger blocks separately. With another malloc, the guard would make all their pages resident.
+  constexpr std::size_t largest_heap_block_bytes = std::size_t(32) << 20;
+  if (chunk.bytes > largest_heap_block_bytes) return;
   if (guard_->cover(chunk.allocation, chunk.bytes)) guarded_live_bytes_ = live_bytes_;
 }
 
