@@ -59,7 +59,8 @@ std::optional<AllocationCount> why_not_launched(const Task& task, bool needs_ver
 
 // Throws Error(usage) if neither a runtime's counter nor Valgrind suits any of the tasks.
 void refuse_if_none_is_countable(std::span<const Task> tasks) {
-  std::string why = "no benchmark is in both versions";
+  if (tasks.empty()) return;  // New, missing and failed benchmarks have their own verdicts.
+  std::string why;
   for (const Task& task : tasks) {
     const std::optional<AllocationCount> obstacle = why_not_launched(task, true);
     if (!obstacle || uncountable(task).empty()) return;
