@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cmath>
+#include <map>
 #include <utility>
 
 #include "harness/pairing/common_failure.h"
@@ -214,11 +215,21 @@ bool take_on_cores(const std::vector<Group>& groups, std::span<Launcher* const> 
   std::vector<Random> seeded;
   for (std::size_t i = 0; i < groups.size(); ++i) seeded.emplace_back(random());
   const std::size_t used_cores = std::min(cores.size(), groups.size());
+  // Recording a collision changes the task, so the other threads read copies.
+  std::map<const PairedTask*, PairedTask> copies;
+  std::vector<Group> copied_groups;
+  for (const Group& group : groups) {
+    Group& copied = copied_groups.emplace_back();
+    for (const PairedTask* task : group) {
+      if (!copies.contains(task)) copies[task].task = task->task;
+      copied.push_back(&copies[task]);
+    }
+  }
   std::atomic<bool> has_failure = false;
   const bool has_begun_all = parallel_for_each<GroupPairs>(
       groups.size(), used_cores, [&] { return !has_failure && in_time(); },
       [&](std::size_t i, std::size_t core) {
-        GroupPairs measured = measure_group_pairs(groups[i], *cores[core], seeded[i], {});
+        GroupPairs measured = measure_group_pairs(copied_groups[i], *cores[core], seeded[i], {});
         if (std::ranges::any_of(measured.pairs, failed_launch_of)) has_failure = true;
         return measured;
       },
