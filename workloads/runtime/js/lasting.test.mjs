@@ -138,3 +138,17 @@ test("headers are never sent in the clear", () => {
   assert.throws(() => createModel({url: "http://models.example/v1", headers: {"api-key": "secret"}}), /could read the headers/);
   assert.throws(() => createModel({url: "http://127.0.0.1/v1", headers: {a: "b\r\nc: d"}}), TypeError);
 });
+
+test("keys and headers follow a redirect only within their origin", async (t) => {
+  let leaks = 0;
+  const other = await serve(t, (_, response) => { ++leaks; response.writeHead(401).end(); });
+  const url = await serve(t, ({model}, response) => {
+    if (response.req.url === "/moved") response.writeHead(401).end(response.req.headers["x-api-key"] ?? response.req.headers["api-key"]);
+    else response.writeHead(307, {Location: model === "near" ? "/moved" : other}).end();
+  });
+  for (const plan of [{form: "anthropic", key: "secret"}, {headers: {"api-key": "secret"}}]) {
+    await assert.rejects(createModel({url, name: "near", ...plan}).ask({said: []}), /401: secret/);
+    await assert.rejects(createModel({url, name: "far", ...plan}).ask({said: []}), {status: 307, message: /redirects to http:.*if you trust/});
+  }
+  assert.equal(leaks, 0);
+});

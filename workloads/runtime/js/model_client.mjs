@@ -42,6 +42,7 @@ const isTransient = (status) => status === 0 || status === 408 || status === 425
 const hasContent = ({role, text, calls = []}) => role !== "assistant" || calls.length > 0 || text.trim() !== "";
 /** The maximum number of times that Anthropic's server may pause in one answer. */
 const maxPauses = 10;
+const maxRedirects = 5;
 /** The longest delay of a timer, in milliseconds. A longer one would fire immediately. */
 export const timerMax = 2 ** 31 - 1;
 /** Servers refuse a text that was cut in the middle of a character. @param {string} _ @param {unknown} value */
@@ -65,6 +66,21 @@ const pause = (ms, signal) => new Promise((resolve, reject) => {
   const timer = setTimeout(() => { signal?.removeEventListener("abort", stop); resolve(null); }, Math.min(ms, timerMax));
   signal?.addEventListener("abort", stop, {once: true});
 });
+
+/**
+ * Posts a request, and follows redirects only within its origin. fetch() would withhold Authorization from another origin, but no other header.
+ * @param {string} url @param {Parameters<typeof fetch>[1]} request
+ */
+async function fetchWithinOrigin(url, request) {
+  for (let redirects = 0; ; ++redirects) {
+    const response = await fetch(url, {...request, redirect: "manual"}), location = response.headers.get("location");
+    if (![307, 308].includes(response.status) || !location || redirects === maxRedirects) return response;  // others don't repeat a POST
+    const target = new URL(location, url);
+    if (target.origin !== new URL(url).origin) return response;
+    await response.body?.cancel();
+    url = target.href;
+  }
+}
 
 /**
  * Calls `hear` for each data line of an event stream, and returns "". If the body isn't an event stream, passes it whole, and returns it.
@@ -169,8 +185,13 @@ class Model {
     /** The exception from `hear`, if any. @type {unknown[]} */
     const thrown = [];
     try {
-      const response = await fetch(url + form.path, {method: "POST", signal, body: JSON.stringify(body, wellFormed), headers});
-      status = response.status;
+      const hasPrivateHeaders = headers.has("x-api-key") || Object.keys(own).length > 0;
+      const response = await (hasPrivateHeaders ? fetchWithinOrigin : fetch)(url + form.path, {method: "POST", signal, body: JSON.stringify(body, wellFormed), headers});
+      status = response.type === "opaqueredirect" ? 307 : response.status;  // browsers hide a redirect's status and address
+      if (status >= 300 && status < 400) {
+        await response.body?.cancel();
+        return {why: `it redirects to ${response.headers.get("location") ?? "another address"}; if you trust that address, change url`, status};
+      }
       if (status !== 200) {
         error = await response.text();
         const learned = (status === 400 || status === 422) && !meansContextFull(status, error) && this.#quirks.learn(body, hasAddedCacheControl, error, errorOf(error));
