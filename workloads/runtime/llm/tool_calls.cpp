@@ -29,7 +29,10 @@ Address ToolCalls::begin(std::size_t call, std::shared_ptr<const Tool> tool, std
                          Address predecessor) {
   const auto perform = [](Context& self, const std::shared_ptr<const Tool>& callee, const std::string& json_arguments,
                           std::size_t number, const std::shared_ptr<ResultQueue>& queue, Address earlier) -> Agent {
-    if (earlier != nobody) co_await self.ended(earlier);
+    if (earlier != nobody) {
+      const CancelShield shield(self);  // The next repetition waits only for this agent, so it mustn't end first.
+      co_await self.ended(earlier);
+    }
     if (self.is_dismissed()) co_return;  // A call that was cancelled before its first turn mustn't start.
     Result result;
     result.call = number;
