@@ -6,6 +6,7 @@
 
 #include "workloads/runtime/agents/deadline.h"
 #include "workloads/runtime/agents/records.h"
+#include "workloads/runtime/agents/with_timeout.h"
 #include "workloads/runtime/llm/history.h"
 #include "workloads/runtime/llm/lenient_json.h"
 #include "workloads/runtime/llm/record_lock.h"
@@ -178,7 +179,7 @@ struct Conversation::Parts {
   Task<Records::Saved> wait_for(std::uint64_t ticket);
   Task<> run_calls(Deadline deadline);
   Task<> ask_model(Deadline deadline);
-  Task<bool> shorten(std::vector<ChatMessage>& history);
+  Task<bool> shorten(std::vector<ChatMessage>& history, Deadline deadline);
 
   Context& self;
   LanguageModel model;
@@ -333,9 +334,20 @@ Task<> Conversation::Parts::run_calls(Deadline deadline) {
 }
 
 // Applies the policy for a full context. Returns false if it can't make the history any shorter.
-Task<bool> Conversation::Parts::shorten(std::vector<ChatMessage>& history) {
+Task<bool> Conversation::Parts::shorten(std::vector<ChatMessage>& history, Deadline deadline) {
   if (!plan.shorten) co_return false;
-  std::vector<ChatMessage> shorter = co_await plan.shorten(self, history);
+  Task<std::vector<ChatMessage>> policy = plan.shorten(self, history);
+  std::vector<ChatMessage> shorter;
+  try {
+    if (const Duration left = deadline.left(); left == forever) {
+      shorter = co_await policy;
+    } else {
+      shorter = co_await with_timeout(left, std::move(policy));
+    }
+  } catch (const TimedOut&) {
+    if (!deadline.is_over()) throw;  // The policy has a time limit of its own.
+    throw LimitReached("the time for this question is over, and its history isn't shortened yet (Limits::time)");
+  }
   if (shorter.empty() || history_bytes(shorter) >= history_bytes(history)) co_return false;
   history = std::move(shorter);
   co_return true;
@@ -378,7 +390,7 @@ Task<> Conversation::Parts::ask_model(Deadline deadline) {
     }
     if (!full) continue;
     std::string reason = full->what();
-    if (const bool is_shorter = co_await shorten(history); !is_shorter) {
+    if (const bool is_shorter = co_await shorten(history, deadline); !is_shorter) {
       reason +=
           "; the conversation can't be shortened further: ask a shorter question, offer fewer tools, lower "
           "ConversationOptions::answer_tokens, or set another ConversationOptions::shorten";
