@@ -74,7 +74,7 @@ constexpr bool is_supported() {
   if constexpr (List<T> || typed::is_a<T, std::optional>) {
     return is_supported<typename T::value_type>();
   } else if constexpr (typed::Map<T>) {
-    return Text<typename T::key_type> && is_supported<typename T::mapped_type>();
+    return std::is_convertible_v<typename T::key_type, std::string_view> && is_supported<typename T::mapped_type>();
   } else if constexpr (typed::is_a<T, std::pair>) {
     return is_supported<std::remove_const_t<typename T::first_type>>() && is_supported<typename T::second_type>();
   } else {
@@ -209,6 +209,7 @@ void describe(std::string& json, int depth = 0) {
     describe<typename T::value_type>(json, depth);
     json += '}';
   } else if constexpr (typed::Map<T>) {
+    static_assert(Text<typename T::key_type>, "a map in a tool's arguments needs std::string keys");
     json += R"({"type":"object","additionalProperties":)";
     describe<typename T::mapped_type>(json, depth);
     json += '}';
