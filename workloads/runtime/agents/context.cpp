@@ -4,6 +4,7 @@
 #include "workloads/runtime/agents/blocking_pool.h"
 #include "workloads/runtime/agents/core.h"
 #include "workloads/runtime/agents/offers.h"
+#include "workloads/runtime/latency.h"
 
 namespace workloads::agents {
 namespace {
@@ -59,7 +60,8 @@ bool Interruptible::await_ready() const noexcept { return self.is_dismissed(); }
 
 std::unique_ptr<TicketMessage> CancellableWait::await_resume() const {
   std::unique_ptr<TicketMessage> result = Wait::await_resume();
-  if (!result) self.throw_if_dismissed();
+  // A wait that ends before its deadline was cancelled, even if another task has called stay() since.
+  if (!result && (self.is_dismissed() || self.life().running->until_ns > now_ns())) throw Cancelled();
   return result;
 }
 

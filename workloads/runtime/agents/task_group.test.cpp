@@ -159,6 +159,25 @@ TEST(WithTimeout, ReturnsAResultOrAnException) {
   });
 }
 
+Task<> count_cancellation_and_stay(Context& self, int& cancellations) {
+  try {
+    co_await self.sleep(1h);
+  } catch (const Cancelled&) {
+    ++cancellations;
+    self.stay();
+  }
+}
+
+TEST(TaskGroups, DoNotMistakeAWithdrawnDismissalForATimeout) {
+  int cancellations = 0;
+  run_to_the_end([&](Context& self) -> Task<> {
+    self.dismiss(self.address());
+    co_await when_all(count_cancellation_and_stay(self, cancellations),
+                      count_cancellation_and_stay(self, cancellations));
+  });
+  EXPECT_EQ(cancellations, 2);
+}
+
 TEST(TaskGroups, AreDestroyedWithTheirSystem) {
   const auto held = std::make_shared<int>();
   const auto hold = [](Context& self, std::shared_ptr<int> copy) -> Task<> {
