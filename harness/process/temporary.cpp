@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdint>
 #include <cstdlib>
 #include <filesystem>
@@ -76,6 +77,7 @@ std::string temporary_folder() {
     std::string path = pattern();
     if (mkdtemp(path.data()) == nullptr) throw_cannot_create("folder", path);
     const int fd = open_folder(path);
+    if (fd < 0 && errno == ENOENT) continue;  // another process removed it before it was opened
     struct stat info = {};
     if (fd >= 0 && flock(fd, LOCK_SH) == 0 && fstat(fd, &info) == 0 && info.st_nlink == 0) {
       close(fd);  // another process removed it before it was locked
