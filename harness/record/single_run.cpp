@@ -188,6 +188,11 @@ RunResult run_alone(const RunRequest& request, Tools& tools) {
         arms_for_targets(tools, unlisted_for_targets, request.is_for_targets ? &targets.budgets : nullptr),
         std::back_inserter(arms));
   }
+  if (suites.empty() && arms.empty()) {
+    if (!unlisted_for_targets.empty()) throw Error(unlisted_for_targets.front().error);
+    throw Error(Exit::usage, "nothing to measure: no target uses any suite; list the targets: swarmperf targets");
+  }
+  if (suites.empty()) suites = {arms.front()->suite};  // The build is described by a suite.
   std::vector<Task> tasks, first;
   NeededTasks needed;
   if (follows_targets) {
