@@ -164,8 +164,8 @@ std::vector<Group> groups_of_round(std::span<PairedTask* const> tasks, std::size
   return groups;
 }
 
-// Only twins may overlap with another pair of the same benchmark, since their versions already run concurrently.
-bool can_overlap(const Group& group) { return group[0]->task.pairing == Pairing::twin; }
+// Twins that have had a pair have shown that two processes of the benchmark can run at once.
+bool can_overlap(const Group& group) { return group[0]->task.pairing == Pairing::twin && !group[0]->pairs.empty(); }
 
 // Appends later rounds, so that no core sits idle until this round ends. If some benchmarks have to wait for the end of
 // the schedule, only a few rounds are appended, so that those benchmarks don't fall far behind.

@@ -260,10 +260,11 @@ TEST(Pairs, NoCoreWaitsForTheEndOfARound) {
   for (PairedTask& task : tasks) {
     task.task.base_arm = task.task.head_arm = &arm;
     task.task.pairing = Pairing::twin;
+    task.pairs.resize(1);  // The first round always runs alone.
     task.wanted = 8;
     all.push_back(&task);
   }
-  FirstPairIsSlow launcher(24);
+  FirstPairIsSlow launcher(21);
   Random random(7);
   EXPECT_TRUE(take_pairs(all, launcher, random, Deadline::max(), {}));
   EXPECT_TRUE(launcher.was_overtaken);
