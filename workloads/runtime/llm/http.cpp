@@ -22,6 +22,8 @@ constexpr std::size_t max_unread_bytes = 64 * 1024 * 1024;  // Bounds the memory
 bool is_loopback_url(const std::string& url) {
   const std::size_t scheme = url.find("://");
   const std::string_view host = std::string_view(url).substr(scheme == std::string::npos ? 0 : scheme + 3);
+  // In http://localhost:80@example.org, "localhost" is only a user name.
+  if (host.substr(0, host.find('/')).find('@') != std::string_view::npos) return false;
   const auto is_host = [host](std::string_view name) {
     return host.substr(0, name.size()) == name &&
            (host.size() == name.size() || host[name.size()] == ':' || host[name.size()] == '/');

@@ -552,6 +552,7 @@ TEST(LanguageModels, RejectInvalidOptions) {
   EXPECT_THROW(construct({.url = "models.example"}), std::invalid_argument);
   EXPECT_THROW(construct({.url = "http://models.example/v1", .key = "secret"}), std::invalid_argument);
   EXPECT_THROW(construct({.url = "http://localhost.example/v1", .key = "secret"}), std::invalid_argument);
+  EXPECT_THROW(construct({.url = "http://localhost:80@models.example/v1", .key = "secret"}), std::invalid_argument);
   EXPECT_THROW(construct({.url = "https://models.example/v1", .key = "a\nb: c"}), std::invalid_argument);
   EXPECT_NO_THROW(construct({.url = "http://localhost:8080/v1", .key = "secret"}));
 }
