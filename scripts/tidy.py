@@ -452,6 +452,8 @@ def owners(tree: Tree) -> list[str]:
             continue
         if within(path, "compat") and f" {path}" in tree.text.get("compat/headers.txt", ""):
             continue  # CMake writes a header at the old path, which includes it.
+        if f'#include "{path}"' in tree.text.get("workloads/runtime/README.md", ""):
+            continue  # It's a header of templates for users, and the tests compile the README's examples.
         wanted = re.compile(rf'"{re.escape(path)}\\?"' if file.suffix == ".h" else
                             rf"\b{re.escape(file.stem)}\b" if file.suffix == ".py" else rf"{re.escape(file.name)}")
         if not any(wanted.search(text) for other, text in everything.items() if other != path and file.stem in text):
