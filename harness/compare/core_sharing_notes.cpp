@@ -37,6 +37,7 @@ std::vector<Finding> core_sharing_notes(std::span<const BenchmarkState> states) 
     if (task.turns_for != NoSharingReason::nothing) names[task.turns_for].push_back(task.base.name);
   }
   std::vector<Finding> findings;
+  findings.reserve(names.size());
   for (const auto& [why, benchmarks] : names) {
     findings.push_back(benchmarks.size() == 1
                            ? notices::takes_turns(benchmarks[0], reason(why))

@@ -31,7 +31,7 @@ std::vector<Series> series_of_chart_row(const Budget& row, const std::vector<Ser
   return all;
 }
 
-// Returns a dummy target that selects only this series. The target's limit doesn't matter, but its unit has to match.
+// Returns a target that selects only this series. The target's limit doesn't matter, but its unit has to match.
 Budget query_for_series(const Budget& row, const Series& series, const std::string& versus) {
   Budget query = row;
   query.benchmark = series.benchmark;
