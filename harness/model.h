@@ -40,8 +40,8 @@ constexpr std::array<std::string_view, 3> words_of(Side) { return {"base", "head
 enum class Pairing { none, solo, twin, lockstep, alternate };
 constexpr std::array<std::string_view, 5> words_of(Pairing) { return {"", "solo", "twin", "lockstep", "alternate"}; }
 
-// Why a successful launch doesn't count: it was repeated because something disturbed it, or it had another purpose (a long
-// run, a probe of code layouts, or half of a ratio).
+// Why a successful launch doesn't count: it was repeated because something disturbed it, or it had another purpose (a
+// long run, a probe of code layouts, or half of a ratio).
 enum class Aside { none, repeated, apart };
 constexpr std::array<std::string_view, 3> words_of(Aside) { return {"", "repeated", "apart"}; }
 

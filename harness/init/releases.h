@@ -18,7 +18,7 @@ struct Sources {
 // Returns the address at which this program's releases are published, or "" if this isn't an official build.
 std::string built_in_releases();
 
-// Returns the URL of this version's archive. `address` is a folder (which may contain the placeholder {version}), a
+// Returns the URL of this version's archive. `address` is a folder (which may contain {version}), a
 // GitHub project, or the archive itself. Throws Error(usage) for an invalid address.
 std::string archive_at(const std::string& address);
 
