@@ -37,7 +37,7 @@ CallsByFunction calls_by_own_function(const AllocationCount& count, std::span<co
       const std::string symbol = symbols.try_emplace(caller.file, caller.file).first->second.at(caller.offset);
       if (symbol.empty()) break;
       const std::string name = function_name(symbol);
-      // Rust's newer symbols aren't decoded, but they begin with their crate.
+      // Rust's newer symbols aren't decoded, but their crate can still be read from them.
       if (is_library_function(name, prefixes) || is_library_function(std::string(crate_of(symbol)) + "::", prefixes))
         continue;
       owner = name;
@@ -52,7 +52,8 @@ CallsByFunction calls_by_own_function(const AllocationCount& count, std::span<co
 
 std::string function_that_allocates_more(const AllocationCount& base, const AllocationCount& head, double more_calls,
                                          std::span<const std::string_view> library_prefixes) {
-  // Go's profile misses half of the tiny objects. Much more than the increase means that code was renamed or inlined.
+  // Go's profile misses half of the tiny objects. If a function grew by much more than the total did, code was renamed
+  // or inlined.
   constexpr double least_share = 0.4, most_share = 1.5, least_lead = 2;
   CallsByFunction more = calls_by_own_function(head, library_prefixes);
   for (const auto& [name, calls] : calls_by_own_function(base, library_prefixes)) more[name] -= calls;

@@ -9,8 +9,9 @@
 
 namespace harness {
 
-// Returns "" unless one function has most of the increase of `more_calls` for each operation. Allocations of system
-// libraries, and of functions that begin with one of `library_prefixes`, count as those of their callers.
+// Returns "" unless one function accounts for most of `more_calls`, the increase in allocations per operation.
+// Allocations in system libraries, and in functions whose names begin with one of `library_prefixes`, are attributed to
+// their callers.
 std::string function_that_allocates_more(const AllocationCount& base, const AllocationCount& head, double more_calls,
                                          std::span<const std::string_view> library_prefixes);
 

@@ -18,8 +18,8 @@
 namespace harness {
 namespace {
 
-// Functions that are compiled for arm64 with one edit at a time (EDIT). They need no headers, because a compiler may
-// have none for that processor. Edit N changes what use_N() does, and nothing else.
+// Functions that are compiled for arm64 with one edit at a time (EDIT). They need no headers, because a cross-compiler
+// may not have any. Edit N changes what use_N() does, and nothing else.
 constexpr const char* edited_arm64_source = R"source(
 #define EDITED(number, before, after) (EDIT == (number) ? (after) : (before))
 #define CALLED __attribute__((noinline, noclone))
@@ -161,7 +161,7 @@ TEST_P(Arm64Code, AnEditChangesExactlyTheFunctionThatUsesIt) {
         const std::string name = fmt::format("use_{}", use);
         if (identity(before, name) != identity(after, name)) changed.insert(use);
       }
-      // A table of distances may point at any string of its section, so other strings can count for it, too.
+      // A table of offsets may point at any string in its section, so editing another string can affect use_13(), too.
       if (edit == 4) changed.erase(13);
       EXPECT_EQ(changed, std::set{edit}) << options;
     }

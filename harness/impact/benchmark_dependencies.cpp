@@ -99,7 +99,8 @@ void BuildCode::add_touched(const Arm& arm, const Footprint& footprint, const Fo
         {fmt::format("{}/ has other files, and the benchmark lists it", folder.empty() ? "." : folder),
          hash_of_names(manifest, folder)});
   }
-  // The program is compared by its code, and its libraries as they were built. The command may start it via a symlink.
+  // The program is compared by its code, and its libraries as they were built. The command may start the program via a
+  // symlink.
   const std::string linked = is_native ? target_in(files_.folder(), started) : "";
   std::vector<std::string> scripts;
   for (const std::string& file : touched) {
@@ -134,7 +135,7 @@ void BuildCode::add_scripts(const SuiteSpec& suite, const std::vector<std::strin
   const auto has_script = [&](bool (SuiteFiles::*does)(const std::string&)) {
     return std::ranges::any_of(files, [&](const std::string& file) { return (files_.*does)(file); });
   };
-  // A script that reads text may read any of these files.
+  // If any script reads files as text, it may read any of these.
   const bool reads_text = has_script(&SuiteFiles::reads_text);
   const bool needs_package = SuiteFiles::may_run_package_scripts(suite) || has_script(&SuiteFiles::names_package);
   for (const std::string& file : files) {
@@ -195,7 +196,8 @@ void BuildCode::add_program(const Arm& arm, const Benchmark& benchmark, Benchmar
               code);
 }
 
-// Returns whether the benchmark is declared in a source of this module, so that it only depends on what it reaches.
+// Returns whether the benchmark is declared in a source of this module, and so depends only on the code that it can
+// reach.
 bool BuildCode::add_module(const std::string& file, const Benchmark& benchmark, BenchmarkCode& code) {
   if (benchmark.source.empty() || is_script(benchmark.source.substr(0, benchmark.source.rfind(':')))) return false;
   const Program& module = program(file);
@@ -208,7 +210,8 @@ bool BuildCode::add_module(const std::string& file, const Benchmark& benchmark, 
 }
 
 // A benchmark that is declared in a module's source runs that module's code. The remaining modules belong to other
-// benchmarks, unless the host may load them for all. Returns the modules that the caller needn't check again.
+// benchmarks, unless the host may load them for every benchmark. Returns the modules that the caller needn't check
+// again.
 std::vector<std::string> BuildCode::add_modules(const SuiteSpec& suite, const Benchmark& benchmark,
                                                 BenchmarkCode& code) {
   std::vector<std::string> declaring, others;

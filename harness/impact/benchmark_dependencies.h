@@ -1,8 +1,8 @@
 // Hashes everything in a build that a benchmark's result can depend on: the code that it runs, and the files that its
-// suite reads. If all hashes of two builds agree, they run the same machine code on the same data.
+// suite reads. If all hashes of two builds agree, the builds run the same machine code on the same data.
 //
 // Under Node and Chromium, a benchmark of harness/bench that is declared in C++ depends on the suite's scripts and on
-// the WebAssembly module that has its source; one declared in JavaScript depends on all scripts and modules.
+// the WebAssembly module that has its source; a benchmark declared in JavaScript depends on all scripts and modules.
 #pragma once
 
 #include <cstdint>
@@ -22,9 +22,10 @@ namespace harness {
 struct Footprint;
 
 struct CodeInput {
-  std::string doubt;  // the message to show if it differs; "" for code, whose changed functions are shown instead
+  // the message to show if this input differs; "" for code, whose changed functions are shown instead
+  std::string doubt;
   std::string hash;
-  bool is_in_program = false;  // It's irrelevant if the whole executable is identical.
+  bool is_in_program = false;  // The input is ignored if the whole executable is identical.
   std::string file = {};       // the file that the benchmark touches, if it's known
   std::string text = {};       // hash of the whole file, if `hash` leaves its comments out
 };
@@ -39,7 +40,7 @@ struct BenchmarkCode {
   std::vector<CodeInput> inputs = {};            // the most informative first
   std::string program = {};                      // hash of the whole executable; "" if the suite starts an interpreter
   std::vector<ReachedCode> reached = {};         // empty if the code couldn't be analysed
-  const ExecutedFunctions* functions = nullptr;  // JavaScript and Python: those that its part of the suite runs
+  const ExecutedFunctions* functions = nullptr;  // JavaScript and Python: the functions that its suite part runs
 };
 
 class BuildCode {
@@ -55,11 +56,11 @@ class BuildCode {
   // Returns nullptr unless this is a commit that swarmperf built.
   Footprints* footprints() const { return footprints_.get(); }
   const ExecutedFunctions& functions_of(const Footprint& footprint);
-  // Returns the code of all functions that any trial of the suite has reported. It needs footprints().
+  // Returns the code of all functions that any trial of the suite has reported. footprints() must not be null.
   ExecutedFunctions known_functions(const Arm& arm);
   // Returns a single hash of all inputs and the installed toolchain, or "" if the build can't be analysed.
   std::string identity(const Arm& arm, const Benchmark& benchmark);
-  // Whether both are builds of commits, and have the same content at this path.
+  // Whether both builds are of commits, and their files at this path are identical.
   bool has_same_file(const BuildCode& other, const std::string& path) const;
 
  private:
@@ -81,7 +82,7 @@ class BuildCode {
   void add_reached(const std::string& file, std::vector<std::uint32_t> beginnings, BenchmarkCode& code);
 
   SuiteFiles files_;
-  std::shared_ptr<Footprints> footprints_;              // An in-place build has none, and relies on its list of files.
+  std::shared_ptr<Footprints> footprints_;              // null for an in-place build, which relies on its list of files
   std::map<const void*, ExecutedFunctions> functions_;  // by footprint
   ScriptDependencies read_;
   std::string root_;  // only set for an in-place build, whose object files still exist

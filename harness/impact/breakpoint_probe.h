@@ -10,11 +10,11 @@
 
 namespace harness {
 
-inline constexpr double trial_s = 0.5;  // This is the default of SuiteSpec::long_run_s, for which a trial runs.
+inline constexpr double trial_s = 0.5;  // A trial's length: the default of SuiteSpec::long_run_s.
 
 struct ProbeCandidate {
   const Task* task;
-  std::set<std::string> altered;  // mangled names of the changed functions that it may reach
+  std::set<std::string> altered;  // mangled names of the changed functions that the benchmark may reach
 };
 
 struct ProbeResults {
@@ -22,8 +22,8 @@ struct ProbeResults {
   std::size_t untried = 0;  // the number of candidates for which time ran out
 };
 
-// Runs each benchmark of the new version once, on up to `max_cores`. Nothing is timed, so no core has to be claimed.
-// No run begins after `limit_s`. Commits use the full trials of impact_analysis.h, which also trace files.
+// Runs each benchmark of the new version once, on up to `max_cores` cores. Nothing is timed, so no core has to be
+// claimed. No run begins after `limit_s`. Commits use the full trials of impact_analysis.h, which also trace files.
 ProbeResults run_breakpoint_probes(const std::vector<ProbeCandidate>& candidates, Tools& tools, Random& random,
                                    double limit_s, std::size_t max_cores);
 

@@ -1,5 +1,5 @@
 // Accounts for each file that differs between two commits: which benchmarks were measured because of it, or why none
-// had to be.
+// needed measuring.
 #pragma once
 
 #include <span>

@@ -38,7 +38,7 @@ class LocalHashes {
 
  private:
   // A callee is identified by its name, because changes to its body are attributed to the callee itself. If the name is
-  // missing or ambiguous, its code identifies it.
+  // missing or ambiguous, the hash of the callee's code is added.
   CodeHash reference_hash(std::uint32_t target) const {
     const CodePart& part = parts_[target];
     // Rust makes a function local or global, depending on the codegen units of its callers.

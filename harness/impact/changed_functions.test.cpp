@@ -25,7 +25,8 @@ extern "C" {
 namespace harness {
 namespace {
 
-// A type as Go's compiler lists it: with its size, what it refers to, the path of its package, and its methods.
+// Returns a type as it appears in the Go compiler's listing: its size, the type it refers to, its package path, and its
+// methods.
 std::string listed_type(const std::string& name, char size, const std::string& other,
                         const std::vector<std::string>& methods) {
   constexpr std::size_t package = 56, methods_begin = 72;
@@ -56,7 +57,7 @@ Reachability program_listed(const std::string& listing) {
   return Reachability(std::move(record.graph));
 }
 
-// Omits the function that starts processes, because every trial traps that one.
+// Omits the function that starts processes, because every trial traps it.
 std::set<std::string> altered_between(const Reachability& before, const Reachability& after) {
   std::set<std::string> names = ChangedFunctions(before, after).reached_from(after.everything()).value();
   names.erase("syscall.forkExec");
@@ -102,14 +103,15 @@ TEST(ChangedFunctions, FindsGoDataIfAPackageIsCompiledTwice) {
   EXPECT_EQ(altered_between(program("06"), program("07")), std::set<std::string>{"example.org/text.Make"});
 }
 
-// Such a process may enter changed code and end there, while the benchmark goes on.
-TEST(ChangedFunctions, IncludesGosProcessSpawner) {
+// A child process may enter changed code and exit there, while the benchmark carries on.
+TEST(ChangedFunctions, IncludesTheProcessSpawnerOfGo) {
   const Reachability program = program_of_texts(16, {});
   EXPECT_EQ(ChangedFunctions(program, program).reached_from(program.everything()),
             std::set<std::string>{"syscall.forkExec"});
 }
 
-// `run` is shared by codegen units of its crate, so its name ends with a number that any edit there changes.
+// `run` is shared by codegen units of its crate, so its name ends with a number that changes with any edit to the
+// crate.
 TEST(ChangedFunctions, IgnoresTheLlvmSuffixOfRustFunctions) {
   const auto program = [](const std::string& run, const std::string& number) {
     return Reachability(CodeGraph::read("1 0 10000 main 1\n" + run +

@@ -84,7 +84,7 @@ std::optional<std::vector<std::string>> CodeComparison::differing_functions(cons
   }
   const auto [found, is_new] = entering_nothing_altered_.try_emplace(&now);
   if (is_new) {
-    // Full trials aren't repeated without some of their benchmarks: that could take longer than measuring them.
+    // A full trial isn't repeated with a subset of its benchmarks, because that could take longer than measuring them.
     const bool is_full = is_traced && head_.footprints()->of(*task.head_arm, task.head).is_full;
     found->second = find_unaffected_benchmarks(before, now, [&](const std::set<std::string>& names) {
       const ExecutedFunctions again =

@@ -18,18 +18,18 @@
 namespace harness {
 
 // A brief trial may end before a benchmark first opens a changed file, or first calls a changed function. A full trial
-// of either version shows the files. Changed functions can only be seen in the new one.
+// of either version shows the files. Changed functions can only be seen in a trial of the new version.
 enum class MissingTrial { none, of_either_version, of_new_version };
 
 struct CodeImpact {
   bool is_unchanged = false;
   std::set<std::string> commented = {};   // if unchanged: files that differ only in comments or docstrings
-  std::vector<std::string> changed = {};  // changed functions that it reaches, the likeliest cause first
+  std::vector<std::string> changed = {};  // changed functions that the benchmark reaches, the likeliest cause first
   // The mangled names of the changed functions. If the benchmark enters none of them, it runs unchanged code. This is
   // nullopt if they can't be determined.
   std::optional<std::set<std::string>> altered = {};
-  std::string doubt = {};                           // why it's measured although no change was found, or ""
-  std::set<std::string> may_read = {};              // changed files that it touches
+  std::string doubt = {};                           // why the benchmark is measured although no change was found, or ""
+  std::set<std::string> may_read = {};              // changed files that the benchmark touches
   MissingTrial missing_trial = MissingTrial::none;  // `is_unchanged` only holds if this trial agrees.
 };
 
@@ -49,7 +49,7 @@ class CodeComparison {
   std::array<Footprints*, 2> footprints() const { return {base_.footprints(), head_.footprints()}; }
 
   // For JavaScript and Python, returns the changed functions of the modules that this suite loads, such as "parse
-  // (lib/index.js)", and whether a trial has run each. It needs footprints().
+  // (lib/index.js)", and whether a trial has run each. Both versions must have footprints.
   std::map<std::string, bool> changed_script_functions(const Task& task);
 
  private:
@@ -62,8 +62,7 @@ class CodeComparison {
 
   BuildCode base_, head_;
   std::map<const Reachability*, ChangedFunctions> altered_;  // by the new version of a program
-  std::map<const ExecutedFunctions*, std::set<std::string>>
-      entering_nothing_altered_;  // benchmarks, by the new version
+  std::map<const ExecutedFunctions*, std::set<std::string>> entering_nothing_altered_;  // unaffected benchmarks
   std::map<const Arm*, ExecutedFunctions> old_functions_;
 };
 

@@ -101,7 +101,7 @@ std::optional<FunctionNameSet> entered_machine_code(const Arm& original, const B
   return entered;
 }
 
-// In the old version, only calls during the measurement count. In the new one, any call does.
+// In the old version, only calls during the measurement count. In the new version, every call counts.
 std::optional<FunctionNameSet> entered_script_code(const Arm& arm, const Benchmark& benchmark, const Version& version,
                                                    TrialLength length) {
   const ExecutedFunctions executed =

@@ -1,5 +1,5 @@
-// Finds the project's functions that a benchmark entered in the old version, and doesn't in the new one. If it has
-// become much faster, that may be why.
+// Finds the project's functions that a benchmark entered in the old version but no longer enters. They may explain why
+// the benchmark became much faster.
 #pragma once
 
 #include <string>
@@ -10,7 +10,8 @@
 
 namespace harness {
 
-// Runs the benchmark in both commits, and returns readable names. It returns none if they're unknown, as in Java.
+// Runs the benchmark in both commits, and returns readable names. The result is empty if the functions are unknown, as
+// in Java.
 std::vector<std::string> functions_no_longer_entered(const Task& task, const Version& base, const Version& head);
 
 }  // namespace harness

@@ -14,7 +14,7 @@ namespace {
 
 using nlohmann::json;
 
-constexpr int max_trial_runs = 8;  // how often a suite is run to see which benchmarks enter changed code
+constexpr int max_trial_runs = 8;  // limits the reruns that show which benchmarks enter changed code
 
 }  // namespace
 

@@ -37,8 +37,8 @@ struct ExecutedFunctions {
   std::vector<std::string> names_of(const std::set<std::string>& functions) const;
 };
 
-// Reads what record_functions() had the suite write. The result is empty if a thread didn't report its functions, for
-// example because it was ended from outside, or if two processes or threads have a benchmark of the same name.
+// Reads the file that the suite wrote because of record_functions(). The result is empty if a thread didn't report its
+// functions, for example because it was killed, or if two processes or threads have a benchmark of the same name.
 ExecutedFunctions read_executed_functions(const std::string& file);
 ExecutedFunctions parse_executed_functions(const std::string& text);
 
@@ -47,7 +47,7 @@ std::set<std::string> altered_functions_of(const std::string& benchmark, const E
                                            const ExecutedFunctions& now);
 
 // Returns the benchmarks of `now` that execute no function that's new or changed since `before`. A benchmark may leave
-// state that later ones use, such as a lazily built table, so `run` is called to repeat some without the others.
+// state that later ones use, such as a lazily built table, so `run` is called to rerun a subset of the benchmarks.
 std::set<std::string> find_unaffected_benchmarks(
     const ExecutedFunctions& before, ExecutedFunctions now,
     const std::function<ExecutedFunctions(const std::set<std::string>& benchmarks)>& run);

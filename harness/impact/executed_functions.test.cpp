@@ -83,7 +83,7 @@ TEST(ExecutedFunctions, ABenchmarkIsRerunAloneIfAnEarlierOneRanChangedCode) {
     return read_trace(line("format", "", format, texts("text.split(1)")));
   };
   const ExecutedFunctions before = read_trace(both), now = read_trace(edited);
-  // The function's text is reported with the first benchmark, but it doesn't run.
+  // The function's text is reported with the first benchmark, but the function doesn't run.
   EXPECT_EQ(find_unaffected_benchmarks(before, now, run), Names{"format"});
   EXPECT_EQ(asked, Names{"format"});
   EXPECT_THAT(altered_functions_of("parse", before, now), ElementsAre("lib/a.js .1"));

@@ -29,10 +29,10 @@ namespace {
 // file or function late, say when a buffer is full. One version is enough: two runs only diverge at a difference.
 struct TrialCandidate {
   const Task* task;
-  const CodeImpact* code;  // According to the brief trials, it's unchanged, or it can reach changed functions.
+  const CodeImpact* code;  // According to the brief trials, the benchmark is unchanged or can reach changed functions.
 };
 
-constexpr std::size_t max_trapped_copies = 8;  // They all exist at once, and may be large.
+constexpr std::size_t max_trapped_copies = 8;  // The copies exist at the same time, and may be large.
 
 struct TrialSide {
   Footprints& footprints;
@@ -41,7 +41,7 @@ struct TrialSide {
 };
 
 // Throws if the full trial read a changed file from the user's checkout, or used another version's build folder. Both
-// versions would get the same file there, so measuring them wouldn't show the change either.
+// versions would then read the same file, so a measurement wouldn't show the change.
 void check_trial_isolation(const TrialSide& side, const Footprint& brief, const std::set<std::string>& differing) {
   const Footprint& full = side.footprints.of(side.arm, side.benchmark);
   const std::string& checkout = side.footprints.folders().checkout;
@@ -72,7 +72,7 @@ Footprints::TraceResult run_full_trials(std::span<const TrialCandidate> candidat
   std::map<std::pair<const Arm*, std::set<std::string>>, std::vector<Benchmark>> by_traps;
   std::vector<std::pair<TrialSide, const Footprint*>> brief_trials;
   for (const auto& [task, code] : candidates) {
-    // Prefer base, because its trials are cached and can be reused for other changes to it.
+    // Prefer base, because its trials are cached and can be reused for other changes on top of the same base.
     const bool uses_base = code->is_unchanged && code->missing_trial == MissingTrial::of_either_version;
     const TrialSide side =
         uses_base ? TrialSide{base, *task->base_arm, task->base} : TrialSide{head, *task->head_arm, task->head};
@@ -118,7 +118,8 @@ bool is_proven_unchanged(const CodeImpact& code) {
   return code.is_unchanged && code.missing_trial == MissingTrial::none;
 }
 
-// Collects why benchmarks are measured although they may be unchanged, and why others aren't although files changed.
+// Collects why benchmarks are measured although they may be unchanged, and why others are skipped although files
+// changed.
 class Reasons {
  public:
   void add(const CodeImpact& found) {
@@ -159,7 +160,8 @@ std::vector<Finding> ImpactAnalysis::leave_out(std::vector<Task>& tasks, CodeCom
     one_task_of_.try_emplace(task.head_arm, task);
     const CodeImpact& found = reached_[key_of(task)] = code_->of(task);
     reasons.add(found);
-    // A comparison that is split into parts divides the remaining tasks, so they mustn't depend on cached trials.
+    // A comparison that is split into parts divides the remaining tasks, so that set of tasks mustn't depend on cached
+    // trials.
     const bool may_need_trial = has_two_commits && !is_whole_program(task.head_arm->suite.kind);
     const bool is_left_out = is_proven_unchanged(found) && !may_need_trial;
     if (is_left_out) take(task);
@@ -179,7 +181,7 @@ std::vector<Finding> ImpactAnalysis::leave_out_unentered(std::vector<Task>& task
       left_out.insert(key_of(task));
       continue;
     }
-    // A command may start child processes, and needn't report that one of them hit a trap.
+    // A command may start child processes, and might not report that one of them hit a trap.
     if (found->second.is_unchanged || (found->second.altered && !is_whole_program(task.head_arm->suite.kind)))
       candidates.push_back({&task, &found->second});
   }

@@ -20,11 +20,11 @@ class ImpactAnalysis {
  public:
   explicit ImpactAnalysis(double tolerance) : tolerance_(tolerance) {}
 
-  // Removes the tasks that can't reach a change, and need no full trial to show it. For the others, it records what
-  // changed, or reports why that's unknown.
+  // Removes the tasks that are known, without a full trial, to be unable to reach a change. For the other tasks,
+  // records what changed, or reports why that's unknown.
   std::vector<Finding> leave_out(std::vector<Task>& tasks, CodeComparison code);
-  // The second step runs the missing trials, and removes the tasks that met no change. It reports how
-  // many trials there was no time for.
+  // The second step: runs the missing trials, and removes the tasks that used no changed code or file. Reports how many
+  // trials were skipped for lack of time.
   std::vector<Finding> leave_out_unentered(std::vector<Task>& tasks, Tools& tools, Random& random, double limit_s,
                                            std::size_t max_cores);
 
@@ -32,10 +32,10 @@ class ImpactAnalysis {
   const std::vector<gate::Evidence>& evidence() const { return evidence_; }
   // Returns the demangled names of the changed functions that a task reaches.
   std::vector<std::string> changed_functions(const Task& task) const;
-  // Whether those functions are the only reason to measure it.
+  // Whether changed_functions() are the only reason to measure the task.
   bool knows_cause(const Task& task) const;
-  // For JavaScript and Python, returns the changed functions of loaded modules, and whether a trial has run each. It
-  // returns none if that's unknown for one of the `measured` tasks.
+  // For JavaScript and Python, returns the changed functions of loaded modules, and whether a trial has run each. The
+  // result is empty if they're unknown for any of the `measured` tasks.
   std::map<std::string, bool> changed_script_functions(std::span<const Task> measured) const;
 
  private:

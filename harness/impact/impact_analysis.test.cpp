@@ -13,7 +13,7 @@
 namespace harness {
 namespace {
 
-#if defined(__x86_64__) || defined(__aarch64__)  // The code of other processors isn't analysed.
+#if defined(__x86_64__) || defined(__aarch64__)  // Code for other processors isn't analysed.
 
 // Only our own implementation enters the changed function.
 class TrappingLauncher final : public Launcher {

@@ -22,8 +22,9 @@ bool is_rust_standard_library(const std::string& name) {
   return crate == "std" || crate == "core" || crate == "alloc";
 }
 
-// Before criterion.rs measures, it asks gnuplot for its version, and cargo for a folder. Which function does that
-// depends on its version, and on what the compiler inlined. None of these can contain a benchmark's code.
+// Before measuring, criterion.rs runs gnuplot to get its version, and cargo to find a folder. Which function does that
+// depends on criterion's version, and on what the compiler inlined. None of the functions matched here can contain a
+// benchmark's code.
 bool starts_only_tools(const std::string& name) {
   const auto has = [&](const char* word) { return name.find(word) != std::string::npos; };
   const bool makes_criterion = has("Criterion") && has("Default") && has("7default");  // Criterion::default()

@@ -8,8 +8,8 @@
 
 namespace harness {
 
-// Returns for each part whether it's such a function. These are the program's own functions that use the C library's
-// fork() or Rust's Command, and the one function through which Go starts all processes.
+// Returns, for each part, whether it starts processes. That's true of the program's own functions that use the C
+// library's fork() or Rust's Command, and of the one function through which Go starts all processes.
 std::vector<bool> find_process_spawners(const std::vector<CodePart>& parts);
 
 }  // namespace harness

@@ -29,7 +29,7 @@ TEST(ProcessSpawners, IncludeCallersOfTheCLibrary) {
 }
 
 // criterion.rs starts tools of its own before it measures.
-TEST(ProcessSpawners, IncludeUsersOfRustsCommand) {
+TEST(ProcessSpawners, IncludeUsersOfRustCommand) {
   EXPECT_THAT(spawners_in_record("1 0 10000 _RNvMNtCsjrHSEGnQ3l9_3std7processNtB2_7Command6output 1\n"
                                  "2 0 00001 posix_spawnp\n"
                                  "3 0 10000 _ZN5bench3run17h0123456789abcdefE 0\n"

@@ -36,8 +36,8 @@ std::string without_return_type(const std::string& name) {
   return name.substr(begin);
 }
 
-// Whether a shared library would run different code if the executable didn't define this function. For C++ symbols,
-// the library has a copy of the same code, except for operator new and delete.
+// Whether a shared library would run different code if the executable didn't define this function. For C++ symbols, the
+// library has an identical copy, except for operator new and delete.
 bool may_be_replaced(const std::string& name) {
   return !name.starts_with("_Z") || name.starts_with("_Zn") || name.starts_with("_Zd");
 }
@@ -188,7 +188,7 @@ std::vector<std::uint32_t> Reachability::declared_in(const std::string& source) 
     if (has_source) found.push_back(starts_[i]);
   }
   if (found.empty()) return {};
-  // Add the host that runs the benchmark.
+  // Add main, which runs the benchmark.
   std::copy_if(starts_.begin(), starts_.end(), std::back_inserter(found),
                [&](std::uint32_t start) { return graph_.parts()[start].name == "main"; });
   return found;

@@ -17,8 +17,8 @@ class Reachability {
   explicit Reachability(CodeGraph graph);
 
   // Returns a benchmark's entry points: the Google Benchmark functions or fixture vtables that match its name or, if it
-  // has a `source` ("file:line"), the constructors that register that file's benchmarks. It falls back to everything(),
-  // which may be empty.
+  // has a `source` ("file:line"), the constructors that register that file's benchmarks. If there is no match, returns
+  // everything(), which may be empty.
   std::vector<std::uint32_t> beginnings_of(const std::string& benchmark, const std::string& source = "") const;
   // Returns the constructors that register the benchmarks of a file ("file:line"); empty if none does, or if main does.
   std::vector<std::uint32_t> declared_in(const std::string& source) const;
@@ -50,11 +50,11 @@ class Reachability {
   CodeGraph graph_;
   std::vector<CodeHash> labels_;                         // hash of each part and its neighbours
   std::vector<bool> takes_state_;                        // functions that only run as part of a benchmark
-  std::vector<bool> is_registered_;                      // those of them that start-up code refers to
+  std::vector<bool> is_registered_;                      // the subset of takes_state_ that start-up code refers to
   std::multimap<std::string, std::uint32_t> functions_;  // functions that take a benchmark::State&, by plain name
   std::multimap<std::string, std::uint32_t> classes_;    // vtables of classes with such functions, by plain name
   std::vector<std::uint32_t> starts_;                    // static constructors and main
-  std::vector<std::vector<std::uint32_t>> setups_;       // the parts that each start reaches before a benchmark runs
+  std::vector<std::vector<std::uint32_t>> setups_;  // the parts that each of starts_ reaches before a benchmark runs
   std::multimap<std::uint32_t, std::size_t> setups_of_;  // indices into setups_, by the data that they can write
   std::vector<std::size_t> always_set_up_;               // setups whose side effects aren't visible in data
   std::vector<std::uint32_t> always_run_;                // callbacks that run with every benchmark

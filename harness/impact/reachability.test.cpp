@@ -18,7 +18,7 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-#if defined(__x86_64__) || defined(__aarch64__)  // The code of other processors isn't analysed.
+#if defined(__x86_64__) || defined(__aarch64__)  // Code for other processors isn't analysed.
 
 Reachability edited(int edit, const std::string& source = "edited") {
   const std::string file = std::string(SWARMPERF_BINARIES) + "/harness/" + source + "-" + std::to_string(edit) + ".o";
@@ -94,7 +94,7 @@ TEST(Reachability, FindsTheCodeHoweverABenchmarkIsRegistered) {
 }
 
 #endif
-#ifdef __x86_64__  // arm64_code.test.cpp has the assembly of arm64.
+#ifdef __x86_64__  // arm64_code.test.cpp has the tests for arm64 assembly.
 
 // Returns the identity of all code that main reaches.
 CodeHash identity_of(const std::string& assembly, const std::string& folder) {
@@ -146,7 +146,8 @@ TEST(CodeGraph, IgnoresMovedRustPanicLocations) {
 
 #endif
 
-// `tune` runs before main and writes what `parse` reads; the C library calls `malloc`, and another one a template.
+// `tune` runs before main and writes data that `parse` reads. The C library calls `malloc`, and another library calls a
+// template.
 TEST(Reachability, FindsConstructorsAndCallbacks) {
   const Reachability reach(
       CodeGraph::read("1 0 00100 - 1\n2 0 10000 tune 2\n3 0 01000 step\n4 0 10000 parse 2\n5 0 10000 print\n"

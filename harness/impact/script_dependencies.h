@@ -23,7 +23,8 @@ class ScriptDependencies {
   // Returns the files below `folder` that the benchmark's part of its suite reads, and the functions that it runs. The
   // result is empty if the suite doesn't run its benchmarks individually, fails, or can't be traced.
   const Part& of(const Arm& arm, const Benchmark& benchmark, const std::string& folder);
-  // Returns the functions that these benchmarks run if no others ran before them. The result isn't cached.
+  // Returns the functions that these benchmarks run when no other benchmark has run before them. The result isn't
+  // cached.
   static ExecutedFunctions run_by(const Arm& arm, const std::set<std::string>& names, const std::string& folder);
 
  private:

@@ -37,8 +37,8 @@ bool belongs_to_another(const fs::path& folder, const std::string& path) {
   return false;
 }
 
-// Whether a tool generated this file next to the artefacts, so that it adds no information. Python caches bytecode
-// with the source's timestamp, pytest its last run, pytest-benchmark its results, and pip the hashes of installed
+// Whether a tool generated this file next to the artefacts, so that it adds no information. Python caches bytecode with
+// the source's timestamp, pytest records its last run, pytest-benchmark its results, and pip the hashes of installed
 // files.
 bool is_generated_sidecar(const fs::path& folder, const std::string& path) {
   static const std::set<std::string> tool_caches = {".benchmarks", ".pytest_cache", "__pycache__"};
@@ -76,7 +76,8 @@ std::set<std::string> artefacts_of(const InPlaceBuild& build, const std::string&
 }
 
 // Without a list of artefacts, suites may read their programs and every file in git, except for compiled sources.
-// Those count, too, if a suite doesn't start machine code, because a script may load code that was compiled from them.
+// Compiled sources count, too, if a suite doesn't start machine code, because a script may load code that was compiled
+// from them.
 std::set<std::string> programs_and_data(const Version& version, const std::string& root) {
   const bool are_all_compiled = std::ranges::all_of(version.suites, [](const SuiteSpec& suite) {
     std::error_code ignored;
@@ -107,7 +108,7 @@ bool has_script_ending(const std::string& text) {
   return has_substring(text, ".mjs") || has_substring(text, ".cjs");
 }
 
-// Whether the word ends with the name of a folder that the file lies in, as "--data=pages" does for pages/old/a.js.
+// Whether the word ends with the name of a folder that contains the file, as "--data=pages" does for pages/old/a.js.
 bool names_folder_of(const std::string& word, const fs::path& file) {
   const fs::path folder = file.parent_path();
   return std::any_of(folder.begin(), folder.end(), [&](const fs::path& part) {
@@ -212,7 +213,7 @@ bool SuiteFiles::may_read(const SuiteSpec& suite, const std::string& file) {
     });
   }
   if (!is_native || !(is_module(file) || is_script(file))) return true;
-  // If no suite could execute it, it must be data.
+  // If no suite could execute the file, it must be data.
   const bool is_code = starts_others_ || std::any_of(programs_.begin(), programs_.end(),
                                                      [&](const std::string& other) { return !is_machine_code(other); });
   const auto names_folder = [&](const std::string& word) { return &word != &started && names_folder_of(word, file); };
@@ -290,7 +291,7 @@ const std::string& SuiteFiles::hash_for_node(const std::string& file) {
 }
 
 const std::string& SuiteFiles::hash_for(SuiteKind kind, const std::string& file) {
-  if (kind == SuiteKind::metric) {  // It may report the file's size, which includes the debug information.
+  if (kind == SuiteKind::metric) {  // The suite may report the file's size, debug information included.
     const auto [whole, is_first] = hashes_by_language_.try_emplace(file + '\0');
     if (is_first) whole->second = hash_of(file) + hash_text(bytes_of(folder_ + "/" + file));
     return whole->second;

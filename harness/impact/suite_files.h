@@ -33,15 +33,16 @@ class SuiteFiles {
   // Hashes a file that Node runs. It ignores JavaScript and TypeScript comments (languages/javascript/comment_lines.h),
   // and the fields of package.json that are meant for people and package managers, such as "scripts".
   const std::string& hash_for_node(const std::string& file);
-  // Hashes a file as the language of that kind of suite does, or else like hash_of().
+  // Hashes a file by the rules of the suite's language, or like hash_of() if the language has none for this file.
   const std::string& hash_for(SuiteKind kind, const std::string& file);
-  // The same for a file on Java's class path (languages/java/java_hash.h).
+  // Like hash_for(), for a file on Java's class path (languages/java/java_hash.h).
   const std::string& hash_for_java(const std::string& file);
   // Whether the command may run scripts of package.json, as "npm run bench" does.
   static bool may_run_package_scripts(const SuiteSpec& suite);
-  // Whether it's a script of the project that may load package.json as data.
+  // Whether the file is one of the project's scripts, and may load package.json as data.
   bool names_package(const std::string& file);
-  // Whether this is a script of the project, not of a package, that may read files as text. Their comments then count.
+  // Whether the file is one of the project's own scripts (not a package's), and may read files as text. If so, comments
+  // in those files count as changes.
   bool reads_text(const std::string& file);
   const std::string& folder() const { return folder_; }
   // Whether a script suite may load this module for all of its benchmarks.
@@ -64,9 +65,10 @@ class SuiteFiles {
   bool starts_others_ = false;      // whether a suite starts some other program, such as an interpreter
   std::map<std::string, std::string> hashes_, hashes_by_language_, hashes_for_node_, texts_;
   std::map<std::string, bool> reads_text_;
-  std::map<std::string, Uses> uses_;                                                  // by program or library
-  std::map<std::vector<std::string>, std::vector<std::string>> read_;                 // by the command of the suite
-  std::map<std::vector<std::string>, std::optional<std::set<std::string>>> modules_;  // the host's; nullopt: all
+  std::map<std::string, Uses> uses_;                                   // by program or library
+  std::map<std::vector<std::string>, std::vector<std::string>> read_;  // by the command of the suite
+  // the modules that the host may load; nullopt means all
+  std::map<std::vector<std::string>, std::optional<std::set<std::string>>> modules_;
 };
 
 // Whether the text contains the whole file name, in quotes or after a slash: "bench" or /bench, but not /bench.cpp or

@@ -68,7 +68,7 @@ TEST_F(Files, FindTheProgramBehindEnv) {
   EXPECT_THAT(read_by({"./bench"}), ElementsAre("data.txt", "part/bench")) << "which no suite starts";
 }
 
-TEST_F(Files, CountIfTheyMayBeRead) {
+TEST_F(Files, AreDependenciesIfASuiteMayReadThem) {
   EXPECT_THAT(read_by({"./bench", "web/code.wasm"}), ElementsAre("data.txt", "web/code.wasm"));
   EXPECT_THAT(read_by({"env", "CODE=web/code.wasm", "./bench"}), ElementsAre("data.txt", "web/code.wasm"));
   EXPECT_THAT(read_by({"./bench", "--data=web"}), ElementsAre("data.txt", "web/code.wasm", "web/suite.mjs"));

@@ -1,5 +1,5 @@
 // A test helper that creates builds of a program which differ only in main(). All benchmarks may reach main(), so only
-// running each one shows whether it does.
+// running each one shows whether it enters changed code.
 #pragma once
 
 #include <fmt/format.h>

@@ -9,8 +9,8 @@
 
 namespace harness {
 
-// Returns the paths of the manifest that the run touched, or that a longer run would probably read, because it lists
-// their folder. `start` is the path from the root to the folder in which the suite starts.
+// Returns the paths of the manifest that the run touched, or that a longer run would probably read, because the run
+// listed their folder. `start` is the path from the root to the folder in which the suite starts.
 std::set<std::string> touched_files(const Footprint& footprint, const Manifest& manifest, const std::string& start);
 
 // Returns a hash of the names in a folder; "" is the root.
@@ -18,7 +18,7 @@ std::string hash_of_names(const Manifest& manifest, const std::string& folder);
 
 std::string hash_of_all(const Manifest& manifest);
 
-// Returns the path from `root` of the file that `path` leads to, through all links.
+// Resolves all symlinks in `path`, and returns the result relative to `root`.
 std::string target_in(const std::string& root, const std::string& path);
 
 }  // namespace harness

@@ -119,7 +119,7 @@ CodeHash identity(const Reachability& reach, std::size_t source) {
   return reach.identity(beginnings);
 }
 
-TEST(WasmGraph, AnEditReachesTheSourcesWhoseBenchmarksRunIt) {
+TEST(WasmGraph, AnEditAffectsOnlySourcesWhoseBenchmarksRunIt) {
   std::mt19937 random(35);
   for (int turn = 0; turn < 200; ++turn) {
     Program program = random_program(random);

@@ -7,13 +7,13 @@
 namespace harness {
 namespace {
 
-// The next two functions return the address of the GOT slot that is called by the instruction before the file offset
-// `end`. `bias` is the difference between addresses and file offsets in that segment.
+// The next two functions return the address of the GOT slot that is used by the call instruction that ends at the file
+// offset `end`. `bias` is the difference between addresses and file offsets in that segment.
 std::optional<std::uint64_t> x86_called_slot(const ElfBytes& bytes, std::uint64_t end, std::uint64_t bias) {
   const auto distance = bytes.at<std::int32_t>(end - 4);
   if (!distance) return std::nullopt;
   std::uint64_t at = end + std::uint64_t(std::int64_t(*distance));
-  if (bytes.at<std::uint16_t>(end - 6) == 0x15ff) return at + bias;  // call *slot(%rip), by -fno-plt
+  if (bytes.at<std::uint16_t>(end - 6) == 0x15ff) return at + bias;  // call *slot(%rip), from -fno-plt
   if (bytes.at<std::uint8_t>(end - 5) != 0xe8) return std::nullopt;
   // The call goes to a PLT entry, which jumps through a GOT slot: [endbr64] [bnd] jmp *slot(%rip)
   if (bytes.at<std::uint32_t>(at) == 0xfa1e0ff3) at += 4;
@@ -38,7 +38,7 @@ std::optional<std::uint64_t> arm64_called_slot(const ElfBytes& bytes, std::uint6
     return ((((at + bias) >> 12) + pages) << 12) + std::uint64_t(ldr >> 10 & 0xfff) * 8;
   };
   const std::uint32_t call = word(end - 4);
-  if ((call & 0xfffffc1f) == 0xd63f0000) return loaded_slot(end - 12, call >> 5 & register_bits);  // blr, by -fno-plt
+  if ((call & 0xfffffc1f) == 0xd63f0000) return loaded_slot(end - 12, call >> 5 & register_bits);  // blr, from -fno-plt
   if (call >> 26 != 0x25) return std::nullopt;                                                     // bl
   const std::uint64_t plt_entry = end - 4 + 4 * sign_extended(call, 26);
   return loaded_slot(word(plt_entry) == bti_c ? plt_entry + 4 : plt_entry, plt_register);

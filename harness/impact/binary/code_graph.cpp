@@ -74,8 +74,8 @@ bool is_constant(const Elf64_Sym& symbol) {
 bool is_defined(const Elf64_Sym& symbol) { return symbol.st_shndx != SHN_UNDEF && symbol.st_shndx < SHN_LORESERVE; }
 
 // Returns the constant at an offset in a mergeable section. The linker may move it, so only its value matters. On
-// x86-64, the offset is relative to the end of the instruction, and an immediate operand skews it, as in
-// "cmppd $1, .LC0(%rip)". If it points between two constants, both are returned.
+// x86-64, the offset is relative to the end of the instruction, and an immediate operand skews it, as in "cmppd $1,
+// .LC0(%rip)". If the offset points between two constants, both are returned.
 std::string_view constant_at(const ObjectFile& object, const Elf64_Shdr& section, std::int64_t offset) {
   const std::string_view data = object.data(section);
   const std::uint64_t size = std::max<std::uint64_t>(section.sh_entsize, 1);
@@ -174,7 +174,8 @@ std::multimap<std::size_t, ExceptionTableRange> exception_tables_of(const Object
 bool is_source_path(std::string_view text) {
   const std::size_t dot = text.rfind('.');
   if (dot == std::string_view::npos) return false;
-  // This list isn't the one in c_files.h, because each further ending could hide a change to a string.
+  // This list is deliberately separate from the one in c_files.h: every extension added here could hide a change to a
+  // string.
   for (const std::string_view ending :
        {".cpp", ".cc", ".cxx", ".c", ".C", ".c++", ".h", ".hpp", ".hh", ".hxx", ".inc"}) {
     if (text.substr(dot) == ending) return true;
@@ -356,7 +357,7 @@ void CodeGraph::join(const std::set<std::string>& called_back) {
     Hasher hasher;
     const auto found = defined_.find(name);
     if (found == defined_.end()) {
-      hasher.add(name);  // It comes from a shared library, which is the same in both versions.
+      hasher.add(name);  // The symbol is from a shared library, which is the same in both versions.
       part.name = name;
     } else {
       std::set<std::uint64_t> values;  // Another copy of an inline function mustn't change the hash.

@@ -24,7 +24,7 @@ struct CodeHash {
 
 struct CodePart {
   CodeHash own;      // hash of its bytes and relocations; local symbol names aren't included
-  std::string name;  // mangled; "" if it has none or several; a joint only has one if it's undefined
+  std::string name;  // mangled; "" if the part has no name or several; a joint only has one if it's undefined
   bool is_function = false;
   bool is_writable = false;
   bool runs_before_main = false;  // a table of constructors
@@ -55,7 +55,8 @@ class CodeGraph {
 
   const std::vector<CodePart>& parts() const { return parts_; }
 
-  // Serialises the graph, one line for each part. read() parses that, and throws std::runtime_error if it's malformed.
+  // Serialises the graph, one line for each part. read() parses this format, and throws std::runtime_error on malformed
+  // text.
   std::string text() const;
   static CodeGraph read(std::string_view text);
 

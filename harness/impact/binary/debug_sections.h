@@ -1,5 +1,5 @@
-// Finds the debug information in a linked ELF file. It changes with every line that moves, although the program does
-// the same as before.
+// Finds the debug information in a linked ELF file. That information changes whenever a source line moves, even though
+// the program's behaviour doesn't.
 #pragma once
 
 #include <cstdint>

@@ -24,8 +24,8 @@ RelocationKind x86_relocation_kind(std::uint32_t type) {
   }
 }
 
-// The types are listed in "ELF for the Arm 64-bit Architecture", section 5.7. An instruction's addend counts from the
-// symbol, also in each half of a pair such as adrp and add.
+// The types are listed in "ELF for the Arm 64-bit Architecture", section 5.7. An instruction's addend is relative to
+// the symbol, even in each half of a pair such as adrp and add.
 RelocationKind arm64_relocation_kind(std::uint32_t type) {
   constexpr std::uint32_t plt32 = 314, got_pc_relative32 = 315;  // Older headers lack these.
   const auto is_between = [&](std::uint32_t first, std::uint32_t last) { return type >= first && type <= last; };

@@ -1,5 +1,5 @@
 // The instruction sets whose code can be analysed. An ELF file's header decides which one applies, not the machine that
-// reads the file, so the tests for each of them run everywhere.
+// reads the file, so the tests for every instruction set run everywhere.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +9,7 @@ namespace harness {
 
 enum class RelocationKind : std::uint8_t {
   unknown,
-  exact,        // The symbol and the addend are the target.
+  exact,        // The target is the symbol plus the addend.
   after_field,  // In code, the target is four bytes further on. In data, this is a `difference`.
   difference,   // The addend may include the distance to the start of a table, so the target is unknown.
 };

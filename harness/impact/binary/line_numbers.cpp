@@ -59,14 +59,14 @@ std::size_t length_of_other_argument(std::string_view code) {
   const bool uses_rdx = (first == rdx && (byte(0) & 4) == 0) || (second == rdx && (byte(0) & 1) == 0);
   if ((byte(0) & 0xfa) != 0x48 || uses_rdx) return 0;
   if (byte(1) == 0x89) return mode == 3 ? 3 : 0;  // mov %register, %register
-  if (byte(1) != 0x8d || mode == 3) return 0;     // The rest is lea.
+  if (byte(1) != 0x8d || mode == 3) return 0;     // Only lea remains.
   if (second == rsp && (code.size() < 4 || byte(3) != 0x24)) return 0;
   return (second == rsp ? 4U : 3U) + (mode == 1 ? 1U : mode == 2 || second == rbp ? 4U : 0U);
 }
 
 struct ThirdArgument {
   std::uint32_t value;
-  std::size_t offset;  // These four bytes contain it.
+  std::size_t offset;  // offset of the four bytes that contain the value
 };
 
 // Returns the number that the instruction at `at` sets as the third argument of the call, if nothing else uses it.
@@ -93,7 +93,7 @@ bool leaves_x2_alone(std::uint32_t instruction) {
   return is(0xfe400000, 0xa8000000) && is_other(0) && is_other(5) && is_other(10);   // stp
 }
 
-// Does the same for arm64, whose instructions contain the number.
+// The arm64 version of x86_third_argument(). Here, the number is a bit field of the instruction.
 std::optional<ThirdArgument> arm64_third_argument(std::string_view code, std::size_t at, std::size_t call) {
   if ((call - at) % 4 != 0) return std::nullopt;
   const std::uint32_t instruction = number_at(code, at);

@@ -45,8 +45,9 @@ struct PathReference {
 // glog and Abseil.
 bool takes_line_number(std::string_view symbol);
 
-// Normalises the code of `machine`, which is x86-64 or arm64. `calls` are the offsets of calls to such functions. All
-// other numbers are kept, even next to a path, because they may be constants that matter.
+// Normalises the code of `machine`, which is x86-64 or arm64. `calls` are the offsets of calls to functions that
+// takes_line_number() accepts. All other numbers are kept, even next to a path, because they may be constants that
+// matter.
 std::string code_without_lines(std::string_view code, const std::vector<PathReference>& paths, SourceLines& lines,
                                const std::vector<std::uint64_t>& calls = {}, std::uint16_t machine = EM_X86_64);
 // Normalises data. A std::source_location consists of a path, a function name, a line and a column. Rust's

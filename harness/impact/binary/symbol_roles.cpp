@@ -57,7 +57,7 @@ bool is_argument(std::string_view part) {
 }
 
 // Undoes the renaming in glibc's headers, which depends on its version: __isoc23_strtol and __isoc99_sscanf follow a
-// newer standard, and __memcpy_chk is used if the compiler knows the size.
+// newer standard, and __memcpy_chk is used if the compiler knows the buffer's size.
 std::string_view without_glibc_renaming(std::string_view symbol) {
   constexpr std::string_view standard = "__isoc99_", checked = "_chk";
   if (symbol.starts_with("__isoc") && symbol.size() > standard.size()) return symbol.substr(standard.size());
@@ -103,7 +103,8 @@ BenchmarkSignature benchmark_signature(std::string_view symbol) {
   if (is_work_factory(symbol)) return BenchmarkSignature::params;
   if (symbol.find(const_state) != std::string_view::npos) return BenchmarkSignature::const_state;
   const std::size_t at = symbol.find(state);
-  // Inside that namespace, the mangled name abbreviates it, as in benchmark::internal::LambdaBenchmark<...>::Run.
+  // Within namespace benchmark, mangled names abbreviate the namespace, as in
+  // benchmark::internal::LambdaBenchmark<...>::Run.
   const bool is_inside = starts_with_any(symbol, {"_ZN9benchmark", "_ZNK9benchmark"});
   if (is_inside && symbol.find("RKNS_5StateE") != std::string_view::npos) return BenchmarkSignature::const_state;
   if (at == std::string_view::npos && is_inside && symbol.find("RNS_5StateE") != std::string_view::npos)

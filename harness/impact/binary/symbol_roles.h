@@ -9,7 +9,7 @@
 namespace harness {
 
 // Classifies a function by its parameters: whether it takes a benchmark::State&, and whether it takes anything else.
-// `params` is a factory for the work that harness/bench times.
+// `params` denotes a factory for the work that harness/bench times.
 enum class BenchmarkSignature { nothing, state, state_and_more, const_state, params };
 BenchmarkSignature benchmark_signature(std::string_view symbol);
 
@@ -33,7 +33,7 @@ bool is_google_benchmark_symbol(std::string_view symbol);
 bool is_registry(std::string_view symbol);
 
 // Whether calling this shared-library function can affect later code, other than through its result and its pointer
-// arguments. Unknown functions are assumed to.
+// arguments. Unknown functions are assumed to have such effects.
 bool has_hidden_effect(std::string_view symbol);
 
 // The parts of a Google Benchmark name: the name from the source, followed by arguments.

@@ -24,7 +24,8 @@ bool write_trapped(const std::string& executable, const std::set<std::string>& f
   for (const FilePart& range : *ranges) {
     if (range.offset + range.size > bytes->size()) return false;
     char* const code = bytes->data() + range.offset;
-    // The breakpoints catch jumps into the middle of a function, and calls of one that's too short for the exit.
+    // The breakpoints catch jumps into the middle of a function, and calls to a function that's too short to hold
+    // exit_99.
     for (std::size_t i = 0; i < range.size; ++i) code[i] = breakpoint[i % breakpoint.size()];
     if (range.size >= exit_99.size()) std::ranges::copy(exit_99, code);
   }

@@ -7,7 +7,8 @@
 
 namespace harness {
 
-inline constexpr const char* trapped_ending = ".trapped-";  // A copy's name is its original's, this, and a number.
+// A copy's name is the original name, this suffix, and a number.
+inline constexpr const char* trapped_ending = ".trapped-";
 
 // `functions` are mangled names. Returns false if the copy wasn't written, for example because one of them is missing.
 bool write_trapped(const std::string& executable, const std::set<std::string>& functions, const std::string& copy);

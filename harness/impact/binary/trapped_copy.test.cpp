@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-#if defined(__x86_64__) || defined(__aarch64__)  // The code of other processors isn't analysed.
+#if defined(__x86_64__) || defined(__aarch64__)  // Code for other processors isn't analysed.
 
 TEST(TrappedCopy, ExitsWhenItEntersATrappedFunction) {
   const std::string original = SWARMPERF_BINARIES "/swarmperf-control";

@@ -1,5 +1,5 @@
 // Parses an unlinked WebAssembly object file into functions, data and their symbolic references (WebAssembly tool
-// conventions, Linking.md). A linked module is of no use here: its functions are only numbered, and have been optimised
+// conventions, Linking.md). A linked module can't be analysed: its functions are only numbered, and have been optimised
 // together.
 #pragma once
 
@@ -21,7 +21,7 @@ struct WasmReference {
 
 struct WasmPiece {    // a function or a data segment
   std::string bytes;  // Relocated fields are zeroed.
-  std::string name;   // Only segments have one.
+  std::string name;   // Only segments have a name.
   bool is_function = false;
   std::vector<WasmReference> references = {};
 };
