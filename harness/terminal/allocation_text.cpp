@@ -23,13 +23,13 @@ std::string allocation_calls_text(double calls) {
   return digits;
 }
 
-// Rounded counts would hide a rare call.
+// Shows unrounded counts if rounding would hide the change, as with a rare call.
 std::string changed_calls_text(double base, double head, const std::string& arrow) {
   const std::string before = allocation_calls_text(base), after = allocation_calls_text(head);
   return before != after || base == head ? before + arrow + after : fmt::format("{:g}{}{:g}", base, arrow, head);
 }
 
-// Rounded sizes would hide a small object among many.
+// Shows exact bytes if rounding would hide the change, as with one small object among many.
 std::string allocation_bytes_text(const AllocationChange& change, const std::string& arrow, bool utf8) {
   const Quantity base = quantity(change.base_bytes, "B", utf8), head = quantity(change.head_bytes, "B", utf8);
   if (base != head || change.base_bytes == change.head_bytes) return joined(base, arrow, head);

@@ -1,5 +1,6 @@
-// Records the package of each benchmark, for languages in which two packages may have benchmarks of the same name. It's
-// stored with the build, so that nothing is renamed if a second package gets such a benchmark later.
+// Records the package of each benchmark, for languages in which two packages may have benchmarks of the same name. The
+// packages are stored with the build, so that nothing is renamed if a second package later adds a benchmark of the same
+// name.
 #pragma once
 
 #include <map>

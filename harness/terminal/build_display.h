@@ -7,7 +7,7 @@
 namespace harness {
 
 // The callback receives the last output line of a running build several times a second, on another thread, while the
-// build's caller waits. It's empty unless progress is being shown.
+// build's caller waits. The callback is empty unless progress is being shown.
 inline std::function<void(const std::string&)>& build_display() {
   static std::function<void(const std::string&)> display;
   return display;

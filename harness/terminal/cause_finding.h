@@ -34,16 +34,16 @@ constexpr std::array<std::string_view, 11> words_of(NoCause) {
 
 struct CauseCommit {
   std::string id = {}, subject = {};
-  std::size_t position = 0, count = 0;  // It's number `position` of the branch's `count` commits.
-  bool is_bisected = false;             // Otherwise, it's the only commit of the branch that edits the line.
+  std::size_t position = 0, count = 0;  // This is commit `position` of the `count` on the branch.
+  bool is_bisected = false;             // If false, this is the branch's only commit that edits the line.
 };
 
 struct Cause {
   std::string benchmark = {}, lane = {};
   Word<NoCause> missing = {};
   std::string detail = {};               // the program without debug information, or the text of an error
-  std::string function = {}, file = {};  // The file's path begins at the root of the repository, if there is one.
-  double share = 0;                      // The function has this fraction of the extra time.
+  std::string function = {}, file = {};  // The path is relative to the repository's root, if there is one.
+  double share = 0;                      // the fraction of the extra time that is spent in the function
   int line = 0;                          // the changed line that is responsible, or 0
   std::string line_text = {};
   std::optional<CauseCommit> commit = {};
@@ -57,11 +57,11 @@ std::optional<Cause> cause_for(const Verdict& verdict, std::span<const Finding> 
 
 // Returns "lexer.go:114", or the file alone if no line is known.
 std::string location_text(const Cause& cause);
-// Returns "91 % of the extra time is in", which the function's name follows.
+// Returns "91 % of the extra time is in"; the caller appends the function's name.
 std::string share_text(const Cause& cause);
 // Returns `came with 4f2a1c9e01 "Copy tokens" (3 of 7 commits)`, or "" if the commit is unknown.
 std::string commit_text(const Cause& cause);
-// Returns all that is known in one line, without the text of the changed line.
+// Returns everything that's known about the cause as one line, except for the text of the changed line.
 std::string cause_text(const Cause& cause);
 
 nlohmann::json json_of(const Cause& cause);

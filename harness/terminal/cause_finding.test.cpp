@@ -25,7 +25,7 @@ GatePage page_with_cause(const Cause& cause) {
   return page;
 }
 
-TEST(CauseFinding, IsShownAtItsLineAndKeepsTheUsersTextAsText) {
+TEST(CauseFinding, IsShownAtItsLineWithUserTextEscaped) {
   const GatePage page = page_with_cause({.benchmark = "parse",
                                          .lane = "native",
                                          .function = "Lexer.next",
@@ -45,7 +45,7 @@ TEST(CauseFinding, IsShownAtItsLineAndKeepsTheUsersTextAsText) {
   EXPECT_THAT(visible, HasSubstr("Copy &#60;b&#62;"));
 }
 
-TEST(CauseFinding, WithoutALineStaysAtTheBenchmarkAndSaysWhy) {
+TEST(CauseFinding, IsShownAtTheBenchmarkWithAReasonIfNoLineIsKnown) {
   const GatePage page = page_with_cause({"parse", "native", NoCause::stripped, "bench"});
   EXPECT_THAT(annotations(page), HasSubstr("::error file=bench.go,line=5,"));
   EXPECT_THAT(markdown(page, comment_limit_bytes), HasSubstr("no cause is named, because bench is stripped"));
@@ -68,7 +68,7 @@ TEST(ShortNames, KeepTheFunctionAndItsScope) {
   for (const auto& [name, expected] : cases) EXPECT_EQ(short_function_name(name), expected);
 }
 
-TEST(ShortNames, OfAListKeepWhatTellsThemApart) {
+TEST(ShortNames, StayDistinctWithinAList) {
   const auto sort_of = [](const std::string& type) {
     return "void app::sort<std::vector<" + type + ", std::allocator<" + type + "> >, std::less<void> >";
   };

@@ -13,7 +13,7 @@
 namespace harness {
 namespace {
 
-constexpr double min_ratio_as_factor = 2;  // from this ratio on, "2.9 times" is easier to picture than "+190 %"
+constexpr double min_ratio_as_factor = 2;  // at or above this ratio, "2.9 times" is easier to picture than "+190 %"
 
 // Returns the new value divided by the old one, or nothing if the change has no such ratio.
 std::optional<double> ratio_of(const Verdict& v) {
@@ -37,7 +37,7 @@ std::string percent(double ratio) {
 
 std::string times(double ratio) { return fmt::format("{:.{}f} times", ratio, ratio < 9.95 ? 1 : 0); }
 
-// Describes a time of which less is better.
+// Describes a change in a time for which less is better.
 std::string effect_on_time(double ratio) {
   if (ratio >= min_ratio_as_factor) return fmt::format("takes {} as long", times(ratio));
   if (ratio <= 1 / min_ratio_as_factor) return fmt::format("is {} as fast", times(1 / ratio));
@@ -87,7 +87,7 @@ std::string effect_text(const Verdict& v) {
   if (v.series.kind == MetricKind::bytes)
     return v.series.metric == "memory" ? effect_on_memory(*ratio) : effect_on_size(*ratio);
   if (is_number) return effect_on_number(*ratio);
-  // More is better for throughput, and for a few times, such as that between two failures.
+  // More is better for throughput, and for a few durations, such as the time between failures.
   return v.series.better == Better::more ? effect_on_rate(*ratio) : effect_on_time(*ratio);
 }
 

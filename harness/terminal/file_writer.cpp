@@ -70,7 +70,7 @@ FileWriter::FileWriter(fs::path path) : path_(std::move(path)) {
 FileWriter::~FileWriter() {
   std::error_code ignored;
   if (file_ != nullptr) close_output(file_);
-  if (unfinished_ != path_) fs::remove(unfinished_, ignored);  // it no longer exists after done()
+  if (unfinished_ != path_) fs::remove(unfinished_, ignored);  // the file no longer exists after done()
 }
 
 void FileWriter::add(const std::string& text) {

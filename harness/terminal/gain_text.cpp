@@ -95,7 +95,7 @@ std::string interval_in_times(const RelativeChange& gain, const Verdict& v) {
 
 struct GainWording {
   std::string text;
-  bool uses_as = false;  // the other version follows after "as", not after "than"
+  bool uses_as = false;  // the other version is introduced by "as" instead of "than"
 };
 
 GainWording wording_of(double change, const Verdict& v) {

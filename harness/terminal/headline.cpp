@@ -72,7 +72,7 @@ std::string largest(std::span<const Verdict> verdicts, Shown word) {
 }
 
 // Returns whether an unsure benchmark seems to have changed a lot: by twice its tolerance if its interval excludes 0,
-// or by half if there are too few pairs for an interval. A confirmation that refuted the change takes precedence.
+// or by 50 % if there are too few pairs for an interval. Returns false if a confirmation refuted the change.
 bool seems_changed(const Verdict& v) {
   constexpr double min_ratio_without_interval = 1.5;
   const bool is_refuted = v.confirmed == false && !v.lacks_pairs;
@@ -83,7 +83,7 @@ bool seems_changed(const Verdict& v) {
                       : size_of_effect(v) >= min_ratio_without_interval;
 }
 
-// Describes the largest such change: "BM_Parse takes 4.0 times as long (not confirmed)".
+// Describes the largest change that seems_changed() accepts: "BM_Parse takes 4.0 times as long (not confirmed)".
 std::string largest_unconfirmed(std::span<const Verdict> verdicts) {
   const Verdict* largest_change = nullptr;
   for (const Verdict& v : verdicts) {

@@ -8,7 +8,7 @@
 
 namespace harness {
 
-// Returns whether stdout is a pipe, a file, or the pseudo-terminal of a CI job, which has a default size or none.
+// Returns whether stdout is a pipe, a file, or the pseudo-terminal of a CI job, whose width is 80 or unset.
 inline bool is_output_a_log() {
   winsize size = {};
   if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0) return true;

@@ -8,7 +8,8 @@
 namespace harness {
 namespace {
 
-// Google Benchmark writes these itself, for a MemoryManager. Any other name, even CYCLES, may be a user's own counter.
+// Google Benchmark writes these counters itself if a MemoryManager is registered. Any other name, even CYCLES, may be a
+// user's own counter.
 constexpr std::array<std::string_view, 4> costs = {"allocs_per_iter", "max_bytes_used", "total_allocated_bytes",
                                                    "net_heap_growth"};
 

@@ -15,7 +15,8 @@ bool needs_escaping(char32_t code) {
   return code < 0x20 || (code >= 0x7F && code < 0xA0) || code == 0x2028 || code == 0x2029 || is_bidi_control(code);
 }
 
-// CI runners obey these anywhere in a line: GitHub's "##[error]", Azure's "##vso[task.complete]", "##teamcity[...]".
+// CI runners obey these commands anywhere in a line: GitHub's "##[error]", Azure's "##vso[task.complete]",
+// "##teamcity[...]".
 bool begins_command(std::string_view text) {
   if (!text.starts_with("##")) return false;
   const std::size_t end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ", 2);

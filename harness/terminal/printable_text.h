@@ -12,7 +12,8 @@ namespace harness {
 // Returns one line. Control characters and those that change the writing direction are escaped, as in \x1b and \u202e.
 // Line ends become spaces, and invalid UTF-8 becomes U+FFFD. A workflow command gets a backslash.
 std::string visible(std::string_view text);
-// The same for a benchmark's name in a sentence, without the spaces that some suites add to align their own output.
+// Like visible(), for a benchmark's name in a sentence, without the spaces that some suites add to align their own
+// output.
 std::string visible_name(std::string_view name);
 // Like visible(), for several lines. Keeps line ends and tabs.
 std::string visible_lines(std::string_view text);

@@ -22,7 +22,7 @@ std::string digits(double value) {
   return fmt::format("{:.{}f}", value, decimals);
 }
 
-// An availability of 99.999 % isn't 100 %, so the last tenth of a point gets more digits.
+// An availability of 99.999 % isn't 100 %, so values between 99.9 and 100 get more digits.
 std::string percent_digits(double percent) {
   if (std::abs(percent) >= 1000) return digits(percent);
   return fmt::format("{:.{}g}", percent, percent > 99.9 && percent < 100 ? 7 : 4);

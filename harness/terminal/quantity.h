@@ -41,8 +41,8 @@ Quantity change_quantity(double change, const Series& series, double base);
 // Returns a text such as "82.19 → 89.40 µs". `between` includes its spaces.
 std::string joined(const Quantity& first, const std::string& between, const Quantity& second);
 
-// The confidence interval of a change. Its ends are equal if the change is exact, and it's unknown if there are too few
-// values for either end. change_range() returns nothing if nothing was measured.
+// The confidence interval of a change. Its ends are equal if the change is exact, and the interval is unknown if there
+// are too few values to compute either end. change_range() returns nothing if nothing was measured.
 struct ChangeRange {
   bool is_exact = false, is_known = true;
   Quantity least, most;

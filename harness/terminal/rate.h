@@ -9,7 +9,7 @@
 
 namespace harness {
 
-// One unit is `times / by` seconds. A single factor would be inexact: 1e-9 has no exact double, but 1e9 has.
+// One unit is `times / by` seconds. A single factor would be inexact: 1e-9 has no exact double, but 1e9 does.
 struct Seconds {
   double times = 1, by = 1;
 };

@@ -23,7 +23,7 @@ std::size_t after_brackets(std::string_view name, std::size_t open) {
   return name.size();
 }
 
-// Splits a name at "::", and drops what is in brackets, and the return type.
+// Splits a name at "::", and drops the return type and any text in brackets.
 std::vector<std::string> scopes_of_function(std::string_view name) {
   std::vector<std::string> scopes(1);
   for (std::size_t i = 0; i < name.size();) {
@@ -38,7 +38,7 @@ std::vector<std::string> scopes_of_function(std::string_view name) {
     } else if (rest.starts_with("::")) {
       if (!scope.empty()) scopes.emplace_back();
       i += 2;
-    } else if (rest.starts_with(" const::")) {  // A lambda is inside a member function.
+    } else if (rest.starts_with(" const::")) {  // a lambda inside a const member function
       i += 6;
     } else if (rest[0] == ' ') {
       scopes.assign(1, "");
@@ -60,7 +60,7 @@ std::vector<std::string> scopes_of_function(std::string_view name) {
     }
   }
   if (scopes.size() > 1 && scopes.back().empty()) scopes.pop_back();
-  // A lambda or a closure is known by the function around it.
+  // A lambda or a closure is named after its enclosing function.
   if (scopes.size() > 1 && scopes.back() == "operator()" && name.find("{lambda") != std::string_view::npos)
     scopes.pop_back();
   return scopes;
@@ -85,7 +85,7 @@ std::string first_differing_identifier(const std::string& name, const std::strin
 }  // namespace
 
 std::string short_function_name(const std::string& name) {
-  // Profilers of scripts describe anonymous functions in words, such as "callback in parse".
+  // Profilers for scripting languages describe anonymous functions in words, such as "callback in parse".
   if (name.find_first_of(":<(/[") == std::string::npos) return name;
   const std::vector<std::string> scopes = scopes_of_function(name);
   if (scopes.back().empty()) return name;

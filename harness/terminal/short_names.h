@@ -6,15 +6,15 @@
 
 namespace harness {
 
-// Returns the function's own name with its innermost scope, and without return type, template arguments or import
-// path: "Lexer::next" for "int app::Lexer<char>::next<3>". Use it where a file's name says the rest.
+// Returns the function's own name with its innermost scope, and without return type, template arguments or import path:
+// "Lexer::next" for "int app::Lexer<char>::next<3>". Use it when the file name is shown too.
 std::string short_function_name(const std::string& name);
 
 // Returns the function's own name without any scope, which stays the same whether or not a compiler inlines it.
 std::string unqualified_name(const std::string& name);
 
-// Shortens the long names of a list. Those that would become equal keep the template argument that differs,
-// as in "sort<...float...>".
+// Shortens the long names in a list. Names that would become equal keep the template argument that differs, as in
+// "sort<...float...>".
 std::vector<std::string> short_function_names(const std::vector<std::string>& names);
 
 }  // namespace harness

@@ -19,8 +19,9 @@ struct VerdictGroup {
   std::size_t others = 0;
 };
 
-// Keeps the order. More than three benchmarks that failed, or weren't measured, for one reason become one group. Each
-// of the rest is a group of its own, and so is each missing or incomparable one, because the user has to act on it.
+// Preserves the order. If more than three benchmarks failed, or weren't measured, for the same reason, they form one
+// group. Every other benchmark is a group of its own. Missing and incomparable benchmarks are never grouped, because
+// the user has to act on each.
 std::vector<VerdictGroup> grouped_by_cause(std::span<const Verdict> verdicts);
 
 // Returns " and 41 more", or "" for a single benchmark.

@@ -1,4 +1,4 @@
-// Lists each changed file for `gate --explain`, and describes how the comparison has covered it.
+// Lists each changed file for `gate --explain`, and describes how the comparison covered it.
 #pragma once
 
 #include <string>

@@ -12,7 +12,7 @@
 namespace screens {
 
 struct InterimResult {
-  harness::Verdict seen;  // has the verdict of the first interim analysis that decides; "unsure" until then
+  harness::Verdict seen;  // the verdict of the first decisive interim analysis; "unsure" until then
   bool is_open = true;    // more pairs will be measured
 };
 

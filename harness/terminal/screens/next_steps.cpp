@@ -17,7 +17,7 @@ namespace {
 
 using namespace harness;
 
-constexpr std::size_t max_listed_names = 5;  // more benchmarks in one command are matched by their common prefix
+constexpr std::size_t max_listed_names = 5;  // beyond this, a command matches benchmarks by their common prefix
 
 std::vector<const Verdict*> confirmed_slowdowns(const std::vector<Verdict>& verdicts) {
   std::vector<const Verdict*> slowdowns;
@@ -28,13 +28,13 @@ std::vector<const Verdict*> confirmed_slowdowns(const std::vector<Verdict>& verd
   return slowdowns;
 }
 
-// Suggests `profile` and `bisect`, unless the comparison has found their answers. Both need refs, so that the versions
-// can be built again.
+// Suggests `profile` and `bisect`, unless the comparison has already found the function or the commit. Both commands
+// need refs, so that the versions can be built again.
 void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bool for_pull_request,
                       std::vector<NextStep>& steps) {
   const Build &base = compared.base, &head = compared.head;
   const bool is_one_build = base.key == head.key;  // two of its benchmarks were compared
-  // A base that includes files from head isn't a commit that another command could build.
+  // A base that includes files from head isn't a commit that the suggested commands could build.
   if (!are_refs(compared) || base.dirty || is_one_build) return;
   const std::string &name = worst.series.benchmark, from = stable_commit_name(base.label, base.commit);
   // CI builds a pull request as a merge commit that nobody else has. The author has the change in the work tree.
@@ -51,7 +51,8 @@ void add_search_steps(const ComparisonResult& compared, const Verdict& worst, bo
     return;  // a single commit needs no bisection
   std::vector<std::string> words = {name, from};
   if (!to.empty()) words.push_back(to);
-  const std::string metric = worst.series.unit == "B" ? "allocations" : worst.series.metric;  // their bytes
+  // the unit "B" means allocated bytes
+  const std::string metric = worst.series.unit == "B" ? "allocations" : worst.series.metric;
   const std::string options = is_counted ? command_line({"--metric", metric}) : "";
   steps.push_back({"Find the commit", command_line("swarmperf bisect", words, options)});
 }
@@ -65,7 +66,7 @@ std::string common_prefix_pattern(const std::vector<std::string>& names) {
   return begin + "*";
 }
 
-// The user has to fill in the reason.
+// Suggests `swarmperf accept`. The user has to fill in the reason.
 NextStep accept_step(const std::vector<const Verdict*>& slowdowns) {
   std::vector<std::string> names;
   double limit = 0;
@@ -89,7 +90,7 @@ bool are_refs(const ComparisonResult& compared) {
 std::optional<double> limit_to_accept(const Verdict& v) {
   constexpr double margin = 1.1;  // the same slowdown may measure a little larger on another day
   const double base = v.base_median.value_or(0);
-  const bool is_share = v.series.kind == MetricKind::share;  // its limit is in percentage points
+  const bool is_share = v.series.kind == MetricKind::share;  // the limit is then in percentage points
   const auto as_fraction = [&](double change) {
     return has_ratios(v.series.kind) ? std::expm1(change) : is_share ? change : change / base;
   };

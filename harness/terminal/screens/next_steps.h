@@ -20,8 +20,8 @@ std::size_t commits_judged(const harness::Session& session);
 // Returns whether both sides are refs, so that they can be built again.
 bool are_refs(const harness::ComparisonResult& compared);
 
-// Returns the smallest limit that accepts a slowdown without failing again from noise: a fraction, rounded up to whole
-// per cent. Returns nothing if the slowdown has no relative size, such as an increase from 0.
+// Returns the smallest limit that accepts a slowdown with enough margin for noise: a fraction, rounded up to a whole
+// percentage. Returns nothing if the slowdown has no relative size, such as an increase from 0.
 std::optional<double> limit_to_accept(const harness::Verdict& verdict);
 
 // Set `for_pull_request` if the reader's work tree is the head of the change, as with a comment on a pull request.

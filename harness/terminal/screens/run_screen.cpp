@@ -62,7 +62,7 @@ double miss_factor(const BudgetResult* r) {
   return target.lo ? *target.lo / *r->value : 1;
 }
 
-// Lists the must-haves that are missed, the farthest from its target first.
+// Lists the missed must-have targets, the worst miss first.
 std::string missed_text(const RunContext& context, const ScreenLimits& limits) {
   if (!context.card) return "";
   std::vector<const BudgetResult*> missed = budget::missed_must_haves(*context.card);

@@ -21,8 +21,8 @@ struct RunContext {
 // Reads the targets of the project in that folder. Throws Error(usage) if they can't be read.
 RunContext context_of(const harness::Session& run, harness::Store& store, const std::string& project);
 
-// Returns at most 20 lines, if names have a usual length. Values that don't fit are left to the report, unless `all` is
-// set.
+// Returns at most 20 lines, unless names are unusually long. Values that don't fit are left to the report, unless `all`
+// is set.
 std::string run_text(const harness::RunResult& result, const RunContext& context, bool all);
 
 // Returns {"targets", "earlier"}. Each is null if it doesn't exist.

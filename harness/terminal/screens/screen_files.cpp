@@ -27,7 +27,8 @@ void write_for_option(const char* option, const std::string& path, const std::st
   }
 }
 
-// Test report and code scanning viewers only know results, so a gate without a verdict appears as a failed benchmark.
+// Viewers for test reports and code scanning can only show results, so a gate without a verdict appears as a failed
+// benchmark.
 Verdict failed_gate(const std::string& why) {
   Verdict gate;
   gate.series.benchmark = "gate";
@@ -76,7 +77,7 @@ void ScreenFiles::put_verdicts(std::vector<Verdict> verdicts, const std::vector<
   Record record;
   record.verdicts = std::move(verdicts);
   if (!junit.empty()) write_for_option("--junit", junit, export_format("junit").write({record}));
-  record.findings = findings;  // They include the causes.
+  record.findings = findings;  // The findings include the causes of slowdowns.
   if (!sarif.empty()) write_for_option("--sarif", sarif, export_format("sarif").write({record}));
 }
 

@@ -34,7 +34,8 @@ namespace {
 
 using namespace harness;
 
-// Returns ", 1 commit: Mix the high bits (Mei)", ", 3 commits" or "". Naming one of several would wrongly blame it.
+// Returns ", 1 commit: Mix the high bits (Mei)", ", 3 commits" or "". With several commits, naming one would wrongly
+// blame it.
 std::string commits_text(const Session& session) {
   const SessionDetails details = parse_session_details(session);
   if (details.commits == 0) return "";
@@ -62,8 +63,8 @@ std::vector<Verdict> worst_first(std::vector<Verdict> verdicts) {
   return verdicts;
 }
 
-// Formats one tolerance, or the range that the policy's patterns span. Those of exact metrics count only if there are
-// no others. Returns "" if nothing was judged.
+// Formats one tolerance, or the range that the policy's patterns span. Tolerances of exact metrics count only if there
+// are no others. Returns "" if nothing was judged.
 std::string tolerance_text(const std::vector<Verdict>& verdicts) {
   std::set<double> found, exact;
   for (const Verdict& v : verdicts) {
@@ -75,7 +76,7 @@ std::string tolerance_text(const std::vector<Verdict>& verdicts) {
   return found.size() == 1 ? least : fmt::format("{} to {:.3g} %", least, 100 * *found.rbegin());
 }
 
-// A process has one exit code, that of its worst result.
+// A process has only one exit code, so this shows the code of the worst result.
 std::string exit_text(const std::vector<Exit>& exits) { return std::to_string(int(exits.front())); }
 
 Direction direction(const Verdict& v) {
@@ -147,8 +148,8 @@ std::string unchanged_text(const std::vector<Verdict>& verdicts) {
   return text + "\n\n";
 }
 
-// Names may contain commas and spaces, so each has a line. A long list would bury the measured rows, and if all
-// benchmarks run unchanged code, their number is enough.
+// Lists the benchmarks that run unchanged code, one per line, because names may contain commas and spaces. The list is
+// capped so that it doesn't bury the measured rows. If all benchmarks run unchanged code, their count is enough.
 std::string unchanged_names(const std::vector<Verdict>& verdicts) {
   constexpr std::size_t max_listed = 10;
   std::string names;
@@ -162,7 +163,8 @@ std::string unchanged_names(const std::vector<Verdict>& verdicts) {
                      count == 1 ? "this one runs" : "these run", names);
 }
 
-// The notes on coverage are shown right below the answer instead, and allocations next to the times.
+// Omits the notes on coverage, which are shown right below the answer, and allocations, which are shown next to the
+// times.
 std::vector<Finding> other_findings(const ComparisonResult& result) {
   std::vector<Finding> findings = result.findings;
   for (const Finding& note : result.coverage_notes) std::erase(findings, note);
@@ -170,8 +172,8 @@ std::vector<Finding> other_findings(const ComparisonResult& result) {
   return merge_similar_findings(findings);
 }
 
-// Dozens of measured benchmarks that show no change, or nothing yet, would bury the others, so they share a line. Those
-// with a note keep their rows.
+// Folds measured benchmarks that show no change, or no result yet, into one line, because dozens of such rows would
+// bury the others. A `same` benchmark with a note keeps its row.
 class FoldedRows {
  public:
   explicit FoldedRows(const std::vector<Verdict>& verdicts) {
@@ -197,7 +199,7 @@ class FoldedRows {
   }
 
  private:
-  // People read a log to find what went wrong.
+  // Logs get fewer `same` rows, because people read a log to find what went wrong.
   static std::size_t max_rows(Shown word) { return word == Shown::same && is_output_a_log() ? 5 : 20; }
 
   static bool is_foldable(const Verdict& v) {
@@ -210,7 +212,8 @@ class FoldedRows {
   std::map<Shown, std::size_t> counts_;
 };
 
-// Shows the function, line and commit of each slowdown that has any. A cause that several share is printed once.
+// Shows the function, line and commit of each slowdown whose cause is known. A cause that several benchmarks share is
+// printed once.
 std::string causes_text(const std::vector<Finding>& findings) {
   std::string out;
   std::map<std::string, std::string> benchmark_by_place;
@@ -318,7 +321,7 @@ std::string as_text(const ComparisonResult& result) {
   const bool has_new =
       std::any_of(verdicts.begin(), verdicts.end(), [](const Verdict& v) { return v.verdict == VerdictKind::added; });
   if (has_new && are_refs(result)) out += "to run new benchmarks on the old version, too: --head-files FOLDER\n";
-  // Results that were recorded elsewhere can't be measured longer.
+  // Results that were recorded elsewhere can't be measured for longer.
   const bool has_no_verdict =
       std::find(result.exits.begin(), result.exits.end(), Exit::no_verdict) != result.exits.end();
   if (has_no_verdict && result.session.id != 0) out += hints_for_unsure(verdicts);

@@ -14,7 +14,8 @@ namespace screens {
 // Returns the command's exit codes, worst first. For `ab`, a slower or unsure benchmark isn't a failure.
 std::vector<harness::Exit> exits_of(const harness::ComparisonResult& compared);
 
-// Merges findings about many benchmarks that differ only in their numbers: keeps the first, and adds their count.
+// Merges findings about many benchmarks that differ only in their numbers: keeps the first, and appends the number of
+// others.
 std::vector<harness::Finding> merge_similar_findings(const std::vector<harness::Finding>& findings);
 
 std::string as_text(const harness::ComparisonResult& compared);

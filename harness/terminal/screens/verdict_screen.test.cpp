@@ -78,7 +78,7 @@ TEST(VerdictScreen, FoldsDozensOfUnremarkableRows) {
   }
 }
 
-TEST(VerdictScreen, NamesAFewOfManyThatRunUnchangedCode) {
+TEST(VerdictScreen, ListsOnlyTheFirstFewUnchangedBenchmarks) {
   ComparisonResult compared = passed_gate();
   for (int i = 0; i < 40; ++i) {
     Verdict& v = compared.verdicts.emplace_back();
@@ -132,7 +132,7 @@ TEST(VerdictScreen, HasOneEntryForFailuresThatDifferOnlyInNamesAndNumbers) {
   }
 }
 
-TEST(VerdictScreen, FoldsSameRowsAndKeepsTheOthersWholeInALog) {
+TEST(VerdictScreen, InALogFoldsSameRowsAndDoesNotWrapTheOthers) {
   if (!is_output_a_log() || std::getenv("COLUMNS") != nullptr) GTEST_SKIP() << "the output has a width";
   ComparisonResult compared = passed_gate();
   const std::string long_name(70, 'x');
