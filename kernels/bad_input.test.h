@@ -61,7 +61,7 @@ auto map(const Function& kernel) {
   return
       [&kernel](Isa isa, const float* x, std::size_t n) { return written(n, [&](float* y) { kernel[isa](x, y, n); }); };
 }
-// Averages three streams, of which the first is the input.
+// Averages three streams: the input, and two that are filled with 0.5.
 template <class Mean>
 auto mean_of_three(Mean mean) {
   return [mean](Isa isa, const float* x, std::size_t n) {

@@ -13,7 +13,8 @@
 #pragma GCC diagnostic ignored "-Wshadow"
 #include <simde/x86/sse4.2.h>
 
-// SIMDe's macros for these accept neither parameter packs nor types that convert to a register, and xsimd passes both.
+// SIMDe's macros for the functions below accept neither parameter packs nor types that convert to a register, and xsimd
+// passes both.
 #undef _mm_setr_ps
 #undef _mm_setr_pd
 static inline __m128 _mm_setr_ps(float a, float b, float c, float d) { return simde_mm_setr_ps(a, b, c, d); }

@@ -6,7 +6,8 @@
 
 namespace kernels {
 
-// Must be thread-safe. It computes the product and returns true, or returns false to leave it to the calling thread.
+// Must be thread-safe. The hook computes the product and returns true, or returns false to leave the work to the
+// calling thread.
 using ShareOut = bool (*)(const Gemm& g);
 void share_gemm_by(ShareOut share_out);  // nullptr removes the hook
 

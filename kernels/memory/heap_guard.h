@@ -1,8 +1,8 @@
 // Keeps glibc from shrinking its heap below a block, by holding a small allocation above it.
 //
 // glibc returns the top of its heap to the kernel as soon as a few megabytes of it are free. A load that rises and
-// falls then pays for a page fault on every page each time, which takes several times as long as all the work of a
-// pool. Free memory below the guard still serves any malloc() of the program, and malloc_trim() still returns it. With
+// falls then pays for a page fault on every page in each cycle, which takes several times as long as the pool's own
+// work. Free memory below the guard still serves any malloc() of the program, and malloc_trim() still returns it. With
 // other C libraries, a guard does nothing.
 #pragma once
 
@@ -25,13 +25,15 @@ class HeapGuard {
   HeapGuard(const HeapGuard&) = delete;
   HeapGuard& operator=(const HeapGuard&) = delete;
 
-  // Takes a block that malloc() has just returned. If it lies above the guard, moves the guard, and returns true.
+  // Takes a block that malloc() has just returned. If the block lies above the guard, moves the guard above the block
+  // and returns true.
   bool cover([[maybe_unused]] void* block, [[maybe_unused]] std::size_t bytes) {
 #ifdef __GLIBC__
     if (address(block) <= highest_ || is_mapped(block)) return false;
     highest_ = address(block);
     populate(block, bytes);
-    // If no hole was large enough for the block, a second one comes from the top, too. It stays there as it shrinks.
+    // If no hole was large enough for the block, a second block of that size also comes from the top of the heap.
+    // realloc() then shrinks it in place.
     void* above = std::malloc(bytes);
     if (address(above) < highest_ || is_mapped(above)) {
       std::free(above);
@@ -55,15 +57,16 @@ class HeapGuard {
   }
 
  private:
-  // Smaller blocks would go to the thread's cache when they're freed, and go on pinning the heap from there.
+  // Smaller blocks would go to the thread's cache when they're freed, and keep pinning the heap from there.
   static constexpr std::size_t guard_bytes = 2048;
 
   static std::uintptr_t address(void* block) { return reinterpret_cast<std::uintptr_t>(block); }
   // A block that glibc has mapped outside of the heap begins two words into a page.
   static bool is_mapped(void* block) { return address(block) % 4096 == 2 * sizeof(std::size_t); }
 
-  // The heap keeps the pages that it has grown by, and one call gets them faster than a fault for each. Kernels before
-  // 5.14 refuse. Pages that the heap had before aren't populated again, because somebody wanted them returned.
+  // Prefaults the pages that the heap has grown by: the heap will keep them, and one call is faster than a fault per
+  // page. Kernels before 5.14 reject the call. Pages that the heap had earlier aren't populated again, because they
+  // were returned on purpose.
   void populate([[maybe_unused]] void* block, [[maybe_unused]] std::size_t bytes) {
 #ifdef MADV_POPULATE_WRITE
     if (address(block) + bytes <= populated_) return;

@@ -34,7 +34,7 @@ int guarded_heap_problem() {
   return heap_end() < start + growth / 2 ? 0 : 2;
 }
 
-// It runs in a child process, because mallopt() can't be undone.
+// This runs in a child process, because mallopt() can't be undone.
 TEST(HeapGuardDeathTest, TheHeapShrinksOnlyWithoutTheGuard) {
   EXPECT_EXIT(_exit(guarded_heap_problem()), ::testing::ExitedWithCode(0), "");
 }
