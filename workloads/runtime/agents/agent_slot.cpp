@@ -17,7 +17,8 @@ std::string describe_hang(const SystemOptions& options) {
          " (SystemOptions::turn_limit); let it await something in between, and call what blocks through elsewhere()";
 }
 
-// Stands in for an agent until its restart, so that the pause collects messages and can be dismissed like any sleep.
+// Stands in for an agent until its restart, so that messages are queued during the pause, and a dismissal ends the
+// pause like any other sleep.
 Agent pause_before_restart(Context& self, Duration pause) { co_await self.sleep(pause); }
 
 }  // namespace
@@ -81,7 +82,7 @@ inline void AgentSlot::set_holding(bool holds) {
 }
 
 AgentSlot::UnfinishedTurn AgentSlot::abandon() {
-  Life& life = context_.release()->life();  // The abandoned thread still uses it, so it's leaked.
+  Life& life = context_.release()->life();  // Leaked, because the abandoned thread still uses it.
   life.lost_behaviour = spec.behaviour;
   life.is_lost.store(true);
   count_read(life.unread.count);  // Its unread messages are lost with it.
@@ -245,10 +246,10 @@ void AgentSlot::resume() {
   if (!context_->life().coroutine.has_begun()) handle_exit(std::move(failure));
 }
 
-// Starts the agent or its pause, and hands it the unread messages of the previous context. Returns its exception, if
-// any.
+// Starts the agent or its pause, and hands it the unread messages of the previous context. Returns the agent's
+// exception, if any.
 std::exception_ptr AgentSlot::begin(Duration pause) {
-  // Tickets differ between incarnations, so that a late result can't end a wait of the next one.
+  // Tickets differ between incarnations, so that a late result can't end a wait of the next incarnation.
   const std::uint64_t first_ticket = (std::uint64_t(++incarnations_) << 32) % watch_ticket;
   std::unique_ptr<Context> previous =
       std::exchange(context_, std::make_unique<Context>(core_, *this, address_, first_ticket, spec.options));
@@ -286,7 +287,8 @@ void AgentSlot::handle_exit(std::exception_ptr failure) {
   }
 }
 
-// Decides whether the agent is restarted. If so, reports that, dismisses its children, and returns the pause.
+// Decides whether the agent is restarted. If so, reports the restart, dismisses the agent's children, and returns the
+// pause.
 std::optional<Duration> AgentSlot::report_restart(ExitReason how, const std::exception_ptr& failure) {
   if (spec.options.restarts == 0 || is_dismissed_) return std::nullopt;
   if (!restart_policy_) restart_policy_ = std::make_unique<RestartPolicy>();
@@ -307,10 +309,10 @@ void AgentSlot::leave(ExitReason how, const std::exception_ptr& failure) {
     SpawnOptions options;
     Address parent;
   };
-  std::unique_ptr<Report> report;  // It's a copy, because another thread may reuse `spec` after vacate().
+  std::unique_ptr<Report> report;  // A copy, because another thread may reuse `spec` after vacate().
   if (!spec.is_internal && (how != ExitReason::finished || core_.plan().on_end || spec.options.reports_exit)) {
     report = std::make_unique<Report>(Report{describe_exit(how, failure, false), spec.options, spec.parent});
-    if (is_dismissed_) report->options.restarts = 0;  // The warning mustn't blame the limit of restarts.
+    if (is_dismissed_) report->options.restarts = 0;  // The warning mustn't blame the restart limit.
   }
   // Most agents never use their quota, and needn't take its lock.
   const bool may_have_quota =

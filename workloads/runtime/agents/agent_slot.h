@@ -20,7 +20,7 @@ struct AgentSpec {
   SpawnOptions options;
   std::shared_ptr<Behaviour> behaviour;
   Address parent = nobody;   // The agent that spawned it.
-  bool is_internal = false;  // The end of the runtime's own agents isn't reported.
+  bool is_internal = false;  // Set for the runtime's own agents, whose exit isn't reported.
 };
 
 class AgentSlot : public swarm::Receiver, public Alarm {
@@ -35,7 +35,7 @@ class AgentSlot : public swarm::Receiver, public Alarm {
   // Starts the agent that `spec` describes. Thread-safe.
   void occupy(Address address);
   void ring();
-  // abandon() gives up the hung thread that runs this slot, and returns the messages that its turn hasn't handled.
+  // abandon() gives up on the hung thread that runs this slot, and returns the messages that its turn hasn't handled.
   struct UnfinishedTurn {
     swarm::MessageHeader* first;
     std::size_t received;
@@ -45,7 +45,7 @@ class AgentSlot : public swarm::Receiver, public Alarm {
   // Destroys the suspended agent. The workers must have stopped.
   void close() { context_.reset(); }
 
-  // Returns how often the agent has been restarted. Only in this slot's turn.
+  // Returns how many times the agent has been restarted. Call it only during this slot's turn.
   std::uint64_t restarts() const { return restart_policy_ ? restart_policy_->restarts() : 0; }
 
   // These maintain the list of agents to dismiss when this one ends. The caller holds Core's lock.
@@ -59,13 +59,13 @@ class AgentSlot : public swarm::Receiver, public Alarm {
   AgentSpec spec;
   std::atomic<std::uint64_t> sent_to{0};  // How many messages for receive() were sent to this slot.
 
-  // Loads the count of read messages first. Each of them was counted as sent earlier, so the difference can't be
-  // negative.
+  // Loads the read count before the sent count. Each read message was counted as sent earlier, so the difference can't
+  // be negative.
   std::uint64_t unread_messages() const {
     const std::uint64_t read = read_.load(std::memory_order_acquire);
     return sent_to.load(std::memory_order_relaxed) - read;
   }
-  void count_read(std::uint64_t messages) {  // Only in this slot's turn.
+  void count_read(std::uint64_t messages) {  // Call it only during this slot's turn.
     read_.store(read_.load(std::memory_order_relaxed) + messages, std::memory_order_release);
   }
 
@@ -96,16 +96,16 @@ class AgentSlot : public swarm::Receiver, public Alarm {
   Address address_ = nobody;  // Unlike `now`, it changes only in this slot's turn.
   unsigned incarnations_ = 0;
   bool is_lost_ = false;
-  bool is_dismissed_ = false;                 // A copy of the context's flag, which outlasts a hang.
-  bool is_pausing_ = false;                   // Whether the context only waits for a restart.
+  bool is_dismissed_ = false;                 // A copy of the context's flag that survives a hang.
+  bool is_pausing_ = false;                   // Whether the context is just pausing before a restart.
   bool holds_ = false;                        // Whether the slot keeps System::run() from returning.
   std::atomic<bool> alarm_in_flight_{false};  // Whether alarm_message_ has been sent.
   swarm::MessageHeader* rest_ = nullptr;      // The remaining messages of the current turn.
   std::size_t handled_in_turn_ = 0;           // The messages handled so far in this turn.
   swarm::MessageHeader alarm_message_, arrival_;
 
-  // Few agents need these, so they are created on first use. The watchers are the agents to notify when this one ends.
-  // Their key is the watcher's address, and whether it's linked.
+  // Few agents need these, so they are created on first use. The watchers are the agents to notify when this one ends,
+  // keyed by the watcher's address and whether it's linked.
   std::unique_ptr<std::map<std::pair<Address, bool>, std::unique_ptr<TicketMessage>>> watchers_;
   std::unique_ptr<OfferQueue> offers_;
   std::unique_ptr<RestartPolicy> restart_policy_;

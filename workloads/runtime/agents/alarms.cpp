@@ -19,8 +19,8 @@ Alarms::~Alarms() {
   thread_.join();
 }
 
-// No wake-up is lost: this function and the timer thread both write first and read afterwards. So either this sees that
-// no check is scheduled, or the thread sees the new time.
+// No wake-up is lost: this function and the timer thread both write first and read afterwards. So either this function
+// sees that no check is scheduled, or the thread sees the new time.
 void Alarms::set(Alarm& alarm, std::uint64_t now_ns, std::uint64_t at_ns) {
   at_ns = rounded(now_ns, at_ns);
   alarm.at_ns.store(at_ns);

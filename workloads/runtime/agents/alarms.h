@@ -1,6 +1,7 @@
-// Timers that wake agents. One thread sleeps until the next one is due. Each agent has a single alarm, for the earliest
-// of its deadlines. Most waits end before their deadline, and leave the alarm as it is: if it fires too early, the
-// agent's slot sets it again. So a series of questions with the same timeout sets it only once.
+// Timers that wake agents. One thread sleeps until the next timer is due. Each agent has a single alarm, for the
+// earliest of its deadlines. Most waits end before their deadline and leave the alarm unchanged; if the alarm then
+// fires too early, the agent's slot sets it again. So a series of questions with the same timeout sets the alarm only
+// once.
 //
 // An alarm may be late by 1/64 of its duration, so that the alarms of many agents fire together.
 #pragma once

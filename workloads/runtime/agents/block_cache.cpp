@@ -24,7 +24,8 @@ struct FreeBlock {
   FreeBlock* next;
 };
 
-// It has no destructor, so that using it needs no check, and stays valid while the thread exits.
+// This has no destructor, so that accessing the cache needs no initialisation check, and stays safe while the thread
+// exits.
 struct BlockCache {
   FreeBlock* first[size_classes];
   std::uint8_t room[size_classes];  // All are 0 before the cache is opened, and after it's closed.

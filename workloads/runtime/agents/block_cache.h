@@ -1,5 +1,5 @@
 // A per-thread cache of small memory blocks, in front of operator new. Messages, coroutine frames and contexts are
-// mostly freed by a thread that soon needs another one of the same size. Any thread may free any block.
+// mostly freed by a thread that soon needs another block of the same size. Any thread may free any block.
 #pragma once
 
 #include <cstddef>

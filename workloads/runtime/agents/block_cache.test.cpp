@@ -13,7 +13,7 @@ namespace {
 
 using namespace workloads::agents::detail;
 
-TEST(BlockCache, BlocksOfAllSizesStayApartAndMayBeFreedByAnotherThread) {
+TEST(BlockCache, BlocksDoNotOverlapAndMayBeFreedByAnotherThread) {
   std::vector<std::span<char>> blocks;
   const auto check_and_free = [&blocks] {
     for (const std::span<char> block : blocks) {

@@ -16,8 +16,8 @@ class BlockingPool : public Service {
  public:
   explicit BlockingPool(Core& core) : core_(core), desk_(std::make_shared<Desk>()) {}
   ~BlockingPool() override { stop(); }
-  // Waits for running calls, but in case one hangs, only for five seconds, or for SystemOptions::turn_limit if that is
-  // shorter and not 0. Queued calls never start.
+  // Waits for running calls. In case one hangs, it waits at most five seconds, or SystemOptions::turn_limit if that is
+  // shorter. If turn_limit is 0, it waits indefinitely. Queued calls never start.
   void stop() override;
 
   // Sends Done with this ticket to the agent, once `call` has returned and been destroyed.

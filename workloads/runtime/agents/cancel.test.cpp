@@ -1,4 +1,4 @@
-// Tests that every wait ends when it's cancelled. The waits last an hour, so a test that misses one never returns.
+// Tests that every wait ends when it's cancelled. The waits last an hour, so a missed cancellation makes the test hang.
 #include "workloads/runtime/agents/cancel.h"
 
 #include <gmock/gmock.h>
@@ -72,7 +72,7 @@ Task<> block_in(Context& self, SilentWorld& world, Blocker blocker) {
                       first_of(block_in(self, world, Blocker::ended), block_in(self, world, Blocker::ended)));
   }
   if (blocker == Blocker::connect) {
-    for (;;) {  // Loopback connects at once, so it takes many attempts to be cancelled in one.
+    for (;;) {  // Loopback connects at once, so it takes many attempts to catch one in progress.
       const Listener listener(world.system);
       co_await Connection::open(self, "127.0.0.1", listener.port(), 1h);
     }
@@ -133,7 +133,7 @@ TEST(Cancelling, ATimeLimitEndsEveryWait) {
   EXPECT_EQ(timeouts, int(Blocker::count));
 }
 
-TEST(Cancelling, NoWaitStartsAfterwardsUnlessItIsShielded) {
+TEST(Cancelling, LaterWaitsThrowUnlessShielded) {
   SilentWorld world(1);
   std::vector<std::string> heard;
   const Address listener = world.system.spawn([&](Context& self) -> Agent {
@@ -234,7 +234,7 @@ struct RandomTree {
   std::atomic<int> started{0}, late_acts{0};
 };
 
-// Waits in a random way, and counts it if a wait that was cancelled lets its caller go on.
+// Waits in a random way, and increments `late_acts` if a cancelled wait lets its caller continue.
 Task<> wait_randomly(Context& self, RandomTree& tree, std::uint32_t seed, int depth) {
   const std::shared_ptr<int> token = tree.token;
   std::minstd_rand random(seed);

@@ -9,7 +9,8 @@
 namespace workloads::agents {
 namespace {
 
-// Most strings need no search of the frame. Every message passes through here, so the check is inline to save a call.
+// Applies the g++ 12 workaround (gcc12_workaround.h). Most strings need no search of the coroutine frame. Every message
+// passes through here, so the check is inline to save a call.
 void own(std::string& body) {
   const auto distance = reinterpret_cast<std::uintptr_t>(body.data()) - reinterpret_cast<std::uintptr_t>(&body);
   if (distance >= sizeof body && braces::is_in_frame(&body)) braces::own(body);
@@ -65,7 +66,7 @@ std::unique_ptr<TicketMessage> CancellableWait::await_resume() const {
   return result;
 }
 
-// A cancelled task takes no message, because nobody would use its result.
+// A cancelled task takes no message, because nobody would use the task's result.
 Message NextMessage::take_unread_or_none() const {
   Life& life = self.life();
   const Cancellation cancellation = life.cancellation(*life.running);
@@ -80,7 +81,7 @@ void Answer::await_suspend(std::coroutine_handle<> frame) {
   begin();
 }
 
-// Tasks that watch the same agent share a ticket, so the deadline of one of them mustn't end the others' watch.
+// Tasks that watch the same agent share a ticket, so one task's deadline mustn't end the watch for the others.
 void Answer::begin() {
   Life& life = self.life();
   if (kind_of(*question) != Kind::watch || life.running == &life) question->until_ns = life.running->until_ns;

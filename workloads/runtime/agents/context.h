@@ -4,8 +4,9 @@
 //     while (Message message = co_await self.receive()) self.reply(message, message.body());
 //   }
 //
-// A wait in cancelled code throws Cancelled (cancel.h), unless its comment names an exception. To combine waits, see
-// first_of.h, when_all.h and with_timeout.h. Only the agent itself, and the tasks that it awaits, may use its Context.
+// A wait in cancelled code throws Cancelled (cancel.h), unless the function's comment states otherwise. To combine
+// waits, see first_of.h, when_all.h and with_timeout.h. Only the agent itself, and the tasks that it awaits, may use
+// its Context.
 #pragma once
 
 #include <functional>
@@ -81,7 +82,8 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   // Returns how often this agent has been restarted.
   std::uint64_t restarts() const;
 
-  // Returns the next message. It's empty after a timeout, or if the agent was asked to end and has read all messages.
+  // Returns the next message. The message is empty after a timeout, or if the agent was asked to end and has read all
+  // messages.
   [[nodiscard("receive() does nothing without co_await")]] NextMessage receive(Duration timeout = forever) {
     return {*this, any_message, timeout};
   }
@@ -126,7 +128,7 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
     return ask(to, pack(std::forward<T>(value)), timeout);
   }
   // Waits until a local or remote agent has ended, and returns at once if it already has. Returns false after a
-  // timeout. A restart doesn't count as an end, but a kill of the agent's process does.
+  // timeout. A restart doesn't count as an end, but killing the agent's process does.
   [[nodiscard("ended() does nothing without co_await")]] ExitWait ended(Address agent, Duration timeout = forever);
   // Links two agents: when either ends, the other is asked to end (System::dismiss).
   void link(Address other);
@@ -135,8 +137,9 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
     return {*this, new_ticket(), time};
   }
   // Runs `work()` on the thread pool for blocking calls (SystemOptions::helpers), without a time limit. Returns its
-  // result, or rethrows its exception. If it's cancelled, a call that hasn't started never will, and a running one gets
-  // a stop request, which `work` sees if it takes a std::stop_token. It then throws Cancelled, when `on_cancel` allows.
+  // result, or rethrows its exception. On cancellation, a call that hasn't started never will, and a running call gets
+  // a stop request, which `work` sees if it takes a std::stop_token. elsewhere() then throws Cancelled, at the point
+  // that `on_cancel` selects.
   template <class Work>
   Task<detail::WorkResult<std::decay_t<Work>>> elsewhere(Work&& work, OnCancel on_cancel = OnCancel::wait) {
 #if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
@@ -167,17 +170,18 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   // Deletes the value that is stored under the key.
   void forget(std::uint64_t key);
 
-  // Saves the agent's state under SpawnOptions::record, and returns once it would survive a kill of the process. Throws
-  // if it can't be written. It's never cancelled, so a dismissed agent can still save.
+  // Saves the agent's state under SpawnOptions::record, and returns once the state would survive the process being
+  // killed. Throws if the state can't be written. Saving is never cancelled, so a dismissed agent can still save.
   Task<> save(std::string state) {
     braces::own(state);
     return write(std::move(state));
   }
   template <class T>
   requires Typed<std::decay_t<T>> Task<> save(T&& value) { return write(pack_state(std::forward<T>(value))); }
-  // Returns the state that was last saved under that record, possibly by an earlier process.
+  // Returns the state that was last saved under SpawnOptions::record, possibly by an earlier process.
   std::optional<std::string> saved();
-  // Returns it as a struct. Throws StateMismatch if the record holds another type, so that it isn't overwritten.
+  // Returns the saved state as a struct. Throws StateMismatch if the record holds another type, so that the record
+  // isn't overwritten by mistake.
   template <Typed T>
   std::optional<T> saved() {
     return unpack_state<T>(saved().value_or(""), "record", record());
@@ -187,7 +191,7 @@ class Context : public AgentSpawner, public detail::CacheAllocated {
   // Returns a ticket for an operation that completes on another thread, such as socket I/O. That thread passes it to
   // Core::wake(), or sends a TicketMessage that carries a result.
   std::uint64_t new_ticket() { return ++life_.last_ticket; }
-  // These give the runtime's own parts access to its internals.
+  // These give the rest of the runtime access to the context's internals.
   Core& core() { return life_.core; }
   Life& life() { return life_; }
 
@@ -216,7 +220,7 @@ inline Message NextMessage::await_resume() const {
 }
 
 // While this object exists, the code that created it isn't cancelled, and nor are the tasks that it awaits. It's for
-// cleaning up, and for steps that must not stop halfway. A with_timeout() inside of it still works.
+// cleaning up, and for steps that must not stop halfway. A with_timeout() inside the shield still works.
 class CancelShield {
  public:
   explicit CancelShield(Context& self) : branch_(*self.life().running) { ++branch_.shields; }
@@ -231,8 +235,8 @@ class CancelShield {
 template <class Work>
 Task<detail::WorkResult<Work>> Context::run_elsewhere(Work work, OnCancel on_cancel) {
   using Result = detail::WorkResult<Work>;
-  // The callable is shared, because a call that hangs or is abandoned may outlive this coroutine. It has a name because
-  // of the g++ 12 bug that elsewhere() describes.
+  // The callable is shared, because a call that hangs or is abandoned may outlive this coroutine. It's a named variable
+  // because of the g++ 12 bug that elsewhere() describes.
   auto shared_work = std::make_shared<Work>(std::move(work));
   std::function<void(const std::stop_token&)> call;
   if constexpr (std::is_void_v<Result>) {

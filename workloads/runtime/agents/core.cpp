@@ -95,7 +95,7 @@ Core::Core(SystemOptions options)
   coordinator_.add(std::move(probe));
   for (std::size_t i = 0; i < seats_.size(); ++i) vacant_[coordinator_.home_of(i)].push_back(seats_[i]);
   const auto ring = [](Alarm& alarm) { static_cast<AgentSlot&>(alarm).ring(); };
-  // A hung agent is detected at most a quarter of the limit late.
+  // A hang is detected late by at most a quarter of the turn limit.
   const Duration max_poll_interval = std::chrono::milliseconds{250};
   const Duration poll_interval =
       plan_.turn_limit > Duration(0) ? std::min(plan_.turn_limit / 4, max_poll_interval) : max_poll_interval;
@@ -207,7 +207,7 @@ bool Core::may_hear(Address agent) const {
 }
 
 void Core::vacate(AgentSlot& slot) {
-  if (Carrier* carrier = carrier_.load()) {  // It must be notified before the slot is reused.
+  if (Carrier* carrier = carrier_.load()) {  // The carrier must be notified before the slot is reused.
     Address address = nobody;
     {
       const std::lock_guard lock(mutex_);
@@ -290,7 +290,7 @@ void Core::tell(const AgentExit& ended, const SpawnOptions& options) {
   if (plan_.on_end) {
     try {
       return plan_.on_end(ended);
-    } catch (...) {  // The failure that it should have handled is printed below.
+    } catch (...) {  // The failure that on_end should have handled is printed below.
       print_warning("SystemOptions::on_end has failed for agent " + name() + ": " +
                     exception_message(std::current_exception()));
     }
@@ -318,7 +318,7 @@ void Core::watch() {
     const AgentSlot::UnfinishedTurn rest = slot.abandon();
     ++lost_threads_;
     const sched_param no_priority{};
-    pthread_setschedparam(running.thread, SCHED_IDLE, &no_priority);  // It now gets only idle CPU time.
+    pthread_setschedparam(running.thread, SCHED_IDLE, &no_priority);  // The hung thread gets only idle CPU time.
     slot.ring();  // Lets the agent restart even if it gets no message.
     coordinator_.replace(worker, slot, rest.first, rest.received);
   }

@@ -70,7 +70,7 @@ class Core {
   bool send(std::unique_ptr<TicketMessage> message);
   // Returns false if the agent is local, and its mailbox is full.
   bool has_room(Address agent) const;
-  // Like send(), but ignores the limit of the mailbox.
+  // Like send(), but ignores the mailbox limit.
   void deliver(std::unique_ptr<TicketMessage> message);
   void give_back(std::unique_ptr<TicketMessage> question, Kind why = Kind::returned);
   // Resumes an agent that waits for this ticket.
@@ -124,7 +124,7 @@ class Core {
     std::uint64_t unread_messages = 0;
   };
   std::map<std::string, Named> named() const;
-  // load() returns, for each worker, how many agents are queued and how often it has resumed one.
+  // load() returns, for each worker, how many agents are queued and how often it has resumed an agent.
   struct Load {
     std::size_t waiting = 0;
     std::uint64_t wakeups = 0;
@@ -140,8 +140,8 @@ class Core {
   Alarms& alarms() { return *alarms_; }
   Quotas& quotas() { return quotas_; }
 
-  // The rest is for AgentSlot. Running is the state of one worker. `turn` is odd while it runs an agent; the worker and
-  // the watchdog both compare-and-swap it, to agree on whether the agent returned in time.
+  // The rest is for AgentSlot. Running is the state of one worker. `turn` is odd while the worker runs an agent; the
+  // worker and the watchdog both compare-and-swap it, to agree on whether the agent returned in time.
   struct alignas(64) Running {
     std::atomic<std::uint64_t> turn{0};
     AgentSlot* seat = nullptr;

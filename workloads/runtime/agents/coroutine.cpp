@@ -24,7 +24,7 @@ thread_local constinit std::coroutine_handle<> resumed_by_loop;
   if (outer == from) return;
   for (;;) {
     to.resume();
-    if (resumed_by_loop == to) break;  // It awaits something other than a task, or the agent has ended.
+    if (resumed_by_loop == to) break;  // `to` awaits something other than a task, or the agent has ended.
     to = resumed_by_loop;
   }
   resumed_by_loop = outer;

@@ -5,8 +5,8 @@
 //     co_return answer ? answer.take() : "";
 //   }
 //
-// Parameters are copied into the coroutine, but an object that is passed by reference must outlive it. A spawned lambda
-// lives as long as its agent, so its captures are safe.
+// Parameters are copied into the coroutine, but an object that is passed by reference must outlive the coroutine. A
+// spawned lambda lives as long as its agent, so its captures are safe.
 #pragma once
 
 #include <coroutine>

@@ -5,10 +5,11 @@
 //
 // The arguments are tasks, and results of Context::ask, receive, sleep and ended. They start from left to right, until
 // one has a result. Without tasks, a message that is already waiting wins, and nothing starts. Late results of the
-// others, such as an answer, are dropped, but messages stay in the mailbox.
+// losers, such as an answer, are dropped, but messages stay in the mailbox.
 //
-// The tasks that lose are cancelled (cancel.h), and first_of() returns when they have ended. If the first one to end
-// throws, so does first_of(). If the agent is dismissed, the result is that of receive(), or else Cancelled is thrown.
+// The tasks that lose are cancelled (cancel.h), and first_of() returns when they have ended. If the first task to end
+// throws, so does first_of(). If the agent is dismissed, first_of() returns the result of receive() if that is an
+// argument, and otherwise throws Cancelled.
 #pragma once
 
 #include <array>

@@ -1,9 +1,9 @@
-// Works around a bug of g++ 12 with temporaries inside a co_await expression. For co_await self.save(pack(State{"a"})),
-// it constructs the string as a separate variable in the coroutine frame, copies its bytes into the struct, and
-// destroys both, which is a double free. It does the same to the result of a conditional expression. The runtime's
+// Works around a bug in g++ 12 with temporaries inside a co_await expression. For co_await self.save(pack(State{"a"})),
+// the compiler constructs the string as a separate variable in the coroutine frame, copies its bytes into the struct,
+// and destroys both, which is a double free. It does the same to the result of a conditional expression. The runtime's
 // functions therefore search the frame for the original of each string and container that they receive, and empty it.
-// They can't repair objects that they don't receive; the README explains what to write in that case. g++ 13 has fixed
-// the bug, so this file can be removed together with support for g++ 12.
+// They can't repair objects that they don't receive; the README explains what to write in that case. g++ 13 fixed the
+// bug, so this file can be removed together with support for g++ 12.
 #pragma once
 
 #include <cstddef>
@@ -48,7 +48,7 @@ bool holds_text(const Member* location, const Member& member) {
 }
 
 // If `member` (a string or container) is only a bitwise copy, moves the original's contents into it. The original comes
-// later in the frame, possibly among other copies, some of which an earlier coroutine may have left. For a short
+// later in the frame, possibly among other copies, some of which an earlier coroutine may have left behind. For a short
 // string, only the original contains the characters.
 template <class Member>
 void own(Member& member) {

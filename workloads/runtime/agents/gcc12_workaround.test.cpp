@@ -1,4 +1,5 @@
-// Tests temporaries inside co_await expressions, especially braced ones, on every compiler. Sanitizers detect more.
+// Tests temporaries inside co_await expressions, especially braced ones, on every compiler. They catch more under
+// sanitizers.
 #include "workloads/runtime/agents/gcc12_workaround.h"
 
 #include <gmock/gmock.h>

@@ -56,7 +56,8 @@ void* Heap::do_allocate(std::size_t bytes, std::size_t alignment) {
   const std::size_t capacity_bytes = free_bytes + reserved_bytes_;
   if (bytes > capacity_bytes - used_bytes_) {
     const std::size_t missing_bytes = bytes - (capacity_bytes - used_bytes_);
-    // Reserves whole steps, so that small allocations rarely lock the quotas. If none is left, reserves the exact rest.
+    // Reserves whole steps, so that small allocations rarely lock the quotas. If a whole step doesn't fit, reserves
+    // exactly the missing bytes.
     const std::size_t rounded_bytes = (missing_bytes / step_bytes + 1) * step_bytes;
     has_used_quota_ = true;
     if (quotas_.reserve(agent_, rounded_bytes)) {

@@ -28,7 +28,7 @@ class Quotas {
   explicit Quotas(swarm::MemoryBudget budget);
   // Counts heap memory against the agent's quota. Returns false if it doesn't fit.
   bool reserve(swarm::AgentId agent, std::size_t bytes);
-  // Gives back bytes that reserve() has counted.
+  // Releases bytes that reserve() has counted.
   void release(swarm::AgentId agent, std::size_t bytes);
   // Stores a value under a key (Context::remember). Returns false if it doesn't fit.
   bool remember(swarm::AgentId agent, std::uint64_t key, const std::string& value);

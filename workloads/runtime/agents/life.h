@@ -1,6 +1,6 @@
 // The state of one incarnation of an agent, from its start to its end or restart: its pending waits and its unread
-// messages. Context changes it for the agent's code, and AgentSlot when a message arrives, both during the agent's
-// turn.
+// messages. Context modifies this state on behalf of the agent's code, and AgentSlot modifies it when a message
+// arrives. Both do so only during the agent's turn.
 #pragma once
 
 #include <algorithm>
@@ -46,7 +46,7 @@ struct UnreadQueue {
   }
 };
 
-// A chain of coroutines that await each other, and so have one pending wait at most. An agent is one branch, and each
+// A chain of coroutines that await each other, and so have at most one pending wait. An agent is one branch, and each
 // task of first_of(), when_all() or with_timeout() is another. The branches of an agent take turns on its thread.
 struct Branch {
   // Returns whether the branch waits for this ticket.
@@ -66,9 +66,9 @@ struct Branch {
 
   bool is_cancelled = false;              // Whether its group has cancelled it.
   bool ignores_parent = false;            // If set, only its own group can cancel it.
-  unsigned shields = 0;                   // The number of its CancelShield objects.
-  Branch* parent = nullptr;               // The branch that waits for its group.
-  detail::TaskGroup* children = nullptr;  // The group that it waits for.
+  unsigned shields = 0;                   // The number of active CancelShield objects in this branch.
+  Branch* parent = nullptr;               // The branch that waits for this branch's group.
+  detail::TaskGroup* children = nullptr;  // The group that this branch waits for.
 };
 
 // The reason why a branch's waits end at once.
@@ -117,7 +117,7 @@ struct Life : Branch {
     if (children != nullptr) return child_waiting_for(candidate);
     return awaits(candidate) ? this : nullptr;
   }
-  // Ends the branch's wait. It continues in the next run_ready().
+  // Ends the branch's wait. The branch resumes in the next run_ready().
   void wake(Branch& branch) {
     holding_waits -= std::exchange(branch.holds, false);
     branch.is_cancellable = false;
@@ -126,7 +126,7 @@ struct Life : Branch {
   }
   // Wakes the branches whose deadline has passed, the earliest first. Returns the next deadline, if any.
   std::optional<std::uint64_t> wake_late(std::uint64_t now_ns);
-  // Wakes this branch and its descendants, as far as they are cancelled and their waits allow it.
+  // Wakes this branch and its descendants, if they are cancelled and their waits are cancellable.
   void wake_cancelled(Branch& branch);
   // Returns whether run_ready() has something to do.
   bool has_ready() const;
@@ -146,15 +146,15 @@ struct Life : Branch {
   const Address address;
   const bool background;
   bool is_dismissed = false;
-  bool is_ready = false;        // Whether the root's wait has ended, and it hasn't continued yet.
-  bool has_remembered = false;  // Whether it has used Context::remember().
+  bool is_ready = false;        // Whether the root's wait has ended, but the root hasn't resumed yet.
+  bool has_remembered = false;  // Whether the agent has used Context::remember().
   const std::string record;     // Empty if the agent has no record.
   std::uint64_t last_ticket;
   Heap heap;
 
   unsigned holding_waits = 0;                 // The number of waits that keep System::run() from returning.
   std::atomic<bool> is_lost{false};           // Whether its thread was abandoned because it hung...
-  std::shared_ptr<Behaviour> lost_behaviour;  // ...in which case that thread may still be running this.
+  std::shared_ptr<Behaviour> lost_behaviour;  // ...in which case that thread may still be running this behaviour.
   UnreadQueue unread;
   Branch* running = this;  // The branch whose code runs now, or ran last.
 
@@ -170,7 +170,7 @@ struct Life : Branch {
     braces::running_frame = branch.waiting_frame;
     std::exchange(branch.waiting, nullptr).resume();
   }
-  std::unique_ptr<ChildIndex> index_;  // Most agents have no other branches, and never create it.
+  std::unique_ptr<ChildIndex> index_;  // Created on demand, because most agents have only the root branch.
 
  public:
   Agent coroutine;  // Declared last, because destructors in the coroutine may use the other members.

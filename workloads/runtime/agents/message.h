@@ -1,5 +1,5 @@
 // The messages that agents exchange: bytes and a sender. A question that is destroyed without an answer is returned to
-// its sender, which therefore doesn't have to wait until its deadline.
+// its sender, so the sender doesn't have to wait until its deadline.
 //
 // A message is the same object from send() to receive(). Each of these structs extends the previous one:
 //
@@ -8,7 +8,7 @@
 //   TextMessage            the text
 //   Question               how long the sender waits for the answer
 //
-// The agent that receives it gets a Message, which owns the TextMessage.
+// The agent that receives a message gets a Message, which owns the TextMessage.
 #pragma once
 
 #include <cstdint>
@@ -72,7 +72,7 @@ struct TicketMessage : swarm::MessageHeader, detail::CacheAllocated {
 struct TextMessage : TicketMessage {
   TextMessage(Kind message_kind, Address sender, Address recipient, std::uint64_t number, std::string text)
       : TicketMessage(message_kind, sender, recipient, number), body(std::move(text)) {}
-  // Takes the text out of `*text`. This saves the runtime a move, which copies the bytes of a short string.
+  // Moves the text out of `*text`. This saves the runtime an extra move, which would copy the bytes of a short string.
   TextMessage(Kind message_kind, Address sender, Address recipient, std::uint64_t number, std::string* text)
       : TicketMessage(message_kind, sender, recipient, number), body(std::move(*text)) {}
   std::string body;
@@ -115,7 +115,7 @@ class Message {
   // Returns false for an empty Message, on which body(), take() and from() throw NoMessage.
   explicit operator bool() const { return received_ != nullptr; }
   const std::string& body() const { return received().body; }
-  // Returns the value that was sent, or nothing if the message has another type (typed.h).
+  // Returns the value that was sent, or nothing if the message has a different type (typed.h).
   template <Typed T>
   std::optional<T> as() const {
     return received_ ? unpack<T>(received_->body) : std::nullopt;

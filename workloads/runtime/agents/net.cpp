@@ -71,7 +71,7 @@ Task<> wait_until_ready(Context& self, std::shared_ptr<SocketOwner> owner, tcp::
   const std::unique_ptr<TicketMessage> completion = co_await Interruptible(self, ticket, timeout);
   if (completion) co_return;
   std::error_code ignored;
-  owner->socket.cancel(ignored);  // Others that wait for this socket wake up, too, and wait again.
+  owner->socket.cancel(ignored);  // Other waiters on this socket also wake up, and wait again.
   self.throw_if_dismissed();
   throw_errc(std::errc::timed_out, "socket");
 }

@@ -7,9 +7,9 @@
 //   }
 //
 // Errors are thrown as std::system_error; a timeout has the code std::errc::timed_out. In cancelled code, every
-// operation throws Cancelled (cancel.h). That loses no received data, but a write may have sent a part of its bytes.
-// Only one agent at a time may use a connection. Copies share the same socket, which closes when the last of them is
-// destroyed.
+// operation throws Cancelled (cancel.h). Cancellation loses no received data, but a write may have sent some of its
+// bytes. Only one agent at a time may use a connection. Copies share the same socket, which closes when the last of
+// them is destroyed.
 #pragma once
 
 #include <cstdint>

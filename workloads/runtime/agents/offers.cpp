@@ -7,7 +7,7 @@ namespace workloads::agents {
 void OfferQueue::add(std::unique_ptr<Offer> offer) {
   offers_.push_back(std::move(offer));
   if (offers_.size() < prune_at_) return;
-  // Senders that keep timing out at a stuck recipient would otherwise fill the memory.
+  // Senders that keep timing out at a stuck recipient would otherwise exhaust memory.
   std::erase_if(offers_, [](const std::unique_ptr<Offer>& each) { return each->is_decided->load(); });
   prune_at_ = 2 * offers_.size() + 64;
 }

@@ -12,7 +12,8 @@ namespace workloads::agents {
 
 struct Offer : TextMessage {
   using TextMessage::TextMessage;
-  // The recipient sets it to admit the message, and the sender to withdraw it. The first of them wins.
+  // The recipient sets this flag to admit the message, and the sender sets it to withdraw the message. The first to set
+  // it wins.
   std::shared_ptr<std::atomic<bool>> is_decided = std::make_shared<std::atomic<bool>>(false);
 };
 

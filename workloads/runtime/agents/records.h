@@ -29,7 +29,7 @@ class Records : public Service {
   };
 
   // On completion, each of these sends Saved with this ticket to the agent. A record belongs to the agent that uses it,
-  // until that agent ends. They throw std::logic_error for any other agent.
+  // until that agent ends. These functions throw std::logic_error if another agent uses the record.
   void save(const std::string& record, std::string state, Address agent, std::uint64_t ticket) {
     want({What::save, {record, 0, {std::move(state)}}, agent, ticket});
   }

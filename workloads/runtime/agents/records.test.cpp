@@ -97,7 +97,7 @@ struct Account {
   static constexpr std::string_view packed_name = "Account";
   long balance = 0, debt = 0;
 };
-// Two later versions of that struct.
+// Two later versions of Account.
 struct WithNote {
   static constexpr std::string_view packed_name = "Account";
   long balance = 0, debt = 0;
@@ -187,7 +187,7 @@ TEST_F(Records, AreSavedSeparatelyIfTooLargeTogether) {
   EXPECT_EQ(saved, 3);
 }
 
-// The child process reports each counter's value: first the one that it loaded, and then each one that was saved.
+// The child process reports each counter's value: first the value that it loaded, and then each value that it saved.
 enum Field { agent_at, first_at, count_at };
 using Report = std::array<std::uint64_t, 3>;
 constexpr std::uint32_t counters = 8;
@@ -210,7 +210,7 @@ constexpr std::uint32_t counters = 8;
 }
 
 // The next process finds every count that was acknowledged before a kill. RECORDS_KILLS sets the number of kills.
-TEST_F(Records, SurviveAKillOfTheProcess) {
+TEST_F(Records, SurviveTheProcessBeingKilled) {
   const char* kills_setting = std::getenv("RECORDS_KILLS");
   const int kills = kills_setting != nullptr ? std::atoi(kills_setting) : 5;
   std::mt19937 random(7);

@@ -1,4 +1,5 @@
-// Decides whether a failed agent is restarted, and after which pause. SpawnOptions (behaviour.h) describes the rules.
+// Decides whether a failed agent is restarted, and how long to pause first. SpawnOptions (behaviour.h) describes the
+// rules.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +19,7 @@ class RestartPolicy {
 
  private:
   std::uint64_t restarts_ = 0, restarts_in_period_ = 0;
-  Duration period_age_{0};  // Pauses don't count, or an agent that always fails might never reach its limit.
+  Duration period_age_{0};  // Excludes pauses; otherwise an agent that always fails might never reach its limit.
   Duration next_pause_{0};
   std::uint64_t started_ns_ = 0, messages_at_start_ = 0;  // These describe the last restart.
 };

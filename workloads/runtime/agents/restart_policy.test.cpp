@@ -11,7 +11,7 @@ using namespace workloads::agents;
 using namespace std::chrono_literals;
 using testing::ElementsAre, testing::HasSubstr;
 
-// An agent on a made-up clock.
+// An agent with a simulated clock.
 struct FailingAgent {
   // Returns the pause in milliseconds, or -1 if the agent isn't restarted.
   long fail_after(Duration lifetime, std::uint64_t messages = 0) {
@@ -40,7 +40,7 @@ TEST(RestartPauses, StartOverAfterARecovery) {
   EXPECT_THAT(pauses, ElementsAre(0, 10, 0, 10, 20, 0));
 }
 
-TEST(RestartPauses, CanBeTurnedOffAndLeaveTheLimitPerPeriod) {
+TEST(RestartPauses, CanBeDisabledWithoutLiftingTheRestartLimit) {
   FailingAgent agent{{.restarts = 2, .restart_pause = 0s}};
   const std::vector<long> pauses{agent.fail_after(0s), agent.fail_after(0s), agent.fail_after(61s),
                                  agent.fail_after(0s), agent.fail_after(0s)};
@@ -59,7 +59,7 @@ TEST(RestartPauses, OutlastAnOutageAndKeepTheMessages) {
   EXPECT_EQ(system.failed(), 0u);
 }
 
-TEST(ChildExits, TellTheParentWhy) {
+TEST(ChildExits, ReportTheReasonToTheParent) {
   System system({.agents = 8, .on_end = [](const AgentExit&) {}});
   std::vector<std::string> news;
   system.spawn([&](Context& self) -> Agent {
@@ -89,7 +89,7 @@ TEST(ChildExits, TellTheParentWhy) {
                                 "c finished dismissed"));
 }
 
-TEST(OnEnd, ExceptionsArePrintedAndTheOtherAgentsGoOn) {
+TEST(OnEnd, ExceptionsArePrintedAndOtherAgentsContinue) {
   testing::internal::CaptureStderr();
   System system({.agents = 8, .on_end = [](const AgentExit&) { throw std::runtime_error("the log is full"); }});
   system.spawn({.name = "brief"}, [](Context&) -> Agent { co_return; });

@@ -26,10 +26,10 @@ struct AgentExit {
   bool restarts = false;  // Whether the agent will be restarted.
   std::string name = {};  // SpawnOptions::name
 
-  static constexpr const char* packed_name = "workloads::agents::Ended";  // It's in saved state (typed.h).
+  static constexpr const char* packed_name = "workloads::agents::Ended";  // Saved state refers to this name (typed.h).
 };
 
-// A message with the reason why the recipient's child has ended, or is restarted (SpawnOptions::reports_exit). Read it
+// A message that reports why the recipient's child has ended or is restarting (SpawnOptions::reports_exit). Read it
 // with message.as<ChildExit>(). It's delivered even if the mailbox is full.
 struct ChildExit {
   Address agent = nobody;
@@ -44,16 +44,17 @@ struct ChildExit {
 struct SystemOptions {
   int workers = 0;             // The number of worker threads; 0 means one for each core.
   std::size_t agents = 16384;  // The maximum number of agents at a time.
-  // An agent counts as hung if it keeps its worker longer, in CPU time plus blocking calls. 0 disables the check.
+  // An agent counts as hung if it occupies its worker for longer than this, counting CPU time and time in blocking
+  // calls. 0 disables the check.
   Duration turn_limit = std::chrono::minutes{1};
   // The memory budget of all agents together, and the folder to which values spill. The initialiser isn't {}, because
   // g++ 12 then gives a false warning about uninitialised memory.
   swarm::MemoryBudget memory = swarm::MemoryBudget();
   std::string records = {};  // The file in which agents save their state.
-  // Called on any worker when one of your agents ends. If it throws, standard error shows the exception.
+  // Called on any worker when one of your agents ends. If it throws, the exception is printed to standard error.
   std::function<void(const AgentExit&)> on_end = {};
-  // If set, the caller of run() is one of the workers. If it's the only one, agents run only during run(). That thread
-  // can't be replaced if an agent hangs.
+  // If set, the caller of run() is one of the workers. If it's the only worker, agents run only during run(). That
+  // thread can't be replaced if an agent hangs.
   bool caller_works = false;
   std::size_t letters = 1'000'000;  // The mailbox capacity of each agent. Beyond it, send() throws MailboxFull.
   std::size_t helpers = 256;        // The maximum number of threads for Context::elsewhere(), created on demand.

@@ -49,7 +49,7 @@ TEST(Agents, RunUntilNoMessageIsInFlight) {
   }
 }
 
-TEST(Agents, MessagesComeInOrderWhileAnAgentWaitsForSomethingElse) {
+TEST(Agents, MessagesStayInOrderWhileAnAgentWaitsForSomethingElse) {
   System system;
   std::vector<std::string> read;
   const Address reader = system.spawn([&read](Context& self) -> Agent {
@@ -171,7 +171,8 @@ TEST(Agents, HaveAtLeastOnePoolThread) {
   EXPECT_TRUE(is_done);
 }
 
-// Senders compute the recipient's unread count while it's reading and others are sending. That must never overflow.
+// Senders compute the recipient's unread count while the recipient is reading and others are sending. The count must
+// never wrap around.
 TEST(Agents, CountUnreadMessagesCorrectlyUnderContention) {
   constexpr int writers = 20, rounds = 5000;
   System system({.workers = 2, .caller_works = true});
@@ -302,7 +303,7 @@ TEST(Agents, InternalAgentsAreNotReported) {
   EXPECT_EQ(log.all[0].agent, own);
 }
 
-// Without SystemOptions::on_end, the failure would otherwise go unnoticed.
+// Without SystemOptions::on_end, the failure would go unnoticed if it weren't printed.
 TEST(Agents, PermanentFailuresArePrinted) {
   testing::internal::CaptureStderr();
   {
@@ -354,7 +355,7 @@ TEST(Agents, FailInIsolationAndRestartUpToTheLimit) {
   EXPECT_THAT(restarts, ElementsAre(true, true, false));
 }
 
-TEST(Agents, KeepTheirUnreadMessagesOverARestart) {
+TEST(Agents, KeepTheirUnreadMessagesAcrossARestart) {
   System system;
   std::vector<std::string> read;
   const Address agent = system.spawn({.restarts = 1}, [&read](Context& self) -> Agent {
@@ -378,7 +379,7 @@ TEST(Agents, EndIfTheyFailToStart) {
   EXPECT_EQ(system.agents(), 0);
 }
 
-// A hung agent costs only one thread: the other agents continue, and it's restarted.
+// A hung agent costs only one thread: the other agents continue, and the hung one is restarted.
 TEST(Agents, HangsDoNotAffectOtherAgents) {
   static std::atomic<bool> hangs{true};  // Static, because the hung thread outlives the test.
   ExitLog log;
@@ -468,7 +469,7 @@ TEST(Agents, ExceedingTheQuotaEndsOnlyThatAgent) {
   }));
 }
 
-TEST(Agents, RememberValuesOverARestart) {
+TEST(Agents, RememberValuesAcrossARestart) {
   System system;
   std::optional<std::string> first;
   system.spawn({.restarts = 1}, [&](Context& self) -> Agent {
@@ -533,7 +534,7 @@ TEST(Agents, ReleaseTheirResourcesAtShutdown) {
   EXPECT_EQ(held.use_count(), 1);
 }
 
-TEST(Agents, StopEndsARunWhileOthersWait) {
+TEST(Agents, StopEndsARunWhileAgentsAreWaiting) {
   for (const bool caller_works : {false, true}) {
     System system({.workers = 2, .caller_works = caller_works});
     system.spawn([](Context& self) -> Agent { co_await self.sleep(24h); });

@@ -22,11 +22,11 @@ concept Combinable = std::is_base_of_v<Wait, T> || typed::is_a<T, Task>;
 // The type that awaiting a T returns.
 template <class T>
 using AwaitResult = std::decay_t<decltype(std::declval<T&>().await_resume())>;
-// The same, with std::monostate in place of void.
+// Like AwaitResult, with std::monostate in place of void.
 template <class T>
 using ResultOf = std::conditional_t<std::is_void_v<AwaitResult<T>>, std::monostate, AwaitResult<T>>;
 
-// The coroutine at the top of a branch: it awaits one thing, and stores the result.
+// The coroutine at the top of a branch: it awaits one awaitable, and stores the result.
 template <class Awaitable>
 Agent store_result(Awaitable& awaitable, std::optional<ResultOf<Awaitable>>& result) {
   Awaitable own = std::move(awaitable);  // A task's parameters are destroyed as soon as it has ended.
@@ -43,7 +43,7 @@ Agent store_result(Awaitable& awaitable, std::optional<ResultOf<Awaitable>>& res
 class TaskGroup {
  public:
   // Determines which task decides the outcome, and so cancels the others. With `first_ends`, a task that ends with
-  // Cancelled doesn't count, because another one may still have a result, as receive() has in a dismissed agent.
+  // Cancelled doesn't count, because another one may still have a result, as receive() does in a dismissed agent.
   enum class Until { first_ends, first_fails, first_ends_or_is_cancelled };
   // One task of the group.
   struct Member : Branch {
@@ -66,15 +66,16 @@ class TaskGroup {
 
   // Returns the agent that runs the tasks.
   Context& context() const { return self_; }
-  // Adds a task, before run(). The reference is valid until the next call.
+  // Adds a task; call it before run(). The returned reference is valid until the next call.
   Member& add(Agent coroutine);
   // Returns an awaitable that runs the tasks, from the first to the last, until all have ended.
   Join run() { return {*this}; }
   // Returns the index of the task that decided the outcome, if any.
   std::optional<std::size_t> decider() const { return decider_; }
-  // Rethrows the exception of that task, if it has one.
+  // Rethrows the exception of the deciding task, if it has one.
   void rethrow() const;
-  // Returns its index if it has a result. Otherwise, throws its exception, or Cancelled if no task decided.
+  // Returns the index of the deciding task if that task has a result. Otherwise, throws the task's exception, or
+  // Cancelled if no task decided.
   std::size_t winner() const;
 
   // Returns the tasks, for Life.

@@ -48,7 +48,7 @@ Task<> clean_up_when_cancelled(Context& self, bool& has_cleaned_up) {
   has_cleaned_up = true;
 }
 
-// Answers only when it has all questions, the last one first.
+// Waits until it has all questions, then answers them in reverse order.
 Agent answer_in_reverse(Context& self, std::size_t count) {
   std::vector<Message> questions;
   while (questions.size() < count) questions.push_back(co_await self.receive());

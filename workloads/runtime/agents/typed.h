@@ -5,12 +5,12 @@
 //   self.send(shop, Order{"tea", 2});
 //   if (const std::optional<Order> order = message.as<Order>()) ...        // empty if it isn't an Order
 //
-// It may have up to sixteen members: numbers, bool, enums, std::string, std::vector, std::array, std::optional,
+// The struct may have up to sixteen members: numbers, bool, enums, std::string, std::vector, std::array, std::optional,
 // std::pair, maps, and other such structs. The bytes begin with a hash of the type's name and members, so two programs
-// can exchange a struct if they define it identically, and detect it if they don't. For messages, the hash covers only
-// the members' types. For saved state, it also covers their names.
+// can exchange a struct if they define it identically, and can detect a mismatch if they don't. For messages, the hash
+// covers only the members' types. For saved state, it also covers their names.
 //
-// To read what an earlier version of a struct wrote, keep a copy of that version, and give it its former name:
+// To read data written by an earlier version of a struct, keep a copy of that version, and give it its former name:
 //
 //   struct OrderV1 { static constexpr std::string_view packed_name = "Order"; std::string item; };
 #pragma once
@@ -39,14 +39,14 @@ concept Typed = std::is_class_v<T> && std::is_aggregate_v<T> && !std::is_convert
 // Serialises a value as a message.
 template <Typed T>
 std::string pack(const T& value);
-// Does the same for a temporary, which may be part of a co_await expression (gcc12_workaround.h).
+// Serialises a temporary, which may be part of a co_await expression (gcc12_workaround.h).
 template <Typed T>
 std::string pack(T&& value);
-// Parses a message or saved state. Returns nothing if it has another type, or is damaged.
+// Parses a message or saved state. Returns nothing if it has a different type, or is damaged.
 template <Typed T>
 std::optional<T> unpack(std::string_view bytes);
 
-// Thrown if saved state exists, but has another type than the requested one.
+// Thrown if saved state exists, but its type differs from the requested one.
 struct StateMismatch : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
@@ -143,7 +143,7 @@ struct Pointer {
 };
 template <class T>
 Pointer(T*) -> Pointer<T>;  // Clang before 17 can't deduce it otherwise
-// Returns the last identifier in the way that the compiler writes the argument.
+// Returns the last identifier in the compiler's spelling of the argument.
 template <auto argument>
 constexpr std::string_view name_of_argument() {
   std::string_view text = __PRETTY_FUNCTION__;
@@ -157,7 +157,7 @@ constexpr std::string_view name_of_argument() {
   while (begin > 0 && is_identifier_char(text[begin - 1])) --begin;
   return text.substr(begin);
 }
-// Returns the name of the member with the index i.
+// Returns the name of the member at index i.
 template <class T, std::size_t i>
 constexpr std::string_view member_name() {
   constexpr auto address = [](const auto&... each) { return Pointer{std::get<i>(std::make_tuple(&each...))}; };
@@ -197,7 +197,8 @@ constexpr bool is_supported() {
   }
 }
 
-// Fails to compile for an unsupported type. The compiler's first line shows the arguments, and so names the member.
+// Fails to compile for an unsupported type. The first line of the compiler's error shows the template arguments, and so
+// names the member.
 template <auto member, class Type>
 struct UnsupportedMember {
   static_assert(
@@ -207,7 +208,7 @@ struct UnsupportedMember {
       "without constructors");
 };
 
-// Returns whether the member with the index i is supported, and reports it if not.
+// Returns whether the member at index i is supported, and raises a compile error if not.
 template <class T, std::size_t i, class Type>
 constexpr bool check_member() {
   if constexpr (!is_supported<Type>()) {
@@ -225,7 +226,8 @@ struct MemberTypes {
   }
 };
 
-// Returns whether all members are supported. Code for a struct is compiled only then, so that one error is all you see.
+// Returns whether all members are supported. A struct's serialisation code is only compiled if they are, so that the
+// user sees just one error.
 template <class T>
 constexpr bool check_members() {
   using Types = typename decltype(with_members(std::declval<T&>(), MemberTypes()))::type;
@@ -292,7 +294,7 @@ std::uint64_t number_of() {
   return number;
 }
 
-// Appends a size, seven bits to a byte.
+// Appends a size, seven bits per byte.
 inline void write_size(std::string& bytes, std::size_t size) {
   for (; size >= 128; size >>= 7) bytes += char(size | 128);
   bytes += char(size);

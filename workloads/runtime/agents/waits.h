@@ -1,6 +1,6 @@
 // The awaitables that Context returns, and those from which other parts of the runtime build their own waits. The
 // compiler calls their members await_ready(), await_suspend() and await_resume() for a co_await. Include context.h
-// instead of this file, because it defines the inline members.
+// instead of this file, because context.h defines the inline members.
 #pragma once
 
 #include <coroutine>
@@ -40,7 +40,7 @@ struct Interruptible : Wait {
   using Wait::Wait;
   // Returns true if the code is already cancelled.
   bool await_ready() const noexcept;
-  // Registers a wait that cancelling ends.
+  // Registers a cancellable wait.
   void await_suspend(std::coroutine_handle<> frame) const { suspend(frame, holds(), true); }
 };
 
@@ -72,7 +72,7 @@ struct Answer : CancellableWait {
     other.own();
     question = std::move(other.question);
   }
-  // Returns true if the code is already cancelled. The question is never sent then.
+  // Returns true if the code is already cancelled. In that case, the question is never sent.
   bool await_ready() noexcept {
     own();
     return CancellableWait::await_ready();
@@ -83,7 +83,8 @@ struct Answer : CancellableWait {
   Message await_resume() const;
   // Sends the question.
   void begin();
-  // Takes the question over from the original, if g++ 12 made this object as a bitwise copy (gcc12_workaround.h).
+  // Takes ownership of the question from the original, if g++ 12 made this object as a bitwise copy
+  // (gcc12_workaround.h).
   void own() noexcept {
     if (Answer* original = place.original_of(this)) (void)original->question.release();
   }

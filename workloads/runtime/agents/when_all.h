@@ -4,7 +4,7 @@
 //
 // The arguments are tasks, and results of Context::ask, receive, sleep and ended. They run inside the calling agent:
 // one continues while the others wait, so they can share its variables without locks. If one throws, the others are
-// cancelled (cancel.h), and when_all() rethrows that exception when they have ended.
+// cancelled (cancel.h), and when_all() rethrows that exception once the others have ended.
 #pragma once
 
 #include <optional>

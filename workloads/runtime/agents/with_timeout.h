@@ -1,9 +1,10 @@
-// Puts a time limit on a task, with everything that it waits for:
+// Puts a time limit on a task, including everything that it waits for:
 //
 //   const std::string page = co_await with_timeout(200ms, download(self, url));
 //
-// When the time is over, the task is cancelled (cancel.h). Once it has ended, TimedOut is thrown, in place of any
-// exception of its own. If it still returns a result, for example because it was only saving, you get that result.
+// When the time is up, the task is cancelled (cancel.h). Once the task has ended, TimedOut is thrown in place of any
+// exception of its own. If the task still returns a result, for example because it was only saving, you get that
+// result.
 #pragma once
 
 #include <optional>

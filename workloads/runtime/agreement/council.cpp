@@ -23,8 +23,8 @@ constexpr std::size_t decisions_kept = 64;
 // These limit the memory that a hostile member can make the others use.
 constexpr std::size_t values_max = 4096, wanted_max = 16384;
 constexpr int rounds_ahead_max = 64;
-// Each round waits longer than the previous one, so even with a 1 ms timeout, this many take three weeks. A journal
-// with a higher round wasn't written by a member, and restoring it would allocate state for every round.
+// Each round waits longer than the previous one, so even with a 1 ms timeout, this many rounds take three weeks. A
+// journal with a higher round wasn't written by a member, and restoring it would allocate state for every round.
 constexpr int rounds_max = 1 << 16;
 // Limits the total size of one decision's values, because a NATS message holds at most a megabyte by default.
 constexpr std::size_t decision_bytes_max = 512 * 1024;
@@ -285,8 +285,8 @@ void Council::receive(std::string_view message, std::uint64_t now_us) {
   go_on();
 }
 
-// Skips to the highest round that enough members have reached for one of them to be honest. The protocol's own rule
-// only counts members in the same round, but restarted members resume in different rounds.
+// Skips to the highest round reached by enough members that at least one of them must be honest. The protocol's own
+// rule only counts members in the same round, but restarted members resume in different rounds.
 void Council::keep_up(unsigned member, int round) {
   rounds_.resize(members_.keys.size(), 0);
   rounds_[member] = std::max(rounds_[member], round);

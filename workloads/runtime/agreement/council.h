@@ -27,7 +27,7 @@ namespace workloads::agreement {
 // The members of a group. All members must list the keys in the same order.
 struct Membership {
   std::string name;                          // messages from other groups are ignored
-  std::vector<daa::crypto::PublicKey> keys;  // 1 to 128; four members tolerate one faulty one, seven two
+  std::vector<daa::crypto::PublicKey> keys;  // 1 to 128; four members tolerate one fault, and seven tolerate two
   unsigned own = 0;                          // this member's index in `keys`
   daa::crypto::SecretKey secret = {};
   std::uint64_t timeout_us = 50'000;  // after this time, the next member replaces a silent proposer
@@ -143,7 +143,7 @@ class Council final : swarm::consensus::Table {
   std::multimap<std::uint64_t, Message> timers_;
   std::deque<std::string> said_;  // sent at this height; resent if there's no progress
   std::uint64_t say_again_us_ = 0, asked_us_ = 0;
-  // Restored from the previous process: its last vote and its lock at this height.
+  // Restored from the previous process: this member's last vote and lock at this height.
   int voted_round_ = -1, locked_round_ = -1;
   std::uint32_t locked_ = 0;
   swarm::consensus::Voters locked_by_;

@@ -134,7 +134,7 @@ TEST(Council, AgreesOnValuesAndTheirOrder) {
 }
 
 // The faulty member is two nodes that share a key and submit different values. Each talks to half of the others.
-TEST(Council, AgreesInSpiteOfATwoFacedMember) {
+TEST(Council, AgreesDespiteAnEquivocatingMember) {
   for (unsigned faulty = 0; faulty < 4; ++faulty) {
     for (std::uint64_t seed = 1; seed <= 5; ++seed) {
       SimulatedNetwork network(4, 0.05, seed);

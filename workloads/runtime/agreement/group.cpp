@@ -1,5 +1,5 @@
 // The agent behind a Group. It owns the Council, and gets all its input as messages: protocol messages from other
-// members, and requests from agents in its own process, which it answers once the group has decided.
+// members, and requests from agents in its own process, which are answered once the group has decided.
 #include "workloads/runtime/agreement/group.h"
 
 #include <map>

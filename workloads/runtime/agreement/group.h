@@ -18,7 +18,8 @@
 
 namespace workloads::agreement {
 
-// Thrown on a timeout, when a third or more of the members may be offline. The value may still be decided later.
+// Thrown on a timeout, which may mean that a third or more of the members are offline. The value may still be decided
+// later.
 struct Undecided : std::runtime_error {
   Undecided()
       : std::runtime_error("the group has not decided in time; see whether more than two thirds of its members run") {}
@@ -39,7 +40,7 @@ class Group {
   void meet(std::vector<agents::Address> members) const;
 
   // Proposes a string, or a value of your own type (agents/typed.h), and returns its zero-based index in the log once
-  // it's decided. Throws Undecided on a timeout, and std::invalid_argument if it's larger than value_bytes_max.
+  // it's decided. Throws Undecided on a timeout, and std::invalid_argument if the value is larger than value_bytes_max.
   agents::Task<std::uint64_t> propose(agents::Context& self, std::string value,
                                       agents::Duration timeout = agents::forever) const;
   template <class T>
@@ -50,7 +51,7 @@ class Group {
   // Returns the value at `index` as soon as it's decided. Throws Undecided on a timeout.
   agents::Task<std::string> read(agents::Context& self, std::uint64_t index,
                                  agents::Duration timeout = agents::forever) const;
-  // Returns the value as your own type, or nullopt if it has another type.
+  // Returns the value as your own type, or nullopt if it has a different type.
   template <agents::Typed T>
   agents::Task<std::optional<T>> read(agents::Context& self, std::uint64_t index,
                                       agents::Duration timeout = agents::forever) const {

@@ -32,7 +32,7 @@ class Groups : public testing::Test {
   const std::string folder_ = temporary_.path;
 };
 
-TEST_F(Groups, DecideOnEveryValueInOneOrder) {
+TEST_F(Groups, DecideOnEveryValueInTheSameOrder) {
   System system;
   const std::vector<Group> groups = join(system);
   std::vector<std::string> values(40);

@@ -64,7 +64,7 @@ void Participant::say(Kind kind, std::uint32_t value, int valid_round) {
                         .value = value,
                         .proof = valid_round < 0 ? Voters{}.bits : at(valid_round).prevotes.of(value).bits};
   table_.broadcast(message);
-  table_.wake(message, 0);  // delivers it to this participant, too
+  table_.wake(message, 0);  // also delivers the message to this participant
 }
 
 void Participant::wait(Kind kind) {

@@ -110,7 +110,7 @@ class Participant {
  public:
   Participant(Table& table, unsigned id) : table_(table), id_(id), quorum_(quorum_of(table.participants())) {}
 
-  // Starts a round: the first one or, after a restart, the one after the last in which it may have voted.
+  // Starts a round: round 0 or, after a restart, the round after the last one in which this participant may have voted.
   void start(int round);
   // After a restart, restores the last precommitted value and the prevotes for it.
   void lock(std::uint32_t value, int round, const Voters& prevotes) {
@@ -137,7 +137,7 @@ class Participant {
   Step step_ = Step::propose;
   std::uint32_t locked_value_ = nothing, valid_value_ = nothing;
   bool decided_ = false;
-  std::deque<Round> rounds_;  // references stay while rounds are added
+  std::deque<Round> rounds_;  // references stay valid when rounds are added
 };
 
 }  // namespace workloads::swarm::consensus

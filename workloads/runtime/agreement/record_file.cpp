@@ -75,8 +75,8 @@ bool RecordFile::try_read(std::uint64_t offset, std::uint64_t end, std::string& 
          XXH3_64bits(record.data(), record.size()) == head.checksum;
 }
 
-// Returns whether an intact record follows the damage, which is then more than an interrupted last write. The length
-// field may be damaged, too, so the next record may start at any byte.
+// Returns whether an intact record follows the damage, in which case the damage isn't just an interrupted last write.
+// The length field may be damaged, too, so the next record may start at any byte.
 bool RecordFile::has_record_behind(std::uint64_t offset, std::uint64_t end) const {
   constexpr std::uint64_t chunk_bytes = 1 << 20;
   std::string chunk, record;

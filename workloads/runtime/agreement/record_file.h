@@ -1,6 +1,6 @@
-// An append-only file of records. Once append() has returned, the record survives a kill of the process. There's no
-// fsync, so a power failure may lose the last records, and a partly written one is dropped. Banks and groups use this
-// class. Agents save their state with Context::save().
+// An append-only file of records. Once append() has returned, the record survives the process being killed. There's no
+// fsync, so a power failure may lose the last records, and a partly written record is dropped. Banks and groups use
+// this class. Agents save their state with Context::save().
 #pragma once
 
 #include <cstdint>
@@ -13,7 +13,8 @@ namespace workloads::agreement {
 class RecordFile {
  public:
   // Opens or creates the file, and passes each record to `restore`. Throws std::system_error if that fails or another
-  // process has it open. If intact records follow a damaged one, throws std::runtime_error and leaves the file as is.
+  // process has the file open. If intact records follow a damaged one, throws std::runtime_error and leaves the file as
+  // is.
   RecordFile(const std::string& path, const std::function<void(std::string_view)>& restore);
   // This overload also passes each record's offset, for read().
   RecordFile(const std::string& path, const std::function<void(std::string_view, std::uint64_t offset)>& restore);

@@ -28,7 +28,8 @@ struct Order {
 Order sign_order(const std::string& bank, const daa::Transfer& transfer, std::uint64_t number,
                  const daa::crypto::SecretKey& owner);
 
-// The outcome of an order. A forged or repeated order leaves no trace; one that the ledger refuses uses up its number.
+// The outcome of an order. A forged or repeated order leaves no trace; an order that the ledger refuses uses up its
+// number.
 enum class Verdict { done, forged, repeated, unknown_account, self_transfer, overdraft, overflow };
 const char* name_of(Verdict verdict);
 

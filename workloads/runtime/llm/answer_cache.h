@@ -1,4 +1,4 @@
-// Caches a model's answers, and tracks pending questions so that identical concurrent ones are sent only once.
+// Caches a model's answers, and tracks pending questions so that identical concurrent questions are sent only once.
 #pragma once
 
 #include <atomic>
@@ -14,7 +14,8 @@ class AnswerCache {
  public:
   AnswerCache(Core& core, const std::string& path, std::uint64_t max_bytes) : core_(core), file(path, max_bytes) {}
 
-  // One agent's pending request. The first agent fetches the answer for all; if it ends early, the next takes over.
+  // One agent's pending request. The first agent fetches the answer for everyone; if it ends early, the next agent
+  // takes over.
   class Wish {
    public:
     Wish(AnswerCache& answers, std::string question, Address agent);
@@ -23,7 +24,7 @@ class AnswerCache {
 
     // Returns whether this agent must fetch the answer. Otherwise it should wait for `ticket`, and then call answer().
     bool is_first(std::uint64_t ticket);
-    // Rethrows the exception with which the first agent failed.
+    // Returns the first agent's answer, if there is one yet. If that agent failed, rethrows its exception.
     std::optional<Completion> answer() const;
     void finish(const Completion& answer) { finish(answer, nullptr); }
     void fail(const std::exception_ptr& failure) { finish(std::nullopt, failure); }

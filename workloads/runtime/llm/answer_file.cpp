@@ -21,7 +21,7 @@ AnswerFile::AnswerFile(const std::string& path, std::uint64_t max_bytes) : path_
       "CREATE INDEX IF NOT EXISTS answers_by_number ON answers (number);";
   if (!file_.open(path) || !(file_.run(schema) || file_.fail(path + " cannot keep them")))
     throw std::runtime_error(file_.problem());
-  // Older files lack this column. Adding it fails if it exists, so the query decides.
+  // Older files lack this column. Adding it fails if it already exists, so the query below checks for success.
   file_.run("ALTER TABLE answers ADD COLUMN thoughts BLOB");
   if (!file_.run("SELECT thoughts FROM answers LIMIT 0") && !file_.fail(path + " cannot keep them"))
     throw std::runtime_error(file_.problem());

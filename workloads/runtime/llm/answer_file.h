@@ -15,8 +15,8 @@ class AnswerFile {
   // Throws std::runtime_error if the file can't be used. Above `max_bytes`, the oldest answers are evicted.
   AnswerFile(const std::string& path, std::uint64_t max_bytes);
 
-  // Thread-safe. If the file fails, find() returns nothing and keep() stores nothing, so the model can still be asked.
-  // The failure is reported once on standard error.
+  // Thread-safe. If the file can't be accessed, find() returns nothing and keep() stores nothing, so the model can
+  // still be asked. The failure is reported once on standard error.
   std::optional<Completion> find(const std::string& question);
   void keep(const std::string& question, const Completion& answer);
 

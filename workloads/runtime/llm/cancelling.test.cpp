@@ -1,4 +1,5 @@
-// Tests that every way to cancel ends every wait for a model, an MCP server or a tool. Nothing else would end them.
+// Tests that every way to cancel ends every wait for a model, an MCP server or a tool. These waits would never end
+// otherwise.
 #include <gmock/gmock.h>
 
 #include <atomic>
@@ -27,7 +28,8 @@ Task<> poll_until(Context& self, const std::function<bool()>* is_waiting) {
   while (!(*is_waiting)()) co_await self.sleep(1ms);
 }
 
-// Runs the work, and cancels it once `is_waiting` returns true, or at any moment if a timeout does that.
+// Runs the work, and cancels it once `is_waiting` returns true. With Canceller::timeout, it may be cancelled at any
+// moment.
 void expect_cancelled(Canceller canceller, const ModelOptions& options, const CancelledWork& work,
                       const std::function<bool()>& is_waiting) {
   System system({.agents = 16});
@@ -69,7 +71,7 @@ INSTANTIATE_TEST_SUITE_P(, CancelledWaits,
                          testing::Values(Canceller::dismissal, Canceller::parent, Canceller::first_of,
                                          Canceller::timeout));
 
-TEST_P(CancelledWaits, ForAnAnswerOrABusyServerEnd) {
+TEST_P(CancelledWaits, EndAWaitForAnAnswerOrABusyServer) {
   for (const json& response :
        {endless_response(), json{{"status", 429}, {"body", ""}, {"headers", "Retry-After: 3600\r\n"}}}) {
     const FakeModelServer server([&response](const json&) { return response; });
@@ -78,7 +80,7 @@ TEST_P(CancelledWaits, ForAnAnswerOrABusyServerEnd) {
   }
 }
 
-TEST_P(CancelledWaits, ForTheRateLimiterEnd) {
+TEST_P(CancelledWaits, EndAWaitForTheRateLimiter) {
   const FakeModelServer server([](const json&) { return FakeModelServer::says("hello"); });
   std::atomic<bool> has_used_its_tokens{false};
   const auto ask_twice = [&](Context& self, const LanguageModel& model) -> Task<> {
@@ -91,7 +93,7 @@ TEST_P(CancelledWaits, ForTheRateLimiterEnd) {
   EXPECT_LE(server.heads().size(), 1u);
 }
 
-TEST_P(CancelledWaits, ForAnMcpServerEnd) {
+TEST_P(CancelledWaits, EndAWaitForAnMcpServer) {
   const FakeModelServer server([](const json&) { return endless_response(); });
   const McpServer over_http{.url = server.url(), .start_within = 1h};
   const McpServer silent_program{.command = {"sh", "-c", "cat > /dev/null; exit"}, .start_within = 1h};
@@ -106,7 +108,7 @@ TEST_P(CancelledWaits, ForAnMcpServerEnd) {
   }
 }
 
-TEST_P(CancelledWaits, InAToolEndBeforeItPlacesItsOrder) {
+TEST_P(CancelledWaits, EndAToolBeforeItsSideEffect) {
   const FakeModelServer server([](const json&) { return FakeModelServer::calls({{"order", "{}"}, {"insist", "{}"}}); });
   const FakeModelServer shop([](const json&) { return FakeModelServer::says("ordered"); });
   std::atomic<int> waiting{0}, orders{0};
@@ -116,7 +118,7 @@ TEST_P(CancelledWaits, InAToolEndBeforeItPlacesItsOrder) {
     ++orders;
   };
   const HttpRequest request{.url = shop.url(), .body = "{}"};
-  const auto insist = [&](Context& self) -> Task<> {  // This tool ignores that its wait was ended.
+  const auto insist = [&](Context& self) -> Task<> {  // This tool ignores the cancellation of its wait.
     ++waiting;
     co_await self.receive();
     co_await fetch(self, request, 1h);
@@ -132,7 +134,7 @@ TEST_P(CancelledWaits, InAToolEndBeforeItPlacesItsOrder) {
   EXPECT_EQ(shop.connections(), 0);
 }
 
-TEST(ToolTimeLimits, EndAToolBeforeItPlacesItsOrder) {
+TEST(ToolTimeLimits, CancelAToolBeforeItsSideEffect) {
   const FakeModelServer server([](const json&) { return FakeModelServer::calls({{"order", "{}"}}); });
   std::atomic<int> orders{0}, limits_reached{0};
   const auto order = [&](Context& self) -> Task<> {

@@ -189,7 +189,7 @@ struct Conversation::Parts {
   Prompt prompt;
   std::vector<ChatMessage> messages;
   std::vector<std::uint64_t> costs;  // The tokens of each message.
-  std::size_t next = 0;              // The index that the next question has, or will have.
+  std::size_t next = 0;              // The index in `messages` of the next question.
   std::uint64_t rows = 0;            // The number of steps in the record.
   bool is_loaded = false;
   RecordLock lock;
@@ -201,7 +201,7 @@ struct Conversation::Parts {
   struct Call {
     bool has_begun = false;
     std::optional<ChatMessage> result;
-    Address agent = nobody;  // The agent that runs it, or that did before ask() threw.
+    Address agent = nobody;  // The agent that runs the call, or ran it before ask() threw.
   };
   std::vector<Call> calls;
 };
@@ -312,8 +312,9 @@ Task<> Conversation::Parts::run_calls(Deadline deadline) {
     steps.push_back(std::move(start_step));
     co_await save(std::move(steps));
   }
-  for (const auto& entry : to_run) calls[entry.first].has_begun = false;  // Saved as started, but they start below.
-  if (self.is_dismissed() || deadline.is_over()) co_return;               // The caller, answer(), throws.
+  // Saved as started, but they only start below.
+  for (const auto& entry : to_run) calls[entry.first].has_begun = false;
+  if (self.is_dismissed() || deadline.is_over()) co_return;  // The caller, answer(), throws.
 
   ToolCalls running(self);
   const std::string record_prefix = record + key + "/" + std::to_string(messages.size() - 1) + "/";
@@ -354,7 +355,7 @@ Task<bool> Conversation::Parts::shorten(std::vector<ChatMessage>& history, Deadl
 }
 
 // Gets the next answer, and saves it. A shortened history is only saved once the server has accepted it, so that a
-// question that can never fit doesn't cost the model its memory.
+// question that can never fit doesn't permanently discard earlier messages.
 Task<> Conversation::Parts::ask_model(Deadline deadline) {
   Step change;
   change.kind = Step::shortened;
@@ -397,7 +398,7 @@ Task<> Conversation::Parts::ask_model(Deadline deadline) {
       if (full->status == 200) throw LimitReached(reason);  // The answer was truncated.
       throw ContextFull(reason, full->status);
     }
-    if (was_heard) {  // Asking again by itself would make the listener hear two answers.
+    if (was_heard) {  // An automatic retry would stream a second answer to the `hear` callback.
       steps.push_back(std::move(change));
       co_await save(std::move(steps));
       throw ContextFull(reason + "; the conversation has been shortened, so ask the same question again", full->status);
@@ -459,7 +460,7 @@ Task<std::string> Conversation::answer(std::string question, Limits limits) {
   if (!is_saved && p.next < p.messages.size() && !(is_last && !p.is_answered()))
     throw std::logic_error("the record '" + p.record + "' has '" + p.messages[p.next].text + "' where '" + question +
                            "' is asked; use another record, forget() this one, or go_to_end() first");
-  if (is_saved && !is_last) {  // An earlier process answered or abandoned it.
+  if (is_saved && !is_last) {  // An earlier process answered or abandoned this question.
     const ChatMessage& last = p.messages[after - 1];
     p.next = after;
     if (last.role != "assistant") throw ModelError("there was no answer to '" + question + "' before", 0);

@@ -17,7 +17,8 @@
 
 namespace workloads::agents {
 
-// The limits for one question. Steps and tokens that an earlier process saved count, but its time doesn't.
+// The limits for one question. Steps and tokens saved by an earlier process count towards them, but time spent in that
+// process doesn't.
 struct Limits {
   int steps = 50;            // The model's answers, including those that call tools.
   std::uint64_t tokens = 0;  // Input and output tokens of all steps together; 0 means no limit.
@@ -47,10 +48,10 @@ struct ConversationOptions {
   std::string record = {};  // Overrides SpawnOptions::record, for agents with several conversations.
   // Longer tool results are truncated, with a note of their full size; 0 means no limit.
   std::size_t result_bytes = 400'000;
-  // Called if the history, which excludes the instructions, doesn't fit the model's context. It returns a shorter one,
-  // which is sent from then on, and it's called again while that doesn't fit. Each call in the history needs its
-  // result. If this is null, or returns a history that isn't shorter, ask() throws ContextFull. said() still has all
-  // messages.
+  // Called if the history, which excludes the instructions, doesn't fit the model's context. It returns a shorter
+  // history, which is sent from then on, and it's called again until the history fits. Every tool call in the history
+  // must keep its result. If this is null, or returns a history that isn't shorter, ask() throws ContextFull. said()
+  // still has all messages.
   std::function<Task<std::vector<ChatMessage>>(Context& self, std::vector<ChatMessage> history)> shorten =
       shorten_by_half;
 };
@@ -68,9 +69,9 @@ class Conversation {
   ~Conversation();
   Conversation(const Conversation&) = delete;
 
-  // Returns the model's answer, or "" if it has nothing to add. Throws ModelError if there is no answer, LimitReached,
-  // std::logic_error if a different question was saved at this position, or std::runtime_error if another process is
-  // using the record. After an error, asking the same question again continues where it stopped.
+  // Returns the model's answer, or "" if it has nothing to add. Throws ModelError if there is no answer, LimitReached
+  // if a limit is reached, std::logic_error if a different question was saved at this position, or std::runtime_error
+  // if another process is using the record. After an error, asking the same question again continues where it stopped.
   Task<std::string> ask(std::string question) {
     braces::own(question);
     return answer(std::move(question), limits());
@@ -85,7 +86,7 @@ class Conversation {
 
   // Returns all messages except the system prompt. The list is empty before the first ask() or go_to_end().
   const std::vector<ChatMessage>& said() const;
-  std::uint64_t tokens() const;  // The total of the whole conversation.
+  std::uint64_t tokens() const;  // Returns the tokens that the whole conversation has used.
   // Deletes the saved conversation, so that the next question starts a new one.
   Task<> forget();
 

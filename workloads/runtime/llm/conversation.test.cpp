@@ -262,9 +262,9 @@ TEST_F(Conversations, StartNoCallAfterCancellation) {
   EXPECT_THAT(reason, HasSubstr("asked to end"));
 }
 
-// After ask() has thrown, a call may keep running for a while. Its repetition has the same record, which only one agent
-// may use at a time.
-TEST_F(Conversations, RepeatACallOnceItHasEnded) {
+// After ask() has thrown, a call may keep running for a while. The repeated call has the same record, which only one
+// agent may use at a time.
+TEST_F(Conversations, RetryACallOnlyAfterItsFirstAttemptHasEnded) {
   const FakeModelServer server([](const json& request) {
     return request["messages"].back()["role"] == "tool" ? FakeModelServer::says("done")
                                                         : FakeModelServer::calls({{"long", "{}"}, {"short", "{}"}});
@@ -386,7 +386,7 @@ TEST_F(Conversations, ContinueAfterReachingALimit) {
   EXPECT_EQ(orders, 5);
 }
 
-// The saved record is that of a process that was killed while it ran tool calls.
+// The saved record comes from a process that was killed while it ran tool calls.
 TEST_F(Conversations, RepeatOnlyRepeatableCalls) {
   const FakeModelServer server([](const json& request) {
     return request["messages"].back()["role"] == "tool" ? FakeModelServer::says("done")
@@ -433,7 +433,7 @@ TEST_F(Conversations, ReportADamagedRecordEveryTime) {
   EXPECT_EQ(problem, "");
 }
 
-// Services use the record to detect repeated calls, so a new conversation must not reuse earlier ones.
+// Services use the record to detect repeated calls, so a new conversation must not reuse earlier records.
 TEST_F(Conversations, GiveEachCallARecordOfItsOwn) {
   const FakeModelServer server([](const json& request) {
     return request["messages"].back()["role"] == "tool" ? FakeModelServer::says("done")
@@ -484,7 +484,7 @@ TEST_F(Conversations, AreCancelledWithTheirAgentUnlessItStays) {
 }
 
 // In Anthropic's format, tool results belong to a user message, and the API key has its own header.
-TEST_F(Conversations, SupportAnthropicsFormat) {
+TEST_F(Conversations, SupportTheAnthropicFormat) {
   const FakeModelServer server([](const json& request) -> json {
     const bool is_first = request["messages"].size() == 1;
     const json call = {{"type", "tool_use"}, {"id", "x:1"}, {"name", "order"}, {"input", {{"item", "tea"}}}};
@@ -530,7 +530,7 @@ TEST_F(Conversations, SupportAnthropicsFormat) {
   EXPECT_THAT(server.heads().back(), HasSubstr("x-api-key: secret"));
 }
 
-// This also holds for the next process. A conversation may continue with a model that uses the other format.
+// Reasoning is also sent back after a restart. A conversation may continue with a model that uses the other format.
 TEST_F(Conversations, SendReasoningBackToTheModel) {
   const auto event = [](const std::string& data) { return "data: " + data + "\n\n"; };
   const std::string thinking_events =

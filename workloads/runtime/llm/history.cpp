@@ -9,7 +9,7 @@
 namespace workloads::agents {
 namespace {
 
-constexpr std::size_t shortest_cut_bytes = 200;  // Halving a shorter text saves little more than the note takes.
+constexpr std::size_t shortest_cut_bytes = 200;  // Halving a shorter text barely saves more than the note adds.
 constexpr std::string_view cut_note = "\n[The rest was left out, because the conversation is too long.]";
 
 bool is_user_message(const ChatMessage& message) { return message.role == "user"; }
@@ -36,7 +36,7 @@ std::vector<ChatMessage> halve_history(std::vector<ChatMessage> history) {
   for (std::size_t total = 0; (total = history_bytes(history)) > target;) {
     const auto last_question = std::find_if(history.rbegin(), history.rend(), is_user_message);
     const auto current = last_question == history.rend() ? history.begin() : last_question.base() - 1;
-    // Answers stay as they came, because servers check them against their signatures.
+    // Answers are never modified, because servers check them against their signatures.
     const auto longest_from = [&history, current](auto message) {
       std::string* longest = nullptr;
       for (; message != history.end(); ++message) {

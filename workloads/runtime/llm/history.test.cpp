@@ -1,4 +1,4 @@
-// Tests that conversations outlast a full context, a second process and an upgrade. recordings/ has more cases.
+// Tests that conversations survive a full context, a second process and an upgrade. recordings/ has more cases.
 #include "workloads/runtime/llm/history.h"
 
 #include <gmock/gmock.h>
@@ -24,7 +24,7 @@ using ::testing::HasSubstr;
 using ::testing::StartsWith;
 using History = std::vector<ChatMessage>;
 
-TEST(HalveHistory, KeepsTheCurrentQuestionAndEveryCallsResult) {
+TEST(HalveHistory, KeepsTheCurrentQuestionAndTheResultOfEachCall) {
   std::mt19937 random(1);
   const auto text = [&random] {
     std::string letters;
@@ -91,7 +91,7 @@ class LastingConversations : public ::testing::Test {
   const std::string path = folder.path + "/agents.db";
 };
 
-TEST_F(LastingConversations, UseTheProgramsPolicyOnceAndSaveItsResult) {
+TEST_F(LastingConversations, ApplyACustomPolicyOnceAndSaveItsResult) {
   const FakeModelServer server(small_model);
   int summaries = 0;
   const ConversationOptions options{.shorten = [&summaries](Context&, History history) -> Task<History> {
@@ -118,7 +118,7 @@ TEST_F(LastingConversations, ReportAFullContextIfThePolicyDoesNotHelp) {
   EXPECT_EQ(ask({.url = server.url()}, {}, {"one", "two", "three"}).back(), "three");
 }
 
-TEST_F(LastingConversations, DoNotRepeatAnAnswerThatWasPartlyHeard) {
+TEST_F(LastingConversations, DoNotRetryAnAnswerThatWasPartlyStreamed) {
   const FakeModelServer server([](const json& request) {
     json answer = FakeModelServer::says("word ");
     if (request["messages"].size() > 1) answer["body"]["choices"][0]["finish_reason"] = "model_length";
@@ -151,7 +151,7 @@ TEST_F(LastingConversations, RefuseASecondProcessWhileAToolRuns) {
 }
 
 // Earlier versions saved reasoning as text, as members of the message, or as Anthropic's thinking blocks.
-TEST_F(LastingConversations, ContinueWhatEarlierVersionsSaved) {
+TEST_F(LastingConversations, ResumeRecordsOfEarlierVersions) {
   workloads::swarm::NewSteps saved{"tea", 0, {R"({"key":"-1","question":"?"})"}};
   for (const char* thoughts :
        {R"("one")", R"({"reasoning":"two"})", R"([{"signature":"s","thinking":"three","type":"thinking"}])"}) {

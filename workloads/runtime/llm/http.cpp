@@ -166,12 +166,13 @@ void Http::start(const std::shared_ptr<HttpCall>& call) {
   curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
   curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
   if (!request.authorities.empty()) curl_easy_setopt(easy, CURLOPT_CAINFO, request.authorities.c_str());
-  if (is_loopback_url(request.url)) curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");  // A proxy couldn't reach it.
+  // A proxy couldn't reach our loopback address.
+  if (is_loopback_url(request.url)) curl_easy_setopt(easy, CURLOPT_NOPROXY, "*");
   curl_multi_add_handle(multi_, easy);
 }
 
 // Aborts a second attempt. If the connection breaks before the response, libcurl may resend the request, although the
-// server may have carried it out. It does so if the connection was reused, and also on a new connection that other
+// server may have processed it. libcurl does so if the connection was reused, and also on a new connection that other
 // requests have shared since, as HTTP/2 allows.
 int Http::before_sending(void* call, char*, char*, int, int) {
   return std::exchange(static_cast<HttpCall*>(call)->is_sent_, true) ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;

@@ -34,7 +34,8 @@ struct HttpResponse {
   // Returns a header's value, or "" if it's missing. Names are case-insensitive.
   std::string header(std::string_view name) const;
 
-  static constexpr const char* packed_name = "workloads::agents::HttpAnswer";  // It's in saved state (typed.h).
+  // Saved state refers to this name (typed.h).
+  static constexpr const char* packed_name = "workloads::agents::HttpAnswer";
 };
 // Thrown if there is no response, or an incomplete one.
 struct HttpError : std::runtime_error {
@@ -42,8 +43,8 @@ struct HttpError : std::runtime_error {
 };
 
 // Returns the whole response, whatever its status. Throws HttpError. The request is cancelled if the agent is asked to
-// end, and isn't sent if it already was. `has_enough` is called with each piece of the body, and can return true to
-// skip the rest.
+// end, and isn't sent if the agent has already been asked. `has_enough` is called with each piece of the body, and can
+// return true to skip the rest.
 Task<HttpResponse> fetch_from(Context& self, HttpRequest request, Duration timeout,
                               std::function<bool(std::string_view piece)> has_enough = {});
 inline Task<HttpResponse> fetch(Context& self, const HttpRequest& request, Duration timeout) {
@@ -78,7 +79,7 @@ class HttpCall {
   };
   // After a timeout, or if the agent is asked to end, the result has an empty body and `is_over` is false.
   Task<News> next(Context& self, Duration timeout);
-  // Call this if the rest of the response isn't needed. If it ends soon, the connection can be reused.
+  // Call this if the rest of the response isn't needed. If the response ends soon, the connection can be reused.
   void let_end();
 
  private:
@@ -90,7 +91,7 @@ class HttpCall {
   Core& core_;
   void* easy_ = nullptr;          // Used only by the I/O thread.
   void* headers_ = nullptr;       // Used only by the I/O thread.
-  bool is_sent_ = false;          // Likewise; it tracks requests that mustn't be resent.
+  bool is_sent_ = false;          // Used only by the I/O thread, for requests that mustn't be resent.
   std::uint64_t drop_at_ns_ = 0;  // Set before the agent releases the call.
   std::mutex mutex_;              // Guards the members below.
   News news_;

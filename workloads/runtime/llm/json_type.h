@@ -36,7 +36,7 @@ using typed::member_name;
 using typed::member_names;
 using typed::name_of_argument;
 
-// enumerators() returns the names of the values 0, 1 and so on. It's empty if the type has no such names.
+// enumerators() returns the names of the values 0, 1 and so on. The list is empty if the type has no such names.
 inline constexpr std::size_t enumerators_max = 32;
 template <class T>
 const std::vector<std::string>& enumerators() {
@@ -67,8 +67,8 @@ template <class T>
 concept Struct = !typed::Number<T> && !Text<T> && !List<T> && !typed::Map<T> && !typed::is_a<T, std::optional> &&
                  !typed::is_a<T, std::pair>;
 
-// Returns whether a type has a JSON form. The members of a struct are checked separately, because it may contain
-// itself.
+// Returns whether a type has a JSON form. The members of a struct are checked separately, because a struct may be
+// recursive.
 template <class T>
 constexpr bool is_supported() {
   if constexpr (List<T> || typed::is_a<T, std::optional>) {

@@ -16,7 +16,7 @@ class JsonValue {
   // Throws std::invalid_argument, with the position of the syntax error.
   static JsonValue parse(std::string_view text);
 
-  // These return false if the value has another type, or is out of range.
+  // These return false if the value has a different type, or is out of range.
   bool read(bool& to) const;
   bool read(std::int64_t& to) const;
   bool read(std::uint64_t& to) const;

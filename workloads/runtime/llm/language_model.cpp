@@ -20,7 +20,7 @@ using nlohmann::json;
 namespace {
 
 constexpr std::uint64_t bytes_per_token = 4;  // A rough figure for English text.
-constexpr int max_pauses = 10;                // How often Anthropic's server may pause in one answer.
+constexpr int max_pauses = 10;                // The limit on pauses by Anthropic's server in one answer.
 constexpr Duration min_backoff = std::chrono::milliseconds{500}, max_backoff = std::chrono::seconds{30};
 // Without a time limit, a longer Retry-After is an error, because the program would seem to hang.
 constexpr Duration max_unlimited_wait = std::chrono::minutes{5};
@@ -44,7 +44,7 @@ Duration backoff_delay(int attempt) {
   return longest / 2 + Duration(std::int64_t(double(longest.count()) / 2 * (double(random()) / double(random.max()))));
 }
 
-// Some servers give tool calls no ID, or the same one to all.
+// Some servers give tool calls no ID, or give all calls the same ID.
 void assign_call_ids(std::vector<ToolCall>& calls) {
   for (std::size_t i = 0; i < calls.size(); ++i) {
     const auto has_same_id = [&](const ToolCall& other) { return other.id == calls[i].id; };
@@ -283,7 +283,7 @@ Task<Completion> LanguageModel::begin(Context& self, Prompt prompt, Duration tim
     throw;
   }
   const auto keep = [&cache, &pending, &completion] { cache->file.keep(pending.question(), completion); };
-  const CancelShield shield(self);  // The answer has been paid for.
+  const CancelShield shield(self);  // The answer has been paid for, so cache it even if cancelled.
   if (!completion.text.empty()) co_await self.elsewhere(keep);
   pending.finish(completion);
   co_return completion;

@@ -31,13 +31,14 @@ struct ModelOptions {
   std::uint64_t tokens_per_minute = 0;  // Input and output together, estimated until a request ends; 0 means no limit.
   int tries = 5;                        // Attempts for each question, if the server is busy or disconnects.
   std::string authorities = {};         // A file of CA certificates (PEM) to trust, besides the system's.
-  // A cache file, which later processes share. An identical question is answered from it, and identical concurrent ones
-  // are sent only once. Without a file, every question is sent, and so is every question that offers tools.
+  // A cache file, which later processes share. A repeated question is answered from the file, and identical concurrent
+  // questions are sent only once. Without a file, every question is sent. Questions that offer tools are never cached.
   std::string answers = {};
   std::uint64_t answers_bytes = 1 << 30;  // Above this size, the oldest answers are evicted.
   ApiFormat form = ApiFormat::openai;
 
-  static constexpr const char* packed_name = "workloads::agents::ModelPlan";  // It's in saved state (typed.h).
+  // Saved state refers to this name (typed.h).
+  static constexpr const char* packed_name = "workloads::agents::ModelPlan";
 };
 
 // A model's request to call a tool. `arguments` is a JSON object.
@@ -58,7 +59,7 @@ struct ChatMessage {
   bool is_failure = false;           // For "tool": whether the call failed.
   std::string thoughts = {};         // For "assistant": Completion::thoughts, which servers expect back.
 
-  static constexpr const char* packed_name = "workloads::agents::Said";  // It's in saved state (typed.h).
+  static constexpr const char* packed_name = "workloads::agents::Said";  // Saved state refers to this name (typed.h).
 };
 // Everything that a model gets in one request.
 struct Prompt {
@@ -75,7 +76,7 @@ struct Completion {
   std::uint64_t prompt_tokens = 0, answer_tokens = 0;
   int tries = 1;                     // 0 if the answer came from the cache.
   std::vector<ToolCall> calls = {};  // Calls of Prompt::tools. Each has an ID.
-  // The rest of the answer as it came, in server-specific JSON: reasoning, signatures, and the results of the server's
+  // The rest of the answer as received, in server-specific JSON: reasoning, signatures, and the results of the server's
   // own tools. Copy it to ChatMessage::thoughts, because servers expect to get it back.
   std::string thoughts = {};
 };
@@ -85,7 +86,7 @@ struct CacheStats {
   std::uint64_t questions = 0, from_file = 0, asked_together = 0;
   std::uint64_t tokens = 0;  // The tokens that didn't have to be computed.
 
-  static constexpr const char* packed_name = "workloads::agents::Saved";  // It's in saved state (typed.h).
+  static constexpr const char* packed_name = "workloads::agents::Saved";  // Saved state refers to this name (typed.h).
 };
 
 // Thrown if there is no answer, and a retry wouldn't help or would come too late. Refusals, answers that a content
@@ -107,7 +108,7 @@ struct RejectedFields;  // See server_quirks.h.
 // Copies share the same rate limits.
 class LanguageModel {
  public:
-  // `headers` ("Name: value") are sent with every request, and replace built-in ones of the same name. Like the key,
+  // `headers` ("Name: value") are sent with every request, and replace built-in headers of the same name. Like the key,
   // they're refused for http:// to another machine. Throws std::invalid_argument if the options are invalid.
   LanguageModel(System& system, ModelOptions options, const std::vector<std::string>& headers = {});
 
@@ -115,7 +116,7 @@ class LanguageModel {
   using Hear = std::function<void(const std::string& piece)>;
   // Throws ModelError. Honours a busy server's Retry-After if the timeout allows, or for up to five minutes if the
   // timeout is `forever`. An interrupted answer is requested again, unless `on_text` has already received part of it.
-  // If Anthropic's server pauses to run its own tools (pause_turn), it's asked to continue, up to ten times.
+  // If Anthropic's server pauses to run its own tools (pause_turn), the server is asked to continue, up to ten times.
   Task<Completion> ask(Context& self, const Prompt& prompt, Duration timeout, Hear on_text = {}) const {
     return begin(self, prompt, timeout, std::move(on_text), false);
   }

@@ -254,7 +254,7 @@ TEST(LanguageModels, ReportWhyAnAnswerHasNoText) {
   }
 }
 
-// Servers use their own words for why an answer ended, and some even send one while it continues.
+// Servers use their own words for why an answer ended, and some even send a finish reason while the answer continues.
 TEST(LanguageModels, DoNotTreatAPartialAnswerAsComplete) {
   ModelServer server;
   EXPECT_TRUE(ask(server, "outgrow", 10s, false).completion.is_cut);
@@ -462,11 +462,11 @@ TEST(LanguageModels, LimitTokensPerMinute) {
     }
   });
   system.run();
-  // The first two actually used only nine tokens each.
+  // The first two requests actually used only nine tokens each.
   EXPECT_THAT(outcomes, testing::ElementsAre("good day", "good day", HasSubstr("waited for its turn")));
 }
 
-TEST(LanguageModels, AreAskedOnceForEqualQuestions) {
+TEST(LanguageModels, AreAskedOnceForIdenticalQuestions) {
   const workloads::TemporaryFolder folder;
   ModelServer server;
   for (int process = 0; process < 2; ++process) {
@@ -491,7 +491,7 @@ TEST(LanguageModels, AreAskedOnceForEqualQuestions) {
 }
 
 // The first agent to ask is dismissed, so another one fetches the answer.
-TEST(LanguageModels, AnswerTheOthersWhenTheFirstOneGivesUp) {
+TEST(LanguageModels, AnswerWaitingAgentsIfTheFirstAgentIsDismissed) {
   const workloads::TemporaryFolder folder;
   ModelServer server;
   System system;

@@ -58,12 +58,12 @@ inline const nlohmann::json& member_at(const nlohmann::json& object, const char*
   const auto found = object.find(name);
   return found != object.end() ? *found : none;
 }
-// Returns "" if the member is missing or has another type.
+// Returns "" if the member is missing or has a different type.
 inline std::string text_at(const nlohmann::json& object, const char* name) {
   const auto found = object.find(name);
   return found != object.end() && found->is_string() ? found->get<std::string>() : "";
 }
-// Returns false if the member is missing or has another type.
+// Returns false if the member is missing or has a different type.
 inline bool is_true_at(const nlohmann::json& object, const char* name) {
   const auto found = object.find(name);
   return found != object.end() && found->is_boolean() && found->get<bool>();

@@ -25,7 +25,8 @@ std::string dump_json(const json& value) { return value.dump(-1, ' ', false, jso
 
 json client_info() { return {{"name", "swarmperf"}, {"version", "1"}}; }
 
-// Returns the address that a redirect leads to, or "" if it has another origin, which mustn't get the user's headers.
+// Returns the address that a redirect leads to, or "" if it has a different origin, because that origin mustn't receive
+// the user's headers.
 std::string redirect_target(const std::string& url, const std::string& location) {
   const std::size_t host = url.find("://") + 3;
   const std::string origin = url.substr(0, url.find_first_of("/?#", host));
@@ -119,7 +120,7 @@ class Session {
     }
     if (response.empty()) {
       const bool is_abandoned = deadline.is_over() || self.is_dismissed();
-      // A stateless server over HTTP notices that the connection is closed.
+      // A stateless server over HTTP needs no notification, because it sees the connection close.
       if (is_abandoned && method != "initialize" && !mirrors_arguments()) notify_cancelled(self, id);
       if (self.is_dismissed()) throw McpError("the agent is asked to end, so " + method + " was cancelled");
       throw McpError("the MCP server " + name() +
@@ -134,7 +135,7 @@ class Session {
   }
 
   // The handshake is tried first, because older servers may exit or stay silent if anything precedes it. A stateless
-  // server has to reject it.
+  // server has to reject the handshake.
   Task<> begin(Context& self, Duration timeout) {
     const Deadline deadline(timeout);
     std::exception_ptr failure;
@@ -194,7 +195,7 @@ class Session {
     };
     try {
       self.core().spawn_own(behaviour(deliver, request_of(std::move(line))));
-    } catch (const TooManyAgents&) {  // Likewise, and the call itself continues.
+    } catch (const TooManyAgents&) {  // Also best effort; the call itself continues.
     }
   }
 
@@ -209,7 +210,7 @@ class Session {
     };
     const std::function<bool(std::string_view)> has_answer = [this, &events, &reply](std::string_view piece) {
       const bool has_response = events.read(piece);
-      if (!protocol_version_.empty()) reply();  // Until then, the session ID isn't known.
+      if (!protocol_version_.empty()) reply();  // The session ID is unknown until the handshake is done.
       return has_response;
     };
     HttpResponse answer;
@@ -223,7 +224,7 @@ class Session {
         throw HttpError("it answered " + std::to_string(answer.status) + ", and redirects to '" + location +
                         "'; if you trust that address, set McpServer::url to it");
       events = EventStream();
-      if (protocol_version_.empty()) url_ = request.url;  // Later, tools read it concurrently.
+      if (protocol_version_.empty()) url_ = request.url;  // After the handshake, tools read url_ concurrently.
     }
     // The protocol specifies 404, but many servers respond with 400: "No valid session ID provided".
     const bool is_unknown =
@@ -233,7 +234,8 @@ class Session {
                          "address, each session has to stay with one of them");
     if (answer.status < 200 || answer.status > 299)
       throw HttpError("it answered " + std::to_string(answer.status) + ": " + answer.body.substr(0, 300));
-    if (protocol_version_.empty()) session_id_ = answer.header("Mcp-Session-Id");  // Later, tools read it concurrently.
+    // After the handshake, tools read session_id_ concurrently.
+    if (protocol_version_.empty()) session_id_ = answer.header("Mcp-Session-Id");
     if (!answer.header("Content-Type").starts_with("text/event-stream")) co_return answer.body;
     events.read("\n\n");  // The last event may be unterminated.
     reply();
@@ -248,7 +250,7 @@ class Session {
   std::unique_ptr<McpProcess> program_;
   std::atomic<std::uint64_t> last_id_{0};
   std::string url_, protocol_version_, session_id_;  // Set by begin().
-  bool is_stateless_ = false;                        // Likewise.
+  bool is_stateless_ = false;                        // Also set by begin().
 };
 
 // The connection that all tools of one server share.
@@ -270,7 +272,7 @@ class Server {
     const std::shared_ptr<Session> first = session();
     try {
       co_return co_await first->ask(self, method, parameters, timeout, schema);
-    } catch (const SessionEnded&) {  // Retried below, because a handler can't use co_await.
+    } catch (const SessionEnded&) {  // Retried below, because a catch block can't use co_await.
     }
     if (session() == first) co_await begin(self, deadline.left());  // Unless another agent has already done it.
     const std::shared_ptr<Session> next = session();
@@ -288,7 +290,8 @@ class Server {
   std::shared_ptr<Session> session_;  // The current session.
 };
 
-// Converts a result for the model: it gets text, resources and links, but only the type name of the rest (e.g. images).
+// Converts a tool result to text for the model. Text, resources and links are passed on; other parts, such as images,
+// are replaced by their type name.
 std::string content_of(const json& result) {
   std::string joined;
   for (const json& part : result.value("content", json::array())) {

@@ -367,7 +367,8 @@ TEST(Http, NeverResendsAPost) {
   }
 }
 
-// Many servers end an event stream shortly after the response. This one ends it once the agent has the response.
+// Many servers end an event stream shortly after the response. This server ends the stream once the agent has the
+// response.
 TEST(Http, ReusesAConnectionOnceTheResponseHasDrained) {
   struct Page {
     std::atomic<int> received{0};

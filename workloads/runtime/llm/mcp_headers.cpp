@@ -49,7 +49,7 @@ void add_argument_headers(const json& schema, const json& value, std::set<std::s
 }  // namespace
 
 std::string mcp_header(const std::string& name, const std::string& value) {
-  // libcurl omits a header whose value is empty, so that is encoded, too.
+  // libcurl omits a header whose value is empty, so an empty value is encoded, too.
   const bool is_plain = !value.empty() && value.front() != ' ' && value.back() != ' ' &&
                         !(value.starts_with("=?base64?") && value.ends_with("?=")) &&
                         std::all_of(value.begin(), value.end(), [](char c) { return c >= ' ' && c <= '~'; });

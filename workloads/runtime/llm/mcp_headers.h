@@ -1,5 +1,5 @@
-// From revision 2026-07-28 on, an MCP request over HTTP repeats its method, the tool's name and some of its arguments
-// in headers, so that gateways can route it (basic/transports/streamable-http in the specification).
+// Since revision 2026-07-28, an MCP request over HTTP repeats its method, the tool's name and some of its arguments in
+// headers, so that gateways can route it (basic/transports/streamable-http in the specification).
 #pragma once
 
 #include <nlohmann/json.hpp>

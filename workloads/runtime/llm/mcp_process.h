@@ -11,15 +11,15 @@
 
 namespace workloads::agents {
 
-// Returns the JSON reply to a message from an MCP server, or "" unless it's a request. Pings are answered, and other
-// requests are refused.
+// Returns the JSON reply to a message from an MCP server, or "" unless the message is a request. Pings are answered,
+// and other requests are refused.
 std::string reply_to_request(const nlohmann::json& message);
 
 class McpProcess {
  public:
   // Throws std::runtime_error if the process can't be started.
   explicit McpProcess(const std::vector<std::string>& command);
-  // Closes the process's standard input, and kills it if it doesn't exit by itself.
+  // Closes the process's standard input, and kills the process if it doesn't exit by itself.
   ~McpProcess();
   McpProcess(const McpProcess&) = delete;
 

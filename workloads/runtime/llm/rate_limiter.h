@@ -22,8 +22,8 @@ class RateLimiter {
     Turn(RateLimiter& limiter, Address agent, std::uint64_t tokens);
     ~Turn();
     Turn(const Turn&) = delete;
-    // Returns nothing once the request may start. Otherwise wait for `ticket`, at most for the returned time, and
-    // retry.
+    // Returns nothing once the request may start. Otherwise, the caller should wait for `ticket` for at most the
+    // returned time, and then retry.
     std::optional<Duration> wait(std::uint64_t ticket);
     // Replaces the estimate with the actual number of tokens.
     void count(std::uint64_t tokens);

@@ -11,8 +11,8 @@ namespace workloads::agents {
 
 using swarm::FileLocks;
 
-// The agents of one system share their locks, so an agent that replaces a hung one can continue its conversation.
-// Records keeps them apart from each other.
+// The agents of one system share their locks, so an agent that replaces a hung one can continue its conversation. The
+// Records service keeps two live agents from using the same record.
 class RecordLock::Table : public Service {
  public:
   explicit Table(Core& core) : locks_(core.plan().records) {}

@@ -1,5 +1,5 @@
 // Reserves a conversation's record for this process. Without the lock, a second process would mistake a running tool
-// call for one that a kill has interrupted.
+// call for a call that was interrupted by a kill.
 #pragma once
 
 #include <memory>

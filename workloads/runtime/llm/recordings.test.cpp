@@ -1,4 +1,4 @@
-// Replays the conversations that the JavaScript client replays, too. recordings/README.md describes them.
+// Replays the same recorded conversations as the JavaScript client's tests. recordings/README.md describes them.
 #include <gmock/gmock.h>
 
 #include <algorithm>

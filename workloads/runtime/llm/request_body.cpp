@@ -35,7 +35,8 @@ json parse_object(const std::string& text, const std::string& source) {
   return object;
 }
 
-// A model may call a tool with other arguments. If they're sent back, vLLM and llama.cpp reject the whole conversation.
+// A model may call a tool with arguments that aren't a JSON object. If they're sent back, vLLM and llama.cpp reject the
+// whole conversation.
 bool is_json_object(const std::string& text) { return json::parse(text, nullptr, false).is_object(); }
 
 // If the model invented the tool, its name is sanitised, because servers may reject it.
@@ -57,7 +58,8 @@ std::string arguments_of(const ToolCall& call) { return is_json_object(call.argu
 json chat_message(const ChatMessage& entry, const Prompt& prompt) {
   json message = entry.thoughts.empty() ? json() : json::parse(entry.thoughts, nullptr, false);
   if (message.is_string())
-    message = entry.calls.empty() ? json() : json{{"reasoning_content", message}};  // Older versions.
+    // Older versions saved reasoning as a string.
+    message = entry.calls.empty() ? json() : json{{"reasoning_content", message}};
   if (!message.is_object() || message.contains("parts")) message = json::object();
   const json extras = member_at(message, "tool_calls");
   message.erase("tool_calls");
@@ -99,7 +101,7 @@ class CallIds {
     for (std::size_t i = all_.size(); !all_.insert(unique).second; ++i) unique = name + "_" + std::to_string(i);
     return last_[id] = unique;
   }
-  // Returns the new ID of the last call that had this one.
+  // Returns the new ID of the most recent call whose original ID was `id`.
   std::string of_result(const std::string& id) { return last_[id]; }
 
  private:
@@ -107,8 +109,8 @@ class CallIds {
   std::map<std::string, std::string> last_;
 };
 
-// Returns the parts of an answer as they came. The list is empty if they have another form, or if the program has
-// changed the answer since.
+// Returns the parts of an answer as they were received. The list is empty if they are in a different API format, or if
+// the program has since changed the answer.
 json original_parts(const ChatMessage& entry, const json& thoughts, const char* form, const char* call_type) {
   const json& parts = member_at(thoughts, "parts");
   const auto is_call = [call_type](const json& part) { return text_at(part, "type") == call_type; };
@@ -159,7 +161,7 @@ void add_anthropic_fields(json& body, const Prompt& prompt) {
   CallIds ids;
   std::string system, container;
   for (const ChatMessage& entry : prompt.said) {
-    if (is_empty_answer(entry)) continue;  // Its reasoning is dropped too, because no message may end with that.
+    if (is_empty_answer(entry)) continue;  // Its reasoning is dropped too: no message may end with reasoning.
     if (entry.role == "system") {
       system += (system.empty() ? "" : "\n\n") + entry.text;
       continue;
@@ -189,7 +191,7 @@ void add_responses_fields(json& body, const Prompt& prompt) {
   CallIds ids;
   json input = json::array();
   for (const ChatMessage& entry : prompt.said) {
-    if (is_empty_answer(entry)) continue;  // The server rejects reasoning that nothing follows.
+    if (is_empty_answer(entry)) continue;  // The server rejects reasoning with nothing after it.
     if (entry.role == "tool") {
       input.push_back(
           {{"type", "function_call_output"}, {"call_id", ids.of_result(entry.call_id)}, {"output", entry.text}});
@@ -220,7 +222,7 @@ void add_responses_fields(json& body, const Prompt& prompt) {
                              {"parameters", parse_object(tool.schema, tool.name + "'s schema")},
                              {"strict", false}});
   body["max_output_tokens"] = prompt.tokens;
-  // The conversation is saved here and not on the server, so its reasoning has to come along.
+  // The conversation is saved here, not on the server, so responses must include the reasoning.
   body.emplace("store", false);
   body.emplace("include", json::array({"reasoning.encrypted_content"}));
 }

@@ -13,14 +13,14 @@ class ResponseParser;
 std::string body_of(const ModelOptions& options, const Prompt& prompt);
 // Returns the request that makes Anthropic's server continue after a pause. `body` is the original request.
 std::string body_after_pause(const std::string& body, const ResponseParser& paused);
-// Return the URL to which requests are posted, and their headers, including authentication. The `extra`
-// headers replace built-in ones of the same name.
+// These return the URL to which requests are posted, and their headers, including authentication. The `extra` headers
+// replace built-in ones of the same name.
 std::string address_of(const ModelOptions& options);
 std::vector<std::string> headers_of(const ModelOptions& options, const std::vector<std::string>& extra);
 // Returns the names under which models see an MCP server's tools. Characters that model servers reject become _, so
-// files.read becomes files_read. If that collides with another tool or is longer than 64 characters, it ends in a hash
-// of the original name, as in files_read_feef3122. A counter wouldn't do: saved steps contain these names, and a server
-// may list its tools in another order next time. js/mcp_tools.mjs does the same.
+// files.read becomes files_read. If the result collides with another tool's name or is longer than 64 characters, it
+// ends in a hash of the original name, as in files_read_feef3122. A counter wouldn't do: saved steps contain these
+// names, and a server may list its tools in a different order next time. js/mcp_tools.mjs does the same.
 std::vector<std::string> names_for_models(const std::vector<std::string>& names);
 
 }  // namespace workloads::agents

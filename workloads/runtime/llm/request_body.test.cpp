@@ -10,7 +10,7 @@ namespace {
 using namespace workloads::agents;
 using nlohmann::json;
 
-// Servers reject such a message, and Anthropic's also rejects one that ends with reasoning.
+// Servers reject an answer without text, and Anthropic's also rejects an answer that ends with reasoning.
 TEST(Requests, LeaveOutAnswersWithoutText) {
   const json silent = json::parse(
       R"({"type":"message","content":[{"type":"thinking","thinking":"Hm.","signature":"abc"}],"stop_reason":"end_turn"})");
@@ -108,7 +108,7 @@ TEST(Requests, KeepSendingReasoningIfAnErrorOnlyMentionsIt) {
 }
 
 // The server pauses after running its own tools for a long time, and continues if it gets its partial answer back.
-TEST(Requests, ContinueATurnThatAnthropicsServerHasPaused) {
+TEST(Requests, ContinueAPausedAnthropicTurn) {
   const auto events = [](const std::vector<std::string>& all) {
     std::string text;
     for (const std::string& event : all) text += "data: " + event + "\n\n";

@@ -18,7 +18,7 @@ bool is_one_of(std::initializer_list<std::string_view> words, std::string_view w
   return std::find(words.begin(), words.end(), word) != words.end();
 }
 
-// Servers use different words for the reason why an answer ended. These mean that the model finished it.
+// Servers use different words for the reason why an answer ended. These mean that the model finished normally.
 bool ends_turn(std::string_view reason) {
   return is_one_of({"stop", "end_turn", "stop_sequence", "eos", "eos_token"}, reason);
 }
@@ -112,7 +112,7 @@ ServerError::ServerError(const std::string& body) : text(body.substr(0, max_erro
   read("param", part);
 }
 
-// A lenient view of a JSON object: members that are missing or have another type read as empty.
+// A lenient view of a JSON object: members that are missing or have a different type read as empty.
 struct ResponseParser::Event {
   explicit Event(const json& object) : node(object) {}
   const json& operator[](const char* name) const { return member_at(node, name); }
@@ -185,7 +185,8 @@ std::string ResponseParser::rejection_reason(bool has_tools) const {
 
 bool ResponseParser::has_filled_context(std::uint64_t max_tokens) const {
   if (!completion.is_cut || reports_full_context_) return reports_full_context_;
-  // llama.cpp reports both limits as "length". Its contexts are multiples of 256 tokens, and it may stop one short.
+  // llama.cpp reports both limits as "length". Its contexts are multiples of 256 tokens, and it may stop one token
+  // short.
   const std::uint64_t total = completion.prompt_tokens + completion.answer_tokens;
   return total > 0 && completion.answer_tokens < max_tokens && (total + 1) % 256 <= 1;
 }
@@ -194,7 +195,7 @@ json ResponseParser::parts() const {
   json parts = parts_;
   for (json& part : parts) {
     if (is_responses_ || !member_at(part, "input").is_string()) continue;
-    const json input = json::parse(text_at(part, "input"), nullptr, false);  // It was streamed as text.
+    const json input = json::parse(text_at(part, "input"), nullptr, false);  // The input was streamed as text.
     part["input"] = input.is_object() ? input : json::object();
   }
   return parts;
@@ -387,7 +388,7 @@ void ResponseParser::read_response(const Event& event, std::string& text) {
   const Event response = type.empty() ? event : event.at("response");
   const std::string state = type.empty() ? response.string("status") : type.substr(type.find('.') + 1);
   is_complete_ = true;
-  if (!response["output"].empty()) {  // Some servers leave it empty, because they have streamed the items.
+  if (!response["output"].empty()) {  // Some servers leave "output" empty, having already streamed the items.
     parts_.clear();
     completion.calls.clear();
     refusal_.clear();

@@ -40,8 +40,8 @@ class ResponseParser {
   // Returns whether the answer was truncated because the context is full, and not at its limit of `max_tokens`.
   bool has_filled_context(std::uint64_t max_tokens) const;
   // Returns the value for Completion::thoughts. For chat completions, that's an object with the message's other
-  // members, and those of each call under "tool_calls". Otherwise it's {"form": "anthropic" or "responses", "parts":
-  // [...]}.
+  // members, and the other members of each call under "tool_calls". Otherwise it's {"form": "anthropic" or "responses",
+  // "parts": [...]}.
   std::string thoughts() const;
   // Anthropic's server pauses long turns in which it runs tools itself. To continue, it needs the parts so far, and the
   // container in which those tools run.

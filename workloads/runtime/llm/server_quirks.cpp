@@ -105,7 +105,7 @@ bool AdaptedRequest::record_rejection(const std::string& error_body, const std::
 }
 
 bool means_context_full(int status, const std::string& error_body) {
-  if (status == 429) return false;  // Rate limits are worded similarly, and pass by themselves.
+  if (status == 429) return false;  // Rate limit errors are worded similarly, but are temporary.
   return status == 413 ||
          error_matches(error_body,
                        "context.length.exceeded|exceed_context_size|(prompt|input|context) is too long|"
@@ -120,7 +120,7 @@ bool means_reasoning_expired(const std::string& error_body) {
 
 void warn_of_dropped_messages(const Prompt& prompt, const Completion& completion, RejectedFields& rejected,
                               const std::string& url) {
-  constexpr std::size_t min_bytes = 8000, max_bytes_per_token = 8;  // English text has about four.
+  constexpr std::size_t min_bytes = 8000, max_bytes_per_token = 8;  // English text has about four bytes per token.
   std::size_t bytes = 0;
   for (const ChatMessage& message : prompt.said) bytes += message.text.size();
   const std::uint64_t tokens = completion.prompt_tokens;

@@ -11,7 +11,7 @@
 
 namespace workloads::agents {
 
-// The request fields that one model has rejected. Members of earlier answers have the prefix "messages.".
+// The request fields that one model has rejected. Fields inside earlier answers have the prefix "messages.".
 struct RejectedFields {
   std::mutex mutex;  // Guards `names`.
   std::set<std::string> names;
@@ -36,8 +36,8 @@ class AdaptedRequest {
 // Returns whether an error means that the request is too long for the model.
 bool means_context_full(int status, const std::string& error_body);
 
-// Thrown if the server no longer accepts the signed reasoning of earlier answers. Anthropic binds it to everything that
-// precedes it, so it expires when the history, the tools or the instructions change.
+// Thrown if the server no longer accepts the signed reasoning of earlier answers. Anthropic binds reasoning to
+// everything that precedes it, so the reasoning expires when the history, the tools or the instructions change.
 struct ReasoningExpired : ModelError {
   using ModelError::ModelError;
 };

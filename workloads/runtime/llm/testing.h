@@ -15,7 +15,7 @@ class FakeModelServer {
  public:
   // Takes the request, and returns the response as {"status": 200, "body": ...}, with optional "headers" that end in
   // \r\n. With {"is_open": true}, the body stays incomplete until the client disconnects. With {"is_kept": true}, the
-  // connection stays open for the next request. Any worker may call it.
+  // connection stays open for the next request. The callback may run on any worker.
   using Answer = std::function<nlohmann::json(const nlohmann::json& request)>;
   explicit FakeModelServer(Answer function) : answer_(std::move(function)), listener_(system_) {
     system_.spawn({.background = true}, [this](Context& self) -> Agent {

@@ -25,12 +25,12 @@
 
 namespace workloads::agents {
 
-// Decides whether a tool's calls are repeated, and how long they may take.
+// Specifies whether a tool's calls are repeated, and how long they may take.
 struct ToolOptions {
   // Whether a call may safely run twice. If the program is killed during a call, the next process repeats it only if
   // this is set. Otherwise the model is informed that the outcome of the call is unknown.
   bool repeatable = false;
-  // The timeout of one call. After it, the model gets an error, and the tool is cancelled at its next wait.
+  // The timeout of one call. When it expires, the model gets an error, and the tool is cancelled at its next wait.
   Duration within = std::chrono::minutes{5};
 };
 

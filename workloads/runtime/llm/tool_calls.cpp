@@ -30,7 +30,7 @@ Address ToolCalls::begin(std::size_t call, std::shared_ptr<const Tool> tool, std
   const auto perform = [](Context& self, const std::shared_ptr<const Tool>& callee, const std::string& json_arguments,
                           std::size_t number, const std::shared_ptr<ResultQueue>& queue, Address earlier) -> Agent {
     if (earlier != nobody) {
-      const CancelShield shield(self);  // The next repetition waits only for this agent, so it mustn't end first.
+      const CancelShield shield(self);  // The next retry waits only for this agent, so this one mustn't end first.
       co_await self.ended(earlier);
     }
     if (self.is_dismissed()) co_return;  // A call that was cancelled before its first turn mustn't start.
@@ -48,7 +48,7 @@ Address ToolCalls::begin(std::size_t call, std::shared_ptr<const Tool> tool, std
   const SpawnOptions options{.record = std::move(record), .name = tool->definition.name};
   const Address agent = self_.spawn(options, perform, tool, std::move(arguments), call, results_, predecessor);
   running_.push_back({call, std::move(tool), agent, deadline});
-  // Watches the tool's agent, so that its end wakes this one.
+  // Watches the tool's agent, so that the calling agent is woken when it ends.
   self_.core().send(std::make_unique<Question>(Kind::watch, self_.address(), agent, ticket_, ""));
   return agent;
 }

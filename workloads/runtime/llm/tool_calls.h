@@ -25,7 +25,7 @@ class ToolCalls {
     bool is_failure = false;
   };
 
-  // Starts a call in a new agent with the given record, and returns its address. The agent first waits for
+  // Starts a call in a new agent with the given record, and returns the agent's address. The agent first waits for
   // `predecessor` to end, because a dismissed agent may still be running the same call with the same record.
   Address begin(std::size_t call, std::shared_ptr<const Tool> tool, std::string arguments, std::string record,
                 Address predecessor);

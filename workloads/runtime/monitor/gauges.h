@@ -13,7 +13,7 @@
 namespace workloads::agents {
 
 // Registers the gauges. The system must outlive the monitor's last sample. An agent may take the samples: spawn it with
-// SpawnOptions::background, and let it sleep in between.
+// SpawnOptions::background, and let it sleep between samples.
 void watch(System& system, swarm::Monitor& monitor);
 
 }  // namespace workloads::agents

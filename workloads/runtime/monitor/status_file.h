@@ -1,5 +1,5 @@
-// Publishes the status of a running system. Twice a second, a thread writes it to a file, from which
-// `swarmperf watch --http` renders a live page:
+// Publishes the status of a running system. Twice a second, a thread writes the status to a file, from which `swarmperf
+// watch --http` renders a live page:
 //
 //   System system;
 //   const StatusFile status(system);  // agents.json in this folder
@@ -43,7 +43,7 @@ class StatusFile {
   // The system must outlive this object.
   explicit StatusFile(System& system) : StatusFile(system, Plan{}) {}
   StatusFile(System& system, Plan plan);
-  // Writes the file a last time, with the state "ended".
+  // Writes the file one last time, with the state "ended".
   ~StatusFile();
   StatusFile(const StatusFile&) = delete;
 

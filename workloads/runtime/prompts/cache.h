@@ -20,7 +20,8 @@ class Cache {
 
   // Returns the length of the prompt's cached prefix, in blocks.
   std::size_t remembered(std::span<const Block> prompt) const;
-  // Caches the prompt. The least recently used blocks are evicted, and a prompt's end before its start.
+  // Caches the prompt. The least recently used blocks are evicted first, and the end of a prompt is evicted before its
+  // start.
   void keep(std::span<const Block> prompt);
   void clear();
   std::size_t size() const { return places_.size(); }

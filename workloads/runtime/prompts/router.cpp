@@ -6,9 +6,9 @@
 namespace workloads::prompts {
 namespace {
 
-// The extra tokens of computation that are accepted to avoid one token of load imbalance. On the published traces, any
-// value from 0.001 to 0.05 saves at least 98 % as much as one shared cache, with loads that differ by 3 %; 0.2 saves
-// 94 %. It also keeps a prefix that all prompts share from attracting them all to one agent.
+// How many extra tokens of computation the router accepts to avoid one token of load imbalance. On the published
+// traces, any value from 0.001 to 0.05 saves at least 98 % as much as one shared cache, with loads that differ by 3 %;
+// 0.2 saves 94 %. The price also prevents a prefix shared by all prompts from sending every prompt to the same agent.
 constexpr double price_of_load = 0.01;
 
 }  // namespace

@@ -24,7 +24,8 @@ struct RouteResult {
   std::size_t agent = 0;
   std::uint32_t saved_tokens = 0;  // tokens that this agent has cached
 
-  static constexpr const char* packed_name = "workloads::prompts::Routed";  // It's in saved state (typed.h).
+  // Saved state refers to this name (typed.h).
+  static constexpr const char* packed_name = "workloads::prompts::Routed";
 };
 
 // A router isn't thread-safe. Use it from the thread that distributes the work.

@@ -20,7 +20,7 @@ class Directory {
   // Throws std::length_error if `first_place` leaves too few addresses.
   explicit Directory(std::size_t first_place);
 
-  // Both return the address for a subject. Addresses from named() are never evicted.
+  // Both functions return the address for a subject. Addresses from named() are never evicted.
   Address named(std::string_view subject);
   Address sender(std::string_view subject);
   // Returns "" if the address is unknown, or was evicted.

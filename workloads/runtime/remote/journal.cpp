@@ -1,7 +1,7 @@
-// Implements journals with two JetStream streams. It uses the server's documented request API, which an agent can
-// await, because the library's own functions would block a worker. A saved state begins with the sequence number of the
-// last message that it covers. Saving is a compare-and-swap on the previous state, so if two agents both believe that
-// they own a journal, one of them finds out when it saves.
+// Implements journals with two JetStream streams. The code uses the server's documented request API, which an agent can
+// await, because the NATS library's own functions would block a worker. A saved state begins with the sequence number
+// of the last message that it covers. Saving is a compare-and-swap on the previous state, so if two agents both believe
+// that they own a journal, one of them finds out when it saves.
 #include <limits>
 #include <nlohmann/json.hpp>
 
@@ -16,8 +16,9 @@ using nlohmann::json;
 
 // The timeout doubles with each attempt. All attempts carry the same message ID, so the server stores only one of them.
 constexpr Duration min_attempt_timeout = 250ms, max_attempt_timeout = 2s;
-constexpr Duration retry_wait = 20ms;      // The delay after a "no responders" status.
-constexpr Duration poll_interval = 250ms;  // Finds messages whose sender was killed before it could notify the reader.
+constexpr Duration retry_wait = 20ms;  // The delay after a "no responders" status.
+// Polling finds messages whose sender was killed before notifying the reader.
+constexpr Duration poll_interval = 250ms;
 constexpr Duration ping_interval = 50ms, ping_timeout = 300ms;
 constexpr int max_unanswered_pings = 3;
 constexpr Duration open_timeout = 5s;
@@ -54,7 +55,7 @@ Task<std::unique_ptr<ServerResponse>> request_with_retries(Context& self, std::s
 Task<std::uint64_t> store_message(Context& self, std::shared_ptr<Link> link, std::string subject, std::string body,
                                   std::vector<Header> headers, Deadline deadline) {
   headers.push_back({"Nats-Msg-Id", link->unique_id()});
-  // Retries end well before the server forgets the message ID, because a later one would be stored twice.
+  // Retries end well before the server forgets the message ID, because a later retry would store the message twice.
   const Deadline retry_deadline(deadline.left(Duration(link->remembers_ns / 5 * 4)));
   const std::unique_ptr<ServerResponse> response =
       co_await request_with_retries(self, link, subject, std::move(body), std::move(headers), retry_deadline);
@@ -89,7 +90,7 @@ Task<> create_streams(Context& self, std::shared_ptr<Link> link, Deadline deadli
     if (kind == std::string("states")) request["max_msgs_per_subject"] = 1;
     std::string body = request.dump(), create = "$JS.API.STREAM.CREATE." + name, info = "$JS.API.STREAM.INFO." + name;
     json reply = co_await stream_request(self, link, std::move(create), std::move(body), deadline);
-    // The stream already exists with another configuration, such as more replicas.
+    // The stream already exists with a different configuration, such as more replicas.
     if (reply.value("error", json::object()).value("err_code", 0) == error_other_configuration) {
       std::string no_body;
       reply = co_await stream_request(self, link, std::move(info), std::move(no_body), deadline);
@@ -157,7 +158,7 @@ Task<> Remote::write(Context& self, std::string journal, std::string body, Durat
   link->publish(link->reader_of(journal), "");
 }
 
-// The current owner may save while this reads the state. In that case, it tries again.
+// The current owner may save while open() reads the state. In that case, open() tries again.
 Task<Journal> Journal::open(Context& self, Remote remote, std::string name, Duration timeout) {
   for (const Deadline deadline(timeout);;) {
     try {
@@ -169,7 +170,7 @@ Task<Journal> Journal::open(Context& self, Remote remote, std::string name, Dura
 }
 
 // A standby reads the state first, and then checks for a reader. A reader subscribes before it writes, so if two
-// standbys both find none, only one of their writes succeeds.
+// standbys both find no reader, only one of their writes succeeds.
 Task<Journal> Journal::take(Context& self, Remote remote, std::string name, Duration timeout, Reader reader) {
   const auto impl = std::make_shared<Place>(Place{.link = remote.link_, .name = checked_name(name)});
   const std::shared_ptr<Link> link = impl->link;

@@ -58,7 +58,7 @@ TEST_F(Journals, KeepMessagesAndStateForTheNextProcess) {
   }
 }
 
-TEST_F(Journals, WaitsEndOnDismissalButSavingGoesOn) {
+TEST_F(Journals, DismissalCancelsWaitsButNotSaves) {
   System system;
   const Remote remote = join(system);
   std::atomic<int> cancelled{0};
@@ -341,7 +341,7 @@ TEST_F(Journals, FailOverConsistentlyDuringAPartition) {
 }
 
 // The server receives every attempt, and has a short deduplication window.
-TEST_F(Journals, DoNotRepeatAMessageThatWouldCountTwice) {
+TEST_F(Journals, StopRetryingBeforeDeduplicationExpires) {
   System system;
   system.spawn([&](Context& self) -> Agent {
     Connection server = co_await Connection::open(self, "127.0.0.1", Proxy::port_of(server_->url()), 10s);

@@ -4,9 +4,9 @@
 //   <space>.at.<process>.<agent>.<asked>[.<ticket>]
 //
 // A message with a ticket is the answer to that agent's question, from the address <asked>. Each question carries such
-// a reply subject, with `by` instead of `at`. It also receives the server's "no responders" status, and the answers of
-// programs without agents, which send and receive requests like any NATS service. The owners of a name are discovered
-// at <space>.who.<name>; question_tracker.h explains why.
+// a reply subject, with `by` instead of `at`. That subject also receives the server's "no responders" status, and the
+// answers of programs without agents, which send and receive requests like any NATS service. The owners of a name are
+// discovered at <space>.who.<name>; question_tracker.h explains why.
 #include "workloads/runtime/remote/link.h"
 
 #include <algorithm>
@@ -102,7 +102,8 @@ class NatsLink : public Link, QuestionTracker::Transport {
     const std::string member = std::to_string(number_) + "." + std::to_string(agent);
     const auto on_message = [this, agent](const Incoming& incoming) { receive_for(agent, incoming); };
     const auto announce = [this, member](const Incoming& incoming) { publish(std::string(incoming.reply()), member); };
-    // Discovery comes first, because a sender that finds no owner lets the server pick one, and can't track which.
+    // Subscribe to discovery first: a sender that finds no owner lets the server pick one, and then can't track which
+    // owner it picked.
     const ServerConnection::Subscriber* const discovery =
         server_->listen(discovery_subject(checked_name(name)), nullptr, By::library, announce);
     const SharedName shared{agent, server_->listen(agents_ + name, "agents", By::reader, on_message), discovery};
@@ -176,7 +177,7 @@ class NatsLink : public Link, QuestionTracker::Transport {
         return send(question, subject + "." + link_word);
       default:
         subject += ".0";
-        // The name lets the receiving process check that the agent still has it.
+        // The name lets the receiving process check that the agent still owns that name.
         if (const std::string name = directory_.subject_of(question.to); is_name(name))
           subject += "." + name.substr(agents_.size());
         return send(question, subject);
@@ -311,7 +312,7 @@ class NatsLink : public Link, QuestionTracker::Transport {
     core_.send(std::make_unique<TextMessage>(Kind::answer, from, to, ticket, std::string(incoming.body())));
   }
 
-  // An agent can be reached only by its name, or by those that it has written to, and not by guessing addresses.
+  // An agent can be reached only by its name, or by recipients of its messages, never by guessing addresses.
   void note_writer(Address agent) {
     const std::size_t slot = swarm::Coordinator::place_of(agent);
     if (slot < writers_.size()) writers_[slot].store(agent + 1, std::memory_order_relaxed);
@@ -344,7 +345,7 @@ class NatsLink : public Link, QuestionTracker::Transport {
     }
   }
 
-  // A process has two routes, "at" and "by", which follow the name of the space in a subject.
+  // A process has two routes, "at" and "by", which follow the namespace in a subject.
   static constexpr std::size_t route_size = 4;  // Includes the dot on each side.
   void set_route(std::string& subject, const char* route) const { subject.replace(space_.size() + 1, 2, route); }
   bool is_name(const std::string& subject) const { return subject.compare(0, agents_.size(), agents_) == 0; }

@@ -28,7 +28,7 @@ class Link : public Carrier {
                        const std::vector<Header>& headers) = 0;
   virtual void publish(const std::string& subject, const std::string& body) = 0;
   // listen() calls `ring` with the body of each message on the subject, until the returned handle is destroyed. If the
-  // message is a request and `ring` returns a value, that is the reply.
+  // message is a request and `ring` returns a value, that value is sent as the reply.
   using Ring = std::function<std::optional<std::string>(std::string_view)>;
   virtual std::shared_ptr<void> listen(const std::string& subject, Ring ring) = 0;
   // process() identifies this process. unique_id() returns an ID that is unique across all calls and processes.

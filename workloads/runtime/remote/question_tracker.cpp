@@ -8,7 +8,8 @@ namespace {
 
 // A process that has lost its connection also appears to be missing, but is usually back within two polls.
 constexpr unsigned max_misses = 3;
-constexpr unsigned polls_until_forgotten = 20;    // How long the misses of a process are kept without a new one.
+// A process's misses are forgotten after this many polls without a miss.
+constexpr unsigned polls_until_forgotten = 20;
 constexpr unsigned polls_until_rediscovery = 10;  // How often names are rediscovered, to find new owners.
 
 }  // namespace
@@ -117,7 +118,7 @@ void QuestionTracker::is_missing(ProcessId process) {
   {
     const std::lock_guard lock(mutex_);
     Misses& misses = misses_[process];
-    if (misses.count > 0 && misses.look == looks_) return;  // Checks that were queued during an outage fail in a burst.
+    if (misses.count > 0 && misses.look == looks_) return;  // Checks queued during an outage fail in a burst.
     misses.look = looks_;
     if (++misses.count < max_misses) return;
     misses_.erase(process);

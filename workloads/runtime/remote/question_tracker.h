@@ -1,7 +1,7 @@
 // Tracks which remote process has each outstanding question, so that the asker learns at once if that process is
-// killed. A NATS server doesn't reveal which member of a queue group it picked, so this class does the picking: it
-// discovers the owners of a name, sends each question to one of them, and checks ten times a second that slow processes
-// still exist. Plain messages, and questions to programs without agents, are routed by the server.
+// killed. A NATS server doesn't reveal which member of a queue group it picked, so this class picks the recipient
+// itself: it discovers the owners of a name, sends each question to one of them, and checks ten times a second that
+// slow processes still exist. Plain messages, and questions to programs without agents, are routed by the server.
 #pragma once
 
 #include <deque>
@@ -22,21 +22,21 @@ struct RemoteAgent {
   Address agent = nobody;
   bool operator==(const RemoteAgent&) const = default;
 
-  static constexpr const char* packed_name = "workloads::agents::Member";  // It's in saved state (typed.h).
+  static constexpr const char* packed_name = "workloads::agents::Member";  // Saved state refers to this name (typed.h).
 };
 
 class QuestionTracker {
  public:
-  // The tracker's interface to the connection. Any thread may call it, and holds no lock then.
+  // The tracker's interface to the connection. Any thread may call it, and the tracker holds no lock during the call.
   class Transport {
    public:
     // Returns false if the question can't be sent.
     virtual bool ask(const Question& question, const RemoteAgent& member) = 0;
     // Lets the server pick the recipient.
     virtual bool ask_anyone(const Question& question) = 0;
-    // Discovers the owners of a name. The result is a call of found() for each, or of nobody_has().
+    // Discovers the owners of a name. Leads to a call to found() for each owner, or to nobody_has().
     virtual void seek(Address name) = 0;
-    // Checks whether a process is alive. The result is a call of is_there() or is_missing().
+    // Checks whether a process is alive. Leads to a call to is_there() or is_missing().
     virtual void look_for(ProcessId process) = 0;
     virtual bool is_waiting(Address asker) = 0;
     // Informs the asker that there will be no answer.
@@ -54,7 +54,7 @@ class QuestionTracker {
   void ask(std::unique_ptr<Question> question, const RemoteAgent& member);
   // The functions from here to is_missing() report events; despite their names, they aren't predicates.
   void is_answered(Address asker, std::uint64_t ticket);
-  // An agent that got the name only just now has taken a question whose recipient the server picked.
+  // Reports which agent took a question that the server routed. That agent has only just acquired the name.
   void is_taken(Address asker, std::uint64_t ticket, const RemoteAgent& member);
   // The question reached no recipient. It's sent to another owner, or else the asker learns that there is no answer.
   void is_undelivered(Address asked, Address asker, std::uint64_t ticket);
@@ -78,7 +78,7 @@ class QuestionTracker {
     std::size_t operator()(const Key& key) const { return key.ticket * 0x9e3779b97f4a7c15 ^ key.asker; }
   };
   struct Asked {
-    std::shared_ptr<Question> question;  // Kept for resending, until it must have arrived.
+    std::shared_ptr<Question> question;  // Kept for resending, until the question is sure to have arrived.
     Address to = nobody;
     RemoteAgent member;
     std::uint64_t until_ns = 0;

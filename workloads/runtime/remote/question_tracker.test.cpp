@@ -113,7 +113,7 @@ TEST_F(QuestionTrackerTest, GivesUpAfterThreeMissedPolls) {
   EXPECT_THAT(log.take(), ElementsAre("who?")) << "it has the name no more";
 }
 
-// An agent that waits for either a message or an end watches again after each message.
+// An agent that waits for either a message or another agent's exit renews its watch after each message.
 TEST_F(QuestionTrackerTest, KeepsOnlyTheLatestWatchOfATarget) {
   tracker.found(name, {1, 4});
   for (int i = 0; i < 3; ++i) tracker.ask(std::make_unique<Question>(Kind::watch, asker, name, ++ticket, "end"));

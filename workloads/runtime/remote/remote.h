@@ -7,11 +7,11 @@
 //   Message answer = co_await self.ask(accounts, "balance of 7", 1s);
 //
 // Messages and questions can be lost when the connection fails; a lost question times out. A Journal loses neither
-// messages nor state. Each machine measures timeouts by itself, so clocks needn't be synchronised. In cancelled code,
+// messages nor state. Each machine measures timeouts locally, so clocks needn't be synchronised. In cancelled code,
 // every wait but Journal::save() throws Cancelled (agents/cancel.h).
 //
-// Anyone who can reach the server can reach the agents. Set up a password and TLS (tls://name:password@host) before it
-// accepts connections from other machines.
+// Anyone who can reach the server can reach the agents. Set up a password and TLS (tls://name:password@host) before the
+// server accepts connections from other machines.
 #pragma once
 
 #include <functional>
@@ -47,8 +47,9 @@ class Link;
 // A system can have only one Remote. Copies share its connection, which lasts as long as the system.
 class Remote {
  public:
-  // Throws RemoteError if no server responds, or it's older than 2.2. If the connection is lost later, it's restored
-  // automatically, and messages sent in the meantime are delivered then, unless the server refused the password.
+  // Throws RemoteError if no server responds, or the server is older than 2.2. If the connection is lost later, it's
+  // restored automatically, and messages sent in the meantime are delivered then, unless the server refused the
+  // password.
   explicit Remote(System& system, const RemoteOptions& options = {});
 
   // Publishes the agent under a name, which may contain letters, digits and -_/. If several agents share a name, each
@@ -65,7 +66,7 @@ class Remote {
   // Appends text, or a value of your own type (agents/typed.h), to a journal. Returns when the server has stored it
   // exactly once, however many attempts that took. Throws RemoteError after a timeout, and then the message may or may
   // not be stored. It may give up before `timeout`: the server detects duplicates for only two minutes, so a later
-  // attempt could store the message twice. If it's cancelled while it waits, the message may be stored, too.
+  // attempt could store the message twice. If the call is cancelled while it waits, the message may still be stored.
   Task<> post(Context& self, std::string journal, std::string body, Duration timeout) const {
     braces::own(body);
     return write(self, std::move(journal), std::move(body), timeout);
@@ -105,7 +106,8 @@ class Journal {
 
   // Returns the last saved state, or "" if there is none.
   const std::string& state() const;
-  // Returns it as a value of your own type, or nothing if none was saved. Throws StateMismatch if it has another type.
+  // Returns the saved state as a value of your own type, or nothing if none was saved. Throws StateMismatch if the
+  // state has a different type.
   template <Typed T>
   std::optional<T> state() const {
     return unpack_state<T>(state(), "journal", name());
@@ -114,8 +116,8 @@ class Journal {
   // through server outages, and throws RemoteError only if the server responds with an error.
   Task<std::optional<std::string>> next(Context& self, Duration timeout = forever);
   // Saves text, or a value of your own type, as the state that covers all messages that next() has returned. Throws
-  // Superseded, or RemoteError if the server doesn't confirm in time. The state may or may not be saved then, and the
-  // journal must be opened again. It's never cancelled, so a dismissed agent can still save.
+  // Superseded, or RemoteError if the server doesn't confirm in time. In that case, the state may or may not have been
+  // saved, and the journal must be opened again. Saving is never cancelled, so a dismissed agent can still save.
   Task<> save(Context& self, std::string state, Duration timeout = std::chrono::seconds{5}) {
     braces::own(state);
     return write(self, std::move(state), timeout);

@@ -215,7 +215,7 @@ TEST(ChildOfRemoteAgents, DISABLED_NeverAnswers) {
   system.run();
 }
 
-TEST_F(RemoteAgents, AreGoneAtOnceWhenTheirProcessIsKilled) {
+TEST_F(RemoteAgents, AreReportedGoneSoonAfterTheirProcessIsKilled) {
   ::setenv(server_url_variable, server_->url().c_str(), 1);
   System here;
   const Remote remote = join(here);

@@ -8,7 +8,7 @@ namespace workloads::agents {
 
 // Splits the list at its commas.
 std::vector<std::string> split_servers(const std::string& list);
-// Returns whether any URL has tls://. The NATS library treats that like nats://, and would send the password
+// Returns whether any URL has tls://. The NATS library treats tls:// like nats://, and would send the password
 // unprotected.
 bool wants_tls(const std::string& list);
 // Returns the list without user names and passwords, for use in messages.

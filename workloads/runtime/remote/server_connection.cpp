@@ -253,7 +253,7 @@ class ServerConnection::Library {
       for (Subscriber& subscriber : subscribers_) {
         if (!subscriber.is_withdrawn) subscribe(subscriber);
       }
-    } catch (const RemoteError&) {  // on_closed() has already reported the retries.
+    } catch (const RemoteError&) {  // on_closed() has already reported that we keep retrying.
       return;
     }
     tell("the connection to the NATS server at " + without_credentials(options_.server) + " is back");
@@ -321,7 +321,7 @@ class ServerConnection::Library {
       natsMsg* received = nullptr;
       for (natsStatus status;
            (status = natsSubscription_NextMsg(&received, subscriber->subscription.get(), 0)) != NATS_TIMEOUT;) {
-        if (status == NATS_NO_RESPONDERS) continue;  // It concerns a plain message, or another client's request.
+        if (status == NATS_NO_RESPONDERS) continue;  // The status is for a plain message, or another client's request.
         if (status != NATS_OK) break;
         const NatsMessage message(received);
         subscriber->handler(Incoming(received));

@@ -43,7 +43,7 @@ class ServerConnection {
   void stop();
   ServerConnection(const ServerConnection&) = delete;
 
-  // The thread that calls a handler. The one that reads the socket is faster, but only the library's threads deliver
+  // The thread that calls a handler. The thread that reads the socket is faster, but only the library's threads deliver
   // the server's "no responders" status.
   enum class By { reader, library };
   class Subscriber;

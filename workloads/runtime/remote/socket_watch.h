@@ -1,6 +1,6 @@
-// An event loop for one socket at a time, which calls back when it's readable or writable. It's passed to the NATS
-// library (natsOptions_SetEventLoop), so that the thread that reads a message also delivers it to the agent. The
-// library's own loop would wake a second thread for each message.
+// An event loop for one socket at a time, which runs a callback when the socket is readable or writable. The loop is
+// passed to the NATS library (natsOptions_SetEventLoop), so that the thread that reads a message also delivers it to
+// the agent. The library's own loop would wake a second thread for each message.
 #pragma once
 
 #include <atomic>

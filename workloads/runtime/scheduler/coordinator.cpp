@@ -49,7 +49,7 @@ bool Coordinator::send(MessageHeader& message) {
 }
 
 // A worker with an empty queue keeps an agent whose home worker is idle, because waking that worker takes longer than
-// most turns. So messages that bounce between the agents of one busy worker stay on it.
+// most turns. So messages that bounce between the agents of one busy worker stay on that worker.
 void Coordinator::schedule(Receiver& agent) {
   const std::size_t home = home_of(place_of(agent.id())), here = traffic_.worker_or(home);
   queues_.push(agent, queues_.is_empty(here) && queues_.is_idle(home) ? here : home);
@@ -67,8 +67,8 @@ inline void Coordinator::work(Receiver& agent, MessageHeader* first, std::size_t
   traffic_.received(worker, received);
 }
 
-// Returns the agent to run, or nullptr once `done()` holds. All messages can only have been received if this worker's
-// queue is empty, so a busy worker never pays for checking that.
+// Returns the agent to run, or nullptr once `done()` holds. The run can only be complete if this worker's queue is
+// empty, so a busy worker never pays for the completion check.
 template <class Done>
 Scheduled* Coordinator::next(std::size_t worker, Done done) {
   if (Receiver* agent = handed_over_.load(std::memory_order_acquire)) {

@@ -61,16 +61,17 @@ class Coordinator {
   // Stops the threads after their current turns. No agent runs afterwards.
   void stop();
 
-  // hold() keeps run() from returning until release(), e.g. while an agent waits for a timer. Call both in its turn.
+  // hold() keeps run() from returning until release(), e.g. while an agent waits for a timer. Call both during the
+  // agent's turn.
   void hold() { traffic_.sent(); }
   void release() { traffic_.received(here(), 1); }
   // Returns the index of the calling worker, or the number of workers if the caller isn't one.
   std::size_t here() const { return traffic_.worker_or(workers_); }
   // Returns the home worker of the agent in a slot.
   std::size_t home_of(std::size_t place) const { return std::size_t(place * homes_ >> 32); }
-  // Abandons a worker's thread that is stuck in the agent's receive(). A new thread finishes the turn, in which
-  // `received` messages were handled and `rest` remains. The caller of run() can't be replaced. An agent that
-  // the old thread is scheduling at this moment may have to wait for the next message to any agent.
+  // Abandons a worker's thread that is stuck in `agent`'s receive(). A new thread finishes the turn, in which
+  // `received` messages were handled and `rest` remains. The caller of run() can't be replaced. An agent that the old
+  // thread is scheduling at this moment may have to wait for the next message to any agent.
   void replace(std::size_t worker, Receiver& agent, MessageHeader* rest, std::size_t received);
 
   // Returns how many agents are queued for a worker.
@@ -95,8 +96,9 @@ class Coordinator {
   std::uint64_t homes_ = 0;  // Workers per agent, times 2^32.
   RunQueues queues_;
   Traffic traffic_;
-  // Nobody can steal from a single worker, so it keeps the next agent here instead of locking its queue twice. Only the
-  // worker's first thread ever fills this: after replace(), that thread may still be in the middle of doing so.
+  // With a single worker there is no work stealing, so the worker keeps the next agent here instead of locking its
+  // queue twice. Only the worker's original thread ever sets this, because after replace(), that thread may still be in
+  // the middle of setting it.
   std::atomic<Receiver*> handed_over_{nullptr};
   std::atomic<bool> hands_over_{workers_ == 1};
   std::atomic<bool> stop_{false};

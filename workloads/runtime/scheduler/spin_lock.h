@@ -1,5 +1,6 @@
-// A lock for sections of a few instructions. Taking and releasing it costs one atomic read-modify-write, where
-// std::mutex costs two, and two calls. A thread that waits for long gives up its core, in case the owner needs it.
+// A lock for critical sections of a few instructions. Taking and releasing it costs one atomic read-modify-write,
+// whereas std::mutex costs two, plus two function calls. A thread that has waited for a while yields its core, in case
+// the lock's owner needs it.
 #pragma once
 
 #include <atomic>
@@ -24,8 +25,7 @@ class SpinLock {
     for (int attempt = 0;
          is_locked_.load(std::memory_order_relaxed) || is_locked_.exchange(true, std::memory_order_acquire);) {
       if (attempt == spins + yields) {
-        std::this_thread::sleep_for(
-            std::chrono::microseconds{50});  // Yielding doesn't help an owner of lower priority.
+        std::this_thread::sleep_for(std::chrono::microseconds{50});  // Yielding doesn't help a lower-priority owner.
       } else if (++attempt > spins) {
         std::this_thread::yield();
       } else {

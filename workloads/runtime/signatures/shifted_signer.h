@@ -9,7 +9,7 @@ namespace workloads::daa::crypto {
 
 class ShiftedSigner {
  public:
-  // The key is shifted if `shifts_key`, and R of each signature if `shifts_r`.
+  // The key is shifted if `shifts_key` is set, and each signature's R if `shifts_r` is set.
   ShiftedSigner(const Scalar& secret, bool shifts_key, bool shifts_r)
       : secret_(sum(secret, Scalar{})), shifts_r_(shifts_r), open_(encode(times_base(secret_, shifts_key))) {}
   const PublicKey& open() const { return open_; }

@@ -1,6 +1,6 @@
 // Named locks that keep two processes from using the same part of a database. The kernel releases them when their
-// process ends, however it ends. They're byte-range locks in an empty file next to the database, because closing any
-// descriptor of the database itself would release SQLite's locks.
+// process ends, for whatever reason. They're byte-range locks in an empty file next to the database, because closing
+// any descriptor of the database itself would release SQLite's locks.
 #pragma once
 
 #include <fcntl.h>
@@ -21,7 +21,7 @@ namespace workloads::swarm {
 // This class isn't thread-safe. The destructor releases all locks.
 class FileLocks {
  public:
-  // A killed process keeps its locks until the kernel has freed its memory, so callers retry this often.
+  // A killed process keeps its locks until the kernel has freed its memory, so callers retry this many times.
   static constexpr int retries = 10;
   static constexpr std::chrono::milliseconds retry_pause{50};
 
@@ -31,7 +31,7 @@ class FileLocks {
     const std::string name = is_uri ? database.substr(5, database.find('?') - 5) : database;
     if (name.empty() || name == ":memory:" || (is_uri && database.find("mode=memory") != std::string::npos)) return;
     std::error_code error;
-    database_ = std::filesystem::absolute(name, error).string();  // The program may change its folder later.
+    database_ = std::filesystem::absolute(name, error).string();  // The working directory may change later.
     if (error) database_ = name;
   }
   ~FileLocks() {
@@ -46,7 +46,8 @@ class FileLocks {
     if (database_.empty()) return Result::locked;
     if (file_ < 0) {
       std::error_code error;
-      const std::filesystem::path target = std::filesystem::canonical(database_, error);  // Links share one file.
+      // Symlinks share one lock file.
+      const std::filesystem::path target = std::filesystem::canonical(database_, error);
       path_ = (error ? database_ : target.string()) + "-locks";
       file_ = open(path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
     }
@@ -70,11 +71,11 @@ class FileLocks {
     range.l_whence = SEEK_SET;
     range.l_start = off_t(hash % std::uint64_t(std::numeric_limits<off_t>::max()));
     range.l_len = 1;
-    // Some sandboxes only have the older locks, which belong to the whole process.
+    // Some sandboxes only have classic POSIX locks, which belong to the whole process.
     return fcntl(file_, F_OFD_SETLK, &range) == 0 || (errno == EINVAL && fcntl(file_, F_SETLK, &range) == 0);
   }
 
-  std::string database_;  // This is empty for a database in memory, which no other process can open.
+  std::string database_;  // Empty for an in-memory database, which no other process can open.
   std::string path_, problem_;
   int file_ = -1;
 };

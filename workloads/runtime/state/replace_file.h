@@ -1,5 +1,5 @@
-// Replaces a file atomically, by writing a temporary file next to it and renaming that, so readers see either the old
-// or the new contents. Symlinks are followed, and pipes and devices are written directly.
+// Replaces a file atomically, by writing a temporary file next to it and renaming the temporary file, so readers see
+// either the old or the new contents. Symlinks are followed, and pipes and devices are written directly.
 #pragma once
 
 #include <cstdio>

@@ -53,7 +53,7 @@ bool SqliteFile::refuse(const std::string& what) {
   return false;
 }
 
-// Caches statements by the address of their text, because a program has few, and each is a literal.
+// Caches statements by the address of their text, because a program has few statements, and each is a string literal.
 sqlite3_stmt* SqliteFile::prepare(const char* statement) {
   for (const auto& [text, cached] : statements_) {
     if (text == statement) return cached;

@@ -62,7 +62,7 @@ class SqliteFile {
   // Returns whether the last change violated a constraint, because such a row already exists.
   bool is_there() const;
 
-  // Both record an error and return false. fail() appends SQLite's message.
+  // Both functions record an error and return false. fail() appends SQLite's message.
   bool fail(const std::string& what);
   bool refuse(const std::string& what);
   // Returns the last error, or "" if there was none.

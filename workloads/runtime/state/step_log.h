@@ -1,6 +1,6 @@
 // An append-only log of each agent's steps, stored as strings in a SQLite file. Appending to a long record costs no
-// more than to a short one. Once append() has returned, the steps survive a kill of the process. After a power failure,
-// the latest may be missing, because writes aren't synced to disk.
+// more than to a short one. Once append() has returned, the steps survive the process being killed. After a power
+// failure, the latest steps may be missing, because writes aren't synced to disk.
 #pragma once
 
 #include <cstdint>

@@ -24,7 +24,7 @@ class StepLogTest : public testing::Test {
   const std::string folder = temporary.path, path = folder + "/agents.db";
 };
 
-TEST_F(StepLogTest, KeepsEachRecordsStepsInOrder) {
+TEST_F(StepLogTest, KeepsTheStepsOfEachRecordInOrder) {
   const std::string odd("with a \0 and 'quotes'", 21);
   for (std::uint64_t opened = 0; opened < 3; ++opened) {
     StepLog log(path);

@@ -17,7 +17,7 @@ namespace {
 
 using wire::Bytes, wire::View;
 
-// Every agent's state is written in full once in this many turns, so older turns aren't needed.
+// Every agent's state is written in full once every `turns_kept` turns, so older turns aren't needed.
 constexpr std::int64_t turns_kept = 32;
 constexpr int application = 0x53574152;  // "SWAR"
 // A turn's changed states, and the states that are due to be written in full, may each take half of this.
@@ -96,7 +96,7 @@ bool replay(View turn, std::map<AgentId, Bytes>& states) {
 struct StateStore::Parts {
   explicit Parts(const std::string& path) : locks(path) {}
 
-  // The first store that writes keeps the file, so that a second program can't make the first one's saves fail.
+  // The first store that writes locks the file, so that a second program can't make the first one's saves fail.
   bool lock() {
     for (int retry = 0; !is_locked; ++retry) {
       const FileLocks::Result result = locks.try_lock("state");
@@ -193,7 +193,7 @@ struct StateStore::Parts {
     return true;
   }
 
-  // Returns whether no other program has saved since this one's last turn.
+  // Returns whether no other program has saved since this store's last turn.
   bool is_newest() {
     auto row = file.rows("select coalesce(max(turn), 0) from turns");
     return row.next() && row.number(0) == last;

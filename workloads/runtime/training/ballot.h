@@ -1,5 +1,6 @@
-// Lets agents cast the votes of a campaign (campaign.h). Each checks for itself whether a step is an improvement, and
-// signs its vote. Votes are verified in a batch. A bad signature, a late vote or an ended agent counts as a no.
+// Lets agents cast the votes of a campaign (campaign.h). Each agent checks independently whether a step is an
+// improvement, and signs its vote. Votes are verified in a batch. A bad signature, a late vote or an ended agent counts
+// as a no.
 //
 //   Ballot ballot(system, 10);
 //   daa::Campaign campaign({.federation = {.agents = 10}, .poll = ballot.poll()}, 1, now_ns);

@@ -36,7 +36,7 @@ TEST(Ballot, IsCastByAgents) {
   }
 }
 
-TEST(Ballot, AMissingVoteCountsAgainst) {
+TEST(Ballot, AMissingVoteCountsAsNo) {
   agents::System system({.workers = 2});
   Ballot ballot(system, 3);  // only three agents for five voters
   daa::CampaignPlan plan = small_campaign(0);
@@ -51,7 +51,7 @@ std::uint64_t fast_clock_ns() {
   return now += 3'600'000'000'000;
 }
 
-TEST(Ballot, ALateVoteCountsAgainst) {
+TEST(Ballot, ALateVoteCountsAsNo) {
   for (const bool is_limited : {true, false}) {
     agents::System system({.workers = 2});
     Ballot ballot(system, 5, is_limited ? agents::Duration(std::chrono::minutes{10}) : agents::forever, fast_clock_ns);
@@ -66,7 +66,8 @@ TEST(Ballot, ALateVoteCountsAgainst) {
   }
 }
 
-// The campaign changes the model after the poll. A vote that was still running would overwrite what refuse() has set.
+// The campaign changes the model after the poll. A vote that was still running would overwrite the state that refuse()
+// has set.
 TEST(Ballot, WaitsForLateVoters) {
   daa::FederationPlan plan = small_campaign(0).federation;
   plan.images = 10'000;  // makes each vote take much longer than its time limit

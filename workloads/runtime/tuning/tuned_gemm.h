@@ -1,4 +1,4 @@
-// Runs matrix products on the number of threads that is fastest on this machine, which it finds by timing sample
+// Runs matrix products on the number of threads that is fastest on this machine, as determined by timing sample
 // products (product_tuner.h):
 //
 //   workloads::tuning::tune_gemm();  // call once; kernels::gemm(g) then uses the tuner
@@ -27,7 +27,7 @@ class TunedGemm {
  private:
   void multiply(const kernels::Gemm& g, std::size_t threads);
 
-  std::vector<std::unique_ptr<kernels::Team>> teams_;  // with 2, 4 ... threads
+  std::vector<std::unique_ptr<kernels::Team>> teams_;  // teams of 2, 4 ... threads
   std::atomic<bool> is_shared_out_{false};
   std::unique_ptr<ProductTuner> tuner_;
 };

@@ -185,7 +185,7 @@ int run_study(StudyOptions options) {
   const pid_t server = options.url.empty() ? start_server(options.url) : 0;
   EventLog events;
   std::mt19937 random(1);
-  // Each answer causes at least one line, so on average the kills are over well before the agents finish.
+  // Each answer causes at least one line, so on average all kills happen well before the agents finish.
   const int lines_each = std::max(1, options.agents * options.steps / (options.kills + 1));
   int killed = 0;
   for (bool is_over = false; !is_over;) {

@@ -8,7 +8,8 @@
 namespace workloads::swarm {
 namespace {
 
-// The store maps numbers to strings. Key 0 holds the queue's state, "NAME FIRST AFTER", and each other key one record.
+// The store maps numbers to strings. Key 0 holds the queue's state, "NAME FIRST AFTER", and every other key holds one
+// record.
 constexpr AgentId queue_state_key = 0;
 AgentId record_key(std::uint64_t number) { return AgentId(1 + number % Outbox::waiting_most); }
 

@@ -3,8 +3,8 @@
 //
 //   channels.add(std::make_unique<Outbox>("alerts.db", webhook_channel("127.0.0.1", 8080, "/alerts")));
 //
-// Delivery is at least once. If the program is killed after a delivery but before it has recorded that, the record is
-// sent again after the restart. It has the same "id", so the receiver can detect the duplicate.
+// Delivery is at least once. If the program is killed after a delivery but before it has recorded the delivery, the
+// record is sent again after the restart. The record keeps its "id", so the receiver can detect the duplicate.
 #pragma once
 
 #include <chrono>
@@ -33,12 +33,12 @@ class Outbox : public Channel {
   ~Outbox() override;
 
   // Returns whether the record was stored in the file, so that it survives a kill. A record is a JSON object with at
-  // least one key, such as record_of() returns. This never waits for the receiver.
+  // least one key, such as the result of record_of(). This never waits for the receiver.
   bool send(const std::string& record) override;
 
   // Returns the number of undelivered records.
   std::size_t waiting() const;
-  // The queue's capacity. When it's full, a new record evicts the oldest, which dropped() counts.
+  // The queue's capacity. When it's full, a new record evicts the oldest one; dropped() counts the evictions.
   static constexpr std::size_t waiting_most = 1024;
   std::uint64_t dropped() const;
   // Returns the file's error message, or "" if there's none.

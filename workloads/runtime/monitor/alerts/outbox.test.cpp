@@ -55,7 +55,7 @@ class RefusingChannel : public Channel {
   std::unique_ptr<Channel> to_;
 };
 
-TEST_F(OutboxTest, SendsAgainUntilItArrivesAndKeepsTheOrder) {
+TEST_F(OutboxTest, RetriesUntilDeliveredAndPreservesOrder) {
   Outbox outbox(path, std::make_unique<RefusingChannel>(5, file_channel(received)), fast_retries);
   for (int i = 0; i < 3; ++i) EXPECT_TRUE(outbox.send(record(i)));
   wait_until_empty(outbox);
@@ -85,7 +85,7 @@ TEST_F(OutboxTest, UndeliveredRecordsSurviveAKill) {
   EXPECT_THAT(values(), ElementsAre(1, 2, 3));
 }
 
-// The process is killed after the delivery, but before it has recorded it.
+// The process is killed after the delivery, but before it has recorded the delivery.
 TEST_F(OutboxTest, ARedeliveredRecordKeepsItsId) {
   const pid_t child = fork();
   if (child == 0) {

@@ -2,11 +2,11 @@
 //
 //   kill_study [KILLS]      default: 100
 //
-// Each worker is a standby for eight journals, and counts the messages of those that it owns. A fifth process posts
-// messages continuously, and tracks which of them the server acknowledged. Each kill hits a worker that owns a journal;
-// recovery is complete when others have saved a message in all of its journals. Meanwhile, the fifth process asks the
-// workers questions that take up to a third of a second, and measures how soon it learns that a recipient has died.
-// Exits with 1 if a message is lost or counted twice, or a question times out.
+// Each worker is a standby for eight journals, and counts the messages of the journals that it owns. A fifth process
+// posts messages continuously, and tracks which of them the server acknowledged. Each kill hits a worker that owns a
+// journal; recovery is complete when others have saved a message in all of its journals. Meanwhile, the fifth process
+// asks the workers questions that take up to a third of a second, and measures how soon it learns that a recipient has
+// died. Exits with 1 if a message is lost or counted twice, or a question times out.
 #include <unistd.h>
 
 #include <algorithm>
