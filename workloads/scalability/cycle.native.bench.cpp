@@ -1,7 +1,7 @@
 // Benchmarks a job of 1 to 20 subtasks on five agents. The job is a network layer, y = tanh(A x), and a subtask is a
 // range of rows. One agent distributes the subtasks by size (runtime/scheduler/handout.h), and waits for all of them.
-// `subtasks` counts those that came back, `balance` shows how evenly the rows are spread, and `overhead` is the
-// fraction of the time spent on distributing and joining, from runs with and without agents in alternation.
+// `subtasks` counts the completed subtasks, `balance` shows how evenly the rows are spread, and `overhead` is the
+// fraction of the time spent on distributing and joining, measured by alternating runs with and without agents.
 #include "workloads/scalability/cycle.h"
 
 #include <algorithm>
@@ -32,7 +32,7 @@ double overhead(Cycle& job) {
 std::unique_ptr<Work> cycle(const Params& p, Handout handout) {
   const CyclePlan plan = {.subtasks = std::size_t(p["subtasks"]), .workers = int(p["workers"]), .handout = handout};
   auto job = std::make_shared<Cycle>(plan);
-  // A separate job computes the expected result, so that rows that the agents skip stay missing in theirs.
+  // A separate job computes the expected result, so that any rows the agents skip are still missing from their result.
   Cycle reference(plan);
   reference.run_alone();
   auto totals = std::make_shared<std::pair<double, double>>();  // subtasks, jobs

@@ -1,6 +1,6 @@
 // The shared case for messages between two agents. One operation is 20,000 messages back and forth, each with an
-// eight-byte number. Every runtime has one thread for its agents, plus the one that waits for the end. The benchmarks
-// `asks` and `starts` use the same count: 10,000 requests with their replies, and 20,000 agents.
+// eight-byte number. Every runtime has one thread for its agents, plus one thread that waits for the end. The
+// benchmarks `asks` and `starts` use the same count: 10,000 requests with their replies, and 20,000 agents.
 #pragma once
 
 #include "harness/bench/bench.h"

@@ -1,5 +1,5 @@
 // Benchmarks a group of agents under faults. In `recovery`, one operation is 200 concurrent requests to 10 or 50
-// agents, of which every fifth fails during a request and is restarted; no process is killed. In `degraded`, 200
+// agents, every fifth of which fails during a request and is restarted; no process is killed. In `degraded`, 200
 // requests go to the few agents, out of 50, that fit into memory.
 #include "harness/bench/bench.h"
 #include "workloads/scalability/classifiers.h"

@@ -1,5 +1,5 @@
 // Benchmarks starting agents. One operation is 20,000 agents, each of which starts the next one and ends.
-// ci/studies/runtime also compiles this with earlier versions, so use only names that they have.
+// ci/studies/runtime also compiles this with earlier versions, so use only names that exist in those versions.
 #include "workloads/runtime/agents/system.h"
 #include "workloads/scalability/letters.cases.h"
 

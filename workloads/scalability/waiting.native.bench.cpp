@@ -1,6 +1,6 @@
 // Benchmarks agents that wait. In `service`, one operation is 200 requests from 20 agents to a loopback service that
-// takes 20 ms for each. `speedup` compares that with a single agent, extrapolated from ten requests. `timers` runs for
-// one second, while 10,000 agents repeatedly sleep for ten seconds.
+// takes 20 ms per request. `speedup` compares that with a single agent, extrapolated from ten requests. `timers` runs
+// for one second, while 10,000 agents repeatedly sleep for ten seconds.
 #include <unistd.h>
 
 #include <ctime>

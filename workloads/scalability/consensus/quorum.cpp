@@ -39,7 +39,8 @@ struct QuorumSimulation final : Table {
 };
 
 // A colluding participant. It proposes different values to the two halves of the group, and votes for an accomplice's
-// values in the same way. If an honest participant proposes, it sends one half a vote for that, and the other nil.
+// values in the same way. If an honest participant proposes, this participant sends one half a vote for that proposal,
+// and the other half a nil vote.
 class TwoFaced {
  public:
   TwoFaced(QuorumSimulation& simulation, unsigned id) : simulation_(simulation), id_(id) {}
