@@ -50,7 +50,7 @@ void refuse_unknown(const std::string& benchmark, const std::vector<std::unique_
                     const std::vector<std::unique_ptr<Arm>>& others) {
   const std::vector<std::string> names = names_in(arms, others);
   if (std::find(names.begin(), names.end(), benchmark) != names.end()) return;
-  // Google Benchmark appends arguments to the name from the source.
+  // Google Benchmark appends a benchmark's arguments to the name that appears in the source.
   const auto longer = std::find_if(names.begin(), names.end(),
                                    [&](const std::string& name) { return name.starts_with(benchmark + "/"); });
   const std::string suggestion = longer != names.end() ? *longer : did_you_mean(benchmark, names);

@@ -89,7 +89,8 @@ ByKey by_key(const std::vector<std::unique_ptr<Arm>>& arms, Selection selection)
   return found;
 }
 
-// Adds benchmarks that only the other side selects. Adding or removing a tag mustn't make them new or missing.
+// Adds benchmarks that only the other side selects. Adding or removing a tag mustn't make a benchmark appear new or
+// missing.
 void add_counterparts(const std::vector<std::unique_ptr<Arm>>& arms, const ByKey& other,
                       const std::vector<Rename>& renames, ByKey& found) {
   for (const auto& arm : arms) {
@@ -153,7 +154,7 @@ void pair_two_benchmarks(ByKey& base, ByKey& head, const std::string& names) {
                                        names, base.empty() ? "none" : std::get<1>(base.begin()->first)));
 }
 
-// Returns the metric that is judged, or nullptr if that's the time.
+// Returns the metric that is judged, or nullptr if the benchmark is judged by its time.
 const MetricInfo* primary_metric_of(const Benchmark& b) {
   const auto found = std::ranges::find_if(b.metrics, &MetricInfo::primary);
   return found == b.metrics.end() ? nullptr : &*found;
@@ -207,7 +208,7 @@ std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<
       add(suite);
     } catch (const Error& error) {
       if (unlisted == nullptr || error.exit != Exit::benchmark) throw;
-      std::erase_if(arms, [&](const auto& arm) { return arm->suite.name == suite.name; });  // its other lanes
+      std::erase_if(arms, [&](const auto& arm) { return arm->suite.name == suite.name; });  // Drop its other lanes.
       unlisted->push_back({suite.name, error});
     }
   }

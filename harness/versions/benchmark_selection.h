@@ -32,7 +32,8 @@ struct UnlistedSuite {
 };
 
 // Lists the suites in the lanes that match these globs. Throws Error(usage) if a glob matches no lane. If a suite can't
-// be listed, its error is thrown, unless `unlisted` is given and another suite succeeds; then it's stored there.
+// be listed, its error is thrown, unless `unlisted` is given and another suite succeeds; in that case the error is
+// stored in `unlisted`.
 std::vector<std::unique_ptr<Arm>> arms_of(Launcher& launcher, const std::vector<SuiteSpec>& suites,
                                           const std::vector<std::string>& lanes,
                                           std::vector<UnlistedSuite>* unlisted = nullptr);
@@ -44,7 +45,7 @@ std::vector<Finding> duplicate_name_findings(const std::vector<Task>& tasks);
 
 // Whether any benchmark of the arms matches the filter.
 bool any_matches(const std::vector<std::unique_ptr<Arm>>& arms, const Filter& filter);
-// Throws the Error(usage) of a filter that matches nothing.
+// Throws the Error(usage) that reports a filter that matches nothing.
 [[noreturn]] void refuse_unmatched(const std::vector<std::unique_ptr<Arm>>& arms, const Filter& filter);
 
 bool selected(const Arm& arm, const Benchmark& benchmark, const Selection& selection);
@@ -52,7 +53,7 @@ bool selected(const Arm& arm, const Benchmark& benchmark, const Selection& selec
 // Returns one task, without a head side, for each selected benchmark. Throws Error(usage) if nothing matches.
 std::vector<Task> tasks_of(const std::vector<std::unique_ptr<Arm>>& arms, const Selection& selection);
 
-// Returns the evidence for a benchmark that has no pairs to be judged by.
+// Returns the evidence for a benchmark that has no measured pairs.
 gate::Evidence unmeasured(const Benchmark& benchmark, const std::string& lane, VerdictKind kind,
                           const std::string& why);
 gate::Evidence unmeasured(const Task& task, const gate::Obstacle& obstacle);
@@ -72,7 +73,7 @@ void require_metric_direction(const Benchmark& benchmark);
 // Returns the "file:line" where head declares a verdict's benchmark, or "" if its suite doesn't report that.
 std::string source_of(const Verdict& verdict, const std::vector<std::unique_ptr<Arm>>& head,
                       const std::vector<Rename>& renames);
-// Fills in that location for all evidence.
+// Sets the "file:line" of the benchmark's declaration in each item of `evidence`.
 void locate(std::vector<gate::Evidence>& evidence, const std::vector<std::unique_ptr<Arm>>& head,
             const std::vector<Rename>& renames);
 

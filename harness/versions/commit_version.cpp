@@ -40,7 +40,7 @@ std::vector<SuiteSpec> started_in(std::vector<SuiteSpec> suites, const std::stri
     command.arguments = suite.command;
     command.folder = folder;
     const StartedProgram started = started_program(command);
-    // A layout replaces the program's word in the command, and `env -S` has no such word.
+    // Using a layout means replacing the argument that names the program, and `env -S` has no such argument.
     if (suite.command[program_index(suite.command)] == started.program)
       suite.layouts = layouts_of(started.folder, started.program);
   }

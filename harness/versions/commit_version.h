@@ -16,19 +16,19 @@
 namespace harness {
 
 // Reads the bench.toml of a checkout. If it's missing or has no suite, this sets `was_absent` and returns `fallback`.
-// Throws Error(usage) if that has no suite either.
+// Throws Error(usage) if `fallback` has no suite either.
 Config config_of(Repository& repository, const Checkout& checkout, const std::optional<Config>& fallback,
                  bool& was_absent);
 
-// Returns the suites with `folder`, which holds a build, as their working directory, and with their available layouts.
+// Returns the suites with their available layouts, and with their working directory set to the build in `folder`.
 std::vector<SuiteSpec> started_in(std::vector<SuiteSpec> suites, const std::string& folder);
 
 // Builds the commit, or takes it from the cache. Throws Error(build) if the build fails.
 Version built_version(Repository& repository, const Checkout& checkout, const Config& config, Layout layout,
                       const std::function<void(const std::string&)>& say);
 
-// For commands that process many commits: whether an error only concerns one commit, so that the others can still be
-// measured, and the reason to show for it.
+// These are for commands that process many commits. The first returns whether an error concerns only one commit, so
+// that the others can still be measured. The second returns the reason to show for that commit.
 bool is_commit_specific(const Error& error);
 std::string commit_failure_reason(const Error& error);
 

@@ -36,14 +36,15 @@ namespace fs = std::filesystem;
 constexpr double brief_trial_s = 0.01;
 constexpr double whole_program_limit_s = 10;  // Tracing a longer run would cost more than it can save.
 
-// Returns the suite's adapter if, with a time of zero, its tool runs each benchmark of a file or of the suite once.
+// Returns the suite's adapter if its tool, when given a time of zero, runs each benchmark of a file or of the whole
+// suite once. Otherwise returns nullptr.
 const Adapter* adapter_with_parts(const SuiteSpec& suite) {
   if (suite.kind == SuiteKind::benchmark || is_whole_program(suite.kind)) return nullptr;
   const Adapter& adapter = adapter_of(suite.kind);
   return adapter.part_of ? &adapter : nullptr;
 }
 
-// These tools exit with 0 even if a benchmark throws.
+// Checks the results, because the tools behind these adapters exit with 0 even if a benchmark throws.
 bool has_all_results(const Adapter& adapter, const std::string& answer, std::set<std::string> names) {
   try {
     for (const Sample& sample : adapter.read({.answer = answer}, {})) names.erase(sample.series.benchmark);
@@ -53,7 +54,7 @@ bool has_all_results(const Adapter& adapter, const std::string& answer, std::set
   return names.empty();
 }
 
-// A process that exits with 0 may still not have run a benchmark.
+// A process that exits with 0 may still have failed to run a benchmark.
 bool has_run_all(const PreparedLaunch& prepared, const WatchedRun& run) {
   Outcome outcome;
   outcome.output = run.output;
@@ -109,7 +110,8 @@ WatchedRun traced_run(const Arm& arm, const std::vector<Benchmark>& benchmarks, 
   if (is_long) {
     command.added["SWARMPERF_FULL_TRIAL"] = "1";
     limit_s += 3 * arm.suite.long_run_s * double(benchmarks.size());
-    // With the wall clock, it would do fewer operations on a busy machine. Even Google Benchmark limits the real time.
+    // If timed by the wall clock, the benchmark would do fewer operations on a busy machine. Even Google Benchmark
+    // limits the real time.
     if (arm.listing.loads_libraries || (benchmarks[0].twin && benchmarks[0].clock == wall_clock))
       load_shared_core_clock(command, temporary.path);
   } else {
@@ -146,7 +148,8 @@ std::vector<std::vector<Benchmark>> traced_together(const Arm& arm, const std::v
   return groups;
 }
 
-// Halves the largest runs until each core has one, as long as that saves more than another start costs.
+// Splits the largest runs in half until each core has a run, as long as a split saves more time than starting another
+// process takes.
 void spread_over_cores(std::vector<Footprints::TraceRequest>& runs, std::size_t cores) {
   while (!runs.empty() && runs.size() < cores) {
     Footprints::TraceRequest& largest =
@@ -161,8 +164,8 @@ void spread_over_cores(std::vector<Footprints::TraceRequest>& runs, std::size_t 
   }
 }
 
-// Any environment variable may affect what a benchmark reads. The excluded ones only describe the shell or the CI job,
-// and differ each time.
+// Any environment variable may affect what a benchmark reads. The variables that are excluded here only describe the
+// shell or the CI job, and differ from run to run.
 std::string stable_environment() {
   constexpr std::string_view volatile_prefixes[] = {"_=",        "ACTIONS_", "CI_",       "COLUMNS=", "GITHUB_",
                                                     "HOSTNAME=", "LINES=",   "OLDPWD=",   "PWD=",     "RUNNER_",
@@ -176,7 +179,8 @@ std::string stable_environment() {
   return fmt::format("{}", fmt::join(variables, "\n"));
 }
 
-// Installing or removing a Python package changes this, and may change which copy of the project is imported.
+// Returns a hash that changes when a Python package is installed or removed, since that may change which copy of the
+// project is imported.
 std::string state_of_installed_packages(const Footprint& footprint) {
   std::set<std::string> folders;
   for (const std::string& file : footprint.outside) {
@@ -207,7 +211,7 @@ void store_footprint(const Footprint& footprint, const fs::path& file) {
 
 std::optional<Footprint> load_footprint(const fs::path& file) {
   const auto stored = nlohmann::json::from_cbor(whole_file(file).value_or(""), true, false);
-  // Another process may be writing it, or an older swarmperf wrote it.
+  // Another process may still be writing the file, or an older swarmperf may have written it.
   if (!stored.is_object() || !stored.contains("loaded")) return std::nullopt;
   Footprint footprint;
   stored.at("benchmarks").get_to(footprint.benchmarks);
@@ -379,7 +383,7 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
     if (!footprint.has_failed && !footprint.has_timed_out) {
       for (const std::string& name : footprint.benchmarks) traced.succeeded.emplace(request.arm, name);
     }
-    if (request.trapped != nullptr) {  // The trapped copy ran instead of this file.
+    if (request.trapped != nullptr) {  // The trapped copy ran instead of the original program.
       const auto program_of = [](const Arm& arm) {
         return (fs::path(arm.suite.folder) / program_path(arm.suite.command)).lexically_normal();
       };
@@ -400,7 +404,7 @@ Footprints::TraceResult Footprints::trace_all(std::span<const TraceRequest> requ
     listener.show(double(++finished) / double(runs.size()), std::numeric_limits<double>::infinity(),
                   "trying " + runs[run].benchmarks[0].name);
     traced.untried -= runs[run].benchmarks.size();
-    if (footprint.has_failed && runs[run].trapped != nullptr) return;  // It entered changed code.
+    if (footprint.has_failed && runs[run].trapped != nullptr) return;  // The run entered changed code.
     if (footprint.has_failed && cores > 1) return failed.push_back(run);
     keep(runs[run], std::move(footprint));
   });

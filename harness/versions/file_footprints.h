@@ -1,5 +1,5 @@
-// Records which files of its version each benchmark touches, in a traced run. That shows which changed files can affect
-// it, and whether it stays within its own version.
+// Records which files of its version each benchmark touches, in a traced run. The trace shows which changed files can
+// affect the benchmark, and whether the benchmark stays within its own version.
 #pragma once
 
 #include <functional>
@@ -18,22 +18,21 @@
 namespace harness {
 
 // A brief trial shows whether a benchmark stays within its version, and whether it definitely has to be measured. Only
-// a full trial, which lasts as long as the long pair, can show that it may be skipped.
+// a full trial, which lasts as long as a long run, can show that the benchmark may be skipped.
 enum class TrialLength { brief, full };
 
-// Describes one process of a suite, with all its children. Relative paths begin at the root of the version's tree.
+// Describes one process of a suite, with all its children. Relative paths start at the root of the version's tree.
 struct Footprint {
   std::set<std::string> benchmarks = {};  // The benchmarks that ran, by their names in the suite.
   std::set<std::string> read = {}, listed = {}, probed = {};
-  std::set<std::string> outside =
-      {};                             // These were read in the user's checkout, in the cache, or in installed packages.
-  bool reaches_build_folder = false;  // It touched the folder in which all commits are built.
+  std::set<std::string> outside = {};  // Files read from the user's checkout, the cache, or installed packages.
+  bool reaches_build_folder = false;   // The process touched the folder in which all commits are built.
   bool is_full = false;
-  bool keeps_files = false;  // It left something in its TMPDIR or XDG_CACHE_HOME.
+  bool keeps_files = false;  // The process left files in its TMPDIR or XDG_CACHE_HOME.
   bool has_failed = false, has_timed_out = false;
   std::string blind_spot = {};  // If set, this is why the benchmarks may depend on any other file, too.
-  std::string functions = {};   // JavaScript and Python suites report these (executed_functions.h).
-  // These files of `read` are programs and libraries that were only used as code.
+  std::string functions = {};   // The functions that ran, in JavaScript and Python (executed_functions.h).
+  // The programs and libraries in `read` that were only used as code.
   std::set<std::string> loaded = {};
 };
 
@@ -59,14 +58,14 @@ class Footprints {
   // If set, calling this makes later commands build each version in a folder of its own.
   std::function<void()> separate_folders = {};
 
-  // Returns the longest known trial of the benchmark, and traces it briefly if there's none. The result lives as long
-  // as this object.
+  // Returns the longest known trial of the benchmark, after running a brief trial if none is known. The result lives as
+  // long as this object.
   const Footprint& of(const Arm& arm, const Benchmark& benchmark);
   // Returns all known trials of the suite.
   std::vector<const Footprint*> all_of(const Arm& arm);
 
-  // Reuses the trials of another version that touched no differing file. This version would behave the same, because
-  // two runs can only diverge where they touch something that differs.
+  // Reuses the trials of another version that touched none of the files that differ between the two versions. This
+  // version would behave the same, because two runs can only diverge where they touch something that differs.
   void adopt(const Arm& arm, Footprints& other, const Arm& other_arm);
 
   struct TraceRequest {
@@ -81,7 +80,7 @@ class Footprints {
     std::size_t untried = 0;                                      // Time ran out for this many benchmarks.
   };
   // Traces many benchmarks in parallel, so that of() only has to look them up. `announce` is called with the names of
-  // those that have to run, if there are any.
+  // the benchmarks that have to run, if there are any.
   static TraceResult trace_all(
       std::span<const TraceRequest> requests, TrialLength length, std::size_t cores, Listener& listener,
       const std::function<void(const std::set<std::string>&)>& announce,

@@ -1,5 +1,5 @@
-// A program that caches its results in TMPDIR or XDG_CACHE_HOME only does the work in its first run. Users pay for both
-// cold and warm runs, so both are compared.
+// A program that caches its results in TMPDIR or XDG_CACHE_HOME only does the work in its first run. Users experience
+// both cold and warm runs, so both are compared.
 #pragma once
 
 #include "harness/listener.h"
@@ -7,7 +7,8 @@
 
 namespace harness {
 
-// Adds a suite "NAME (first run)" to both commits for each command without `prepare` whose trial left files there.
+// Adds a suite "NAME (first run)" to both commits for each command without `prepare` whose trial left files in those
+// folders.
 void add_first_runs(Version& base, Version& head, Listener& listener);
 
 }  // namespace harness

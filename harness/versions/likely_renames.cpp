@@ -53,7 +53,7 @@ std::vector<Rename> likely_renames(std::span<const std::string> removed, std::sp
   Families before = families_of(removed), after = families_of(added);
   std::vector<RenameCandidate> candidates;
   for (const auto& [from, arguments] : before) {
-    if (arguments.size() > 1 && arguments.contains("")) continue;  // No pattern matches both with and without them.
+    if (arguments.size() > 1 && arguments.contains("")) continue;  // No pattern covers both X and X/8.
     for (const auto& [to, others] : after) {
       if (arguments == others && from != to) candidates.push_back({similarity(from, to), from, to});
     }

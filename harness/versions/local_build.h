@@ -10,10 +10,11 @@
 
 namespace harness {
 
-// Wraps a bare command in a suite. If the command is empty, it throws Error(usage), which names its `owner`.
+// Wraps a bare command in a suite. If the command is empty, throws an Error(usage) whose message names `owner`.
 SuiteSpec suite_of(const std::string& command, const char* owner, const MeasurementOptions& measuring = {});
-// Returns the suites of bench.toml, or the one among them that `command` names or starts, with its limit, or else
-// `command` itself as a suite of the given kind. Throws Error(usage) if there is no suite, or if one isn't built yet.
+// Returns the suites of bench.toml if `command` is empty. Otherwise returns the suite that `command` names or starts,
+// with that suite's limit, or else `command` itself as a suite of the given kind. Throws Error(usage) if there is no
+// suite, or if a suite isn't built yet.
 std::vector<SuiteSpec> suites_here(const std::string& command, const MeasurementOptions& measuring = {});
 // Describes the build of these suites, labelled with the commit of their folder. `store` is the database in use.
 Build build_here(const std::vector<SuiteSpec>& suites, const std::string& store);

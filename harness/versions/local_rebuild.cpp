@@ -40,7 +40,7 @@ void rebuild_suites_here(const std::string& command, Rebuild when, Listener& lis
   const std::string project = find_project("."), file = project + "/bench.toml";
   if (project.empty()) return;
   const Config config = read_config(project, WithoutSuites::accepted).value_or(Config());
-  // Config only has the commands that built_by stands for, so the key is read again.
+  // Config only stores the commands that `built_by` expands to, so read the key from the file again.
   const toml::table document = parse_toml(whole_file(file).value_or(""), file);
   for (std::size_t i = 0; i < config.suites.size(); ++i) {
     const SuiteSpec& suite = config.suites[i];

@@ -13,15 +13,16 @@
 
 namespace harness {
 
-// Returns the names of the suites that have no requested benchmark. If no suite has one, all are kept, because the
-// benchmark may be new. A suite that isn't built, or can't be listed, is assumed to be needed.
+// Returns the names of the suites that have no requested benchmark. If no suite has a requested benchmark, all are
+// considered needed, because the benchmark may be new. A suite that isn't built, or can't be listed, is assumed to be
+// needed.
 std::set<std::string> needless_suites(const Config& config, const MeasurementOptions& measuring, Tools& tools);
 
 // Removes these suites from the configuration, along with the commands and files that only they need.
 Config without(Config config, const std::set<std::string>& suites);
 
-// Removes what an older version can't build, and the suites that need it. Returns nothing if no suite would be left, or
-// if it's unclear which suites need it.
+// Removes the command, target or artefact that an older version can't build, and the suites that need it. Returns
+// nothing if no suite would be left, or if it's unclear which suites are affected.
 std::optional<Config> without_unbuilt(Config config, const Unbuilt& unbuilt);
 
 }  // namespace harness

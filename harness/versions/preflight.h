@@ -12,8 +12,8 @@ namespace harness {
 // Whether the current project has a build whose benchmarks can be listed.
 bool has_local_build(Tools& tools);
 
-// Prints a note if nothing in the local build matches the filter and lanes, or if it lacks the given `benchmark`. It
-// prints nothing if there is no local build.
+// Prints a note if nothing in the local build matches the filter and lanes, or if it lacks the given `benchmark`.
+// Prints nothing if there is no local build.
 void warn_if_filter_matches_nothing(const MeasurementOptions& measuring, const std::string& benchmark, Tools& tools);
 
 }  // namespace harness

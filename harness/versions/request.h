@@ -19,13 +19,13 @@ struct MeasurementOptions {
   Filter filter = {};
   std::vector<std::string> lanes = {};        // globs; none: the best lane of each suite
   std::optional<double> time_limit_s = {};    // for the whole measurement
-  std::optional<double> launch_limit_s = {};  // for one process, instead of that of bench.toml
+  std::optional<double> launch_limit_s = {};  // for one process; overrides bench.toml
   std::optional<std::uint64_t> seed = {};     // for all random choices; default: a random one
-  std::optional<std::size_t> cores = {};      // the most that a comparison may use; default: all suitable ones
+  std::optional<std::size_t> cores = {};      // upper limit for a comparison; default: all suitable cores
   Word<SuiteKind> suite_kind = {};            // for a suite that's given as a command, not in bench.toml
-  PrintedNumbers numbers = {};                // printed by such a suite of the kind `metric`
-  std::string prepare = {};                   // a shell command that runs before each process of such a suite
-  ServerSettings server = {};                 // for such a suite of the kind `server`
+  PrintedNumbers numbers = {};                // the numbers that the suite prints, if its kind is `metric`
+  std::string prepare = {};                   // a shell command that runs before each process of that suite
+  ServerSettings server = {};                 // for that suite, if its kind is `server`
 };
 
 // One side of a comparison, as the user named it.
@@ -38,19 +38,19 @@ struct Source {
 };
 
 struct Request {
-  Source base = {}, head = {};  // both of one kind
+  Source base = {}, head = {};  // both of the same kind
   SessionKind kind = SessionKind::ab;
   MeasurementOptions measuring = {};
-  std::optional<double> tolerance = {};  // a fraction; overrides the policy's
+  std::optional<double> tolerance = {};  // a fraction; overrides the policy
   std::optional<double> precision = {};  // keep measuring decided benchmarks until the interval is this narrow
   std::optional<Layout> layout = {};     // how to build refs; default: shuffled if times are measured
   std::optional<Pairing> pairing = {};   // default: the best one for each benchmark
-  std::vector<std::string> tags = {};    // override the policy's
+  std::vector<std::string> tags = {};    // overrides the policy
   std::vector<Word<Metric>> metrics = {};
   std::string release = {};                  // a ref or pattern of tags; head is also compared with this release
   bool all = false;                          // also measure benchmarks that run unchanged code
   bool strict = false;                       // an unsure benchmark prevents a verdict
-  bool resume = false;                       // continue the newest such comparison that was interrupted
+  bool resume = false;                       // continue the most recent matching comparison that was interrupted
   bool own_only = false;                     // leave competitors out
   std::vector<std::string> head_files = {};  // paths that base takes from head, such as new benchmarks; for refs
   std::size_t versions = 1;  // number of requests that compare with this base; they share the error rate
@@ -58,7 +58,8 @@ struct Request {
   bool find_causes = false;  // profile the worst confirmed slowdowns, and report their causes as findings
 };
 
-// Returns the policy with the changes of the request. A tolerance replaces all others, even those for patterns.
+// Returns the policy with the request's overrides applied. A requested tolerance replaces all others, even those that
+// are set for name patterns.
 Policy in_force(const Policy& policy, const Request& request);
 // Returns the requested layout, or else shuffled if times are measured. Counts don't depend on the layout.
 Layout layout_of(const Request& request, const Policy& in_force);

@@ -9,7 +9,7 @@
 namespace harness {
 
 bool is_for_targets(const SuiteSpec& suite);
-// Returns the remaining suites in their original order.
+// Returns the suites that don't have that tag, in their original order.
 std::vector<SuiteSpec> without_target_suites(std::vector<SuiteSpec> suites);
 // Returns the target-only suites of the current bench.toml.
 std::vector<SuiteSpec> suites_for_targets();

@@ -34,7 +34,7 @@ std::set<std::string> suites_with(const std::string& benchmark, const std::vecto
 }
 
 // Reports the suites that can't be listed. If one of them may have the benchmark, and no other suite has it, throws
-// that suite's error. `elsewhere` are the suites that have the benchmark in another version.
+// that suite's error. `elsewhere` holds the suites that have the benchmark in another version.
 void report_or_throw(const std::string& benchmark, const std::vector<std::unique_ptr<Arm>>& arms,
                      const std::vector<UnlistedSuite>& unlisted, const std::set<std::string>& elsewhere, Tools& tools) {
   const bool is_there = !suites_with(benchmark, arms).empty();

@@ -1,6 +1,6 @@
 // Handles suites that fail to list their benchmarks because they need an argument, crash, or aren't suites at all. Each
-// is reported, and the others are still measured. If it may have contained a requested benchmark, that counts as a
-// failure of the new version.
+// such suite is reported, and the others are still measured. If the suite may have contained a requested benchmark,
+// this counts as a failure of the new version.
 #pragma once
 
 #include <array>
@@ -21,8 +21,8 @@ std::vector<Finding> findings_of(const std::vector<UnlistedSuite>& unlisted, con
 // reported and skipped, unless no other suite has the benchmark; then its error is thrown.
 std::vector<std::unique_ptr<Arm>> arms_for(const std::string& benchmark, Tools& tools,
                                            const std::vector<SuiteSpec>& suites, const std::vector<std::string>& lanes);
-// The same for two versions, base and head. If one lacks a benchmark that the other has, an error is thrown only if
-// it's about the suite that has the benchmark there.
+// Does the same for two versions, base and head. If only one version has the benchmark, a listing error in the other
+// version is thrown only if it comes from the suite that contains the benchmark.
 std::array<std::vector<std::unique_ptr<Arm>>, 2> arms_for(const std::string& benchmark, Tools& tools,
                                                           const std::vector<SuiteSpec>& base,
                                                           const std::vector<SuiteSpec>& head,

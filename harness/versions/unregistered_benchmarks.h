@@ -20,7 +20,7 @@ std::string benchmark_source_pathspecs();
 // time aren't found.
 std::map<std::string, std::vector<std::string>> added_benchmarks(std::string_view diff);
 
-// Returns W123 for each file none of whose new benchmarks is listed by a suite of the new version.
+// Returns W123 for each file in `added`, unless a suite of the new version lists one of the file's new benchmarks.
 std::vector<Finding> find_unregistered_benchmarks(const std::map<std::string, std::vector<std::string>>& added,
                                                   const std::vector<std::unique_ptr<Arm>>& head);
 

@@ -57,7 +57,7 @@ std::string without_first_component(const std::string& path) {
   return path.substr(std::min(path.find('/'), path.size() - 1) + 1);
 }
 
-// Puts the folders in front of the command's own PYTHONPATH, or of the inherited one.
+// Prepends the folders to the PYTHONPATH that the command sets, or else to the inherited PYTHONPATH.
 void prepend_python_path(SuiteSpec& suite, const std::set<std::string>& folders) {
   const std::string name = "PYTHONPATH=", path = fmt::format("{}", fmt::join(folders, ":"));
   bool has_own = false;
@@ -106,7 +106,7 @@ class IsolationCheck {
     }
   }
 
-  // Returns whether it changed the command of a suite, which then has to be traced again.
+  // Returns whether the check changed a suite's command, in which case the suite has to be traced again.
   bool check(std::span<const Footprints::TraceRequest> traced, bool may_redirect) {
     std::map<std::string, std::set<std::string>> python_folders;  // by suite
     for (const Footprints::TraceRequest& request : traced) {
@@ -198,7 +198,8 @@ class IsolationCheck {
     return ForeignFile{file, project_path, "your checkout"};
   }
 
-  // Whether the file belongs to another version of this package that npm installed. A benchmark may compare with that.
+  // Whether the file belongs to an npm-installed release of this same package. A benchmark may deliberately compare
+  // against such a release.
   bool is_installed_self(const std::string& file) {
     if (!npm_name_) {
       const auto package =
@@ -214,7 +215,7 @@ class IsolationCheck {
   }
 
   // Finds the project's own copy of an installed file: in one of the usual layouts, in a member of a workspace, or in a
-  // folder that its build installed it into.
+  // folder into which the project's build installed the file.
   std::string project_path_of(const std::string& package) {
     if (by_name_.empty()) {
       for (const auto& [path, entry] : manifest_) {
@@ -289,7 +290,8 @@ void refuse_untraced_python(std::span<const BuiltCommit> commits) {
   }
 }
 
-// If so, hardly any benchmark will be measured, and a brief trial before the full one would be wasted.
+// If only documents differ, hardly any benchmark will be measured, so a brief trial before the full trial would be
+// wasted.
 bool differ_only_in_documents(std::span<const BuiltCommit> commits) {
   const Footprints &first = *commits.front().version->footprints, &last = *commits.back().version->footprints;
   return commits.size() > 1 &&
@@ -300,7 +302,7 @@ bool differ_only_in_documents(std::span<const BuiltCommit> commits) {
          });
 }
 
-// The other versions reuse the first one's trials where they can, and only run their own for the rest.
+// The other versions reuse the first version's trials where possible, and only trace the remaining benchmarks.
 void trace_versions(std::span<const Footprints::TraceRequest> requests, const Footprints* first, bool is_first_full,
                     std::size_t cores, Listener& listener) {
   bool has_announced = false;

@@ -13,7 +13,8 @@
 
 namespace harness {
 
-// The versions have to be built again, each in a folder of its own. The project's cache already remembers that.
+// The versions have to be built again, each in a folder of its own. By the time this is thrown, the project's cache has
+// recorded that requirement.
 struct NeedsSeparateFolders : Error {
   explicit NeedsSeparateFolders(const std::string& why) : Error(Exit::no_verdict, why) {}
 };
@@ -24,9 +25,10 @@ struct BuiltCommit {
 };
 
 // Traces each selected benchmark of these versions. If Python imported another version's packages, PYTHONPATH is set to
-// prefer the version's own. Throws NeedsSeparateFolders, or Error(usage) for any other file whose content isn't the
-// version's. Returns a file that the last version read from an npm-installed copy of the project, or ""; that may be an
-// intended comparison. If `skips_unchanged` is set, the trials may also be used to skip benchmarks.
+// prefer the version's own packages. Throws NeedsSeparateFolders if a benchmark uses the shared build folder, and
+// Error(usage) if it reads any other project file that differs from the version's own. Returns a file that the last
+// version read from an npm-installed copy of the project, or ""; such a comparison may be intentional. If
+// `skips_unchanged` is set, the trials may also be used to skip benchmarks.
 std::string ensure_isolation(std::span<const BuiltCommit> commits, Repository& repository, const Selection& selection,
                              const MeasurementOptions& measuring, Launcher& launcher, Listener& listener,
                              bool skips_unchanged = false);

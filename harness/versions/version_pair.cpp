@@ -72,9 +72,9 @@ Version from_command(const std::string& line, const char* side, const Measuremen
   return version;
 }
 
-// A command is a single benchmark that is named after it, but two commands need a common name to be compared.
+// A command is a single benchmark that is named after the command, but two commands need a common name to be compared.
 void give_common_name(SuiteSpec& base, SuiteSpec& head) {
-  if (base.kind == SuiteKind::server) base.name = head.name = "server";  // it's followed by /cpu and /wall
+  if (base.kind == SuiteKind::server) base.name = head.name = "server";  // /cpu or /wall is appended later
   if (base.name != head.name) base.name = head.name = base.name + " -> " + head.name;
 }
 
@@ -127,7 +127,7 @@ std::vector<std::string> words_of(const Filter& filter) {
 // prints a note.
 void warn_about_filter_typo(const Filter& filter, Repository& repository, const Checkout& head, Tools& tools) {
   const std::vector<std::string> words = words_of(filter);
-  if (!filter.includes() || words.empty() || has_local_build(tools)) return;  // preflight.h has checked it.
+  if (!filter.includes() || words.empty() || has_local_build(tools)) return;  // Done by preflight.h.
   std::vector<std::string> known;
   for (const StoredSeries& s : tools.store.history().series()) {
     if (filter.matches(s.series.benchmark)) return;
@@ -146,7 +146,8 @@ bool have_same_commands(const std::vector<SuiteSpec>& a, const std::vector<Suite
                     [](const SuiteSpec& one, const SuiteSpec& other) { return one.command == other.command; });
 }
 
-// Leaves out files that only the new version's tree has, such as data of a new benchmark: no build can make them.
+// Removes the artefacts that exist only in the new version's tree, such as the data of a new benchmark, because no
+// build can produce them.
 void leave_out_new_files(BuildRecipe& build, Repository& repository, const Checkout& base, const Checkout& head) {
   const std::set<std::string> before = repository.files_of(base), now = repository.files_of(head);
   std::vector<std::string> remaining = build.artefacts;
@@ -336,7 +337,7 @@ VersionPair prepare_versions(const Request& request, Tools& tools) {
     throw Error(Exit::usage, "both versions have to be of one kind: two commits, two build folders or two executables");
   VersionPair sides = request.base.kind == Source::Kind::ref ? from_isolated_refs(request, tools)
                                                              : from_existing_builds(request, tools);
-  if (!request.pair.empty()) sides.is_one_build = false;  // Its two benchmarks may well differ.
+  if (!request.pair.empty()) sides.is_one_build = false;  // The two benchmarks may well differ.
   if (sides.is_one_build) sides.findings.push_back(notices::one_build(""));
   for (Version* side : {&sides.base, &sides.head}) limit_launches(request.measuring, side->suites);
   return sides;

@@ -20,7 +20,7 @@ class Footprints;
 struct Version {
   Build build;
   std::vector<SuiteSpec> suites;
-  std::shared_ptr<Footprints> footprints = {};  // Only a commit that swarmperf built has them.
+  std::shared_ptr<Footprints> footprints = {};  // only set for commits that swarmperf built
 };
 
 struct VersionPair {
@@ -29,7 +29,8 @@ struct VersionPair {
   std::vector<Rename> renames;    // declared by head
   std::vector<Finding> findings;  // about the sides themselves
   std::string layout;             // code layout: "shuffled", "aligned" (a single order) or "as-built"
-  // "executable" or "build" if the layouts of the two can differ, which may change times by a few per cent; else "".
+  // "executable" or "build" if the two versions may have different layouts, which can change times by a few per cent.
+  // Otherwise "".
   std::string unlike_layouts = {};
   bool is_one_build = false;  // any difference between the sides is noise
   // These are only set for commits: which ones are judged, and which functions they edit.

@@ -24,7 +24,7 @@ namespace fs = std::filesystem;
 
 fs::path project_cache(const Repository& repository) { return fs::path(repository.lock_file()).parent_path(); }
 
-// Removes the cached copy, its private build folder, and the metadata next to both.
+// Removes the cached copy, its private build folder, and the metadata that is stored next to them.
 void remove_build(const Repository& repository, const std::string& key) {
   std::error_code ignored;
   // Rename it first, so that an interruption can't leave a partial tree under the name of a complete one.

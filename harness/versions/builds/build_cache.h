@@ -20,8 +20,8 @@ struct CacheLimit {
 // Removes the least recently used builds until the rest fits. Claimed builds are kept.
 void prune_builds(const Repository& repository, const CacheLimit& limit = {});
 
-// Whether each version is built in a folder of its own, because benchmarks use absolute paths into the build folder, or
-// because the system doesn't let us see whether they do.
+// Whether each version is built in a folder of its own, which is necessary if benchmarks use absolute paths into the
+// build folder, or if the system doesn't let us see whether they do.
 bool needs_separate_folders(const Repository& repository);
 void remember_separate_folders(const Repository& repository);
 

@@ -1,4 +1,4 @@
-// Remembers how long the newest build of a repository took, which predicts the next ones.
+// Records how long the most recent build of a repository took, as an estimate for the next builds.
 #pragma once
 
 #include <filesystem>
@@ -16,7 +16,7 @@ inline void record_build_time(const Repository& repository, double seconds) {
   std::ofstream(build_time_file(repository)) << seconds;
 }
 
-// Returns 0 if it's unknown.
+// Returns 0 if no build time was recorded.
 inline double last_build_s(const Repository& repository) {
   double seconds = 0;
   std::ifstream(build_time_file(repository)) >> seconds;

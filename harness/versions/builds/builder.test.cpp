@@ -215,8 +215,8 @@ TEST_F(Builds, ArePrunedOldestFirstUnlessClaimed) {
   for (const char name : {'a', 'b', 'c', 'd'}) EXPECT_EQ(fs::exists(folder_of(name)), name != 'b') << name;
 }
 
-// A default such as -O2 only holds if CFLAGS isn't set.
-TEST_F(Builds, AddTheirFlagsToTheProjectsOwn) {
+// A default such as -O2 only applies if CFLAGS isn't set.
+TEST_F(Builds, AddFlagsWithoutReplacingTheProjectsFlags) {
   commit({{"Makefile",
            "CFLAGS ?= -O2\n-include settings.mk\ntool: tool.c\n\t$(CC) $(CFLAGS) -c tool.c\n\t$(CC) tool.o -o tool\n"},
           {"configure", "echo \"CFLAGS = ${CFLAGS--O2}\" > settings.mk\n"},
@@ -235,7 +235,7 @@ TEST_F(Builds, AddTheirFlagsToTheProjectsOwn) {
   }
 }
 
-// The other build calls its compilers through scripts that this one would overwrite.
+// The other build calls its compilers through scripts that this build would overwrite.
 TEST_F(Builds, TouchNothingWhileAnotherOneRuns) {
   commit({{"Makefile", makefile}, {"tool.c", main_of("\"text\"")}});
   Config config;

@@ -16,13 +16,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// Only compilers write these files, and they never do that in a copy. They're most of a build folder's size.
+// Only compilers write these files, and nothing is compiled in a copy. They make up most of a build folder's size.
 bool is_compiler_output(const fs::path& path, const ManifestEntry& entry) {
   static const std::set<std::string> endings = {".a", ".dwo", ".gch", ".o", ".pch", ".rlib", ".rmeta"};
   return !entry.is_tracked && endings.contains(path.extension());
 }
 
-// On Btrfs, XFS and ZFS, both files share their blocks until one of them is written.
+// On Btrfs, XFS and ZFS, the two files share their blocks until one of them is modified.
 bool make_reflink(const fs::path& from, const fs::path& to) {
   const int in = open(from.c_str(), O_RDONLY | O_CLOEXEC);
   const int out = open(to.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);

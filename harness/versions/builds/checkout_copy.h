@@ -8,7 +8,8 @@
 
 namespace harness {
 
-// An earlier copy of the same folder. Object files that haven't changed since are shared with it.
+// An earlier copy of the same folder. Object files that haven't changed since are hard-linked from it instead of being
+// copied.
 struct EarlierCopy {
   std::filesystem::path folder = {};
   Manifest manifest = {};

@@ -1,5 +1,6 @@
 // Lets `init` build the work tree in the folder where commits are built, and with their flags, so that the first gate
-// only compiles what has changed since. builder.cpp implements it, with the steps of every other build.
+// only compiles what has changed since. builder.cpp implements this interface, using the same steps as for any other
+// build.
 #pragma once
 
 #include <functional>
@@ -18,8 +19,8 @@ class FirstBuild {
   // Runs build commands, and copies their outputs to the work tree. Returns whether both steps succeeded.
   virtual bool run(const std::vector<std::string>& commands) = 0;
 
-  // Hands the folder over to commits that are built with these commands. They must compile each file exactly as the
-  // commands of run() did, because the object files are reused.
+  // Hands the folder over to commits that are built with these commands. The commands must compile each file exactly as
+  // those passed to run() did, because the object files are reused.
   virtual void keep_for(const std::vector<std::string>& commands) = 0;
 };
 

@@ -1,5 +1,5 @@
-// Notes next to a checkout whether it was built with line tables. Build tools don't notice that this flag changes, and
-// objects with and without them would give the versions different sizes.
+// Records, in a file next to a checkout, whether the checkout was built with line tables. Build tools don't notice when
+// this flag changes, and mixing objects with and without line tables would give the versions different sizes.
 #pragma once
 
 #include <algorithm>

@@ -45,7 +45,7 @@ Manifest scan_checkout(const fs::path& root, const std::set<std::string>& tracke
     } else if (S_ISREG(info.st_mode)) {
       entry.bytes = std::uint64_t(info.st_size);
       entry.modified_ns = nanoseconds_of(info.st_mtim);
-      // Archivers set the modification time as they like, but the status change time can't be set.
+      // Archivers can set any modification time, but the status change time can't be set.
       entry.changed_ns = nanoseconds_of(info.st_ctim);
       const auto known = earlier.find(path);
       const bool is_untouched = known != earlier.end() && known->second.changed_ns == entry.changed_ns &&

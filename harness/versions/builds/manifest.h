@@ -14,8 +14,8 @@ namespace harness {
 struct ManifestEntry {
   enum class Type : char { file = 'f', folder = 'd', link = 'l' };
   Type type = Type::file;
-  bool is_tracked = false;  // Otherwise, the build made it.
-  std::string hash = {};    // It covers the content and the executable bit, or a symlink's target.
+  bool is_tracked = false;  // If false, the build created the file.
+  std::string hash = {};    // covers the content and the executable bit, or a symlink's target
   std::uint64_t bytes = 0;
   std::int64_t modified_ns = 0, changed_ns = 0;
 };
@@ -32,7 +32,7 @@ Manifest scan_checkout(const std::filesystem::path& root, const std::set<std::st
 std::string manifest_file(const std::filesystem::path& folder);
 void write_manifest(const Manifest& manifest, const std::filesystem::path& folder);
 std::optional<Manifest> read_manifest(const std::filesystem::path& folder);
-// Returns the size of all files without reading the whole manifest.
+// Returns the total size of the files without reading the whole manifest.
 std::uint64_t manifest_bytes(const std::filesystem::path& folder);
 
 // Returns the paths that only one version has, or that differ.

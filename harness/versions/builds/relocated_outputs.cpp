@@ -18,13 +18,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// This is much faster than std::string::find in hundreds of megabytes.
+// This is much faster than std::string::find when searching hundreds of megabytes.
 std::size_t find_bytes(const std::string& bytes, std::string_view wanted, std::size_t begin = 0) {
   const void* const found = memmem(bytes.data() + begin, bytes.size() - begin, wanted.data(), wanted.size());
   return found == nullptr ? std::string::npos : std::size_t(static_cast<const char*>(found) - bytes.data());
 }
 
-// Returns the path from cargo's folder to the file, or an empty one if the file lies elsewhere.
+// Returns the path from cargo's folder to the file, or an empty path if the file is outside that folder.
 fs::path path_in_cargo_folder(const fs::path& file, const Manifest& manifest) {
   for (fs::path folder = file.parent_path(); !folder.empty(); folder = folder.parent_path()) {
     if (manifest.contains(folder / ".rustc_info.json")) return file.lexically_relative(folder);
@@ -44,7 +44,7 @@ bool is_only_for_build_tools(const fs::path& file, const Manifest& manifest) {
   for (const char* folder : {".git", "CMakeFiles", "meson-info", "meson-logs", "meson-private"}) {
     if (has_part(file, folder)) return true;
   }
-  // Programs lie directly in target/release, and build scripts write to folders called "out".
+  // Programs are placed directly in target/release, and build scripts write to folders called "out".
   const fs::path inside = path_in_cargo_folder(file, manifest);
   return std::distance(inside.begin(), inside.end()) > 2 && !has_part(inside, "out");
 }

@@ -14,12 +14,13 @@ namespace harness {
 std::optional<std::string> with_moved_root(std::string bytes, const std::filesystem::path& from,
                                            const std::filesystem::path& to);
 
-// Copies the programs, libraries and data that a build made, without the files that only build tools need. Files that
-// exist already stay, unless they're machine code. Returns false, and adds nothing, if a file can't be moved.
+// Copies the programs, libraries and data that a build produced, except for the files that only build tools need.
+// Existing files are kept, unless they're machine code. Returns false, and adds nothing, if a file can't be relocated.
 bool copy_products(const std::filesystem::path& from, const Manifest& manifest, const std::filesystem::path& to);
 
-// Copies cargo's folders with the times of their files to a fresh checkout, in which cargo then only compiles the
-// project's own packages. Returns false, and adds nothing, if there are none or they can't be moved.
+// Copies cargo's folders to a fresh checkout, preserving modification times, so that cargo only has to compile the
+// project's own packages there. Returns false, and adds nothing, if there are no such folders or they can't be
+// relocated.
 bool copy_cargo_folders(const std::filesystem::path& from, const Manifest& manifest, const std::filesystem::path& to);
 
 }  // namespace harness

@@ -50,7 +50,7 @@ bool is_written_by_init(const fs::path& file) {
 bool is_managed_by_its_tool(const std::string& folder, const Manifest& now) {
   const fs::path path = folder;
   const std::string name = path.filename();
-  // CMake's FetchContent downloads into these, and does so again if the address or the tag changes.
+  // CMake's FetchContent downloads into these folders, and downloads again if the URL or the tag changes.
   const bool is_download = path.parent_path().filename() == "_deps" && !name.ends_with("-build");
   return name == "node_modules" || is_download || now.contains(folder + "/.rustc_info.json");
 }
@@ -70,7 +70,7 @@ bool is_tracked_in(const Manifest& manifest, const std::string& path) {
   return found != manifest.end() && found->second.is_tracked;
 }
 
-// Ninja's own rules name these files, and their effect shows in the commands.
+// Ninja's rules list these files, and any effect that they have is visible in the build commands.
 bool is_known_to_ninja(const fs::path& file) {
   static const std::set<std::string> endings = {".build", ".c",  ".cc",    ".cmake",  ".cpp",
                                                 ".cxx",   ".in", ".ninja", ".options"};

@@ -1,5 +1,6 @@
-// Commits are built in one folder, one after the other, but each build has to equal a fresh one. Build tools notice
-// edited sources. They don't notice a new default of a cached option, or an output that no rule makes any more.
+// Commits are built in one folder, one after the other, but each build has to give the same result as a clean build.
+// Build tools notice edited sources. They don't notice a new default of a cached option, or an output that no rule
+// produces any more.
 #pragma once
 
 #include <filesystem>
@@ -12,12 +13,13 @@ namespace harness {
 // sources. Any other file may affect the build's configuration, and so may a source that a configure check names.
 bool only_sources_differ(const std::filesystem::path& root, const Manifest& before, const Manifest& now);
 
-// Removes all build outputs below `root`, except those that their tool checks against its command and inputs: Ninja's
-// objects, cargo's folder, and installed or downloaded packages.
+// Removes all build outputs below `root`, except those that a tool itself checks against their command and inputs:
+// Ninja's objects, cargo's folder, and installed or downloaded packages.
 void remove_configured_outputs(const std::filesystem::path& root, const Manifest& now);
 
 // Forces sources that name a changed file to be recompiled, because dependency files don't show `.incbin "table.bin"`,
-// a build script's input, or a new header that shadows another. If a Ninja command names one, everything is recompiled.
+// a build script's input, or a new header that shadows another. If a Ninja command names a changed file, everything is
+// recompiled.
 void outdate_hidden_dependents(const std::filesystem::path& root, const Manifest& before, const Manifest& now);
 
 // Restores the modification times of generated sources whose text didn't change, so that they aren't recompiled.

@@ -32,7 +32,7 @@ struct CompilationUnit {
 std::string with_blanks(std::string text) {
   std::replace_if(
       text.begin(), text.end(), [](char c) { return c == '\n' || c == '\r' || c == '\t'; }, ' ');
-  // A build that `init` has relocated has paths that are padded with slashes.
+  // After `init` has relocated a build, its paths are padded with slashes.
   text.erase(std::unique(text.begin(), text.end(), [](char a, char b) { return a == '/' && b == '/'; }), text.end());
   return text + ' ';
 }
@@ -83,8 +83,8 @@ fs::path build_root(const fs::path& program) {
   return program.parent_path();
 }
 
-// Reads the dependency files that compilers write for make and cargo: "main.o: main.cpp parse.h". Those of other
-// programs are in the same folders, so a C or C++ unit only counts if `program` contains the name of its source.
+// Reads the dependency files that compilers write for make and cargo: "main.o: main.cpp parse.h". The same folders hold
+// the dependency files of other programs, so a C or C++ unit only counts if `program` contains the name of its source.
 std::vector<CompilationUnit> units_of_depfiles(const fs::path& program, const std::string& bytes) {
   std::vector<CompilationUnit> units;
   std::error_code error;
@@ -121,11 +121,12 @@ class StalenessCheck {
   }
 
  private:
-  // A Go program contains the names of its files, and a jar those of its classes. Every build rewrites them.
+  // A Go program contains the names of its files, and a jar contains the names of its classes. Every build rewrites the
+  // program or jar.
   bool is_built_from(const std::string& path, std::int64_t changed) {
     const std::string full_path = root_ + "/" + path, extension = fs::path(path).extension();
     if (extension == ".go") {
-      const bool may_be_new = !path.ends_with("_test.go");  // or has no function, so its name is absent
+      const bool may_be_new = !path.ends_with("_test.go");  // Files that are new or have no functions aren't named.
       return contains_text(bytes(), full_path) ||
              (may_be_new && names_file_in(fs::path(full_path).parent_path().string() + "/"));
     }
@@ -182,7 +183,8 @@ class StalenessCheck {
     return std::any_of(visited_->begin(), visited_->end(), [&](const std::string& one) { return differs(one, path); });
   }
 
-  // Reads from the reflog the commits that were checked out since the build, and the one at the time of the build.
+  // Reads the reflog to find the commit that was checked out at the time of the build, and all commits checked out
+  // since.
   void read_visited(std::int64_t built_ns) {
     visited_.emplace();
     std::istringstream lines(

@@ -27,7 +27,7 @@ class StaleProgram : public testing::Test {
     const ShellResult result = shell(line, project.root());
     ASSERT_EQ(result.exit, 0) << result.output << result.errors;
   }
-  // Sets the time in the future, so that no test has to wait for the clock.
+  // Sets the file's modification time to the future, so that no test has to wait for the clock.
   void change_in_an_hour(const std::string& path) const {
     fs::last_write_time(fs::path(project.root()) / path, fs::file_time_type::clock::now() + std::chrono::hours(1));
   }

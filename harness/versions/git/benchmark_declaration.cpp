@@ -86,7 +86,7 @@ std::string declaration_of(const std::string& benchmark, const std::string& fold
   for (const std::string& pattern : patterns(benchmark)) pattern_options.push_back(" -e " + quoted(pattern));
   ShellResult found = search(fmt::format("{}", fmt::join(pattern_options, "")));
   const auto is_unique = [&] { return found.exit == 0 && found.output.find('\n') == found.output.npos; };
-  // If several lines match, the likeliest pattern with any match decides.
+  // If several lines match, use the most likely pattern that has any match.
   for (std::size_t i = 0; i < pattern_options.size() && found.exit == 0 && !is_unique(); ++i) {
     const ShellResult matches = search(pattern_options[i]);
     if (matches.exit == 1) continue;

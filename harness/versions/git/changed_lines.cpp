@@ -10,12 +10,12 @@
 namespace harness {
 namespace {
 
-// Reads the path of a line such as "+++ b/src/a.cpp". git ends it with a tab if it contains a space.
+// Reads the path of a line such as "+++ b/src/a.cpp". git appends a tab if the path contains a space.
 std::string path_in_diff_header(const std::string& line, std::string_view prefix) {
   return line.starts_with(prefix) ? trimmed(std::string_view(line).substr(prefix.size()), "\t") : "";
 }
 
-// Returns the Sørensen-Dice coefficient of the pairs of characters: 1 for equal texts, 0 for unrelated ones.
+// Returns the Sørensen-Dice coefficient of the two lines' bigrams: 1 for equal texts, 0 for unrelated ones.
 double similarity_of_lines(const std::string& a, const std::string& b) {
   const auto pairs_of = [](std::string_view text) {
     std::set<std::string_view> pairs;

@@ -10,7 +10,7 @@
 
 namespace harness {
 
-// Paths are those of the new version, from the root of the repository.
+// Paths refer to the new version, and are relative to the root of the repository.
 class ChangedLines {
  public:
   struct Line {

@@ -19,7 +19,7 @@ std::string checked_output(const ShellResult& result, const std::string& folder,
 std::string checked_git(const std::string& arguments, const std::string& folder, const std::string& action,
                         const Environment& added = {});
 
-// Runs git with paths on its standard input, each followed by a NUL. They may be too many for a command line.
+// Runs git with paths on its standard input, each followed by a NUL. There may be too many for a command line.
 ShellResult git_with_paths(const std::string& arguments, const std::vector<std::string>& paths,
                            const std::string& folder, const Environment& added = {});
 

@@ -11,7 +11,7 @@ struct CommitName {
   std::string subject, author;
 };
 
-// Looks up many full hashes with one git call in the repository that contains `folder`. Unknown ones are omitted.
+// Looks up many full hashes with one git call in the repository that contains `folder`. Unknown hashes are omitted.
 std::vector<CommitName> commit_names(const std::string& folder, const std::vector<std::string>& ids);
 
 // Adds the commit's subject and author to a build's JSON details, from which the store fills its columns. The details

@@ -40,8 +40,8 @@ std::vector<std::string> remote_default_branches(const std::string& root) {
   return found;
 }
 
-// Returns the branches that this one may have started from: the local default branch, and that of each remote, because
-// a fork's copy can be older than the project's. These are full ref names, and some may not exist.
+// Returns the branches that the current branch may have started from: the default branches of this clone and of each
+// remote, because a fork's copy can be older than the project's. These are full ref names, and some might not exist.
 std::vector<std::string> candidate_branches(const std::string& root) {
   std::vector<std::string> found = remote_default_branches(root);
   std::set<std::string> names;
@@ -64,10 +64,10 @@ std::vector<std::string> candidate_branches(const std::string& root) {
   return found;
 }
 
-// The branch that this one tracks.
+// The branch that the current branch tracks.
 struct Upstream {
   std::string branch;    // "" if there's none
-  bool is_copy = false;  // It's only a pushed copy of this branch, and doesn't show where the branch began.
+  bool is_copy = false;  // a pushed copy of the current branch, which doesn't show where that branch began
 };
 
 Upstream upstream_of(const std::string& root) {
@@ -80,7 +80,7 @@ Upstream upstream_of(const std::string& root) {
   if (name.empty() || name.starts_with("refs/heads/")) return {name};
   // Some people push a branch under a longer name, such as mei/feature.
   if (remote_name.ends_with(branch.substr(branch.rfind('/')))) return {name, true};
-  // Under any other name, it's a copy if the newest commit in common was made on this branch.
+  // Under any other name, the upstream is a copy if the newest common commit was made on the current branch.
   const std::string common = git("merge-base HEAD " + harness::quoted(name), root).output;
   const char* const made_here = "log -g -E --grep-reflog='^(commit|rebase|cherry-pick|revert)' --format=%H ";
   return {name, !common.empty() && git(made_here + quoted(branch), root).output.find(common) != std::string::npos};
@@ -122,9 +122,9 @@ struct ForkPoint {
   std::int64_t behind = 0;     // commits on the branch since then
 };
 
-// Finds the commit where HEAD left these branches. If there are several, it takes the one after which HEAD has the
-// fewest commits. If HEAD left several copies there, it takes the newest, since only that one may have what was
-// squashed since then.
+// Finds the commit where HEAD forked from these branches. If there are several fork points, picks the one closest to
+// HEAD. If several branches share that fork point, picks the most up-to-date branch, because the others may lack
+// commits that were squash-merged since.
 std::optional<ForkPoint> newest_fork_point(const std::string& root, const std::vector<std::string>& branches,
                                            const std::string& head) {
   std::optional<ForkPoint> newest, here;
@@ -132,7 +132,7 @@ std::optional<ForkPoint> newest_fork_point(const std::string& root, const std::v
     if (git("rev-parse --verify --quiet " + quoted(branch), root).exit != 0) continue;
     const ShellResult base = git("merge-base HEAD " + quoted(branch), root);
     if (base.exit != 0) continue;
-    if (base.output == head && branch.starts_with("refs/heads/")) {  // It may not be pushed yet.
+    if (base.output == head && branch.starts_with("refs/heads/")) {  // HEAD might not be pushed yet.
       here = ForkPoint{branch, head};
       continue;
     }
@@ -167,7 +167,7 @@ std::string last_merged_commit(const std::string& root, const ForkPoint& start) 
 
 constexpr const char* clone_is_shallow = "this clone is shallow; fetch the rest: git fetch --unshallow";
 
-// A clone of a single branch knows no other, so git can't set its default branch before it's fetched.
+// A single-branch clone has no other branches, so git can't set the default branch until that branch is fetched.
 std::string why_no_default(const std::string& root, bool is_shallow) {
   if (is_shallow) return clone_is_shallow;
   const bool has_origin = git("config remote.origin.url", root).exit == 0;

@@ -10,12 +10,14 @@ struct DefaultBase {
   std::string remark;  // "", or the reason why less than a whole branch is judged
 };
 
-// Finds the commit where HEAD left the target branch that a CI names, or else the default branch, whatever its name. If
-// the remotes and this clone have several copies, the one that HEAD left last counts. The current branch's upstream
-// counts instead if HEAD left it even later, as in a stack, or if there's no default branch; then main and master. If
-// the branch that was found already has the first commits of this one in another form, such as squashed, they aren't
-// judged again. On that branch itself, or if there is none, the result is the commit before HEAD, or HEAD if the work
-// tree `is_changed`.
+// Finds the commit where HEAD forked from the target branch that the CI names, or else from the default branch,
+// whatever its name. If the remotes and this clone have several copies of that branch, the most recent fork point is
+// used. The current branch's upstream is used instead if HEAD forked from it even later, as with stacked branches, or
+// if there's no default branch; main and master are tried after that.
+//
+// If the chosen branch already has the first commits of the current branch in another form, for example squashed, those
+// commits aren't judged again. If HEAD is on the chosen branch, or no branch is found, the result is the commit before
+// HEAD, or HEAD itself if the work tree `is_changed`.
 DefaultBase default_base(const std::string& root, bool is_changed);
 
 }  // namespace harness

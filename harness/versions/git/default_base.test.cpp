@@ -10,7 +10,7 @@
 namespace harness {
 namespace {
 
-// The tests may run in a CI, which names the branch of another project.
+// The tests may run in a CI, whose variables name a branch of another repository.
 [[maybe_unused]] const bool is_outside_of_a_ci = [] {
   for (const char* variable :
        {"CI_MERGE_REQUEST_TARGET_BRANCH_SHA", "CI_MERGE_REQUEST_DIFF_BASE_SHA", "CI_MERGE_REQUEST_TARGET_BRANCH_NAME",
@@ -21,7 +21,7 @@ namespace {
 
 const std::string commit = "-c user.name=t -c user.email=t@example.org commit --quiet --allow-empty -m ";
 
-TEST(DefaultBase, IsWhereTheBranchLeftTheDefaultOne) {
+TEST(DefaultBase, IsTheForkPointFromTheDefaultBranch) {
   struct Case {
     const char* name;
     std::vector<std::string> commands;  // git commands, run after three commits on a branch of develop
@@ -138,7 +138,7 @@ TEST(DefaultBase, SkipsCommitsThatWereSquashMerged) {
   EXPECT_EQ(base_of_second().remark, "only the last commit is judged: main has the changes of this branch already");
 }
 
-TEST(DefaultBase, IsWhereTheBranchLeftTheOneThatItTracks) {
+TEST(DefaultBase, IsTheForkPointFromTheUpstreamBranch) {
   const Project project;
   project.git("checkout --quiet -B main");
   project.git("checkout --quiet -b first");
@@ -175,7 +175,7 @@ TEST(DefaultBase, IsWhereTheBranchLeftTheOneThatItTracks) {
   }
 }
 
-TEST(DefaultBase, IsWhereTheBranchLeftTheOneThatACiNames) {
+TEST(DefaultBase, IsTheForkPointFromTheCiTargetBranch) {
   const Project project;
   project.git("checkout --quiet -B main");
   project.git("update-ref refs/remotes/origin/main HEAD");

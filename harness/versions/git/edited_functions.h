@@ -23,7 +23,7 @@ class EditedFunctions {
   const std::vector<std::string>& names() const { return names_; }
 
   // Sorts the changed functions that a benchmark reaches. Edited functions come first, including inlined ones that have
-  // no code of their own, then the project's other functions, and finally those of the standard library.
+  // no machine code of their own, then the project's other functions, and finally those of the standard library.
   std::vector<std::string> likeliest_first(const std::vector<std::string>& changed) const;
 
  private:

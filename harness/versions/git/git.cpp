@@ -26,7 +26,8 @@ std::string locate_repository(const std::string& folder, const Environment& adde
 }
 
 // Returns the absolute GIT_DIR and GIT_WORK_TREE that our own environment selects. Git also sets GIT_DIR for hooks, but
-// without the work tree, so every folder would count as the top level. There, git finds the same repository unaided.
+// without the work tree, so every folder would count as the top level. In that case nothing is returned, because git
+// finds the same repository by itself.
 Environment repository_from_environment(const std::string& folder) {
   Environment named;
   for (const char* name : {"GIT_DIR", "GIT_WORK_TREE"}) {

@@ -1,5 +1,5 @@
-// Runs git for programs: neither the user's display settings nor the variables that git sets for its hooks change the
-// output. Settings that decide which files a checkout has still apply.
+// Runs git so that its output can be parsed: neither the user's display settings nor the variables that git sets for
+// its hooks affect the output. Settings that determine which files a checkout has still apply.
 #pragma once
 
 #include <map>
@@ -12,7 +12,7 @@ namespace harness {
 
 using Environment = std::map<std::string, std::string>;
 
-// If git() gets this, a partial clone doesn't fetch each missing commit or file from its remote.
+// Pass this to git() to stop a partial clone from fetching each missing commit or file from its remote.
 inline const Environment not_fetching = {{"GIT_NO_LAZY_FETCH", "1"}};
 
 // Whether `name` is a commit's hash, or at least 7 digits of one.
@@ -25,18 +25,18 @@ struct Clone {
 };
 
 // Runs git in `folder` ("" = here), with `arguments` that the caller has quoted for the shell. Unless `added` names a
-// repository, git uses that of the user's $GIT_DIR, or else the one around the folder.
+// repository, git uses the repository in the user's $GIT_DIR, or else the repository that contains the folder.
 ShellResult git(const std::string& arguments, const std::string& folder, const Environment& added = {},
                 double limit_s = 3600, Command::Keep kept = Command::Keep::end);
 
-// Splits the output of git's option -z, which ends each name or record with a NUL.
+// Splits the output of git's -z option, which ends each name or record with a NUL.
 std::vector<std::string> split_at_nul(const std::string& output);
 
 // Returns git's own explanation of a failure, with the command that it suggests.
 std::string git_reason(const ShellResult& result);
 
-// Returns variables with which git reads the objects of `clone`, but writes new ones to `own_objects`, even those that
-// a partial clone fetches.
+// Returns environment variables that make git read the objects of `clone`, but write all new objects to `own_objects`,
+// including those that a partial clone fetches.
 Environment borrowing(const Clone& clone, const std::string& own_objects);
 
 }  // namespace harness

@@ -116,7 +116,7 @@ TEST(Git, SupportsSha256Repositories) {
   EXPECT_EQ(checked_out(project, other, "", "main.cpp"), "int main() { return 1; }\n");
 }
 
-TEST(Git, AHookSeesTheRepositoryThatItIsIn) {
+TEST(Git, FindsTheRightRepositoryInsideAHook) {
   const Project project;
   const fs::path linked = project.folder / "linked";
   project.write("tree/bench/bench.toml", "");
@@ -152,7 +152,7 @@ TEST(Git, AnErrorIncludesGitsReasonAndAdvice) {
   }
 }
 
-TEST(Git, ASubmoduleIsCheckedOutWithItsOwnGit) {
+TEST(Git, ASubmoduleIsCheckedOutWithItsOwnRepository) {
   const Project project;
   project.git("clone --quiet . ../library");
   project.git("-c protocol.file.allow=always submodule --quiet add " + quoted((project.folder / "library").string()) +
@@ -208,7 +208,7 @@ TEST(Git, ASubmoduleIsCheckedOutWithItsLocalChanges) {
   EXPECT_EQ(checked_out(project, project.root(), "HEAD", "my lib/inner/main.cpp"), "int main() {}\n");
 }
 
-TEST(Git, ChangesOutsideOfASparseCheckoutCount) {
+TEST(Git, IncludesChangesOutsideASparseCheckout) {
   const Project project;
   for (const char* name : {"edited", "left out"}) project.write(fs::path("tree/out") / name, name);
   project.git("add --all");

@@ -31,7 +31,7 @@ IgnoreRules ignore_rules_of(const std::string& root, const std::string& commit) 
   return rules;
 }
 
-// Git only reads ignore rules from a work tree, so create one that contains nothing else.
+// Git only reads ignore rules from a work tree, so create a work tree that contains nothing else.
 std::vector<std::string> ignored_by_rules(const IgnoreRules& rules, const std::vector<std::string>& paths,
                                           const std::string& root, const std::string& git_folder) {
   const TemporaryFolder tree;

@@ -1,5 +1,5 @@
-// Finds the files of a work tree that git ignored before somebody edited the rules. They may be secrets, notes or data
-// that exist nowhere else, so an optimisation loop must neither commit nor remove them.
+// Finds the files of a work tree that git ignored before the ignore rules were edited. These files may be secrets,
+// notes or data that exist nowhere else, so an optimisation loop must neither commit nor remove them.
 #pragma once
 
 #include <set>
@@ -11,10 +11,10 @@ namespace harness {
 // Paths are relative to the root of the work tree. A nested repository's path ends with a slash, as git lists it.
 class IgnoredFiles {
  public:
-  // `git_folder` is the git directory of this work tree. The .gitignore files of each of the `commits` count.
+  // `git_folder` is the git directory of this work tree. The .gitignore files of all `commits` are applied.
   IgnoredFiles(std::string root, std::string git_folder, std::vector<std::string> commits);
 
-  // Returns those of the paths that one of the commits ignores, or that the last remember() recorded.
+  // Returns the `paths` that are ignored in one of the commits, or were recorded by the last call to remember().
   std::set<std::string> among(const std::vector<std::string>& paths) const;
 
   // Records the files that git ignores now, and `extra_files`. This covers rules that aren't in any commit, such as

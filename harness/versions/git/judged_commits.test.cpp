@@ -19,7 +19,7 @@ TEST(JudgedCommits, ExcludeThePullRequestsMergeCommit) {
   const std::string first = committed(project, "Count faster");
   project.git("checkout --quiet --detach " + start);
   const std::string main = committed(project, "Meanwhile");
-  // This merges like GitHub: the first parent is the target.
+  // Merges as GitHub does: the first parent is the target branch.
   const auto merged_with = [&](const std::string& tip) {
     project.git("checkout --quiet --detach " + main);
     project.git("-c user.name=GitHub -c user.email=t@example.org merge --quiet --no-ff -m 'Merge " + tip + " into " +

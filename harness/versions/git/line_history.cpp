@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-// Each line of a patch begins with a sign or a word, so only those of commits are hashes.
+// Every line of a patch begins with a symbol or a word, so a line that consists of a hash always names a commit.
 std::vector<std::string> hashes_printed_by(const std::string& arguments, const std::string& folder, double limit_s) {
   const ShellResult result = git(arguments, folder, not_fetching, limit_s, Command::Keep::whole);
   std::vector<std::string> hashes;

@@ -6,11 +6,12 @@
 
 namespace harness {
 
-// Returns the full hashes of the commits that `head` has and `base` hasn't, oldest first and without merges.
+// Returns the full hashes of the commits that are in `head` but not in `base`, oldest first and without merges.
 std::vector<std::string> branch_commits(const std::string& folder, const std::string& base, const std::string& head);
 
-// Returns those that edit a line of `head`, and any merge that does. `file` begins at the root of the repository, which
-// `folder` has to be. Returns none if git fails, or takes longer than `limit_s`.
+// Returns the commits between `base` and `head`, including merges, that edit the given line of `head`. `folder` must be
+// the root of the repository, and `file` is relative to it. Returns an empty list if git fails, or takes longer than
+// `limit_s`.
 std::vector<std::string> commits_editing_line(const std::string& folder, const std::string& base,
                                               const std::string& head, const std::string& file, int line,
                                               double limit_s);

@@ -38,7 +38,7 @@ class PaddingObject {
   }
 
   void add_padding(std::size_t number, std::size_t bytes) {
-    // The number makes each section unique, or --icf would merge them.
+    // The number makes each section unique, because --icf would otherwise merge the sections.
     std::string content(bytes < sizeof number ? bytes + cache_line_bytes : bytes, '\0');
     std::memcpy(content.data(), &number, sizeof number);
     Elf64_Sym symbol{};

@@ -20,7 +20,7 @@ bool builds_webassembly(const std::string& command) {
 }
 
 void remove_line_tables(std::map<std::string, std::string>& variables) {
-  // Without section_flags, the flags are all the user's own.
+  // If section_flags is absent, all the flags came from the user.
   for (auto& [name, flags] : variables) {
     const bool are_ours = flags.starts_with(line_tables_flag) && flags.find(section_flags) != std::string::npos;
     if ((name == "CFLAGS" || name == "CXXFLAGS") && are_ours) flags.erase(0, std::string_view(line_tables_flag).size());

@@ -26,7 +26,7 @@ namespace fs = std::filesystem;
 // are saved together with the environment variables that it reads.
 //
 // Go's linker can't put functions at an offset in their cache lines. So layouts keep the project's own alignment, and
-// each order gives each function a random one of its possible offsets. Only the original is aligned to 64 bytes.
+// each order puts each function at one of its possible offsets at random. Only the original is aligned to 64 bytes.
 constexpr const char* go_script = R"(#!/bin/sh
 keep() {
   id= packages= left=$#
@@ -97,9 +97,10 @@ fi
 exit 0
 )";
 
-// Cargo calls Rust's compiler through this script, and through the user's own wrapper, such as sccache. RUSTFLAGS would
-// replace the flags in a project's .cargo/config.toml. Only the project's own crates get line tables, and not if they
-// have debug information already, are stripped, or only serve the build. Cargo strips debug information by default.
+// Cargo calls Rust's compiler through this script, and then through the user's own wrapper, such as sccache. RUSTFLAGS
+// isn't used because it would replace the flags in a project's .cargo/config.toml. Only the project's own crates get
+// line tables, unless they already have debug information, are stripped, or are only used during the build. Cargo
+// strips debug information by default.
 constexpr const char* rust_script = R"(#!/bin/sh
 case $SWARMPERF_CFLAGS:$* in
   *align-all-functions*) ;;
@@ -119,8 +120,8 @@ void write_script(const fs::path& file, const std::string& text) {
   fs::permissions(file, fs::perms::owner_all);
 }
 
-// Finds the compilers in PATH, also as gcc-12 or aarch64-linux-gnu-g++. A configure script takes the first one that it
-// finds, so a script of ours for a missing compiler would mislead it.
+// Finds the compilers in PATH, including names such as gcc-12 or aarch64-linux-gnu-g++. A configure script uses the
+// first compiler that it finds, so a wrapper for a missing compiler would mislead it.
 std::set<std::string> installed_compilers() {
   static const std::regex names(R"((.+-)?(cc|c\+\+|gcc|g\+\+|clang|clang\+\+)(-[\d.]+)?)");
   std::set<std::string> found;
@@ -157,7 +158,7 @@ std::string link_inputs_id(const std::string& program, Linker linker) {
   return output.substr(0, output.find(is_go ? '/' : ' '));
 }
 
-// Whether layouts.h can find out the build's link commands. A CMake preset usually chooses Ninja.
+// Whether layouts.h can determine the build's link commands. A CMake preset usually chooses Ninja.
 bool exposes_link_commands(const std::vector<std::string>& commands, const std::string& cmake_generator) {
   static const std::regex by_ninja(R"(\b([Nn]inja|meson|preset)\b|-GNinja)");
   return std::ranges::any_of(commands, [&](const std::string& command) {
@@ -166,7 +167,7 @@ bool exposes_link_commands(const std::vector<std::string>& commands, const std::
   });
 }
 
-// Whether the suite starts an interpreter or a script, which have no layouts.
+// Whether the suite starts an interpreter or a script, neither of which has layouts.
 bool starts_interpreter(const SuiteSpec& suite) {
   static const std::regex script(R"([^/]*|/.*|.*\.(sh|py|m?js))");
   return !language_of(suite.kind).is_linked || std::regex_match(program_path(suite.command), script);

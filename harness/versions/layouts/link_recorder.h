@@ -1,6 +1,6 @@
 // Records the inputs of each link, so that layouts.h can relink a program with its functions in another order. Ninja
-// reports its link commands, but make, cargo and the go tool don't, and some delete the linker's inputs. They're
-// therefore made to call the linker through wrapper scripts that save those inputs.
+// reports its link commands, but make, cargo and the go tool don't, and some delete the linker's inputs. These tools
+// are therefore made to call the linker through wrapper scripts that save those inputs.
 //
 // The compiler wrappers also add the flags of layout_flags.h, because many Makefiles and configure scripts have a
 // default such as -O2 that only applies if CFLAGS isn't set.
@@ -15,8 +15,8 @@ namespace harness {
 
 struct Config;
 
-// Replaces section_flags in these variables with fixed_alignment_flags, unless the build's code will get layouts. It
-// won't if an interpreter loads it, or if its link commands can't be recorded.
+// Replaces section_flags in these variables with fixed_alignment_flags, unless the build's code will get layouts. Code
+// gets no layouts if an interpreter loads it, or if its link commands can't be recorded.
 void align_unless_relinked(std::map<std::string, std::string>& variables, const Config& config);
 
 class LinkRecorder {

@@ -141,7 +141,7 @@ TEST(LinkRecorder, ReusesTheLinkInputsOfAnEarlierBuild) {
   }
 }
 
-// A configure script takes the first one that it finds.
+// A configure script takes the first compiler that it finds.
 TEST(LinkRecorder, WritesNoWrapperForAMissingCompiler) {
   const Project project;
   project.write("programs/g++-12", "");
@@ -153,7 +153,7 @@ TEST(LinkRecorder, WritesNoWrapperForAMissingCompiler) {
   EXPECT_FALSE(fs::exists(project.folder / "tree.links/bin/gcc"));
 }
 
-TEST(LinkRecorder, LeavesCMakesCommandsAloneInABuildThatAlsoHasOthers) {
+TEST(LinkRecorder, LeavesCMakeCommandsAloneInAMixedBuild) {
   const Project project;
   const LinkRecorder watch(project.root(), {"cmake -B build", "(cd lib; make)"});
   const std::map<std::string, std::string> before = {{"CFLAGS", "-O1"}};

@@ -39,8 +39,9 @@ std::set<std::string> called_back(const std::string& executable, const std::vect
   return found;
 }
 
-// Finds the static library of the build that `word`, such as -lz, takes from the folder of an -L option. Returns its
-// path from `folder`, or "" if there is none. Shared libraries are among those that the program loads.
+// Resolves `word`, such as -lz, to a static library of this build, by searching the folders of the -L options. Returns
+// the library's path relative to `folder`, or "" if there is none. Shared libraries are handled later, with the other
+// libraries that the program loads.
 std::string static_library(const std::string& word, const std::vector<std::string>& words, const std::string& folder,
                            const std::string& root) {
   const bool is_file = word.starts_with("-l:");

@@ -9,11 +9,12 @@
 
 namespace harness {
 
-// `executable` is an absolute path, built in the checkout `root` by Ninja, which provides the link command. If the code
-// can't be analysed, the record has the reason.
+// `executable` is an absolute path, and the file was built in the checkout `root` by Ninja, which provides the link
+// command. If the code can't be analysed, the record gives the reason.
 CodeRecord code_of(const std::string& executable, const std::string& root);
 
-// The same for a program that make or cargo linked. lld packed all link inputs into the tar file `inputs` (layouts.h).
+// Does the same for a program that make or cargo linked. `inputs` is the tar file into which lld packed all link inputs
+// (layouts.h).
 CodeRecord code_in(const std::string& inputs, const std::string& executable, const std::string& root);
 
 // Returns the shared libraries that an executable loads, according to ldd.

@@ -56,7 +56,7 @@ TEST_F(LinkedByNinja, IncludesTheStaticLibraryThatTheLinkerChooses) {
   const auto is_static = [&](const std::string& words) {
     const CodeRecord record = code(words);
     EXPECT_EQ(record.obstacle, "") << words;
-    return record.link_flags.find("parse") == std::string::npos;  // its code is compared, and not its name
+    return record.link_flags.find("parse") == std::string::npos;  // its code is compared, not its name
   };
   EXPECT_TRUE(is_static("-Llib -lparse")) << "there's no other";
   project_.write("tree/lib/libparse.so", "");
@@ -65,7 +65,7 @@ TEST_F(LinkedByNinja, IncludesTheStaticLibraryThatTheLinkerChooses) {
     EXPECT_TRUE(is_static(words)) << words;
 }
 
-TEST_F(LinkedByNinja, IsNotKnownIfALibraryMayBeMissed) {
+TEST_F(LinkedByNinja, IsRejectedIfALibraryMightBeMissed) {
   for (const char* words : {"-L lib -lparse", "-Llib -l parse", "-Llib -Wl,-lparse", "-Llib -Wl,-Bstatic,-lparse",
                             "-Llib -Wl,--library=parse", "-Wl,--library-path=lib -lparse", "-Wl,-Llib -lparse",
                             "-Wl,--whole-archive,lib/libparse.a,--no-whole-archive"})

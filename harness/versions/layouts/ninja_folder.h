@@ -1,4 +1,4 @@
-// Finds the Ninja build folder of a program, where its link command is known.
+// Finds the Ninja build folder of a program, which records its link command.
 #pragma once
 
 #include <filesystem>

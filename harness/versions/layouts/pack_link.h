@@ -6,7 +6,8 @@ namespace harness {
 // Defines the shell function `pack_link TAR COMPILER ARGUMENTS...`, which takes a link command as the build ran it.
 //
 // lld can't run GCC's link-time optimisation, and fails silently: it links the objects as if they were empty, or takes
-// the unoptimised code of "fat" ones. So the project's own linker links once more, and keeps the optimised objects.
+// the unoptimised code of "fat" objects. So the link is repeated with the project's own linker, and the optimised
+// objects are kept.
 inline constexpr const char* pack_link_function = R"sh(
 holds() { LC_ALL=C grep -q -s -e "$1" "$2"; }
 pack_link() (

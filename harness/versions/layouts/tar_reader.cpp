@@ -28,7 +28,7 @@ std::string path_in_records(std::string_view records) {
 
 std::vector<PackedFile> files_in_tar(std::string_view tar) {
   std::vector<PackedFile> found;
-  std::string long_path;  // A path that's too long for the header is stored in a pax record before it.
+  std::string long_path;  // A path too long for the header is stored in a preceding pax record.
   while (tar.size() >= tar_block) {
     const std::string_view header = tar.substr(0, tar_block), digits = header_field(header, 124, 12);
     std::size_t size = 0;

@@ -12,7 +12,7 @@ struct PackedFile {
   std::string_view bytes;  // a view into the tar file
 };
 
-// Returns the files that are complete.
+// Returns the files in the archive, omitting any that is truncated.
 std::vector<PackedFile> files_in_tar(std::string_view tar);
 
 }  // namespace harness
