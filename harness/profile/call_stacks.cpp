@@ -17,8 +17,8 @@ namespace {
 constexpr std::size_t max_stack_depth = 200;  // frames to unwind
 
 // Whether a function belongs to the code that calls benchmarks: process start-up, Google Benchmark, or swarmperf's own
-// host. A library without symbols appears as its file name in brackets. Before glibc 2.34, those are libc-2.31.so and
-// ld-2.31.so; musl uses ld-musl-*.so.1 for both.
+// host. A library without symbols appears as its file name in brackets. Before glibc 2.34, the C library and the loader
+// have names like libc-2.31.so and ld-2.31.so; musl uses ld-musl-*.so.1 for both.
 bool is_framework(const std::string& function) {
   for (const std::string_view start :
        {"benchmark::", "bench::", "__libc_start", "[libbenchmark.", "[libc.", "[libc-", "[ld-"}) {
@@ -36,8 +36,8 @@ std::uint64_t without_signature(std::uint64_t address) {
   return address;
 }
 
-// Unwinds copied stacks with the tables for C++ exceptions, so programs don't need frame pointers. Like Linux perf, it
-// reads the tables with libdw from elfutils.
+// Unwinds copied stacks with the tables used for C++ exception handling, so programs don't need frame pointers. Like
+// Linux perf, it reads the tables with libdw from elfutils.
 class Unwinder {
  public:
   explicit Unwinder(const std::vector<Mapping>& mappings) : files_(dwfl_begin(&no_debug_files)) {
@@ -156,7 +156,7 @@ void CallStacks::name_by_calls(Watched& watched) {
     copy.calls = unwinder->calls(copy);
     copies[copy.hit] = &copy;
   }
-  // A sample without a stack copy is attributed like the last one that had the same leaf function.
+  // A sample without a stack copy is attributed like the most recent sample that had the same leaf function.
   std::map<std::string, std::string> last;
   for (std::size_t i = 0; i < watched.hits.size(); ++i) {
     Hit& hit = watched.hits[i];

@@ -15,8 +15,9 @@ class CallStacks {
  public:
   explicit CallStacks(FunctionNames& names) : names_(names) {}
 
-  // Names the samples whose address alone isn't enough. Time inside a stripped library is attributed to the function
-  // that the program called, such as malloc. Time in an interpreter is attributed to the interpreted function.
+  // Assigns a function to the samples that can't be attributed by their address alone. Time inside a stripped library
+  // is attributed to the function that the program called, such as malloc. Time in an interpreter is attributed to the
+  // interpreted function.
   void name_by_calls(Watched& watched);
 
   // Returns the addresses on the stack, from the current instruction to the outermost known call.

@@ -42,8 +42,8 @@ double timed_seconds_of(const Launch& launch) {
   return double(sample.iterations) * std::accumulate(sample.values.begin(), sample.values.end(), 0.0);
 }
 
-// A suite of the protocol may only pass on numbers from elsewhere. It then always reports a single operation that is
-// either longer than its own process, or too short to be sampled.
+// A suite that follows the protocol might merely relay numbers that were measured elsewhere. Such a suite always
+// reports a single operation that either lasts longer than the suite's own process, or is too short to be sampled.
 bool only_reports_times(const PairedTask& measured) {
   if (measured.task.head_arm->suite.kind != SuiteKind::benchmark) return false;
   const auto is_implausible = [](const Launch& launch) {
@@ -56,11 +56,11 @@ bool only_reports_times(const PairedTask& measured) {
   });
 }
 
-// Benchmarks that differ only in their parameters, or that reach only one and the same changed function, have a common
-// cause.
+// Benchmarks have a common cause if they differ only in their parameters, or if each reaches just one changed function,
+// and it's the same function.
 bool have_common_cause(const Verdict& a, const Verdict& b) {
   const auto family_of = [](const std::string& name) {
-    const std::size_t test = name.rfind("::", name.find('['));  // The path of a test's file contains slashes, too.
+    const std::size_t test = name.rfind("::", name.find('['));  // A test's file path has slashes, too.
     const std::size_t bracket = name.find_first_of("[(<");
     if (bracket != std::string::npos || test != std::string::npos) return name.substr(0, bracket);
     return name.substr(0, name.rfind('/'));
@@ -126,7 +126,7 @@ class CauseSearch {
     }
     if (language_of(task.head_arm->suite.kind).make_stack_sampler != nullptr) return true;
     for (const Arm* arm : {task.head_arm, task.base_arm}) {
-      // A program from PATH, such as a shell or a build tool, may start the real one.
+      // A program from PATH, such as a shell or a build tool, may start the real program.
       const std::string program = program_path(arm->suite.command);
       const bool is_own = program.find('/') != std::string::npos && !program.starts_with("/usr/bin/");
       if (is_own && lacks_line_numbers(std::filesystem::path(arm->suite.folder) / program, cause)) return false;
@@ -153,11 +153,11 @@ class CauseSearch {
     profiles.lines_of = [this](bool is_head, const std::string& file) -> const std::vector<std::string>& {
       return sources_[is_head].lines_of(file);
     };
-    const double run_s = profiles.ratio >= 1.5 ? 0.3 : 0.6;  // A large share needs fewer samples.
+    const double run_s = profiles.ratio >= 1.5 ? 0.3 : 0.6;  // A large slowdown needs fewer samples.
     Task task = slowdown.measured->task;
     task.pilot_ratio = 2 * profiles.ratio;  // With fixed iterations, the new version then runs at most twice as long.
     if (has_plain_run(task)) task = as_plain_run(task, run_s);
-    if (task.pairing == Pairing::lockstep) task.pairing = Pairing::alternate;  // It supports no taps.
+    if (task.pairing == Pairing::lockstep) task.pairing = Pairing::alternate;  // Lockstep has no taps.
     // Only the program as it was built has debug information; its copies with other layouts don't.
     std::array<Arm, 2> arms = {*task.base_arm, *task.head_arm};
     for (Arm& arm : arms) arm.suite.layouts.clear();
@@ -255,7 +255,7 @@ class CauseSearch {
     if (sides_.commits.count > 1 && is_committed()) cause.commit = commit_of_lines(found.changed_lines);
   }
 
-  // If several commits edit these lines, only a bisection can tell which one matters.
+  // If several commits edit these lines, only a bisection can tell which commit matters.
   std::optional<CauseCommit> commit_of_lines(const std::vector<std::pair<std::string, int>>& lines) const {
     const std::string &base = sides_.base.build.commit, &head = sides_.head.build.commit;
     std::set<std::string> editors;
@@ -299,7 +299,7 @@ double cause_allowance_s(double spent_s) {
 
 std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools,
                                double limit_s) {
-  // A number that a program prints may be the time of any part of it.
+  // A number that a program prints may be the time of any part of that program.
   std::erase_if(slowdowns, [](const Slowdown& slowdown) {
     return slowdown.measured->task.head_arm->suite.kind == SuiteKind::metric || only_reports_times(*slowdown.measured);
   });

@@ -1,6 +1,6 @@
 // Finds the causes of a comparison's worst slowdowns: it profiles both versions, and names the function, the changed
-// line, and the commit that wrote it. Any kind of suite whose launches accept a Tap can have a cause, even if the work
-// is done by a process that the launch starts.
+// line, and the commit that wrote it. This works for any kind of suite whose launches accept a Tap, even if the work is
+// done by a process that the launch starts.
 #pragma once
 
 #include <vector>
@@ -23,8 +23,8 @@ bool needs_cause(const Verdict& verdict);
 // Returns the seconds that the search may add to a comparison that has taken `spent_s`, builds included.
 double cause_allowance_s(double spent_s);
 
-// Returns at most three causes, that of the worst slowdown first. A cause that can't be found says why; only an
-// interrupt is thrown. The caller has claimed a core.
+// Returns at most three causes, starting with the worst slowdown's. If a cause can't be found, its entry gives the
+// reason; only interrupts are thrown. The caller must have claimed a core.
 std::vector<Cause> find_causes(std::vector<Slowdown> slowdowns, const VersionPair& sides, Tools& tools, double limit_s);
 
 }  // namespace harness

@@ -15,8 +15,8 @@ namespace harness {
 namespace {
 
 constexpr double least_share_of_place = 0.5;
-constexpr double required_standard_errors = 3;  // between a place's share and half of the least one
-constexpr double wanted_standard_error = 0.15;  // Sampling goes on until the share is this precise.
+constexpr double required_standard_errors = 3;  // a place's share must exceed half the minimum share by this many
+constexpr double wanted_standard_error = 0.15;  // Sampling continues until the share is this precise.
 
 // The fractions of all samples that fell into a place, in the old and in the new version.
 using SampleShares = std::array<double, 2>;
@@ -40,7 +40,8 @@ struct ShareOfExtraTime {
   bool may_reach(double least) const { return value + 2 * error >= least; }
 };
 
-// Returns the heads of the loops around a line, innermost first. Indentation shows them in every language.
+// Returns the headers of the loops around a line, innermost first. They're found by indentation, which works in every
+// language.
 std::vector<int> enclosing_loop_heads(const std::vector<std::string>& lines, int number) {
   static const std::regex loop(R"(^('?\w+: )?(for|while)\b)");
   constexpr std::size_t longest_start = 40;
@@ -70,7 +71,8 @@ class ExtraTimeLocator {
   }
 
   ExtraTime locate() {
-    // Garbage collectors work outside the project's stacks, so a line that allocates has only a part of the time.
+    // Garbage collectors work outside the project's stacks, so a line that allocates accounts for only part of the
+    // time.
     const double least_for_line = std::clamp(0.75 * share_of(in_project_).value, 0.25, least_share_of_place);
     const Candidates lines = candidates_in(hunks_, least_for_line);
     const Candidates functions = candidates_in(functions_, least_share_of_place);
@@ -123,7 +125,7 @@ class ExtraTimeLocator {
         const auto [name, is_new] = unqualified.try_emplace(frame.function);
         if (is_new) name->second = unqualified_name(frame.function);
         SampledPlace& place = places[{hunk, frame.file, name->second}];
-        // Some compilers leave out the class where they inline a function.
+        // Some compilers leave out the class when they inline a function.
         if (frame.function.size() > place.function.size()) place.function = frame.function;
         place.file = frame.file;
         return place;
@@ -157,13 +159,14 @@ class ExtraTimeLocator {
       return {(seen_ratio_ * head - base) / extra,
               std::sqrt(seen_ratio_ * seen_ratio_ * variance(true) + variance(false)) / extra};
     }
-    // A setup has the same share in both versions, and would seem to grow with the benchmark's time. So only a growing
-    // share counts here. The result is exact if all other code takes as long as before, and too low otherwise.
+    // Setup code has the same share in both versions, so it would seem to grow with the benchmark's time. Only an
+    // increase in share counts here. The result is exact if all other code takes as long as before, and too low
+    // otherwise.
     const double scale = seen_ratio_ / extra / std::max(1 - base, 1 / (counts_[0] + 2));
     return {(head - base) * scale, std::sqrt(variance(true) + variance(false)) * scale};
   }
 
-  // Code that was moved or renamed has new time in one place, and lacks it in another. That isn't extra time.
+  // Code that was moved or renamed gains time in one place and loses it in another. That isn't extra time.
   Candidates candidates_in(const SampledPlaces& places, double least) const {
     double saved = 0;
     for (const auto& [key, place] : places) {
@@ -185,13 +188,13 @@ class ExtraTimeLocator {
                                [&](const auto& entry) { return share_of(entry.second.shares).may_reach(least); });
   }
 
-  // Returns the fraction of a place's time that it didn't have before.
+  // Returns the fraction of a place's time that is new in head.
   double novelty_of(const Candidate& candidate) const {
     return 1 - candidate.place->shares[0] / (seen_ratio_ * candidate.place->shares[1]);
   }
 
-  // Changed lines may call each other. The one that grew by the largest factor is responsible; among equals, the
-  // innermost one is the most precise.
+  // Changed lines may call each other. The line whose time grew by the largest factor is responsible; in a tie, the
+  // innermost line is the most precise answer.
   const Candidate* responsible_line(const Candidates& candidates) const {
     constexpr double comparable_share = 0.6, comparable_novelty = 0.05;
     const auto depth_of = [](const Candidate& c) { return c.place->weighted_depth / c.place->shares[1]; };
@@ -205,7 +208,8 @@ class ExtraTimeLocator {
     return best;
   }
 
-  // An edited call may be innocent if the function that it calls has changed, too: for example by a line that is gone.
+  // An edited call might not be to blame if the function that it calls has changed too, for example because a line was
+  // deleted.
   bool is_only_caller(const Candidate& line, const Candidate* function) const {
     if (function == nullptr || line.place->shares[0] == 0 || function->place->shares[0] == 0) return false;
     const bool is_same_file = function->place->file == line.place->file;
@@ -232,8 +236,8 @@ class ExtraTimeLocator {
   const ComparedProfiles& profiles_;
   const ChangedLines& changes_;
   const std::array<double, 2> counts_;
-  const double seen_ratio_;  // the ratio of the times that the samples stand for
-  const bool needs_growth_;  // Only a growing share of the samples counts.
+  const double seen_ratio_;  // the ratio of the times that the samples represent
+  const bool needs_growth_;  // Only an increase in the share of samples counts.
   SampledPlaces functions_, hunks_;
   SampleShares in_project_ = {};
 };

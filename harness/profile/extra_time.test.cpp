@@ -29,7 +29,7 @@ class ExtraTimeTest : public testing::Test {
   std::vector<std::string> lines;
 };
 
-TEST_F(ExtraTimeTest, NamesTheNewLineThatCallsOldCodeAndNotAnEditedCaller) {
+TEST_F(ExtraTimeTest, BlamesTheNewCallNotItsEditedCaller) {
   const ExtraTime found = locate({samples(1000, {at("copy", 3), at("next", 10), at("bench", 30)})},
                                  {samples(1000, {at("copy", 3), at("next", 10), at("bench", 31)}),
                                   samples(400, {at("copy", 3), at("next", 11), at("bench", 31)})},
@@ -40,7 +40,7 @@ TEST_F(ExtraTimeTest, NamesTheNewLineThatCallsOldCodeAndNotAnEditedCaller) {
   EXPECT_FALSE(found.needs_more_samples);
 }
 
-TEST_F(ExtraTimeTest, NamesTheChangedHeadOfALoop) {
+TEST_F(ExtraTimeTest, BlamesAChangedLoopHeader) {
   lines = {"int total() {", "  for (r = 0; r < 40; r++) {", "    if (r)", "      sum += r;", "  }", "}"};
   const ExtraTime found = locate({samples(500, {at("total", 4)})}, {samples(2000, {at("total", 4)})},
                                  "@@ -2 +2 @@\n-  for (r = 0; r < 10; r++) {\n+  for (r = 0; r < 40; r++) {\n");
@@ -48,7 +48,7 @@ TEST_F(ExtraTimeTest, NamesTheChangedHeadOfALoop) {
   EXPECT_EQ(found.line, 2);
 }
 
-TEST_F(ExtraTimeTest, NamesNoLineThatIsEditedAndHotButNoSlower) {
+TEST_F(ExtraTimeTest, DoesNotBlameAHotEditedLineThatIsNoSlower) {
   const ExtraTime found = locate({samples(800, {at("hash", 2)}), samples(200, {at("sort", 9)})},
                                  {samples(800, {at("hash", 2)}), samples(900, {at("sort", 9)})},
                                  "@@ -2 +2 @@\n-return x * 31;\n+return x * 33;\n");
@@ -71,7 +71,7 @@ TEST_F(ExtraTimeTest, PrefersTheChangedCalleeToItsEditedCall) {
   EXPECT_EQ(found.line, 0);
 }
 
-TEST_F(ExtraTimeTest, SaysThatEvenGrowthIsSpreadOut) {
+TEST_F(ExtraTimeTest, ReportsUniformGrowthAsSpreadOut) {
   const auto evenly = [](std::size_t count) {
     return std::vector{samples(count, {at("a", 1)}), samples(count, {at("b", 2)}), samples(count, {at("c", 3)}),
                        samples(count, {at("d", 4)})};
@@ -79,7 +79,7 @@ TEST_F(ExtraTimeTest, SaysThatEvenGrowthIsSpreadOut) {
   EXPECT_EQ(locate(evenly(500), evenly(1000)).missing, NoCause::spread_out);
 }
 
-TEST_F(ExtraTimeTest, AsksForMoreSamplesInsteadOfNamingNoise) {
+TEST_F(ExtraTimeTest, AsksForMoreSamplesInsteadOfBlamingNoise) {
   profiles.ratio = 1.06;
   const ExtraTime found = locate({samples(150, {at("a", 1)}), samples(150, {at("b", 2)})},
                                  {samples(170, {at("a", 1)}), samples(130, {at("b", 2)})});
@@ -87,7 +87,7 @@ TEST_F(ExtraTimeTest, AsksForMoreSamplesInsteadOfNamingNoise) {
   EXPECT_TRUE(found.needs_more_samples);
 }
 
-TEST_F(ExtraTimeTest, DoesNotBlameComputingForWaiting) {
+TEST_F(ExtraTimeTest, DoesNotAttributeWaitingTimeToCode) {
   profiles.ratio = 2;
   profiles.head.seen_share = 0.5;
   EXPECT_EQ(locate({samples(1000, {at("hash", 2)})}, {samples(500, {at("hash", 2)})}).missing, NoCause::waiting);
@@ -100,7 +100,7 @@ TEST_F(ExtraTimeTest, DoesNotBlameASetupWithTheSameShare) {
   EXPECT_EQ(locate(both, both).missing, NoCause::unclear);
 }
 
-TEST(ChangedLines, FollowRenamesAndReadOnlyHeadersAsHeaders) {
+TEST(ChangedLines, FollowRenamesAndDoNotMistakeContentForHeaders) {
   const ChangedLines changes(
       "diff --git a/old.sql b/a b.sql\nrename from old.sql\nrename to a b.sql\n--- a/old.sql\n+++ b/a b.sql\t\n"
       "@@ -3,2 +3,2 @@ f\n--- a/comment\n-select a from t;\n+++ b/comment\n+select a, b from t;\n");
@@ -110,7 +110,7 @@ TEST(ChangedLines, FollowRenamesAndReadOnlyHeadersAsHeaders) {
   EXPECT_EQ(changes.replacement_of("a b.sql", 4).value_or(ChangedLines::Line()).number, 4);
 }
 
-TEST(ProjectSources, AreToldFromLibrariesWithTheSameNames) {
+TEST(ProjectSources, AreDistinguishedFromLibraryFilesWithTheSameNames) {
   ProjectSources sources("/cache/copies/1", "/cache/source", {"src/lib.rs", "strings.go", "main/org/x/A.java"});
   EXPECT_EQ(sources.path_of("/cache/source/2/build/../src/lib.rs"), "src/lib.rs");
   EXPECT_EQ(sources.path_of("/cache/source/2/build/_deps/other/src/lib.rs"), "");

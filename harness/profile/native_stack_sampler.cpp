@@ -12,8 +12,9 @@
 namespace harness {
 namespace {
 
-// Returns the hits that fell into the measurement, oldest first. If the suite doesn't say when that was, they're the
-// last ones that add up to its time, which leaves out the start of the program and the benchmark's setup.
+// Returns the hits that occurred during the measurement, oldest first. If the suite doesn't report when it measured,
+// this takes the last hits that add up to the measured time, which excludes the program's start-up and the benchmark's
+// setup.
 std::vector<const Hit*> timed_hits(const Watched& watched, const Launch& launch, double timed_s, bool is_all_timed) {
   std::vector<const Hit*> hits;
   for (const Hit& hit : watched.hits) {

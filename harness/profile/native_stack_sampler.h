@@ -15,7 +15,8 @@ using SourceFramesByFile = std::map<std::string, SourceFrames>;
 
 class NativeStackSampler final : public StackSampler {
  public:
-  // If `is_all_timed`, the whole process is measured. Otherwise, the benchmark is assumed to come last in it.
+  // If `is_all_timed` is set, the whole process is measured. Otherwise, the benchmark is assumed to run at the end of
+  // the process.
   NativeStackSampler(SourceFramesByFile& files, bool is_all_timed) : files_(files), is_all_timed_(is_all_timed) {}
 
   Command instead_of(const Command& command) override { return sampler_.instead_of(command); }
@@ -28,7 +29,8 @@ class NativeStackSampler final : public StackSampler {
   Sampler sampler_;
 };
 
-// Returns for how many seconds between two moments all threads were blocked. Waiting for a processor doesn't count.
+// Returns the number of seconds between `from_s` and `until_s` during which all threads were blocked. Waiting for a
+// processor doesn't count.
 double blocked_s(std::vector<ThreadSwitch> switches, double from_s, double until_s);
 
 }  // namespace harness

@@ -23,7 +23,8 @@ struct ProfileResult {
 
 // The prefix of the stored metric for a function's self time.
 inline constexpr std::string_view own_time = "time in ";
-// The prefix for a call stack, outermost first and joined by ';'. Its value is the last function's self time there.
+// The prefix for a call stack, outermost first and joined by ';'. The metric's value is the self time of the last
+// function in that stack.
 inline constexpr std::string_view call_time = "calls ";
 
 }  // namespace harness

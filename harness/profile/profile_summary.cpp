@@ -19,7 +19,7 @@ namespace harness {
 namespace {
 
 constexpr double error = 0.025;          // at either end of the interval
-constexpr std::size_t fewest = 6;        // launches that such an interval needs
+constexpr std::size_t fewest = 6;        // the fewest launches that give such an interval
 constexpr double least_change = 0.01;    // a smaller relative change is ignored
 constexpr double dominant_share = 0.75;  // a cause must explain this much of the change
 constexpr double majority_share = 0.5;
@@ -34,7 +34,7 @@ struct Times {
     return stats::signed_rank_interval(differences, error);
   }
   double change() const { return base.empty() ? 0 : interval().estimate; }
-  // With too few launches for an interval, the estimate is trusted. The table warns that they are few.
+  // With too few launches for an interval, the estimate is trusted. The table warns about the small number of launches.
   bool is_changed() const {
     const stats::Interval found = interval();
     return std::abs(found.estimate) >= least_change * size() && (base.size() < fewest || found.lo > 0 || found.hi < 0);
@@ -99,7 +99,8 @@ bool is_library_function(const std::string& function) {
          function.starts_with("operator ");
 }
 
-// Returns the function that explains the change: an edited one, or else the innermost one that has most of it.
+// Returns the function that explains the change: an edited function, or else the innermost function that accounts for
+// most of the change.
 std::string cause_of(const Functions& functions, const std::vector<std::string>& changed, double change) {
   std::vector<std::string> candidates;
   for (const auto& [name, times] : functions.inclusive) {

@@ -5,7 +5,7 @@
 namespace harness {
 namespace {
 
-using Calls = std::vector<std::pair<std::string, double>>;  // chain, and the own time of its last function in µs
+using Calls = std::vector<std::pair<std::string, double>>;  // chain, and its last function's self time in µs
 
 Launch watched(Side side, const Calls& calls) {
   Launch launch;
@@ -39,8 +39,8 @@ std::string answer(const Calls& base, const Calls& head, std::vector<std::string
   return profile_summary(profiled, true);
 }
 
-TEST(ProfileSummary, NamesTheFunctionWithWhatItCalls) {
-  // Its own time fell, and that of the C library rose by more.
+TEST(ProfileSummary, NamesAFunctionIncludingItsCallees) {
+  // The self time of count_vowels fell, but the time in the C library rose by more.
   const Calls before = {{"BM_x", 1}, {"BM_x;count_vowels", 4}, {"BM_x;other", 3}};
   const Calls after = {
       {"BM_x", 1}, {"BM_x;count_vowels", 2.9}, {"BM_x;count_vowels;[libc.so.6]", 11.2}, {"BM_x;other", 3}};

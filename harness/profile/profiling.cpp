@@ -63,8 +63,8 @@ class Profiling {
     result_.lane = task.base_arm->listing.lane;
     take_rounds(task, session.id());
     report_limitations(session.id());
-    tools_.store.conclude(session.id(), {.result = Result::none,
-                                         .headline = profile_summary(result_, true)});  // for the page of the report
+    tools_.store.conclude(
+        session.id(), {.result = Result::none, .headline = profile_summary(result_, true)});  // for the report's page
     session.done();
     result_.session = session.record();
     return std::move(result_);
@@ -99,8 +99,8 @@ class Profiling {
     base_arms_ = std::move(base_arms);
     head_arms_ = std::move(head_arms);
     benchmark_ = resolve_benchmark_name(benchmark_, base_arms_, head_arms_);
-    // Lockstep is off, because the time spent waiting for a turn would be sampled, too. That also holds if calibration
-    // finds that the versions can't share a core.
+    // Lockstep is off, because the time spent waiting for a turn would be sampled, too. Lockstep stays off even if
+    // calibration finds that the versions can't share a core.
     for (const auto* arms : {&base_arms_, &head_arms_}) {
       for (const auto& arm : *arms) arm->listing.lockstep = false;
     }
@@ -177,7 +177,7 @@ class Profiling {
   std::vector<Launch> sample_native(const Task& task, std::int64_t round) {
     std::array<Sampler, 2> samplers;
     std::vector<Launch> taken = tools_.launcher.watched(task, round, random_, {&samplers[0], &samplers[1]});
-    std::array<Watched, 2> both;  // taken in any case, because that removes what runtimes wrote to /tmp
+    std::array<Watched, 2> both;  // always taken, because take() removes the files that runtimes wrote to /tmp
     for (std::size_t side = 0; side < taken.size(); ++side) both[side] = samplers[side].take();
     std::ranges::for_each(taken, refuse_failed);
     for (std::size_t side = 0; side < taken.size(); ++side) {
@@ -218,7 +218,7 @@ class Profiling {
       found[side] = profiles[side].take(script_names_);
       if (found[side].own.hits > 0 && taken[side].failure.empty()) continue;
       if (round > 0 || has_collided(taken[side])) refuse_failed(taken[side]);
-      has_py_spy_failed_ = true;  // it may not be allowed to read other processes
+      has_py_spy_failed_ = true;  // py-spy might not be allowed to read other processes
       py_spy_.clear();
       return sample_native(task, round);
     }
@@ -281,7 +281,7 @@ class Profiling {
   CallStacks stacks_{names_};
   ScriptNames script_names_;
   std::optional<Runtime> runtime_;
-  std::string py_spy_;  // its path, if the program is in Python
+  std::string py_spy_;  // the path of py-spy, if the program is written in Python
   bool has_py_spy_failed_ = false;
   std::size_t lost_ = 0;
   bool whole_process_ = false;

@@ -14,8 +14,8 @@
 namespace harness {
 
 struct ProfileRequest {
-  std::string benchmark = {};         // its name, or a filter that only one matches
-  std::optional<Request> sides = {};  // two builds to compare; nothing: this build alone
+  std::string benchmark = {};         // its name, or a filter that matches only this benchmark
+  std::optional<Request> sides = {};  // two builds to compare; if unset, only this build is profiled
   MeasurementOptions measuring = {};
   std::string suite = {};     // for a single build: a command, or one suite of bench.toml
   std::int64_t launches = 8;  // per build

@@ -18,8 +18,8 @@ bool is_path_of_library(const std::string& path) {
   });
 }
 
-// A relative path may begin with the name of a module, such as example.org/parser. Without a domain in that place, it's
-// a file of a standard library whose name the project happens to use, too.
+// A relative path may begin with the name of a module, such as example.org/parser. If the path doesn't begin with a
+// domain, it refers to a standard library file that merely has the same name as a project file.
 bool may_name_tracked_file(const std::string& reported, const std::string& tracked) {
   if (tracked == reported || tracked.ends_with('/' + reported)) return true;
   return reported.ends_with('/' + tracked) && (reported[0] == '/' || reported.find('.') < reported.find('/'));
@@ -46,7 +46,7 @@ std::string ProjectSources::find_path(const std::string& reported) const {
   if (reported.starts_with(builds_ + '/')) inside = reported.substr(reported.find('/', builds_.size() + 1) + 1);
   const auto [first, last] = by_name_.equal_range(name);
   if (std::any_of(first, last, [&](const auto& entry) { return entry.second == inside; })) return inside;
-  // A build may copy or install a file of the project. The folder of the build may hold another version by now.
+  // A build may copy or install a file of the project. The build folder may hold another version by now.
   const std::string on_disk = inside.empty() ? reported : root_ + '/' + inside;
   const auto content = on_disk.starts_with('/') && first != last ? whole_file(on_disk) : std::nullopt;
   if (!content && (!inside.empty() || is_path_of_library(reported))) return "";

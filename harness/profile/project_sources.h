@@ -1,4 +1,4 @@
-// Tells the project's own source files from those of libraries, by the paths that compilers and runtimes report.
+// Distinguishes the project's own source files from library files, using the paths that compilers and runtimes report.
 #pragma once
 
 #include <map>
@@ -9,10 +9,10 @@ namespace harness {
 
 class ProjectSources {
  public:
-  // Without a repository, every file belongs to the project unless its path is that of a library.
+  // Without a repository, every file belongs to the project unless its path looks like a library's.
   ProjectSources() = default;
-  // `root` is the folder of a version, and `tracked` has the paths of its files in git. It was built in a subfolder of
-  // `builds`.
+  // `root` is the folder of a version, and `tracked` has the paths of its files in git. The version was built in a
+  // subfolder of `builds`.
   ProjectSources(std::string root, std::string builds, const std::vector<std::string>& tracked);
 
   // Returns the file's path in the repository, or "" if it isn't the project's.
@@ -24,7 +24,7 @@ class ProjectSources {
   std::string find_path(const std::string& reported) const;
 
   std::string root_, builds_;
-  std::multimap<std::string, std::string> by_name_;  // the tracked paths, by their last part
+  std::multimap<std::string, std::string> by_name_;  // the tracked paths, by file name
   std::map<std::string, std::string> paths_;
   std::map<std::string, std::vector<std::string>> lines_;
 };

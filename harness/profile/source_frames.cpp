@@ -15,8 +15,8 @@
 
 namespace harness {
 
-// Finds the entry of debug information that covers an address. libdw can only do that with .debug_aranges, which clang
-// and Go don't write.
+// Finds the debug information entry (DIE) that covers an address. libdw can only do that with .debug_aranges, which
+// clang and Go don't write.
 class DieIndex {
  public:
   void add(Dwarf_Die die) {

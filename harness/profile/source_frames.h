@@ -1,4 +1,4 @@
-// Translates an instruction into functions and source lines, by the DWARF debug information of its file.
+// Maps an instruction to its functions and source lines, using the file's DWARF debug information.
 #pragma once
 
 #include <cstdint>
@@ -12,11 +12,11 @@ namespace harness {
 
 class SourceFrames {
  public:
-  // A file that is missing, damaged or without debug information has no frames.
+  // A file that is missing, is damaged or lacks debug information yields no frames.
   explicit SourceFrames(const std::string& file);
   ~SourceFrames();
 
-  // Returns the function at this offset in the file, followed by those that it was inlined into.
+  // Returns the function at this offset in the file, followed by the functions that it was inlined into.
   const std::vector<SourceFrame>& at(std::uint64_t offset);
 
  private:

@@ -18,19 +18,20 @@ struct SourceFrame {
   int line = 0;           // 0 if unknown
 };
 
-// Equal samples may share an entry.
+// Identical samples may share an entry.
 struct StackSample {
   std::vector<SourceFrame> frames = {};  // innermost first
-  double weight = 1;                     // proportional to the time that it stands for
+  double weight = 1;                     // proportional to the time that the sample represents
   std::size_t count = 1;
 };
 
 struct StackProfile {
   std::vector<StackSample> samples = {};
-  // The samples stand for this fraction of the measured time. A sampler that can't know it gives a proportional number.
+  // The fraction of the measured time that the samples represent. A sampler that can't determine the fraction reports a
+  // number that is proportional to it.
   double seen_share = 1;
-  bool has_untimed_work = false;  // A large part of the samples may come from preparing the benchmark.
-  std::string program = {};       // the file of machine code that has most samples, if any
+  bool has_untimed_work = false;  // Many of the samples may come from the benchmark's setup.
+  std::string program = {};       // the executable or library with the most samples, if any
 };
 
 class StackSampler : public Tap {
@@ -51,8 +52,8 @@ class HookStackSampler : public StackSampler {
   const TemporaryFolder folder_;
 };
 
-// Warming up and searching for the number of iterations can double the time of a run. More than this factor means that
-// the process does other work, too.
+// Warming up and searching for the number of iterations can double the time of a run. If the sampled time exceeds the
+// measured time by more than this factor, it means that the process does other work, too.
 inline constexpr double most_sampled_per_timed = 2.5;
 
 }  // namespace harness
