@@ -124,7 +124,7 @@ class BisectSearch {
     result_.first = search.first();
     result_.last = search.last();
     if (result_.first == 0 && result_.steps.empty()) {
-      result_.exit = Exit::ok;  // bad is the child of good, so the ends already decide
+      result_.exit = Exit::ok;  // bad is the child of good, so comparing the ends was enough
       return;
     }
     result_.against_parent = compare(short_commit(result_.line[result_.first].parent), result_.last, half);
@@ -140,7 +140,8 @@ class BisectSearch {
     paired.measuring.time_limit_s = left_s;
   }
 
-  // Compares the commit at `position` with `base`. If that gives no answer, the step's `why` has the reason.
+  // Compares the commit at `position` with `base`. If the comparison is inconclusive, the step's `why` gives the
+  // reason.
   BisectStep compare(const std::string& base, std::size_t position, std::optional<double> tolerance) {
     Request paired;
     paired.kind = SessionKind::ab;
@@ -198,8 +199,8 @@ class BisectSearch {
     return "";
   }
 
-  // Returns the lanes in which our own implementation of the benchmark runs. Two suites that have it in the same lane
-  // are refused later, as in other commands.
+  // Returns the lanes in which our own implementation of the benchmark runs. If two suites have the benchmark in the
+  // same lane, that's rejected later, as in other commands.
   std::vector<std::string> lanes_of(const std::vector<std::unique_ptr<Arm>>& arms) const {
     std::set<std::string> lanes;
     for (const auto& arm : arms) {
@@ -247,7 +248,7 @@ class BisectSearch {
   Tools tools_;
   const Deadline start_ = tools_.launcher.now();
   Bisected result_;
-  // A verdict on two builds also holds for any other two that run the same code.
+  // A verdict on two builds also holds for any other pair of builds that run the same code.
   struct CachedVerdict {
     std::string base_code, head_code;
     std::int64_t session;

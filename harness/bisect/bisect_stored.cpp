@@ -25,7 +25,7 @@ bool answers_request(const Verdict& v, const Policy& policy, Metric metric) {
   const bool is_metric =
       metric == Metric::time ? v.series.mode == Mode::time && v.series.primary : v.series.metric == text_of(metric);
   if (!is_decided || !is_metric || v.series.impl != own_impl || !v.base_median) return false;
-  if (metric != Metric::time) return true;  // counts have no tolerance that would have to match
+  if (metric != Metric::time) return true;  // counts have no tolerance to compare
   const double base[] = {*v.base_median};
   return std::abs(gate::tolerance_of(policy, v.series, base).share - v.tolerance) < 1e-9;
 }

@@ -38,7 +38,8 @@ std::optional<CauseCommit> bisected_commit(const ComparisonResult& result, const
   BisectionLimits limits{verdict, limit_s, request.pairing, request.tags, request.all};
   // The last step compares the commit with its parent, and both are built by then.
   std::size_t builds = std::size_t(std::bit_width(commits.size() - 1)), comparisons = builds + 1;
-  // CI tests a pull request as a merge into the base, so the commits of the branch are behind the second parent.
+  // CI tests a pull request as a merge into the base, so the commits of the branch are reached through the second
+  // parent.
   const std::vector<LineCommit> line = line_between(repository.root(), wanted.good, wanted.bad);
   if (line.size() == 1 && !line[0].merged.empty()) {
     wanted.bad = line[0].merged;
@@ -51,7 +52,8 @@ std::optional<CauseCommit> bisected_commit(const ComparisonResult& result, const
 
   // The estimate may be far too low, and a step's own limit covers neither its builds nor its wait for a core.
   const ScheduledInterrupt at_limit(limit_s);
-  // In the user's database, the last step would hide the gate as the newest comparison.
+  // Use a temporary database. In the user's database, the last step would replace the gate as the most recent
+  // comparison.
   const TemporaryFolder folder;
   const std::unique_ptr<Store> store = open_sqlite(folder.path + "/steps.db", Access::write);
   Tools own_tools{*store, tools.launcher, tools.listener};
@@ -80,7 +82,7 @@ void bisect_worst_cause(ComparisonResult& result, const Request& request, Tools&
     try {
       cause->commit = bisected_commit(result, *verdict, request, tools, measuring_s, limit_s);
     } catch (const std::exception&) {
-      // No failure of the search may replace the verdict. The user gets the command instead.
+      // A failed search must never replace the verdict. The user is shown the bisect command instead.
       throw_if_interrupted();
     }
     finding = finding_of(*cause);

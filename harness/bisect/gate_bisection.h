@@ -1,4 +1,5 @@
-// Lets a comparison that found a slowdown search for its commit, if the history of the changed line doesn't show it.
+// Lets a comparison that found a slowdown bisect for the responsible commit, if the history of the changed line doesn't
+// identify that commit.
 #pragma once
 
 #include "harness/compare/comparison_result.h"
@@ -7,9 +8,9 @@
 
 namespace harness {
 
-// Bisects the worst slowdown whose cause has no commit, and adds the commit to its finding. It does nothing unless all
-// steps are expected to fit into `limit_s`, if measuring one benchmark takes `measuring_s`, and it gives up at that
-// limit. The steps aren't stored, and only an interrupt is thrown.
+// Bisects the worst slowdown whose cause has no commit, and adds the commit to that slowdown's finding. Does nothing
+// unless all steps are expected to fit into `limit_s`, assuming that measuring one benchmark takes `measuring_s`, and
+// gives up when the limit is reached. The steps aren't stored, and only interrupts are thrown.
 void bisect_worst_cause(ComparisonResult& result, const Request& request, Tools& tools, double measuring_s,
                         double limit_s);
 

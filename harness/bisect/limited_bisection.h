@@ -1,4 +1,4 @@
-// A bisection that is part of another command, and has only a given time.
+// A bisection that runs as part of another command, with a time limit.
 #pragma once
 
 #include <optional>
@@ -11,8 +11,8 @@ namespace harness {
 
 struct BisectionLimits {
   std::optional<Verdict> known_ends = {};    // If the caller has compared both ends, they aren't measured again.
-  std::optional<double> total_limit_s = {};  // No step begins later; the search then throws Error(no_verdict).
-  // The steps measure as the caller did. These members are those of its Request.
+  std::optional<double> total_limit_s = {};  // After this, the next step throws Error(no_verdict).
+  // These are copied from the caller's Request, so that the steps measure in the same way as the caller did.
   std::optional<Pairing> pairing = {};
   std::vector<std::string> tags = {};
   bool all = false;
