@@ -23,7 +23,7 @@ namespace {
 
 using namespace harness;
 
-constexpr int default_days = 90;  // long enough to win the time back, short enough to be remembered
+constexpr int default_days = 90;  // long enough to fix the slowdown, short enough not to forget it
 
 struct Options {
   Common common;

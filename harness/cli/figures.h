@@ -6,10 +6,11 @@
 
 namespace cli {
 
-// Writes the figures into the folder, and creates it if necessary. Throws an Error that names anything that's missing.
+// Writes the figures into the folder, creating the folder if necessary. Throws an Error that names anything that's
+// missing.
 void draw_figures(const nlohmann::json& facts, const std::string& folder);
 
-// Describes the Python that draws them, for `doctor`: "python3: matplotlib 3.6.3", or "" if there is none.
+// Describes the Python that draws the figures, for `doctor`: "python3: matplotlib 3.6.3", or "" if there is none.
 std::string figure_python_version();
 
 }  // namespace cli

@@ -122,7 +122,7 @@ std::string command_help(const CLI::App& command, const std::string& called) {
     if (!option.name.empty()) usage += " [" + option.name + "]";
   }
   const std::vector<const CLI::App*> parts = parts_of(command);
-  // An action can have the name of a command, as `baseline list` has.
+  // An action can have the same name as a command, as in `baseline list`.
   const bool is_action = command.get_parent()->get_parent() != nullptr;
   const std::string example = is_action ? "" : example_of(command.get_name());
   const std::vector<std::string> description = harness::wrapped(command.get_description(), help_width());

@@ -13,7 +13,7 @@ namespace cli {
 std::string example_of(const std::string& command);
 
 // Returns a command's long description, in lines of at most 80 characters, or "" for most commands. An agent may have
-// nothing but the help or the manual page, so this has to be enough to work with.
+// nothing but the help or the manual page, so the description has to be self-contained.
 std::string details_of(const std::string& command);
 
 // Installs this formatter for `app` and for all commands that are added to it later.

@@ -1,5 +1,5 @@
-// serve: serves an always current report to browsers on this machine. A reverse proxy can open it to others
-// (docs/team.md).
+// serve: serves an up-to-date report to browsers on this machine. A reverse proxy can make it available to other
+// machines (docs/team.md).
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -47,7 +47,8 @@ class PageCache {
     open_sqlite(db_, Access::read);  // rejects a foreign database early, and migrates an old one
   }
 
-  // `address` is a session, "" for the newest one, or two commits: "v1..v2". Errors may be transient, so aren't cached.
+  // `address` is a session, "" for the newest one, or two commits: "v1..v2". Errors may be transient, so they aren't
+  // cached.
   live::Resource page(const std::string& address) {
     try {
       refresh();

@@ -130,7 +130,7 @@ void warn_about_refusals(const TransferResult& moved, const std::string& address
 }
 
 void send_results() {
-  Server::each_step = [] {};  // send the results even after a Ctrl-C; a second one aborts this, too
+  Server::each_step = [] {};  // send results even after Ctrl-C; a second Ctrl-C aborts the upload
   for (const auto& [address, copy] : copies()) {
     if (!std::filesystem::exists(copy.path)) continue;
     std::fflush(stdout);  // print the verdict before any warning about the upload

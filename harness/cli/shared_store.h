@@ -1,5 +1,5 @@
 // Synchronises a team's database server with a local copy in swarmperf's cache folder, which is the file that commands
-// use. New results are fetched before a command reads, and its measurements are uploaded afterwards.
+// use. New results are fetched before a command reads, and the command's measurements are uploaded when it ends.
 #pragma once
 
 #include <memory>
@@ -18,7 +18,7 @@ std::string store_name(const Common& common);
 // Opens the store for this project's measurements. Throws Error(usage) if a server has another project's results.
 std::unique_ptr<harness::Store> open_store_for_writing(const Common& common);
 std::string writable_store_path(const Common& common);
-// Like store_path(), for a command that writes: it may start an empty copy while the server is unreachable.
+// Like store_path(), but for commands that write. If the server is unreachable, this may start with an empty copy.
 std::string store_path_allowing_empty(const Common& common);
 
 // Makes Ctrl-C interrupt transfers to and from a server.
@@ -31,12 +31,13 @@ std::string local_copy_path(const std::string& address, bool allow_empty = false
 // Updates the copy again, for long-running commands.
 void refresh_copy(const std::string& address);
 
-// Uploads the pending results in that server's copy. Throws Error(store) on failure.
+// Uploads the pending results from the local copy of the server at `address`. Throws Error(store) on failure.
 harness::TransferResult send_results_to(const std::string& address);
-// Warns about results that the server refused. With an `address`, it adds advice on those that remain in its copy.
+// Warns about results that the server refused. If `address` is given, also advises on the results that remain in the
+// local copy.
 void warn_about_refusals(const harness::TransferResult& moved, const std::string& address = "");
-// Uploads the pending results of all copies that this command used. If that fails, they stay in the copy, and a warning
-// explains how to send them.
+// Uploads the pending results of all copies that this command used. If that fails, the results stay in the copy, and a
+// warning explains how to send them.
 void send_results();
 
 }  // namespace cli

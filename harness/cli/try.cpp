@@ -42,7 +42,7 @@ referee::IdeaOptions build_try_request(const TryOptions& options, const std::str
                                    .start_new_loop = options.start_new_loop,
                                    .allow_edits = options.allow_edits,
                                    .trust_gain = options.trust_gain};
-  read_config(project);  // reports mistakes anywhere in the file
+  read_config(project);  // reports errors anywhere in the file
   const std::string path = project + "/bench.toml";
   try_request.rules = parse_loop_rules(whole_file(path).value_or(""), path);
   if (!options.least.empty()) try_request.least = parse_share(options.least, "--least");
@@ -103,7 +103,7 @@ Exit try_verb(const TryOptions& options) {
   const std::string path = journal_path(options.common);
   const auto store = open_sqlite(path, Access::write);
   const auto journal = open_journal(path);
-  // Linked work trees share the journal in the main one, but other commands keep their results in each work tree.
+  // Linked work trees share the journal in the main work tree, but other commands keep their results in each work tree.
   const bool is_shared_one = path == referee::shared_folder(project) + "/swarmperf.db";
   referee::LoopRepository versions(project, is_shared_one ? project + "/swarmperf.db" : path);
   Progress progress(options.common.quiet);
@@ -136,7 +136,7 @@ Exit try_verb(const TryOptions& options) {
   out["exit"] = int(exit);
   out["tried"] = result.tried, out["kept"] = result.kept;
   out["also"] = nlohmann::json::array();
-  std::vector<Verdict> others = result.other_changes;  // if one of them became slower, the verdict is about that one
+  std::vector<Verdict> others = result.other_changes;  // if another benchmark became slower, `verdict` is about it
   others.insert(others.begin(), result.verdict);
   for (const Verdict& v : others) {
     if (v.series.benchmark == result.idea.benchmark) continue;

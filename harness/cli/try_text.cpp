@@ -58,7 +58,8 @@ std::string also_text(const std::vector<Verdict>& other_changes) {
   return other_changes.size() == 1 ? text : fmt::format("{}; {} more changed", text, other_changes.size() - 1);
 }
 
-// Keeps the first line, which names the failure, and the first with "error:". The JSON and the journal have it all.
+// Keeps the first line, which names the failure, and the first line that contains "error:". The JSON and the journal
+// have the full text.
 std::string broken_text(const Idea& idea) {
   std::istringstream lines(idea.reason);
   std::string first, line;

@@ -1,4 +1,4 @@
-// Writes the answers of `try` for people and programs: at most three lines, and JSON.
+// Formats the answers of `try`: at most three lines for people, and JSON for programs.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
