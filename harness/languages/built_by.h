@@ -1,5 +1,5 @@
-// Expands `built_by` of a suite in bench.toml. Cargo and Gradle decide themselves where their outputs go, so the user
-// only writes the tool's own command, and swarmperf adds what copies the outputs to a fixed place.
+// Expands a suite's `built_by` key in bench.toml. Cargo and Gradle choose their own output locations, so the user only
+// writes the tool's command, and swarmperf adds the commands that copy the outputs to a fixed place.
 #pragma once
 
 #include <string>
@@ -16,9 +16,9 @@ struct BuiltBy {
 };
 
 struct SuiteCommands {
-  std::vector<std::string> build;  // shell commands for the folder of bench.toml
+  std::vector<std::string> build;  // shell commands that run in the folder of bench.toml
   std::string start;               // the equivalent of the suite's `command`
-  std::string output;              // The build makes this file or folder, which is relative to bench.toml.
+  std::string output;              // the file or folder that the build creates, relative to bench.toml
 };
 
 // Throws Error(usage) if the command doesn't suit this kind of suite.

@@ -4,8 +4,8 @@
 
 namespace harness {
 
-// Each is defined in its language's folder. They can't register themselves, because the linker drops the objects of a
-// static library that nothing refers to.
+// Each function is defined in its language's folder. Languages can't register themselves, because the linker drops the
+// objects of a static library that nothing refers to.
 Language describe_cpp();
 Language describe_go();
 Language describe_java();

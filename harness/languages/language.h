@@ -1,5 +1,5 @@
-// Describes the supported languages and their benchmarking tools. Code outside languages/ asks these descriptions, and
-// never names a tool. harness/README.md says how to add a language.
+// Describes the supported languages and their benchmarking tools. Code outside languages/ consults these descriptions,
+// and never names a tool. harness/README.md explains how to add a language.
 #pragma once
 
 #include <filesystem>
@@ -14,13 +14,14 @@ namespace harness {
 
 class StackSampler;
 
-// The files that an optimisation loop mustn't change if the project has a suite of a tool.
+// The files that an optimisation loop mustn't change if one of the project's suites uses a given tool.
 struct ToolFiles {
   std::vector<std::string_view> loaded = {};  // names of files that the tool loads automatically, even new ones
-  std::string_view settings_prefix = {};      // the beginning of the names of its settings files
+  std::string_view settings_prefix = {};      // the prefix of the names of the tool's settings files
   std::string_view data_folder = {};          // the conventional name of folders with inputs
   std::string_view marker = {};               // like Language::marker, but too general for projects without the tool
-  // The tool compiles all files with Language::benchmark_ending. A new one takes effect if it has one of these texts.
+  // The tool compiles all files with Language::benchmark_ending. A new file affects the benchmarks if it contains one
+  // of these strings.
   std::vector<std::string_view> startup_code = {};
 };
 
@@ -29,32 +30,33 @@ struct BenchmarkTool {
   std::string_view title = {};  // as in the list of tools in README.md
 
   bool measures_as_long_as_asked = false;
-  bool is_test_framework = false;  // Its programs may have no benchmarks, and always run whole test cases.
+  bool is_test_framework = false;  // Its programs might have no benchmarks, and always run whole test cases.
 
-  // `init` recognises the tool by a command, by a text in an executable, or by whether its adapter can read the output.
+  // `init` recognises the tool by the command that starts it, by a string in an executable, or by whether the tool's
+  // adapter can read the output.
   bool (*is_started_by)(const std::vector<std::string>& words) = nullptr;
   std::vector<std::string_view> texts_in_executable = {};
   bool is_recognised_by_output = false;
-  bool command_compiles = false;       // That command builds and runs the suites of all tools of the language.
-  bool is_loaded_by_script = false;    // The command names a script, and not the tool.
+  bool command_compiles = false;       // The tool's command builds and runs the suites of all the language's tools.
+  bool is_loaded_by_script = false;    // The command names a script instead of the tool.
   std::string_view built_ending = {};  // A file with this ending in the command has to be built first.
 
   ToolFiles files = {};
 };
 
-// The syntax of a benchmark's declaration, with which a diff is searched for new benchmarks.
+// The syntax of a benchmark declaration, which is used to search a diff for new benchmarks.
 struct DeclarationSyntax {
-  std::vector<std::string_view> words = {};  // The first line contains one of these.
+  std::vector<std::string_view> words = {};  // The declaration's first line contains one of these.
   std::string_view name = {};                // an ECMAScript regular expression whose first group is the name
-  bool needs_bench_in_path = false;          // Ordinary code uses the same words.
+  bool needs_bench_in_path = false;          // set if ordinary code uses the same words
 };
 
 struct Language {
   std::string_view name = {};
   std::vector<BenchmarkTool> tools = {};
 
-  // In a linked language, files with these endings only affect a benchmark through the executable, so an ending too
-  // many could hide a change.
+  // In a linked language, files with these endings only affect a benchmark through the executable, so listing a wrong
+  // ending here could hide a change.
   std::vector<std::string_view> source_endings = {};
   std::vector<std::string_view> header_endings = {};
   std::string_view benchmark_ending = {};  // If it's set, only files with this ending can declare benchmarks.
@@ -72,11 +74,13 @@ struct Language {
   std::vector<std::string_view> hashed_endings = {};
   std::string (*hash)(const std::string& file, const std::string& bytes) = nullptr;
 
-  // On this platform, only the engine knows the names of functions, so `profile` uses the engine's own profiler.
+  // On this platform, only the language's runtime knows the names of functions, so `profile` uses the runtime's own
+  // profiler.
   std::string_view self_profiling_platform = {};
-  // Makes the sampler that finds the cause of a slowdown (profile/stack_sampler.h). Without one, the kernel samples.
+  // Makes the sampler that finds the cause of a slowdown (profile/stack_sampler.h). If this is null, the kernel takes
+  // the samples.
   std::unique_ptr<StackSampler> (*make_stack_sampler)() = nullptr;
-  // A source file whose path contains one of these texts belongs to a library, and not to the project.
+  // A source file whose path contains one of these strings belongs to a library, and not to the project.
   std::vector<std::string_view> library_paths = {};
 
   bool is_source_or_header(const std::filesystem::path& file) const;
@@ -85,7 +89,7 @@ struct Language {
 // The order decides which tool wins if a command names several.
 const std::vector<Language>& all_languages();
 
-// The kinds `command` and `metric` belong to no language, and get descriptions with the defaults.
+// The kinds `command` and `metric` belong to no language, and get default descriptions.
 const Language& language_of(SuiteKind kind);
 const BenchmarkTool& tool_of(SuiteKind kind);
 

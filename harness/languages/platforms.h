@@ -1,4 +1,5 @@
-// Interprets the names of platforms (lanes), such as "native/avx2" or "node/simd". Other code doesn't test their text.
+// Interprets the names of platforms (lanes), such as "native/avx2" or "node/simd". No other code inspects these
+// strings.
 #pragma once
 
 #include <string>

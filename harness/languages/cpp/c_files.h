@@ -12,8 +12,8 @@ inline constexpr std::string_view c_source_endings[] = {".c", ".c++", ".cc", ".c
 inline constexpr std::string_view c_header_endings[] = {".cuh", ".h",   ".hh",  ".hpp", ".hxx",
                                                         ".inc", ".inl", ".ipp", ".tcc", ".tpp"};
 
-// Returns whether it's a source file or a header. If the answer is yes, only the executable decides whether a benchmark
-// has changed, so doubtful endings such as ".C" are left out.
+// Returns whether the file is a C or C++ source or header. For such files, the executable alone determines whether a
+// benchmark has changed, so ambiguous endings such as ".C" are left out.
 inline bool is_c_source(const std::filesystem::path& file) {
   const std::string ending = file.extension();
   return std::ranges::count(c_source_endings, std::string_view(ending)) > 0 ||

@@ -13,7 +13,7 @@ std::string_view clock_named_in(const std::string& benchmark);
 bool names_several_threads(std::string_view benchmark, std::string_view key = "/threads:");
 
 // Google Benchmark also reads each flag from the environment. Values that users set for their own runs would change
-// what it lists, measures and writes for us.
+// what it lists, measures and writes when swarmperf runs it.
 const std::vector<std::string>& flags_in_environment();
 
 }  // namespace harness

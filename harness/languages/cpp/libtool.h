@@ -7,7 +7,7 @@
 
 namespace harness {
 
-// Replaces such scripts in `kept` with ones that use this build's program and libraries, which are copied from the
+// Replaces such scripts in `kept` with scripts that use this build's program and libraries, which are copied from the
 // checkout `source`. `final` is the eventual path of `kept`.
 void keep_libtool_programs(const std::string& source, const std::string& kept, const std::string& final);
 

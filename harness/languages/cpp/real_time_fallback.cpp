@@ -8,9 +8,10 @@
 namespace harness {
 namespace {
 
-// Calibration lasts only milliseconds, so it only detects a lot of waiting. The long pair finds the rest.
+// Calibration lasts only milliseconds, so it only detects benchmarks that wait a lot. The long run detects the rest.
 constexpr double least_calibration_cpu_share = 0.85;
-// The host of a virtual machine may take the core away for as long, but hardly so often in a row.
+// The host of a virtual machine may take the core away for long enough to look like waiting, but rarely this many times
+// in a row.
 constexpr int clock_tries = 3;
 
 std::array<double, 2> cpu_shares_in(const CoreSharingCheck& sharing, std::size_t i) {
@@ -62,7 +63,7 @@ std::vector<Launch> choose_clocks(std::span<Task* const> tasks, Launcher& launch
     for (std::size_t j = 0; j < tasks.size(); ++j)
       waits[j] = waits[j] && !sharing.base.empty() && shows_waiting(cpu_shares_in(sharing, j));
   }
-  // Threads are detected per process. If no benchmark waits for them, they may belong to any of the benchmarks.
+  // Threads are detected per process. If no benchmark waits for the threads, they may belong to any of the benchmarks.
   const bool all_may_use_threads =
       sharing.why == NoSharingReason::several_threads && std::ranges::count(waits, true) == 0;
   for (std::size_t i = 0; i < tasks.size(); ++i) {

@@ -1,5 +1,6 @@
 // By default, Google Benchmark reports the CPU time of the thread that runs the loop. That leaves out waiting, and the
-// work of other threads and processes. If either version has such time, the benchmark is judged by real time instead.
+// work of other threads and processes. If either version spends time in these ways, the benchmark is judged by real
+// time instead.
 #pragma once
 
 #include <span>
@@ -12,17 +13,17 @@ namespace harness {
 // Whether the task is judged by one thread's CPU time, although its suite reports real time, too.
 bool may_need_real_time(const Task& task);
 
-// Returns the launch's CPU time as a share of its real time, or 1 if it doesn't have both.
+// Returns the launch's CPU time as a share of its real time, or 1 if either time is missing.
 double cpu_share(const Launch& launch);
 
-// Returns head's time divided by base's, or 1 if either has none.
+// Returns head's time divided by base's, or 1 if either time is missing.
 double ratio_of_times(const Launch& base, const Launch& head);
 
-// `shares` are the cpu_share() of base and head. With a `reason`, the versions no longer share a core.
+// `shares` holds the cpu_share() of base and head. If a `reason` is given, the versions stop sharing a core.
 void judge_by_real_time(Task& task, std::array<double, 2> shares, NoSharingReason reason);
 
 // The calibration step for a group of tasks that have `compares_clocks`: launches each version alone, and switches to
-// real time if necessary. Returns the launches of base, or none if they can't serve as the calibration.
+// real time if necessary. Returns the launches of base, or an empty list if they can't serve as the calibration.
 std::vector<Launch> choose_clocks(std::span<Task* const> tasks, Launcher& launcher, Random& random);
 
 }  // namespace harness

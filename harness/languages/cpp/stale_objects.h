@@ -1,6 +1,6 @@
 // Removes object files that make would wrongly reuse. make only recompiles a file if a prerequisite is newer, but
-// hand-written Makefiles often list no headers, and none lists its own flags. Commits are built in one folder, so the
-// next commit would be linked with the previous one's objects.
+// hand-written Makefiles often list no headers, and no Makefile lists its flags as a prerequisite. Commits are built in
+// one folder, so the next commit would be linked with the previous commit's objects.
 #pragma once
 
 #include <filesystem>

@@ -8,7 +8,7 @@ namespace {
 TEST(StaleObjects, AreRemovedUnlessTheirDependenciesAreTracked) {
   const Project project;
   struct Case {
-    const char *object, *beside;  // a neighbouring file, which may track its dependencies
+    const char *object, *beside;  // a neighbouring file, which may list the object's dependencies
     bool stays;
   };
   const Case cases[] = {

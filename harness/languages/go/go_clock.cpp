@@ -14,12 +14,12 @@
 namespace harness {
 namespace {
 
-// Newer versions of Go read the clock in the second file, in functions that the first one calls.
+// Newer versions of Go read the clock in the second file, in functions that the first file calls.
 constexpr const char* timing_files[] = {"benchmark.go", "testing_other.go"};
 
 constexpr std::pair<std::string_view, std::string_view> schedule_changes[] = {
     // Go multiplies b.N by 100 until the next run can be the last, so the run before that may take nearly as long, and
-    // is thrown away. A twentieth is enough to predict from.
+    // is thrown away. A twentieth of the final count is enough for the prediction.
     {"n = min(n, 100*last)\n", "if n > 100*last { n = min(n/20, 100*last) }\n"},
     // If the first call fills a short -benchtime because it initialises something, Go would report that call alone.
     {"b.signal <- true\n\t}()\n",
@@ -90,7 +90,8 @@ std::string go_flags(const std::string& folder) {
   std::getline(lines, flags);
   if (version.empty()) return "";  // Go before 1.16, which has no -overlay
   if (outcome.exit != 0 || root.empty() || flags.find("-overlay") != flags.npos) return "";
-  // This toolchain was downloaded because go.mod needs a newer one. From 1.25 on, its files can't be overlaid.
+  // This toolchain was downloaded because go.mod needs a newer Go. From Go 1.25 on, such a toolchain's files can't be
+  // overlaid.
   if (!modules.empty() && root.starts_with(modules + "/")) return "";
   // Each Go installation gets one folder until this program ends. The go tool's cache depends on the contents of the
   // files and not on their paths, so nothing is built twice.

@@ -1,5 +1,5 @@
 // Gives Go benchmarks the clock of fair_clock/ and the offset of process/heap_offset.h. Go programs can't preload
-// libraries, so the go tool replaces and adds files of the package "testing" at build time (`go help build`, -overlay).
+// libraries, so the go tool replaces and adds files in the "testing" package at build time (`go help build`, -overlay).
 // No installed or checked-in file changes.
 #pragma once
 
@@ -19,7 +19,7 @@ std::string go_additions();
 std::string with_own_time(const std::string& source);
 
 // Changes benchmark.go so that benchmarks run in the order of -test.bench, less time goes into finding b.N, a slow
-// first call isn't taken for the result, and the clock sums up each benchmark. Skips any change whose original text
+// first call isn't reported as the result, and the clock sums up each benchmark. Skips any change whose original text
 // isn't found.
 std::string with_own_schedule(std::string source);
 

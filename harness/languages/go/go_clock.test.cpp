@@ -71,7 +71,7 @@ func BenchmarkSleep(b *testing.B) {
 )go";
 
 // A busy machine can only make these times longer.
-TEST(GoClock, CountsASleepOnASharedCoreAndFollowsThePattern) {
+TEST(GoClock, CountsSleepOnASharedCoreAndRunsInPatternOrder) {
   const TemporaryFolder folder;
   std::ofstream(folder.path + "/go.mod") << "module example.org/work\n\ngo 1.16\n";
   std::ofstream(folder.path + "/work_test.go") << sleeping_benchmarks;
@@ -101,7 +101,8 @@ TEST(GoClock, CountsASleepOnASharedCoreAndFollowsThePattern) {
   EXPECT_TRUE(std::regex_search(lazy, std::regex(R"(Lazy\s+\d\d)"))) << "the first call isn't the result: " << lazy;
 }
 
-// If go.mod needs a newer Go than is installed, the go tool downloads it as a module, whose files can't be overlaid.
+// If go.mod needs a newer Go than is installed, the go tool downloads that version as a module, whose files can't be
+// overlaid.
 TEST(GoClock, IsSkippedForADownloadedToolchain) {
   const TemporaryFolder folder;
   const std::string modules = folder.path + "/modules", installed = folder.path + "/go";

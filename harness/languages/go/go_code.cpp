@@ -34,8 +34,9 @@ std::string package_of(const std::string& function) {
   return path.substr(0, path.find('.', path.rfind('/') + 1));
 }
 
-// Whether the program has one of these generic functions by a name that the compiler didn't list, because the linker
-// uses other names. If the compiler inlined all of them, the program has none.
+// Whether the program contains one of the `listed` generic functions under a name that the compiler didn't list, which
+// happens if the linker uses different names. If the compiler inlined all of these functions, the program contains none
+// of them.
 bool has_unlisted_generic(const std::set<std::string>& linked, const std::set<std::string>& listed) {
   const auto stem_of = [](const std::string& name) { return name.substr(0, name.find('[') + 1); };
   std::set<std::string> stems;
@@ -187,13 +188,14 @@ CodeRecord go_code_of(const std::string& executable, const GoListing& listing) {
       } else {
         packages.insert(package_of(symbol.name));
       }
-      // Any other function was inlined into a listed one, or is never called. TestMain's caller isn't listed.
+      // Any other function was inlined into a listed function, or is never called. TestMain's caller isn't listed.
       if (!linked.contains(symbol.name) && !symbol.name.ends_with(".TestMain")) continue;
       listed.insert(symbol.name);
     }
     included.push_back(&symbol);
   }
-  // Third-party packages instantiate functions such as slices.Sort with their own types, and those aren't listed.
+  // Third-party packages instantiate functions such as slices.Sort with their own types, and those instantiations
+  // aren't listed.
   std::erase_if(generic, [&](const std::string& name) { return !packages.contains(package_of(name)); });
   if (listed.empty() || has_unlisted_generic(linked, generic)) {
     record.obstacle = "Go's compiler didn't list its functions";

@@ -16,7 +16,7 @@ inline bool is_go_suite(const SuiteSpec& suite) { return suite.kind == SuiteKind
 
 struct GoListing {
   std::string text = {};      // the compiler's output; "" if it's unavailable
-  std::string the_rest = {};  // hash of the inputs that it omits: other modules, assembly, C, embedded files
+  std::string the_rest = {};  // hash of the inputs that the listing omits: other modules, assembly, C, embedded files
 };
 
 // Lists the code of all modules below `root`, by running the build's commands again in `folder` with -S. `variables` is
@@ -24,7 +24,7 @@ struct GoListing {
 GoListing list_go_code(const std::string& root, const std::string& folder, const std::vector<std::string>& commands,
                        std::map<std::string, std::string> variables);
 
-// Returns the record of the listed functions that are linked into this executable.
+// Returns the code record for the listed functions that are linked into this executable.
 CodeRecord go_code_of(const std::string& executable, const GoListing& listing);
 
 }  // namespace harness

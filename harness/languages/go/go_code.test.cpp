@@ -1,4 +1,4 @@
-// Tests how the listing of Go's compiler is matched with the functions of a program.
+// Tests how the Go compiler's listing is matched against the functions of a program.
 #include "harness/languages/go/go_code.h"
 
 #include <gtest/gtest.h>

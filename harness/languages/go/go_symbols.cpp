@@ -57,7 +57,8 @@ Reference reference_in(const std::string& line) {
   return found;
 }
 
-// The main package that `go test` writes has a list of all tests, which changes with each of them.
+// The main package that `go test` generates contains a list of all tests, so it changes whenever a test is added or
+// removed.
 bool is_generated_test_main(const std::string& package) { return package.ends_with(".test"); }
 
 // Matches "type:example.org/x.T", or "type.example.org/x.T" before Go 1.20. A further dot marks a type's helper symbol,
@@ -82,8 +83,9 @@ GoSymbol as_listed(const ListedSymbol& listed) {
   return symbol;
 }
 
-// Counts a type's references before its method table, which comes last. Each method has a reference to its name, then
-// three of another kind: to its type, and to two functions, for interfaces and for reflection.
+// Counts a type's references before its method table, which comes last. Each method has a reference to its name,
+// followed by three references of another kind: to its type, and to two functions (one for interfaces, one for
+// reflection).
 std::size_t references_before_methods(const std::vector<Reference>& all) {
   for (std::size_t i = all.size() % 4; i < all.size(); i += 4) {
     const Reference* const method = &all[i];

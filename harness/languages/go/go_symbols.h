@@ -15,10 +15,10 @@ struct GoSymbol {
 };
 
 // Reads the output of `go build -gcflags=-S`, and leaves out debugging information and the main package that `go test`
-// writes. `linked` are the functions of the program.
+// writes. `linked` holds the functions that are linked into the program.
 //
-// Returns each type twice: as its layout, and with its methods, as interfaces see it. Most code only needs the layout,
-// so one more method doesn't change that code.
+// Each type is returned twice: once as its layout alone, and once with its methods, as interfaces see it. Most code
+// only needs the layout, so adding a method doesn't count as a change to that code.
 std::vector<GoSymbol> go_symbols(const std::string& listing, const std::set<std::string>& linked);
 
 }  // namespace harness

@@ -12,8 +12,8 @@
 namespace harness {
 namespace {
 
-// Gradle runs an init script for included builds, too, which have a parent. The task is configured lazily, once the
-// project's build file has declared its source sets.
+// Gradle also runs an init script for included builds, so the script skips any build that has a parent. The task is
+// configured lazily, once the project's build file has declared its source sets.
 constexpr const char* gradle_init_script = R"(allprojects { p ->
   if (p.gradle.parent != null || p.projectDir != p.gradle.startParameter.currentDir) return
   p.tasks.register("swarmperfJmh", Sync) { t ->

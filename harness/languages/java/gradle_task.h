@@ -9,9 +9,9 @@
 
 namespace harness {
 
-// `words` start Gradle, and end with a task of the project in `folder`: either one that makes a jar with everything,
-// such as jmhJar, or one that compiles a source set, such as testClasses. Otherwise it throws Error(usage). The
-// result's `start` is relative to `folder`.
+// `words` is a command that starts Gradle and ends with a task of the project in `folder`. The task must either build a
+// self-contained jar, such as jmhJar, or compile a source set, such as testClasses. Throws Error(usage) for any other
+// command. The result's `start` is relative to `folder`.
 SuiteCommands gradle_task_commands(const std::vector<std::string>& words, const std::string& folder);
 
 }  // namespace harness

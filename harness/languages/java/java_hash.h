@@ -11,9 +11,9 @@ namespace harness {
 
 inline constexpr SuiteKind java_suite_kind = SuiteKind::jmh;
 
-// Returns the hash of a file on a class path. It leaves out the line numbers of classes, the times and the order of the
-// files in a jar, the copy of pom.xml there, and the attributes of a manifest that the virtual machine doesn't act on.
-// Other files, and those that can't be parsed, are hashed verbatim.
+// Returns the hash of a file on a class path. The hash ignores the line numbers in classes, the timestamps and order of
+// the files in a jar, the jar's copy of pom.xml, and manifest attributes that the virtual machine doesn't act on. Other
+// files, and files that can't be parsed, are hashed verbatim.
 std::string java_hash(std::string_view path, const std::string& content);
 
 }  // namespace harness

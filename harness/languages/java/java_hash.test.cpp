@@ -15,7 +15,7 @@ namespace {
 
 using namespace std::string_literals;
 
-// A class with a long constant and one method, whose only instruction is on this line.
+// Returns a class with a constant of type long and one method, whose only instruction is on the given line.
 std::string class_with(char instruction, char line) {
   const std::string constants = "\0\5"s + "\1\0\4Code"s + "\5\0\0\0\0\0\0\0\7"s + "\1\0\17LineNumberTable"s;
   const std::string lines = "\0\4\0\0\0\6\0\1\0\0\0"s + line;
@@ -23,7 +23,8 @@ std::string class_with(char instruction, char line) {
   return "\xca\xfe\xba\xbe\0\0\0\x3d"s + constants + "\0\1\0\0\0\0\0\0\0\0"s + "\0\1\0\1\0\0\0\0\0\1"s + code + "\0\0"s;
 }
 
-// Python packs the files in this order, each with the given year, and compressed unless it's empty.
+// Builds a jar with Python. The files are packed in this order and dated with the given year, and non-empty files are
+// compressed.
 std::string jar_of(const std::vector<std::pair<std::string, std::string>>& files, int year) {
   const TemporaryFolder folder;
   std::string names;
@@ -46,7 +47,7 @@ TEST(JavaCode, LineNumbersDoNotCount) {
   EXPECT_NE(java_hash("A.data", class_with(1, 10)), java_hash("A.data", class_with(1, 11)));
 }
 
-TEST(JavaCode, OnlyAttributesThatTheVirtualMachineActsOnCount) {
+TEST(JavaCode, IgnoresManifestAttributesWithNoEffect) {
   const auto hash = [](const std::string& text) { return java_hash("classes/META-INF/MANIFEST.MF", text); };
   EXPECT_EQ(hash("Bnd-LastModified: 1\r\n 2\r\nMain-Class: A\r\n"), hash("Main-Class: A\r\nBuilt-By: b\r\n"));
   EXPECT_NE(hash("Class-Path: a.jar\r\n b.jar\r\n"), hash("Class-Path: a.jar\r\n c.jar\r\n"));

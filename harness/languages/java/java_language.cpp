@@ -1,4 +1,4 @@
-// Describes Java, the other languages of its virtual machine, and JMH.
+// Describes Java, the other JVM languages, and JMH.
 #include <algorithm>
 
 #include "harness/languages/java/java_hash.h"
@@ -9,7 +9,7 @@
 namespace harness {
 namespace {
 
-// The command names JMH's main class, or a jar with the list from JMH's annotation processor.
+// The command names JMH's main class, or a jar that contains the benchmark list from JMH's annotation processor.
 bool starts_jmh(const std::vector<std::string>& words) {
   return std::ranges::any_of(words, [](const std::string& word) {
     return word == "org.openjdk.jmh.Main" ||

@@ -38,7 +38,8 @@ SourceFrame parse_flight_frame(const std::string& line) {
 
 class FlightRecorder final : public StackSampler {
  public:
-  // An option on JMH's command line would replace those of the benchmark's @Fork, so all JVMs get ours by a variable.
+  // An option on JMH's command line would replace the options in the benchmark's @Fork, so our options are passed to
+  // all JVMs through an environment variable.
   Command instead_of(const Command& command) override {
     const std::filesystem::path started = started_program(command).program;
     java_ = started.has_parent_path() ? std::filesystem::path(command.folder) / started
@@ -57,17 +58,17 @@ class FlightRecorder final : public StackSampler {
   void started() override {}
 
   StackProfile take(const Launch&, double) override {
-    // JMH's own JVM only waits for the one that it forked, so its recording ends last.
+    // JMH's own JVM only waits for the JVM that it forked, so its recording ends last.
     std::vector<std::filesystem::directory_entry> recordings(
         std::filesystem::directory_iterator(folder_.path + "/recordings"), {});
     if (recordings.empty()) throw Error(Exit::no_verdict, "Java wrote no flight recording; use a JDK 11 or newer");
     const auto first =
         std::ranges::min_element(recordings, {}, [](const auto& file) { return file.last_write_time(); });
     StackProfile profile{.samples = parse_flight_samples(print(first->path()))};
-    // The recorder misses threads that wait or run native code. Both versions run equally long, so fewer samples show
-    // it.
+    // The recorder misses threads that wait or run native code. Both versions run equally long, so fewer samples
+    // indicate time spent in those states.
     profile.seen_share = double(std::max<std::size_t>(profile.samples.size(), 1));
-    // The first samples are those of the interpreter.
+    // Drop the first samples, which were taken while the code was still being interpreted.
     profile.samples.erase(profile.samples.begin(),
                           profile.samples.begin() + std::ptrdiff_t(profile.samples.size() / 4));
     return profile;

@@ -51,7 +51,8 @@ NpmRun npm_run_of(const fs::path& folder, const std::string& name) {
   return run;
 }
 
-// Returns the name of the script that starts the same file as the command, or that runs `vitest bench`, too.
+// Returns the name of the npm script that starts the same file as the command or, for a Vitest command, the script that
+// runs `vitest bench`.
 std::string matching_npm_script(const std::vector<std::string>& command, const fs::path& folder) {
   static const std::regex file(R"(.*\.[cm]?[jt]s)");
   const auto started = std::find_if(command.rbegin(), command.rend(),
@@ -60,7 +61,7 @@ std::string matching_npm_script(const std::vector<std::string>& command, const f
   if (!is_vitest && started == command.rend()) return "";
   const std::string wanted = is_vitest ? "vitest bench" : fs::path(*started).lexically_normal().string();
   const nlohmann::json scripts = package_part(folder, "scripts");
-  std::string name;  // The shortest one wins, because "bench:profile" is only a variant of "bench".
+  std::string name;  // The shortest name wins, because "bench:profile" is only a variant of "bench".
   for (const auto& script : scripts.items()) {
     if (script.value().is_string() && script.value().get<std::string>().find(wanted) != std::string::npos &&
         (name.empty() || script.key().size() < name.size()))

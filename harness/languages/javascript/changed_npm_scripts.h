@@ -1,5 +1,5 @@
-// A suite may start a script directly with Node, while people start it with `npm run`. If a change edits what npm would
-// add, such as a flag in package.json, each version has to run with the command of its own npm script.
+// A suite may start a script directly with Node, while developers start it with `npm run`. If a change edits what npm
+// would add, such as a flag in package.json, each version has to run with the command of its own npm script.
 #pragma once
 
 #include "harness/versions/version_pair.h"

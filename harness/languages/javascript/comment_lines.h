@@ -5,9 +5,9 @@
 
 namespace harness {
 
-// Removes these comments, blank lines and indentation. It stops at the first line that may open a template literal or
-// a multi-line string, and keeps the rest verbatim, because apparent comments there may be data. Directives for tools,
-// such as "@vitest-environment", are kept.
+// Removes these comments, blank lines and indentation. Stops at the first line that may open a template literal or a
+// multi-line string, and keeps the rest verbatim, because text that looks like a comment may then be data. Directives
+// for tools, such as "@vitest-environment", are kept.
 std::string without_comment_lines(const std::string& text);
 
 }  // namespace harness

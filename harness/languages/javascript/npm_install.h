@@ -12,17 +12,18 @@ class NpmInstall {
   // `command` is one of the build's `commands`, and runs in `folder`.
   NpmInstall(const std::string& command, const std::string& folder, const std::vector<std::string>& commands);
 
-  // Returns the command that still has to run: the original one, only the project's "prepare" script, or "" for none.
+  // Returns the command that still has to run: the original command, only the project's "prepare" script, or "" for
+  // none.
   const std::string& left() const { return left_; }
   // Records the installation. Call it after the command has succeeded.
   void note() const;
 
  private:
-  std::string left_, note_, identity_;  // The last two are empty if the command installs nothing.
+  std::string left_, note_, identity_;  // note_ and identity_ are empty if the command installs nothing.
 };
 
-// Removes each node_modules with a package that an earlier commit's build packed itself ("file:../uuid.tgz"). npm, pnpm
-// and yarn would keep it, because its version is the same.
+// Removes each node_modules folder that contains a package packed by an earlier commit's build ("file:../uuid.tgz").
+// npm, pnpm and yarn would keep that stale package, because its version number is the same.
 void remove_packed(const std::string& folder);
 
 }  // namespace harness

@@ -8,8 +8,9 @@
 namespace harness {
 namespace {
 
-// V8 (seen in 11.3) doesn't report on-stack replacements to its profiler, unless a background thread compiled them.
-// Their time would be attributed to their callers, so profiling restores V8's default of concurrent compilation.
+// V8 (seen in 11.3) doesn't report on-stack replacements to its profiler, unless a background thread compiled them. The
+// time of the replaced functions would be attributed to their callers, so profiling restores V8's default of concurrent
+// compilation.
 void enable_concurrent_compilation(std::string& options) {
   constexpr std::string_view on_this_thread = "--no-concurrent-recompilation",
                              by_default = "--concurrent-recompilation";

@@ -35,7 +35,7 @@ constexpr double install_limit_s = 3600;
 struct PythonStart {
   std::vector<std::string> python = {"python3"};  // starts the interpreter that the suite would use
   std::size_t runner_words = 0;                   // 2 for `poetry run`
-  bool has_own_environment = false;               // It's in the version's tree, created by the build or by `uv run`.
+  bool has_own_environment = false;               // The build or `uv run` creates it in the version's tree.
   bool names_interpreter = false;                 // The program is a script whose shebang line has Python's path.
 };
 

@@ -8,12 +8,12 @@
 
 namespace harness {
 
-// Returns whether it's a suite of a Python tool, or its command names Python or a Python script.
+// Returns whether the suite uses a Python tool, or its command names Python or a Python script.
 bool suite_runs_python(const SuiteSpec& suite);
 
-// Puts each version's environment into the commands of its Python suites, so that they differ. Does nothing if both
-// would have the same packages. The user's environment is only read. Throws Error(no_verdict), with the name of the
-// changed file, if an environment can't be made.
+// Puts each version's environment into the commands of its Python suites, so the two versions' commands differ. Does
+// nothing if both versions would have the same packages. The user's environment is never modified. Throws
+// Error(no_verdict), with the name of the changed file, if an environment can't be made.
 void use_own_python_packages(VersionPair& sides, Repository& repository, const Checkout& base, const Checkout& head,
                              Listener& listener);
 

@@ -12,7 +12,7 @@
 
 namespace harness {
 
-// Returns the py-spy in the environment of the command's Python, or else the one in PATH, or "" if there is none.
+// Returns the py-spy in the environment of the command's Python, or else the py-spy in PATH, or "" if there is none.
 std::string find_py_spy(const SuiteSpec& suite);
 
 // Parses lines such as "main (a.py:9);parse (a.py:2) 73". The frames of benchmarking tools are omitted.
@@ -34,7 +34,7 @@ class PythonProfile final : public Tap {
 struct Runtime {
   std::string name;  // "Python 3.11"
   bool is_python = false;
-  bool has_function_names = false;  // It wrote a perf map with the program's functions.
+  bool has_function_names = false;  // The runtime wrote a perf map with the program's functions.
 };
 std::optional<Runtime> runtime_of(const Watched& watched);
 

@@ -1,5 +1,5 @@
-// Finds the executable of `cargo bench`. Cargo names it by a hash of its settings, and keeps those of other commits, so
-// only cargo's own report tells which one belongs to this build.
+// Finds the executable of `cargo bench`. Cargo names it by a hash of its settings, and keeps the executables of other
+// commits, so only cargo's own report shows which executable belongs to this build.
 #pragma once
 
 #include <string>
@@ -9,11 +9,11 @@
 
 namespace harness {
 
-// Returns where a suite's executable is copied to, relative to bench.toml.
+// Returns the path that a suite's executable is copied to, relative to bench.toml.
 std::string cargo_bench_executable(std::string suite);
 
-// `words` are those of a `cargo bench` that selects one bench; otherwise it throws Error(usage). The result's `start`
-// is relative to `folder`.
+// `words` must be a `cargo bench` command that selects exactly one bench; otherwise this throws Error(usage). The
+// result's `start` is relative to `folder`.
 SuiteCommands cargo_bench_commands(const std::vector<std::string>& words, const std::string& folder,
                                    const std::string& suite);
 

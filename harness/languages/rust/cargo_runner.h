@@ -1,5 +1,5 @@
 // `cargo bench` starts a benchmark through the runner that its settings name. A suite that starts the executable
-// doesn't, so it would miss a change to the runner.
+// directly bypasses the runner, so it would miss a change to the runner.
 #pragma once
 
 #include "harness/versions/git/repository.h"

@@ -12,7 +12,7 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// A file that cargo can't read has failed the build already, so here it counts as empty.
+// A file that cargo can't read would already have failed the build, so here it counts as empty.
 toml::table cargo_file(const fs::path& file) {
   try {
     return parse_toml(whole_file(file.string()).value_or(""), file.string());

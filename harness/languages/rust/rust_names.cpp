@@ -25,7 +25,7 @@ bool is_rust_hash(std::string_view word) {
   return word.size() == 17 && word[0] == 'h' && word.find_first_not_of("0123456789abcdef", 1) == std::string_view::npos;
 }
 
-// Splits a legacy symbol into its path, and drops the trailing hash. C++ symbols don't end with one.
+// Splits a legacy symbol into its path, and drops the trailing hash. C++ symbols don't end with a hash.
 std::vector<std::string_view> legacy_path_parts(std::string_view symbol) {
   if (!symbol.starts_with("_ZN")) return {};
   symbol.remove_prefix(3);

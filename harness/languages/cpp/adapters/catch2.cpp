@@ -52,7 +52,8 @@ std::string test_cases_of(const std::vector<Benchmark>& benchmarks) {
 
 constexpr const char* usual_tags = "[!benchmark],[benchmark]";
 
-// Returns true if no test case has one of the usual benchmark tags. In that case, all that aren't hidden are listed.
+// Returns true if no test case has one of the usual benchmark tags. In that case, all test cases that aren't hidden are
+// listed.
 bool has_other_tags(const Command& command) {
   std::vector<std::string> arguments = command.arguments;
   arguments.insert(arguments.end(), {usual_tags, "--list-tags"});
@@ -74,14 +75,14 @@ std::vector<double> sample_lengths_s(const AdapterRequest& request) {
 
 struct SampleOptions {
   std::int64_t samples = 1;
-  // Catch2 spends about six times this on each benchmark: it doubles the number of calls until one run takes as long,
-  // first for the benchmark, and then for the clock.
+  // Catch2 spends about six times this long on each benchmark: it doubles the number of calls until one run lasts this
+  // long, first for the benchmark, and then for the clock.
   std::int64_t warm_up_ms = 1;
 };
 
 // All benchmarks of a process get the same number of samples. A plain run has to be long for quick benchmarks, too, so
-// the average one takes the requested time. Otherwise the slowest one does, or less if most of them only run because
-// they share a test case with a requested one.
+// there the average benchmark takes the requested time. In other runs the slowest benchmark takes that time, or less if
+// most benchmarks only run because they share a test case with a requested benchmark.
 SampleOptions sample_options(const AdapterRequest& request) {
   constexpr std::int64_t plain_warm_up_ms = 3, most_warm_up_ms = 10;
   constexpr double least_share = 0.25;
@@ -132,10 +133,11 @@ std::vector<std::vector<double>> intervals_in(const std::string& path) {
   return lists;
 }
 
-// Extracts `count` samples with the given mean from such a list, if it has them. Every other interval is the time
-// between two samples. If preparing the first sample takes long, the list begins with that.
+// Extracts `count` samples with the given mean from one of the lists of intervals_in(), if it contains them. Every
+// other interval is the time between two samples. If preparing the first sample takes long, the list begins with that
+// preparation time.
 std::vector<double> samples_among(const std::vector<double>& intervals, std::size_t count, double mean_s) {
-  double max_error_s = 0.01 * mean_s;  // Catch2 subtracts the time of a reading, about a thousandth of a sample
+  double max_error_s = 0.01 * mean_s;  // Catch2 subtracts the cost of a clock read, about 0.1 % of a sample
   std::vector<double> found;
   for (std::size_t first = 0; first < 2 && count <= (intervals.size() + 1 - first) / 2; ++first) {
     std::vector<double> samples;
@@ -148,7 +150,7 @@ std::vector<double> samples_among(const std::vector<double>& intervals, std::siz
   return found;
 }
 
-// Replaces each mean by its samples, if the clock recorded them.
+// Replaces each mean with its samples, if the clock recorded them.
 void replace_means(std::vector<Sample>& means, const std::string& xml, const std::string& readings) {
   constexpr std::string_view attribute = " samples=\"";
   const std::size_t at = xml.find(attribute);
@@ -190,7 +192,7 @@ std::string failure_in(const XmlElement& element) {
   return "";
 }
 
-// The last lines of output are only the end of the XML, so the reason has to be parsed from it.
+// The last lines of output are only the end of the XML, so the reason has to be parsed from the whole document.
 std::string why_failed(const Outcome& outcome) {
   try {
     const XmlElement run = parse_xml(outcome.output);

@@ -1,6 +1,6 @@
-// Counts the allocations of Catch2's benchmarks. Catch2 only reports the mean of its samples, less the cost of a
-// reading, so they can't be found by their times alone. But before the samples of each benchmark, it reads the clock at
-// least 10,000 times to warm it up, and then allocates the list of samples.
+// Counts the allocations of Catch2's benchmarks. Catch2 only reports the mean of its samples, minus the cost of reading
+// the clock, so the samples can't be found by their times alone. But before it samples each benchmark, Catch2 reads the
+// clock at least 10,000 times as a warm-up, and then allocates the list of samples.
 #include <algorithm>
 #include <cmath>
 #include <cstddef>
@@ -20,7 +20,8 @@ namespace {
 
 using allocation_log::Reading;
 
-// Returns the position of the first reading after each warm-up. The earliest ones follow Catch2's study of the clock.
+// Returns the position of the first reading after each warm-up. The earliest positions come from Catch2's clock
+// calibration.
 std::vector<std::size_t> readings_after_warm_ups(std::span<const Reading> readings) {
   constexpr std::size_t fewest_warm_up_readings = 10'000;
   std::vector<std::size_t> positions;
@@ -33,7 +34,8 @@ std::vector<std::size_t> readings_after_warm_ups(std::span<const Reading> readin
   return positions;
 }
 
-// Returns the samples of the benchmark that `later` others followed, or none if their mean isn't the reported one.
+// Returns the samples of the benchmark that ran before the last `later` benchmarks, or an empty list if their mean
+// doesn't match the reported mean.
 TimedIntervals find_samples(std::span<const Reading> readings, std::size_t later, std::size_t samples, double mean_s) {
   constexpr double most_clock_cost_s = 2e-6, rounding = 1e-5;
   const std::vector<std::size_t> starts = readings_after_warm_ups(readings);
@@ -55,7 +57,7 @@ std::vector<AllocationCount> read_counts(const CountingJob& job, const Command& 
   const std::size_t at = job.output.find(attribute);
   const std::size_t samples =
       at == std::string::npos ? 0 : std::strtoul(&job.output[at + attribute.size()], nullptr, 10);
-  // The output also has the benchmarks that only ran because they share a test case with a requested one.
+  // The output also has the benchmarks that only ran because they share a test case with a requested benchmark.
   const std::vector<Sample> means = samples_in(job.output, "catch2");
   const AllocationLog log(job);
   std::vector<AllocationCount> counts;
@@ -71,7 +73,7 @@ std::vector<AllocationCount> read_counts(const CountingJob& job, const Command& 
     counts.push_back(log.count_intervals(iterations * double(samples), [&](std::span<const Reading> readings) {
       return find_samples(readings, std::size_t(means.end() - mean) - 1, samples, iterations * mean->values.at(0));
     }));
-    counts.back().operations = iterations;  // Only these share whatever a sample allocates once.
+    counts.back().operations = iterations;  // Per-sample allocations are spread over this many operations.
   }
   return counts;
 }

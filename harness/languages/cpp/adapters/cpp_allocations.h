@@ -1,4 +1,4 @@
-// Settings that the counters of allocations in Google Benchmark and Catch2 share.
+// Settings shared by the allocation counters for Google Benchmark and Catch2.
 #pragma once
 
 #include <string_view>

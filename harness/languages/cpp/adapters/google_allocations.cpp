@@ -8,7 +8,8 @@
 namespace harness::google_allocations {
 namespace {
 
-// Google Benchmark always reports CPU time, whose clock benchmarks rarely read themselves. Other suites may not.
+// Google Benchmark always reports CPU time, and benchmarks rarely read that clock themselves. Other suites might not
+// report CPU time.
 AllocationCount count_launch(const AllocationLog& log, const Launch& launch) {
   AllocationCount count = AllocationCount::none_because(
       AllocationCount::Problem::unsupported, "it reports aggregates only, so the number of iterations is unknown");

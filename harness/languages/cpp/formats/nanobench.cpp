@@ -1,5 +1,5 @@
-// Imports nanobench's JSON template, which has each measurement, or its default table, which has their median. A file
-// is one launch. A title other than the default one becomes a prefix of the name.
+// Imports nanobench's JSON template, which contains every measurement, or its default table, which contains only the
+// median. A file is one launch. A title other than the default one becomes a prefix of the name.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -67,8 +67,8 @@ std::vector<std::string> cells_of(const std::string& line) {
   return cells;
 }
 
-// Parses a name in the table. It's enclosed in backquotes, and doubles any that it contains. A warning may follow, such
-// as "(Unstable with ~5.0 iters. Increase `minEpochIterations` to e.g. 50)".
+// Parses a name in the table. The name is enclosed in backquotes, and any backquotes inside it are doubled. A warning
+// may follow, such as "(Unstable with ~5.0 iters. Increase `minEpochIterations` to e.g. 50)".
 std::string name_in(const std::string& code) {
   std::string name;
   for (std::size_t at = 1; at < code.size(); ++at) {
@@ -78,7 +78,8 @@ std::string name_in(const std::string& code) {
   return name;
 }
 
-// Parses rows such as "| 1.28 | 780,000,000.00 | 0.1% | 0.01 | `name`". Their header has "ns/op", and the title last.
+// Parses rows such as "| 1.28 | 780,000,000.00 | 0.1% | 0.01 | `name`". The header row contains "ns/op", and ends with
+// the title.
 class Table {
  public:
   Table(Launch& launch, RepeatedNames& names) : launch_(launch), names_(names) {}
@@ -111,7 +112,7 @@ class Table {
 
   static bool is_number(const std::string& cell) { return !cell.empty() && cell[0] >= '0' && cell[0] <= '9'; }
 
-  // Returns "/threads=4" for a column of Bench::context(): rows with another context measure something else.
+  // Returns "/threads=4" for a column of Bench::context(): rows with a different context measure something else.
   std::string context_in(const std::vector<std::string>& cells) const {
     std::string text;
     for (std::size_t i = 1; i < column_; ++i) {

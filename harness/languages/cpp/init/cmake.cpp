@@ -1,4 +1,4 @@
-// Detects CMake projects. CMake itself reports their programs, and the libraries that those link.
+// Detects CMake projects. CMake itself reports their programs, and the libraries that those programs link.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -76,7 +76,8 @@ Recipe recipe_from_cmake(Search& search) {
   return recipe;
 }
 
-// Returns the build folder for a clean checkout: the one in the path of the user's program, or else a free one.
+// Returns the build folder for a clean checkout: the build folder in the path of the user's program, or else an unused
+// folder.
 std::string build_folder_for(const fs::path& program) {
   if (!program.has_parent_path() || program.is_absolute() || *program.begin() == "..") return free_build_folder();
   for (fs::path folder = program.parent_path(); !folder.empty(); folder = folder.parent_path()) {
@@ -120,7 +121,7 @@ Recipe find(Search& search) {
   if (search.may_build && recipe.suites.empty() && !is_installed("cmake"))
     obstacle = "cmake is not installed: apt-get install cmake";
   recipe.obstacle = obstacle;
-  // CMake didn't confirm the suites that the files name, so they're uncertain.
+  // CMake didn't confirm the suites that the files name, so those suites are uncertain.
   if (!obstacle.empty()) recipe.sure = false;
   return recipe;
 }

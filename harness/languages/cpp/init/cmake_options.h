@@ -13,7 +13,8 @@ std::vector<CMakeEntry> entries_not_set_by_user(std::vector<CMakeEntry> cache,
                                                 const std::vector<std::string>& arguments);
 
 // Returns lists of arguments to try, such as -DX_BUILD_BENCH=ON, the likeliest first: all benchmark options together,
-// then each of them alone, then combined with a test or developer option, because benchmarks often depend on one.
+// then each of them alone, then combined with a test or developer option, because benchmarks often depend on such an
+// option.
 std::vector<std::vector<std::string>> benchmark_options(const std::vector<CMakeEntry>& cache);
 
 // Returns up to three arguments that may avoid this CMake error. They disable a feature whose package is missing, or

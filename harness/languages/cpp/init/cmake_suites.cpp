@@ -25,7 +25,7 @@ using namespace harness;
 namespace fs = std::filesystem;
 using LogFunction = std::function<void(const std::string&)>;
 
-constexpr std::size_t most_tries = 12;     // each configures the project once
+constexpr std::size_t most_tries = 12;     // each attempt configures the project once
 constexpr std::size_t most_explained = 5;  // failed targets that are rebuilt to get their errors
 constexpr int deepest_project = 5;         // folders below the root
 constexpr std::size_t most_projects = 20;
@@ -57,8 +57,8 @@ bool mentions_benchmarks(const fs::path& root) {
   return found;
 }
 
-// Returns whether a source has a Catch2 benchmark. Its name is a string literal, whereas Google Benchmark takes a
-// function. Projects may wrap the macro in their own.
+// Returns whether a source has a Catch2 benchmark. Catch2's macro takes a string literal, whereas Google Benchmark's
+// takes a function. Projects may wrap the macro in one of their own.
 bool has_catch2_benchmark(const std::string& source) {
   if (source.find("catch2/benchmark/catch_benchmark") != std::string::npos) return true;
   for (const std::string_view macro : {"BENCHMARK(", "BENCHMARK_ADVANCED("}) {
@@ -174,7 +174,7 @@ CMakeConfiguration configure_with_benchmarks(CMakeRequest first, const LogFuncti
     if (error.empty() && !attempt.project.error.empty())
       error = fmt::format("with {}: {}{}", fmt::join(options[i], " "), attempt.project.error,
                           workaround_hint(attempt.project, attempt.request.arguments));
-    // Enabling one option may reveal further ones.
+    // Enabling one option may reveal further options.
     for (std::vector<std::string>& next : options_of(attempt.project)) {
       next.insert(next.begin(), options[i].begin(), options[i].end());
       std::sort(next.begin(), next.end());
@@ -241,7 +241,7 @@ void list_cmake_benchmarks(std::vector<FoundSuite>& suites, const std::vector<st
   }
 }
 
-// Removes programs whose sources are also compiled into another one. Two programs with the same benchmarks are both
+// Removes programs whose sources are also compiled into another program. Two programs with the same benchmarks are both
 // kept if one has an extra source, such as an allocator, because they're meant to be compared.
 void remove_included(std::vector<FoundSuite>& suites, const std::vector<CMakeExecutable>& executables) {
   const auto program_of = [&](const FoundSuite& suite) -> const CMakeExecutable& {

@@ -18,11 +18,13 @@ struct CMakeSuites {
   std::string error;                  // why CMake failed, with a hint; or ""
 };
 
-// Configures the project as `first` requests, and adds options if that's needed to get benchmarks. It prefers programs
-// with a framework to those that are only named like benchmarks. Builds them, and lists each suite's benchmarks.
+// Configures the project as `first` requests, and adds options if that's needed to get benchmarks. Prefers programs
+// that use a framework to programs that are only named like benchmarks. Builds the programs, and lists each suite's
+// benchmarks.
 CMakeSuites find_cmake_suites(const CMakeRequest& first, Search& search);
 
-// Returns the folders of the CMake projects below `root` that no CMakeLists.txt above them can have added.
+// Returns the folders of the CMake projects below `root` that can't be subdirectories added by a CMakeLists.txt higher
+// up.
 std::vector<std::string> cmake_projects_below(const std::string& root);
 
 }  // namespace setup

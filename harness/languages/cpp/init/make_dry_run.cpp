@@ -19,7 +19,8 @@ std::string target_argument(const std::string& target) { return target.empty() ?
 }  // namespace
 
 harness::ShellResult ask_make(const std::string& arguments, const std::string& folder) {
-  // $@ is only set in a recipe, so recipes run pwd instead of their commands. That also suits $(shell ...) calls there.
+  // $@ is only set in a recipe, so recipes run pwd instead of their commands. This also covers $(shell ...) calls
+  // inside recipes.
   return make_in_english("'.SHELLFLAGS=-c$(if $@, pwd)' " + arguments, folder);
 }
 

@@ -1,4 +1,5 @@
-// Asks make what it would do. A Makefile's targets can do anything, so init only runs those that turn out to be builds.
+// Asks make what it would do. A Makefile's targets can do anything, so init only runs the targets that turn out to be
+// builds.
 #pragma once
 
 #include <string>
@@ -7,8 +8,8 @@
 
 namespace setup {
 
-// Runs make with these arguments, but none of its recipes. --dry-run and --question alone aren't enough: they still run
-// each line that mentions $(MAKE), and the recipes of included files.
+// Runs make with these arguments, without running any of its recipes. --dry-run and --question alone aren't enough:
+// they still run each line that mentions $(MAKE), and the recipes of included files.
 harness::ShellResult ask_make(const std::string& arguments, const std::string& folder = ".");
 
 struct MakePlan {

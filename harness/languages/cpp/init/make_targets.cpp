@@ -19,7 +19,8 @@ bool is_program(const std::string& target) {
 }  // namespace
 
 std::vector<std::string> benchmark_targets_in(const std::string& database) {
-  // `users` depend on another benchmark and create no file. They either run that benchmark, or are an alias for it.
+  // `users` holds the targets that depend on another benchmark and create no file. They either run that benchmark, or
+  // are an alias for it.
   std::set<std::string> targets, phony, users;
   std::istringstream lines(database);
   bool is_target = true;

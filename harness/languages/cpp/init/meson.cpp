@@ -40,7 +40,7 @@ std::string benchmark_options() {
 }
 
 // Some projects suggest a workaround for a missing dependency: "You can disable X with -Denable-x=false". Returns such
-// an option with a leading space, or "" if the error names none that `given` lacks.
+// an option with a leading space, or "" if the error names no option that isn't already in `given`.
 std::string option_named_in(const std::string& error, const std::string& given) {
   static const std::regex named(R"(-D[\w-]+=(false|disabled)\b)");
   for (std::sregex_iterator at(error.begin(), error.end(), named), end; at != end; ++at) {
@@ -78,7 +78,8 @@ std::string relative_to_checkout(std::string value, const std::string& here) {
   return value;
 }
 
-// Returns the programs that are declared as benchmarks, with their environment variables, and those named like one.
+// Returns the programs that are declared as benchmarks, with their environment variables, and the programs that are
+// named like benchmarks.
 std::vector<Program> programs_in(const std::string& build) {
   const std::string here = fs::canonical(".");
   std::map<std::string, std::vector<std::string>> declared;

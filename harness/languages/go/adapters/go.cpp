@@ -1,4 +1,4 @@
-// The adapter for Go's package testing. The command is `go test ./parse`, or an executable from `go test -c`, which can
+// The adapter for Go's testing package. The command is `go test ./parse`, or an executable from `go test -c`, which can
 // be kept with a build.
 #include <fmt/format.h>
 
@@ -24,14 +24,16 @@
 namespace harness::go_suite {
 namespace {
 
-// Code that allocates needs tens of milliseconds in each process until the garbage collector has settled. Two equal
+// Code that allocates needs tens of milliseconds in each process until the garbage collector has settled. Two identical
 // versions differed by 20 % with repetitions of 20 ms, and by 4 % with 60 ms (Go 1.19).
 constexpr double min_repetition_s = 0.06;
-// That's three times as long as other tools get, so the first pairs take a smaller fraction of it.
+// That minimum is three times as long as for other tools, so the first pairs use a smaller fraction of the measuring
+// time.
 constexpr double first_pairs_share = 1.0 / 12;
 constexpr double overshoot = 1.2;  // Go aims at this multiple of -benchtime
 
-// Go matches each part between slashes separately. The importer prefixes the package if a name occurs in several.
+// Go matches each part between slashes separately. The importer prefixes the package if a name occurs in several
+// packages.
 std::string pattern_of(std::string name) {
   if (const std::size_t package = name.find(".Benchmark"); package != std::string::npos) name.erase(0, package + 1);
   std::string pattern;
@@ -41,14 +43,16 @@ std::string pattern_of(std::string name) {
   return pattern;
 }
 
-// With -cpu=1,2,4, Go appends the number to the names that it prints, but not to those that it filters by.
+// With -cpu=1,2,4, Go appends the number to the names that it prints, but not to the names that it matches against the
+// filter.
 std::string without_processors(const std::string& pattern) {
   static const std::regex number(R"((-\d+)\$$)");
   return std::regex_replace(pattern, number, "($1)?$$");
 }
 
-// Go tries the alternatives in turn. If the first that matches "A/x" is the pattern of "A/x/y", it only looks for
-// benchmarks inside "A/x", and doesn't measure that itself. So the longer one is omitted; the shorter one selects both.
+// Go tries the alternatives in turn. If the first alternative that matches "A/x" is the pattern for "A/x/y", Go only
+// looks for benchmarks inside "A/x", and doesn't measure "A/x" itself. So the longer pattern is omitted; the shorter
+// pattern selects both benchmarks.
 std::string pattern_of_all(const std::vector<Benchmark>& benchmarks, bool has_processor_list) {
   std::vector<std::string> patterns;
   for (const Benchmark& b : benchmarks) {
@@ -99,7 +103,7 @@ std::string processors_of(const Command& command, bool shares_core) {
 
 constexpr const char* answer_variable = "SWARMPERF_ANSWER";
 
-// Go appends the number of processors to the names, so parse_results() has to know it.
+// Go appends the number of processors to the names, so parse_results() has to know that number.
 void set_processors(Command& command, const std::string& processors) {
   if (processors.find(',') == std::string::npos) command.added["GOMAXPROCS"] = processors;
   std::ofstream(command.added[answer_variable]) << "gomaxprocs: " << processors << "\n";
@@ -158,8 +162,8 @@ std::string version(const Command& command) {
   return match_command_output({"go", "env", "GOVERSION"}, command, R"(go([\d.]+))");
 }
 
-// own_allocations.go finds benchmarks by the names that Go itself uses, which have neither a package nor the numbers
-// of -cpu=1,2. An executable that was built without our files doesn't have the clock either.
+// own_allocations.go finds benchmarks by the names that Go itself uses, which have neither a package prefix nor the
+// suffixes that -cpu=1,2 adds. An executable that was built without our files doesn't have the clock either.
 bool has_counting_hook(const SuiteSpec& suite, const Listing& listing) {
   Command command;
   command.arguments = suite.command;
@@ -168,7 +172,8 @@ bool has_counting_hook(const SuiteSpec& suite, const Listing& listing) {
          std::ranges::none_of(listing.benchmarks, has_package);
 }
 
-// -benchmem rounds down, and includes a share of the preparation. Both are alike with an equal number of iterations.
+// -benchmem rounds down, and includes a share of the setup's allocations. Both errors are the same in both versions if
+// they run the same number of iterations.
 std::string prepare_counting(const CountingJob& job, Command& command) {
   constexpr std::int64_t benchmem_factor = 10;
   const bool has_hook = has_counting_hook(job.suite, job.listing);

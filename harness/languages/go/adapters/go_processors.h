@@ -8,8 +8,8 @@
 
 namespace harness {
 
-// From version 1.25 on, Go heeds a container's CPU limit: it rounds that up, and takes at least 2. Older versions would
-// start more threads than may run, so they get the same number.
+// Since version 1.25, Go respects a container's CPU limit: it rounds the limit up, and uses at least 2 processors.
+// Older versions would start more threads than can run, so swarmperf gives them the same number.
 inline std::size_t default_go_processors(std::size_t cores, std::optional<double> cpu_limit) {
   return cpu_limit ? std::min(cores, std::max<std::size_t>(2, std::size_t(std::ceil(*cpu_limit)))) : cores;
 }

@@ -1,4 +1,4 @@
-// Checks that Go gets as many processors in a container as it would take itself.
+// Checks that Go gets as many processors in a container as it would choose by itself.
 #include "harness/languages/go/adapters/go_processors.h"
 
 #include <gtest/gtest.h>
@@ -6,7 +6,7 @@
 namespace harness {
 namespace {
 
-TEST(GoProcessors, FollowTheLimitOfAContainer) {
+TEST(GoProcessors, FollowAContainersCpuLimit) {
   EXPECT_EQ(default_go_processors(64, std::nullopt), 64);
   EXPECT_EQ(default_go_processors(64, 2.5), 3);
   EXPECT_EQ(default_go_processors(64, 0.5), 2);

@@ -21,8 +21,9 @@ namespace {
 
 constexpr const char* lane = "native";
 
-// Removes a suffix such as "-8" if it's GOMAXPROCS, which is so if the file declares that or all lines have it.
-// Otherwise it may be part of the name, or come from -cpu 1,2,4. Returns GOMAXPROCS, or 0 if it's unknown.
+// Removes a suffix such as "-8" if it's GOMAXPROCS, which is assumed if the file declares that value or if all lines
+// have the same suffix. Otherwise the suffix may be part of the name, or come from -cpu 1,2,4. Returns GOMAXPROCS, or 0
+// if it's unknown.
 int strip_gomaxprocs_suffix(std::vector<GoLine>& lines, int processors) {
   if (processors > 0) {
     const std::string suffix = "-" + std::to_string(processors);
@@ -44,7 +45,8 @@ int strip_gomaxprocs_suffix(std::vector<GoLine>& lines, int processors) {
   return std::atoi(suffixes.begin()->c_str() + 1);
 }
 
-// Names each line by its package and settings if the file has other benchmarks of its name. Returns the packages.
+// Qualifies a line's name with its package and settings if the file has other benchmarks with the same name. Returns
+// the packages.
 Packages qualify_names(GoOutput& output) {
   std::map<std::string, std::set<std::string>> packages;  // by benchmark
   for (const GoLine& line : output.lines) packages[line.name].insert(line.package);

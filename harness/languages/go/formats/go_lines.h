@@ -31,7 +31,7 @@ struct GoUnit {
 struct GoOutput {
   std::vector<GoLine> lines;
   std::map<std::string, GoUnit> units;
-  Settings settings = {};  // the last value of each
+  Settings settings = {};  // the last value of each setting
   int processors = 0;      // GOMAXPROCS, if there is a line such as "gomaxprocs: 8"
   std::vector<Finding> findings;
 };

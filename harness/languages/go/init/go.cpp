@@ -75,7 +75,7 @@ std::string command_of(const Package& package) {
   return fmt::format("env -C {} ./{}", harness::quoted(package.folder), program);
 }
 
-// Packages whose benchmarks share a name run as one suite, in which Go's "pkg:" lines distinguish them.
+// Packages whose benchmarks share a name run as one suite, in which Go's "pkg:" lines tell the benchmarks apart.
 std::string joint_command(const std::vector<Package*>& packages) {
   std::string folders;
   for (const Package* package : packages) folders += " " + harness::quoted(package->folder);

@@ -18,7 +18,7 @@
 namespace harness::jmh_suite {
 namespace {
 
-constexpr double least_iteration_s = 0.1;  // the compiler's threads make shorter ones noisy
+constexpr double least_iteration_s = 0.1;  // the compiler's threads make shorter iterations noisy
 constexpr int iterations = 5;
 
 // Selects the method and parameters of a name like "a.B.c/size=10/kind=x". JMH splits values at commas, so if a value
@@ -54,7 +54,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
          {std::pair("-f", ends_on_error ? "0" : "1"), {"-wi", "0"}, {"-i", "1"}, {"-r", "1ms"}})
       add_option(command, option, value, ' ');
   } else {
-    // JMH ends an iteration by the real clock, so on a shared core the benchmark only runs for half of it.
+    // JMH times an iteration by the wall clock, so on a shared core the benchmark only runs for half of the iteration.
     const double iteration_s = request.is_plain ? request.seconds * (request.shares_core ? 2 : 1)
                                                 : std::max(least_iteration_s, request.seconds / iterations);
     add_option(command, "-f", "1", ' ');
@@ -69,7 +69,8 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   if (!is_listing) select(request.benchmarks[0].suite_name, command);
 }
 
-// Returns the names of the benchmarks JMH started, in the importer's form, using "# Parameters: (kind = x, n = 1)".
+// Returns the names of the benchmarks that JMH started, in the importer's format. Parameters are read from lines such
+// as "# Parameters: (kind = x, n = 1)".
 std::vector<std::string> names_in(const std::string& output) {
   static const std::regex parameter(R"(, ([A-Za-z_$][\w$]*) = )");
   constexpr std::string_view benchmark = "# Benchmark: ", parameters = "# Parameters: (";
@@ -100,7 +101,7 @@ std::string failure_in(const std::string& output) {
   return "";
 }
 
-// JMH exits with 0 if a benchmark fails, and omits it from the results. During listing, all of them fail.
+// JMH exits with 0 if a benchmark fails, and omits it from the results. During listing, all benchmarks fail.
 std::vector<Sample> parse_results(const AdapterRequest& request, const Outcome& outcome) {
   const std::string failure = failure_in(outcome.output);
   std::vector<Sample> samples;
@@ -129,8 +130,8 @@ std::string version(const Command& command) {
 
 constexpr double counted_iteration_s = 0.2;
 
-// Optimised code allocates less, so the warm-up is as long as that of timed runs. It's a single iteration, because the
-// profiler of older versions sleeps for half a second after each.
+// Optimised code allocates less, so the warm-up is as long as that of timed runs. The warm-up is a single iteration,
+// because the profiler in older JMH versions sleeps for half a second after each iteration.
 std::string prepare_counting(const CountingJob& job, Command& command) {
   const auto is_given = [&](const char* word) { return std::ranges::count(job.suite.command, word) > 0; };
   if (!is_given("-wi") && !is_given("-w")) {
@@ -146,7 +147,7 @@ std::string prepare_counting(const CountingJob& job, Command& command) {
 
 std::vector<AllocationCount> read_allocations(const CountingJob& /*job*/, const Command& /*command*/,
                                               std::span<const Launch> launches) {
-  constexpr double own_bytes = 1000;  // JMH allocates about half as much in each iteration
+  constexpr double own_bytes = 1000;  // JMH itself allocates about half this much in each iteration
   const std::vector<Sample>& samples = launches[0].samples;
   const auto bytes =
       std::ranges::find_if(samples, [](const Sample& sample) { return sample.series.metric == "gc.alloc.rate.norm"; });

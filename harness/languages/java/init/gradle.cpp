@@ -1,4 +1,4 @@
-// Detects Gradle projects with JMH benchmarks, with the plugin me.champeau.jmh or in an ordinary source set.
+// Detects Gradle projects with JMH benchmarks, whether they use the me.champeau.jmh plugin or an ordinary source set.
 #include <algorithm>
 #include <filesystem>
 #include <regex>
@@ -46,7 +46,7 @@ bool declares_benchmarks(const std::string& file) {
          (text.find("org.openjdk.jmh") != std::string::npos && text.find("@Benchmark") != std::string::npos);
 }
 
-// A subproject needs no build file of its own, so the usual layout PROJECT/src/SET/ decides.
+// A subproject needs no build file of its own, so the project is inferred from the usual layout PROJECT/src/SET/.
 std::set<SourceSet> source_sets_with_benchmarks(const std::vector<std::string>& files) {
   static const std::regex layout(R"((?:(.*?)/)??src/(\w+)/(?:groovy|java|kotlin|scala)/.*)");
   static const std::vector<std::string> build_files = {"build.gradle", "build.gradle.kts", "settings.gradle",
@@ -68,7 +68,8 @@ std::set<SourceSet> source_sets_with_benchmarks(const std::vector<std::string>& 
   return sets;
 }
 
-// Returns the tasks to try. The plugin generates JMH's classes outside of the source set, so only its jar has them.
+// Returns the tasks to try. The plugin generates JMH's classes outside of the source set, so only the plugin's jar
+// contains them.
 std::vector<std::string> tasks_for(const SourceSet& set, const std::vector<std::string>& files) {
   const std::string classes = set.name == "main" ? "classes" : set.name + "Classes";
   const bool has_plugin = std::ranges::any_of(files, [](const std::string& file) {
@@ -79,13 +80,13 @@ std::vector<std::string> tasks_for(const SourceSet& set, const std::vector<std::
   return {classes, "jmhJar"};
 }
 
-// Returns the command that starts the project's wrapper from its folder, or "".
+// Returns the command that starts the project's wrapper from the project's folder, or "".
 std::string wrapper_for(const std::string& project) {
   const std::string folder = nearest_folder_with(project, {"gradlew"});
   if (folder.empty()) return "";
   const fs::path wrapper = (fs::path(folder) / "gradlew").lexically_normal();
   const std::string path = folder == project ? "./gradlew" : wrapper.lexically_relative(project).string();
-  // Git on Windows often commits it without the permission to execute it.
+  // Git on Windows often commits the wrapper without execute permission.
   return (fs::status(wrapper).permissions() & fs::perms::owner_exec) == fs::perms::none ? "sh " + path : path;
 }
 
@@ -108,7 +109,7 @@ class GradleSearch {
   }
 
  private:
-  // Returns the first attempt that works, or else the first one.
+  // Returns the first attempt that works, or else the first failed attempt.
   FoundSuite suite_for(const SourceSet& set, const std::string& name) {
     std::vector<FoundSuite> failed;
     for (const std::string& task : tasks_for(set, files_)) {

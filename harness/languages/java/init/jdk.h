@@ -1,5 +1,5 @@
-// Gives a CI job the JDK that init ran with. Another one may build something else: from version 23 on, javac only runs
-// JMH's annotation processor if the build names it, and otherwise finds no benchmark.
+// Gives a CI job the JDK that init ran with. A different JDK may produce a different build: from version 23 on, javac
+// only runs JMH's annotation processor if the build names it, and otherwise finds no benchmark.
 #pragma once
 
 #include <string>

@@ -106,7 +106,8 @@ struct Module {
   std::string build_command() const {
     const std::string selection =
         folder == "." ? "" : (has_modules() ? "--also-make --projects " : "--file ") + harness::quoted(folder) + " ";
-    // A value of skipTests in a pom.xml overrides the command line's, but Surefire has an older option, too.
+    // A skipTests setting in a pom.xml overrides the command line, but Surefire also has an older option for skipping
+    // tests.
     const bool sets_skip_tests = std::ranges::any_of(files, [](const std::string& file) {
       return file.ends_with("pom.xml") && whole_file(file).value_or("").find("<skipTests>") != std::string::npos;
     });
@@ -136,10 +137,10 @@ struct Module {
       }
       add(classes.empty() ? "java -jar " + harness::quoted(name) : command_for(classes + name));
     } else {
-      // Copy the dependencies in the same Maven run as the build, which knows the current state of the other modules. A
-      // separate run would use previously installed ones, or find none.
+      // Copy the dependencies in the same Maven run as the build, because that run knows the current state of the other
+      // modules. A separate run would use previously installed copies of them, or not find them at all.
       const std::string libraries = path("target/libraries");
-      commands.front() += " " + harness::quoted(libraries) + "/*.jar";  // the next version may need others
+      commands.front() += " " + harness::quoted(libraries) + "/*.jar";  // the next version may need other jars
       commands.back() += " dependency:copy-dependencies -DoutputDirectory=target/libraries";
       if (std::string error = run_and_get_error({commands.back()}); !error.empty()) return error;
       for (const std::string& part : {path("target/test-classes"), path("target/classes")}) {

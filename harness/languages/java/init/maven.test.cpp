@@ -77,7 +77,7 @@ TEST(MavenProjects, ASeparateProjectMeasuresTheLibraryOfItsCommit) {
             "java -cp 'target/classes:speed/target/classes:speed/target/libraries/*' org.openjdk.jmh.Main");
 }
 
-TEST(MavenProjects, ALibraryThatTheBenchmarksDoNotNameIsNotBuilt) {
+TEST(MavenProjects, AnUnreferencedLibraryIsNotBuilt) {
   EXPECT_EQ(recipe_for("<project><artifactId>pars</artifactId></project>").commands.size(), 2U);
 }
 

@@ -1,5 +1,5 @@
-// Counts the bytes that JavaScript benchmarks allocate. The hooks do that (hooks/allocations.mjs), and report them as a
-// further sample.
+// Counts the bytes that JavaScript benchmarks allocate. The hooks do the counting (hooks/allocations.mjs), and report
+// the result as an additional sample.
 #include <algorithm>
 #include <span>
 #include <string>

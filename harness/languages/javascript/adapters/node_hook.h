@@ -13,8 +13,8 @@ namespace harness {
 // Writes the hooks and the request next to the result file, and makes every Node process of the command load them.
 void observe_node(const AdapterRequest& request, Command& command);
 
-// Adds the samples of one benchmark from the hooks' result (values, operations and steady), or throws its error as
-// std::runtime_error. If the times never became steady, it also adds the metric unsteady_times.
+// Adds the samples of one benchmark from the hooks' result (values, operations and steady), or throws the benchmark's
+// error as a std::runtime_error. If the times never became steady, it also adds the metric unsteady_times.
 void add_node_samples(const std::string& name, const nlohmann::json& result, std::vector<Sample>& samples);
 
 // Parses the result file, for tools whose benchmark names the hooks know. A failed benchmark only causes an error if it

@@ -23,8 +23,8 @@ esac
 exec "$SWARMPERF_NODE" $SWARMPERF_NODE_OPTIONS "$@"
 )";
 
-// Written once, before suites run at the same time: a file that another child still has open for writing can't be
-// executed.
+// The script is written once, before suites run at the same time: a file that another child still has open for writing
+// can't be executed.
 class NodeWrapperScript {
  public:
   NodeWrapperScript() {

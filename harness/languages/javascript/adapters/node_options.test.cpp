@@ -19,7 +19,7 @@ std::string node_command_line(const std::vector<std::string>& arguments, const A
 
 const std::string print_command_line = "process.stdout.write(require('fs').readFileSync('/proc/self/cmdline', 'utf8'))";
 
-TEST(NodeOptions, ReachTheNodeOfACommandAndOfAScript) {
+TEST(NodeOptions, ReachNodeDirectlyAndThroughScripts) {
   const auto has_both =
       testing::AllOf(testing::HasSubstr("--no-concurrent-recompilation"), testing::HasSubstr("--random-seed=7"));
   EXPECT_THAT(node_command_line({"node", "-e", print_command_line}), has_both);

@@ -1,5 +1,5 @@
 // The adapter for Vitest: `npx vitest bench`. Names are as Vitest shows them, "src/parse.bench.ts > group > name". From
-// version 5 on, a benchmark is part of a test, whose name precedes its own, and the hooks write the results.
+// version 5 on, a benchmark is part of a test, whose name precedes the benchmark's, and the hooks write the results.
 #include <algorithm>
 #include <cstdlib>
 #include <sstream>

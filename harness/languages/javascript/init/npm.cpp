@@ -77,7 +77,8 @@ Package package_here() {
   return package;
 }
 
-// If the packages couldn't be installed, reports that error instead, because it may be why the suite fails.
+// If the packages couldn't be installed, reports that error instead of the suite's own, because it may be why the suite
+// fails.
 void blame_failed_install(FoundSuite& suite, const Package& package, const std::string& folder) {
   const auto why = package.uninstalled.find(folder);
   if (!suite.problem.empty() && why != package.uninstalled.end()) suite.problem = why->second;
@@ -103,8 +104,8 @@ FoundSuite vitest_in(const std::string& folder, const std::string& paths) {
   return {folder, fmt::format("env -C {} {}", harness::quoted(folder), command), "", SuiteKind::vitest};
 }
 
-// Starts Vitest in the package that depends on it. If that fails, restricts it to the package's own benchmarks, and
-// then tries each package that has benchmarks, because their settings may be there.
+// Starts Vitest in the package that depends on it. If that fails, restricts Vitest to the package's own benchmarks, and
+// then tries each package that has benchmarks, because Vitest's settings may be in that package.
 std::vector<FoundSuite> vitest_suites(const Package& package, const std::string& folder,
                                       const std::vector<std::string>& benchmarks, const Search& search) {
   std::set<std::string> packages;

@@ -21,8 +21,8 @@ namespace {
 using nlohmann::json;
 namespace fs = std::filesystem;
 
-// Returns a command that may change something outside the project, in these scripts of a package or in those that they
-// call; "" if there's none.
+// Searches the named scripts of a package, and the scripts that they call, for a command that may change something
+// outside the project. Returns that command, or "" if there is none.
 std::string outside_change_in(const std::string& folder, std::vector<std::string> names) {
   const json package = package_in(folder);
   if (!package.is_object() || !package.contains("scripts") || !package["scripts"].is_object()) return "";
@@ -55,8 +55,8 @@ std::string outside_change_by_install(const std::string& folder, const std::set<
 }
 
 // Installs the packages with this command. If that fails, retries without their install scripts, which download a
-// browser or set up git hooks, and which benchmarks seldom need. Then it retries without the lock file, which may be
-// too old for yarn or pnpm. Sets `command` to the one that works, or returns the first error.
+// browser or set up git hooks, and which benchmarks seldom need. If that also fails, retries without the lock file,
+// which may be too old for yarn or pnpm. Sets `command` to the command that works, or returns the first error.
 std::string install_with_fallbacks(const PackageManager& manager, std::string& command, const std::string& cd_prefix,
                                    bool may_run_scripts, const Search& search) {
   std::vector<std::string> attempts = {command};

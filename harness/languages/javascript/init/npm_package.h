@@ -1,4 +1,4 @@
-// Installs and builds a package of npm, pnpm, Yarn or Bun, so that Node can run its scripts in a clean checkout.
+// Installs and builds an npm, pnpm, Yarn or Bun package, so that Node can run its scripts in a clean checkout.
 #pragma once
 
 #include <nlohmann/json_fwd.hpp>
@@ -11,32 +11,34 @@
 
 namespace setup {
 
-// Parses the package.json of a folder. The result isn't an object if there's none.
+// Parses the package.json of a folder. The result isn't an object if the file is missing.
 nlohmann::json package_in(const std::string& folder);
 
 // Returns whether the package has a "build" script.
 bool has_build(const nlohmann::json& package);
 
-// Returns the manager that runs the scripts of the package in a folder, which may be that of its workspace.
+// Returns the package manager that runs the scripts of the package in a folder. For a workspace member, this is the
+// workspace's manager.
 PackageManager manager_for_scripts(const std::string& folder);
 
-// Runs the script "build" of the package in a folder, and adds the command to the recipe. Returns what went wrong, or
+// Runs the "build" script of the package in a folder, and adds the command to the recipe. Returns what went wrong, or
 // "". A script that would change something outside the project isn't run.
 std::string run_build_script(const std::string& folder, const Search& search, Recipe& recipe);
 
 // Returns whether the package in this folder belongs to the workspace of `root_package`, which is installed as a whole.
 bool is_in_workspace(const std::string& folder, const nlohmann::json& root_package);
 
-// Installs the dependencies of the package in a folder, unless they're there, and adds the command to the recipe.
-// Returns what went wrong, or "". `files` are those of the project.
+// Installs the dependencies of the package in a folder, unless they're already installed, and adds the command to the
+// recipe. Returns what went wrong, or "". `files` lists the project's files.
 std::string install_packages(const std::string& folder, const std::set<std::string>& files, const Search& search,
                              Recipe& recipe);
 
-// Returns how to install and build the package in this folder, if there is one. Both steps are tried, and a failure
-// becomes the recipe's obstacle.
+// Returns the recipe that installs and builds the package in the current folder, if there is one. Both steps are tried,
+// and a failure becomes the recipe's obstacle.
 Recipe npm_package_recipe(const std::set<std::string>& files, const Search& search);
 
-// Adds the package in this folder to the recipe of a script that Node runs, if the package has dependencies or a build.
+// Adds the package in the current folder to the recipe of a script that Node runs, if the package has dependencies or a
+// build.
 void add_package(const Search& search, Recipe& recipe);
 
 }  // namespace setup

@@ -70,7 +70,7 @@ std::string installed_program(const std::string& name, const std::string& folder
 std::string command_run_by(const std::vector<std::string>& words) {
   static const std::set<std::string> programs = {"bun", "npm", "pnpm", "yarn"};
   static const std::regex build_first(R"(^\s*(bun run|npm run|pnpm|pnpm run|yarn|yarn run) build\s*&&)");
-  // These may call the programs of packages, which only npm adds to PATH.
+  // Shells and make may call programs from installed packages, which are only in PATH if npm starts the script.
   static const std::regex calls_others(R"((.*/)?(ba|da|z)?sh|make|.*\.sh)");
   const std::size_t at = words.size() > 1 && words[1] == "run" ? 2 : 1;
   const nlohmann::json package = package_in(".");
@@ -93,7 +93,7 @@ std::string command_run_by(const std::vector<std::string>& words) {
   // npm consumes the options before "--" itself, such as --workspace.
   if (words[0] == "npm" && std::any_of(given, end, [](const std::string& word) { return word.starts_with('-'); }))
     return "";
-  // A program that isn't found may come with the packages, once they're installed.
+  // A program that isn't found may be provided by a package that hasn't been installed yet.
   if (program->find('/') == std::string::npos &&
       (fs::exists("node_modules/.bin/" + *program) || harness::found_in_path(*program).empty()))
     program->insert(0, "node_modules/.bin/");

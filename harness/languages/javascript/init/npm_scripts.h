@@ -20,20 +20,22 @@ std::vector<Script> measuring_scripts(const std::set<std::string>& files);
 // Returns the suite that runs a script. TypeScript is run by tsx if the project has it, or else by a recent Node.
 FoundSuite suite_of(const Script& script, bool has_tsx);
 
-// Returns the other scripts in the same folder that mention this one. Some scripts do nothing on their own, and are
-// meant to be started or imported by another one that chooses what to measure.
+// Returns the other scripts in the same folder that mention this script. Some scripts do nothing on their own, and are
+// meant to be started or imported by another script that chooses what to measure.
 std::vector<Script> users_of(const Script& script, const std::set<std::string>& files);
 
-// Returns whether `script` imports `other`, and so runs its benchmarks. False if `other` may check how it was started.
+// Returns whether `script` imports `other`, and so runs its benchmarks. Returns false if `other` may check how it was
+// started.
 bool imports(const std::string& script, const std::string& other);
 
 // Returns the path, relative to `from`, of a package's program, such as vitest, that the scripts in `folder` use. This
-// avoids npx, which takes as long as a benchmark, and refuses to work in a project that declares pnpm.
+// avoids npx, which takes as long to start as a benchmark takes to run, and refuses to work in a project that declares
+// pnpm.
 std::string installed_program(const std::string& name, const std::string& folder = ".", const std::string& from = ".");
 
-// Returns the command that `npm run NAME` (or pnpm or yarn) would start according to package.json, because npm itself
-// takes as long as a benchmark. Returns "" for any other command, and for a script that needs a shell or another
-// feature of npm.
+// Returns the command that `npm run NAME` (or pnpm or yarn) would start according to package.json, because starting npm
+// takes as long as running a benchmark. Returns "" for any other command, and for a script that needs a shell or
+// another feature of npm.
 std::string command_run_by(const std::vector<std::string>& words);
 
 // Vitest finds benchmarks by their file names, such as "bench/parse.bench.ts".

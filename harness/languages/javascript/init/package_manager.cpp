@@ -13,12 +13,12 @@
 namespace setup {
 namespace {
 
-// If a package has several lock files and declares no manager, the first one counts.
+// If a package has several lock files and declares no manager, the first match in this list wins.
 constexpr std::pair<const char*, const char*> managers_by_lock_file[] = {
     {"pnpm-lock.yaml", "pnpm"},     {"yarn.lock", "yarn"}, {"package-lock.json", "npm"},
     {"npm-shrinkwrap.json", "npm"}, {"bun.lock", "bun"},   {"bun.lockb", "bun"}};
 
-// Returns a text such as "pnpm@10.4.1", or "".
+// Returns a string such as "pnpm@10.4.1", or "".
 std::string declared_manager(const nlohmann::json& package) {
   if (!package.is_object()) return "";
   if (const nlohmann::json named = package.value("packageManager", nlohmann::json()); named.is_string())
@@ -64,7 +64,7 @@ std::string PackageManager::run_command(const std::string& script) const {
   return start_of_manager(*this) + " run " + script;
 }
 
-// Only corepack installs the Yarn that a project declares. Node doesn't include it from version 25 on.
+// Only corepack installs the Yarn that a project declares. Since version 25, Node no longer includes corepack.
 std::string PackageManager::setup_command() const {
   if (program == "npm") return "apt-get install npm";
   return program == "yarn" ? "npm install --global corepack && corepack enable" : "npm install --global " + program;
@@ -72,10 +72,11 @@ std::string PackageManager::setup_command() const {
 
 void PackageManager::add_to_job(const std::string& folder, Preparation& job) const {
   if (program == "npm") return;
-  // The package corepack has the command yarn. A separate folder avoids conflicts with the machine's own programs.
+  // The corepack package provides the yarn command. A separate folder avoids conflicts with the machine's own programs.
   const std::string version = is_modern_yarn ? "" : printed_version(program + " --version", folder);
   const std::string package = is_modern_yarn ? "corepack" : program + (version.empty() ? "" : "@" + version);
-  // The install scripts of pnpm and Bun put their executables in place, and new versions of npm ask for consent.
+  // The install scripts of pnpm and Bun put their executables in place, and new versions of npm require permission to
+  // run such scripts.
   const std::string allowed = program == "yarn" ? "" : "--allow-scripts=" + program + " ";
   append_new(job.commands, {"npm install --global --prefix /tmp/node " + allowed + package});
   job.programs = "/tmp/node/bin";

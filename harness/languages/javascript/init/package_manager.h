@@ -1,5 +1,6 @@
-// Finds out whether a project uses npm, pnpm, Yarn or Bun. The same one has to install its packages and run its
-// scripts: the others ignore its lock file, and npm refuses to work in a project that declares another one.
+// Finds out whether a project uses npm, pnpm, Yarn or Bun. That package manager has to install the packages and run the
+// scripts: the other managers ignore its lock file, and npm refuses to work in a project that declares a different
+// manager.
 #pragma once
 
 #include <set>
@@ -12,10 +13,10 @@ namespace setup {
 struct PackageManager {
   std::string program = "npm";
   bool has_lock_file = false;
-  bool is_modern_yarn = false;    // Yarn 2 and newer have other options.
-  bool uses_plug_n_play = false;  // This Yarn would keep the packages in archives, which Node alone can't load.
+  bool is_modern_yarn = false;    // Yarn 2 and newer have different options.
+  bool uses_plug_n_play = false;  // Yarn would keep the packages in archives, which Node alone can't load.
 
-  // Returns the shell command that installs the locked versions, or the newest ones if there's no lock file.
+  // Returns the shell command that installs the locked versions, or the newest versions if there's no lock file.
   std::string install_command() const;
   std::string unlocked_install_command() const;
   const char* skip_scripts_option() const;  // begins with a space
@@ -27,8 +28,8 @@ struct PackageManager {
   void add_to_job(const std::string& folder, Preparation& job) const;
 };
 
-// Returns the manager that the package in `folder` declares, or else the one of its lock file. `files` are those of the
-// project.
+// Returns the manager that the package in `folder` declares, or else the manager that its lock file belongs to. `files`
+// lists the project's files.
 PackageManager package_manager_of(const std::string& folder, const std::set<std::string>& files);
 
 // Returns what a CI job needs for the version of Node that's installed here.

@@ -49,7 +49,7 @@ void load_plugin(const std::string& folder, Command& command) {
 
 void prepare_codspeed_command(const AdapterRequest& request, Command& command) {
   const bool is_listing = request.benchmarks.empty();
-  command.added["CODSPEED_PROFILE_FOLDER"] = std::filesystem::path(request.answer).parent_path();  // for its own file
+  command.added["CODSPEED_PROFILE_FOLDER"] = std::filesystem::path(request.answer).parent_path();  // for its output
   add_option(command, "--codspeed-mode", "walltime");
   add_option(command, "--codspeed-warmup-time",
              fmt::format("{:.6f}", is_listing ? 0 : warm_up_share * request.seconds));
@@ -75,7 +75,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   add_option(command, "--benchmark-min-rounds", is_listing || request.is_plain ? "1" : "3");
 }
 
-// The importer would take medians of the rounds, which drop rare costs.
+// Computes the mean of the rounds, because the importer would take medians, which hide rare costs.
 std::vector<Sample> mean_samples(const AdapterRequest& request) {
   std::vector<Sample> samples;
   const json document = parse_json(whole_file(request.answer).value_or(""));

@@ -1,4 +1,4 @@
-// The counter of allocations that pytest and asv share. hooks/swarmperf_allocations.py does the counting.
+// The allocation counter shared by pytest and asv. hooks/swarmperf_allocations.py does the counting.
 #pragma once
 
 #include "harness/process/allocation_counter.h"

@@ -18,7 +18,8 @@ namespace {
 using namespace harness;
 namespace fs = std::filesystem;
 
-// Returns the benchmark folder named in the settings file, relative to the current one. The file is JSON with comments.
+// Returns the benchmark folder named in the settings file, relative to the current folder. The file is JSON with
+// comments.
 std::string benchmark_folder(const std::string& settings) {
   static const std::regex pattern(R"re((^|\n)\s*"benchmark_dir"\s*:\s*"([^"]+)")re");
   const std::string text = whole_file(settings).value_or("");

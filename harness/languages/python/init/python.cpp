@@ -56,8 +56,9 @@ bool is_collected(const std::string& file) {
   return is_python(file) && (name.starts_with("test_") || name.ends_with("_test.py"));
 }
 
-// Returns the paths to pass to pytest. If most tests in a folder are benchmarks, it's the folder, so that new files are
-// included; otherwise it's the files. In a folder, pytest only collects files that are named like tests.
+// Returns the paths to pass to pytest. If most tests in a folder are benchmarks, the folder is passed, so that new
+// files are included; otherwise the individual files are passed. In a folder, pytest only collects files that are named
+// like tests.
 std::vector<std::string> pytest_paths(const std::vector<std::string>& files) {
   std::map<std::string, std::vector<std::string>> benchmark_files;
   std::map<std::string, std::size_t> tests;
@@ -117,8 +118,9 @@ std::string path_arguments(const std::vector<std::string>& paths) {
   return text;
 }
 
-// Returns the outermost folder around a file that has a conftest.py, but none of the working files; else the file.
-// pytest loads a folder's conftest.py even if it ignores all of its tests, and that may be what fails.
+// Returns the outermost enclosing folder of `file` that has a conftest.py and contains none of the `working` files, or
+// else `file` itself. pytest loads a folder's conftest.py even if all of the folder's tests are ignored, and that
+// conftest.py may be what fails.
 std::string part_to_ignore(const std::string& file, const std::vector<std::string>& working) {
   std::string part = file;
   for (std::string folder = folder_of(file); folder != "."; folder = folder_of(folder)) {
@@ -128,8 +130,8 @@ std::string part_to_ignore(const std::string& file, const std::vector<std::strin
   return part;
 }
 
-// Excludes the files that pytest can't measure, such as one that imports a missing package. Returns them with their
-// problems, or nothing if no file is left.
+// Excludes the files that pytest can't measure, such as a file that imports a missing package. Returns the excluded
+// files with their problems, or nothing if no file is left.
 std::vector<FoundSuite> exclude_failing_files(const std::vector<std::string>& files, std::string& command,
                                               std::vector<std::string> paths, const Search& search) {
   search.say("trying each file alone, to leave out those that fail");

@@ -46,7 +46,7 @@ std::string required_package(const std::string& requirement) {
 struct DependencyGroup {
   std::string name;
   bool is_extra = false;
-  std::set<std::string> packages = {};  // without those that only some platforms need
+  std::set<std::string> packages = {};  // excluding packages that only some platforms need
 };
 
 class PyProject {
@@ -65,11 +65,12 @@ class PyProject {
 
   bool has(const char* path) const { return bool(settings_.at_path(path)); }
 
-  // Returns the groups whose packages are all `installed`, and for each tool that they lack, the smallest with it.
+  // Returns the groups whose packages are all `installed`. For each tool that those groups lack, adds the smallest
+  // group that contains the tool.
   std::vector<DependencyGroup> needed_groups(const std::set<std::string>& installed,
                                              const std::vector<std::string>& tools) const {
     std::vector<DependencyGroup> needed;
-    // Groups that exclude each other often have the same packages, in other versions.
+    // Mutually exclusive groups often have the same packages, in different versions.
     for (const DependencyGroup& group : has("tool.uv.conflicts") ? std::vector<DependencyGroup>() : groups_) {
       if (std::ranges::includes(installed, group.packages)) needed.push_back(group);
     }
@@ -99,7 +100,7 @@ class PyProject {
     }
   }
 
-  // Poetry's groups have a table of dependencies, and all others are lists of requirements.
+  // Poetry's groups have a table of dependencies, and all other groups are lists of requirements.
   static std::set<std::string> packages_in(const toml::node& group) {
     std::set<std::string> packages;
     if (const toml::array* const list = group.as_array()) {

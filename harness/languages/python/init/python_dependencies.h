@@ -1,5 +1,6 @@
-// Works out how a Python project installs what its benchmarks import: with the tool of its lock file, and with those of
-// its dependency groups and extras that the user has installed, since the benchmarks work with these.
+// Works out how to install the packages that a Python project's benchmarks import. It uses the tool that the project's
+// lock file belongs to, and selects the dependency groups and extras that the user has installed, since the benchmarks
+// are known to work with those.
 #pragma once
 
 #include <string>

@@ -108,8 +108,9 @@ std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>&
                         "python3 -m pip install --quiet --no-deps --no-build-isolation --target {0} .",
                         python_install_folder)};
   // Python and pytest may find the sources before the installed package, and many packages then silently fall back on
-  // Python code. So the sources get the extension modules, too: as links, which can't outlast their build.
-  // BusyBox's ln has no -r, so its links are absolute; the copy of a build makes them relative.
+  // pure Python code. So the extension modules are also added to the source tree, as symlinks so that they can't
+  // outlive their build. BusyBox's ln has no -r, so its links are absolute; they're made relative when the build is
+  // copied.
   install.push_back(
       fmt::format("cd {} && find . -name '*.so' | while read -r f; do to=../{}$f; "
                   "[ ! -d \"${{to%/*}}\" ] || cmp -s \"$f\" \"$to\" || "

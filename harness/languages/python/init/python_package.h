@@ -22,13 +22,15 @@ struct PythonSetup {
 // project's pytest options, such as coverage; and installing into a separate folder, which compiled packages need.
 std::vector<PythonSetup> candidate_python_setups(const std::vector<std::string>& files);
 
-// Runs the commands of a setup, and tells the user. Returns the problem for a suite that needs it, or "".
+// Runs the commands of a setup, and tells the user. Returns the problem to report for suites that need this setup, or
+// "" on success.
 std::string run_python_setup(const PythonSetup& python_setup, const std::function<void(const std::string&)>& say);
 
 // Returns whether a part of the package has to be compiled.
 bool has_extensions(const std::vector<std::string>& files);
 
-// Returns a warning if the package was installed without its extension modules: an optional one fails silently.
+// Returns a warning if the package was installed without its extension modules: optional extensions fail to build
+// silently.
 std::vector<std::string> remarks_on_extensions(const std::vector<std::string>& files);
 
 bool is_python(const std::string& file);
@@ -40,8 +42,8 @@ std::string explain_missing_package(const std::string& package);
 // Returns whether the project's files describe a Python package.
 bool is_python_project(const std::vector<std::string>& files);
 
-// If the folder isn't a package itself, leaves out the packages below it. Their tests can't import them from here, and
-// would measure an installed copy.
+// If the folder isn't a package itself, leaves out the packages below it. The tests of those packages can't import them
+// from this folder, and would measure an installed copy.
 std::vector<std::string> without_inner_packages(std::vector<std::string> files);
 
 // Returns whether uv has to install the package, because the project uses it, or because this Python has no pip.

@@ -24,11 +24,12 @@ namespace harness::criterion_suite {
 namespace {
 
 constexpr double warm_up_share = 0.3;  // as a fraction of the measuring time
-// Quick mode doubles its iterations until its time is over, so it runs for one to two times as long as it's asked to.
+// Quick mode doubles its iterations until its time is over, so it runs for between one and two times the requested
+// time.
 constexpr double quick_mode_share = 0.8;
 
-// criterion 0.3 only accepts whole seconds. Its executables contain different strings than those of 0.5 and later;
-// Cargo.lock has the version itself.
+// criterion 0.3 only accepts whole seconds. Its executables contain different strings from those of 0.5 and later.
+// Cargo.lock states the version directly.
 bool takes_whole_seconds(const Command& command) {
   static std::mutex mutex;                   // launches are prepared in several threads
   static std::map<std::string, bool> cache;  // by file
@@ -43,7 +44,7 @@ bool takes_whole_seconds(const Command& command) {
                                           : has(": bench\n") && !has(": benchmark\n");
 }
 
-// The list contains titles: a duplicate name gets " #2", and a long one is cut off with dots after about 100 bytes.
+// The list contains titles: a duplicate name gets " #2", and a long name is cut off with dots after about 100 bytes.
 // The filter matches only the original names.
 std::string pattern_of(const std::string& title) {
   static const std::regex parts(R"((.*?)( #\d+)?)");
@@ -67,11 +68,11 @@ void prepare_command(const AdapterRequest& request, Command& command) {
   const auto has_option = [&](const char* name) {
     return std::ranges::any_of(arguments, [&](const std::string& argument) { return argument.starts_with(name); });
   };
-  // Normally, criterion fixes the number of iterations by its warm-up. If one rare cost fills a short warm-up, the run
-  // has ten iterations and never meets that cost again. Quick mode needs no warm-up, and goes on until its time is over
-  // if it's asked for a precision that it can't reach. It refuses --sample-size.
+  // Normally, criterion derives the number of iterations from its warm-up. If one rare cost fills a short warm-up, the
+  // run has only ten iterations and never encounters that cost again. Quick mode needs no warm-up, and if it's asked
+  // for a precision that it can't reach, it runs until its time is up. Quick mode rejects --sample-size.
   if (request.is_plain && !takes_whole_seconds(command) && !has_option("--sample-size")) {
-    // `init` adds --quick if groups set their own times. These override ours, so such a run has to end early.
+    // `init` adds --quick if groups set their own times. Those times override ours, so such a run has to end early.
     if (!has_option("--quick")) {
       arguments.emplace_back("--quick");
       add_option(command, "--significance-level", "1e-12", ' ');
@@ -82,7 +83,7 @@ void prepare_command(const AdapterRequest& request, Command& command) {
     add_option(command, "--warm-up-time", time(warm_up_share * request.seconds), ' ');
     add_option(command, "--measurement-time", time(request.seconds), ' ');
   }
-  // We don't use its analysis. That is multi-threaded, so a long one would look like a parallel benchmark.
+  // We don't use criterion's analysis. It is multi-threaded, so a long analysis would look like a parallel benchmark.
   add_option(command, "--nresamples", "10", ' ');
   std::string names;
   for (const Benchmark& b : request.benchmarks) names += (names.empty() ? "" : "|") + pattern_of(b.suite_name);

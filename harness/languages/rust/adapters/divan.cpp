@@ -17,11 +17,12 @@ namespace harness::divan_suite {
 namespace {
 
 constexpr std::string_view threads_begin = "::t=";
-// divan spends about this long on measuring its overhead, once per process, out of the first benchmark's time.
+// divan spends about this long measuring its overhead, once per process, and takes that out of the first benchmark's
+// time.
 constexpr double calibration_s = 0.02;
-// It takes up to this long if divan is built without optimisation.
+// That calibration takes up to this long if divan is built without optimisation.
 constexpr double longest_calibration_s = 1.5;
-// A call that takes this long is hardly slower when it's the first one, and repeating it would be expensive.
+// A call that takes this long is hardly any slower the first time, and repeating it would be expensive.
 constexpr double slow_call_s = 0.25;
 
 // Returns the number of threads in "benches::parse::t=2", or "".
@@ -37,8 +38,8 @@ std::string suffix_of(const std::string& threads) {
   return threads.empty() ? "" : std::string(threads_begin) + threads;
 }
 
-// With a fixed time limit, the first benchmark of a short run would end after a single call. So it may take longer,
-// until it has as many samples as the slowest benchmark can get in that time.
+// With a fixed time limit, the first benchmark of a short run would end after a single call. So that benchmark is
+// allowed to take longer, until it has as many samples as the slowest benchmark can get in that time.
 void limit_time(const AdapterRequest& request, Command& command) {
   constexpr double fewest_samples = 3, most_samples = 100;  // the latter is divan's default
   double slowest_s = request.seconds / most_samples;
@@ -51,7 +52,7 @@ void limit_time(const AdapterRequest& request, Command& command) {
 }
 
 // The thread count isn't part of a path, and --threads applies to all benchmarks. A benchmark whose name has no count
-// needs its own setting, so in that case the others run with every count that they declare.
+// needs its own setting, so in that case the other benchmarks run with every count that they declare.
 void select(const std::vector<Benchmark>& benchmarks, Command& command) {
   std::set<std::string> paths, threads;
   for (const Benchmark& b : benchmarks) {
@@ -110,7 +111,7 @@ std::vector<AllocationCount> read_allocations(const CountingJob& job, const Comm
                                               std::span<const Launch> launches) {
   if (const std::string threads = threads_in(job.benchmarks[0].suite_name); !threads.empty() && threads != "1")
     return {AllocationCount::none_because(AllocationCount::Problem::unsupported, "it runs in several threads")};
-  // The median of two samples is their mean, less divan's estimate of its own overhead.
+  // The median of two samples is their mean, minus divan's estimate of its own overhead.
   constexpr double most_overhead_s = 1e-6;
   const auto operations = double(job.operations[0]);
   const double median_s = launches[0].samples.at(0).values.at(0);

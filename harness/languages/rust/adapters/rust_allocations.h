@@ -1,4 +1,4 @@
-// Settings that the counters of allocations in criterion and divan share.
+// Settings shared by the allocation counters for criterion and divan.
 #pragma once
 
 #include <string_view>

@@ -47,7 +47,8 @@ Sample time_of(const std::string& name, const std::vector<std::string>& cells, s
   std::string unit = end;
   std::erase(unit, ' ');
   if (end == cell.c_str() || unit.empty()) throw BadFormat(no_time);
-  // foreign_unit() reads "m" as metres, which it may be in other files, and "d" and "h" are rare.
+  // foreign_unit() reads "m" as metres, which may be right for other formats, and "d" and "h" are rare, so these units
+  // are converted here.
   const double seconds_per_unit = unit == "m" ? 60 : unit == "h" ? 3600 : unit == "d" ? 86400 : 1;
   const ForeignUnit known = foreign_unit(seconds_per_unit > 1 ? "s" : unit);
   if (known.kind != MetricKind::time) throw BadFormat(no_time);

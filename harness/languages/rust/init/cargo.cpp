@@ -28,8 +28,8 @@ struct Bench {
   std::string features;                       // the required features, comma-separated
 };
 
-// Returns the folders of packages that may have benches, the current one first. They needn't all be in its workspace.
-// Packages that `cargo vendor` copied belong to other projects.
+// Returns the folders of packages that may have benches, starting with the current folder. The packages needn't all be
+// in the same workspace. Packages that `cargo vendor` copied belong to other projects.
 std::vector<std::string> likely_folders(const std::vector<std::string>& files) {
   const std::set<std::string> known(files.begin(), files.end());
   std::vector<std::string> folders;
@@ -84,8 +84,8 @@ std::optional<SuiteKind> kind_of(const Bench& bench, const std::vector<std::stri
   return std::nullopt;
 }
 
-// If a group of benchmarks sets its own times, criterion ignores those of the command line, and they are often several
-// seconds for each benchmark. The quick mode, which criterion has since version 0.4, ends once the result is steady.
+// If a group of benchmarks sets its own times, criterion ignores the times on the command line, and a group's times are
+// often several seconds per benchmark. Quick mode, available since criterion 0.4, ends once the result is steady.
 bool needs_quick_mode(const Bench& bench, const std::string& program) {
   const std::string all_groups = "Criterion::default()";  // the command line can override these times
   std::string source = whole_file(bench.source).value_or("");
@@ -104,8 +104,8 @@ std::string unsupported_reason(const Bench& bench) {
                     : "it uses neither criterion nor divan, and swarmperf runs only benchmarks of these";
 }
 
-// Cargo starts in the package's folder, because its name is ambiguous if a dependency has the same one. Only the root
-// of a workspace can select other packages there.
+// Cargo is started in the package's folder, because the package's name is ambiguous if a dependency has the same name.
+// --package is only needed in a workspace root, where "default-members" may select other packages.
 std::string cargo_command(const Bench& bench) {
   const bool selects_others =
       whole_file(bench.folder + "/Cargo.toml").value_or("").find("default-members") != std::string::npos;
