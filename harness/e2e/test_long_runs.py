@@ -16,6 +16,7 @@ if [ "$list" ]; then
   exit
 fi
 echo "$filter $seconds" >> "${0%/*}/asked"
+[ -z "$BENCHMARK_MIN_WARMUP_TIME" ] || echo "$seconds" >> "${0%/*}/warmed_up"
 comma=
 {
   echo '{"benchmarks": ['
@@ -61,6 +62,13 @@ def test_short_pairs_share_a_process_and_long_ones_do_not(project):
     assert sum("|" in names and float(seconds) < 0.005 for names, seconds in calls) >= 2 * 6, \
         "the first and the last round may be divided among cores"
     assert sorted(names for names, seconds in calls if float(seconds) > 0.3) == ["^(BM_a)$"] * 2 + ["^(BM_b)$"] * 2
+
+
+def test_only_short_pairs_warm_up(project):
+    assert compare(project, "none")[0] == 0
+    lengths_s = [float(seconds) for seconds in (project.folder / "warmed_up").read_text().split()]
+    assert len(lengths_s) >= 2 * 8
+    assert max(lengths_s) < 0.004
 
 
 def test_a_long_run_has_to_fit_into_the_limit(project):

@@ -40,6 +40,19 @@ bool has_own_core(const Task& task, bool is_head) {
          (task.pairing == Pairing::lockstep && benchmark.single_threaded && !arm.listing.pins_threads);
 }
 
+// A first call pays for page faults, and can fill a short batch alone. Google Benchmark then measures single calls,
+// whose time is mostly that of its clock.
+bool needs_warm_up(const Task* task) {
+  constexpr double short_batch_s = 0.004;
+  return !task->is_plain && task->prepared_s == 0 && task->operation_s > 0 && task->operation_s < task->min_time_s &&
+         task->min_time_s < short_batch_s;
+}
+
+// A warm-up ignores Iterations(), and such a benchmark may have no room for more.
+bool has_fixed_iterations(const Benchmark& benchmark) {
+  return benchmark.suite_name.find("/iterations:") != std::string::npos;
+}
+
 LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int core, Random& random,
                           std::optional<std::uint32_t> same_seed = {}) {
   const Task& task = *tasks[0];
@@ -58,6 +71,8 @@ LaunchRequest request_for(std::span<const Task* const> tasks, bool is_head, int 
   request.is_head = is_head;
   request.is_plain = task.is_plain;
   request.compares_clocks = task.compares_clocks && task.is_plain;
+  request.warms_up =
+      std::ranges::any_of(tasks, needs_warm_up) && std::ranges::none_of(request.benchmarks, has_fixed_iterations);
   // Use only a layout that the deck has dealt, because others may not be linked yet.
   if (task.held_layouts && !arm.suite.layouts.empty()) request.layout = (*task.held_layouts)[is_head];
   return request;

@@ -62,7 +62,7 @@ OnPair progress_callback(std::span<PairedTask* const> tasks, const PairEvent& ev
 
 // Takes pairs until every task has as many as it wants or has failed. Returns false if the deadline came first. A
 // disturbed pair (overlap.h) is reported with the disturbance as its failure, and measured again. Once a quarter of the
-// wanted pairs have been repeated, disturbed ones are kept.
+// wanted pairs have been repeated, disturbed ones are kept; short pairs that were cut short may be repeated more often.
 bool take_pairs(std::span<PairedTask* const> tasks, Launcher& launcher, Random& random, Deadline deadline,
                 const OnPair& on_pair);
 // The same for a single task.

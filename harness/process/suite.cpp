@@ -329,6 +329,8 @@ PreparedLaunch::PreparedLaunch(const SuiteSpec& suite, const Listing& listing, L
                                      ? fmt::format("--benchmark_min_time={}x", request_.iterations)
                                      : fmt::format("--benchmark_min_time={:.6f}", request_.min_time_s));
     command_.arguments.push_back(fmt::format("--benchmark_repetitions={}", request_.batches));
+    // Versions before 1.7 would refuse the flag, but ignore the variable.
+    if (request_.warms_up) command_.added["BENCHMARK_MIN_WARMUP_TIME"] = "0.00002";
   }
 }
 

@@ -151,6 +151,7 @@ struct LaunchRequest {
   // Asks for one unbroken run and its mean, without the settings that make times quieter and could hide a cost.
   bool is_plain = false;
   bool compares_clocks = false;  // loads the clock for a shared core even if the benchmark is judged by CPU time
+  bool warms_up = false;         // asks Google Benchmark for a few calls before it chooses the number of iterations
 };
 
 struct AdapterRequest;
