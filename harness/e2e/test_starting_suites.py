@@ -165,3 +165,7 @@ def test_a_change_of_cargos_variables_is_measured(theirs):
     commit_both(theirs, ".cargo/config.toml", 'env.SIZE = "3"\n', "[target.'cfg(unix)']\nrunner = \"nice\"\n")
     refused = gate(theirs)
     assert refused.code == 3 and "alters the runner in .cargo/config.toml" in refused.out + refused.err
+    (theirs.folder / "crate/.cargo").mkdir(parents=True)
+    commit_both(theirs, "crate/.cargo/config.toml", *(f"[target.'cfg(unix)']\nrunner = [\n  '{name}',\n]\n" for name in ("env", "nice")))
+    refused = gate(theirs)
+    assert refused.code == 3 and "alters the runner in crate/.cargo/config.toml" in refused.out + refused.err

@@ -3,13 +3,50 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
+#include <set>
 #include <sstream>
 #include <string>
 
+#include "harness/config/toml_reader.h"
 #include "harness/error.h"
 #include "harness/process/started_program.h"
 
 namespace harness {
+namespace {
+
+// Returns Cargo's settings files in both commits, relative to the project's folder. A build command may change its
+// folder, so the files of all folders count.
+std::set<std::string> settings_files(Repository& repository, const Checkout& base, const Checkout& head) {
+  std::set<std::string> files;
+  for (const Checkout* checkout : {&base, &head}) {
+    for (const std::string& file : repository.files_of(*checkout)) {
+      const std::filesystem::path path = "/" + file;
+      if (path.parent_path().filename() == ".cargo" && path.stem() == "config")
+        files.insert(path.lexically_relative("/" + repository.inside()));
+    }
+  }
+  return files;
+}
+
+// Returns a text that's equal for equal runners. Settings that can't be parsed count as a whole.
+std::string runners_in(const std::string& settings, const std::string& file) {
+  try {
+    const toml::table table = parse_toml(settings, file);
+    std::ostringstream runners;
+    if (const toml::table* const targets = table["target"].as_table()) {
+      for (const auto& [name, target] : *targets) {
+        const auto runner = toml::node_view<const toml::node>(target)["runner"];
+        if (runner) runners << name.str() << '=' << runner << '\n';
+      }
+    }
+    return runners.str();
+  } catch (const Error&) {
+    return settings;
+  }
+}
+
+}  // namespace
 
 void refuse_changed_cargo_runner(const Version& version, Repository& repository, const Checkout& base,
                                  const Checkout& head) {
@@ -17,14 +54,9 @@ void refuse_changed_cargo_runner(const Version& version, Repository& repository,
     return (one.kind == SuiteKind::criterion || one.kind == SuiteKind::divan) && program_path(one.command) != "cargo";
   });
   if (suite == version.suites.end()) return;
-  for (const char* file : {".cargo/config.toml", ".cargo/config"}) {
+  for (const std::string& file : settings_files(repository, base, head)) {
     const auto runners_of = [&](const Checkout& checkout) {
-      std::istringstream lines(repository.file_of(checkout, file).value_or(""));
-      std::string runners;
-      for (std::string line; std::getline(lines, line);) {
-        if (line.substr(0, line.find_first_of("=#")).find("runner") != std::string::npos) runners += line;
-      }
-      return runners;
+      return runners_in(repository.file_of(checkout, file).value_or(""), file);
     };
     if (runners_of(base) == runners_of(head)) continue;
     throw Error(

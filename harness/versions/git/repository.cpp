@@ -191,7 +191,7 @@ Checkout Repository::with_files_of(const Checkout& what, const Checkout& other, 
 }
 
 std::optional<std::string> Repository::file_of(const Checkout& what, const std::string& path) {
-  const std::string inside = inside_.empty() ? path : inside_ + "/" + path;
+  const std::string inside = (std::filesystem::path(inside_) / path).lexically_normal();
   const ShellResult text = git("cat-file blob " + quoted(what.tree + ":" + inside), root_, borrowing(clone_, objects_),
                                limit_s, Command::Keep::whole);
   return text.exit == 0 ? std::optional(text.output) : std::nullopt;
