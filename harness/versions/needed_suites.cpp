@@ -116,6 +116,7 @@ std::optional<Config> without_unbuilt(Config config, const Unbuilt& unbuilt) {
     suites.insert(only);
   } else if (!unbuilt.target.empty()) {
     const auto command = std::ranges::find(config.build.commands, unbuilt.command);
+    if (command == config.build.commands.end()) return std::nullopt;
     *command = without_target(unbuilt.command, unbuilt.target);
     if (*command == unbuilt.command) return std::nullopt;
     if (command->empty()) config.build.commands.erase(command);

@@ -186,7 +186,9 @@ bool Context::remember(std::uint64_t key, const std::string& value) {
 
 std::optional<std::string> Context::recall(std::uint64_t key) { return core().quotas().recall(address(), key); }
 
-void Context::forget(std::uint64_t key) { core().quotas().forget(address(), key); }
+void Context::forget(std::uint64_t key) {
+  if (!life_.is_lost.load(std::memory_order_relaxed)) core().quotas().forget(address(), key);
+}
 
 Task<> Context::join_elsewhere(std::function<void(const std::stop_token&)> call, OnCancel on_cancel) {
   throw_if_dismissed();

@@ -73,7 +73,13 @@ void LocalServer::kill() {
   process_ = 0;
 }
 
-void LocalServer::freeze() const { ::kill(process_, SIGSTOP); }
-void LocalServer::thaw() const { ::kill(process_, SIGCONT); }
+// After kill() there's no process, and a signal to process 0 would reach our own group.
+void LocalServer::freeze() const {
+  if (process_ != 0) ::kill(process_, SIGSTOP);
+}
+
+void LocalServer::thaw() const {
+  if (process_ != 0) ::kill(process_, SIGCONT);
+}
 
 }  // namespace workloads::agents

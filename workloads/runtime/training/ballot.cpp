@@ -4,6 +4,7 @@
 #include <mutex>
 #include <random>
 #include <shared_mutex>
+#include <stdexcept>
 
 #include "workloads/runtime/agents/core.h"
 #include "workloads/runtime/agreement/bytes.h"
@@ -83,6 +84,7 @@ std::uint64_t Ballot::hold(std::span<daa::Voter> voters) {
   const OpenPoll open(*booth_, voters);
   const std::uint64_t poll = booth_->poll, begin_ns = clock_();
   const std::size_t count = std::min(voters.size(), agents_.size());
+  if (count > 64) throw std::invalid_argument("a poll can have at most 64 voters, not " + std::to_string(count));
   std::vector<std::future<std::optional<Vote>>> replies;
   for (std::size_t number = 0; number < count; ++number) {
     auto answer = std::make_shared<std::promise<std::optional<Vote>>>();
