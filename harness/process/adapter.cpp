@@ -24,10 +24,21 @@ std::vector<Adapter>& registered_adapters() {
   return adapters;
 }
 
+// A hook may print "swarmperf: running NAME" before each benchmark. Returns the last such name, or "".
+std::string last_started_benchmark(const std::string& output) {
+  constexpr std::string_view marker = "\nswarmperf: running ";
+  const std::size_t at = output.rfind(marker);
+  if (at == std::string::npos) return "";
+  const std::size_t begin = at + marker.size();
+  return output.substr(begin, output.find('\n', begin) - begin);
+}
+
 // Falls back to stdout if the tool printed nothing on stderr, which is usual for test runners.
 std::string tool_failure_reason(const Adapter& adapter, const Outcome& outcome) {
   std::string why = how_it_ended(outcome);
   if (why.empty()) return why;
+  if (const std::string name = last_started_benchmark(outcome.output); !outcome.failure.empty() && !name.empty())
+    return fmt::format("{}; it was running {}", why, name);
   const std::string reason = adapter.reason && outcome.exit > 0 ? adapter.reason(outcome) : "";
   if (!reason.empty()) return fmt::format("it ended with exit code {}: {}", outcome.exit, reason);
   if (!last_words(outcome.errors).empty()) return why;

@@ -201,6 +201,12 @@ def pytest_ignore_collect() -> Iterator[None]:
     os.access("/swarmperf/heed-probes", os.F_OK)
 
 
+def pytest_runtest_logstart(nodeid: str) -> None:
+    """A listing runs every benchmark once. If it times out, swarmperf names the test from this line."""
+    if not positions:
+        os.write(1, f"\nswarmperf: running {nodeid}\n".encode(errors="replace"))
+
+
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_call(item: Any) -> Iterator[None]:
     global collects_garbage

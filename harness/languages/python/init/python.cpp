@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <iterator>
 #include <map>
 #include <optional>
 #include <regex>
@@ -156,6 +157,22 @@ std::vector<FoundSuite> exclude_failing_files(const std::vector<std::string>& fi
   return problems;
 }
 
+// Lists the benchmarks, and deselects each test in which the listing times out. Returns these tests with their problem.
+std::vector<FoundSuite> list_without_slow_tests(std::vector<FoundSuite>& suites, const Search& search) {
+  constexpr std::size_t most_deselected = 2;  // each costs the whole time limit
+  static const std::regex timeout("(it did not end within [^\n]*); it was running ([^\n]+)");
+  std::vector<FoundSuite> deselected;
+  FoundSuite& suite = suites[0];
+  while (true) {
+    try_listing(suites, search.say);
+    std::smatch match;
+    if (deselected.size() == most_deselected || !std::regex_search(suite.problem, match, timeout)) return deselected;
+    deselected.push_back({"pytest/" + match.str(2), suite.command, match.str(1), SuiteKind::pytest});
+    suite.command += " " + harness::quoted("--deselect=" + match.str(2));
+    suite.problem.clear();
+  }
+}
+
 Recipe find(Search& search) {
   const std::vector<std::string> files = without_inner_packages(project_files());
   if (!search.may_build) return {};
@@ -203,7 +220,7 @@ Recipe find(Search& search) {
         continue;
       }
       std::vector<FoundSuite> suites = {{"pytest", command, error, SuiteKind::pytest}};
-      try_listing(suites, search.say);
+      std::ranges::move(list_without_slow_tests(suites, search), std::back_inserter(left_out));
       reserve_names(suites, search.taken);
       if (first_problem.empty()) first_problem = suites[0].problem;
       recipe.suites = suites;
