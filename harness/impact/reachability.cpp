@@ -31,7 +31,10 @@ std::string without_return_type(const std::string& name) {
   for (std::size_t i = 0; i < name.size(); ++i) {
     if (name[i] == '<' || name[i] == '(') ++depth;
     if (name[i] == '>' || name[i] == ')') --depth;
-    if (name[i] == ' ' && depth == 0 && !name.substr(0, i).ends_with("operator")) begin = i + 1;
+    if (name[i] != ' ' || depth != 0) continue;
+    // Later spaces are part of the name, as in "operator unsigned long" and "get() const::{lambda()#1}".
+    if (name.substr(0, i).ends_with("operator") || name.compare(i, 8, " const::") == 0) break;
+    begin = i + 1;
   }
   return name.substr(begin);
 }

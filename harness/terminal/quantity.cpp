@@ -4,6 +4,7 @@
 
 #include <cmath>
 #include <cstdlib>
+#include <cstring>
 
 #include "harness/terminal/rate.h"
 #include "harness/terminal/text.h"
@@ -50,8 +51,7 @@ bool utf8_locale() {
   for (const char* name : {"LC_ALL", "LC_CTYPE", "LANG"}) {
     const char* value = std::getenv(name);
     if (value == nullptr || *value == 0) continue;
-    const std::string locale = value;
-    return locale.find("UTF-8") != std::string::npos || locale.find("utf8") != std::string::npos;
+    return strcasestr(value, "UTF-8") != nullptr || strcasestr(value, "UTF8") != nullptr;
   }
   return false;
 }
@@ -104,6 +104,7 @@ Quantity change_quantity(double change, const Series& series, double base) {
   if (series.unit != "instructions" && series.mode == Mode::time)
     return {fmt::format("{:+.4g}", change == 0 ? 0.0 : change), " " + series.unit};
   const double hundredths = std::round(100 * change) / 100;  // smaller fractions of an instruction are meaningless
+  if (std::abs(hundredths) >= 1000) return {fmt::format("{:+.0f}", hundredths), " " + series.unit};
   return {fmt::format("{:+.4g}", hundredths == 0 ? 0.0 : hundredths), " " + series.unit};
 }
 

@@ -1,5 +1,6 @@
 #include "harness/impact/binary/code_record.h"
 
+#include <filesystem>
 #include <fstream>
 #include <stdexcept>
 
@@ -17,6 +18,10 @@ void write_code(const CodeRecord& record, const std::string& executable) {
   out << first_line << '\n' << record.obstacle << '\n' << record.link_flags << '\n' << record.libraries.size() << '\n';
   for (const auto& [path, hash] : record.libraries) out << path << '\n' << hash << '\n';
   out << record.graph.text();
+  out.close();
+  // A truncated record could hide a changed function. Without a record, everything is measured.
+  std::error_code ignored;
+  if (!out) std::filesystem::remove(executable + code_ending, ignored);
 }
 
 std::optional<CodeRecord> read_code(const std::string& executable) {

@@ -120,12 +120,17 @@ void write_script(const fs::path& file, const std::string& text) {
   fs::permissions(file, fs::perms::owner_all);
 }
 
+std::string search_path() {
+  const char* const path = std::getenv("PATH");
+  return path == nullptr ? "/usr/local/bin:/usr/bin:/bin" : path;
+}
+
 // Finds the compilers in PATH, including names such as gcc-12 or aarch64-linux-gnu-g++. A configure script uses the
 // first compiler that it finds, so a wrapper for a missing compiler would mislead it.
 std::set<std::string> installed_compilers() {
   static const std::regex names(R"((.+-)?(cc|c\+\+|gcc|g\+\+|clang|clang\+\+)(-[\d.]+)?)");
   std::set<std::string> found;
-  std::istringstream folders(std::getenv("PATH"));
+  std::istringstream folders(search_path());
   for (std::string folder; std::getline(folders, folder, ':');) {
     std::error_code ignored;
     for (const fs::directory_entry& entry : fs::directory_iterator(folder, ignored)) {
@@ -214,7 +219,7 @@ void LinkRecorder::add_to(std::map<std::string, std::string>& variables, const s
       flags += (flags.empty() ? "" : " ") + std::string("-toolexec=") + (folder_ / "go").string();
   }
   if (!has_compilers_ || calls_cmake_or_meson(command)) return;
-  variables["PATH"] = (folder_ / "bin").string() + ":" + std::getenv("PATH");
+  variables["PATH"] = (folder_ / "bin").string() + ":" + search_path();
   const std::string& flags = variables["CFLAGS"];
   variables["SWARMPERF_CFLAGS"] = std::string(flags.starts_with(line_tables_flag) ? line_tables_flag : "") +
                                   (flags.ends_with(fixed_alignment_flags) ? fixed_alignment_flags : section_flags);
