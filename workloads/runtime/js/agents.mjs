@@ -1,21 +1,21 @@
 // Agents that run user code on worker threads. They work the same way under Node and in browsers.
 //
-// A script exports one function for each kind of agent. It is called when an agent starts, and returns the function that
-// answers its messages (index.d.ts documents both).
+// A script exports a factory function for each kind of agent. The factory is called when an agent starts, and returns the
+// agent's message handler (index.d.ts documents both).
 import {Team} from "./agent_team.mjs";
 import {assertOptions} from "./arrays.mjs";
 
-const workersMax = 64;
+const maxWorkers = 64;
 
 /** @param {any} plan */
-function planOf(plan = {}, {cores, base}) {
+function validatedOptions(plan = {}, {cores, base}) {
   assertOptions(plan, ["script", "worker", "workers", "turnLimit"], "plan");
   const {script = null, worker = null, workers, turnLimit = 60_000} = plan;
   if ((script === null) === (worker === null)) throw new TypeError("createAgents: want either script, the address of a module, or worker, a function that starts one");
   if (worker !== null && typeof worker !== "function") throw new TypeError("worker: want a function that returns a new Worker");
   if (script !== null && typeof script !== "string" && !(script instanceof URL)) throw new TypeError("script: want a URL or a string");
-  const size = workers ?? Math.min(workersMax, cores());
-  if (!(Number.isInteger(size) && size >= 1 && size <= workersMax)) throw new RangeError(`workers: ${size}; want 1 to ${workersMax}`);
+  const size = workers ?? Math.min(maxWorkers, cores());
+  if (!(Number.isInteger(size) && size >= 1 && size <= maxWorkers)) throw new RangeError(`workers: ${size}; want 1 to ${maxWorkers}`);
   if (!(turnLimit > 0)) throw new RangeError(`turnLimit: ${turnLimit}; want milliseconds, or Infinity`);
   return {script: script === null ? null : new URL(String(script), base()).href, worker, size, turnLimit};
 }
@@ -69,4 +69,4 @@ class Agents {
   [Symbol.asyncDispose ?? Symbol.for("Symbol.asyncDispose")]() { return this.close(); }
 }
 
-export const createAgents = (_, platform, plan) => Agents.start(platform, planOf(plan, platform));
+export const createAgents = (_, platform, plan) => Agents.start(platform, validatedOptions(plan, platform));

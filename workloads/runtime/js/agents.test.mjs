@@ -17,7 +17,7 @@ const withAgents = (plan, work) => async () => {
   }
 };
 
-test("an agent answers in order and keeps its state, and after close() nobody answers", async () => {
+test("an agent answers in order and keeps its state, and calls are rejected after close()", async () => {
   const agents = await createAgents({script, workers: 2});
   const [first, second] = [await agents.spawn("counter", 10), await agents.spawn("counter", 0)];
   assert.deepEqual(await Promise.all([1, 2, 3].map((more) => agents.ask(first, more))), [11, 13, 16]);
@@ -27,7 +27,7 @@ test("an agent answers in order and keeps its state, and after close() nobody an
   for (const call of [() => agents.ask(first, 1), () => agents.spawn("counter")]) await assert.rejects(call, {message: "these agents are closed"});
 });
 
-test("agents ask each other, across workers, and a ring of them is an error and no wait", withAgents({workers: 2}, async (agents) => {
+test("agents can ask each other across workers, and a cycle is an error instead of a deadlock", withAgents({workers: 2}, async (agents) => {
   const [a, b, c] = [await agents.spawn("servant"), await agents.spawn("servant"), await agents.spawn("servant")];
   assert.equal(await agents.ask(a, {pass: b, on: {pass: c, on: "hello"}}), "hello");
   await assert.rejects(agents.ask(a, {pass: b, on: {pass: c, on: {pass: a, on: 1}}}), {message: `agent ${c} asks agent ${a}, which waits for its answer`});
@@ -35,30 +35,30 @@ test("agents ask each other, across workers, and a ring of them is an error and 
   assert.equal(await agents.ask(a, "still there"), "still there");
 }));
 
-test("if agents ask each other at the same moment, one hears why it gets no answer, and the others get theirs", withAgents({workers: 2}, async (agents) => {
+test("if concurrent questions form a cycle, one is rejected and the others are answered", withAgents({workers: 2}, async (agents) => {
   const [a, b, c] = [await agents.spawn("servant"), await agents.spawn("servant"), await agents.spawn("servant")];
   for (const ring of [[a, b], [a, b, c]]) {
     const asked = ring.map((agent, i) => agents.ask(agent, {pass: ring[(i + 1) % ring.length], on: "hello"}, {timeout: 60_000}));
-    const heard = await Promise.all(asked.map((answer) => answer.catch(({message}) => message)));
-    assert.equal(heard.filter((one) => one === "hello").length, ring.length - 1);
-    assert.match(heard.find((one) => one !== "hello"), /^agent \d+ asks agent \d+, which waits for its answer$/);
+    const outcomes = await Promise.all(asked.map((answer) => answer.catch(({message}) => message)));
+    assert.equal(outcomes.filter((one) => one === "hello").length, ring.length - 1);
+    assert.match(outcomes.find((one) => one !== "hello"), /^agent \d+ asks agent \d+, which waits for its answer$/);
   }
 }));
 
-test("agents do not wait for each other either if their own asker has given up", withAgents({}, async (agents) => {
+test("a cycle is still detected after the original request has timed out", withAgents({}, async (agents) => {
   const [a, b, c] = [await agents.spawn("servant"), await agents.spawn("servant"), await agents.spawn("servant")];
   await assert.rejects(agents.ask(a, {later: true, pass: b, on: {pass: a, on: 1}}, {timeout: 5}), /no answer within/);
   await agents.ask(c, "open");
   assert.equal(await agents.ask(a, "still there", {timeout: 60_000}), "still there");
 }));
 
-test("an agent that does not wait for an answer can be told something, also by itself", withAgents({workers: 2}, async (agents) => {
+test("agents can send messages without awaiting the answer, even to themselves", withAgents({workers: 2}, async (agents) => {
   const [a, b] = [await agents.spawn("teller"), await agents.spawn("teller")];
   await Promise.all([agents.ask(a, {tell: b}), agents.ask(b, {tell: a}), agents.ask(a, {tell: a})]);
   assert.deepEqual([await agents.ask(a), await agents.ask(b)], [2, 1]);
 }));
 
-test("what an agent throws is what its asker gets, and the agent goes on", withAgents({}, async (agents) => {
+test("an agent's exception reaches the caller, and the agent keeps running", withAgents({}, async (agents) => {
   const agent = await agents.spawn("servant");
   await assert.rejects(agents.ask(agent, "fail"), {name: "RangeError", message: "bad day"});
   await assert.rejects(agents.ask(agent, "function"), /the answer cannot be sent/);
@@ -67,7 +67,7 @@ test("what an agent throws is what its asker gets, and the agent goes on", withA
   assert.equal(agents.restarts, 0);
 }));
 
-test("a worker that dies comes again with its agents, and nothing is lost", withAgents({}, async (agents) => {
+test("a dead worker is restarted with its agents, and nothing is lost", withAgents({}, async (agents) => {
   const [counter, fragile] = [await agents.spawn("counter", 1), await agents.spawn("fragile")];
   assert.equal(await agents.ask(counter, 1), 2);
   assert.deepEqual(await Promise.all([agents.ask(fragile, "a"), agents.ask(fragile, "b")]), ["a", "b"]);
@@ -84,14 +84,14 @@ test("a message that kills its worker is found, and only that one is rejected", 
   assert.equal(await agents.ask(servant, "back"), "back");
 }));
 
-test("an agent that starts again may ask one that has not started yet", withAgents({}, async (agents) => {
+test("a restarting agent may ask one that hasn't restarted yet", withAgents({}, async (agents) => {
   const [dependent, servant] = [await agents.spawn("dependent"), await agents.spawn("servant")];
   await agents.ask(dependent, servant);
   await assert.rejects(agents.ask(servant, "die"), /the worker died of this message, twice/);
   assert.equal(await agents.ask(dependent, servant), "still there");
 }));
 
-test("a worker that dies again while its agents start makes each of them once", withAgents({}, async (agents) => {
+test("each agent is created only once if its worker dies again during a restart", withAgents({}, async (agents) => {
   const [shaky, numbered, fragile] = [await agents.spawn("shaky"), await agents.spawn("numbered"), await agents.spawn("fragile")];
   assert.equal(await agents.ask(fragile, "a"), "a");
   assert.equal(await agents.ask(numbered), 1);
@@ -99,26 +99,26 @@ test("a worker that dies again while its agents start makes each of them once", 
   await assert.rejects(agents.ask(shaky), {message: `agent ${shaky} could not be started again`});
 }));
 
-test("agents of two workers that ask each other go on when one of these has died", withAgents({workers: 2}, async (agents) => {
+test("agents that ask each other across workers continue after one worker dies", withAgents({workers: 2}, async (agents) => {
   const [here, fragile, , there] = [await agents.spawn("servant"), await agents.spawn("fragile"), await agents.spawn("servant"), await agents.spawn("servant")];
   const asked = [agents.ask(here, {pass: fragile, on: "a"}), agents.ask(there, {pass: here, on: "b"})];
   assert.deepEqual(await Promise.all(asked), ["a", "b"]);
   assert.equal(agents.restarts, 1);
 }));
 
-test("a question that others wait for does not wait for these after a death", withAgents({workers: 2}, async (agents) => {
+test("after a worker dies, a question isn't queued behind the requests that need its answer", withAgents({workers: 2}, async (agents) => {
   const [here, there, fragile, other] = [await agents.spawn("servant"), await agents.spawn("servant"), await agents.spawn("fragile"), await agents.spawn("servant")];
   const asked = [agents.ask(other, {pass: here, on: {pass: there, on: "a"}}, {timeout: 60_000}), agents.ask(there, {pass: fragile, on: "b"}, {timeout: 60_000})];
   assert.deepEqual(await Promise.all(asked), ["a", "b"]);
   assert.equal(agents.restarts, 1);
 }));
 
-test("a worker that hangs is ended after turnLimit", withAgents({turnLimit: 200}, async (agents) => {
+test("a hung worker is terminated after turnLimit", withAgents({turnLimit: 200}, async (agents) => {
   const agent = await agents.spawn("servant");
   await assert.rejects(agents.ask(agent, "hang"), /did not react for 200 ms/);
 }));
 
-test("who is retired answers nobody, and a deadline ends a wait", withAgents({}, async (agents) => {
+test("requests are rejected when they time out or their agent is retired", withAgents({}, async (agents) => {
   const agent = await agents.spawn("servant");
   await assert.rejects(agents.ask(agent, "wait", {timeout: 5}), {message: "no answer within 5 ms"});
   const waiting = assert.rejects(agents.ask(agent, "wait"), {message: `agent ${agent} was retired`});
@@ -128,11 +128,11 @@ test("who is retired answers nobody, and a deadline ends a wait", withAgents({},
   for (const none of [agent, undefined, "1", {}]) await assert.rejects(agents.ask(none, 1), /^RangeError: agent: .*; want what spawn\(\) returned/);
 }));
 
-test("a deadline may be as far away as numbers go", withAgents({turnLimit: Number.MAX_SAFE_INTEGER}, async (agents) => {
+test("timeouts may be as large as MAX_SAFE_INTEGER", withAgents({turnLimit: Number.MAX_SAFE_INTEGER}, async (agents) => {
   assert.equal(typeof await agents.ask(await agents.spawn("worker"), 1e7, {timeout: Number.MAX_SAFE_INTEGER}), "number");
 }));
 
-test("a program that forgets close() ends, though an agent has never answered", () => {
+test("a program exits without close(), even if an agent never answered", () => {
   const program = `import("${new URL("node.mjs", import.meta.url)}").then(async ({createAgents}) => {
     const agents = await createAgents({script: "${script}", workers: 1});
     await agents.ask(await agents.spawn("servant"), "wait", {timeout: 5}).catch(() => {});
@@ -140,7 +140,7 @@ test("a program that forgets close() ends, though an agent has never answered", 
   assert.equal(spawnSync(process.execPath, ["--eval", program], {timeout: 60_000}).status, 0);
 });
 
-test("what cannot start says why", withAgents({}, async (agents) => {
+test("a failed spawn reports the reason", withAgents({}, async (agents) => {
   await assert.rejects(agents.spawn("nobody"), /^RangeError: kind: "nobody"; the script exports broken, counter, /);
   await assert.rejects(agents.spawn("broken"), {message: "no such luck"});
   await assert.rejects(agents.spawn("mute"), /mute\(\) returned no function/);

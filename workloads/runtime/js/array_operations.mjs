@@ -19,8 +19,8 @@ class ArrayOperations {
 
   get threads() { return this.#parallel.threads; }
 
-  map(values, how) { return this.#compute.map(values, how); }
-  reduce(values, how) { return this.#compute.reduce(values, how); }
+  map(values, operation) { return this.#compute.map(values, operation); }
+  reduce(values, operation) { return this.#compute.reduce(values, operation); }
   /** @param {any} sizes */
   multiply(a, b, sizes = {}) {
     assertOptions(sizes, ["m", "n", "k", "count"], "sizes");
@@ -31,9 +31,9 @@ class ArrayOperations {
     assertOptions(sizes, ["rows", "columns", "centre", "edge"], "sizes");
     return this.#compute.stencil(grid, sizes);
   }
-  merge(gradients, how = "mean", options = {}) {
+  merge(gradients, operation = "mean", options = {}) {
     assertOptions(options, ["trim"], "options");
-    return this.#daa.merge(gradients, how, options);
+    return this.#daa.merge(gradients, operation, options);
   }
   tally(votes, stakes) { return this.#daa.tally(votes, stakes); }
 

@@ -39,10 +39,10 @@ test("a page that Vite has bundled runs, with its agents", {skip: skip || (vite 
     await vite.build({root: app, base: "./", logLevel: "error", configFile: false, build: {outDir: join(project, "site/below"), target: "es2022"}});
     server = await serveFolder(join(project, "site"));
     const page = await browser.newPage();
-    const said = [];
-    page.on("pageerror", (error) => said.push(String(error)));
+    const pageErrors = [];
+    page.on("pageerror", (error) => pageErrors.push(String(error)));
     await page.goto(`${server.url}below/`);
-    await page.waitForFunction(() => window.found !== undefined, null, {timeout: 20_000}).catch((problem) => { throw new Error(`${said.join("; ")} ${problem.message}`); });
+    await page.waitForFunction(() => window.found !== undefined, null, {timeout: 20_000}).catch((problem) => { throw new Error(`${pageErrors.join("; ")} ${problem.message}`); });
     assert.deepEqual(await page.evaluate(() => window.found), [3, 0xba, 32, 8]);
     assert.ok(readdirSync(join(project, "site/below/assets")).some((name) => name.endsWith(".wasm")));
   } finally {

@@ -1,10 +1,11 @@
 // Helpers that the package's objects share. An object frees its memory in close(), which is idempotent, or through `using`.
-// Otherwise the garbage collector frees it, because each object has its own WebAssembly instance.
+// If neither is used, the garbage collector frees the memory, because each object has its own WebAssembly instance.
 import {assertOptions} from "./arrays.mjs";
 
 export const dispose = Symbol.dispose ?? Symbol.for("Symbol.dispose");  // older engines have no such symbol
 
-/** @param {any} Base @returns {new (...given: any[]) => any} */
+// A mixin that makes Base's close() idempotent, and adds support for `using`.
+/** @param {any} Base @returns {new (...args: any[]) => any} */
 export const closing = (Base) => class extends Base {
   #open = true;
 
@@ -17,7 +18,7 @@ export const closing = (Base) => class extends Base {
   [dispose]() { this.close(); }
 };
 
-// Validates the seed, because a WebAssembly module would silently treat a non-number as 0.
+// Validates the options and returns them. The seed is checked here, because WebAssembly would silently treat a non-number as 0.
 /** @param {any} plan @param {string[]} known */
 export function planWithSeed(plan = {}, known) {
   assertOptions(plan, [...known, "seed"], "plan");

@@ -5,88 +5,88 @@
 // Otherwise the user would see a syntax error in an unfamiliar file.
 import {modules} from "./modules.mjs";
 
-const tooOld = "swarmperf needs a browser with WebAssembly, 64-bit integers and private methods: Chrome 85, Firefox 90, Safari 15, or newer";
-const noModules = "swarmperf was installed from git without Emscripten, so only swarmperf/models and createAgents() work. "
+const browserTooOld = "swarmperf needs a browser with WebAssembly, 64-bit integers and private methods: Chrome 85, Firefox 90, Safari 15, or newer";
+const modulesMissing = "swarmperf was installed from git without Emscripten, so only swarmperf/models and createAgents() work. "
   + "Run apt-get install emscripten binaryen cmake ninja-build libxsimd-dev and install it again, or install a .tgz that was built elsewhere";
 
 // The smallest module that uses SIMD: one function that returns i8x16.popcnt of a vector (WebAssembly 2.0, section 5.4.8).
-const vectors = Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0, 1, 5, 1, 96, 0, 1, 123, 3, 2, 1, 0, 10, 10, 1, 8, 0, 65, 0, 253, 15, 253, 98, 11);
+const simdProbe = Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0, 1, 5, 1, 96, 0, 1, 123, 3, 2, 1, 0, 10, 10, 1, 8, 0, 65, 0, 253, 15, 253, 98, 11);
 
-// One function (a, b, c) => a * b + c, which f32x4.relaxed_madd computes (relaxed SIMD).
-const fused = Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0, 1, 8, 1, 96, 3, 125, 125, 125, 1, 125, 3, 2, 1, 0, 7, 5, 1, 1, 102, 0, 0,
+// A module with one function, (a, b, c) => a * b + c, which uses the relaxed SIMD instruction f32x4.relaxed_madd.
+const relaxedSimdProbe = Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0, 1, 8, 1, 96, 3, 125, 125, 125, 1, 125, 3, 2, 1, 0, 7, 5, 1, 1, 102, 0, 0,
   10, 22, 1, 20, 0, 32, 0, 253, 19, 32, 1, 253, 19, 32, 2, 253, 19, 253, 133, 2, 253, 31, 0, 11);
 
-// Also runs the probe, because an engine that follows a draft may use the same opcode for another instruction.
+// Validating the probe isn't enough: an engine that implements a draft of the standard may use the opcode for another instruction.
 function hasRelaxedSimd() {
-  if (!WebAssembly.validate(fused)) return false;
-  const {f} = /** @type {any} */ (new WebAssembly.Instance(new WebAssembly.Module(fused)).exports);
+  if (!WebAssembly.validate(relaxedSimdProbe)) return false;
+  const {f} = /** @type {any} */ (new WebAssembly.Instance(new WebAssembly.Module(relaxedSimdProbe)).exports);
   return f(2, 3, 5) === 11 && f(3, 5, 2) === 17;
 }
 
 const variants = ["relaxed", "simd", "scalar"];  // fastest first
 
 function assertEngine() {
-  if (typeof WebAssembly !== "object" || typeof BigInt64Array !== "function") throw new Error(tooOld);
+  if (typeof WebAssembly !== "object" || typeof BigInt64Array !== "function") throw new Error(browserTooOld);
 }
 
 // Awaits an import, and turns a syntax error into the message that the browser is too old.
-const read = (part) => part.catch((problem) => {
-  throw problem instanceof SyntaxError ? new Error(tooOld, {cause: problem}) : problem;
+const explainSyntaxError = (importing) => importing.catch((problem) => {
+  throw problem instanceof SyntaxError ? new Error(browserTooOld, {cause: problem}) : problem;
 });
 
 // `platform` compiles files, starts workers, and so on. index.mjs and node.mjs each provide one.
 export function entry(platform) {
   const loaded = new Map();
-  const choice = {folder: null, variant: null};
+  const settings = {folder: null, variant: null};
 
   let fastest = null;
 
   function variant() {
-    if (choice.variant === "simd" || choice.variant === "scalar") return choice.variant;
+    if (settings.variant === "simd" || settings.variant === "scalar") return settings.variant;
     if (fastest === null) {
       platform.allowRelaxed();
-      fastest = hasRelaxedSimd() ? "relaxed" : WebAssembly.validate(vectors) ? "simd" : "scalar";
+      fastest = hasRelaxedSimd() ? "relaxed" : WebAssembly.validate(simdProbe) ? "simd" : "scalar";
     }
-    return choice.variant || fastest;
+    return settings.variant || fastest;
   }
 
   function module(name) {
-    const known = loaded.get(name);
-    if (known) return known;
-    if (!modules[name]) return Promise.reject(new Error(noModules));
+    const cached = loaded.get(name);
+    if (cached) return cached;
+    if (!modules[name]) return Promise.reject(new Error(modulesMissing));
     const {url, integrity} = modules[name][variant()];
-    const from = choice.folder === null ? url : new URL(url.pathname.split("/").pop(), choice.folder);
-    const found = platform.compile(from, integrity, name);
-    loaded.set(name, found);
-    found.catch(() => loaded.delete(name));  // so that the next call tries again
-    return found;
+    const from = settings.folder === null ? url : new URL(url.pathname.split("/").pop(), settings.folder);
+    const compiling = platform.compile(from, integrity, name);
+    loaded.set(name, compiling);
+    compiling.catch(() => loaded.delete(name));  // so that the next call tries again
+    return compiling;
   }
 
-  // `part` imports the script that exports `name`. The WebAssembly modules that it needs are fetched in parallel.
-  const factory = (part, name, ...needed) => async (...given) => {
+  // `importScript` imports the script that exports `name`. The WebAssembly modules that it needs are fetched in parallel.
+  const factory = (importScript, name, ...moduleNames) => async (...args) => {
     assertEngine();
-    const [script, ...found] = await Promise.all([read(part()), ...needed.map(module)]);
-    return script[name](found, ...given);
+    const [script, ...compiled] = await Promise.all([explainSyntaxError(importScript()), ...moduleNames.map(module)]);
+    return script[name](compiled, ...args);
   };
-  const threaded = (part, name, ...needed) => factory(part, name, ...needed).bind(null, platform);
+  const platformFactory = (importScript, name, ...moduleNames) => factory(importScript, name, ...moduleNames).bind(null, platform);
 
   return {
     createNetwork: factory(() => import("./network.mjs"), "createNetwork", "mlp"),
     loadNetwork: factory(() => import("./network.mjs"), "loadNetwork", "mlp"),
-    createArrays: threaded(() => import("./array_operations.mjs"), "createArrays", "neural", "daa"),
+    createArrays: platformFactory(() => import("./array_operations.mjs"), "createArrays", "neural", "daa"),
     createLedger: factory(() => import("./ledger.mjs"), "createLedger", "economics"),
     createHashes: factory(() => import("./hashes.mjs"), "createHashes", "crypto"),
     createSwarm: factory(() => import("./swarm.mjs"), "createSwarm", "coordination"),
-    createAgents: threaded(() => import("./agents.mjs"), "createAgents"),
-    createMultiplier: threaded(() => import("./multiplier.mjs"), "createMultiplier", "neural"),
+    createAgents: platformFactory(() => import("./agents.mjs"), "createAgents"),
+    createMultiplier: platformFactory(() => import("./multiplier.mjs"), "createMultiplier", "neural"),
 
     configure(options = {}) {
       const other = Object.keys(options).find((key) => key !== "folder" && key !== "variant");
       if (other !== undefined) throw new TypeError(`configure: there is no "${other}"; want folder, variant`);
       const {folder = null, variant: wanted = null} = /** @type {any} */ (options);
       if (wanted !== null && !variants.includes(wanted)) throw new RangeError(`variant: ${wanted}; want "relaxed", "simd" or "scalar"`);
-      choice.folder = folder === null ? null : new URL(String(folder).replace(/\/?$/, "/"), platform.base());
-      choice.variant = wanted;
+      settings.folder = folder === null ? null : new URL(String(folder).replace(/\/?$/, "/"), platform.base());
+      settings.variant = wanted;
       loaded.clear();
     },
 

@@ -2,7 +2,7 @@
 
 /** @typedef {import("./models.d.ts").Said} Said */
 
-const shortestCut = 200;  // halving a shorter text saves little more than the note takes
+const minLengthToCut = 200;  // halving a shorter text would save little more than cutNote adds
 const cutNote = "\n[The rest was left out, because the conversation is too long.]";
 
 /** @param {Said} message */
@@ -11,16 +11,19 @@ const messageSize = ({text, calls = [], thoughts}) => calls.reduce((sum, {name, 
 /** Returns the number of characters in the messages' texts, calls and reasoning. @param {Said[]} history */
 export const historySize = (history) => history.reduce((sum, message) => sum + messageSize(message), 0);
 
-/** Returns about half of the history. models.d.ts has the rules. @param {Said[]} given @returns {Said[]} */
-export function halveHistory(given) {
-  const history = given.map((message) => ({...message}));
+/** Shortens the history to about half its size, by the rules in models.d.ts. @param {Said[]} messages @returns {Said[]} */
+export function halveHistory(messages) {
+  const history = messages.map((message) => ({...message}));
   let total = historySize(history);
   for (const target = Math.floor(total / 2); total > target;) {
     const current = Math.max(0, history.map(({role}) => role).lastIndexOf("user"));
-    /** Answers stay as they came, because servers check them against their signatures. @param {number} first */
+    /**
+     * Returns the longest message that may be cut. The model's answers are never cut, because servers check their signatures.
+     * @param {number} first
+     */
     const longestFrom = (first) => history.reduce((/** @type {Said | null} */ longest, message, i) => {
       const mayCut = i >= first && (message.role === "tool" || (message.role === "user" && i !== current));
-      return mayCut && message.text.length > (longest?.text.length ?? shortestCut) ? message : longest;
+      return mayCut && message.text.length > (longest?.text.length ?? minLengthToCut) ? message : longest;
     }, null);
     let longest = longestFrom(0);
     if (longest && longest.text.length <= total / 2) longest = historySize(history.slice(current)) > total / 2 ? longestFrom(current) : null;

@@ -5,9 +5,9 @@ const notSupported = 52;  // WASI's ENOSYS
 
 export function importsFor(module) {
   const imports = {};
-  for (const {module: space, name} of WebAssembly.Module.imports(module)) {
-    const end = (code) => { throw new Error(`the module ended itself with code ${code}`); };
-    (imports[space] ??= {})[name] = name === "proc_exit" ? end : () => notSupported;
+  for (const {module: namespace, name} of WebAssembly.Module.imports(module)) {
+    const throwOnExit = (code) => { throw new Error(`the module ended itself with code ${code}`); };
+    (imports[namespace] ??= {})[name] = name === "proc_exit" ? throwOnExit : () => notSupported;
   }
   return imports;
 }
@@ -24,6 +24,6 @@ export function instantiate(module) {
 // Instantiates asynchronously, which browsers may require for a large module.
 export const instanceOf = (module) => WebAssembly.instantiate(module, importsFor(module));
 
-// Replaces an instance's exports once its owner is closed, so that any access throws an error that names the owner. Otherwise,
+// Returns a stand-in for the exports of a closed object. Any access throws an error that names `owner`. Without this,
 // calls on freed memory would appear to work.
 export const closed = (owner) => new Proxy({}, {get() { throw new Error(`this ${owner} is closed`); }});

@@ -1,4 +1,4 @@
-// Tests that conversations outlast a full context, a kill and an upgrade, and that cancelling ends every wait.
+// Tests that conversations survive a full context, a killed process and an upgrade, and that every wait can be cancelled.
 import assert from "node:assert/strict";
 import {spawn} from "node:child_process";
 import {once} from "node:events";
@@ -29,37 +29,37 @@ async function serve(t, respond) {
   return `http://127.0.0.1:${server.address().port}/v1`;
 }
 
-test("the program's policy for a full context runs once, and its result is saved", async () => {
+test("a custom shorten function runs once, and its result is saved", async () => {
   let summaries = 0;
   const shorten = async () => { ++summaries; return [{role: "user", text: "summary"}]; };
   for (const questions of [["one", "two", "three"], ["one", "two", "three", "four"]]) {
     const steps = await openSteps(join(folder, "policy.steps"));
-    const talk = await createConversation({model: smallModel, steps, record: "a", shorten});
-    for (const [i, question] of questions.entries()) assert.equal(await talk.ask(question), i < 2 ? "one" : "summary");
-    assert.equal(talk.said.length, 2 * questions.length);
+    const conversation = await createConversation({model: smallModel, steps, record: "a", shorten});
+    for (const [i, question] of questions.entries()) assert.equal(await conversation.ask(question), i < 2 ? "one" : "summary");
+    assert.equal(conversation.said.length, 2 * questions.length);
     await steps.close();
   }
   assert.equal(summaries, 1);
 });
 
-test("a full context is an error if the policy doesn't help", async () => {
+test("a full context is an error if shorten doesn't help", async () => {
   for (const shorten of [null, (history) => history, () => []]) {
-    const talk = await createConversation({model: smallModel, shorten});
-    for (const question of ["one", "two"]) await talk.ask(question);
-    await assert.rejects(talk.ask("three"), {name: "ContextFull", status: 400, message: /set another shorten/});
+    const conversation = await createConversation({model: smallModel, shorten});
+    for (const question of ["one", "two"]) await conversation.ask(question);
+    await assert.rejects(conversation.ask("three"), {name: "ContextFull", status: 400, message: /set another shorten/});
   }
 });
 
-test("an answer that was partly heard isn't repeated by itself", async (t) => {
+test("a partly streamed answer isn't retried automatically", async (t) => {
   const url = await serve(t, ({messages}, response) => response.end(JSON.stringify({choices: [{message: {content: "word "}, finish_reason: messages.length > 1 ? "model_length" : "stop"}]})));
-  const talk = await createConversation({model: createModel({url})}), heard = [], hear = (piece) => heard.push(piece);
-  await talk.ask("one");
-  await assert.rejects(talk.ask("two", {hear}), /has been shortened, so ask the same question again/);
-  assert.equal(await talk.ask("two", {hear}), "word ");
-  assert.equal(heard.length, 2);
+  const conversation = await createConversation({model: createModel({url})}), chunks = [], hear = (piece) => chunks.push(piece);
+  await conversation.ask("one");
+  await assert.rejects(conversation.ask("two", {hear}), /has been shortened, so ask the same question again/);
+  assert.equal(await conversation.ask("two", {hear}), "word ");
+  assert.equal(chunks.length, 2);
 });
 
-test("steps that earlier versions saved are continued in every form", async (t) => {
+test("steps saved by earlier versions can be resumed in every API format", async (t) => {
   const thinking = {type: "thinking", thinking: "three", signature: "s"}, path = join(folder, "older.steps"), asked = [];
   const saved = ["one", {reasoning: "two"}, [thinking]].flatMap((thoughts) => [{answer: "", tokens: 5, thoughts, calls: [{id: "a", name: "read", input: "{}"}]}, {result: "page", call: 0}]);
   writeFileSync(path, [{question: "?", key: "-1"}, ...saved].map((step, i) => `${JSON.stringify(["a", i, step])}\n`).join(""));
@@ -72,11 +72,11 @@ test("steps that earlier versions saved are continued in every form", async (t) 
   assert.deepEqual(asked[2].input[5], {type: "function_call", call_id: "a_2", name: "read", arguments: "{}"});
 });
 
-test("neither a killed process nor a later one with its number holds a lock", {skip: !existsSync("/proc/self/stat")}, async (t) => {
+test("a lock is stale if its owner was killed or its pid was reused", {skip: !existsSync("/proc/self/stat")}, async (t) => {
   const path = join(folder, "killed.steps");
   const program = `import {openSteps} from ${JSON.stringify(new URL("node_models.mjs", import.meta.url).href)};
     await openSteps(${JSON.stringify(path)}); console.log(process.pid); setInterval(() => {}, 1000);`;
-  // The parent becomes cat, which never collects its child.
+  // The parent becomes cat, which never reaps its child.
   const parent = spawn("sh", ["-c", '"$0" --input-type=module -e "$1" & exec cat', process.execPath, program], {stdio: ["pipe", "pipe", "inherit"]});
   t.after(() => parent.stdin.end());
   const pid = Number(String(await once(parent.stdout, "data")));
@@ -88,7 +88,7 @@ test("neither a killed process nor a later one with its number holds a lock", {s
   await (await openSteps(path)).close();
 });
 
-test("a signal ends the wait for an answer, for a free slot and for a busy server", async (t) => {
+test("an abort signal cancels waiting for an answer, a free slot or a busy server", async (t) => {
   const stop = new AbortController(), asked = [];
   let arrived;
   const url = await serve(t, ({messages: [{content}]}, response) => {
@@ -105,7 +105,7 @@ test("a signal ends the wait for an answer, for a free slot and for a busy serve
   assert.deepEqual(asked.sort(), ["busy", "hang"]);
 });
 
-test("a time limit ends the wait for a model, a tool or a policy that ignores its signal", async () => {
+test("the time limit applies even if a model, tool or shorten function ignores its signal", async () => {
   for (const plan of [
     {model: {ask: () => never}},
     {model: {ask: async () => answer("", "hang")}, tools: {hang: {run: () => never, within: Infinity}}},
@@ -117,13 +117,13 @@ test("no tool starts after its question was cancelled", async () => {
   const stop = new AbortController();
   let orders = 0;
   const model = {ask: async ({said}) => (said.length === 1 ? answer("", "cancel", "order") : answer(said.at(-1).text))};
-  const talk = await createConversation({model, tools: {cancel: {run: () => stop.abort(new Error("stopped"))}, order: {run: () => ++orders}}});
-  await assert.rejects(talk.ask("?", {signal: stop.signal}), /stopped/);
+  const conversation = await createConversation({model, tools: {cancel: {run: () => stop.abort(new Error("stopped"))}, order: {run: () => ++orders}}});
+  await assert.rejects(conversation.ask("?", {signal: stop.signal}), /stopped/);
   assert.equal(orders, 0);
-  assert.equal(await talk.ask("?"), "1");
+  assert.equal(await conversation.ask("?"), "1");
 });
 
-test("both versions of MCP's client get the signal and no time limit of their own", async () => {
+test("both versions of the MCP client get the signal, with their own timeout disabled", async () => {
   const {signal} = new AbortController(), given = [], name = "a".repeat(100);
   const note = (options) => { given.push(options); return {content: []}; };
   for (const callTool of [(_, schema = null, options = {}) => note(schema ?? options), (_, options) => note(options)]) {

@@ -1,18 +1,18 @@
-// Matrix products on several threads under Node: C = A * B as often as wanted. The package's multiply() uses it.
+// Multithreaded matrix multiplication for Node. A team computes C = A * B any number of times. The package's multiply() uses it.
 //
 //   const team = new MatmulTeam(load(folder).module, {m: 1000, n: 1000, k: 1000, threads: 2});
 //   team.a.set(left);            // m x k, row-major; team.b: k x n
 //   team.b.set(right);
-//   team.run();                  // returns when all of it is done
+//   team.run();                  // blocks until the product is complete
 //   use(team.c);                 // m x n: a view, overwritten by the next run
-//   team.reshape({m, n, k});     // another shape for the same threads, with new views a, b and c
+//   team.reshape({m, n, k});     // keeps the threads, and replaces the views a, b and c
 //   team.close();
 //
-// The caller works as the first thread; the others are worker threads with an instance of neural.wasm each. Rows of A are
-// handed out from a counter as threads come free, so that a thread whose core is taken holds nobody up. A waiting thread
-// spins for some microseconds and then sleeps. Each thread packs B once per run.
+// The caller acts as the first thread. The others are worker threads, each with its own instance of neural.wasm. Threads take
+// rows of A from a shared counter, so a thread on a busy core simply takes fewer rows. A waiting thread
+// spins for a few microseconds and then sleeps. Each thread packs B once per run.
 //
-// A browser has no node:worker_threads and refuses this file; what it can use is neural_matmul, on one thread.
+// Browsers can't import this file, because they lack node:worker_threads. They can use neural_matmul on one thread.
 import * as os from "node:os";
 import {MessageChannel, Worker, isMainThread, receiveMessageOnPort} from "node:worker_threads";
 
@@ -20,7 +20,7 @@ import {bytesMax} from "./allocate.mjs";
 import {isWhole} from "./arrays.mjs";
 import {Control, Multiplier, instanceBytes} from "./matmul_share.mjs";
 
-// Each thread packs all of B, so more than eight gain little. A program that calls from a worker uses the cores itself.
+// Each thread packs all of B, so more than eight threads gain little. A caller on a worker thread is presumably parallel already.
 export const defaultThreads = () => (isMainThread ? Math.max(1, Math.min(8, os.availableParallelism?.() ?? os.cpus().length)) : 1);
 
 function assertShape({m, n, k}) {
@@ -34,13 +34,13 @@ export class MatmulTeam {
   #control;
   #multiplier;
   #helpers = [];
-  #ports = [];  // carry jobs to the helpers, and their errors back to a run() that doesn't let events in
+  #ports = [];  // send jobs to the helpers; their errors are polled from here, because run() blocks the event loop
   #memory = new SharedArrayBuffer(0);  // holds a, b and c
-  #problem;
+  #helperError;
   #closed = false;
 
-  // `module`: neural.wasm, compiled. Sizes from 1 to 16384, of which an instance has room for B twice, and 1 to 64 threads,
-  // or a RangeError.
+  // `module` is the compiled neural.wasm. Throws a RangeError unless each size is 1 to 16384, `threads` is 1 to 64, and B and
+  // its packed copy fit in an instance's memory.
   constructor(module, {m, n, k, threads = 2}) {
     assertShape({m, n, k});
     if (!isWhole(threads, 64)) throw new RangeError(`threads: ${threads}; want 1 to 64`);
@@ -57,7 +57,7 @@ export class MatmulTeam {
 
   #setJob({m, n, k, threads}) {
     const bytes = 4 * (m * k + k * n + m * n);
-    // A sleeping helper collects no garbage, so the memory is reused, and grows in large steps.
+    // A sleeping helper never runs its garbage collector, so old buffers would pile up. Reuse the buffer, and grow it in large steps.
     if (bytes > this.#memory.byteLength) this.#memory = new SharedArrayBuffer(Math.max(bytes, Math.min(2 ** 31, 2 * this.#memory.byteLength)));
     this.a = new Float32Array(this.#memory, 0, m * k);
     this.b = new Float32Array(this.#memory, 4 * m * k, k * n);
@@ -70,10 +70,10 @@ export class MatmulTeam {
     const {port1, port2: port} = new MessageChannel();
     // The program's own options, such as --import and --input-type, aren't meant for this script.
     const worker = new Worker(new URL("./matmul_helper.mjs", import.meta.url), {workerData: {job, port, index}, transferList: [port], execArgv: []});
-    worker.unref();  // a program that forgets close() ends all the same
+    worker.unref();  // lets a program exit even if it doesn't call close()
     worker.once("error", (problem) => {
-      this.#problem ??= problem;
-      this.#control.failed();  // one that did not get so far as to say it
+      this.#helperError ??= problem;
+      this.#control.failed();  // in case the helper died before it could report the failure itself
     });
     this.#ports.push(port1);
     this.#helpers.push(worker);
@@ -85,28 +85,28 @@ export class MatmulTeam {
     assertShape({m, n, k});
     const previous = this.#control;
     this.#setJob({m, n, k, threads});
-    if (this.#cause() !== undefined) this.#control.failed();
+    if (this.#pollHelperError() !== undefined) this.#control.failed();
     this.#multiplier.changeTo(this.#job);
     for (const port of this.#ports) port.postMessage(this.#job);
     previous.retire();
   }
 
-  // Calls `meanwhile` once the helpers have begun, and then joins them. Throws an Error when a helper failed, now or before,
-  // with its error as the cause, and after close().
+  // Starts the helpers, calls `meanwhile`, and then takes part in the work. Throws after close(), or if a helper has failed in
+  // this run or an earlier one. The helper's error is then the cause.
   run(meanwhile = () => {}) {
     if (this.#closed) throw new Error("MatmulTeam: run() after close()");
     const round = this.#control.open();
     meanwhile();
     this.#multiplier.take(this.#control, round);
-    this.#control.waitUntilDone(round, () => this.#cause());
+    this.#control.waitUntilDone(round, () => this.#pollHelperError());
   }
 
-  #cause() {
-    for (const port of this.#ports) this.#problem ??= receiveMessageOnPort(port)?.message;
-    return this.#problem;
+  #pollHelperError() {
+    for (const port of this.#ports) this.#helperError ??= receiveMessageOnPort(port)?.message;
+    return this.#helperError;
   }
 
-  // Ends the threads; resolves when they have ended.
+  // Terminates the threads. The promise resolves once they have all exited.
   close() {
     this.#closed = true;
     return Promise.all(this.#helpers.map((worker) => {

@@ -19,20 +19,21 @@ function textOf({content = [], structuredContent}) {
 const hashOf = (text) => new TextEncoder().encode(text).reduce((hash, byte) => Math.imul(hash ^ byte, 0x01000193) >>> 0, 0x811c9dc5).toString(16).padStart(8, "0");
 
 /**
- * Returns the name that models get for a tool: files_read for files.read. If another tool has that name, too, or if it's too long, it ends
- * in a hash of its own name, as in files_read_feef3122: saved steps have these names, and a server may list its tools in another order next time.
+ * Returns the name under which a tool is offered to models, such as files_read for files.read. If that name is ambiguous or too long, a hash of
+ * the original name is appended, as in files_read_feef3122. A counter wouldn't do: saved steps contain these names, and a server may list its
+ * tools in a different order next time.
  * llm/request_body.cpp does the same.
- * @param {string} name @param {string[]} all of the server's tools
+ * @param {string} name @param {string[]} all the names of all the server's tools
  */
 function uniqueName(name, all) {
-  const known = nameOf(name);
-  if (known.length <= 64 && (known === name || all.filter((other) => nameOf(other) === known).length === 1)) return known;
-  return `${known.slice(0, 55)}_${hashOf(name)}`;  // OpenAI's server allows at most 64 characters
+  const sanitized = nameOf(name);
+  if (sanitized.length <= 64 && (sanitized === name || all.filter((other) => nameOf(other) === sanitized).length === 1)) return sanitized;
+  return `${sanitized.slice(0, 55)}_${hashOf(name)}`;  // OpenAI's server allows at most 64 characters
 }
 
 /** @param {import("./models.d.ts").McpClient} client @param {object} call @param {AbortSignal} [signal] @returns {Promise<Result>} */
 function callTool(client, call, signal) {
-  const options = signal ? {signal, timeout: timerMax} : {};  // the signal enforces `within`, so the client's own minute mustn't end the call
+  const options = signal ? {signal, timeout: timerMax} : {};  // the signal enforces `within`, so disable the client's one-minute timeout
   // Version 1 of the package takes an optional schema before the options.
   return client.callTool.length === 2 ? client.callTool(call, options) : client.callTool(call, undefined, options);
 }

@@ -11,7 +11,7 @@ import {meansContextFull, meansReasoningExpired, Quirks, requestedWait} from "./
  * @typedef {NonNullable<Question["tools"]>} Tools
  * @typedef {import("./model_forms.mjs").Answer} Answer
  * @typedef {import("./model_forms.mjs").Form} Form
- * @typedef {Pick<Answer, "text" | "parts" | "container"> & {tokens: number}} Begun what Anthropic's server had sent when it paused
+ * @typedef {Pick<Answer, "text" | "parts" | "container"> & {tokens: number}} Begun the partial answer that Anthropic's server sent before it paused
  */
 
 // Thrown when the model gives no answer. `status` is the HTTP status, or 0 if there was no response.
@@ -38,29 +38,29 @@ export class ReasoningExpired extends ModelError {}
 
 /** @param {number} status */
 const isTransient = (status) => status === 0 || status === 408 || status === 425 || status === 429 || (status >= 500 && status !== 501);
-/** Servers refuse requests that contain an answer without text or calls, so it's left out. @param {Said} said */
+/** Returns false for an answer with neither text nor calls. Servers reject requests that contain one. @param {Said} said */
 const hasContent = ({role, text, calls = []}) => role !== "assistant" || calls.length > 0 || text.trim() !== "";
 /** The maximum number of times that Anthropic's server may pause in one answer. */
 const maxPauses = 10;
 const maxRedirects = 5;
 /** The longest delay of a timer, in milliseconds. A longer one would fire immediately. */
 export const timerMax = 2 ** 31 - 1;
-/** Servers refuse a text that was cut in the middle of a character. @param {string} _ @param {unknown} value */
-const wellFormed = (_, value) => (typeof value === "string" ? value.replace(/\p{Surrogate}/gu, "\ufffd") : value);
+/** A JSON replacer. Servers reject text that was cut in the middle of a surrogate pair. @param {string} _ @param {unknown} value */
+const replaceLoneSurrogates = (_, value) => (typeof value === "string" ? value.replace(/\p{Surrogate}/gu, "\ufffd") : value);
 /** @param {string} text */
-function errorOf(text) {
+function errorMessageOf(text) {
   const body = parsed(text), error = body?.error ?? (body?.type === "error" ? body : null);
   return String(error?.message ?? (typeof error === "string" ? error : text)).slice(0, 300);
 }
 
 /**
- * Returns whether an answer was truncated because the context is full, and not at its limit of `tokens`. llama.cpp reports both as "length".
- * Its contexts are multiples of 256 tokens, and it may stop one short. @param {Answer} answer @param {number} tokens
+ * Returns whether an answer was truncated by a full context, rather than by the `tokens` limit. llama.cpp reports both as "length".
+ * Its context sizes are multiples of 256 tokens, and it may stop one token early. @param {Answer} answer @param {number} tokens
  */
 const hasFilledContext = ({full, cut, input, output}, tokens) => full || (cut && input + output > 0 && output < tokens && (input + output + 1) % 256 <= 1);
 
 /** Waits, and rejects if the signal is aborted. @param {number} ms @param {AbortSignal} [signal] */
-const pause = (ms, signal) => new Promise((resolve, reject) => {
+const sleep = (ms, signal) => new Promise((resolve, reject) => {
   signal?.throwIfAborted();
   const stop = () => { clearTimeout(timer); reject(signal?.reason); };
   const timer = setTimeout(() => { signal?.removeEventListener("abort", stop); resolve(null); }, Math.min(ms, timerMax));
@@ -68,13 +68,14 @@ const pause = (ms, signal) => new Promise((resolve, reject) => {
 });
 
 /**
- * Posts a request, and follows redirects only within its origin. fetch() would withhold Authorization from another origin, but no other header.
+ * Posts a request, and follows redirects only within its origin. On a cross-origin redirect, fetch() drops Authorization, but would
+ * leak a key in any other header.
  * @param {string} url @param {Parameters<typeof fetch>[1]} request
  */
 async function fetchWithinOrigin(url, request) {
   for (let redirects = 0; ; ++redirects) {
     const response = await fetch(url, {...request, redirect: "manual"}), location = response.headers.get("location");
-    if (![307, 308].includes(response.status) || !location || redirects === maxRedirects) return response;  // others don't repeat a POST
+    if (![307, 308].includes(response.status) || !location || redirects === maxRedirects) return response;  // only 307 and 308 preserve a POST
     const target = new URL(location, url);
     if (target.origin !== new URL(url).origin) return response;
     await response.body?.cancel();
@@ -83,44 +84,44 @@ async function fetchWithinOrigin(url, request) {
 }
 
 /**
- * Calls `hear` for each data line of an event stream, and returns "". If the body isn't an event stream, passes it whole, and returns it.
- * @param {Response} response @param {(data: string, isEvent: boolean) => void} hear
+ * Calls `onData` for each data line of an event stream, and returns "". For any other response, calls it once with the whole body, and returns the body.
+ * @param {Response} response @param {(data: string, isEvent: boolean) => void} onData
  */
-async function eachEvent(response, hear) {
+async function forEachEvent(response, onData) {
   const decoder = new TextDecoder(), reader = /** @type {ReadableStream<Uint8Array>} */ (response.body).getReader();
-  let rest = "", plain = "", has = false;
+  let buffered = "", plain = "", hasEvents = false;
   /** @param {string} text */
-  const line = (text) => {
-    if (text.startsWith("data:")) { has = true; hear(text.slice(5).trim(), true); } else plain += text;
+  const handleLine = (text) => {
+    if (text.startsWith("data:")) { hasEvents = true; onData(text.slice(5).trim(), true); } else plain += text;
   };
   try {
     for (;;) {
       const {done, value} = await reader.read();
-      rest += done ? decoder.decode() : decoder.decode(value, {stream: true});
-      const lines = rest.split("\n");
-      rest = done ? "" : lines.pop() ?? "";
-      lines.forEach(line);
+      buffered += done ? decoder.decode() : decoder.decode(value, {stream: true});
+      const lines = buffered.split("\n");
+      buffered = done ? "" : lines.pop() ?? "";
+      lines.forEach(handleLine);
       if (done) break;
     }
   } finally {
-    reader.cancel().catch(() => {});  // if `hear` has thrown, the server can stop generating
+    reader.cancel().catch(() => {});  // lets the server stop generating if `onData` has thrown
   }
-  if (has) return "";
-  hear(plain, false);
+  if (hasEvents) return "";
+  onData(plain, false);
   return plain;
 }
 
 class Model {
-  #plan;
+  #options;
   #quirks;
-  #free;
+  #freeSlots;
   /** @type {((free: void) => void)[]} */
   #waiting = [];
 
   /** @param {Required<Omit<ModelPlan, "form">> & {form: Form}} plan */
   constructor(plan) {
-    this.#plan = plan;
-    this.#free = plan.calls;
+    this.#options = plan;
+    this.#freeSlots = plan.calls;
     this.#quirks = new Quirks(plan.url);
   }
 
@@ -132,13 +133,13 @@ class Model {
       return await this.#askWithRetries({said, tools, tokens, hear, signal, maxWait, inConversation});
     } finally {
       const next = this.#waiting.shift();
-      if (next) next(); else ++this.#free;
+      if (next) next(); else ++this.#freeSlots;
     }
   }
 
   /** Resolves when fewer than `calls` requests are active. @param {AbortSignal} [signal] */
   async #acquireSlot(signal) {
-    if (this.#free > 0) { --this.#free; return; }
+    if (this.#freeSlots > 0) { --this.#freeSlots; return; }
     await new Promise((resolve, reject) => {
       const start = () => { signal?.removeEventListener("abort", stop); resolve(null); };
       const stop = () => { this.#waiting.splice(this.#waiting.indexOf(start), 1); reject(signal?.reason); };
@@ -149,44 +150,44 @@ class Model {
 
   /** @param {Question & {tools: Tools, tokens: number, maxWait: number}} question */
   async #askWithRetries(question) {
-    const {url, tries} = this.#plan, {signal, maxWait} = question;
+    const {url, tries} = this.#options, {signal, maxWait} = question;
     /** @type {Begun} */
     let begun = {text: "", tokens: 0, parts: []};
-    for (let tried = 1, pauses = 0; ; ++tried) {
+    for (let attempt = 1, pauses = 0; ; ++attempt) {
       const {answer, paused, why, status, after = 0, learned, error = ""} = await this.#askOnce(question, begun);
       if (answer) return answer;
       if (paused && ++pauses > maxPauses) throw new ModelError(`${url} gives no answer: it paused more than ${maxPauses} times to run tools; ask for less at once`, status);
       begun = paused ?? begun;
-      if (learned || paused) { --tried; continue; }
-      const whole = `${url} gives no answer: ${why}`;
-      if (meansContextFull(status, error)) throw new ContextFull(whole, status);
-      if (status === 400 && meansReasoningExpired(error)) throw new ReasoningExpired(whole, status);
-      if (!isTransient(status)) throw new ModelError(whole, status);
-      if (tried >= tries) throw new ModelError(`${whole}; ${tried} tries`, status);
-      if (after > maxWait) throw new ModelError(`${whole}; the next try would be in ${Math.ceil(after / 1000)} s; to wait that long, give the question a longer time limit`, status);
-      await pause(Math.max(after, Math.min(30_000, 500 * 2 ** (tried - 1)) * (0.5 + Math.random() / 2)), signal);
+      if (learned || paused) { --attempt; continue; }
+      const message = `${url} gives no answer: ${why}`;
+      if (meansContextFull(status, error)) throw new ContextFull(message, status);
+      if (status === 400 && meansReasoningExpired(error)) throw new ReasoningExpired(message, status);
+      if (!isTransient(status)) throw new ModelError(message, status);
+      if (attempt >= tries) throw new ModelError(`${message}; ${attempt} tries`, status);
+      if (after > maxWait) throw new ModelError(`${message}; the next try would be in ${Math.ceil(after / 1000)} s; to wait that long, give the question a longer time limit`, status);
+      await sleep(Math.max(after, Math.min(30_000, 500 * 2 ** (attempt - 1)) * (0.5 + Math.random() / 2)), signal);
     }
   }
 
   /** @param {Question & {tools: Tools, tokens: number}} question @param {Begun} begun */
   async #askOnce({said, tools, tokens, hear, signal, inConversation}, begun) {
-    const {url, key, name, settings, form, headers: own} = this.#plan;
+    const {url, key, name, settings, form, headers: customHeaders} = this.#options;
     const {tools: offered, ...fields} = form.body(said.filter(hasContent), tools, tokens, settings);
-    /** It's streamed even without a listener, because Node waits at most five minutes for a response to start. @type {Record<string, unknown>} */
+    /** We stream even without a listener, because Node waits at most five minutes for a response to start. @type {Record<string, unknown>} */
     const body = {...settings, ...(name && {model: name}), ...fields, stream: true};
     if (offered.length > 0) body.tools = [...(Array.isArray(settings.tools) ? settings.tools : []), ...offered];  // keeps the server-side tools
     continueAfterPause(body, begun);
     const hasAddedCacheControl = this.#quirks.adapt(body, Boolean(inConversation) && form === forms.anthropic);
     const headers = new Headers({"Content-Type": "application/json", ...form.headers(key)});
-    for (const [header, value] of Object.entries(own)) headers.set(header, value);
+    for (const [header, value] of Object.entries(customHeaders)) headers.set(header, value);
     /** @type {Answer} */
     const answer = {text: begun.text, container: begun.container, parts: [...begun.parts], calls: [], extras: {}, input: 0, output: 0, refusal: "", whole: false, cut: false};
-    let problem = "", error = "", heard = false, status = 0, problemStatus = 200;
+    let problem = "", error = "", hasStreamed = false, status = 0, problemStatus = 200;
     /** The exception from `hear`, if any. @type {unknown[]} */
-    const thrown = [];
+    const listenerErrors = [];
     try {
-      const hasPrivateHeaders = headers.has("x-api-key") || Object.keys(own).length > 0;
-      const response = await (hasPrivateHeaders ? fetchWithinOrigin : fetch)(url + form.path, {method: "POST", signal, body: JSON.stringify(body, wellFormed), headers});
+      const hasPrivateHeaders = headers.has("x-api-key") || Object.keys(customHeaders).length > 0;
+      const response = await (hasPrivateHeaders ? fetchWithinOrigin : fetch)(url + form.path, {method: "POST", signal, body: JSON.stringify(body, replaceLoneSurrogates), headers});
       status = response.type === "opaqueredirect" ? 307 : response.status;  // browsers hide a redirect's status and address
       if (status >= 300 && status < 400) {
         await response.body?.cancel();
@@ -194,11 +195,11 @@ class Model {
       }
       if (status !== 200) {
         error = await response.text();
-        const learned = (status === 400 || status === 422) && !meansContextFull(status, error) && this.#quirks.learn(body, hasAddedCacheControl, error, errorOf(error));
+        const learned = (status === 400 || status === 422) && !meansContextFull(status, error) && this.#quirks.learn(body, hasAddedCacheControl, error, errorMessageOf(error));
         const advice = form === forms.openai && error.includes("v1/responses") ? '; set form: "responses"' : "";
-        return {why: `it answered ${status}: ${errorOf(error)}${advice}`, status, after: requestedWait(response.headers), learned, error};
+        return {why: `it answered ${status}: ${errorMessageOf(error)}${advice}`, status, after: requestedWait(response.headers), learned, error};
       }
-      const plain = await eachEvent(response, (data, isEvent) => {
+      const plain = await forEachEvent(response, (data, isEvent) => {
         const event = parsed(data);
         if (event === null || typeof event !== "object") {
           answer.whole ||= data.includes("[DONE]");
@@ -209,22 +210,22 @@ class Model {
         }
         const before = answer.text.length;
         try { form.read(event, answer, isEvent); } catch { problem ||= `it does not answer as a model's server does: ${data.slice(0, 300)}`; }
-        if (answer.error || event.error || event.type === "error") {  // this may be an overload, for which few servers give a numeric code
+        if (answer.error || event.error || event.type === "error") {  // without a code, retry: few servers give one for an overload
           error = answer.error ? JSON.stringify({error: answer.error}) : data;
-          problem = `it said: ${errorOf(error)}`;
+          problem = `it said: ${errorMessageOf(error)}`;
           problemStatus = Number((answer.error ?? event.error)?.code) || 0;
         }
         if (!hear || answer.text.length === before) return;
-        heard = true;
-        try { hear(answer.text.slice(before)); } catch (own) { thrown.push(own); throw own; }
+        hasStreamed = true;
+        try { hear(answer.text.slice(before)); } catch (failure) { listenerErrors.push(failure); throw failure; }
       });
-      const brokeOff = plain.startsWith("{") && parsed(plain) === null;
-      if (plain !== "" && !brokeOff && !answer.whole) problem ||= `it does not answer as a model's server does: ${plain.slice(0, 300)}`;
+      const isTruncatedJson = plain.startsWith("{") && parsed(plain) === null;
+      if (plain !== "" && !isTruncatedJson && !answer.whole) problem ||= `it does not answer as a model's server does: ${plain.slice(0, 300)}`;
     } catch (caught) {
       const cause = /** @type {Error & {cause?: Error}} */ (caught);
-      if (thrown.length > 0) throw thrown[0];
+      if (listenerErrors.length > 0) throw listenerErrors[0];
       if (signal?.aborted) throw signal.reason;
-      if (heard && !answer.whole) throw new ModelError(`${url} gives no answer: it broke off, and a part was heard`, status, {cause});
+      if (hasStreamed && !answer.whole) throw new ModelError(`${url} gives no answer: it broke off, and a part was heard`, status, {cause});
       if (!answer.whole) return {why: `it could not be reached (${cause.cause?.message ?? cause.message})`, status: 0};
     }
     if (answer.broken && !problem) [problem, problemStatus] = [`it said: finish_reason ${answer.broken}`, 0];
@@ -232,16 +233,16 @@ class Model {
     if (answer.refusal) problem = `it refuses: ${answer.refusal}`;
     else if (answer.nameless || answer.calls.some((call) => !call.name)) problem = "it calls a tool that it does not name";
     else if (answer.cut && (answer.calls.length > 0 || answer.text === "")) problem = "it has used up its tokens; set answerTokens higher";
-    else if (!answer.whole && !problem) return {why: "its answer broke off", status: heard ? 200 : 0};
+    else if (!answer.whole && !problem) return {why: "its answer broke off", status: hasStreamed ? 200 : 0};
     else if (answer.text === "" && answer.calls.length === 0 && !answer.ended && !answer.paused) problem ||= "its answer is empty";
-    if (problem) return {why: problem, status: heard ? 200 : problemStatus, error};
+    if (problem) return {why: problem, status: hasStreamed ? 200 : problemStatus, error};
     const calls = answer.calls.map(({id, name: tool, input}, i) => ({
       id: id && answer.calls.findIndex((one) => one.id === id) === i ? id : `call_${i}_${tool}`, name: tool, input: input || "{}",
     }));
-    const {text, cut, parts, container} = answer, sum = begun.tokens + answer.input + answer.output;
-    if (answer.paused && calls.length === 0) return {paused: {text, tokens: sum, parts, container}, status};
+    const {text, cut, parts, container} = answer, totalTokens = begun.tokens + answer.input + answer.output;
+    if (answer.paused && calls.length === 0) return {paused: {text, tokens: totalTokens, parts, container}, status};
     if (begun.parts.length === 0) this.#quirks.warnOfDroppedMessages(said, answer.input);
-    return {answer: {text, calls, tokens: sum, cut, thoughts: form.thoughts(answer)}, status};
+    return {answer: {text, calls, tokens: totalTokens, cut, thoughts: form.thoughts(answer)}, status};
   }
 }
 

@@ -1,33 +1,35 @@
-// The formats of model servers: how a request is written, and how its answer is read. They're OpenAI's chat completions, which vLLM,
-// llama.cpp and Ollama also serve, OpenAI's Responses, and Anthropic's messages. For all, a message is {role, text, calls, call, failed, thoughts}.
-// `thoughts` is the rest of an answer as it came. For chat completions, it has the message's other members, and those of each call under
-// `tool_calls`. Otherwise it's {form, parts}. llm/request_body.cpp and llm/response_parser.cpp do the same.
+// The wire formats of model servers: how to write a request, and how to parse the response. There are three: OpenAI's Chat Completions (also
+// served by vLLM, llama.cpp and Ollama), OpenAI's Responses, and Anthropic's Messages.
+//
+// Internally, a message is always {role, text, calls, call, failed, thoughts}. `thoughts` keeps the rest of an answer, such as its reasoning,
+// so that it can be sent back unchanged. For Chat Completions, it holds the message's extra fields, with each call's extra fields under
+// `tool_calls`. For the other formats, it's {form, parts}. llm/request_body.cpp and llm/response_parser.cpp are the C++ equivalents.
 
 /**
  * @typedef {import("./models.d.ts").Said} Said
  * @typedef {import("./models.d.ts").Call} Call
  * @typedef {NonNullable<Parameters<import("./models.d.ts").Model["ask"]>[0]["tools"]>} Tools
- * @typedef {Record<string, any>} Json an object whose members the server decides
+ * @typedef {Record<string, any>} Json an object whose fields depend on the server
  * @typedef {{text: string, calls: (Call & {index?: number, extras?: Json})[], input: number, output: number, refusal: string, whole: boolean, cut: boolean,
  *   full?: boolean, nameless?: boolean, ended?: boolean, broken?: string, error?: Json, paused?: boolean, container?: string, parts: Json[],
- *   extras: Json}} Answer the part that has arrived so far
+ *   extras: Json}} Answer a response, as far as it has been received
  * @typedef {{path: string, headers: (key: string) => Record<string, string>, read: (event: Json, answer: Answer, isEvent: boolean) => void,
  *   body: (said: Said[], tools: Tools, tokens: number, settings: Json) => Json, thoughts: (answer: Answer) => unknown}} Form
  */
 
-/** Returns null unless the text is JSON. @param {string} text */
+/** Parses JSON, or returns null if the text is invalid. @param {string} text */
 export const parsed = (text) => { try { return JSON.parse(text); } catch { return null; } };
 /** @param {unknown} value @returns {value is Json} */
 const isObject = (value) => value !== null && typeof value === "object" && !Array.isArray(value);
 /** A model may pass a non-object as a tool's arguments. If that's sent back, vLLM and llama.cpp reject the conversation. @param {Call} call */
 const argumentsOf = ({input}) => (isObject(parsed(input)) ? input : "{}");
-/** Servers refuse other characters in names and ids. @param {string} name */
+/** Replaces the characters that servers reject in names and ids. @param {string} name */
 export const nameOf = (name) => name.replace(/[^\w-]/gu, "_");
-/** If the model made a tool up, servers may also refuse its name for its length. @param {Call} call @param {Tools} tools */
+/** Sanitises the name of a tool that the model invented, which may also be too long for the server. @param {Call} call @param {Tools} tools */
 const toolName = ({name}, tools) => (tools.some((tool) => tool.name === name) ? name : nameOf(name).slice(0, 64));
 /** @param {string} key */
 const bearer = (key) => ({...(key && {Authorization: `Bearer ${key}`})});
-/** Servers name the reasons why an answer ended differently. These mean that the model has finished. */
+/** Each server has its own names for stop reasons. These mean that the model finished normally. */
 const finishReasons = new Set(["stop", "end_turn", "stop_sequence", "eos", "eos_token"]);
 /** These mean that the answer was cut off because the context is full. */
 const contextReasons = new Set(["model_length", "model_context_window_exceeded"]);
@@ -35,7 +37,7 @@ const contextReasons = new Set(["model_length", "model_context_window_exceeded"]
 const truncationReasons = new Set(["length", "max_tokens", ...contextReasons]);
 /** These mean that the server failed in the middle of the answer. */
 const failureReasons = new Set(["error", "abort", "aborted", "insufficient_system_resource"]);
-const filtered = "a content filter has stopped its answer";
+const contentFilterRefusal = "a content filter has stopped its answer";
 
 /** Extracts the text. Some models answer with a list of parts, some of which are reasoning. @param {string | Json[] | null} [content] */
 const textIn = (content) => (Array.isArray(content) ? content.map(({text}) => (typeof text === "string" ? text : "")).join("") : content ?? "");
@@ -44,7 +46,7 @@ const textIn = (content) => (Array.isArray(content) ? content.map(({text}) => (t
 const textOfParts = (parts) => parts.map(({type, text, content}) => (type === "message" ? textOfParts(content ?? []) : type === "text" || type === "output_text" ? text : "")).join("");
 
 /**
- * Returns copies of an answer's parts as they came, or null if they have another form, or if the program has changed the answer since.
+ * Returns copies of an answer's original parts. Returns null if they are in another format, or if the program has since edited the answer.
  * @param {Said} said @param {string} form @param {string} callType @returns {Json[] | null}
  */
 function originalParts({text, calls = [], thoughts}, form, callType) {
@@ -53,28 +55,28 @@ function originalParts({text, calls = [], thoughts}, form, callType) {
   return textOfParts(parts) === text && parts.filter(({type}) => type === callType).length === calls.length ? parts.map((part) => ({...part})) : null;
 }
 
-// Servers may require a different id for each call. If the conversation began with another server, some may be the same.
+// Makes tool call ids unique, as some servers require. A conversation that began on another server may contain duplicates.
 class CallIds {
   /** @type {Set<string>} */
-  #all = new Set();
+  #usedIds = new Set();
   /** @type {Map<string | undefined, string>} */
-  #last = new Map();
+  #latestIds = new Map();
 
   /** @param {Call} call */
   ofCall({id}) {
     let unique = nameOf(id);
-    for (let i = this.#all.size; this.#all.has(unique); ++i) unique = `${nameOf(id)}_${i}`;
-    this.#all.add(unique);
-    this.#last.set(id, unique);
+    for (let i = this.#usedIds.size; this.#usedIds.has(unique); ++i) unique = `${nameOf(id)}_${i}`;
+    this.#usedIds.add(unique);
+    this.#latestIds.set(id, unique);
     return unique;
   }
   /** Returns the new id of the last call that had the result's id. @param {Said} result */
-  ofResult({call}) { return this.#last.get(call); }
+  ofResult({call}) { return this.#latestIds.get(call); }
 }
 
 /**
- * Returns whether a chunk starts a new call, although it has the same index. Ollama's server gives each call an id. Gemini's doesn't, but
- * sends each call in one chunk. @param {Call} piece @param {Call} known
+ * Returns whether a chunk starts a new call, even though it has the same index as the previous call. Ollama gives each call an id.
+ * Gemini doesn't, but sends each call in one chunk. @param {Call} piece @param {Call} known
  */
 function startsNewCall(piece, known) {
   if (piece.id && known.id) return piece.id !== known.id;
@@ -83,6 +85,7 @@ function startsNewCall(piece, known) {
 }
 
 /**
+ * Appends an entry to a list, or merges it into the last entry.
  * OpenRouter streams one block of reasoning as consecutive entries of the same type, and checks the joined block against its signature.
  * Their indexes don't identify the block. @param {Json[]} list @param {Json} entry
  */
@@ -99,15 +102,16 @@ function appendEntry(list, entry) {
 }
 
 /**
- * Adds the members of a message or a call, except for the `known` ones. Reasoning is streamed in pieces, while other strings may be repeated
- * in every event. @param {Json} kept @param {Json} source @param {string[]} known @param {boolean} isPiece
+ * Merges the fields of a message or call into `kept`, except for the `known` ones. Reasoning is streamed in pieces, so it's concatenated. Other
+ * strings may be repeated in every event, so they're overwritten.
+ * @param {Json} kept @param {Json} source @param {string[]} known @param {boolean} isPiece
  */
-function keepOtherMembers(kept, source, known, isPiece) {
+function mergeExtraFields(kept, source, known, isPiece) {
   for (const [name, value] of Object.entries(source)) {
     if (known.includes(name) || name in Object.prototype || value === null || (typeof value === "object" && Object.keys(value).length === 0)) continue;
     if (isPiece && typeof value === "string" && /^reasoning|^thinking$/.test(name)) kept[name] = (kept[name] ?? "") + value;
     else if (isPiece && Array.isArray(value)) value.forEach((entry) => appendEntry(kept[name] ??= [], entry));
-    else if (isObject(value) && isObject(kept[name])) keepOtherMembers(kept[name], value, [], isPiece);
+    else if (isObject(value) && isObject(kept[name])) mergeExtraFields(kept[name], value, [], isPiece);
     else kept[name] = value;
   }
 }
@@ -139,18 +143,18 @@ const openai = {
     const message = isEvent && choice.delta ? null : choice.message, part = message ?? choice.delta ?? {};
     answer.text += textIn(part.content);
     answer.refusal += part.refusal ?? "";
-    keepOtherMembers(answer.extras, part, ["role", "content", "refusal", "tool_calls", "function_call"], !message);
+    mergeExtraFields(answer.extras, part, ["role", "content", "refusal", "tool_calls", "function_call"], !message);
     /** The older API has a single function_call. @type {Json[]} */
     const calls = part.function_call && !part.tool_calls?.length ? [{function: part.function_call}] : part.tool_calls ?? [];
-    for (const [place, piece] of calls.entries()) {
-      const {index = place, id = "", function: {name = "", arguments: given = ""} = {}} = piece;
-      const input = typeof given === "string" ? given : given ? JSON.stringify(given) : "";
+    for (const [position, piece] of calls.entries()) {
+      const {index = position, id = "", function: {name = "", arguments: rawArguments = ""} = {}} = piece;
+      const input = typeof rawArguments === "string" ? rawArguments : rawArguments ? JSON.stringify(rawArguments) : "";
       let call = [...answer.calls].reverse().find((one) => one.index === index);
       if (!call || startsNewCall({id, name, input}, call)) answer.calls.push(call = {index, id: "", name: "", input: ""});
       call.id ||= id;
       call.name ||= name;
       call.input += input;
-      keepOtherMembers(call.extras ??= {}, piece, ["index", "id", "type", "function"], !message);
+      mergeExtraFields(call.extras ??= {}, piece, ["index", "id", "type", "function"], !message);
     }
     const reason = choice.finish_reason === "null" ? "" : choice.finish_reason ?? "";  // some servers send "null" while streaming
     answer.whole ||= Boolean(message || reason);
@@ -158,18 +162,18 @@ const openai = {
     answer.cut ||= truncationReasons.has(reason);
     answer.full ||= contextReasons.has(reason);
     if (failureReasons.has(reason)) answer.broken = reason;
-    if (reason === "content_filter") answer.refusal ||= filtered;
+    if (reason === "content_filter") answer.refusal ||= contentFilterRefusal;
     if (reason === "tool_calls" || reason === "function_call") answer.nameless = answer.calls.length === 0;
   },
   thoughts({extras, calls}) {
-    const ofCalls = calls.map((call) => (Object.keys(call.extras ?? {}).length > 0 ? call.extras : null));
-    const all = {...extras, ...(ofCalls.some(Boolean) && {tool_calls: ofCalls})};
+    const callExtras = calls.map((call) => (Object.keys(call.extras ?? {}).length > 0 ? call.extras : null));
+    const all = {...extras, ...(callExtras.some(Boolean) && {tool_calls: callExtras})};
     return Object.keys(all).length > 0 ? all : undefined;
   },
 };
 
-/** Returns Anthropic's blocks with each input, which was streamed as text, parsed. @param {Json[]} blocks */
-const withInputs = (blocks) => blocks.map((block) => (typeof block.input === "string" ? {...block, input: parsed(block.input) ?? {}} : block));
+/** Parses the `input` of Anthropic's blocks, which is streamed as JSON text. @param {Json[]} blocks */
+const withParsedInputs = (blocks) => blocks.map((block) => (typeof block.input === "string" ? {...block, input: parsed(block.input) ?? {}} : block));
 /** Anthropic's server rejects blank text, even its own. @param {Json[]} blocks */
 const withoutBlankText = (blocks) => blocks.filter(({type, text}) => type !== "text" || text.trim());
 /** @param {Json} body @param {Json} settings @param {string} [id] */
@@ -179,7 +183,7 @@ function setContainer(body, settings, id) {
 
 /** Changes a request so that Anthropic's server continues an answer that it has paused. @param {Json} body @param {Pick<Answer, "parts" | "container">} begun */
 export function continueAfterPause(body, {parts, container}) {
-  const content = withoutBlankText(withInputs(parts));
+  const content = withoutBlankText(withParsedInputs(parts));
   if (content.length > 0) body.messages.push({role: "assistant", content});
   setContainer(body, body, container);
 }
@@ -214,8 +218,8 @@ const anthropic = {
       else if (content.length > 0) messages.push({role, content});
     }
     const system = said.filter((one) => one.role === "system").map((one) => one.text).join("\n\n");
-    const offered = tools.map(({name, about, schema}) => ({name, description: about, input_schema: schema}));
-    const body = {messages, ...(system && {system}), tools: offered, max_tokens: tokens};
+    const toolSpecs = tools.map(({name, about, schema}) => ({name, description: about, input_schema: schema}));
+    const body = {messages, ...(system && {system}), tools: toolSpecs, max_tokens: tokens};
     setContainer(body, settings, container);
     return body;
   },
@@ -238,8 +242,9 @@ const anthropic = {
       }
       if (citation) part.citations = [...part.citations ?? [], citation];
     }
-    const {input_tokens: input = 0, cache_read_input_tokens: known = 0, cache_creation_input_tokens: kept = 0, output_tokens: output = 0} = event.usage ?? event.message?.usage ?? {};
-    answer.input = Math.max(answer.input, input + known + kept);
+    const {input_tokens: input = 0, cache_read_input_tokens: cacheRead = 0, cache_creation_input_tokens: cacheWritten = 0, output_tokens: output = 0}
+      = event.usage ?? event.message?.usage ?? {};
+    answer.input = Math.max(answer.input, input + cacheRead + cacheWritten);
     answer.output = Math.max(answer.output, output);
     const {stop_reason: stop, stop_details: details, container} = (event.type === "message" ? event : event.delta) ?? {};
     if (container) answer.container = container.id;
@@ -252,7 +257,7 @@ const anthropic = {
   },
   thoughts({parts, container}) {
     const isPlainText = parts.length === 1 && parts[0].type === "text" && Object.keys(parts[0]).length === 2;
-    return parts.length === 0 || isPlainText ? undefined : {form: "anthropic", parts: withInputs(parts), ...(container && {container})};
+    return parts.length === 0 || isPlainText ? undefined : {form: "anthropic", parts: withParsedInputs(parts), ...(container && {container})};
   },
 };
 
@@ -276,9 +281,9 @@ const responses = {
   body(said, tools, tokens, {store = false, include = ["reasoning.encrypted_content"]}) {
     const ids = new CallIds();
     // Strict mode, which is the default here, would make the model fill in optional arguments.
-    const offered = tools.map(({name, about, schema}) => ({type: "function", name, description: about, parameters: schema, strict: false}));
-    // The conversation is saved here and not on the server, so its reasoning has to come along.
-    return {input: said.flatMap((one) => responsesItems(one, tools, ids)), tools: offered, max_output_tokens: tokens, store, include};
+    const toolSpecs = tools.map(({name, about, schema}) => ({type: "function", name, description: about, parameters: schema, strict: false}));
+    // The server doesn't store the conversation, so we ask for the encrypted reasoning, and send it back with each request.
+    return {input: said.flatMap((one) => responsesItems(one, tools, ids)), tools: toolSpecs, max_output_tokens: tokens, store, include};
   },
   read(event, answer) {
     /** @param {Json} item */
@@ -301,7 +306,7 @@ const responses = {
     if (text.startsWith(answer.text)) answer.text = text;
     [answer.input, answer.output] = [usage?.input_tokens ?? 0, usage?.output_tokens ?? 0];
     answer.ended = state === "completed";
-    if (details?.reason === "content_filter") answer.refusal ||= filtered;
+    if (details?.reason === "content_filter") answer.refusal ||= contentFilterRefusal;
     else answer.cut = state === "incomplete";
     if (answer.ended || state === "incomplete") return;
     const isTransient = [undefined, "server_error", "rate_limit_exceeded"].includes(error?.code);

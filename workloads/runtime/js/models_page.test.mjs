@@ -5,7 +5,7 @@ import {test} from "node:test";
 import {installedPackage, skip} from "./fixture/package.mjs";
 import {openBrowser, serveFolder} from "./fixture/static_server.mjs";
 
-test("a page that is loaded again goes on where it was", {skip}, async () => {
+test("a reloaded page resumes its conversation", {skip}, async () => {
   const {installed, remove} = installedPackage();
   const server = await serveFolder(installed, (path, answer) => {
     if (path !== "/index.html") return;
@@ -22,10 +22,10 @@ test("a page that is loaded again goes on where it was", {skip}, async () => {
         let asked = 0;
         const model = {async ask({said}) { ++asked; return {text: `answer ${said.length}`, calls: said.length === 1 ? [{id: "a", name: "add", input: "{}"}] : [], tokens: 1}; }};
         const steps = await openSteps("test");
-        const talk = await createConversation({model, steps, record: "a", tools: {add: {schema: {required: ["a"]}, run: () => 5}}});
-        const answer = await talk.ask("?");
+        const conversation = await createConversation({model, steps, record: "a", tools: {add: {schema: {required: ["a"]}, run: () => 5}}});
+        const answer = await conversation.ask("?");
         const conflict = await steps.append("a", 0, [{question: "other"}]).then(() => "none", (problem) => problem.message);
-        return {answer, asked, roles: talk.said.map(({role}) => role).join(), result: talk.said[2].text, conflict};
+        return {answer, asked, roles: conversation.said.map(({role}) => role).join(), result: conversation.said[2].text, conflict};
       });
     };
     const first = await visit(), second = await visit();

@@ -1,5 +1,5 @@
 // Multiplies large matrices on several threads, under Node and in browsers. The matrices are in shared memory. Blocks of rows are
-// handed out one at a time, so a thread whose core is busy delays no others, and one that dies loses only a block, which is
+// handed out one at a time, so a thread on a busy core simply takes fewer blocks. If a thread dies, only its current block is
 // recomputed. The calling thread stays free. (matmul_team.mjs is for Node: it also computes on the calling thread, and doesn't
 // need the event loop.)
 import {Team} from "./agent_team.mjs";
@@ -22,10 +22,10 @@ class Multiplier {
     if (!isWhole(threads, 64)) throw new RangeError(`threads: ${threads}; want 1 to 64`);
     const bytes = instanceBytes({n, k});
     if (bytes > bytesMax) throw new RangeError(`n, k: ${n}, ${k}; each thread would need ${bytes} bytes, and has ${bytesMax}`);
-    const missing = platform.threads();
-    if (missing !== "") throw new Error(`createMultiplier: no threads, because ${missing}`);
-    const floats = (count) => new Float32Array(new SharedArrayBuffer(4 * count));
-    const job = {module, m, n, k, a: floats(m * k), b: floats(k * n), c: floats(m * n)};
+    const whyNoThreads = platform.threads();
+    if (whyNoThreads !== "") throw new Error(`createMultiplier: no threads, because ${whyNoThreads}`);
+    const sharedFloats = (count) => new Float32Array(new SharedArrayBuffer(4 * count));
+    const job = {module, m, n, k, a: sharedFloats(m * k), b: sharedFloats(k * n), c: sharedFloats(m * n)};
     const team = new Team(platform.startWorker, {script: null, worker: null, size: threads, turnLimit: Infinity});
     try {
       return new Multiplier(job, team, await Promise.all(Array.from({length: threads}, () => team.spawn("multiplier", job))));

@@ -2,6 +2,6 @@
 import {Multiplier} from "./matmul_share.mjs";
 
 export function multiplier(job) {
-  const own = new Multiplier(job);
-  return ({block, round}) => own.multiply(block, round);
+  const worker = new Multiplier(job);
+  return ({block, round}) => worker.multiply(block, round);
 }

@@ -6,7 +6,7 @@ import {instanceOf} from "./instance.mjs";
 import {Mlp} from "./mlp.mjs";
 import {networkOf, savedNetwork} from "./saved_network.mjs";
 
-const packAfter = 2;  // predictions without training in between; packing costs as much as one prediction with unpacked weights
+const predictionsBeforePacking = 2;  // with no training in between; packing costs as much as one unpacked prediction
 
 class Network {
   #net;
@@ -24,17 +24,17 @@ class Network {
   get widths() { return this.#widths.slice(); }
 
   predict(inputs) {
-    if (++this.#predictions === packAfter) this.#pack();
-    const rowsAtOnce = this.#batchMax * this.#widths[0];
-    if (!(inputs?.length > rowsAtOnce)) return this.#net.forward(inputs);
+    if (++this.#predictions === predictionsBeforePacking) this.#pack();
+    const valuesPerBatch = this.#batchMax * this.#widths[0];
+    if (!(inputs?.length > valuesPerBatch)) return this.#net.forward(inputs);
     assertNumbers(inputs, "inputs");
     const rows = inputs.length / this.#widths[0];
     if (!Number.isInteger(rows)) throw new RangeError(`${inputs.length} inputs are no rows of ${this.#widths[0]}`);
     const outputs = new Float32Array(rows * this.#widths[this.#widths.length - 1]);
-    for (let at = 0, out = 0; at < inputs.length; at += rowsAtOnce) {
-      const some = this.#net.forward(inputs.slice(at, at + rowsAtOnce));
-      outputs.set(some, out);
-      out += some.length;
+    for (let at = 0, out = 0; at < inputs.length; at += valuesPerBatch) {
+      const batchOutputs = this.#net.forward(inputs.slice(at, at + valuesPerBatch));
+      outputs.set(batchOutputs, out);
+      out += batchOutputs.length;
     }
     return outputs;
   }

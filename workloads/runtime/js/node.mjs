@@ -1,4 +1,4 @@
-// `import "swarmperf"` under Node.
+// The Node entry point of "swarmperf".
 import {readFile} from "node:fs/promises";
 import {availableParallelism, cpus} from "node:os";
 import {pathToFileURL} from "node:url";
@@ -27,13 +27,13 @@ function allowRelaxed() {
   }
 }
 
-function startWorker(own, hear, ended) {
-  const worker = own ? own() : new Worker(new URL("./node_worker.mjs", import.meta.url), {workerData: "swarmperf agents"});
-  worker.on("message", hear);
+function startWorker(createWorker, onMessage, onExit) {
+  const worker = createWorker ? createWorker() : new Worker(new URL("./node_worker.mjs", import.meta.url), {workerData: "swarmperf agents"});
+  worker.on("message", onMessage);
   // The error event may arrive before the last messages, but the exit event comes after them.
   let reason = null;
   worker.once("error", (problem) => { reason = problem; });
-  worker.once("exit", (code) => ended(reason || new Error(`it ended with code ${code}`)));
+  worker.once("exit", (code) => onExit(reason || new Error(`it ended with code ${code}`)));
   worker.unref();  // lets a program exit even if it doesn't call close()
   return {post: (message) => worker.postMessage(message), stop: () => worker.terminate(), hold: () => worker.ref(), release: () => worker.unref()};
 }

@@ -1,6 +1,6 @@
-// `import "swarmperf/models"` under Node: language models that call tools, with their steps in a file.
+// The Node entry point of "swarmperf/models": conversations with language models that call tools. Steps are saved in a file.
 import {link, open, readFile, rename, rm, writeFile} from "node:fs/promises";
-import {resolve as pathOf} from "node:path";
+import {resolve as absolutePath} from "node:path";
 import {setTimeout as sleep} from "node:timers/promises";
 
 import {createConversation as converse, LimitReached as Limit} from "./conversation.mjs";
@@ -12,7 +12,7 @@ export const createConversation = converse, createModel = connect, LimitReached 
 export const ContextFull = Full, halveHistory = halve;
 
 /**
- * Returns the state of a process from Linux's /proc, or null without that. `start` tells it apart from earlier processes that had its number.
+ * Returns a process's state from Linux's /proc, or null if that's unavailable. `start` distinguishes it from earlier processes with the same pid.
  * @param {number} pid
  */
 async function statusOf(pid) {
@@ -20,15 +20,15 @@ async function statusOf(pid) {
   if (!stat) return null;
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");  // proc(5) numbers these from 3
   const exitingFlags = 0x404, killSignal = 0x100;
-  const isEnding = (Number(fields[6]) & exitingFlags) !== 0 || (Number(fields[28]) & killSignal) !== 0;
-  return {isDead: /[ZX]/.test(fields[0]) && Number(fields[17]) <= 1, isEnding, start: `${boot.trim()}/${fields[19]}`};
+  const isExiting = (Number(fields[6]) & exitingFlags) !== 0 || (Number(fields[28]) & killSignal) !== 0;
+  return {isDead: /[ZX]/.test(fields[0]) && Number(fields[17]) <= 1, isExiting, start: `${boot.trim()}/${fields[19]}`};
 }
 
-/** Returns whether a lock's owner still runs. A killed process has its number until its parent collects it. @param {number} pid @param {string} [start] */
+/** Returns whether a lock's owner is still running. A killed process keeps its pid until its parent reaps it. @param {number} pid @param {string} [start] */
 async function isAlive(pid, start) {
   if (!(pid > 0)) return false;
   let status = await statusOf(pid);
-  for (let i = 0; i < 250 && status?.isEnding && !status.isDead; ++i) {  // one of its threads may still be writing
+  for (let i = 0; i < 250 && status?.isExiting && !status.isDead; ++i) {  // one of its threads may still be writing
     await sleep(20);
     status = await statusOf(pid);
   }
@@ -48,23 +48,23 @@ async function ownerOf(path) {
   }
 }
 
-/** Throws EEXIST if the lock exists. It's created with its contents, because an empty lock would look stale. @param {string} path */
+/** Creates the lock file, or throws EEXIST. The file appears atomically with its contents, because an empty one would look stale. @param {string} path */
 async function writeLock(path) {
-  const whole = `${path}.${process.pid}`;
+  const temporary = `${path}.${process.pid}`;
   const owner = `${process.pid} ${(await statusOf(process.pid))?.start ?? ""}`;
-  await writeFile(whole, owner);
+  await writeFile(temporary, owner);
   try {
-    await link(whole, path);
+    await link(temporary, path);
   } catch (problem) {
     if (/** @type {NodeJS.ErrnoException} */ (problem).code === "EEXIST") throw problem;
     await writeFile(path, owner, {flag: "wx"});  // some file systems, such as exFAT, have no hard links
   } finally {
-    await rm(whole, {force: true});
+    await rm(temporary, {force: true});
   }
 }
 
 /**
- * Only one program may write to a file. A killed program leaves a stale lock, which the next one removes. The removal needs its own lock:
+ * Locks a file, so that only one program writes to it. A killed program leaves a stale lock, which the next one removes. The removal needs its own lock:
  * if two programs found the stale lock at the same moment, the slower one would remove the other's new lock.
  * @param {string} path @returns {Promise<void>}
  */
@@ -112,7 +112,7 @@ class Steps {
   #writes = null;
   /** After a failed write, the last line may be incomplete, so nothing more may be appended. @type {unknown} */
   #failure = null;
-  /** A second close() would remove the lock of whoever has opened the file since. @type {Promise<void> | null} */
+  /** Makes close() idempotent. Otherwise a second call could remove the lock of the file's next user. @type {Promise<void> | null} */
   #closed = null;
 
   /** @param {string} path @param {import("node:fs/promises").FileHandle} file @param {Records} records */
@@ -133,15 +133,15 @@ class Steps {
   async #drain() {
     await null;
     while (this.#pending.length > 0) {
-      const now = this.#pending.splice(0);
+      const batch = this.#pending.splice(0);
       try {
         if (this.#failure) throw this.#failure;
-        await this.#file.appendFile(now.map(({text}) => text).join(""));
-        now.forEach(({resolve}) => resolve(null));
+        await this.#file.appendFile(batch.map(({text}) => text).join(""));
+        batch.forEach(({resolve}) => resolve(null));
       } catch (problem) {
         this.#failure = problem;
         const {message} = /** @type {Error} */ (problem);
-        now.forEach(({reject}) => reject(new Error(`the steps cannot be kept: ${message}; fix that, and start the program again`, {cause: problem})));
+        batch.forEach(({reject}) => reject(new Error(`the steps cannot be kept: ${message}; fix that, and start the program again`, {cause: problem})));
       }
     }
     this.#writes = null;
@@ -151,10 +151,10 @@ class Steps {
   async read(record) { return [...this.#records.get(record) ?? []]; }
   /** @param {string} record @param {number} first @param {unknown[]} steps */
   async append(record, first, steps) {
-    const known = this.#records.get(record) ?? [];
-    if (known.length !== first && !this.#failure) throw new Error(`another conversation goes on with the record "${record}"`);
-    this.#records.set(record, known);
-    known.push(...steps);
+    const savedSteps = this.#records.get(record) ?? [];
+    if (savedSteps.length !== first && !this.#failure) throw new Error(`another conversation goes on with the record "${record}"`);
+    this.#records.set(record, savedSteps);
+    savedSteps.push(...steps);
     await this.#write(steps.map((step, i) => [record, first + i, step]));
   }
   /** @param {string} record */
@@ -162,9 +162,9 @@ class Steps {
     this.#records.delete(record);
     await this.#write([[record]]);
   }
-  close() { return this.#closed ??= this.#end(); }
+  close() { return this.#closed ??= this.#flushAndClose(); }
 
-  async #end() {
+  async #flushAndClose() {
     await this.#writes;
     await this.#file.close();
     await release(this.#path);
@@ -172,17 +172,17 @@ class Steps {
 }
 
 /** Parses the file. Ignores an incomplete last line, which a killed program may have left. @param {string} text @param {string} path */
-function recordsOf(text, path) {
+function parseRecords(text, path) {
   /** @type {Records} */
   const records = new Map();
   const lines = text.slice(0, text.lastIndexOf("\n") + 1).split("\n").slice(0, -1);
   for (const [i, line] of lines.entries()) {
     try {
-      const [record, number, step] = JSON.parse(line), known = records.get(record) ?? [];
+      const [record, number, step] = JSON.parse(line), savedSteps = records.get(record) ?? [];
       if (number === undefined) { records.delete(record); continue; }
-      if (number !== known.length) throw new Error(`step ${number} follows ${known.length - 1}`);
-      known.push(step);
-      records.set(record, known);
+      if (number !== savedSteps.length) throw new Error(`step ${number} follows ${savedSteps.length - 1}`);
+      savedSteps.push(step);
+      records.set(record, savedSteps);
     } catch (problem) {
       throw new Error(`${path} is damaged in line ${i + 1}: ${/** @type {Error} */ (problem).message}`, {cause: problem});
     }
@@ -192,17 +192,17 @@ function recordsOf(text, path) {
 
 /** @param {string} name */
 export async function openSteps(name) {
-  const path = pathOf(name);
+  const path = absolutePath(name);
   if (openFiles.has(path)) throw new Error(`${name} is open already; use the same object for all conversations`);
   openFiles.add(path);
   await lock(`${path}.lock`).catch((problem) => { openFiles.delete(path); throw problem; });
   try {
     const text = await readFile(path, "utf8").catch((problem) => { if (problem.code === "ENOENT") return ""; throw problem; });
-    const records = recordsOf(text, path);
+    const records = parseRecords(text, path);
     // Compacts the file, dropping deleted records and an incomplete last line.
-    const kept = [...records].flatMap(([record, steps]) => steps.map((step, i) => `${JSON.stringify([record, i, step])}\n`)).join("");
-    if (kept !== text) {
-      await writeFile(`${path}.new`, kept);
+    const compacted = [...records].flatMap(([record, steps]) => steps.map((step, i) => `${JSON.stringify([record, i, step])}\n`)).join("");
+    if (compacted !== text) {
+      await writeFile(`${path}.new`, compacted);
       await rename(`${path}.new`, path);
     }
     return new Steps(path, await open(path, "a"), records);

@@ -1,11 +1,11 @@
-// `import {serve} from "swarmperf/worker"` under Node; see worker.mjs.
+// The Node entry point of "swarmperf/worker". worker.mjs is the browser's version.
 import {parentPort, workerData} from "node:worker_threads";
 
 import {serveAgents} from "./serve.mjs";
 
 const port = {
   post: (message) => parentPort.postMessage(message),
-  hear: (heard) => parentPort.on("message", heard),
+  hear: (listener) => parentPort.on("message", listener),
 };
 
 export const serve = (kinds) => serveAgents(port, kinds);

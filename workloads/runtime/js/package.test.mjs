@@ -17,13 +17,13 @@ const run = (name, code, flags = []) => {
   writeFileSync(join(project, name), code);
   return spawnSync(process.execPath, [...flags, name], {cwd: project, encoding: "utf8"});
 };
-const printed = (code, flags) => {
+const outputLines = (code, flags) => {
   const {stdout, stderr, status} = run("program.mjs", code, flags);
   assert.equal(status, 0, stderr);
   return stdout.trim().split("\n");
 };
 
-test("every example of the README prints what stands beside it", {skip}, () => {
+test("every example in the README prints the output shown in its comments", {skip}, () => {
   const blocks = [...readFileSync(join(installed, "README.md"), "utf8").matchAll(/^```js(?: (\S+))?\n(.*?)^```/gms)];
   const programs = blocks.filter(([, kind]) => kind === undefined);
   assert.ok(programs.length >= 4);
@@ -31,12 +31,12 @@ test("every example of the README prints what stands beside it", {skip}, () => {
   for (const [, , code] of programs) {
     const want = [...code.matchAll(/^console\.log.*; +\/\/ (.*)$/gm)].map(([, text]) => text);
     assert.ok(want.length > 0, code);
-    assert.deepEqual(printed(code), want);
+    assert.deepEqual(outputLines(code), want);
   }
 });
 
-test("its part for language models works as it's packed, and offers the same in browsers", {skip}, () => {
-  assert.deepEqual(printed(`import * as models from "swarmperf/models";
+test("swarmperf/models works when packaged, and has the same exports in browsers", {skip}, () => {
+  assert.deepEqual(outputLines(`import * as models from "swarmperf/models";
     import * as inBrowsers from "./node_modules/swarmperf/models.mjs";
     const model = {ask: async ({said}) => ({text: "answer " + said.length, calls: said.length === 1 ? [{id: "a", name: "add", input: '{"a":2}'}] : [], tokens: 1, cut: false})};
     const steps = await models.openSteps("talk.steps");
@@ -47,16 +47,16 @@ test("its part for language models works as it's packed, and offers the same in 
   ["answer 3 3", "true"]);
 });
 
-test("it is small, and has the types and the license", {skip}, () => {
+test("the package is small, and includes the types and the license", {skip}, () => {
   const files = readdirSync(installed, {recursive: true}).map((name) => join(installed, name));
   const bytes = files.reduce((sum, name) => sum + (statSync(name).isFile() ? statSync(name).size : 0), 0);
   assert.ok(bytes < 2e6, `${bytes} bytes`);
   for (const name of ["LICENSE", "index.d.ts", "models.d.ts", "worker.d.ts"]) assert.ok(existsSync(join(installed, name)), name);
-  const ofNode = readdirSync(installed).filter((name) => name.endsWith(".mjs") && / from "node:/.test(readFileSync(join(installed, name), "utf8")));
-  assert.deepEqual(ofNode, ["matmul_helper.mjs", "matmul_team.mjs", "node.mjs", "node_models.mjs", "node_worker.mjs"], "what a browser loads imports nothing of Node");
+  const nodeOnlyFiles = readdirSync(installed).filter((name) => name.endsWith(".mjs") && / from "node:/.test(readFileSync(join(installed, name), "utf8")));
+  assert.deepEqual(nodeOnlyFiles, ["matmul_helper.mjs", "matmul_team.mjs", "node.mjs", "node_models.mjs", "node_worker.mjs"], "what a browser loads imports nothing of Node");
 });
 
-test("the manual says what esbuild doesn't copy: all that a page loads by its address", {skip}, () => {
+test("the README's esbuild instructions copy every file that a page loads by URL", {skip}, () => {
   const [, paths] = readFileSync(join(installed, "README.md"), "utf8").match(/^ +cp -r (.*) dist\/$/m);
   const copied = paths.split(" ").map((path) => basename(path));
   for (const name of readdirSync(installed).filter((file) => file.endsWith(".mjs") && !/^(node|matmul_)/.test(file))) {
@@ -67,7 +67,7 @@ test("the manual says what esbuild doesn't copy: all that a page loads by its ad
   }
 });
 
-test("TypeScript finds the types, and mistakes", {skip}, () => {
+test("TypeScript resolves the types, and reports misuse", {skip}, () => {
   const tsc = fileURLToPath(new URL("../../../node_modules/.bin/tsc", import.meta.url));
   const check = (code) => {
     writeFileSync(join(project, "program.mts"), code);
@@ -94,52 +94,52 @@ test("TypeScript finds the types, and mistakes", {skip}, () => {
   assert.match(wrong.stdout, /program\.mts\(2,\d+\): error TS2322/);
 });
 
-const failure = (code) => {
+const errorLine = (code) => {
   const {stderr, status} = run("program.mjs", code);
   assert.notEqual(status, 0);
   return stderr.match(/^\w*Error.*$/m)?.[0];
 };
-const started = 'import * as s from "swarmperf";\n';
+const importLine = 'import * as s from "swarmperf";\n';
 for (const [what, code, message] of [
-  ["widths that are none", "await s.createNetwork({})", /^RangeError: widths: want two or more sizes from 1 to 65536$/],
-  ["no plan", "await s.createNetwork(null)", /^TypeError: plan: null; want an object with widths, /],
+  ["missing widths", "await s.createNetwork({})", /^RangeError: widths: want two or more sizes from 1 to 65536$/],
+  ["null options", "await s.createNetwork(null)", /^TypeError: plan: null; want an object with widths, /],
   ["an option that is misspelt", "await s.createNetwork({width: [1, 2]})", /^TypeError: plan: there is no "width"; want widths, hidden, batchMax, seed$/],
-  ["a rate without its name", "(await s.createNetwork({widths: [1, 2]})).train([1], [0], 0.01)", /^TypeError: training: 0\.01; want an object with rate, rule$/],
-  ["a seed that is none", "await s.createNetwork({widths: [1, 2], seed: 'x'})", /^RangeError: seed: x; want a whole number from 0 to 4294967295$/],
-  ["inputs that are none", "(await s.createNetwork({widths: [1, 2]})).predict('x')", /^TypeError: inputs: String is no array$/],
+  ["a rate instead of an options object", "(await s.createNetwork({widths: [1, 2]})).train([1], [0], 0.01)", /^TypeError: training: 0\.01; want an object with rate, rule$/],
+  ["a seed that isn't a number", "await s.createNetwork({widths: [1, 2], seed: 'x'})", /^RangeError: seed: x; want a whole number from 0 to 4294967295$/],
+  ["inputs that aren't an array", "(await s.createNetwork({widths: [1, 2]})).predict('x')", /^TypeError: inputs: String is no array$/],
   ["a closed network", "const net = await s.createNetwork({widths: [1, 2]}); net.close(); net.close(); net.predict([1])", /^Error: this network is closed$/],
   ["closed arrays", "const a = await s.createArrays(); a.close(); a.close(); a.map([1], 'relu')", /^Error: this set of array operations is closed$/],
   ["sizes that are missing", "(await s.createArrays()).multiply([1], [1])", /^RangeError: a: 1 values are not 1 x undefined x undefined$/],
   ["no threads", "await s.createArrays({threads: 0})", /^RangeError: threads: 0; want 1 to 64$/],
   ["a large matrix that is too short", "(await s.createArrays({threads: 2})).multiply([1], [1], {m: 512, n: 512, k: 512})", /^RangeError: a: 1 values are not 1 x 512 x 512$/],
   ["a message that is text", "(await s.createHashes()).sha256('abc')", /^TypeError: message: String is no Uint8Array$/],
-  ["an amount that is no BigInt", "(await s.createLedger()).open(5)", /^RangeError: amount: 5; want a BigInt/],
+  ["an amount that isn't a BigInt", "(await s.createLedger()).open(5)", /^RangeError: amount: 5; want a BigInt/],
   ["no transfer", "(await s.createLedger()).perform()", /^RangeError: account: undefined; want what open\(\) returned$/],
-  ["bytes of something else", "await s.loadNetwork(new Uint8Array(99))", /^RangeError: bytes: this is no safetensors file$/],
-  ["a variant that is none", "s.configure({variant: 'mmx'})", /^RangeError: variant: mmx; want "relaxed", "simd" or "scalar"$/],
+  ["bytes that aren't a saved network", "await s.loadNetwork(new Uint8Array(99))", /^RangeError: bytes: this is no safetensors file$/],
+  ["an unknown variant", "s.configure({variant: 'mmx'})", /^RangeError: variant: mmx; want "relaxed", "simd" or "scalar"$/],
   ["a folder without modules", "s.configure({folder: 'nowhere'}); await s.createHashes()", /^Error: swarmperf cannot read crypto\.wasm: ENOENT.*nowhere\/crypto.*; install the package again$/],
-]) test(`one clear error: ${what}`, {skip}, () => assert.match(failure(started + code), message));
+]) test(`one clear error: ${what}`, {skip}, () => assert.match(errorLine(importLine + code), message));
 
 test("the fastest variant that this Node runs is chosen", {skip}, () => {
   const relaxed = Number(process.versions.node.split(".")[0]) >= 20;
-  assert.deepEqual(printed(`${started}console.log(s.support().variant);`), [relaxed ? "relaxed" : "simd"]);
+  assert.deepEqual(outputLines(`${importLine}console.log(s.support().variant);`), [relaxed ? "relaxed" : "simd"]);
 });
 
 test("all variants give the same answers", {skip}, () => {
-  const code = (variant) => `${started}s.configure({variant: "${variant}"});
+  const code = (variant) => `${importLine}s.configure({variant: "${variant}"});
     const net = await s.createNetwork({widths: [64, 32, 10], batchMax: 3});
     const x = Float32Array.from({length: 64 * 8}, (_, i) => i % 7 / 7);
     for (let i = 0; i < 20; ++i) net.train(x.subarray(0, 192), [1, 2, 3], {rate: 0.1, rule: "adam"});
     console.log(s.support().variant, Array.from(net.predict(x), (p) => p.toFixed(3)).join());`;
-  const [simd, scalar, best] = ["simd", "scalar", ""].map((variant) => printed(code(variant).replace('{variant: ""}', ""))[0].split(" "));
+  const [simd, scalar, best] = ["simd", "scalar", ""].map((variant) => outputLines(code(variant).replace('{variant: ""}', ""))[0].split(" "));
   assert.deepEqual([simd[0], scalar[0]], ["simd", "scalar"]);
   assert.equal(best[1], simd[1]);
   assert.equal(simd[1].split(",").length, 80, "more rows than fit at once");
   assert.equal(simd[1], scalar[1]);
 });
 
-test("the hash of nothing, and products on several threads", {skip}, () => {
-  assert.deepEqual(printed(`${started}
+test("hashing an empty message and multithreaded products work", {skip}, () => {
+  assert.deepEqual(outputLines(`${importLine}
     const hashes = await s.createHashes();
     console.log(Buffer.from(hashes.sha256(new Uint8Array())).toString("hex"));
     const product = await s.createMultiplier({m: 130, n: 20, k: 30, threads: 2});
@@ -152,8 +152,8 @@ test("the hash of nothing, and products on several threads", {skip}, () => {
   ["e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855", "180", "m, n, k: 0, 1, 1; want sizes from 1 to 16384"]);
 });
 
-// Defines right(arrays, n, count), which multiplies whole numbers, and compares the result with that of one thread.
-const largeProducts = `${started}const alone = await s.createArrays({threads: 1});
+// Defines right(arrays, n, count), which multiplies integer matrices, and checks the result against a single thread's.
+const largeProducts = `${importLine}const alone = await s.createArrays({threads: 1});
   function right(arrays, n, count = 1) {
     const [a, b] = [7, 11].map((period) => Float32Array.from({length: count * n * n}, (_, i) => i % period - 3));
     const [got, want] = [arrays, alone].map((one) => one.multiply(a, b, {m: n, n, k: n, count}));
@@ -163,8 +163,8 @@ const largeProducts = `${started}const alone = await s.createArrays({threads: 1}
   process.on("worker", (worker) => workers.push(worker));
   const until = async (isDone) => { while (!isDone()) await new Promise((resolve) => setTimeout(resolve, 5)); };\n`;
 
-test("only large products start threads, and close() or the garbage collector ends them", {skip}, () => {
-  assert.deepEqual(printed(`${largeProducts}
+test("only large products start threads, and close() or garbage collection stops them", {skip}, () => {
+  assert.deepEqual(outputLines(`${largeProducts}
     let [closed, forgotten] = [await s.createArrays({threads: 2}), await s.createArrays({threads: 2})];
     console.log(right(closed, 200), await new Promise(setImmediate).then(() => workers.length));
     console.log(right(closed, 410), right(closed, 421, 2), right(forgotten, 410), closed.threads);
@@ -176,11 +176,11 @@ test("only large products start threads, and close() or the garbage collector en
     await until(() => { gc(); return codes.length === 2; });`, ["--expose-gc"]), ["true 0", "true true true 2"]);
 });
 
-test("a large product is right if the threads' script is missing, as in a bundle", {skip}, () => {
+test("a large product is still correct if the helper script is missing, as in a bundle", {skip}, () => {
   const helper = join(installed, "matmul_helper.mjs");
   renameSync(helper, `${helper}.away`);
   try {
-    assert.deepEqual(printed(`${largeProducts}
+    assert.deepEqual(outputLines(`${largeProducts}
       const arrays = await s.createArrays({threads: 2});
       console.log(right(arrays, 410));
       await until(() => workers[0]?.threadId === -1);
@@ -191,7 +191,7 @@ test("a large product is right if the threads' script is missing, as in a bundle
 });
 
 test("the benchmark of the package's defaults names the variant and the threads", {skip}, () => {
-  const [variant, threads] = printed(`${started}console.log(s.support().variant + "\\n" + (await s.createArrays()).threads);`);
+  const [variant, threads] = outputLines(`${importLine}console.log(s.support().variant + "\\n" + (await s.createArrays()).threads);`);
   const suite = fileURLToPath(new URL("../../wasm/npm_suite.mjs", import.meta.url));
   const {stdout, stderr} = spawnSync(process.execPath, [suite, "--benchmark_format=json", "--iterations=1", "--batches=1"], {encoding: "utf8"});
   const {context, benchmarks} = JSON.parse(stdout);
@@ -199,8 +199,8 @@ test("the benchmark of the package's defaults names the variant and the threads"
   assert.deepEqual(benchmarks.map(({name, error_message}) => [name, error_message]), [[`npm/multiply/n=1000/threads=${threads}`, undefined]]);
 });
 
-test("memory that nobody closed is collected", {skip}, () => {
-  const [grown] = printed(`${started}
+test("the memory of unclosed networks is garbage collected", {skip}, () => {
+  const [grown] = outputLines(`${importLine}
     const use = async (count) => { for (let i = 0; i < count; ++i) (await s.createNetwork({widths: [784, 256, 10]})).predict(new Float32Array(784).fill(1)); };
     await use(20);
     const before = process.memoryUsage.rss();
@@ -209,8 +209,8 @@ test("memory that nobody closed is collected", {skip}, () => {
   assert.ok(Number(grown) < 300e6, `${grown} bytes more for 300 networks of 4 MB`);
 });
 
-test("agents that nobody closed do not keep a program alive, and are ended when they are forgotten", {skip}, () => {
-  const code = `${started}import {setTimeout} from "node:timers/promises";
+test("unclosed agents don't keep a program alive, and can be garbage collected", {skip}, () => {
+  const code = `${importLine}import {setTimeout} from "node:timers/promises";
     const start = () => s.createAgents({workers: 1, script: "data:text/javascript,export const echo = () => (x) => x;"});
     let agents = await start();
     const echo = await agents.spawn("echo");
@@ -219,10 +219,10 @@ test("agents that nobody closed do not keep a program alive, and are ended when 
     agents = null;
     for (let i = 0; i < 200 && gone.deref(); ++i) { await setTimeout(5); gc(); }
     console.log(gone.deref() === undefined);`;
-  assert.deepEqual(printed(code, ["--expose-gc"]), ["7", "true"]);
+  assert.deepEqual(outputLines(code, ["--expose-gc"]), ["7", "true"]);
 });
 
-test("packing by hand names what it needs", () => {
+test("running package_npm by hand lists the missing tools", () => {
   const root = fileURLToPath(new URL("../../../", import.meta.url));
   const environment = {PATH: "/nowhere", npm_lifecycle_event: "prepare"};
   const prepare = (more) => spawnSync("/bin/bash", [join(root, "scripts/package_npm")], {cwd: root, encoding: "utf8", env: {...environment, ...more}});
@@ -232,7 +232,7 @@ test("packing by hand names what it needs", () => {
   assert.match(stderr, /^package_npm: emcc cmake ninja wasm-opt not found\. .*apt-get install emscripten/);
 });
 
-test("without Emscripten, an installation from git has swarmperf/models, and the rest names what it needs", (t) => {
+test("without Emscripten, a git install provides swarmperf/models, and the rest reports the missing tools", (t) => {
   const root = fileURLToPath(new URL("../../../", import.meta.url));
   const clone = mkdtempSync(join(tmpdir(), "clone-"));
   t.after(() => rmSync(clone, {recursive: true}));
@@ -246,7 +246,7 @@ test("without Emscripten, an installation from git has swarmperf/models, and the
   const env = {PATH: join(clone, "bin"), npm_lifecycle_event: "prepare", npm_package_resolved: clone};
   const prepared = spawnSync("/bin/bash", [join(clone, "scripts/package_npm")], {encoding: "utf8", env});
   assert.equal(prepared.status, 0, prepared.stderr);
-  writeFileSync(join(clone, "program.mjs"), `${started}import {createConversation, openSteps} from "swarmperf/models";
+  writeFileSync(join(clone, "program.mjs"), `${importLine}import {createConversation, openSteps} from "swarmperf/models";
     const steps = await openSteps("talk.steps");
     const model = {ask: async () => ({text: "hello", calls: [], tokens: 1, cut: false})};
     console.log(await (await createConversation({model, steps, record: "a"})).ask("?"));

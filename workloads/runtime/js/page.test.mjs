@@ -29,13 +29,13 @@ after(async () => {
 async function inPage(work, change) {
   const server = await serveFolder(site, change);
   const page = await (await browser.newContext()).newPage();
-  const said = [];
-  page.on("pageerror", (error) => said.push(String(error)));
+  const pageErrors = [];
+  page.on("pageerror", (error) => pageErrors.push(String(error)));
   try {
     await page.goto(`${server.url}deep/`);
     await page.waitForFunction(() => window.s !== undefined);
     const got = await page.evaluate(work);
-    assert.deepEqual(said, []);
+    assert.deepEqual(pageErrors, []);
     return {got, asked: server.asked};
   } finally {
     await page.context().close();
@@ -43,7 +43,7 @@ async function inPage(work, change) {
   }
 }
 
-test("everything works in a page, and only what is needed is fetched", {skip}, async () => {
+test("a network works in a page, and only its own module is fetched", {skip}, async () => {
   const {got, asked} = await inPage(async () => {
     const {s} = window;
     const net = await s.createNetwork({widths: [2, 8, 2]});
@@ -73,7 +73,7 @@ test("networks and arrays work in browsers without at()", {skip}, async () => {
   assert.deepEqual(got, [6, 7]);
 });
 
-test("the other parts, the scalar variant, and a server that does not know the type", {skip}, async () => {
+test("the other modules work in the scalar variant, even if the server sends the wrong MIME type", {skip}, async () => {
   const {got, asked} = await inPage(async () => {
     const {s} = window;
     s.configure({variant: "scalar"});
@@ -86,7 +86,7 @@ test("the other parts, the scalar variant, and a server that does not know the t
   assert.equal(asked.filter((path) => /_scalar\.\w+\.wasm$/.test(path)).length, 4);
 });
 
-test("agents on workers take the messages that they take under Node, and a dead worker comes again", {skip}, async () => {
+test("agents behave as they do under Node, and a dead worker is restarted", {skip}, async () => {
   const {got} = await inPage(async () => {
     const agents = await window.s.createAgents({script: "agents.mjs", workers: 2});
     const [counter, fragile, servant] = [await agents.spawn("counter", 1), await agents.spawn("fragile"), await agents.spawn("servant")];
@@ -114,14 +114,14 @@ const multiply = async () => {
   return [window.s.support(), ...found.map((values) => [...values])];
 };
 
-test("an isolated page has threads, and another says what it lacks", {skip}, async () => {
+test("a cross-origin isolated page has threads, and any other page reports the missing headers", {skip}, async () => {
   const {got} = await inPage(multiply, (_, {headers}) => Object.assign(headers, {
     "Cross-Origin-Opener-Policy": "same-origin", "Cross-Origin-Embedder-Policy": "require-corp"}));
   assert.deepEqual(got, [{variant: "relaxed", threads: true, reason: ""}, [60], [180]]);
   assert.match((await inPage(multiply)).got, /^createMultiplier: no threads, because this page is not cross-origin isolated: its server has to send/);
 });
 
-test("`using` closes, and the browser keeps what the server lets it keep", {skip}, async () => {
+test("`using` closes a network, and the browser caches modules if the server allows it", {skip}, async () => {
   const {got, asked} = await inPage(async () => {
     const closes = `(async () => {
       let kept;
@@ -148,7 +148,7 @@ for (const [what, change, message] of [
   ["a browser that cannot read the scripts", (path, answer) => { if (path.endsWith("hashes.mjs")) answer.body = "class Old { #x() { }"; }, /^Error: swarmperf needs a browser with.*Chrome 85/],
 ]) test(`one clear error: ${what}`, {skip}, async () => assert.match((await inPage(create, change)).got, message));
 
-test("without WebAssembly it says so", {skip}, async () => {
+test("missing WebAssembly support is reported clearly", {skip}, async () => {
   const {got} = await inPage(() => {
     delete window.WebAssembly;
     return window.s.createHashes().catch((problem) => problem.message);
@@ -156,13 +156,13 @@ test("without WebAssembly it says so", {skip}, async () => {
   assert.match(got, /needs a browser with WebAssembly/);
 });
 
-test("the example learns digits, and asks no other server", {skip}, async () => {
+test("the example learns digits without contacting any other server", {skip}, async () => {
   const server = await serveFolder(installed);
   const page = await (await browser.newContext()).newPage();
-  const said = [], elsewhere = [];
-  page.on("pageerror", (error) => said.push(String(error)));
-  page.on("console", (message) => said.push(message.text()));
-  page.on("request", (request) => { if (!request.url().startsWith(server.url) && !request.url().startsWith("data:")) elsewhere.push(request.url()); });
+  const pageErrors = [], externalRequests = [];
+  page.on("pageerror", (error) => pageErrors.push(String(error)));
+  page.on("console", (message) => pageErrors.push(message.text()));
+  page.on("request", (request) => { if (!request.url().startsWith(server.url) && !request.url().startsWith("data:")) externalRequests.push(request.url()); });
   try {
     await page.goto(`${server.url}example/`);
     await page.waitForFunction(() => Number(document.getElementById("own-right")?.textContent) > 85);
@@ -174,7 +174,7 @@ test("the example learns digits, and asks no other server", {skip}, async () => 
     await page.mouse.move(box.x + 96, box.y + 170, {steps: 8});
     await page.mouse.up();
     await page.waitForFunction(() => /^\d$/.test(document.getElementById("read").textContent));
-    assert.deepEqual([said, elsewhere], [[], []]);
+    assert.deepEqual([pageErrors, externalRequests], [[], []]);
   } finally {
     await page.context().close();
     await server.close();

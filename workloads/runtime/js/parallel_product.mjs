@@ -1,16 +1,16 @@
-// Decides which products of multiply() are worth several threads, and computes those with a MatmulTeam. The threads start with
-// the first such product, which doesn't wait for them.
+// Decides whether a multiply() call is large enough for several threads, and if so runs it on a MatmulTeam. The threads are
+// started by the first such call, which begins its work without waiting for them.
 import {assertSizes} from "./arrays.mjs";
 import {blockRows, instanceBytes} from "./matmul_share.mjs";
 
 const minMultiplications = 2 ** 26;  // about 5 ms on one thread; starting a thread costs several times as much
-const minSize = 128;  // With a shorter side, the extra copies cost what a second thread saves.
+const minSize = 128;  // in each dimension; below this, the extra copying costs as much as a second thread saves
 const maxSize = 2 ** 14;
 const maxBytes = 2 ** 30;  // for all threads together, each of which has two copies of B
-const pageFloats = 1024;
+const floatsPerPage = 1024;
 
-// Threads aren't garbage collected, so this ends those whose owner was never closed.
-const forgotten = new FinalizationRegistry((team) => team.close());
+// Threads aren't garbage collected, so this terminates them if their owner is collected without being closed.
+const finalizer = new FinalizationRegistry((team) => team.close());
 
 export class ParallelProduct {
   #MatmulTeam;
@@ -34,13 +34,13 @@ export class ParallelProduct {
     assertSizes(b, [count, k, n], "b");
     const results = new Float32Array(count * m * n);
     const matrix = (values, i, size) => (count === 1 ? values : values.slice(i * size, (i + 1) * size));
-    const team = this.#attempt(() => this.#teamFor({m, n, k}, threads));
+    const team = this.#tryOrFallBack(() => this.#teamFor({m, n, k}, threads));
     for (let i = 0; team !== null && i < count; ++i) {
       team.a.set(matrix(a, i, m * k));
       team.b.set(matrix(b, i, k * n));
-      // The page faults of the result are taken while the helpers work, instead of after them.
-      const touchPages = () => { for (let at = i * m * n; at < (i + 1) * m * n; at += pageFloats) results[at] = 1; };
-      if (this.#attempt(() => team.run(touchPages)) === null) return null;
+      // Touch the result's pages while the helpers are working, so that the page faults overlap with the computation.
+      const touchPages = () => { for (let at = i * m * n; at < (i + 1) * m * n; at += floatsPerPage) results[at] = 1; };
+      if (this.#tryOrFallBack(() => team.run(touchPages)) === null) return null;
       results.set(team.c, i * m * n);
     }
     return team && results;
@@ -49,14 +49,15 @@ export class ParallelProduct {
   #teamFor(shape, threads) {
     if (this.#team === null) {
       this.#team = new this.#MatmulTeam(this.#module, {...shape, threads: this.threads});
-      forgotten.register(this, this.#team, this);
+      finalizer.register(this, this.#team, this);
     }
     this.#team.reshape({...shape, threads});
     return this.#team;
   }
 
-  // Node's permission model may forbid threads, and a bundler may leave their script out. One thread can still do the work.
-  #attempt(work) {
+  // Runs `work`. If it throws, switches to a single thread and returns null. Node's permission model may forbid threads, and a
+  // bundler may omit their script.
+  #tryOrFallBack(work) {
     try {
       return work();
     } catch {
@@ -66,7 +67,7 @@ export class ParallelProduct {
   }
 
   close() {
-    forgotten.unregister(this);
+    finalizer.unregister(this);
     void this.#team?.close();
     this.#team = null;
     this.threads = 1;

@@ -1,4 +1,4 @@
-// Replays the conversations that the C++ client replays, too. llm/recordings/README.md describes them.
+// Replays the same recorded conversations as the C++ client's tests. llm/recordings/README.md describes them.
 import assert from "node:assert/strict";
 import {once} from "node:events";
 import {readdirSync, readFileSync} from "node:fs";
@@ -11,7 +11,7 @@ import {createConversation, createModel} from "./node_models.mjs";
 const folder = new URL("../llm/recordings/", import.meta.url);
 const paths = {openai: "/v1/chat/completions", anthropic: "/v1/messages", responses: "/v1/responses"};
 
-async function replay(t, {form, settings, headers, instructions, tools: results = {}, questions}, restarts) {
+async function replay(t, {form, settings, headers, instructions, tools: results = {}, questions}, withRestarts) {
   const exchanges = questions.flatMap((question) => question.exchanges), requests = [], saved = [];
   const server = createServer(async (request, response) => {
     const {status = 200, headers: sent, body, events} = exchanges[requests.length] ?? {status: 404, body: "no more exchanges"};
@@ -26,25 +26,25 @@ async function replay(t, {form, settings, headers, instructions, tools: results 
   const steps = {read: async () => saved.map((step) => JSON.parse(step)), append: async (_, first, more) => saved.push(...more.map((step) => JSON.stringify(step)))};
   const tools = Object.fromEntries(Object.entries(results).map(([name, result]) => [name, {run: () => result}]));
   const start = () => createConversation({model, steps, record: "a", tools, instructions, answerTokens: 100});
-  let talk = await start(), checked = 0;
-  for (const {question, exchanges: own, answer, error, warning, tokens} of questions) {
+  let conversation = await start(), checked = 0;
+  for (const {question, exchanges: expectedExchanges, answer, error, warning, tokens} of questions) {
     warn.mock.resetCalls();
     let outcome;
-    for (let limit = restarts ? 1 : 50; !outcome || /has taken \d+ steps/.test(outcome.error); ++limit) {
-      if (restarts) (talk = await start()).goToEnd();
-      outcome = await talk.ask(question, {steps: limit}).then((text) => ({answer: text}), ({message}) => ({error: message}));
+    for (let limit = withRestarts ? 1 : 50; !outcome || /has taken \d+ steps/.test(outcome.error); ++limit) {
+      if (withRestarts) (conversation = await start()).goToEnd();
+      outcome = await conversation.ask(question, {steps: limit}).then((text) => ({answer: text}), ({message}) => ({error: message}));
     }
-    for (const {request, request_headers: wanted = {}} of own) {
+    for (const {request, request_headers: expectedHeaders = {}} of expectedExchanges) {
       const {path, headers: got, body} = requests[checked++] ?? assert.fail(`a request is missing after ${JSON.stringify(outcome)}`);
       assert.equal(path, paths[form]);
       for (const [name, value] of Object.entries(request)) assert.deepEqual(body[name] ?? null, value);
-      for (const [name, value] of Object.entries(wanted)) assert.equal(got[name], value);
+      for (const [name, value] of Object.entries(expectedHeaders)) assert.equal(got[name], value);
     }
     assert.equal(requests.length, checked);
     if (error) assert.match(outcome.error, new RegExp(error));
     else assert.deepEqual(outcome, {answer});
     assert.match(warn.mock.calls.map((call) => call.arguments[0]).join(), new RegExp(warning ?? "^$"));
-    if (tokens) assert.equal(talk.tokens, tokens);
+    if (tokens) assert.equal(conversation.tokens, tokens);
   }
 }
 

@@ -5,7 +5,7 @@ import {dereference, validate} from "@cfworker/json-schema";
 /** @typedef {import("@cfworker/json-schema").Schema} Schema */
 
 /**
- * Returns a schema and its parts in the form that the validator needs. Throws for a keyword that it would skip.
+ * Returns a schema and its subschemas in the form that the validator needs. Throws on a keyword that the validator would silently ignore.
  * @param {object} given
  */
 function prepareSchema(given) {
@@ -34,8 +34,8 @@ function violationsOf(given, value) {
 }
 
 // These keywords only report that a nested part is invalid. Another violation has the details.
-const summaries = new Set(["properties", "items", "prefixItems", "allOf", "$ref", "false"]);
-const reasonsMax = 5;
+const summaryKeywords = new Set(["properties", "items", "prefixItems", "allOf", "$ref", "false"]);
+const maxReasons = 5;
 
 /**
  * Returns the arguments of a call. Throws if they aren't JSON, don't fit the schema, or can't be checked.
@@ -49,8 +49,8 @@ export function parseArguments(schema, text) {
   });
   const violations = violationsOf(schema, value);
   if (violations.length === 0) return value;
-  const specific = violations.filter(({keyword}) => !summaries.has(keyword));
-  const reasons = (specific.length > 0 ? specific : violations).slice(0, reasonsMax)
+  const specific = violations.filter(({keyword}) => !summaryKeywords.has(keyword));
+  const reasons = (specific.length > 0 ? specific : violations).slice(0, maxReasons)
     .map(({instanceLocation, error}) => (instanceLocation === "#" ? error : `${decodeURI(instanceLocation.slice(2))}: ${error}`));
   throw new TypeError(`the arguments don't fit the schema: ${reasons.join(" ")}`);
 }

@@ -1,4 +1,4 @@
-// A tool only runs with arguments that fit its whole schema.
+// Tests that a tool only runs if its arguments satisfy its entire schema.
 import assert from "node:assert/strict";
 import {test} from "node:test";
 
@@ -8,12 +8,12 @@ import {createConversation} from "./node_models.mjs";
 async function resultOf(value, json) {
   const schema = Object.freeze({type: "object", properties: {value}, required: ["value"], $defs: {whole: {type: "integer"}}});
   const model = {ask: async ({said}) => ({text: "", calls: said.length === 1 ? [{id: "a", name: "refund", input: `{"value": ${json}}`}] : [], tokens: 1})};
-  const talk = await createConversation({model, tools: {refund: {schema, run: () => "carried out"}}});
-  await talk.ask("?");
-  return talk.said[2].text;
+  const conversation = await createConversation({model, tools: {refund: {schema, run: () => "carried out"}}});
+  await conversation.ask("?");
+  return conversation.said[2].text;
 }
 
-for (const [schema, right, wrong] of [
+for (const [schema, valid, invalid] of [
   [{type: "integer"}, 5, "5"],
   [{enum: [[1], "large"]}, [1], "huge"],
   [{maximum: 100}, 100, 1000000],
@@ -38,9 +38,9 @@ for (const [schema, right, wrong] of [
   [{$ref: "#/$defs/whole", maximum: 3}, 3, "text"],
   [{$ref: "#/$defs/whole", maximum: 3}, 3, 4],
 ]) {
-  test(`${JSON.stringify(schema)} refuses ${JSON.stringify(wrong)}`, async () => {
-    assert.equal(await resultOf(schema, JSON.stringify(right)), "carried out");
-    assert.match(await resultOf(schema, JSON.stringify(wrong)), /^Error: the arguments don't fit the schema: .*value/);
+  test(`${JSON.stringify(schema)} refuses ${JSON.stringify(invalid)}`, async () => {
+    assert.equal(await resultOf(schema, JSON.stringify(valid)), "carried out");
+    assert.match(await resultOf(schema, JSON.stringify(invalid)), /^Error: the arguments don't fit the schema: .*value/);
   });
 }
 

@@ -1,17 +1,17 @@
-// The worker's side of agent_team.mjs. It creates agents, and passes each its messages one at a time.
+// The worker's side of agent_team.mjs. It creates agents, and delivers each agent's messages one at a time.
 
 // `port` is the thread's {post, hear}. `kinds` holds the script's exports, or is null if a message will name the script.
 export function serveAgents(port, kinds = null) {
   const agents = new Map();  // agent -> {answer, current, last}; `current` is the id of the message being handled, or 0
-  const asked = new Map();
-  let next = 1;
+  const pendingQuestions = new Map();
+  let nextId = 1;
   let loadedKinds = kinds === null ? null : Promise.resolve(kinds);
 
-  const settled = ({id, agent}, given) => {
+  const reply = ({id, agent}, outcome) => {
     const state = agents.get(agent);
     if (state?.current === id) state.current = 0;
     try {
-      port.post({kind: "answer", id, agent, ...given});
+      port.post({kind: "answer", id, agent, ...outcome});
     } catch (problem) {  // the answer can't be cloned, for example because it's a function
       port.post({kind: "answer", id, agent, error: new Error(`the answer cannot be sent: ${problem.message}`)});
     }
@@ -24,13 +24,13 @@ export function serveAgents(port, kinds = null) {
     saved,
     save: (value) => port.post({kind: "saved", agent, value}),
     ask: (to, value) => new Promise((resolve, reject) => {
-      const id = next++;
+      const id = nextId++;
       port.post({kind: "ask", id, agent, to, value, parent: agents.get(agent)?.current ?? 0});
-      asked.set(id, {resolve, reject});
+      pendingQuestions.set(id, {resolve, reject});
     }),
   });
 
-  async function begin(script) {
+  async function loadScript(script) {
     loadedKinds ??= script === null ? import("./multiplier_agent.mjs") : import(/* @vite-ignore */ script);
     try {
       await loadedKinds;
@@ -45,34 +45,34 @@ export function serveAgents(port, kinds = null) {
     const state = {answer: null, current: id, last: null};
     agents.set(agent, state);
     state.last = (async () => {
-      const all = await loadedKinds;
-      if (typeof all[name] !== "function") throw new RangeError(`kind: "${name}"; the script exports ${Object.keys(all).join(", ") || "nothing"}`);
-      state.answer = await all[name](data, contextOf(agent, saved));
+      const exported = await loadedKinds;
+      if (typeof exported[name] !== "function") throw new RangeError(`kind: "${name}"; the script exports ${Object.keys(exported).join(", ") || "nothing"}`);
+      state.answer = await exported[name](data, contextOf(agent, saved));
       if (typeof state.answer !== "function") throw new TypeError(`${name}() returned no function that answers messages`);
     })();
     try {
       await state.last;
-      settled(message, {});
+      reply(message, {});
     } catch (problem) {
-      settled(message, {error: asError(problem)});
+      reply(message, {error: asError(problem)});
     }
   }
 
-  async function answer(message) {
+  async function handleMessage(message) {
     const {id, agent, value} = message;
     const state = agents.get(agent);
-    const before = state.last;
+    const previousTurn = state.last;
     const turn = (async () => {
-      await before.catch(() => {});  // a failed message doesn't block the next one
+      await previousTurn.catch(() => {});  // a failed message doesn't block the next one
       state.current = id;
-      if (state.answer === null) await before;  // rethrows the error that prevented the agent's creation
+      if (state.answer === null) await previousTurn;  // rethrows the error that prevented the agent's creation
       return state.answer(value);
     })();
     state.last = turn;
     try {
-      settled(message, {value: await turn});
+      reply(message, {value: await turn});
     } catch (problem) {
-      settled(message, {error: asError(problem)});
+      reply(message, {error: asError(problem)});
     }
   }
 
@@ -80,23 +80,23 @@ export function serveAgents(port, kinds = null) {
     const {agent, ring = null} = message;
     const state = agents.get(agent);
     if (state === undefined) {
-      settled(message, {error: new Error(`agent ${agent} has not started yet`)});
+      reply(message, {error: new Error(`agent ${agent} has not started yet`)});
     } else if (ring !== null && ring.during === state.current) {
-      settled(message, {error: new Error(`agent ${ring.asker} asks agent ${agent}, which waits for its answer`)});
+      reply(message, {error: new Error(`agent ${ring.asker} asks agent ${agent}, which waits for its answer`)});
     } else {
-      answer(message);
+      handleMessage(message);
     }
   }
 
   port.hear((message) => {
-    if (message.kind === "begin") begin(message.script);
+    if (message.kind === "begin") loadScript(message.script);
     if (message.kind === "ping") port.post({kind: "pong"});
     if (message.kind === "spawn") spawn(message);
     if (message.kind === "message") receive(message);
     if (message.kind === "retire") agents.delete(message.agent);
     if (message.kind === "answer") {
-      const {resolve, reject} = asked.get(message.id);
-      asked.delete(message.id);
+      const {resolve, reject} = pendingQuestions.get(message.id);
+      pendingQuestions.delete(message.id);
       if (message.error) reject(message.error);
       else resolve(message.value);
     }

@@ -3,8 +3,8 @@
 
 /** @typedef {Record<string, any>} Body */
 
-const refusal = /unsupported|(not|n't) support|unknown|unrecogni[sz]ed|unexpected|not (permitted|allowed)|forbidden|remove/i;
-const contextFull = new RegExp("context.length.exceeded|exceed_context_size|(prompt|input|context) is too long|maximum (context|prompt|model) length|"
+const refusalPattern = /unsupported|(not|n't) support|unknown|unrecogni[sz]ed|unexpected|not (permitted|allowed)|forbidden|remove/i;
+const contextFullPattern = new RegExp("context.length.exceeded|exceed_context_size|(prompt|input|context) is too long|maximum (context|prompt|model) length|"
   + "exceeds? (the |model's |available )*context|context window exceeds|greater than the context length|input token count.{0,40}exceeds|"
   + "reduce the length of the messages|exceeded model token limit", "i");
 const standardMembers = new Set(["role", "content", "tool_calls", "id", "type", "function"]);
@@ -13,14 +13,14 @@ const standardMembers = new Set(["role", "content", "tool_calls", "id", "type", 
  * Returns whether an error rejects this member of a message. The name alone isn't enough: servers also mention reasoning if it's missing, or
  * if a setting doesn't suit a reasoning model. @param {string} error @param {string} name
  */
-const rejectsMember = (error, name) => /^\w+$/.test(name) && refusal.test(error)
+const rejectsMember = (error, name) => /^\w+$/.test(name) && refusalPattern.test(error)
   && new RegExp(name.includes("_") ? `\\b${name}\\b` : `['"\`.]${name}['"\`\\\\:]`, "i").test(error);
 
-/** Returns the earlier answers in a request for chat completions, and their calls. @param {Body} body @returns {Body[]} */
+/** Returns the assistant messages of a Chat Completions request, and their tool calls. @param {Body} body @returns {Body[]} */
 const answerParts = ({messages = []}) => messages.flatMap((/** @type {Body} */ message) => (message.role === "assistant" ? [message, ...message.tool_calls ?? []] : []));
 
-/** Rate limits are worded similarly, and pass by themselves. @param {number} status @param {string} error */
-export const meansContextFull = (status, error) => status === 413 || (status !== 429 && contextFull.test(error.slice(0, 4000)));
+/** Returns whether an error means that the context is full. Rate limits (429) use similar wording, but are temporary. @param {number} status @param {string} error */
+export const meansContextFull = (status, error) => status === 413 || (status !== 429 && contextFullPattern.test(error.slice(0, 4000)));
 
 /**
  * Returns whether the server no longer accepts the signed reasoning of earlier answers. Anthropic binds it to everything that precedes it, so
@@ -30,8 +30,8 @@ export const meansReasoningExpired = (error) => /invalid .?signature.? in .?thin
 
 /** Returns the wait that a response asks for, in milliseconds. Retry-After holds either seconds or a date. @param {Headers} headers */
 export function requestedWait(headers) {
-  const precise = Number(headers.get("retry-after-ms")), text = headers.get("retry-after") ?? "";
-  if (precise > 0) return precise;
+  const milliseconds = Number(headers.get("retry-after-ms")), text = headers.get("retry-after") ?? "";
+  if (milliseconds > 0) return milliseconds;
   return Math.max(0, (Number.isNaN(Number(text)) ? Date.parse(text) - Date.now() : 1000 * Number(text)) || 0);
 }
 
@@ -89,8 +89,8 @@ export class Quirks {
   }
 
   /**
-   * Warns once if the server has counted far fewer tokens than the prompt must have: English has about four characters in each. Ollama drops
-   * the messages that don't fit, without an error. @param {{text: string}[]} said @param {number} tokens
+   * Warns once if the server has counted far fewer tokens than the prompt must have: English averages four characters per token. Ollama
+   * silently drops the messages that don't fit. @param {{text: string}[]} said @param {number} tokens
    */
   warnOfDroppedMessages(said, tokens) {
     const characters = said.reduce((sum, {text}) => sum + text.length, 0);

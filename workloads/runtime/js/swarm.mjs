@@ -3,6 +3,6 @@ import {closing, planWithSeed} from "./closing.mjs";
 import {Swarm} from "./coordination.mjs";
 import {instanceOf} from "./instance.mjs";
 
-const SharedNetwork = closing(Swarm);
+const ClosableSwarm = closing(Swarm);
 
-export const createSwarm = async ([coordination], plan) => new SharedNetwork(await instanceOf(coordination), planWithSeed(plan, ["seats", "warm"]));
+export const createSwarm = async ([coordination], plan) => new ClosableSwarm(await instanceOf(coordination), planWithSeed(plan, ["seats", "warm"]));

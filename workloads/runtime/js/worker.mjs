@@ -1,10 +1,10 @@
-// `import {serve} from "swarmperf/worker"` in a browser, for a worker whose script is bundled. When this file is itself the
-// worker's script, it serves agents from a script that is loaded by URL.
+// The browser entry point of "swarmperf/worker". A bundled worker script imports serve() from here. If this file is itself
+// the worker's script, it loads the agents' script by URL instead.
 import {serveAgents} from "./serve.mjs";
 
 const port = {
   post: (message) => globalThis.postMessage(message),
-  hear: (heard) => globalThis.addEventListener("message", ({data}) => heard(data)),
+  hear: (listener) => globalThis.addEventListener("message", ({data}) => listener(data)),
 };
 
 export const serve = (kinds) => serveAgents(port, kinds);

@@ -1,9 +1,9 @@
 // Loads the page's training images. Each line of digits.csv.gz has 8 x 8 pixels from 0 to 16, and then the digit.
 
 export const pixels = 64;
-const heldOut = 357;
+const testImageCount = 357;
 
-async function read(url) {
+async function fetchText(url) {
   const response = await fetch(url);
   if (!response.ok) throw new Error(`${url.href}: the server answered ${response.status}`);
   const bytes = new Uint8Array(await response.arrayBuffer());
@@ -12,20 +12,20 @@ async function read(url) {
   return new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"))).text();
 }
 
-const images = (rows) => ({
+const toDataset = (rows) => ({
   count: rows.length,
   x: Float32Array.from(rows.flatMap((row) => row.slice(0, pixels).map((value) => value / 16))),
   labels: Uint32Array.from(rows.map((row) => row[pixels])),
 });
 
-// Returns {learn, test}, each {count, x, labels}.
+// Returns the training and test sets as {learn, test}, each {count, x, labels}.
 export async function digits() {
-  const text = await read(new URL("digits.csv.gz", import.meta.url));
+  const text = await fetchText(new URL("digits.csv.gz", import.meta.url));
   const rows = text.trim().split("\n").map((line) => line.split(",").map(Number));
-  return {test: images(rows.slice(0, heldOut)), learn: images(rows.slice(heldOut))};
+  return {test: toDataset(rows.slice(0, testImageCount)), learn: toDataset(rows.slice(testImageCount))};
 }
 
-// Converts a drawing in the way the training images were made: scales the digit's bounding box to 32 x 32 points, and counts the ink
+// Preprocesses a drawing in the same way as the training images: scales the digit's bounding box to 32 x 32 points, and counts the ink
 // in each block of 4 x 4. Returns null for an empty drawing.
 export function pixelsOf(canvas) {
   const size = canvas.width;
@@ -39,12 +39,12 @@ export function pixelsOf(canvas) {
   }
   if (right < 0) return null;
   const [width, height] = [Math.max(right - left + 1, (bottom - top + 1) / 2), bottom - top + 1];  // keeps the digit 1 narrow
-  const begin = (left + right + 1 - width) / 2;
-  const found = new Float32Array(pixels);
+  const startX = (left + right + 1 - width) / 2;
+  const result = new Float32Array(pixels);
   for (let y = 0; y < 32; ++y) {
     for (let x = 0; x < 32; ++x) {
-      if (isInk(Math.floor(begin + (x + 0.5) * width / 32), Math.floor(top + (y + 0.5) * height / 32))) found[8 * (y >> 2) + (x >> 2)] += 1 / 16;
+      if (isInk(Math.floor(startX + (x + 0.5) * width / 32), Math.floor(top + (y + 0.5) * height / 32))) result[8 * (y >> 2) + (x >> 2)] += 1 / 16;
     }
   }
-  return found;
+  return result;
 }

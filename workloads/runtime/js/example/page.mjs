@@ -5,26 +5,27 @@ import {digits, pixels, pixelsOf} from "./digits.mjs";
 import {PlainNetwork} from "./plain_network.mjs";
 
 const widths = [pixels, 256, 128, 10];
-const batch = 32, rate = 0.1, turnMs = 6, testEveryMs = 250, shown = 40;
+const batch = 32, rate = 0.1, timeSliceMs = 6, testEveryMs = 250, shownImageCount = 40;
 /** @returns {any} */
 const $ = (id) => document.getElementById(id);
 
-const {learn, test} = /** @type {any} */ (await digits().catch(report));
-const best = (row) => row.indexOf(Math.max(...row));
-const answers = (probabilities) => Array.from({length: probabilities.length / 10}, (_, i) => best(probabilities.subarray(10 * i, 10 * i + 10)));
+const {learn, test} = /** @type {any} */ (await digits().catch(showError));
+const argmax = (row) => row.indexOf(Math.max(...row));
+const predictedDigits = (probabilities) => Array.from({length: probabilities.length / 10},
+  (_, i) => argmax(probabilities.subarray(10 * i, 10 * i + 10)));
 
-function report(problem) {
+function showError(problem) {
   $("problem").hidden = false;
   $("problem").textContent = problem.message;
   throw problem;
 }
 
 // One of the two competing networks. Both see the same batches in the same order.
-class Side {
+class Competitor {
   images = 0;
   ms = 0;
   next = 0;
-  tested = -Infinity;
+  lastEvaluatedMs = -Infinity;
   points = [];
   answers = [];
 
@@ -34,22 +35,22 @@ class Side {
     this.predict = predict;
   }
 
-  turn() {
-    const begin = performance.now();
+  trainForOneSlice() {
+    const startMs = performance.now();
     do {
       const at = (this.next++ * batch) % (learn.count - batch);
       this.train(learn.x.subarray(at * pixels, (at + batch) * pixels), learn.labels.subarray(at, at + batch));
       this.images += batch;
-    } while (performance.now() - begin < turnMs);
-    this.ms += performance.now() - begin;
-    if (this.ms - this.tested > testEveryMs) this.look();
+    } while (performance.now() - startMs < timeSliceMs);
+    this.ms += performance.now() - startMs;
+    if (this.ms - this.lastEvaluatedMs > testEveryMs) this.evaluate();
   }
 
-  look() {
-    this.tested = this.ms;
-    this.answers = answers(this.predict(test.x));
-    const right = this.answers.filter((answer, i) => answer === test.labels[i]).length;
-    this.points.push([this.ms / 1000, 100 * right / test.count]);
+  evaluate() {
+    this.lastEvaluatedMs = this.ms;
+    this.answers = predictedDigits(this.predict(test.x));
+    const correct = this.answers.filter((answer, i) => answer === test.labels[i]).length;
+    this.points.push([this.ms / 1000, 100 * correct / test.count]);
     $(`${this.name}-rate`).textContent = Math.round(this.perSecond).toLocaleString("en");
     $(`${this.name}-right`).textContent = this.points.at(-1)[1].toFixed(1);
   }
@@ -57,21 +58,21 @@ class Side {
   get perSecond() { return this.ms === 0 ? 0 : 1000 * this.images / this.ms; }
 }
 
-let net, sides, running = true;
+let net, competitors, running = true;
 
-async function begin() {
-  const before = net;
-  net = await createNetwork({widths, batchMax: batch}).catch(report);
-  before?.close();
+async function restart() {
+  const previous = net;
+  net = await createNetwork({widths, batchMax: batch}).catch(showError);
+  previous?.close();
   const layers = widths.slice(1).map((_, i) => ({weights: net.weights(i), bias: net.bias(i)}));
   const plain = new PlainNetwork(widths, layers, test.count);
-  sides = [
-    new Side("own", (x, labels) => net.train(x, labels, {rate}), (x) => net.predict(x)),
-    new Side("plain", (x, labels) => plain.train(x, labels, rate), (x) => plain.predict(x)),
+  competitors = [
+    new Competitor("own", (x, labels) => net.train(x, labels, {rate}), (x) => net.predict(x)),
+    new Competitor("plain", (x, labels) => plain.train(x, labels, rate), (x) => plain.predict(x)),
   ];
 }
 
-const images = Array.from({length: shown}, (_, i) => {
+const images = Array.from({length: shownImageCount}, (_, i) => {
   const figure = document.createElement("figure");
   const canvas = Object.assign(document.createElement("canvas"), {width: 8, height: 8});
   const context = canvas.getContext("2d");
@@ -87,30 +88,30 @@ const images = Array.from({length: shown}, (_, i) => {
 function drawChart() {
   const canvas = $("chart"), context = canvas.getContext("2d"), style = getComputedStyle(document.documentElement);
   const {width, height} = canvas;
-  const seconds = Math.max(5, ...sides.map(({points}) => points.at(-1)?.[0] ?? 0));
-  const place = ([x, y]) => [90 + (width - 110) * x / seconds, height - 40 - (height - 60) * y / 100];
+  const seconds = Math.max(5, ...competitors.map(({points}) => points.at(-1)?.[0] ?? 0));
+  const toCanvas = ([x, y]) => [90 + (width - 110) * x / seconds, height - 40 - (height - 60) * y / 100];
   context.clearRect(0, 0, width, height);
   context.font = "24px system-ui, sans-serif";
   context.fillStyle = context.strokeStyle = style.color;
   context.globalAlpha = 0.5;
   for (const percent of [0, 50, 100]) {
-    const [x, y] = place([0, percent]);
+    const [x, y] = toCanvas([0, percent]);
     context.fillText(`${percent} %`, 0, y + 8);
     context.fillRect(x, y, width - 110, 1);
   }
   context.fillText(`${seconds.toFixed(0)} s`, width - 60, height - 8);
   context.globalAlpha = 1;
   context.lineWidth = 4;
-  for (const {name, points} of sides) {
+  for (const {name, points} of competitors) {
     context.strokeStyle = style.getPropertyValue(`--${name}`);
     context.beginPath();
-    points.forEach((point) => context.lineTo(...place(point)));
+    points.forEach((point) => context.lineTo(...toCanvas(point)));
     context.stroke();
   }
 }
 
 function show() {
-  const [own, plain] = sides;
+  const [own, plain] = competitors;
   drawChart();
   if (plain.ms > 0) $("ratio").textContent = `${(own.perSecond / plain.perSecond).toFixed(1)} times as fast`;
   images.forEach((caption, i) => {
@@ -118,11 +119,11 @@ function show() {
     caption.className = own.answers[i] === test.labels[i] ? "" : "wrong";
   });
   const drawn = pixelsOf($("pad"));
-  $("read").textContent = drawn === null ? "–" : best(net.predict(drawn));
+  $("read").textContent = drawn === null ? "–" : argmax(net.predict(drawn));
 }
 
 function frame() {
-  if (running) sides.forEach((side) => side.turn());
+  if (running) competitors.forEach((competitor) => competitor.trainForOneSlice());
   show();
   requestAnimationFrame(frame);
 }
@@ -131,7 +132,7 @@ $("run").onclick = () => {
   running = !running;
   $("run").textContent = running ? "Pause" : "Go on";
 };
-$("again").onclick = begin;
+$("again").onclick = restart;
 
 const pad = $("pad").getContext("2d", {willReadFrequently: true});
 Object.assign(pad, {strokeStyle: "#fff", lineWidth: 20, lineCap: "round", lineJoin: "round"});
@@ -147,6 +148,6 @@ $("pad").onpointermove = ({buttons, offsetX, offsetY}) => {
 };
 $("clear").onclick = () => pad.clearRect(0, 0, 192, 192);
 
-await begin();
+await restart();
 $("variant").textContent = `(${support().variant})`;
 frame();

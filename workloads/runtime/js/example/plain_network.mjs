@@ -20,19 +20,19 @@ export class PlainNetwork {
     const rows = inputs.length / this.#widths[0];
     let x = inputs;
     this.#layers.forEach(({weights, bias, out}, layer) => {
-      const [from, to] = [this.#widths[layer], this.#widths[layer + 1]];
-      const last = layer === this.#layers.length - 1;
+      const [inputWidth, outputWidth] = [this.#widths[layer], this.#widths[layer + 1]];
+      const isLast = layer === this.#layers.length - 1;
       for (let r = 0; r < rows; ++r) {
-        const y = r * to;
-        for (let j = 0; j < to; ++j) out[y + j] = bias[j];
-        for (let i = 0; i < from; ++i) {
-          const value = x[r * from + i];
+        const y = r * outputWidth;
+        for (let j = 0; j < outputWidth; ++j) out[y + j] = bias[j];
+        for (let i = 0; i < inputWidth; ++i) {
+          const value = x[r * inputWidth + i];
           if (value === 0) continue;
-          const row = i * to;
-          for (let j = 0; j < to; ++j) out[y + j] += value * weights[row + j];
+          const row = i * outputWidth;
+          for (let j = 0; j < outputWidth; ++j) out[y + j] += value * weights[row + j];
         }
-        if (!last) for (let j = 0; j < to; ++j) if (out[y + j] < 0) out[y + j] = 0;
-        if (last) softmax(out, y, to);
+        if (!isLast) for (let j = 0; j < outputWidth; ++j) if (out[y + j] < 0) out[y + j] = 0;
+        if (isLast) softmax(out, y, outputWidth);
       }
       x = out;
     });
@@ -42,39 +42,39 @@ export class PlainNetwork {
   train(inputs, labels, rate) {
     const probabilities = this.predict(inputs);
     const [rows, classes] = [labels.length, this.#widths.at(-1)];
-    const top = this.#layers.at(-1).gradient;
+    const outputGradient = this.#layers.at(-1).gradient;
     for (let r = 0; r < rows; ++r) {
-      for (let j = 0; j < classes; ++j) top[r * classes + j] = (probabilities[r * classes + j] - (labels[r] === j ? 1 : 0)) / rows;
+      for (let j = 0; j < classes; ++j) outputGradient[r * classes + j] = (probabilities[r * classes + j] - (labels[r] === j ? 1 : 0)) / rows;
     }
-    for (let layer = this.#layers.length - 1; layer >= 0; --layer) this.#back(layer, layer === 0 ? inputs : this.#layers[layer - 1].out, rows, rate);
+    for (let layer = this.#layers.length - 1; layer >= 0; --layer) this.#backward(layer, layer === 0 ? inputs : this.#layers[layer - 1].out, rows, rate);
   }
 
-  #back(layer, x, rows, rate) {
+  #backward(layer, x, rows, rate) {
     const {weights, bias, gradient, step} = this.#layers[layer];
-    const [from, to] = [this.#widths[layer], this.#widths[layer + 1]];
-    const below = layer === 0 ? null : this.#layers[layer - 1].gradient;
+    const [inputWidth, outputWidth] = [this.#widths[layer], this.#widths[layer + 1]];
+    const inputGradient = layer === 0 ? null : this.#layers[layer - 1].gradient;
     step.fill(0);
     for (let r = 0; r < rows; ++r) {
-      const g = r * to;
-      for (let i = 0; i < from; ++i) {
-        const value = x[r * from + i];
-        const row = i * to;
-        if (value !== 0) for (let j = 0; j < to; ++j) step[row + j] += value * gradient[g + j];
-        if (below === null) continue;
+      const g = r * outputWidth;
+      for (let i = 0; i < inputWidth; ++i) {
+        const value = x[r * inputWidth + i];
+        const row = i * outputWidth;
+        if (value !== 0) for (let j = 0; j < outputWidth; ++j) step[row + j] += value * gradient[g + j];
+        if (inputGradient === null) continue;
         let sum = 0;
-        if (value > 0) for (let j = 0; j < to; ++j) sum += weights[row + j] * gradient[g + j];
-        below[r * from + i] = sum;
+        if (value > 0) for (let j = 0; j < outputWidth; ++j) sum += weights[row + j] * gradient[g + j];
+        inputGradient[r * inputWidth + i] = sum;
       }
     }
     for (let i = 0; i < weights.length; ++i) weights[i] -= rate * step[i];
-    for (let r = 0; r < rows; ++r) for (let j = 0; j < to; ++j) bias[j] -= rate * gradient[r * to + j];
+    for (let r = 0; r < rows; ++r) for (let j = 0; j < outputWidth; ++j) bias[j] -= rate * gradient[r * outputWidth + j];
   }
 }
 
 function softmax(values, at, count) {
-  let most = -Infinity;
-  for (let j = 0; j < count; ++j) most = Math.max(most, values[at + j]);
+  let max = -Infinity;
+  for (let j = 0; j < count; ++j) max = Math.max(max, values[at + j]);
   let sum = 0;
-  for (let j = 0; j < count; ++j) sum += values[at + j] = Math.exp(values[at + j] - most);
+  for (let j = 0; j < count; ++j) sum += values[at + j] = Math.exp(values[at + j] - max);
   for (let j = 0; j < count; ++j) values[at + j] /= sum;
 }
