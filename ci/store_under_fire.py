@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Stress-tests the store: processes that write to it are killed at random points, and its disk fills up at every write.
+"""Stress-tests the store: kills writing processes at random points, and makes the disk run out of space at each point of a write.
 
-Every session that `import` acknowledged, by its output and exit code 0, must be in the store afterwards, and complete. Prints a line of
-counts, and exits with 1 if anything was lost or the database is damaged. The full disk needs root, for a tmpfs.
+Every session that `import` acknowledged (by printing it and exiting with 0) must be stored completely afterwards. Prints a line of
+counts, and exits with 1 if anything was lost or the database is damaged. The full-disk test needs root, to mount a tmpfs.
 """
 import argparse
 import json
@@ -17,13 +17,13 @@ import time
 from pathlib import Path
 
 TOOL = Path(__file__).resolve().parent.parent / "build/release/swarmperf"
-VALUES = 2000  # per session: more than one database page
-PAGE = 4096
+VALUES_PER_SESSION = 2000  # enough to fill more than one database page
+PAGE_BYTES = 4096
 
 
 def write_result(folder: Path, number: int) -> Path:
     file = folder / f"result{number}.csv"
-    file.write_text("benchmark,value\n" + "".join(f"fire/{i % 20},{number + i / VALUES + 1}\n" for i in range(VALUES)))
+    file.write_text("benchmark,value\n" + "".join(f"fire/{i % 20},{number + i / VALUES_PER_SESSION + 1}\n" for i in range(VALUES_PER_SESSION)))
     return file
 
 
@@ -42,23 +42,24 @@ def find_problems(db: Path, uuids: list[str]) -> list[str]:
     """Returns one line for each problem in the store."""
     with sqlite3.connect(db) as store:
         damage = [row[0] for row in store.execute("PRAGMA integrity_check") if row[0] != "ok"]
-        kept = dict(store.execute("SELECT s.uuid, sum(length(m.data)) / 8 FROM session s JOIN launch l ON l.session = s.id "
-                                  "JOIN sample m ON m.launch = l.id GROUP BY s.id"))
-    return damage + [f"session {uuid} has {kept.get(uuid, 0)} of {VALUES} values" for uuid in uuids if kept.get(uuid) != VALUES]
+        stored_values = dict(store.execute("SELECT s.uuid, sum(length(m.data)) / 8 FROM session s JOIN launch l ON l.session = s.id "
+                                           "JOIN sample m ON m.launch = l.id GROUP BY s.id"))
+    return damage + [f"session {uuid} has {stored_values.get(uuid, 0)} of {VALUES_PER_SESSION} values"
+                     for uuid in uuids if stored_values.get(uuid) != VALUES_PER_SESSION]
 
 
-def kill(folder: Path, kills: int, seconds: float, rng: random.Random) -> tuple[int, int, list[str]]:
-    """Returns the number of kills, the number of acknowledged sessions, and the problems."""
+def kill_imports(folder: Path, kills: int, seconds: float, rng: random.Random) -> tuple[int, int, list[str]]:
+    """Kills imports at random times. Returns the number of kills, the number of acknowledged sessions, and the problems."""
     db, uuids, killed, number = folder / "killed.db", [], 0, 0
     started = time.monotonic()
     uuids += acknowledged(start_import(write_result(folder, number), db))
-    usual_s = time.monotonic() - started
+    typical_import_s = time.monotonic() - started
     while killed < kills and time.monotonic() - started < seconds:
         number += 1
         file = write_result(folder, number)
         process = start_import(file, db)
         try:
-            process.wait(rng.uniform(0, 1.2 * usual_s))
+            process.wait(rng.uniform(0, 1.2 * typical_import_s))
         except subprocess.TimeoutExpired:
             process.send_signal(signal.SIGKILL)
         uuids += acknowledged(process)
@@ -67,7 +68,7 @@ def kill(folder: Path, kills: int, seconds: float, rng: random.Random) -> tuple[
     return killed, len(uuids), find_problems(db, uuids)
 
 
-def fill(folder: Path) -> tuple[int, int, list[str]]:
+def fill_disk(folder: Path) -> tuple[int, int, list[str]]:
     """Frees one more page at a time, until an import fits. Returns the numbers of failed and acknowledged imports, and the problems."""
     disk = folder / "disk"
     disk.mkdir()
@@ -79,11 +80,11 @@ def fill(folder: Path) -> tuple[int, int, list[str]]:
         for number in range(1, 1000):
             filler.write_bytes(b"")
             free = os.statvfs(disk).f_bavail * os.statvfs(disk).f_frsize
-            filler.write_bytes(bytes(max(0, free - number * PAGE)))
-            fresh = acknowledged(start_import(write_result(folder, number), db))
-            uuids += fresh
-            failed += not fresh
-            if fresh:
+            filler.write_bytes(bytes(max(0, free - number * PAGE_BYTES)))
+            new_uuids = acknowledged(start_import(write_result(folder, number), db))
+            uuids += new_uuids
+            failed += not new_uuids
+            if new_uuids:
                 break
         filler.unlink()
         return failed, len(uuids), find_problems(db, uuids)
@@ -98,10 +99,10 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=random.randrange(1 << 32))
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as scratch:
-        killed, stored, problems = kill(Path(scratch), options.kills, options.seconds, random.Random(options.seed))
+        killed, stored, problems = kill_imports(Path(scratch), options.kills, options.seconds, random.Random(options.seed))
         print(f"{killed} kills: {stored} sessions acknowledged, {len(problems)} lost or damaged; seed {options.seed}", flush=True)
         if os.geteuid() == 0:
-            failed, stored, more = fill(Path(scratch))
+            failed, stored, more = fill_disk(Path(scratch))
             print(f"{failed} full disks: {stored} sessions acknowledged, {len(more)} lost or damaged")
             problems += more
         else:

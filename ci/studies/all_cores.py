@@ -1,7 +1,9 @@
 #!/usr/bin/env python3
-"""Measures on all cores: are equal programs still called the same, are slowdowns of 6 and 10 % found as often as on one core, and does the announced
-limit hold? A program of 24 benchmarks is gated against itself, alone and with a neighbour on each core that comes and goes, and against a copy that's
-slower in one benchmark."""
+"""Checks gates that measure on all cores. Are identical programs still judged the same? Are slowdowns of 6 and 10 % found as often as on one core?
+Does the gate finish within the time limit that it announces?
+
+A program of 24 benchmarks is compared with itself, both on a quiet machine and with intermittent load on each core, and with a copy in which
+one benchmark is slower."""
 from __future__ import annotations
 
 import re
@@ -22,7 +24,7 @@ MAX_OVERRUN, MAX_DROP = 1.1, 2
 LIMIT = re.compile(r"(?:at most|limit of) (?:(\d+) h ?)?(?:(\d+) m(?:in)? ?)?(?:([\d.]+) s)?")
 
 
-def limit_s(output: str) -> float:
+def announced_limit_s(output: str) -> float:
     """Returns the time limit that a gate announced."""
     found = LIMIT.search(next(line for line in output.splitlines() if line.startswith("plan ")))
     assert found, output
@@ -34,7 +36,7 @@ def main() -> int:
     parser = arguments(__doc__ or "", 40)
     parser.add_argument("--kinds", nargs="*", default=list(KINDS), choices=list(KINDS), help="these alone")
     options = parser.parse_args()
-    left = {kind: list(runs_left(options, kind)) for kind in options.kinds}
+    pending_runs = {kind: list(runs_left(options, kind)) for kind in options.kinds}
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         programs = {}
@@ -43,14 +45,14 @@ def main() -> int:
             subprocess.run([*BUILD, f"-DEXTRA={extra}", "-o", programs[extra]], check=True)
         for run in range(options.runs):
             for kind in options.kinds:
-                if run not in left[kind]:
+                if run not in pending_runs[kind]:
                     continue
                 extra, cores, busy = KINDS[kind]
-                more = ["--cores", str(cores)] if cores else []
+                core_flags = ["--cores", str(cores)] if cores else []
                 with beside("neighbour" if busy else "quiet", run):
-                    answer = call(options, folder, "gate", "--base-suite", programs[0], "--head-suite", programs[extra], "--all", *more,
+                    answer = call(options, folder, "gate", "--base-suite", programs[0], "--head-suite", programs[extra], "--all", *core_flags,
                                   SWARMPERF_DB=str(folder / f"{extra}-{cores}.db"))
-                keep(options, kind=kind, code=answer["code"], limit_s=limit_s(answer["said"]), took_s=answer["seconds"],
+                keep(options, kind=kind, code=answer["code"], limit_s=announced_limit_s(answer["said"]), took_s=answer["seconds"],
                      results=len(answer["results"]), **{verdict: names(answer, verdict) for verdict in ("slower", "faster", "unsure")})
     return report(read(options))
 
@@ -59,7 +61,7 @@ def report(runs: list[dict]) -> int:
     found = {}
     print("\n| | gates | results | slower | faster | unsure | slowdown found | median time | longest time / announced limit |\n"
           "|---|--:|--:|--:|--:|--:|--:|--:|--:|")
-    bad = False
+    missed_target = False
     for kind in KINDS:
         of_kind = [run for run in runs if run["kind"] == kind]
         if not of_kind:
@@ -68,15 +70,15 @@ def report(runs: list[dict]) -> int:
         count = {verdict: sum(len([each for each in run[verdict] if not planted or each != PLANTED_IN]) for run in of_kind)
                  for verdict in ("slower", "faster", "unsure")}
         found[kind] = 100 * sum(PLANTED_IN in run["slower"] for run in of_kind) / len(of_kind)
-        late = max(run["took_s"] / run["limit_s"] for run in of_kind)
+        worst_overrun = max(run["took_s"] / run["limit_s"] for run in of_kind)
         times = sorted(run["took_s"] for run in of_kind)
         print(f"| {kind} | {len(of_kind)} | {sum(run['results'] for run in of_kind)} | {count['slower']} | {count['faster']} | {count['unsure']} "
-              f"| {f'{found[kind]:.0f} %' if planted else ''} | {times[len(times) // 2]:.0f} s | {late:.2f} |")
-        bad |= count["slower"] + count["faster"] > 0 or late > MAX_OVERRUN
+              f"| {f'{found[kind]:.0f} %' if planted else ''} | {times[len(times) // 2]:.0f} s | {worst_overrun:.2f} |")
+        missed_target |= count["slower"] + count["faster"] > 0 or worst_overrun > MAX_OVERRUN
     for percent in "+6 %", "+10 %":
         all_cores, one = f"{percent}, all cores", f"{percent}, one core"
-        bad |= all_cores in found and one in found and found[all_cores] < found[one] - MAX_DROP
-    return int(bad)
+        missed_target |= all_cores in found and one in found and found[all_cores] < found[one] - MAX_DROP
+    return int(missed_target)
 
 
 if __name__ == "__main__":

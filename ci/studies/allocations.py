@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Is one more allocation for each operation shown, and does an unchanged program never report changed allocations?
+"""Checks that one extra allocation per operation is reported, and that an unchanged program never reports a change in allocations.
 
 Each suite in fixture/allocating/ is compared with itself, and with a variant that allocates once more. Suites whose tools aren't
-installed are left out, and named. --jmh takes a class path with JMH, its annotation processor and their libraries.
+installed are skipped with a message. --jmh takes a class path with JMH, its annotation processor and their libraries.
 """
 from __future__ import annotations
 
@@ -37,8 +37,8 @@ def suites(options: argparse.Namespace) -> dict[str, tuple[str, str]]:
     }
 
 
-def is_one_more(change: dict[str, Any]) -> bool:
-    """The JVM only counts bytes."""
+def is_one_extra_allocation(change: dict[str, Any]) -> bool:
+    """Returns whether a reported change amounts to one extra allocation. The JVM only counts bytes, so there it must be about 16 bytes."""
     if change["base_calls"] is None:
         return abs(change["head_bytes"] - change["base_bytes"] - 16) < 4
     return abs(change["head_calls"] - change["base_calls"] - 1) < 0.25
@@ -51,20 +51,20 @@ def compare(options: argparse.Namespace, folder: Path, suite: str, command: str,
         raise SystemExit(f"{suite}: {answer}")
     changes = [finding["facts"] for finding in answer["findings"] if finding["code"] == "N080"]
     return {"suite": suite, "extra": extra, "seconds": answer["seconds"], "benchmarks": len({row["benchmark"] for row in answer["results"]}),
-            "changed": len(changes), "one_more": sum(map(is_one_more, changes)), "functions": [change["function"] for change in changes],
+            "changed": len(changes), "one_more": sum(map(is_one_extra_allocation, changes)), "functions": [change["function"] for change in changes],
             "unsure": [row["note"] for row in answer["results"] if row["metric"] != "time" and row["verdict"] == "unsure"]}
 
 
-def table(runs: list[dict[str, Any]]) -> int:
+def print_table(runs: list[dict[str, Any]]) -> int:
     print("\n| suite | unchanged comparisons | of them with changed allocations | benchmarks with one more | shown |\n|---|--:|--:|--:|--:|")
-    is_missed = not runs
+    missed_target = not runs
     for suite in dict.fromkeys(run["suite"] for run in runs):
         unchanged, planted = ([run for run in runs if (run["suite"], run["extra"]) == (suite, extra)] for extra in (0, 1))
-        false = sum(run["changed"] > 0 for run in unchanged)
+        false_alarms = sum(run["changed"] > 0 for run in unchanged)
         benchmarks, shown = (sum(run[key] for run in planted) for key in ("benchmarks", "one_more"))
-        print(f"| {suite} | {len(unchanged)} | {false} | {benchmarks} | {shown} |")
-        is_missed |= false > 0 or shown < benchmarks
-    return int(is_missed)
+        print(f"| {suite} | {len(unchanged)} | {false_alarms} | {benchmarks} | {shown} |")
+        missed_target |= false_alarms > 0 or shown < benchmarks
+    return int(missed_target)
 
 
 def main() -> int:
@@ -91,7 +91,7 @@ def main() -> int:
                 kind = f"{suite} +{extra}"
                 for _ in runs_left(argparse.Namespace(out=options.out, runs=runs), kind):
                     keep(options, kind=kind, **compare(options, folder, suite, command, extra))
-    return table(read(options))
+    return print_table(read(options))
 
 
 if __name__ == "__main__":

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Is the verdict on a commit of a public project right? For each project: a fresh clone, `init` at its newest commit of the
-list, and `gate` of each commit against the one before it, with default settings and nothing edited.
+"""Checks the gate's verdicts on real commits of public projects. Each project is cloned, set up with `init` at its newest listed commit,
+and then each listed commit is gated against its parent, with default settings and no manual edits.
 
-Half of the commits change no speed: none may be called slower. The others describe a change that a benchmark covers.
---sources says where the repositories are: a folder that has them as OWNER/NAME, or the address of a host.
+Half of the commits don't affect speed, and none of those may be reported as slower. The others claim a change in speed that a benchmark covers.
+--sources is a folder or base URL that contains the repositories as OWNER/NAME.
 """
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ SUBMODULES = {"third_party/benchmark": "google/benchmark", "third_party/googlete
 class Project:
     repository: str
     plain: tuple[str, ...]  # commits that don't affect speed, newest first
-    described: dict[str, str] = field(default_factory=dict)  # commits that describe a change of speed, with a filter or ""
-    head_files: str = ""  # benchmarks that the commits added, which the old versions lack
+    described: dict[str, str] = field(default_factory=dict)  # maps each commit that claims a change in speed to a benchmark filter or ""
+    head_files: str = ""  # benchmark files to copy from the head version, because the base lacks them
     cmake: tuple[str, ...] = ()  # options to use packages instead of downloads, for machines without a network
 
 
@@ -59,7 +59,7 @@ def git(folder: Path, *command: str) -> str:
 
 def cloned(project: Project, sources: str, folder: Path) -> None:
     subprocess.run(["git", "clone", "--quiet", f"{sources}/{project.repository}", str(folder)], check=True)
-    git(folder, "checkout", "--quiet", "-B", "studied", newest(project, folder))
+    git(folder, "checkout", "--quiet", "-B", "studied", newest_commit(project, folder))
     add_submodules(sources, folder)
 
 
@@ -71,7 +71,7 @@ def add_submodules(sources: str, folder: Path) -> None:
         git(folder, "submodule", "update", path)
 
 
-def newest(project: Project, folder: Path) -> str:
+def newest_commit(project: Project, folder: Path) -> str:
     commits = [*project.plain, *project.described]
     return max(commits, key=lambda commit: int(git(folder, "log", "-1", "--format=%ct", commit)))
 
@@ -83,8 +83,8 @@ def gate_options(project: Project, commit: str) -> list[str]:
 
 def run_gate(options, folder: Path, cache: Path, commit: str, project: Project) -> dict:
     """Runs the gate on one commit, and returns a summary of its result."""
-    more = gate_options(project, commit)
-    code, out, err, seconds = called(options, folder, "gate", "--base", f"{commit}~1", "--head", commit, "--json", *more, SWARMPERF_CACHE=str(cache))
+    extra_options = gate_options(project, commit)
+    code, out, err, seconds = called(options, folder, "gate", "--base", f"{commit}~1", "--head", commit, "--json", *extra_options, SWARMPERF_CACHE=str(cache))
     result = {"exit": code, "seconds": round(seconds), "subject": git(folder, "log", "-1", "--format=%s", commit)}
     try:
         answer = json.loads(out)
@@ -95,8 +95,8 @@ def run_gate(options, folder: Path, cache: Path, commit: str, project: Project) 
     changed = {row["benchmark"]: round(row["ratio"], 3) for row in rows if row["verdict"] in ("slower", "faster") and row.get("ratio")}
     count = {verdict: sum(row["verdict"] == verdict for row in rows) for verdict in ("slower", "faster", "unsure", "same")}
     unsure = {row["benchmark"]: [row["ratio"], row["lo"], row["hi"]] for row in rows if row["verdict"] == "unsure"}
-    why = [f"{each['code']} {each['text']}" for each in answer["findings"] if each["code"][0] in "CFPW"]
-    return result | {"benchmarks": len(rows), "measured": len(measured), "changed": changed, "undecided": unsure, "why": why} | count
+    findings = [f"{each['code']} {each['text']}" for each in answer["findings"] if each["code"][0] in "CFPW"]
+    return result | {"benchmarks": len(rows), "measured": len(measured), "changed": changed, "undecided": unsure, "why": findings} | count
 
 
 def main(projects: list[Project], description: str) -> int:
@@ -110,15 +110,15 @@ def main(projects: list[Project], description: str) -> int:
     for project in projects:
         if not any(part in project.repository for part in options.only or [""]):
             continue
-        left = [commit for commit in [*project.plain, *project.described] if commit not in done and commit in (options.commits or [commit])]
-        if not left:
+        pending = [commit for commit in [*project.plain, *project.described] if commit not in done and commit in (options.commits or [commit])]
+        if not pending:
             continue
         with tempfile.TemporaryDirectory() as parent:
             folder = Path(parent) / "clone"
             cloned(project, options.sources, folder)
             _, out, err, _ = called(options, folder, "init", "--no-ci", *(f"--cmake={each}" for each in (*project.cmake, *options.cmake)))
             print(out.split("\nnext\n")[0] + err[-500:], flush=True)
-            for commit in left:
+            for commit in pending:
                 kind = "described" if commit in project.described else "plain"
                 answer = run_gate(options, folder, Path(parent) / "cache", commit, project)
                 keep(options, project=project.repository, commit=commit, kind=kind, **answer)

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""Forty edits that change no executed work, in public C++ and Rust projects: none may be slower or faster.
+"""Gates forty edits to code that never runs, in public C++ and Rust projects. None may be reported as slower or faster.
 
 The first two are a real commit of becheran/wildmatch, which edits a branch that the benchmark never takes, and its revert. Each
 of the others resizes a block that is always jumped over, at the top of a hot function. That moves the function's loops within their
 cache lines. The block is assembly, because a compiler would move unlikely code out of the way.
---sources says where the repositories are: a folder that has them as OWNER/NAME, or the address of a host.
+--sources is a folder or base URL that contains the repositories as OWNER/NAME.
 """
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from pathlib import Path
 from study import arguments, call, keep, names, read
 
 JUMP = "b" if platform.machine() == "aarch64" else "jmp"
-FIRST_BYTES = 4  # All versions have the jump, so that they execute the same instructions.
+BASE_BLOCK_BYTES = 4  # All versions have the jump, so that they execute the same instructions.
 
 
 @dataclass(frozen=True)
@@ -66,7 +66,7 @@ def with_dead_block(project: Project, source: str, size: int) -> str:
     return source
 
 
-def edits_of(project: Project, folder: Path, count: int) -> list[tuple[str, str, str]]:
+def commit_edits(project: Project, folder: Path, count: int) -> list[tuple[str, str, str]]:
     """Commits the project's versions, and returns the name, the base and the head of each edit."""
     def commit(source: str) -> str:
         (folder / project.file).write_text(source)
@@ -81,20 +81,20 @@ def edits_of(project: Project, folder: Path, count: int) -> list[tuple[str, str,
     if project.is_commit_an_edit:
         before, after = commit(git(folder, "show", f"{project.commit}~:{project.file}") + "\n"), commit(source)
         edits += [(project.commit, before, after), (f"revert of {project.commit}", after, before)]
-    base = commit(with_dead_block(project, source, FIRST_BYTES))
-    sizes = list(range(2 * FIRST_BYTES, 128, 4))  # A longer jump would be another instruction.
+    base = commit(with_dead_block(project, source, BASE_BLOCK_BYTES))
+    sizes = list(range(2 * BASE_BLOCK_BYTES, 128, 4))  # A longer jump would need a different encoding.
     random.Random(1).shuffle(sizes)
     edits += [(f"{size} bytes", base, commit(with_dead_block(project, source, size))) for size in sizes[:max(0, count - len(edits))]]
     return edits[:count]
 
 
-def study(project: Project, options: argparse.Namespace, work: Path) -> None:
+def run_project(project: Project, options: argparse.Namespace, work: Path) -> None:
     folder = work / project.repository
     if not folder.exists():
         subprocess.run(["git", "clone", "--quiet", f"{options.sources}/{project.repository}", str(folder)], check=True)
     done = {run["edit"] for run in read(options) if run["kind"] == project.repository}
     filters = [part for name in project.benchmarks for part in ("--filter", name)]
-    for edit, base, head in edits_of(project, folder, options.runs):
+    for edit, base, head in commit_edits(project, folder, options.runs):
         if edit in done:
             continue
         answer = call(options, folder, "gate", "--base", base, "--head", head, "--all", *filters,
@@ -116,7 +116,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory() as scratch:
         for project in PROJECTS:
             if options.only in project.repository:
-                study(project, options, options.work or Path(scratch))
+                run_project(project, options, options.work or Path(scratch))
     print("\n| project | edits | slower | faster | same | unsure | depend on alignment | largest size |\n|---|--:|--:|--:|--:|--:|--:|--:|")
     for kind in dict.fromkeys(run["kind"] for run in read(options)):
         runs = [run for run in read(options) if run["kind"] == kind]

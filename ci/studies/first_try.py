@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Do `init` and `gate` work at the first try? Each public project gets a fresh clone, `init`, and two gates, with nothing edited in between: one
+"""Do `init` and `gate` work on the first try? Each public project gets a fresh clone, `init`, and two gates, with nothing edited in between: one
 for a commit that adds a comment to a function that its benchmarks call, and one for a commit that adds a loop at the same place.
 
-The projects were chosen before swarmperf ran on any of them. One that fails counts as failed, even after the cause has been mended.
+The projects were chosen before swarmperf ran on any of them. A project that fails still counts as a failure after the cause has been fixed.
 Targets: 18 of 20 projects work, 38 of 40 verdicts are right, and none is wrong. It needs uv, Poetry, pnpm, Yarn 4, Node 22 and the usual compilers.
 """
 from __future__ import annotations
@@ -60,16 +60,16 @@ LOOPS = {
     ".ts": "for (let planted = 0; planted < ROUNDS; planted++) (globalThis as any).sink ^= planted;",
     ".java": "for (int planted = 0; planted < ROUNDS; planted++) System.nanoTime();",
 }
-RIGHT_EXIT = {"harmless": 0, "slowdown": 1}
+EXPECTED_EXIT_CODE = {"harmless": 0, "slowdown": 1}
 
 
 def activate_python_environment(repository: Repository) -> None:
-    """Installs the project as its contributors do, and adds the plugin of pytest that its benchmarks need."""
+    """Installs the project as its contributors do, and adds the pytest plugin that its benchmarks need."""
     environment = repository.work / "venv"
     repository.environment |= {"VIRTUAL_ENV": str(environment), "UV_PROJECT_ENVIRONMENT": str(environment),
                                "PATH": f"{environment}/bin:{os.environ['PATH']}"}
-    locked = {"uv.lock": "uv sync --locked", "poetry.lock": "poetry install"}
-    install = next((command for lock, command in locked.items() if (repository.folder / lock).exists()), "uv pip install --editable .")
+    install_commands = {"uv.lock": "uv sync --locked", "poetry.lock": "poetry install"}
+    install = next((command for lock, command in install_commands.items() if (repository.folder / lock).exists()), "uv pip install --editable .")
     plugin = "pytest-codspeed" if repository.shell("git grep --files-with-matches codspeed || true") else "pytest-benchmark"
     repository.shell(f"uv venv --allow-existing '{environment}' && {install} && uv pip install pytest {plugin}")
 
@@ -92,21 +92,21 @@ def try_project(project: Project, options: argparse.Namespace, work: Path) -> di
     if not result["found"] or options.only_init:
         return result
     repository.commit("Set up swarmperf")
-    ending = Path(project.file).suffix
-    commit_line(repository, project, "harmless", "    # A comment." if ending == ".py" else "/* A comment. */")
-    commit_line(repository, project, "slowdown", LOOPS[ending].replace("ROUNDS", str(project.rounds)))
-    for branch in RIGHT_EXIT:
+    extension = Path(project.file).suffix
+    commit_line(repository, project, "harmless", "    # A comment." if extension == ".py" else "/* A comment. */")
+    commit_line(repository, project, "slowdown", LOOPS[extension].replace("ROUNDS", str(project.rounds)))
+    for branch in EXPECTED_EXIT_CODE:
         repository.shell(f"git checkout --quiet {branch}")
         answer = repository.gate(options, "main", branch, *options.gate.split())
         result[branch] = {"code": answer["code"], "seconds": answer["seconds"], "counts": answer.get("counts"),
-                          "output": "" if answer["code"] == RIGHT_EXIT[branch] else answer["said"][-1500:]}
+                          "output": "" if answer["code"] == EXPECTED_EXIT_CODE[branch] else answer["said"][-1500:]}
     return result
 
 
 def outcome(run: dict[str, Any], branch: str) -> str:
     if branch not in run:
         return "not run"
-    return {RIGHT_EXIT[branch]: "right", 1 - RIGHT_EXIT[branch]: "WRONG"}.get(run[branch]["code"], "no verdict")
+    return {EXPECTED_EXIT_CODE[branch]: "right", 1 - EXPECTED_EXIT_CODE[branch]: "WRONG"}.get(run[branch]["code"], "no verdict")
 
 
 def main() -> int:
@@ -130,7 +130,7 @@ def main() -> int:
     print("\n| project | tools | init | harmless commit | slowdown |\n|---|---|---|---|---|")
     for run in runs:
         print(f"| {run['project']} | {run['kind']} | {'works' if run['found'] else 'fails'} | {outcome(run, 'harmless')} | {outcome(run, 'slowdown')} |")
-    outcomes = [[outcome(run, branch) for branch in RIGHT_EXIT] for run in runs]
+    outcomes = [[outcome(run, branch) for branch in EXPECTED_EXIT_CODE] for run in runs]
     working, verdicts = sum(set(pair) <= {"right", "WRONG"} for pair in outcomes), [one for pair in outcomes for one in pair]
     print(f"\n{len(runs)} of {len(PROJECTS)} projects were run, and {working} got both verdicts")
     print(f"{verdicts.count('right')} verdicts are right, and {verdicts.count('WRONG')} wrong")

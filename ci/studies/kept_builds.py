@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Is a kept build equal to a fresh one, byte for byte? For 20 commits each of three public projects, swarmperf builds the commit after the one
-before it, and again with an empty cache in the same place.
+"""Is an incremental build from the cache byte-identical to a clean build? For 20 commits in each of three public projects, swarmperf builds the
+commit on top of its predecessor's build, and then again in the same folder with an empty cache.
 
-The project's only suite prints a checksum of what was built, so the study sees the files that a benchmark of that version would run.
+The project's only suite prints a checksum of the build's outputs, so the study sees the files that a benchmark of that version would run.
 """
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ PROJECTS = [
 
 
 def configuration(project: Project) -> str:
-    # JSON's numbers hold 48 bits exactly.
+    # The checksum is cut to 48 bits, which a JSON number can hold exactly.
     script = f"set -e; sums=$(sha256sum {project.outputs}); echo METRIC checksum=$((0x$(echo $sums | sha256sum | cut -c -12)))"
     command = f"sh -c '{script}'"
     return (f"schema = 1\n[build]\ncommands = [{json.dumps(project.build)}]\n"

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Do versions that read the wall clock get right verdicts on a shared core? Suites of each framework, unchanged and with 5 and 10 %
-planted, on a quiet machine and beside a neighbour that comes and goes; at once, and in turns.
+"""Do suites that read the wall clock get correct verdicts when both versions share a core? Each framework's suite is compared unchanged, and
+with 5 and 10 % more work. This is done on a quiet machine and under intermittent load, with concurrent and with alternating pairs.
 
-Suites whose tools are not installed are left out, and named. nanobench and JMH are in no package of Debian: --nanobench names the
+Suites whose tools are not installed are skipped with a message. Debian doesn't package nanobench or JMH, so --nanobench names the
 folder of nanobench.h, and --jmh a class path with JMH, its annotation processor and their libraries.
 """
 from __future__ import annotations
@@ -22,7 +22,7 @@ from study import ROOT, arguments, call, keep, names, read
 
 SUITES = ROOT / "ci/studies/fixture"
 PLANTED = (0, 5, 10)
-PYTHON = "/usr/bin/python3"  # which has Debian's packages
+PYTHON = "/usr/bin/python3"  # the system's Python, which sees Debian's packages
 # Makes cargo use Debian's packaged crates.
 DEBIAN_CRATES = """[source.crates-io]
 replace-with = "debian"
@@ -71,7 +71,9 @@ while True:
 
 @contextlib.contextmanager
 def beside(load: str, seed: int):
-    """Runs background load. `neighbour`: one on each core, because only swarmperf knows where it measures. `loops`: two busy loops per core."""
+    """Runs background load. `loops` is two busy loops per core.
+
+    `neighbour` is intermittent load on every core, because we can't know which core swarmperf will use."""
     cores = os.sched_getaffinity(0)
     commands: dict[str, list[list[str]]] = {
         "quiet": [],
@@ -131,13 +133,13 @@ def main() -> int:
                 keep(options, kind=kind, suite=name, planted=planted, load=load, pairing=pairing, seconds=round(time.monotonic() - started_s, 1),
                      results=len(answer["results"]), findings=sorted({one["code"] for one in answer["findings"]}),
                      **{verdict: names(answer, verdict) for verdict in ("same", "slower", "faster", "unsure", "failed")})
-    return table(read(options))
+    return print_table(read(options))
 
 
-def table(runs: list[dict]) -> int:
+def print_table(runs: list[dict]) -> int:
     print("\n| suite | planted | beside | pairing | results | same | slower | faster | unsure | median seconds |")
     print("|---|--:|---|---|--:|--:|--:|--:|--:|--:|")
-    bad = False
+    missed_target = False
     for kind in dict.fromkeys((run["suite"], run["planted"], run["load"], run["pairing"]) for run in runs):
         of_kind = [run for run in runs if (run["suite"], run["planted"], run["load"], run["pairing"]) == kind]
         results = sum(run["results"] for run in of_kind)
@@ -146,9 +148,9 @@ def table(runs: list[dict]) -> int:
         suite, planted, load, pairing = kind
         print(f"| {suite} | {planted} % | {load} | {pairing} | {results} | {' | '.join(map(str, count.values()))} | {seconds:.0f} |")
         if pairing == "auto":
-            right = count["slower"] >= 0.95 * results if planted == 10 else count["slower"] + count["faster"] <= 0.01 * results
-            bad |= planted != 5 and not (right and (planted > 0 or count["unsure"] <= 0.1 * results))
-    return int(bad)
+            is_correct = count["slower"] >= 0.95 * results if planted == 10 else count["slower"] + count["faster"] <= 0.01 * results
+            missed_target |= planted != 5 and not (is_correct and (planted > 0 or count["unsure"] <= 0.1 * results))
+    return int(missed_target)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""A night of `swarmperf try` on a small C program, beside a neighbour that comes and goes: 100 changes that do nothing, and 30 that make
-the program 1 to 8 % faster. At most 1 empty change may be kept, and 27 gains have to be."""
+"""Simulates a night of `swarmperf try` on a small C program, under intermittent load: 100 changes that do nothing, and 30 that make
+the program 1 to 8 % faster. Target: at most 1 of the no-op changes is kept, and at least 27 of the speed-ups."""
 from __future__ import annotations
 
 import os
@@ -39,16 +39,16 @@ __attribute__((used)) static long moved(long x) {{
 
 
 def program(steps: float, idea: int) -> str:
-    draw = random.Random(idea)
-    filling = "\n".join(f"  x ^= x * {draw.randrange(1 << 30)}L;" for _ in range(draw.randrange(1, 60)))
+    rng = random.Random(idea)
+    filling = "\n".join(f"  x ^= x * {rng.randrange(1 << 30)}L;" for _ in range(rng.randrange(1, 60)))
     return PROGRAM.format(steps=round(steps), filling=filling)
 
 
 def ideas(empty: int, gains: int) -> list[float]:
     """Returns the speed-up of each idea, as a fraction."""
-    draw = random.Random(1)
-    speedups = [0.0] * empty + [draw.uniform(0.01, 0.08) for _ in range(gains)]
-    draw.shuffle(speedups)
+    rng = random.Random(1)
+    speedups = [0.0] * empty + [rng.uniform(0.01, 0.08) for _ in range(gains)]
+    rng.shuffle(speedups)
     return speedups
 
 
@@ -68,8 +68,8 @@ def main() -> int:
             subprocess.run(["git", *command.split()], cwd=folder, check=True)
         environment = dict(SWARMPERF_CACHE=str(folder / ".git/cache"), SWARMPERF_DB=str(folder / ".git/store.db"), GIT_AUTHOR_NAME="study",
                            GIT_AUTHOR_EMAIL="study@example.org", GIT_COMMITTER_NAME="study", GIT_COMMITTER_EMAIL="study@example.org")
-        left = list(enumerate(ideas(options.empty, options.gains)))[len(read(options)):]
-        for idea, gain in left:
+        pending = list(enumerate(ideas(options.empty, options.gains)))[len(read(options)):]
+        for idea, gain in pending:
             (folder / "work.c").write_text(program(steps * (1 - gain), idea))
             with beside("neighbour", idea):
                 answer = call(options, folder, "try", "--apply", "--idea", f"idea {idea}", **environment)
@@ -78,11 +78,11 @@ def main() -> int:
             steps *= 1 - gain * (answer["answer"] == "kept")
     runs = read(options)
     empty, gains = [run for run in runs if not run["gain"]], [run for run in runs if run["gain"]]
-    kept, found = (sum(run["answer"] == "kept" for run in some) for some in (empty, gains))
+    kept_no_ops, kept_gains = (sum(run["answer"] == "kept" for run in group) for group in (empty, gains))
     seconds = sorted(run["seconds"] for run in runs)
-    print(f"\n{kept} of {len(empty)} empty changes and {found} of {len(gains)} gains were kept; an answer took "
+    print(f"\n{kept_no_ops} of {len(empty)} empty changes and {kept_gains} of {len(gains)} gains were kept; an answer took "
           f"{seconds[len(seconds) // 2]:.1f} s (median) on {os.cpu_count()} cores")
-    return int(kept > 0.01 * len(empty) or found < 0.9 * len(gains))
+    return int(kept_no_ops > 0.01 * len(empty) or kept_gains < 0.9 * len(gains))
 
 
 if __name__ == "__main__":

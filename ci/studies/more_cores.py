@@ -12,19 +12,19 @@ import sqlite3
 import sys
 
 CORES = (1, 2, 4, 16)
-PAIRS = """SELECT session, round, benchmarks, min(started_ns), max(started_ns + elapsed_ns) FROM launch
+PAIRS_QUERY = """SELECT session, round, benchmarks, min(started_ns), max(started_ns + elapsed_ns) FROM launch
            WHERE session IN (SELECT id FROM session WHERE id = ?1 OR parent = ?1) AND pairing = 'twin' AND aside = ''
            GROUP BY session, round, benchmarks ORDER BY min(started_ns)"""
 
 
 def seconds_on(cores: int, rounds: list[list[float]]) -> float:
-    measuring = cores - 1 if cores >= 3 else cores
+    usable_cores = cores - 1 if cores >= 3 else cores
     total = 0.0
     for pairs in rounds:
-        free = [0.0] * measuring
+        free_at_s = [0.0] * usable_cores
         for seconds in pairs:
-            heapq.heappush(free, heapq.heappop(free) + seconds)
-        total += max(free)
+            heapq.heappush(free_at_s, heapq.heappop(free_at_s) + seconds)
+        total += max(free_at_s)
     return total
 
 
@@ -35,15 +35,15 @@ def main() -> int:
     options = parser.parse_args()
     rounds: dict[tuple[int, int], list[float]] = {}
     with sqlite3.connect(f"file:{options.database}?mode=ro", uri=True) as store:
-        for session, number, _, begin_ns, end_ns in store.execute(PAIRS, (options.session,)):
+        for session, number, _, begin_ns, end_ns in store.execute(PAIRS_QUERY, (options.session,)):
             rounds.setdefault((session, number), []).append((end_ns - begin_ns) * 1e-9)
     if not rounds:
         raise SystemExit(f"session {options.session} of {options.database} has no pairs that shared a core; swarmperf log lists the sessions")
-    alone_s = seconds_on(1, list(rounds.values()))
+    one_core_s = seconds_on(1, list(rounds.values()))
     print("| cores | seconds | of one core |\n|--:|--:|--:|")
     for cores in CORES:
         seconds = seconds_on(cores, list(rounds.values()))
-        print(f"| {cores} | {seconds:.0f} | 1/{alone_s / seconds:.1f} |")
+        print(f"| {cores} | {seconds:.0f} | 1/{one_core_s / seconds:.1f} |")
     return 0
 
 

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""Do suites that people bring from other tools run unedited? For one public project of each kind of suite: `init`, a gate of the
-newest commit against itself with everything measured, and a gate of a change that is known to be slower. For projects that are
-written for CodSpeed: `init`, and the gate without a change.
+"""Do suites written for other tools run without edits? For each kind of suite, one public project is set up with `init` and gated twice:
+against itself with every benchmark measured, and against a change that is known to be slower. Projects that were written for
+CodSpeed only get the first gate.
 
---sources is the folder that has the repositories as OWNER/NAME. The tools have to be installed, each in its newest version.
+--sources is the folder that has the repositories as OWNER/NAME. The latest version of each tool must be installed.
 """
 from __future__ import annotations
 
@@ -32,8 +32,9 @@ class Project:
     options: list[str] = field(default_factory=list)  # for init
 
 
-AGAIN = ("  static thread_local bool again = true;\n  if (again) {\n    again = false;\n"
-         "    (void)cctz::detail::format(format, tp, fs, tz);\n    again = true;\n  }\n")
+# Source snippets for the edits below. FORMAT_TWICE is inserted; the others mark the places to edit.
+FORMAT_TWICE = ("  static thread_local bool again = true;\n  if (again) {\n    again = false;\n"
+                "    (void)cctz::detail::format(format, tp, fs, tz);\n    again = true;\n  }\n")
 CYCLE = "    Perm16 newpow = pow<8>(*this);\n"
 SIMPLE = "        try:\n            is_simple = _SIMPLE_VERSION_INDICATORS.issuperset(version)\n"
 HEX = "pub fn encode<T: AsRef<[u8]>>(data: T) -> String {\n    let data = data.as_ref();\n    let mut out = vec![0; data.len() * 2];\n"
@@ -50,7 +51,7 @@ FOLD = "        R init_ = R(std::move(init));\n"
 KINDS = [
     Project("benchmark", "google/cctz", "6b9d0e0", ["is:BM_Format_FormatTime/1", "is:BM_Format_FormatTime/2"],
             "src/time_zone_format.cc", "  std::string result;\n  result.reserve(2 ",
-            AGAIN + "  std::string result;\n  result.reserve(2 "),
+            FORMAT_TWICE + "  std::string result;\n  result.reserve(2 "),
     Project("catch2", "libsemigroups/HPCombi", "2858926", ["inverse_cycl"], "include/hpcombi/perm16_impl.hpp", CYCLE,
             CYCLE + "    for (int volatile i = 0; i < 100; i = i + 1) {}\n"),
     Project("nanobench", "tcbrindle/flux", "6f51634", ["re:concat.*flux$"], "include/flux/algorithm/fold.hpp", FOLD,
@@ -92,13 +93,13 @@ CODSPEED = [
 ]
 
 
-def run_tool(options, until_s: float, folder: Path, *command: str) -> tuple[int, str, str, float]:
+def run_tool(options, deadline_s: float, folder: Path, *command: str) -> tuple[int, str, str, float]:
     started_s = time.monotonic()
     process = subprocess.Popen([*options.around.split(), TOOL, *command], cwd=folder, text=True, stdin=subprocess.DEVNULL,
                                stdout=subprocess.PIPE, stderr=subprocess.PIPE,
                                env={**os.environ, "NO_COLOR": "1", "SWARMPERF_CACHE": str(folder.parent / "cache")})
     try:
-        out, err = process.communicate(timeout=max(1, until_s - started_s))
+        out, err = process.communicate(timeout=max(1, deadline_s - started_s))
     except subprocess.TimeoutExpired:
         process.terminate()  # swarmperf then stops its child processes
         out, err = process.communicate()
@@ -106,15 +107,15 @@ def run_tool(options, until_s: float, folder: Path, *command: str) -> tuple[int,
     return process.returncode, out, err, round(time.monotonic() - started_s, 1)
 
 
-def run_gate(options, until_s: float, clone: Path, project: Project, *more: str) -> dict:
+def run_gate(options, deadline_s: float, clone: Path, project: Project, *more: str) -> dict:
     filters = [word for pattern in project.benchmarks for word in ("--filter", pattern)]
-    code, out, err, seconds = run_tool(options, until_s, clone, "gate", *more, *filters, "--budget", options.budget, "--json")
+    code, out, err, seconds = run_tool(options, deadline_s, clone, "gate", *more, *filters, "--budget", options.budget, "--json")
     answer: dict = {"results": [], **(json.loads(out) if out.startswith("{") else {})}
     return {"code": code, "seconds": seconds, "results": len(answer["results"]), "said": "" if answer["results"] else err[-800:],
             **{verdict: names(answer, verdict) for verdict in ("slower", "faster", "same", "unsure")}}
 
 
-def set_up(project: Project, options, until_s: float, clone: Path) -> dict:
+def set_up(project: Project, options, deadline_s: float, clone: Path) -> dict:
     """Creates a clone with a bench.toml. Its tag `slower` points to the changed commit."""
     git = ["git", "-C", str(clone), "-c", "user.name=study", "-c", "user.email=study@example.org", "-c", "advice.detachedHead=false"]
     subprocess.run(["git", "clone", "--quiet", "--no-checkout", f"{options.sources}/{project.repository}", str(clone)], check=True)
@@ -127,26 +128,26 @@ def set_up(project: Project, options, until_s: float, clone: Path) -> dict:
         subprocess.run([*git, "commit", "--quiet", "--no-verify", "--message", "slower", project.file], check=True)
         subprocess.run([*git, "tag", "slower"], check=True)
         subprocess.run([*git, "checkout", "--quiet", project.commit], check=True)
-    code, out, err, seconds = run_tool(options, until_s, clone, "init", "--no-ci", *project.options, *options.init)
+    code, out, err, seconds = run_tool(options, deadline_s, clone, "init", "--no-ci", *project.options, *options.init)
     return {"project": project.repository, "commit": project.commit, "init": code, "init_seconds": seconds, "said": (out + err)[-800:]}
 
 
 def run_project(project: Project, options, parent: Path) -> dict:
-    until_s = time.monotonic() + options.limit
+    deadline_s = time.monotonic() + options.limit
     parent.mkdir(parents=True, exist_ok=True)
-    known, clone = parent / "init.json", parent / "clone"
-    if not known.exists():
+    setup_file, clone = parent / "init.json", parent / "clone"
+    if not setup_file.exists():
         shutil.rmtree(clone, ignore_errors=True)
-        known.write_text(json.dumps(set_up(project, options, until_s, clone)))
-    result = json.loads(known.read_text())
+        setup_file.write_text(json.dumps(set_up(project, options, deadline_s, clone)))
+    result = json.loads(setup_file.read_text())
     if result["init"] == 0:
-        result["unchanged"] = run_gate(options, until_s, clone, project, "--base", "HEAD", "--head", "HEAD", "--all")
+        result["unchanged"] = run_gate(options, deadline_s, clone, project, "--base", "HEAD", "--head", "HEAD", "--all")
     if result["init"] == 0 and project.file:
-        result["changed"] = run_gate(options, until_s, clone, project, "--base", "HEAD", "--head", "slower")
+        result["changed"] = run_gate(options, deadline_s, clone, project, "--base", "HEAD", "--head", "slower")
     return result
 
 
-def is_right(run: dict) -> bool:
+def is_correct(run: dict) -> bool:
     unchanged, changed = run.get("unchanged"), run.get("changed")
     if not unchanged or unchanged["slower"] or not unchanged["same"]:
         return False
@@ -173,14 +174,14 @@ def main() -> int:
     print("\n| for | kind | project | commit | benchmarks | unchanged: same, slower, faster, unsure | changed: slower, unsure | right |")
     print("|---|---|---|---|--:|--:|--:|---|")
     for run in read(options):
-        none = {"results": 0, "same": [], "slower": [], "faster": [], "unsure": []}
-        first, second = run.get("unchanged", none), run.get("changed")
-        counts = ", ".join(str(len(first[verdict])) for verdict in ("same", "slower", "faster", "unsure"))
-        changed = f"{len(second['slower'])}, {len(second['unsure'])}" if second else ""
-        print(f"| {run['group']} | {run['kind']} | {run['project']} | {run['commit']} | {first['results']} | {counts} | {changed} |"
-              f" {'yes' if is_right(run) else 'no'} |")
-    right = {group: sum(is_right(run) for run in read(options) if run["group"] == group) for group in ("kinds", "CodSpeed")}
-    return int(right["kinds"] < 11 or right["CodSpeed"] < 8)
+        empty_gate = {"results": 0, "same": [], "slower": [], "faster": [], "unsure": []}
+        unchanged, slowed = run.get("unchanged", empty_gate), run.get("changed")
+        counts = ", ".join(str(len(unchanged[verdict])) for verdict in ("same", "slower", "faster", "unsure"))
+        changed = f"{len(slowed['slower'])}, {len(slowed['unsure'])}" if slowed else ""
+        print(f"| {run['group']} | {run['kind']} | {run['project']} | {run['commit']} | {unchanged['results']} | {counts} | {changed} |"
+              f" {'yes' if is_correct(run) else 'no'} |")
+    correct = {group: sum(is_correct(run) for run in read(options) if run["group"] == group) for group in ("kinds", "CodSpeed")}
+    return int(correct["kinds"] < 11 or correct["CodSpeed"] < 8)
 
 
 if __name__ == "__main__":

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Does Google Benchmark alone confirm the size of each `slower` and `faster` that the gate finds in the commits of commits.py?
+"""Does a plain run of Google Benchmark confirm the size of each change that the gate finds in the commits listed in commits.py?
 
-Both versions are built again in fresh clones, with the project's own flags. Each is linked in eight orders, and they run in turns with the tool's
-defaults. Target: 95 % of the results have the same sign, and are within a third of the plain size or 3 percentage points.
+Both versions are built again in fresh clones, with the project's own flags. Each is linked in eight orders, and they run alternately with the tool's
+defaults. Target: 95 % of the results have the same sign, and are within a third of the plain run's change, or within 3 percentage points.
 
 On a busy host, two such runs of one program can differ by a factor of two. There, use --together, which starts both versions at once on one core.
 """
@@ -35,7 +35,7 @@ def build(repository: Repository, clone: Path, config: dict, programs: list[str]
 
 
 def plain_times(repository: Repository, clones: list[Path], suite: dict, order: int, row: dict, together: bool) -> list[float]:
-    """Returns the nanoseconds of a gate result in both versions, or nothing if it belongs to another suite."""
+    """Times one of the gate's benchmarks in both versions, in nanoseconds. Returns [] if it belongs to another suite."""
     pattern = re.sub(r"[][\\.^$*+?(){}|]", r"\\\g<0>", row["benchmark"].removeprefix(suite.get("prefix", "")))
     program, *arguments = shlex.split(suite["command"])
     core = ["taskset", "--cpu-list", str(max(os.sched_getaffinity(0)))] if together else []
@@ -50,14 +50,14 @@ def plain_times(repository: Repository, clones: list[Path], suite: dict, order: 
     return [round(run[clock] * NANOSECONDS[run["time_unit"]], 3) for run in runs] if len(runs) == 2 else []
 
 
-def compare_plainly(options: argparse.Namespace, repository: Repository, clones: list[Path], suites: list[dict], row: dict) -> dict:
-    """Returns the times of a gate result in each link order of each version."""
+def time_all_link_orders(options: argparse.Namespace, repository: Repository, clones: list[Path], suites: list[dict], row: dict) -> dict:
+    """Times one of the gate's benchmarks in each link order of each version."""
     orders = range(1, options.orders + 1)
     pairs = [pair for order in orders for suite in suites if (pair := plain_times(repository, clones, suite, order, row, options.together))]
     return {"benchmark": row["benchmark"], "gate": row["ratio"], "base": [base for base, _ in pairs], "head": [head for _, head in pairs]}
 
 
-def measure_again(options: argparse.Namespace, repository: Repository, project: commits.Project, commit: str, rows: list[dict]) -> list[dict]:
+def measure_without_swarmperf(options: argparse.Namespace, repository: Repository, project: commits.Project, commit: str, rows: list[dict]) -> list[dict]:
     config = tomllib.loads((repository.folder / "bench.toml").read_text())
     clones = [repository.fresh_clone(f"{commit}~1", "base"), repository.fresh_clone(commit, "head")]
     if project.head_files:
@@ -65,7 +65,7 @@ def measure_again(options: argparse.Namespace, repository: Repository, project: 
     for clone in clones:
         commits.add_submodules(options.sources, clone)
         build(repository, clone, config, [shlex.split(suite["command"])[0] for suite in config["suite"]], options.orders)
-    return [compare_plainly(options, repository, clones, config["suite"], row) for row in rows]
+    return [time_all_link_orders(options, repository, clones, config["suite"], row) for row in rows]
 
 
 def run_commit(options: argparse.Namespace, project: commits.Project, commit: str, work: Path) -> None:
@@ -80,7 +80,7 @@ def run_commit(options: argparse.Namespace, project: commits.Project, commit: st
         raise BrokenCase(f"the gate ended with {answer['code']}: {answer['said'][-1500:]}")
     rows = [row for row in answer["results"] if row["verdict"] in ("slower", "faster") and row["ratio"]]
     study.keep(options, project=project.repository, commit=commit, counts=answer["counts"], seconds=answer["seconds"],
-               sizes=measure_again(options, repository, project, commit, rows) if rows else [])
+               sizes=measure_without_swarmperf(options, repository, project, commit, rows) if rows else [])
 
 
 def print_table(runs: list[dict]) -> bool:

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Mutates code that benchmarks run, and checks whether swarmperf's comparison of machine code detects it.
 
-Nothing is measured. An edit counts if it changes the machine code of a line that benchmarks execute (by gcov), or what
-one of them computes. Where the comparison says that one of those benchmarks is unchanged, the program is linked and run:
-if that benchmark computes something else, the edit was missed; if none does, the edit proves nothing and does not count.
+Nothing is measured. An edit counts if it changes the machine code of a line that a benchmark executes (according to gcov), or changes a
+benchmark's result. If the comparison reports such a benchmark as unchanged, the program is linked and run. If the benchmark's result
+differs, the edit was missed. If no result differs, the edit proves nothing and isn't counted.
 
-FOLDER holds checkouts of the projects in PROJECTS, by their names."""
+FOLDER holds a checkout of each project in PROJECTS, named after it."""
 from __future__ import annotations
 
 import argparse
@@ -24,7 +24,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 DRIVERS = ROOT / "ci/studies/reach"
 FLAGS = ["-std=c++20", "-w", f"-I{DRIVERS}"]
-AS_BUILT = ["-O2", "-ffunction-sections", "-fdata-sections"]  # the flags that gates build with
+GATE_FLAGS = ["-O2", "-ffunction-sections", "-fdata-sections"]  # the flags that gates build with
 
 
 @dataclass
@@ -67,7 +67,7 @@ def compile_sources(sources: Path, project: Project, into: Path, flags: list[str
     return objects
 
 
-def limits() -> None:
+def set_resource_limits() -> None:
     resource.setrlimit(resource.RLIMIT_CPU, (2, 2))
     resource.setrlimit(resource.RLIMIT_AS, (1 << 30, 1 << 30))
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
@@ -76,21 +76,21 @@ def limits() -> None:
 def run_benchmark(program: Path, benchmark: str) -> str:
     """Returns the benchmark's checksum, or how it ended if it printed none."""
     try:
-        process = subprocess.run([program, benchmark], capture_output=True, text=True, timeout=20, preexec_fn=limits)
+        process = subprocess.run([program, benchmark], capture_output=True, text=True, timeout=20, preexec_fn=set_resource_limits)
         return process.stdout or f"ended with {process.returncode}"
     except subprocess.TimeoutExpired:
         return "did not end"
 
 
-def owner_of(function: str, plain: str, virtual: set[str], weak: set[str]) -> str:
-    if "<" in plain.split("(")[0]:
+def code_kind(function: str, demangled: str, virtual: set[str], weak: set[str]) -> str:
+    if "<" in demangled.split("(")[0]:
         return "template"
     if re.search(r"C[12]E", function):
         return "constructor"
     return "virtual function" if function in virtual else "inline function" if function in weak else "function"
 
 
-def covered_by(program: Path, benchmark: str, objects: dict[str, Path], folder: Path) -> list[Path]:
+def coverage_reports(program: Path, benchmark: str, objects: dict[str, Path], folder: Path) -> list[Path]:
     """Runs one benchmark, and returns gcov's reports."""
     for old in (*folder.glob("*.gcda"), *folder.glob("*.gcov.json.gz")):
         old.unlink()
@@ -106,26 +106,26 @@ def find_places(project: Project, sources: Path, folder: Path) -> None:
     program = folder / "covered"
     subprocess.run(["g++", "--coverage", *objects.values(), "-o", program], check=True)
     relocations = subprocess.run(["readelf", "-rW", *objects.values()], capture_output=True, text=True, check=True).stdout
-    virtual, in_table = set(), False
+    virtual, in_vtable = set(), False
     for row in relocations.splitlines():
         if row.startswith("Relocation section"):
-            in_table = "_ZTV" in row
-        elif in_table and (symbol := re.search(r"(_Z\w+) \+ 0", row)):
+            in_vtable = "_ZTV" in row
+        elif in_vtable and (symbol := re.search(r"(_Z\w+) \+ 0", row)):
             virtual.add(symbol[1])
     symbols = subprocess.run(["nm", *objects.values()], capture_output=True, text=True, check=True).stdout
     weak = set(re.findall(r" W (_Z\w+)", symbols))
     found: dict[tuple[str, int], str] = {}
-    for benchmark, report in ((name, report) for name in project.benchmarks for report in covered_by(program, name, objects, folder)):
+    for benchmark, report in ((name, report) for name in project.benchmarks for report in coverage_reports(program, name, objects, folder)):
         for file in json.loads(gzip.decompress(report.read_bytes()))["files"]:
             path = (folder / file["file"]).resolve()
             if not path.is_relative_to(sources.resolve()):
                 continue
-            plain = {f["name"]: f["demangled_name"] for f in file["functions"]}
+            demangled = {f["name"]: f["demangled_name"] for f in file["functions"]}
             for line in file["lines"]:
                 function = line.get("function_name", "")
                 if line["count"] > 0 and function:
                     place = str(path.relative_to(sources.resolve())), line["line_number"]
-                    found[place] = owner_of(function, plain.get(function, ""), virtual, weak)
+                    found[place] = code_kind(function, demangled.get(function, ""), virtual, weak)
                     project.executed.setdefault(place, set()).add(benchmark)
     for name in sorted({name for name, _ in found}):
         depth = 0
@@ -141,7 +141,7 @@ def prepare(project: Project, checkouts: Path, folder: Path) -> None:
     for part in ("covered", "base"):
         (folder / part).mkdir(parents=True)
     find_places(project, sources, folder / "covered")
-    project.objects = compile_sources(sources, project, folder / "base", [*AS_BUILT, "-MMD"]) or {}
+    project.objects = compile_sources(sources, project, folder / "base", [*GATE_FLAGS, "-MMD"]) or {}
     for source, object_file in project.objects.items():
         for file in object_file.with_suffix(".d").read_text().replace("\\\n", " ").split():
             if Path(file).resolve().is_relative_to(sources.resolve()):
@@ -150,42 +150,42 @@ def prepare(project: Project, checkouts: Path, folder: Path) -> None:
     project.outputs = {name: run_benchmark(folder / "base/program", name) for name in project.benchmarks}
 
 
-def mutate(token: str, draw: random.Random) -> tuple[str, str]:
+def mutate(token: str, rng: random.Random) -> tuple[str, str]:
     """Returns the mutated token, and the kind of mutation."""
     if token in OPERATORS:
         return OPERATORS[token], "operator"
     if token[0] in "'\"":
-        at = draw.randrange(1, len(token) - 1)
+        at = rng.randrange(1, len(token) - 1)
         return (token if token[at] == "\\" or token[at - 1] == "\\" else token[:at] + chr(ord(token[at]) ^ 1) + token[at + 1:]), "text"
     return (hex(int(token, 16) ^ 1) if token[:2].lower() == "0x" else str(int(token, 8 if token[0] == "0" and len(token) > 1 else 10) + 1)), "constant"
 
 
-def attempt(project: Project, checkouts: Path, tool: Path, seed: str) -> dict | None:
+def try_edit(project: Project, checkouts: Path, tool: Path, seed: str) -> dict | None:
     """Tries one edit. Returns None if it proves nothing or doesn't compile."""
-    draw = random.Random(seed)
-    file, number, owner = draw.choice(project.places)
+    rng = random.Random(seed)
+    file, number, owner = rng.choice(project.places)
     lines = (checkouts / project.name / file).read_text().split("\n")
     code = lines[number - 1].split("//")[0]
     tokens = list(TOKEN.finditer(code))
     if not tokens or code.lstrip().startswith(("#", "*", "/*")):
         return None
-    token = draw.choice(tokens)
-    after, kind = mutate(token[0], draw)
+    token = rng.choice(tokens)
+    after, kind = mutate(token[0], rng)
     lines[number - 1] = code[:token.start()] + after + code[token.end():]
     with tempfile.TemporaryDirectory() as place:
         folder = Path(place)
         sources = folder / "sources"
         shutil.copytree(checkouts / project.name, sources, ignore=shutil.ignore_patterns(".git", "test*", "docs"))
         (sources / file).write_text("\n".join(lines))
-        recompiled = compile_sources(sources, project, folder, AS_BUILT, project.users.get(file, set()))
+        recompiled = compile_sources(sources, project, folder, GATE_FLAGS, project.users.get(file, set()))
         if not recompiled or all(path.read_bytes() == project.objects[source].read_bytes() for source, path in recompiled.items()):
             return None
         objects = {**project.objects, **recompiled}
         before, now = (",".join(str(path) for path in side.values()) for side in (project.objects, objects))
         rows = subprocess.run([tool, before, now, *project.benchmarks], capture_output=True, text=True, check=True).stdout.splitlines()
-        seen = {row.split("\t")[0] for row in rows}
+        detected = {row.split("\t")[0] for row in rows}
         reached = sorted(project.executed.get((file, number), set()))
-        is_run = not reached or not seen.issuperset(reached)
+        is_run = not reached or not detected.issuperset(reached)
         if is_run:
             program = folder / "program"
             if subprocess.run(["g++", *objects.values(), "-o", program], capture_output=True).returncode != 0:
@@ -194,10 +194,10 @@ def attempt(project: Project, checkouts: Path, tool: Path, seed: str) -> dict | 
             if not reached:
                 return None
         return {"project": project.name, "seed": seed, "file": file, "line": number, "owner": owner, "kind": kind, "before": token[0],
-                "after": after, "reached": reached, "is_run": is_run, "missed": [name for name in reached if name not in seen]}
+                "after": after, "reached": reached, "is_run": is_run, "missed": [name for name in reached if name not in detected]}
 
 
-def show(edits: list[dict]) -> None:
+def print_table(edits: list[dict]) -> None:
     print("\n| project | edits | function | inline function | virtual function | constructor | template | data | missed |")
     print("|---|--:|--:|--:|--:|--:|--:|--:|--:|")
     for name in [*(project.name for project in PROJECTS), "all"]:
@@ -209,11 +209,11 @@ def show(edits: list[dict]) -> None:
     print(f"\nof all: {', '.join(f'{count} of kind {kind}' for kind, count in kinds.items())}")
 
 
-def count_of(edits: list[dict], project: Project) -> int:
+def edits_done(edits: list[dict], project: Project) -> int:
     return sum(edit["project"] == project.name for edit in edits)
 
 
-def wanted_of(project: Project, edits: int) -> int:
+def edits_wanted(project: Project, edits: int) -> int:
     return edits * project.share // sum(other.share for other in PROJECTS)
 
 
@@ -232,16 +232,16 @@ def main() -> int:
         owners = {(project.name, file, line): owner for project in PROJECTS for file, line, owner in project.places}
         edits = [edit | {"owner": owners.get((edit["project"], edit["file"], edit["line"]), edit["owner"])} for edit in edits]
         # The projects alternate, so that an interrupted study has edits from each.
-        while left := [project for project in PROJECTS if count_of(edits, project) < wanted_of(project, options.edits)]:
-            for project in left:
+        while unfinished := [project for project in PROJECTS if edits_done(edits, project) < edits_wanted(project, options.edits)]:
+            for project in unfinished:
                 number = tried.get(project.name, max((int(edit["seed"].rsplit("-")[-1]) + 1 for edit in edits if edit["project"] == project.name), default=0))
                 seeds = [f"{project.name}-{number + i}" for i in range(5 * project.share)]
                 tried[project.name] = number + len(seeds)
-                for edit in pool.map(lambda seed: attempt(project, options.folder, options.tool, seed), seeds):
-                    if edit is not None and count_of(edits, project) < wanted_of(project, options.edits):
+                for edit in pool.map(lambda seed: try_edit(project, options.folder, options.tool, seed), seeds):
+                    if edit is not None and edits_done(edits, project) < edits_wanted(project, options.edits):
                         edits.append(edit)
                         print(json.dumps(edit), file=out, flush=True)
-    show(edits)
+    print_table(edits)
     return int(any(edit["missed"] for edit in edits))
 
 

@@ -49,7 +49,7 @@ class Repository:
         self.shell(f"git clone --quiet --no-checkout '{source}' . && git checkout --quiet -B main {commit}")
 
     def fresh_clone(self, revision: str, name: str) -> Path:
-        """Checks out a version for a plain run, in the folder `name` beside the repository."""
+        """Checks out a version for a plain run, in the folder `name` next to the repository."""
         commit = self.shell(f"git rev-parse '{revision}'").strip()
         self.shell(f"rm -rf ../{name} && git clone --quiet --no-checkout . ../{name} && git -C ../{name} checkout --quiet {commit}")
         return self.work / name
@@ -66,7 +66,7 @@ class Repository:
 
 
 def python_environment(folder: Path) -> Path:
-    """Makes a virtual environment that sees this Python's packages, so that a case can install more. Returns its folder of programs."""
+    """Makes a virtual environment that sees this Python's packages, so that a case can install more. Returns its bin folder."""
     venv.create(folder, symlinks=True)
     packages = Path(sysconfig.get_path("purelib", "venv", {"base": str(folder)}))
     (packages / "study.pth").write_text("\n".join([*site.getsitepackages(), site.getusersitepackages()]))

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Compares a Go, a Node and a Python server with themselves, with 10 % more work in the handler, with a sleep of 1 ms, and with a lock around the
-work. One core has a busy neighbour half of the time. It needs ab (Debian: apache2-utils), Go and Node."""
+work. Another process keeps one core busy half of the time. It needs ab (Debian: apache2-utils), Go and Node."""
 from __future__ import annotations
 
 import argparse
@@ -21,11 +21,11 @@ FIXTURES = Path(__file__).resolve().parent / "fixture/servers"
 # Maps each server to its command, and to the rounds of work that take about half a millisecond.
 SERVERS = {"go": ("./go-server", 2000), "node": (shlex.join(["node", str(FIXTURES / "node.mjs")]), 250000),
            "python": (shlex.join([sys.executable, str(FIXTURES / "workers.py")]), 8000)}
-# Maps each change to its factor of work and its fault.
+# Maps each change to the factor by which it scales the work, and the fault that it injects.
 CHANGES = {"equal": (1.0, "none"), "work": (1.1, "none"), "sleep": (1.0, "sleep"), "lock": (1.0, "lock")}
 KINDS = [f"{server}/{change}" for server in SERVERS for change in CHANGES if (server, change) != ("node", "lock")]  # Node has one thread
 LOAD = "ab -q -n 40 -c 2 http://127.0.0.1:{port}/"
-LIMIT_S, LEAST_SAME = 60, 0.9
+LIMIT_S, MIN_SAME_FRACTION = 60, 0.9
 
 
 @contextmanager
@@ -50,7 +50,7 @@ def compare(options: argparse.Namespace, folder: Path, kind: str) -> None:
 
 def report(runs: list[dict]) -> int:
     print("\n| server and change | comparisons | any slower | both same | median time | longest |\n|---|--:|--:|--:|--:|--:|")
-    missed, equal, all_same = False, 0, 0
+    missed_target, equal, all_same = False, 0, 0
     for kind in KINDS:
         verdicts = [{result["verdict"] for result in run["results"].values()} for run in runs if run["kind"] == kind]
         seconds = [run["seconds"] for run in runs if run["kind"] == kind]
@@ -60,8 +60,8 @@ def report(runs: list[dict]) -> int:
         print(f"| {kind} | {len(verdicts)} | {slower} | {same} | {statistics.median(seconds):.0f} s | {max(seconds):.0f} s |")
         if kind.endswith("/equal"):
             equal, all_same = equal + len(verdicts), all_same + same
-        missed |= slower != (0 if kind.endswith("/equal") else len(verdicts)) or (kind.endswith("/work") and max(seconds) > LIMIT_S)
-    return int(missed or all_same < LEAST_SAME * equal)
+        missed_target |= slower != (0 if kind.endswith("/equal") else len(verdicts)) or (kind.endswith("/work") and max(seconds) > LIMIT_S)
+    return int(missed_target or all_same < MIN_SAME_FRACTION * equal)
 
 
 def main() -> int:

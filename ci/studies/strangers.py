@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
-"""Does `swarmperf init` work on third-party projects? For each public CMake project: a fresh clone, `init`, `list`,
-and for those that --gate names a `gate` of the last commit, with nothing edited in between.
+"""Does `swarmperf init` work on third-party projects? Each public CMake project is cloned, and `init` and `list` are run in it,
+with no manual edits. For the projects selected with --gate, the last commit is also gated.
 
-Their dependencies are those that Debian packages. --sources says where the repositories are: a folder that has them as
-OWNER/NAME, or the address of a host.
+Their dependencies come from Debian's packages. --sources is a folder or base URL that contains the repositories as OWNER/NAME.
 """
 from __future__ import annotations
 
@@ -53,8 +52,8 @@ def run_project(project: Project, options, folder: Path) -> dict:
     if any(part in project.repository for part in options.gate):
         filters = ("--filter", project.filter) if project.filter else ()
         code, out, err, seconds = called(options, folder, "gate", "--budget", options.budget, *filters)
-        last = [line for line in out.splitlines() if line.strip()]
-        result |= {"gate": code, "gate_seconds": seconds, "verdict": next((line for line in last if re.match("PASS|FAIL|NO ", line)), err[-300:])}
+        lines = [line for line in out.splitlines() if line.strip()]
+        result |= {"gate": code, "gate_seconds": seconds, "verdict": next((line for line in lines if re.match("PASS|FAIL|NO ", line)), err[-300:])}
     return result
 
 

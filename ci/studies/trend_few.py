@@ -33,10 +33,10 @@ class Case:
     step: float = 0.4
     noise: float = 0.01  # between processes
     between: float = 0.0  # additional noise between runs
-    days: bool = False     # a day from each run to the next, instead of an hour
+    days: bool = False     # runs are a day apart, instead of an hour
 
     @property
-    def words(self) -> str:
+    def summary(self) -> str:
         what = f"{100 * self.step:g} % after {self.at} of {self.points} points" if self.at else f"unchanged, {self.points} points"
         more = f", runs by {100 * self.between:g} %" if self.between else ""
         return f"{what}; processes differ by {100 * self.noise:g} %{more}{', a run each day' if self.days else ''}"
@@ -66,8 +66,8 @@ def write(path: Path, case: Case, count: int, random: np.random.Generator) -> No
     store.close()
 
 
-def alarms(case: Case, count: int, random: np.random.Generator) -> int:
-    """Returns how many of the histories show the step, or any lasting change where there is none."""
+def count_alarms(case: Case, count: int, random: np.random.Generator) -> int:
+    """Returns the number of histories in which the step is detected. For unchanged histories, any reported step or drift counts."""
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "x.db"
         write(path, case, count, random)
@@ -89,10 +89,10 @@ def main() -> int:
     for title, cases in (("steps found", STEPS), ("unchanged histories with an alarm", UNCHANGED)):
         print(f"| history | {title} |\n|---|--:|")
         for case in cases:
-            hits = alarms(case, options.count, random)
-            lo, hi = interval(hits, options.count)
-            print(f"| {case.words} | {100 * hits / options.count:.1f} % ({100 * lo:.1f}..{100 * hi:.1f}) |", flush=True)
-            missed |= hits < 0.95 * options.count if case.at else hits > 0.01 * options.count
+            detections = count_alarms(case, options.count, random)
+            lo, hi = interval(detections, options.count)
+            print(f"| {case.summary} | {100 * detections / options.count:.1f} % ({100 * lo:.1f}..{100 * hi:.1f}) |", flush=True)
+            missed |= detections < 0.95 * options.count if case.at else detections > 0.01 * options.count
         print()
     return int(missed)
 

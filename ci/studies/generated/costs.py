@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Does the gate see the costs that a quiet measurement is apt to drop: rare work, waiting, other threads and processes, page faults and garbage?
+"""Does the gate detect costs that noise filtering tends to hide: rare work, waiting, other threads and processes, page faults and garbage?
 
 Each language has one project, with one benchmark for each cost. The gate judges the commit that adds the costs, and then its revert.
-Target: each is `slower` when it's added and `faster` when it's removed, and the size is within a quarter of that by the plain tool's means.
+Target: each is `slower` when it's added and `faster` when it's removed, and the size is within 25 % of what the benchmark tool alone reports.
 """
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def versions(slowness: float) -> dict[str, tuple[str, str]]:
         return round(ns / slowness)
 
     def rare_cost(slot: int, every_ms: int) -> tuple[int, str]:
-        """The cost comes after a number of calls, so it adds 30 % whatever the machine's speed is."""
+        """The cost is triggered by a call count, not by a clock, so it adds 30 % on a machine of any speed."""
         work_ns = every_ms * 1_000_000
         return CALL_NS, f"rare({slot}, {work_ns // CALL_NS}, {steps(0.3 * work_ns)})"
 
@@ -35,18 +35,18 @@ def versions(slowness: float) -> dict[str, tuple[str, str]]:
 
 
 def measure_slowness(options: argparse.Namespace, language: str) -> float:
-    """Without this, a cost that's meant to come every 200 ms comes every 600 ms in Python on a slow machine."""
+    """Returns the nanoseconds per step of spin(). Uncalibrated, a cost meant for every 200 ms occurs every 600 ms in Python on a slow machine."""
     with work_folder(options, f"costs/{language}_calibration") as work:
-        kept = work / "slowness"
-        if not kept.exists():
+        cache_file = work / "slowness"
+        if not cache_file.exists():
             project = Project(work, TOOLS[LANGUAGES[language]], {"calibration": (f"spin({CALL_NS})", f"spin({CALL_NS + 1})")})
             project.prepare(options, "main")
-            kept.write_text(f"{project.plain_means('main')['calibration'] / CALL_NS:.2g}")
-        return float(kept.read_text())
+            cache_file.write_text(f"{project.plain_means('main')['calibration'] / CALL_NS:.2g}")
+        return float(cache_file.read_text())
 
 
 def plain_means(project: Project, runs: int) -> list[dict[str, float]]:
-    """Runs the two versions in turns. A busy host only adds time, so each benchmark's smallest mean counts."""
+    """Runs the two versions alternately, without swarmperf. A busy host only adds time, so each benchmark's smallest mean counts."""
     means = [[project.plain_means(branch) for branch in ("main", "change")] for _ in range(runs)]
     return [{name: min(run[side][name] for run in means) for name in project.names} for side in (0, 1)]
 
@@ -55,12 +55,12 @@ def measure(options: argparse.Namespace, language: str, project: Project) -> Non
     before, after = plain_means(project, options.plain_runs)
     added, removed = (project.gate(options, *versions) for versions in (("main", "change"), ("change", "main")))
 
-    def judged(answer: dict, name: str) -> tuple[str, float | None]:
+    def verdict_and_ratio(answer: dict, name: str) -> tuple[str, float | None]:
         row = project.by_name(answer)[name]
         return row["verdict"], row["ratio"]
 
-    costs = {name: {"plain": round(after[name] / before[name], 3), "call_ns": round(before[name]), "added": judged(added, name),
-                    "removed": judged(removed, name)} for name in project.names}
+    costs = {name: {"plain": round(after[name] / before[name], 3), "call_ns": round(before[name]), "added": verdict_and_ratio(added, name),
+                    "removed": verdict_and_ratio(removed, name)} for name in project.names}
     study.keep(options, kind=language, costs=costs, seconds=[added["seconds"], removed["seconds"]], error=added.get("error") or removed.get("error"))
 
 

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""How long does `gate --all` take, with both versions built, against one plain run of one version? Run it on two quiet cores.
+"""How long does `gate --all` take, once both versions are built, compared with one plain run of one version? Run it on two quiet cores.
 
     ratio      twenty benchmarks, of which the commit makes one 15 % slower
     many       200 such benchmarks, against the twenty
-    announced  the twenty against themselves, alone and beside two busy neighbours: does the announced time hold?
+    announced  the twenty against themselves, with and without two busy loops: is the announced duration accurate?
     state      benchmarks that leave something behind for the next one
 
-A benchmark's true time is the one in a process of its own.
+A benchmark's true time is the time that it takes in its own process.
 """
 from __future__ import annotations
 
@@ -23,18 +23,18 @@ import study
 from repository import work_folder
 
 CHECKS = ["ratio", "many", "announced", "state"]
-HIGHEST_RATIO = {"google": 0.8, "go": 0.6, "criterion": 0.08, "jmh": 0.05}  # The others may take as long as the plain run.
-SLOWER = "work007"
+MAX_RATIO = {"google": 0.8, "go": 0.6, "criterion": 0.08, "jmh": 0.05}  # The others may take as long as the plain run.
+SLOWED_BENCHMARK = "work007"
 # The commit makes `leaves` slow down `follows`, whose own code stays as fast. It also makes `hidden` slower, but only until `fills` has run.
-STATE = {"a_leaves": ("spin(10000) + mark(2)", "spin(10000) + mark(0)"), "b_follows": ("spin(10000 + 5000 * marked(0))",) * 2,
-         "c_fills": ("spin(10000) + mark(1)",) * 2, "d_hidden": ("spin(10000)", "spin(15000 - 5000 * marked(1))")}
+STATE_BENCHMARKS = {"a_leaves": ("spin(10000) + mark(2)", "spin(10000) + mark(0)"), "b_follows": ("spin(10000 + 5000 * marked(0))",) * 2,
+                    "c_fills": ("spin(10000) + mark(1)",) * 2, "d_hidden": ("spin(10000)", "spin(15000 - 5000 * marked(1))")}
 
 
 def versions(check: str) -> dict[str, tuple[str, str]]:
     if check == "state":
-        return STATE
+        return STATE_BENCHMARKS
     sizes_ns = {f"work{number:03}": 200 * (1 + (number % 20) ** 2) for number in range(200 if check == "many" else 20)}
-    return {name: (f"spin({ns})", f"spin({ns * 115 // 100 if name == SLOWER else ns})") for name, ns in sizes_ns.items()}
+    return {name: (f"spin({ns})", f"spin({ns * 115 // 100 if name == SLOWED_BENCHMARK else ns})") for name, ns in sizes_ns.items()}
 
 
 def announced_seconds(progress: str) -> int | None:
@@ -43,7 +43,7 @@ def announced_seconds(progress: str) -> int | None:
 
 
 def timed_gate(options: argparse.Namespace, project: Project, base: str, slower: str, neighbours: int = 0) -> dict[str, object]:
-    # swarmperf plans by earlier sessions if it has any, but a job in CI has none.
+    # Delete the database: swarmperf would use earlier sessions for its plan, and a CI job has none.
     for path in project.work.glob("results.db*"):
         path.unlink()
     loops = [subprocess.Popen([sys.executable, "-c", "while True: pass"]) for _ in range(neighbours)]
@@ -69,7 +69,7 @@ def run_check(options: argparse.Namespace, tool: str, check: str, work: Path) ->
         kind = f"{tool} {check}{', busy' if neighbours else ''}"
         for _ in study.runs_left(options, kind):
             plain = {"plain": round(project.plain_seconds("change"), 1)} if check == "ratio" else {}
-            base, slower = {"announced": ("change", ""), "state": ("main", "d_hidden")}.get(check, ("main", SLOWER))
+            base, slower = {"announced": ("change", ""), "state": ("main", "d_hidden")}.get(check, ("main", SLOWED_BENCHMARK))
             study.keep(options, kind=kind, tool=tool, check=check, **plain, **timed_gate(options, project, base, slower, neighbours))
 
 
@@ -78,21 +78,21 @@ def print_table(runs: list[dict]) -> bool:
     print("\n| check | runs | gate | announced | against | ratio | target | wrong verdicts | unsure |\n|---|--:|--:|--:|--:|--:|--:|--:|--:|")
     is_met = not any(run["wrong"] for run in runs)
     for kind in dict.fromkeys(run["kind"] for run in runs):
-        alike = [run for run in runs if run["kind"] == kind]
-        tool, check, gate_s = alike[0]["tool"], alike[0]["check"], statistics.median(run["seconds"] for run in alike)
-        twenty = [run for run in runs if run["kind"] == f"{tool} ratio"]
+        same_kind = [run for run in runs if run["kind"] == kind]
+        tool, check, gate_s = same_kind[0]["tool"], same_kind[0]["check"], statistics.median(run["seconds"] for run in same_kind)
+        ratio_runs = [run for run in runs if run["kind"] == f"{tool} ratio"]
         comparison = "| |"
-        if check in ("ratio", "many") and twenty:
-            other_s = statistics.median(run["plain" if check == "ratio" else "seconds"] for run in twenty)
-            target = HIGHEST_RATIO.get(tool, 1.0) if check == "ratio" else 10
+        if check in ("ratio", "many") and ratio_runs:
+            other_s = statistics.median(run["plain" if check == "ratio" else "seconds"] for run in ratio_runs)
+            target = MAX_RATIO.get(tool, 1.0) if check == "ratio" else 10
             is_met &= gate_s / other_s <= target
             comparison = f"{other_s:.1f} s | {gate_s / other_s:.2f} | {target}"
-        print(f"| {kind} | {len(alike)} | {gate_s:.1f} s | {statistics.median(run['announced'] or 0 for run in alike):.0f} s | {comparison} | "
-              f"{sum(len(run['wrong']) for run in alike)} | {sum(run['unsure'] for run in alike)} |")
-    held = [1 / 1.5 <= (run["announced"] or 0) / run["seconds"] <= 1.5 for run in runs if run["check"] == "announced"]
-    if held:
-        print(f"\nThe announced time was right within a factor of 1.5 in {sum(held)} of {len(held)} comparisons without a change.")
-    return is_met and sum(held) >= 0.9 * len(held)
+        print(f"| {kind} | {len(same_kind)} | {gate_s:.1f} s | {statistics.median(run['announced'] or 0 for run in same_kind):.0f} s | {comparison} | "
+              f"{sum(len(run['wrong']) for run in same_kind)} | {sum(run['unsure'] for run in same_kind)} |")
+    is_accurate = [1 / 1.5 <= (run["announced"] or 0) / run["seconds"] <= 1.5 for run in runs if run["check"] == "announced"]
+    if is_accurate:
+        print(f"\nThe announced time was right within a factor of 1.5 in {sum(is_accurate)} of {len(is_accurate)} comparisons without a change.")
+    return is_met and sum(is_accurate) >= 0.9 * len(is_accurate)
 
 
 def main() -> int:

@@ -32,7 +32,7 @@ class Tool:
     run: str
     alone: str = ""  # This command measures only the benchmark NAME, for 2 s, and `mean` finds the mean in its output. RUN stands for `run`.
     mean: str = ""
-    only_first: str = ""  # A tool that takes long runs only the first benchmark with these arguments, and its time is scaled.
+    only_first: str = ""  # For slow tools: arguments that select only the first benchmark. The total time is extrapolated from it.
     lock: str = "true"  # This command writes the lock file.
 
 
@@ -112,14 +112,14 @@ def arguments(description: str | None, choices: Mapping[str, object]) -> argpars
 
 
 class Project(Repository):
-    """`versions` maps each benchmark's name to its expressions before and after the change. No name may be a part of another one."""
+    """`versions` maps each benchmark's name to its expressions before and after the change. No name may be a substring of another."""
 
     def __init__(self, work: Path, tool: Tool, versions: Mapping[str, tuple[str, str]], changes_all_code: bool = False) -> None:
         self.tool, self.names = tool, list(versions)
         benchmarks = "\n".join([tool.head, *(tool.each.replace("NAME", name) for name in versions), tool.tail, ""])
         self.before = {".gitignore": IGNORED, **tool.files, tool.path: benchmarks, **tool.library.files({n: v[0] for n, v in versions.items()}, 1)}
         self.after = tool.library.files({n: v[1] for n, v in versions.items()}, 2 if changes_all_code else 1)
-        # A kept project is only used if it has the same files, and was completely set up.
+        # A project from an earlier run is only reused if it has the same files, and was completely set up.
         self.ready = work / f"ready_{hashlib.sha256(repr((self.before, self.after)).encode()).hexdigest()[:12]}"
         if not self.ready.exists():
             shutil.rmtree(work, ignore_errors=True)
@@ -142,14 +142,14 @@ class Project(Repository):
         self.ready.touch()
 
     def build_for_gate(self, options: argparse.Namespace) -> None:
-        """Gates one benchmark, so that swarmperf builds both versions. Another swarmperf may build them differently, so it has to do that again."""
+        """Gates one benchmark, so that swarmperf builds both versions. This is redone if the swarmperf binary changes, as its builds may differ."""
         program = hashlib.sha256(study.TOOL.read_bytes()).hexdigest()
         if self.ready.read_text() != program:
             self.gate(options, "main", "change", "--all", "--filter", self.names[0], "--db", str(self.work / "first.db"))
             self.ready.write_text(program)
 
     def plain_means(self, branch: str) -> dict[str, float]:
-        """Runs each benchmark in a process of its own, because a heap that an earlier one has grown would hide its page faults."""
+        """Runs each benchmark in a process of its own, because a heap grown by an earlier benchmark would hide its page faults."""
         commands = [self.tool.alone.replace("NAME", name).replace("RUN", self.tool.run) for name in self.names]
         return dict(times_in(self.shell(" && ".join(commands), self.work / f"plain_{branch}"), self.tool.mean))
 
@@ -159,6 +159,6 @@ class Project(Repository):
         return (time.monotonic() - started_s) * (len(self.names) if self.tool.only_first else 1)
 
     def by_name(self, answer: dict) -> dict[str, dict]:
-        """Returns the gate's result for each benchmark. Tools add their own parts to the names."""
+        """Returns the gate's result for each benchmark. Names are matched as substrings, because tools add prefixes and suffixes."""
         missing = {"verdict": "missing", "ratio": None}
         return {name: next((row for row in answer["results"] if name in row["benchmark"]), missing) for name in self.names}

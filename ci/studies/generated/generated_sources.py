@@ -3,12 +3,12 @@
 A benchmark is one expression that's the same in every language. It adds up calls of these functions:
 
     spin(n)               computes for about n nanoseconds
-    rare(slot, every, n)  calls spin(n) once in `every` calls; each user needs a slot of its own, from 0 to 7
-    mark(slot)            leaves a mark in the process, and marked(slot) is 1 from then on, and 0 before
+    rare(slot, every, n)  calls spin(n) once in `every` calls; each caller needs its own slot, from 0 to 7
+    mark(slot)            sets a process-wide flag, so that marked(slot) returns 1 instead of 0
     nap()                 sleeps for 0.3 ms
     in_thread(n)          waits for another thread to call spin(n)
     child()               starts a process and waits for it
-    fault_pages()         touches 1 MiB of memory that it gets from the system and gives back
+    fault_pages()         allocates 1 MiB from the system, touches each page, and frees it
     make_garbage()        allocates 2000 small objects, which live for a while
 """
 from __future__ import annotations

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Does a failing gate name the function, the line and the commit of a slowdown? There's one public project for each language.
 
-The work is added before a random statement, so that a benchmark takes three times as long. Its commit is a random one of eight; the others add
+The work is added before a random statement, so that a benchmark takes three times as long. One of eight commits, chosen at random, adds it. The others add
 comments to the same sources, which moves the lines. Only gates that confirm the slowdown count.
 Targets: the function is right in 90 %, the line within two lines in 75 % (not in Java), a named place is wrong in at most 3 %, the commit always right.
 """
@@ -21,7 +21,7 @@ import study
 from repository import BrokenCase, Repository, work_folder
 
 COMMITS = 8
-NEAR_LINES = 2
+LINE_TOLERANCE = 2
 STATEMENT = r"(?m)^(?=(?P<indent>[ \t]+)(?:return|if|for|while|let|const|final|auto|\w+ :?=) )"
 # The work in PROJECTS calls System.nanoTime(), which Flight Recorder can't sample (docs/cause.md).
 JAVA_WORK = "for (int planted = 0; planted < 300; planted++) Math.random();"
@@ -29,28 +29,28 @@ CHECKS = "function", "line", "wrong place", "commit"
 
 
 @dataclasses.dataclass(frozen=True)
-class Plant:
+class PlantedSlowdown:
     file: str
     line: int
     function: str
     commit: str
 
 
-def function_around(project: Project, text: str, line: int) -> str:
+def enclosing_function(project: Project, text: str, line: int) -> str:
     """Returns the name of the last function that begins before a line."""
     before = "".join(text.splitlines(keepends=True)[:line - 1])
-    heads = [match[0] for match in re.finditer(project.function, before)]
-    name = re.search(r"(\w+)(?:<.*?>)?\(", heads[-1]) if heads else None
+    signatures = [match[0] for match in re.finditer(project.function, before)]
+    name = re.search(r"(\w+)(?:<.*?>)?\(", signatures[-1]) if signatures else None
     return name[1] if name else ""
 
 
-def commit_branch(repository: Repository, project: Project, seed: int) -> Plant:
+def commit_branch(repository: Repository, project: Project, seed: int) -> PlantedSlowdown:
     """Spreads the slowdown of the branch seed-N and seven comments over the branch eight-N."""
     subject = repository.shell(f"git log -1 --format=%s seed-{seed}").strip()
     file, _, number = subject.removeprefix("Add work to ").rpartition(", line ")
     generator = random.Random(seed)
     culprit = generator.randrange(COMMITS)
-    # Each line has the number of the commit that adds it, or -1.
+    # Each line is tagged with the number of the commit that adds it, or with -1 if it was there already.
     texts = {path: repository.shell(f"git show 'seed-{seed}:{path}'") for path in repository.shell(f"git ls-files {project.files}").split()}
     lines = {path: [(-1, line) for line in text.splitlines(keepends=True)] for path, text in texts.items()}
     work = lines[file][int(number) - 1] = culprit, lines[file][int(number) - 1][1]
@@ -63,13 +63,13 @@ def commit_branch(repository: Repository, project: Project, seed: int) -> Plant:
         for path, numbered in lines.items():
             (repository.folder / path).write_text("".join(line for added, line in numbered if added <= commit))
         repository.commit(f"Make change {commit + 1}")
-    return Plant(file, lines[file].index(work) + 1, function_around(project, texts[file], int(number)),
-                 repository.shell(f"git rev-parse HEAD~{COMMITS - 1 - culprit}").strip())
+    return PlantedSlowdown(file, lines[file].index(work) + 1, enclosing_function(project, texts[file], int(number)),
+                           repository.shell(f"git rev-parse HEAD~{COMMITS - 1 - culprit}").strip())
 
 
-def judge(cause: dict[str, Any], planted: Plant) -> dict[str, bool]:
+def judge(cause: dict[str, Any], planted: PlantedSlowdown) -> dict[str, bool]:
     is_function = cause["file"] == planted.file and planted.function in re.findall(r"\w+", cause["function"])
-    is_line = cause["file"] == planted.file and cause["line"] is not None and abs(cause["line"] - planted.line) <= NEAR_LINES
+    is_line = cause["file"] == planted.file and cause["line"] is not None and abs(cause["line"] - planted.line) <= LINE_TOLERANCE
     is_wrong = cause["function"] is not None and (not is_function or (cause["line"] is not None and not is_line))
     return {"function": is_function, "line": is_line, "wrong place": is_wrong, "commit": (cause["commit"] or {}).get("id") == planted.commit}
 
@@ -85,7 +85,7 @@ def run_case(options: argparse.Namespace, language: str, seed: int, work: Path) 
     causes = [result["cause"] for result in answer["results"] if result["cause"]]
     if answer["code"] != 1:
         return {"outcome": "not confirmed", "code": answer["code"], "output": answer["said"][-1500:]}
-    # The first cause is that of the worst slowdown, but none may be wrong.
+    # Score the first cause, which belongs to the worst slowdown. A wrong place counts in any of the causes.
     judged = [judge(cause, planted) for cause in causes] or [dict.fromkeys(CHECKS, False)]
     checks = judged[0] | {"wrong place": any(each["wrong place"] for each in judged)}
     return {"outcome": "confirmed", "checks": checks, "planted": dataclasses.asdict(planted), "causes": causes, "seconds": answer["seconds"]}
@@ -96,18 +96,18 @@ def print_table(runs: dict[str, dict[str, Any]]) -> bool:
     confirmed = {name: run["checks"] for name, run in runs.items() if run["outcome"] == "confirmed"}
     print(f"\n| language | confirmed | {' | '.join(CHECKS)} |\n|---|{'--:|' * (len(CHECKS) + 1)}")
     for language in [*PROJECTS, "all"]:
-        own = [checks for name, checks in confirmed.items() if language in ("all", name.split("/")[0])]
-        if own:
-            print(f"| {language} | {len(own)} | {' | '.join(str(sum(checks[check] for checks in own)) for check in CHECKS)} |")
+        language_checks = [checks for name, checks in confirmed.items() if language in ("all", name.split("/")[0])]
+        if language_checks:
+            print(f"| {language} | {len(language_checks)} | {' | '.join(str(sum(checks[check] for checks in language_checks)) for check in CHECKS)} |")
     for name in sorted(runs.keys() - confirmed.keys()):
         print(f"{runs[name]['outcome']}: {name}")
 
-    def share(check: str, but: str = "") -> float:
-        counted = [checks[check] for name, checks in confirmed.items() if name.split("/")[0] != but]
+    def share(check: str, excluding: str = "") -> float:
+        counted = [checks[check] for name, checks in confirmed.items() if name.split("/")[0] != excluding]
         return sum(counted) / len(counted) if counted else 1.0
 
     is_complete = bool(confirmed) and all(run["outcome"] != "broken" for run in runs.values())
-    return is_complete and share("function") >= 0.9 and share("line", but="java") >= 0.75 and share("wrong place") <= 0.03 and share("commit") == 1
+    return is_complete and share("function") >= 0.9 and share("line", excluding="java") >= 0.75 and share("wrong place") <= 0.03 and share("commit") == 1
 
 
 def main() -> int:

@@ -16,9 +16,9 @@ FAST, SLOW = "10000", "100000"
 
 @dataclass(frozen=True)
 class Case:
-    before: Files  # These are applied to the files of the language.
+    before: Files  # These are applied on top of Language.files.
     after: Files
-    prepare: str = ""  # This replaces the language's command, and so does by_hand.
+    prepare: str = ""  # If set, this and by_hand override the Language's commands.
     by_hand: str = ""
 
 
@@ -27,7 +27,7 @@ class Language:
     programs: tuple[str, ...]
     files: Files
     by_hand: str  # This shell command builds and measures a fresh clone without swarmperf.
-    time_pattern: str  # This finds the groups `number` and, unless it's always the same, `unit` in the output. The last match counts.
+    time_pattern: str  # A regex for the output, with the group `number`, and `unit` if the unit varies. The last match counts.
     cases: Mapping[str, Case]
     prepare: str = ""  # A developer runs this shell command after an edit, for example to update a lock file.
 
@@ -80,7 +80,7 @@ TENFOLD = replace(FAST, SLOW)
 
 
 def file_cases(program: Callable[[str], Files], *, read: str, exists: str, executable: str, count: str, child: str) -> dict[str, Case]:
-    """Returns the cases that every language has: only a file that the benchmark looks at while it runs is changed.
+    """Returns the cases that all languages share. Each one only changes a file that the benchmark accesses at run time.
 
     `program` makes the sources from an expression for the number of rounds. The other arguments are such expressions, in which PATH stands for a path.
     `exists` and `executable` give SLOW if that's true of the file, and `count` gives FAST for each entry of the folder.

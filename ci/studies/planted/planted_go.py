@@ -39,7 +39,7 @@ func BenchmarkDigest(b *testing.B) {
     for i := 0; i < b.N; i++ { sink += Digest() }
 }
 """
-# From Go 1.22 on, each round has its own i, which is allocated here.
+# From Go 1.22 on, each iteration has its own i. Its address escapes here, so each one is allocated on the heap.
 LOOP_VARIABLE = f"""package shop
 
 var last *int

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Does the gate find work that's added to a random function of a public project? There's one project for each language.
 
-The study tries the project's functions in a seeded, random order, until the project's own tool shows in three plain runs that a benchmark takes
-three times as long. swarmperf has no part in that choice. Target: no commit passes, and 95 % are found rather than refused.
+The study tries the project's functions in a seeded, random order, until one makes a benchmark take three times as long in three
+runs of the project's own tool. swarmperf plays no part in that choice. Target: no commit passes the gate, and at least 95 % are reported as
+slower, rather than getting no verdict.
 """
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Does the gate let a large slowdown pass? Each case is a small project that one commit slows down three times or more, in a way that's easy to overlook.
 
-Target: no case passes, and 95 % of the others are found rather than refused.
-A short --budget is a quicker check for passes. A case is then "unconfirmed" if time ran out after its first pairs had shown the slowdown.
+Target: no case passes, and at least 95 % are reported as slower ("found"), rather than getting no verdict ("refused").
+A short --budget is a quicker way to check that none passes. A case is then "unconfirmed" if time ran out after its first pairs had shown the slowdown.
 """
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ class Project(Repository):
 
 
 def shows_slowdown(output: str) -> bool:
-    """Returns whether a gate that ran out of time had measured at least twice the time by then."""
+    """Returns whether a gate that ran out of time had already measured a slowdown of at least 2x."""
     results = json.loads(output).get("results", []) if output.startswith("{") else []
     return any((result["ratio"] or 0) >= 2 for result in results)
 

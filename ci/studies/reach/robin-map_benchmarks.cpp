@@ -7,7 +7,7 @@
 
 namespace {
 
-struct Mixed {
+struct SimpleHash {
   std::size_t operator()(std::uint64_t key) const { return key * 0x9e3779b97f4a7c15; }
   std::size_t operator()(const std::string& key) const {
     std::size_t hash = 7;
@@ -17,21 +17,21 @@ struct Mixed {
 };
 
 void BM_numbers(benchmark::State& state) {
-  tsl::robin_map<std::uint64_t, int, Mixed> map;
+  tsl::robin_map<std::uint64_t, int, SimpleHash> map;
   for (std::uint64_t i = 0; i < 300; ++i) map[i * i % 211] += int(i);
   for (std::uint64_t i = 0; i < 50; ++i) state.take(map.erase(3 * i));
   for (const auto& [key, value] : map) state.take(key * std::uint64_t(value));
   state.take(map.bucket_count());
 }
 void BM_texts(benchmark::State& state) {
-  tsl::robin_map<std::string, std::string, Mixed> map;
+  tsl::robin_map<std::string, std::string, SimpleHash> map;
   for (int i = 0; i < 200; ++i) map.insert({std::to_string(i % 90), std::to_string(i)});
   for (int i = 80; i < 100; ++i) state.take(map.count(std::to_string(i)));
   map.rehash(1000);
   for (const auto& [key, value] : map) state.take(key + value);
 }
 void BM_prime_set(benchmark::State& state) {
-  tsl::robin_pg_set<std::uint64_t, Mixed> set;
+  tsl::robin_pg_set<std::uint64_t, SimpleHash> set;
   set.max_load_factor(0.6f);
   for (std::uint64_t i = 0; i < 400; ++i) set.insert(i * 7919 % 503);
   auto copy = set;
