@@ -91,14 +91,14 @@ TEST(ColumnSums, AgreeWithDouble) {
   });
 }
 
-auto biased(Activation activation) {
+auto with_bias_added(Activation activation) {
   return [activation](Isa isa, const float* x, std::size_t n) {
     return written(n, [&](float* y) { bias_activation[isa](x, halves(), y, 1, n, n, activation); });
   };
 }
 
 // The input is either the gradient or the activations that it's computed from. The other operand is filled with 0.5.
-auto gradient_in(Activation activation) {
+auto with_input_as_gradient(Activation activation) {
   return [activation](Isa isa, const float* x, std::size_t n) {
     return written(n, [&](float* y) {
       std::copy_n(x, n, y);
@@ -107,24 +107,27 @@ auto gradient_in(Activation activation) {
   };
 }
 
-auto values_in(Activation activation) {
+auto with_input_as_activations(Activation activation) {
   return [activation](Isa isa, const float* x, std::size_t n) {
     return written(n, [&](float* y) { activation_gradient[isa](x, y, n, activation); });
   };
 }
 
 const Case cases[] = {
-    {"bias", biased(Activation::identity), each([](double x) { return x + 0.5; })},
-    {"bias, relu", biased(Activation::relu), each([](double x) { return activated(x + 0.5, Activation::relu); })},
-    {"bias, sigmoid", biased(Activation::sigmoid),
+    {"bias", with_bias_added(Activation::identity), each([](double x) { return x + 0.5; })},
+    {"bias, relu", with_bias_added(Activation::relu),
+     each([](double x) { return activated(x + 0.5, Activation::relu); })},
+    {"bias, sigmoid", with_bias_added(Activation::sigmoid),
      each([](double x) { return activated(x + 0.5, Activation::sigmoid); })},
-    {"bias, tanh", biased(Activation::tanh), each([](double x) { return std::tanh(x + 0.5); })},
-    {"gradient of relu", gradient_in(Activation::relu), each([](double g) { return g; })},
-    {"gradient of sigmoid", gradient_in(Activation::sigmoid), each([](double g) { return g * 0.25; })},
-    {"gradient of tanh", gradient_in(Activation::tanh), each([](double g) { return g * 0.75; })},
-    {"relu's values", values_in(Activation::relu), each([](double y) { return y > 0 ? 0.5 : 0; })},
-    {"sigmoid's values", values_in(Activation::sigmoid), each([](double y) { return 0.5 * (y * (1 - y)); })},
-    {"tanh's values", values_in(Activation::tanh), each([](double y) { return 0.5 * ((1 - y) * (1 + y)); })},
+    {"bias, tanh", with_bias_added(Activation::tanh), each([](double x) { return std::tanh(x + 0.5); })},
+    {"gradient of relu", with_input_as_gradient(Activation::relu), each([](double g) { return g; })},
+    {"gradient of sigmoid", with_input_as_gradient(Activation::sigmoid), each([](double g) { return g * 0.25; })},
+    {"gradient of tanh", with_input_as_gradient(Activation::tanh), each([](double g) { return g * 0.75; })},
+    {"relu's values", with_input_as_activations(Activation::relu), each([](double y) { return y > 0 ? 0.5 : 0; })},
+    {"sigmoid's values", with_input_as_activations(Activation::sigmoid),
+     each([](double y) { return 0.5 * (y * (1 - y)); })},
+    {"tanh's values", with_input_as_activations(Activation::tanh),
+     each([](double y) { return 0.5 * ((1 - y) * (1 + y)); })},
     {"column sums",
      [](Isa isa, const float* x, std::size_t n) {
        return written(n, [&](float* y) { column_sums[isa](x, y, 1, n, n); });

@@ -32,10 +32,10 @@ TEST(Optimisers, AxpyMomentumAndAdamAgreeWithDouble) {
       const Adam settings = {.rate = 0.01f, .step = 3};
       adam_step[isa](settings, g.data(), m.data(), v.data(), w.data(), n);
       for (std::size_t i = 0; i < n; ++i) {
-        const double b1 = settings.b1, b2 = settings.b2, mm = b1 * m0[i] + (1 - b1) * g[i],
-                     vv = b2 * v0[i] + (1 - b2) * g[i] * g[i];
-        const double want =
-            w0[i] - settings.rate * (mm / (1 - b1 * b1 * b1)) / (std::sqrt(vv / (1 - b2 * b2 * b2)) + settings.epsilon);
+        const double b1 = settings.b1, b2 = settings.b2, first_moment = b1 * m0[i] + (1 - b1) * g[i],
+                     second_moment = b2 * v0[i] + (1 - b2) * g[i] * g[i];
+        const double want = w0[i] - settings.rate * (first_moment / (1 - b1 * b1 * b1)) /
+                                        (std::sqrt(second_moment / (1 - b2 * b2 * b2)) + settings.epsilon);
         ASSERT_NEAR(w[i], want, 1e-4 * std::abs(want - w0[i]) + 2e-7) << n << " " << i;
       }
       EXPECT_EQ(v[n], v0[n]);

@@ -16,12 +16,12 @@ TEST(Softmax, AgreesWithDoubleAndHandlesTheExtremes) {
       softmax[isa](x.data(), y.data(), 2, columns);
       EXPECT_EQ(y[2 * columns], 42.0f);
       for (std::size_t r = 0; r < 2; ++r) {
-        double total = 0, top = -1e9;
-        for (std::size_t c = 0; c < columns; ++c) top = std::max(top, double(x[r * columns + c]));
-        for (std::size_t c = 0; c < columns; ++c) total += std::exp(x[r * columns + c] - top);
+        double total = 0, max_value = -1e9;
+        for (std::size_t c = 0; c < columns; ++c) max_value = std::max(max_value, double(x[r * columns + c]));
+        for (std::size_t c = 0; c < columns; ++c) total += std::exp(x[r * columns + c] - max_value);
         for (std::size_t c = 0; c < columns; ++c) {
-          const double want = std::exp(x[r * columns + c] - top) / total;
-          const double ulps = 4 + double(columns) / 64 + (top - x[r * columns + c]);
+          const double want = std::exp(x[r * columns + c] - max_value) / total;
+          const double ulps = 4 + double(columns) / 64 + (max_value - x[r * columns + c]);
           ASSERT_LE(relative(y[r * columns + c], want), ulps * 0x1p-23) << columns << " " << c;
         }
       }
@@ -43,17 +43,17 @@ TEST(Softmax, GradientAgreesWithFiniteDifferences) {
   for_each_isa([](Isa isa) {
     for (const std::size_t n : Sizes{1, 2, 10, 17, 37}) {
       const auto x = random_floats(n, 1, -2, 2), weight = random_floats(n, 2);
-      const auto weighted = [&](std::size_t moved, double by) {  // the sum of weight * softmax(x)
+      const auto weighted_sum = [&](std::size_t perturbed, double delta) {  // the sum of weight * softmax(x)
         double total = 0, result = 0;
-        for (std::size_t i = 0; i < n; ++i) total += std::exp(x[i] + (i == moved ? by : 0));
-        for (std::size_t i = 0; i < n; ++i) result += weight[i] * std::exp(x[i] + (i == moved ? by : 0)) / total;
+        for (std::size_t i = 0; i < n; ++i) total += std::exp(x[i] + (i == perturbed ? delta : 0));
+        for (std::size_t i = 0; i < n; ++i) result += weight[i] * std::exp(x[i] + (i == perturbed ? delta : 0)) / total;
         return result;
       };
       std::vector<float> y(n), g = weight;
       softmax[isa](x.data(), y.data(), 1, n);
       softmax_gradient[isa](y.data(), g.data(), 1, n);
       for (std::size_t i = 0; i < n; ++i) {
-        EXPECT_NEAR(g[i], (weighted(i, 1e-5) - weighted(i, -1e-5)) / 2e-5, 1e-6) << n << " " << i;
+        EXPECT_NEAR(g[i], (weighted_sum(i, 1e-5) - weighted_sum(i, -1e-5)) / 2e-5, 1e-6) << n << " " << i;
       }
     }
   });
@@ -73,8 +73,8 @@ TEST(Softmax, NarrowRowsAndTheirGradientsAgreeWithDouble) {
       for (const std::size_t rows : {1, 4, 5, 16, 19, 37}) {
         auto x = random_floats(rows * columns + 1, 1, -20, 20);
         x[rows * columns] = 42.0f;
-        const std::size_t broken = rows / 2;  // a row of NaN must not affect the others
-        std::fill_n(x.begin() + std::ptrdiff_t(broken * columns), columns, std::numeric_limits<float>::quiet_NaN());
+        const std::size_t nan_row = rows / 2;  // a row of NaN must not affect the others
+        std::fill_n(x.begin() + std::ptrdiff_t(nan_row * columns), columns, std::numeric_limits<float>::quiet_NaN());
         auto y = x;
         softmax[isa](y.data(), y.data(), rows, columns);
         auto g = random_floats(rows * columns + 1, 2);
@@ -84,17 +84,17 @@ TEST(Softmax, NarrowRowsAndTheirGradientsAgreeWithDouble) {
         ASSERT_EQ(g[rows * columns], before[rows * columns]);
         for (std::size_t r = 0; r < rows; ++r) {
           const std::size_t at = r * columns;
-          double total = 0, inner = 0, top = -1e9;
-          for (std::size_t c = at; c < at + columns; ++c) top = std::max(top, double(x[c]));
-          for (std::size_t c = at; c < at + columns; ++c) total += std::exp(x[c] - top);
+          double total = 0, inner = 0, max_value = -1e9;
+          for (std::size_t c = at; c < at + columns; ++c) max_value = std::max(max_value, double(x[c]));
+          for (std::size_t c = at; c < at + columns; ++c) total += std::exp(x[c] - max_value);
           for (std::size_t c = at; c < at + columns; ++c) inner += double(y[c]) * before[c];
           for (std::size_t c = at; c < at + columns; ++c) {
-            if (r == broken) {
+            if (r == nan_row) {
               ASSERT_TRUE(std::isnan(y[c]) && std::isnan(g[c])) << columns << " " << rows;
               continue;
             }
-            const double ulps = 4 + double(columns) / 64 + (top - x[c]);
-            ASSERT_LE(relative(y[c], std::exp(x[c] - top) / total), ulps * 0x1p-23) << columns << " " << rows;
+            const double ulps = 4 + double(columns) / 64 + (max_value - x[c]);
+            ASSERT_LE(relative(y[c], std::exp(x[c] - max_value) / total), ulps * 0x1p-23) << columns << " " << rows;
             ASSERT_NEAR(g[c], y[c] * (before[c] - inner), 1e-6 * y[c]) << columns << " " << rows;
           }
         }
@@ -104,9 +104,9 @@ TEST(Softmax, NarrowRowsAndTheirGradientsAgreeWithDouble) {
 }
 
 Doubles softmax_of(const Doubles& x) {
-  const double top = greatest(x);
+  const double max_value = greatest(x);
   Doubles y(x.size());
-  for (std::size_t i = 0; i < x.size(); ++i) y[i] = std::exp(x[i] - top);
+  for (std::size_t i = 0; i < x.size(); ++i) y[i] = std::exp(x[i] - max_value);
   const double sum = total(y);
   for (double& v : y) v /= sum;
   return y;
