@@ -1,5 +1,5 @@
-// Benchmarks matrix products of sizes that the tuner hasn't seen, with the thread count that it chooses, and with a
-// fixed count of `against` (impl=fixed). One operation is one product of each size. The tuner calibrates itself during
+// Benchmarks matrix products of sizes that the tuner hasn't seen, using the thread count that it chooses. impl=fixed
+// always uses `against` threads instead. One operation is one product of each size. The tuner calibrates itself during
 // setup. model_error is the error of its models on held-out shapes.
 #include <algorithm>
 #include <cmath>
@@ -19,12 +19,15 @@ using namespace bench;
 using kernels::Buffer;
 using workloads::tuning::Shape, workloads::tuning::TunedGemm;
 
-constexpr std::size_t side_max = 1024;
+constexpr std::size_t max_matrix_side = 1024;
 constexpr Shape unseen_shapes[] = {{20, 20, 20},    {48, 48, 48},    {100, 100, 100}, {200, 200, 200},
                                    {400, 400, 400}, {700, 700, 700}, {8, 500, 500}};
 
-struct Products {
-  Products() : a(side_max * side_max, 0), b(side_max * side_max, 1), c(side_max * side_max, 2) {
+struct ProductBuffers {
+  ProductBuffers()
+      : a(max_matrix_side * max_matrix_side, 0),
+        b(max_matrix_side * max_matrix_side, 1),
+        c(max_matrix_side * max_matrix_side, 2) {
     a.randomise(1), b.randomise(2);
   }
   template <class Multiply>
@@ -56,7 +59,7 @@ struct Products {
 
 template <class Multiply>
 auto products_case(Multiply multiply) {
-  auto products = std::make_shared<Products>();
+  auto products = std::make_shared<ProductBuffers>();
   return op([=] {
            for (const Shape& shape : unseen_shapes) products->run(shape, multiply);
          })
@@ -87,12 +90,12 @@ BENCH({.name = "core/tuning",
        .impl = "fixed",
        .make = [](const Params& p) -> std::unique_ptr<Work> {
          auto team = std::make_shared<kernels::Team>(2);
-         return products_case([team, shared = p["against"] > 1](const kernels::Gemm& g) {
-           shared ? kernels::gemm(g, *team) : kernels::gemm(g);
+         return products_case([team, is_parallel = p["against"] > 1](const kernels::Gemm& g) {
+           is_parallel ? kernels::gemm(g, *team) : kernels::gemm(g);
          });
        }});
 
-// The upper bound for any tuner: each product uses the thread count that was faster, by the best of five tries each.
+// The upper bound for any tuner: each product uses whichever thread count had the best time in five tries.
 BENCH({.name = "core/tuning",
        .params = grid("against", {1, 2}),
        .clock = Clock::wall,
@@ -103,7 +106,7 @@ BENCH({.name = "core/tuning",
          const auto multiply = [team, use_team](const kernels::Gemm& g) {
            (*use_team)[g.m * g.n * g.k] ? kernels::gemm(g, *team) : kernels::gemm(g);
          };
-         Products products;
+         ProductBuffers products;
          for (const Shape& shape : unseen_shapes) {
            std::uint64_t min_ns[2] = {UINT64_MAX, UINT64_MAX};
            for (int i = 0; i < 10; ++i) {
