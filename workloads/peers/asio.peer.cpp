@@ -1,5 +1,5 @@
-// Asio: each object has a strand, which runs its handlers one at a time, as an agent reads its messages. Questions are
-// answered by handlers, too, because a coroutine would need a frame of its own.
+// The agent benchmarks, implemented with Asio. Each object has a strand, which runs its handlers one at a time, just as
+// an agent reads its messages. Requests also use plain handlers, because a coroutine would have to allocate a frame.
 // Needs: header asio.hpp
 #include <asio/executor_work_guard.hpp>
 #include <asio/io_context.hpp>
@@ -18,17 +18,17 @@ namespace {
 using namespace bench;
 using Strand = asio::strand<asio::io_context::executor_type>;
 
-// The thread that runs the handlers. The main thread waits until they call end().
+// The thread that runs the handlers. The main thread waits until one of them calls finish().
 struct Loop {
   ~Loop() {
     work_guard.reset();
     thread.join();
   }
-  void end() {
-    left = 0;
-    left.notify_one();
+  void finish() {
+    remaining = 0;
+    remaining.notify_one();
   }
-  std::atomic<std::uint64_t> left{0};
+  std::atomic<std::uint64_t> remaining{0};
   asio::io_context io{1};
   asio::executor_work_guard<asio::io_context::executor_type> work_guard = asio::make_work_guard(io);
   std::thread thread{[this] { io.run(); }};
@@ -40,7 +40,7 @@ class Player {
   explicit Player(Loop& loop) : loop_(loop), strand_(asio::make_strand(loop.io)) {}
   void send(std::uint64_t number, Player& from) {
     asio::post(strand_, [this, number, &from] {
-      if (number == 0) return loop_.end();
+      if (number == 0) return loop_.finish();
       from.send(number - 1, *this);
     });
   }
@@ -50,7 +50,7 @@ class Player {
   Strand strand_;
 };
 
-struct Letters : Loop {
+struct PingPongScenario : Loop {
   void begin(std::uint64_t count) { other.send(count - 1, one); }
   Player one{*this}, other{*this};
 };
@@ -74,7 +74,7 @@ class Asker {
   explicit Asker(Loop& loop) : loop_(loop), strand_(asio::make_strand(loop.io)), other_(loop) {}
   // A question and its answer count as two messages.
   void ask(std::uint64_t count) {
-    if (count == 0) return loop_.end();
+    if (count == 0) return loop_.finish();
     other_.ask(count, strand_, [this](std::uint64_t answer) { ask(answer - 2); });
   }
 
@@ -84,12 +84,12 @@ class Asker {
   Answerer other_;
 };
 
-struct Asks : Loop {
+struct RequestReplyScenario : Loop {
   void begin(std::uint64_t count) { asker.ask(count); }
   Asker asker{*this};
 };
 
-// Starts the next object with a number that is one less, and ends.
+// Starts the next object in the chain, with the counter decremented, and then ends.
 class Starter {
  public:
   Starter(Loop& loop, std::uint64_t number) : loop_(loop), strand_(asio::make_strand(loop.io)), number_(number) {}
@@ -100,7 +100,7 @@ class Starter {
 
  private:
   void run() {
-    if (number_ == 1) return loop_.end();
+    if (number_ == 1) return loop_.finish();
     start(loop_, number_ - 1);
   }
   Loop& loop_;
@@ -108,24 +108,24 @@ class Starter {
   const std::uint64_t number_;
 };
 
-struct Starts : Loop {
+struct SpawnChainScenario : Loop {
   void begin(std::uint64_t count) { Starter::start(*this, count); }
 };
 
 template <class Scenario>
-std::unique_ptr<Work> play(const Params&) {
+std::unique_ptr<Work> scenario_case(const Params&) {
   auto scenario = std::make_shared<Scenario>();
   return cases::letters_case([scenario](std::uint64_t count) {
-    scenario->left = count;
+    scenario->remaining = count;
     scenario->begin(count);
-    scenario->left.wait(count);
-    return count - scenario->left;
+    scenario->remaining.wait(count);
+    return count - scenario->remaining;
   });
 }
 
-BENCH(cases::letters_spec("asio", play<Letters>));
-BENCH({.name = "scalability/asks", .clock = Clock::wall, .impl = "asio", .make = play<Asks>});
-BENCH({.name = "scalability/starts", .clock = Clock::wall, .impl = "asio", .make = play<Starts>});
+BENCH(cases::letters_spec("asio", scenario_case<PingPongScenario>));
+BENCH({.name = "scalability/asks", .clock = Clock::wall, .impl = "asio", .make = scenario_case<RequestReplyScenario>});
+BENCH({.name = "scalability/starts", .clock = Clock::wall, .impl = "asio", .make = scenario_case<SpawnChainScenario>});
 
 }  // namespace
 

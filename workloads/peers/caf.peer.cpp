@@ -1,5 +1,5 @@
-// The C++ Actor Framework: event-based actors that share one thread, as ours do. Its questions have no deadline:
-// version 0.17 keeps each deadline until it has passed, even if the answer has come.
+// The agent benchmarks in the C++ Actor Framework. Its event-based actors share one thread, as our agents do. Requests
+// have no timeout, because version 0.17 keeps each timer until it expires, even after the reply has arrived.
 // Needs: header caf/all.hpp library caf_core flags -Wno-all -Wno-extra -Wno-pedantic -Wno-conversion -Wno-shadow
 #include <caf/all.hpp>
 
@@ -10,15 +10,15 @@ namespace {
 
 using namespace bench;
 
-// The referee waits until an actor sends it 0, which means that no messages are left.
+// The referee is the main thread. It waits until an actor sends it 0, which means that no messages are left.
 
 // Decrements each number, and sends it back.
 caf::behavior player(caf::event_based_actor* self) {
-  return {[self](std::uint64_t left, const caf::actor& referee) {
-    if (left == 0) {
+  return {[self](std::uint64_t remaining, const caf::actor& referee) {
+    if (remaining == 0) {
       self->send(referee, std::uint64_t(0));
     } else {
-      self->send(caf::actor_cast<caf::actor>(self->current_sender()), left - 1, referee);
+      self->send(caf::actor_cast<caf::actor>(self->current_sender()), remaining - 1, referee);
     }
   }};
 }
@@ -32,35 +32,35 @@ class Asker : public caf::event_based_actor {
  public:
   Asker(caf::actor_config& config, const caf::actor& other) : caf::event_based_actor(config), other_(other) {}
   caf::behavior make_behavior() override {
-    return {[this](std::uint64_t left, const caf::actor& referee) {
+    return {[this](std::uint64_t remaining, const caf::actor& referee) {
       referee_ = referee;
-      ask(left);
+      ask(remaining);
     }};
   }
 
  private:
   // A question and its answer are two messages.
-  void ask(std::uint64_t left) {
-    if (left == 0) {
+  void ask(std::uint64_t remaining) {
+    if (remaining == 0) {
       send(referee_, std::uint64_t(0));
     } else {
-      request(other_, caf::infinite, left).then([this](std::uint64_t answer) { ask(answer - 2); });
+      request(other_, caf::infinite, remaining).then([this](std::uint64_t answer) { ask(answer - 2); });
     }
   }
   caf::actor other_, referee_;
 };
 
 // Starts the next actor, and then ends, because it has no behaviour.
-void start_next(caf::event_based_actor* self, std::uint64_t left, const caf::actor& referee) {
-  if (left == 1) {
+void start_next(caf::event_based_actor* self, std::uint64_t remaining, const caf::actor& referee) {
+  if (remaining == 1) {
     self->send(referee, std::uint64_t(0));
   } else {
-    self->spawn(start_next, left - 1, referee);
+    self->spawn(start_next, remaining - 1, referee);
   }
 }
 
-struct Match {
-  ~Match() {
+struct ActorFixture {
+  ~ActorFixture() {
     for (const caf::actor& each : {one, other}) caf::anon_send_exit(each, caf::exit_reason::user_shutdown);
   }
   caf::actor_system_config config;
@@ -69,38 +69,39 @@ struct Match {
 };
 
 template <class Begin>
-std::unique_ptr<Work> play(const std::shared_ptr<Match>& match, Begin begin) {
-  return cases::letters_case([match, begin](std::uint64_t count) {
-    caf::scoped_actor referee(match->system);
-    begin(*match, count, caf::actor_cast<caf::actor>(referee));
-    std::uint64_t left = 1;
-    referee->receive([&](std::uint64_t end) { left = end; });
-    return count - left;
+std::unique_ptr<Work> actor_case(const std::shared_ptr<ActorFixture>& fixture, Begin begin) {
+  return cases::letters_case([fixture, begin](std::uint64_t count) {
+    caf::scoped_actor referee(fixture->system);
+    begin(*fixture, count, caf::actor_cast<caf::actor>(referee));
+    std::uint64_t remaining = 1;
+    referee->receive([&](std::uint64_t end) { remaining = end; });
+    return count - remaining;
   });
 }
 
 BENCH(cases::letters_spec("caf", [](const Params&) {
-  auto match = std::make_shared<Match>();
-  match->one = match->system.spawn(player);
-  match->other = match->system.spawn(player);
-  return play(match, [](Match& m, std::uint64_t count, const caf::actor& referee) {
+  auto fixture = std::make_shared<ActorFixture>();
+  fixture->one = fixture->system.spawn(player);
+  fixture->other = fixture->system.spawn(player);
+  return actor_case(fixture, [](ActorFixture& m, std::uint64_t count, const caf::actor& referee) {
     caf::send_as(m.one, m.other, count - 1, referee);  // the first message comes from one of the two
   });
 }));
 
 BENCH({.name = "scalability/asks", .clock = Clock::wall, .impl = "caf", .make = [](const Params&) {
-         auto match = std::make_shared<Match>();
-         match->other = match->system.spawn(answerer);
-         match->one = match->system.spawn<Asker>(match->other);
-         return play(match, [](Match& m, std::uint64_t count, const caf::actor& referee) {
+         auto fixture = std::make_shared<ActorFixture>();
+         fixture->other = fixture->system.spawn(answerer);
+         fixture->one = fixture->system.spawn<Asker>(fixture->other);
+         return actor_case(fixture, [](ActorFixture& m, std::uint64_t count, const caf::actor& referee) {
            caf::anon_send(m.one, count, referee);
          });
        }});
 
 BENCH({.name = "scalability/starts", .clock = Clock::wall, .impl = "caf", .make = [](const Params&) {
-         return play(std::make_shared<Match>(), [](Match& m, std::uint64_t count, const caf::actor& referee) {
-           m.system.spawn(start_next, count, referee);
-         });
+         return actor_case(std::make_shared<ActorFixture>(),
+                           [](ActorFixture& m, std::uint64_t count, const caf::actor& referee) {
+                             m.system.spawn(start_next, count, referee);
+                           });
        }});
 
 }  // namespace

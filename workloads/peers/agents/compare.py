@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
-"""Agents with tools: steps a second, processor time and memory of the runtime, compared with LangGraph.js.
+"""Compares the runtime with LangGraph.js on agents that use tools: steps per second, CPU time and memory.
 
-Every agent makes 20 steps with a tool, on a server that answers after a known delay, and saves each step. To have LangGraph.js in the
-same run, install it anywhere, and name that folder:
+Each agent takes 20 steps with a tool, against a server with a fixed delay, and saves each step. To include LangGraph.js, install it in
+any folder, and pass that folder:
 
     npm install @langchain/langgraph @langchain/core @langchain/openai @langchain/langgraph-checkpoint-sqlite zod
     python3 workloads/peers/agents/compare.py --packages .

@@ -3,12 +3,12 @@
 import {createConversation, createModel, openSteps} from "../../runtime/js/node_models.mjs";
 
 const [url, agents, steps, file] = process.argv.slice(2);
-const model = createModel({url, name: `steps-${steps}`, calls: 64}), kept = await openSteps(file);
+const model = createModel({url, name: `steps-${steps}`, calls: 64}), store = await openSteps(file);
 const schema = {type: "object", properties: {city: {type: "string"}}, required: ["city"]};
 const tools = {weather: {about: "Tells the weather in a city.", schema, run: /** @param {{city: string}} input */ ({city}) => `sunny in ${city}`}};
 await Promise.all(Array.from({length: Number(agents)}, async (_, i) => {
-  const talk = await createConversation({model, tools, steps: kept, record: String(i), limits: {steps: Number(steps) + 1}});
-  await talk.ask("How is the weather?");
-  if (talk.said.length !== 2 * Number(steps)) throw new Error(`${talk.said.length} messages`);
+  const conversation = await createConversation({model, tools, steps: store, record: String(i), limits: {steps: Number(steps) + 1}});
+  await conversation.ask("How is the weather?");
+  if (conversation.said.length !== 2 * Number(steps)) throw new Error(`${conversation.said.length} messages`);
 }));
-await kept.close();
+await store.close();

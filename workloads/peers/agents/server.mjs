@@ -10,8 +10,8 @@ const server = createServer(async (request, response) => {
   for await (const part of request) text += part;
   /** @type {{model: string, messages: {role: string}[]}} */
   const {model, messages} = JSON.parse(text);
-  const done = messages.filter(({role}) => role === "assistant").length, isLast = done + 1 >= Number(model.split("-")[1]);
-  const calls = [{id: `call_${done}`, type: "function", function: {name: "weather", arguments: '{"city":"Paris"}'}}];
+  const stepsDone = messages.filter(({role}) => role === "assistant").length, isLast = stepsDone + 1 >= Number(model.split("-")[1]);
+  const calls = [{id: `call_${stepsDone}`, type: "function", function: {name: "weather", arguments: '{"city":"Paris"}'}}];
   const message = isLast ? {role: "assistant", content: "It is sunny."} : {role: "assistant", content: null, tool_calls: calls};
   const answer = {id: `answer_${++answers}`, object: "chat.completion", created: 1, model, choices: [{index: 0, message, finish_reason: isLast ? "stop" : "tool_calls"}],
     usage: {prompt_tokens: 10, completion_tokens: 5, total_tokens: 15}};

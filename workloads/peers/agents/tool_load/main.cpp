@@ -11,19 +11,19 @@ using namespace workloads::agents;
 
 namespace {
 
-struct Where {
+struct WeatherQuery {
   std::string city;
 };
 
-std::atomic<std::uint64_t> first_ns{0};
+std::atomic<std::uint64_t> first_step_ns{0};
 std::atomic<int> finished{0};
 
 Agent assistant(Context& self, LanguageModel model, int steps) {
-  const std::vector<Tool> tools = {
-      tool("weather", "Tells the weather in a city.", [](const Where& where) { return "sunny in " + where.city; })};
+  const std::vector<Tool> tools = {tool("weather", "Tells the weather in a city.",
+                                        [](const WeatherQuery& query) { return "sunny in " + query.city; })};
   const auto on_step = [](const ChatMessage&) {
-    std::uint64_t none = 0;
-    first_ns.compare_exchange_strong(none, workloads::now_ns());
+    std::uint64_t unset = 0;
+    first_step_ns.compare_exchange_strong(unset, workloads::now_ns());
   };
   Conversation conversation(self, model, {.tools = tools, .limits = {.steps = steps + 1}, .on_step = on_step});
   co_await conversation.ask("How is the weather?");
@@ -43,6 +43,6 @@ int main(int count, char** arguments) {
   const LanguageModel model(system, {.url = arguments[1], .name = "steps-" + std::to_string(steps), .calls = 64});
   for (int i = 0; i < agents; ++i) system.spawn({.record = i}, assistant, model, steps);
   system.run();
-  std::printf("%.1f\n", double(first_ns - start_ns) * 1e-6);
+  std::printf("%.1f\n", double(first_step_ns - start_ns) * 1e-6);
   return finished == agents ? 0 : 1;
 }
