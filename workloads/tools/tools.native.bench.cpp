@@ -19,7 +19,7 @@ using namespace workloads::agents;
 using namespace std::chrono_literals;
 namespace fs = std::filesystem;
 
-constexpr int steps_each = 5;
+constexpr int steps_per_agent = 5;
 
 struct City {
   std::string name;
@@ -30,7 +30,7 @@ struct Order {
 };
 
 // Runs for `steps` steps in total, counting those of an earlier process. Increments `completed` if none is missing.
-Agent assistant(Context& self, LanguageModel model, int steps, bool forgets, std::atomic<int>* completed) {
+Agent assistant(Context& self, LanguageModel model, int steps, bool forget_afterwards, std::atomic<int>* completed) {
   const std::vector<Tool> tools = {
       tool("weather", "Tells the weather in a city.", [](const City& city) { return "snow in " + city.name; },
            {.repeatable = true}),
@@ -41,13 +41,13 @@ Agent assistant(Context& self, LanguageModel model, int steps, bool forgets, std
   } catch (const LimitReached&) {  // the model never stops calling tools
   }
   *completed += int(conversation.said().size()) == 1 + 3 * steps;  // the question; per step, an answer and two results
-  if (forgets) co_await conversation.forget();
+  if (forget_afterwards) co_await conversation.forget();
 }
 
 // Faster than a FakeModelServer, which parses and keeps every question, and closes every connection.
-class Server {
+class FastModelServer {
  public:
-  explicit Server(Duration delay) {
+  explicit FastModelServer(Duration delay) {
     const nlohmann::json calls =
         FakeModelServer::calls({{"weather", R"({"name":"Oslo"})"}, {"order", R"({"item":"tea"})"}});
     const std::string body = calls["body"].dump();
@@ -77,21 +77,21 @@ class Server {
   Listener listener_{system_};
 };
 
-struct Folder {
-  Folder() {
+struct InMemoryFolder {
+  InMemoryFolder() {
     for (const fs::path& parent : {fs::path("/dev/shm"), fs::temp_directory_path()}) {
       std::string name = parent / "tools-XXXXXX";
       if (path.empty() && mkdtemp(name.data()) != nullptr) path = name;
     }
   }
-  ~Folder() { fs::remove_all(path); }
-  Folder(const Folder&) = delete;
+  ~InMemoryFolder() { fs::remove_all(path); }
+  InMemoryFolder(const InMemoryFolder&) = delete;
   fs::path path;
 };
 
 // The program that runs the agents.
 struct Program {
-  Program(const fs::path& folder, const Server& server)
+  Program(const fs::path& folder, const FastModelServer& server)
       : system({.workers = 2, .agents = 256, .records = (folder / "agents.db").string()}),
         model(system, {.url = server.url(), .calls = 64}) {}
   // Returns the number of agents that have the expected number of steps.
@@ -107,8 +107,8 @@ struct Program {
 
 struct RunningProgram {
   explicit RunningProgram(Duration delay) : server(delay) {}
-  Folder folder;
-  Server server;
+  InMemoryFolder folder;
+  FastModelServer server;
   Program program{folder.path, server};
 };
 
@@ -116,18 +116,18 @@ struct KilledProgram {
   explicit KilledProgram(int count) : agents(count) {
     fs::create_directory(live_folder);
     Program program(live_folder, server);
-    program.run(agents, steps_each, false);
-    fs::copy(live_folder, snapshot);  // while it's open: after a kill, the latest steps are in a second file
+    program.run(agents, steps_per_agent, false);
+    fs::copy(live_folder, snapshot);  // copied while open, so it has a write-ahead log, as after a kill
   }
   int resume() {
     fs::remove_all(live_folder);
     fs::copy(snapshot, live_folder);
-    return Program(live_folder, server).run(agents, steps_each + 1, false);
+    return Program(live_folder, server).run(agents, steps_per_agent + 1, false);
   }
   const int agents;
-  const Folder folder;
+  const InMemoryFolder folder;
   const fs::path live_folder = folder.path / "now", snapshot = folder.path / "left";
-  const Server server{Duration(0)};
+  const FastModelServer server{Duration(0)};
 };
 
 auto expect_all_completed(int agents) {
@@ -145,8 +145,8 @@ BENCH({.name = "tools/steps",
        .make = [](const Params& p) -> std::unique_ptr<Work> {
          const int agents = int(p["agents"]);
          auto running = std::make_shared<RunningProgram>(std::chrono::milliseconds{p["delay_ms"]});
-         return op([=] { return running->program.run(agents, steps_each, true); })
-             .items(agents * steps_each)
+         return op([=] { return running->program.run(agents, steps_per_agent, true); })
+             .items(agents * steps_per_agent)
              .metric("resident_bytes", workloads::peak_memory_bytes)
              .expect(expect_all_completed(agents));
        }});
