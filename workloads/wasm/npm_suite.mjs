@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// A suite that measures what a user of the npm package gets by default: the package's own scripts, in a Node without flags, from
-// the call to the result. The package chooses the variant and the number of threads, so the lane and the name state both.
+// Measures the npm package with its defaults, as a user would get it: its own scripts, in Node without flags, timed from call
+// to result. The package picks the SIMD variant (shown in the lane) and the thread count (shown in the benchmark's name).
 //   node workloads/wasm/npm_suite.mjs --benchmark_min_time=1
 import {main} from "../../harness/bench/node/main.mjs";
 import {scriptBenchmark} from "../../harness/bench/node/script.mjs";
@@ -11,7 +11,7 @@ import {productProblem} from "../runtime/js/product_problem.mjs";
 const n = 1000;
 const threads = defaultThreads();
 
-// Products of small whole numbers have one right answer, however they are summed.
+// The elements are small integers, so the product is exact in any order of summation.
 /** @param {(row: number, column: number) => number} element */
 const matrix = (element) => Float32Array.from({length: n * n}, (_, i) => element(Math.floor(i / n), i % n));
 

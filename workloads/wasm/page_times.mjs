@@ -13,11 +13,11 @@ const agents = fileURLToPath(new URL("../runtime/js/fixture/agents.mjs", import.
 const isolation = {"Cross-Origin-Opener-Policy": "same-origin", "Cross-Origin-Embedder-Policy": "require-corp"};
 
 const median = (values) => values.slice().sort((a, b) => a - b)[values.length >> 1];
-const row = (what, values, unit) => console.log(`${what.padEnd(64)} ${median(values).toFixed(1).padStart(7)} ${unit}   least ${Math.min(...values).toFixed(1)}, most ${Math.max(...values).toFixed(1)}`);
+const printRow = (what, values, unit) => console.log(`${what.padEnd(64)} ${median(values).toFixed(1).padStart(7)} ${unit}   least ${Math.min(...values).toFixed(1)}, most ${Math.max(...values).toFixed(1)}`);
 
-// Times the same work alternately on one worker and on two, and returns [one, two] in milliseconds for each round. It runs here and,
-// converted to text, in a page.
-async function workers({createAgents, createMultiplier}, script, count) {
+// Times the same work alternately on one worker and on two, and returns [one, two] in milliseconds for each round. This function runs
+// under Node, and its source is also evaluated in the page.
+async function timeOneAndTwoWorkers({createAgents, createMultiplier}, script, count) {
   const tasks = 32, work = 4_000_000;
   const teams = [];
   for (const size of [1, 2]) {
@@ -27,9 +27,9 @@ async function workers({createAgents, createMultiplier}, script, count) {
   const sizes = {m: 1024, n: 1024, k: 1024};
   const products = [await createMultiplier({...sizes, threads: 1}), await createMultiplier({...sizes, threads: 2})];
   const timed = async (task) => {
-    const begin = performance.now();
+    const startMs = performance.now();
     await task();
-    return performance.now() - begin;
+    return performance.now() - startMs;
   };
   const times = {agents: [], products: []};
   for (let i = 0; i <= count; ++i) {
@@ -46,9 +46,9 @@ async function workers({createAgents, createMultiplier}, script, count) {
   return times;
 }
 
-function report(where, {agents: asked, products}) {
-  row(`${where}: agents on two workers, compared with one`, asked.map(([one, two]) => one / two), "times");
-  row(`${where}: product of 1024 x 1024 on two threads, compared with one`, products.map(([one, two]) => one / two), "times");
+function report(where, {agents: agentTimings, products}) {
+  printRow(`${where}: agents on two workers, compared with one`, agentTimings.map(([one, two]) => one / two), "times");
+  printRow(`${where}: product of 1024 x 1024 on two threads, compared with one`, products.map(([one, two]) => one / two), "times");
 }
 
 const site = mkdtempSync(join(tmpdir(), "times-"));
@@ -74,12 +74,12 @@ try {
     if (i > 0) starts.push(await page.evaluate("window.times"));
     await context.close();
   }
-  row("Chromium: first prediction, since the page was asked for", starts.map(([all]) => all), "ms");
-  row("Chromium: first prediction, of that the package", starts.map(([, ours]) => ours), "ms");
+  printRow("Chromium: first prediction, since the page was asked for", starts.map(([all]) => all), "ms");
+  printRow("Chromium: first prediction, of that the package", starts.map(([, ours]) => ours), "ms");
   const page = await browser.newPage();
   await page.goto(`${server.url}page/`);
-  report("Chromium", await page.evaluate(`import("../swarmperf/index.mjs").then((s) => (${workers})(s, "../agents.mjs", ${rounds}))`));
-  report("Node", await workers(await import(pathToFileURL(join(built, "node.mjs")).href), pathToFileURL(agents), rounds));
+  report("Chromium", await page.evaluate(`import("../swarmperf/index.mjs").then((s) => (${timeOneAndTwoWorkers})(s, "../agents.mjs", ${rounds}))`));
+  report("Node", await timeOneAndTwoWorkers(await import(pathToFileURL(join(built, "node.mjs")).href), pathToFileURL(agents), rounds));
 } finally {
   await browser.close();
   await server.close();
