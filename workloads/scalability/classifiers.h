@@ -17,7 +17,7 @@ namespace workloads::classifiers {
 
 using namespace agents;
 using Network = std::shared_ptr<const swarm::Model>;
-// Creates the network that all agents of a crew share.
+// Creates the neural network that all agents in a Crew share.
 inline Network make_network() {
   return std::make_shared<swarm::Model>(std::vector<std::size_t>{784, 256, 128, 10}, std::uint64_t(7));
 }
@@ -37,7 +37,7 @@ inline std::string classify(const swarm::Model& network, const std::string& imag
 // request bounces immediately and is retried, by which time the agent has been restarted (SpawnOptions::restarts).
 class Crew {
  public:
-  // Starts `wanted` agents. Only those that can allocate `own_bytes` within the plan's memory budget keep running.
+  // Starts `wanted` agents. Only those that can allocate `own_bytes` within the system's memory budget keep running.
   Crew(SystemOptions plan, std::size_t wanted, std::size_t own_bytes = 0) : members_(wanted), system_(std::move(plan)) {
     std::vector<float> scratch(network_->scratch_floats());
     want_ = classify(*network_, image_, scratch.data());

@@ -15,15 +15,15 @@ using namespace bench;
 using workloads::now_ns;
 using namespace workloads::swarm;
 
-// Times twenty jobs at once, because some clocks are coarse.
+// Returns the median of the `overhead` metric. Jobs are timed in batches of 20, because some clocks are coarse.
 double overhead(Cycle& job) {
   std::vector<double> fractions;
-  for (int turn = 0; turn < 15; ++turn) {
+  for (int repetition = 0; repetition < 15; ++repetition) {
     const std::uint64_t start = now_ns();
     for (int i = 0; i < 20; ++i) job.run();
-    const std::uint64_t between = now_ns();
+    const std::uint64_t midpoint = now_ns();
     for (int i = 0; i < 20; ++i) job.run_alone();
-    fractions.push_back(1 - double(now_ns() - between) / double(between - start));
+    fractions.push_back(1 - double(now_ns() - midpoint) / double(midpoint - start));
   }
   std::nth_element(fractions.begin(), fractions.begin() + 7, fractions.end());
   return fractions[7];
@@ -37,16 +37,16 @@ std::unique_ptr<Work> cycle(const Params& p, Handout handout) {
   reference.run_alone();
   auto totals = std::make_shared<std::pair<double, double>>();  // subtasks, jobs
   auto jobs = op([=] {
-                const std::size_t joined = job->run();
-                totals->first += double(joined);
+                const std::size_t completed = job->run();
+                totals->first += double(completed);
                 totals->second += 1;
-                return joined;
+                return completed;
               })
                   .items(double(plan.subtasks))
                   .metric("subtasks", [totals] { return totals->first / totals->second; })
                   .metric("balance", [job] { return job->balance(); })
-                  .expect([=, want = reference.result()](std::size_t joined) -> std::string {
-                    if (joined != plan.subtasks) return std::to_string(joined) + " parts came back";
+                  .expect([=, want = reference.result()](std::size_t completed) -> std::string {
+                    if (completed != plan.subtasks) return std::to_string(completed) + " parts came back";
                     return job->result() == want ? "" : "a row is not what one alone finds";
                   });
   if (plan.workers > 1) return jobs;

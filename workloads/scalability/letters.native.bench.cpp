@@ -12,23 +12,24 @@ using namespace bench;
 namespace agents = workloads::agents;
 namespace swarm = workloads::swarm;
 
-std::string text_of(std::uint64_t number) { return {reinterpret_cast<const char*>(&number), sizeof number}; }
-std::uint64_t number_of(const std::string& text) {
+std::string encode_counter(std::uint64_t number) { return {reinterpret_cast<const char*>(&number), sizeof number}; }
+std::uint64_t decode_counter(const std::string& text) {
   std::uint64_t number = 0;
   std::memcpy(&number, text.data(), sizeof number);
   return number;
 }
 
 // Decrements each number, and sends it back.
-agents::Agent return_balls(agents::Context& self) {
-  while (agents::Message ball = co_await self.receive()) self.send(ball.from(), text_of(number_of(ball.body()) - 1));
+agents::Agent pong_agent(agents::Context& self) {
+  while (agents::Message ball = co_await self.receive())
+    self.send(ball.from(), encode_counter(decode_counter(ball.body()) - 1));
 }
 
-agents::Agent play(agents::Context& self, agents::Address other, std::uint64_t count, std::uint64_t* received) {
-  for (std::uint64_t left = count; left > 0;) {
-    self.send(other, text_of(left - 1));
+agents::Agent ping_agent(agents::Context& self, agents::Address other, std::uint64_t count, std::uint64_t* received) {
+  for (std::uint64_t remaining = count; remaining > 0;) {
+    self.send(other, encode_counter(remaining - 1));
     const agents::Message ball = co_await self.receive();
-    left = number_of(ball.body());
+    remaining = decode_counter(ball.body());
     *received += 2;
   }
 }
@@ -39,13 +40,13 @@ agents::Agent answer(agents::Context& self) {
 
 agents::Agent ask(agents::Context& self, agents::Address other, std::uint64_t count, std::uint64_t* received) {
   for (std::uint64_t i = 0; i < count; i += 2) {
-    const agents::Message reply = co_await self.ask(other, text_of(i), std::chrono::seconds{10});
-    if (reply && number_of(reply.body()) == i) *received += 2;
+    const agents::Message reply = co_await self.ask(other, encode_counter(i), std::chrono::seconds{10});
+    if (reply && decode_counter(reply.body()) == i) *received += 2;
   }
 }
 
 template <class Other, class Player>
-std::unique_ptr<Work> match(Other other, Player player) {
+std::unique_ptr<Work> exchange_case(Other other, Player player) {
   auto system = std::make_shared<agents::System>(agents::Plan{.workers = 1, .agents = 64});
   const agents::Address partner = system->spawn(other);
   return cases::letters_case([=](std::uint64_t count) {
@@ -56,19 +57,21 @@ std::unique_ptr<Work> match(Other other, Player player) {
   });
 }
 
-BENCH(cases::letters_spec("own", [](const Params&) { return match(return_balls, play); }));
-BENCH({.name = "scalability/asks", .clock = Clock::wall, .make = [](const Params&) { return match(answer, ask); }});
+BENCH(cases::letters_spec("own", [](const Params&) { return exchange_case(pong_agent, ping_agent); }));
+BENCH({.name = "scalability/asks", .clock = Clock::wall, .make = [](const Params&) {
+         return exchange_case(answer, ask);
+       }});
 
-// Returns the same ball until its counter reaches zero.
+// Bounces one message back and forth until its counter reaches zero.
 class Player : public swarm::Receiver {
  public:
   struct Ball : swarm::MessageHeader {
-    std::uint64_t left = 0, received = 0;
+    std::uint64_t remaining = 0, received = 0;
   };
   void receive(swarm::MessageHeader& message, swarm::Coordinator& coordinator) override {
     Ball& ball = static_cast<Ball&>(message);
     ++ball.received;
-    if (--ball.left == 0) return;
+    if (--ball.remaining == 0) return;
     std::swap(ball.from, ball.to);
     coordinator.send(ball);
   }
@@ -82,7 +85,7 @@ BENCH(cases::letters_spec("plain", [](const Params&) {
     Player::Ball ball;
     ball.from = one;
     ball.to = other;
-    ball.left = count;
+    ball.remaining = count;
     coordinator->send(ball);
     coordinator->run();
     return ball.received;

@@ -18,36 +18,38 @@ using namespace bench;
 using namespace workloads::swarm;
 using namespace workloads::swarm::wire;
 
-std::array<int, 2> sockets() {
+std::array<int, 2> open_socket_pair() {
   std::array<int, 2> ends{-1, -1};
   socketpair(AF_UNIX, SOCK_STREAM, 0, ends.data());
   return ends;
 }
 
-Bytes state_line(unsigned agent, unsigned number) {
+Bytes make_status_payload(unsigned agent, unsigned number) {
   std::array<char, 160> text{};
-  const unsigned mixed = (agent * 7919 + number) * 2654435761u;
+  const unsigned hash = (agent * 7919 + number) * 2654435761u;
   const int size = std::snprintf(text.data(), text.size(),
                                  "agent=%u task=%u state=%s loss=0.%06u tokens=%u neighbours=%u,%u,%u queue=%u", agent,
-                                 number, mixed % 5 == 0 ? "waiting" : "working", mixed % 1000000, mixed % 9000,
-                                 agent + 1, agent + 2, agent + 5, mixed % 7);
+                                 number, hash % 5 == 0 ? "waiting" : "working", hash % 1000000, hash % 9000, agent + 1,
+                                 agent + 2, agent + 5, hash % 7);
   const auto* first = reinterpret_cast<const std::byte*>(text.data());
   return {first, first + size};
 }
 
 struct Burst {
-  static constexpr unsigned letters = 256;
-  explicit Burst(const Batching& batching) : ends(sockets()), here(ends[0], batching), there(ends[1], {}) {
-    for (unsigned i = 0; i < letters; ++i) payloads.push_back(state_line(i % 50, i));
+  static constexpr unsigned message_count = 256;
+  explicit Burst(const Batching& batching)
+      : ends(open_socket_pair()), sender(ends[0], batching), receiver(ends[1], {}) {
+    for (unsigned i = 0; i < message_count; ++i) payloads.push_back(make_status_payload(i % 50, i));
   }
   // Returns the number of messages that arrived intact.
   unsigned run() {
     unsigned intact = 0, received = 0;
-    for (unsigned i = 0; i < letters; ++i) here.send({.from = i, .to = 1, .kind = 2, .payload = payloads[i]}, 0);
-    here.flush();
-    while (received < letters && there.state() == Channel::State::open) {
-      here.turn(0, [](const Letter&) {});
-      there.turn(0, [&](const Letter& letter) {
+    for (unsigned i = 0; i < message_count; ++i)
+      sender.send({.from = i, .to = 1, .kind = 2, .payload = payloads[i]}, 0);
+    sender.flush();
+    while (received < message_count && receiver.state() == Channel::State::open) {
+      sender.turn(0, [](const Letter&) {});
+      receiver.turn(0, [&](const Letter& letter) {
         const Bytes& want = payloads[received];
         intact += letter.from == received && letter.payload.size() == want.size() &&
                   std::memcmp(letter.payload.data(), want.data(), want.size()) == 0;
@@ -58,7 +60,7 @@ struct Burst {
   }
 
   std::array<int, 2> ends;
-  Channel here, there;
+  Channel sender, receiver;
   std::vector<Bytes> payloads;
 };
 
@@ -66,15 +68,16 @@ std::unique_ptr<Work> burst(const Batching& batching) {
   auto burst = std::make_shared<Burst>(batching);
   auto written = std::make_shared<std::uint64_t>(0);
   return op([burst, written] {
-           const std::uint64_t before = burst->here.written_bytes();
+           const std::uint64_t before = burst->sender.written_bytes();
            const unsigned intact = burst->run();
-           *written = burst->here.written_bytes() - before;
+           *written = burst->sender.written_bytes() - before;
            return intact;
          })
-      .items(Burst::letters)
+      .items(Burst::message_count)
       .metric("written_bytes", [written] { return double(*written); })
       .expect([](unsigned intact) -> std::string {
-        return intact == Burst::letters ? "" : std::to_string(intact) + " of 256 letters arrived as they were sent";
+        return intact == Burst::message_count ? ""
+                                              : std::to_string(intact) + " of 256 letters arrived as they were sent";
       });
 }
 

@@ -36,18 +36,18 @@ std::unique_ptr<Work> recovery(const Params& p) {
 }
 
 std::unique_ptr<Work> degraded(const Params&) {
-  constexpr std::size_t own_bytes = 4 << 20, wanted = 50;
+  constexpr std::size_t bytes_per_agent = 4 << 20, agent_count = 50;
   auto crew = std::make_shared<Crew>(
       workloads::agents::SystemOptions{
-          .workers = 1, .agents = 512, .memory = {.budget_bytes = 8 * own_bytes}, .caller_works = true},
-      wanted, own_bytes);
-  auto last = std::make_shared<std::size_t>(0);
-  return op([=] { return *last = crew->ask(request_count); })
+          .workers = 1, .agents = 512, .memory = {.budget_bytes = 8 * bytes_per_agent}, .caller_works = true},
+      agent_count, bytes_per_agent);
+  auto last_correct = std::make_shared<std::size_t>(0);
+  return op([=] { return *last_correct = crew->ask(request_count); })
       .items(double(request_count))
-      .metric("answered", [last] { return double(*last) / double(request_count); })
+      .metric("answered", [last_correct] { return double(*last_correct) / double(request_count); })
       .metric("agents", [crew] { return double(crew->at_work()); })
       .expect([crew](std::size_t correct) -> std::string {
-        if (crew->at_work() >= wanted / 2) return "memory was not short";
+        if (crew->at_work() >= agent_count / 2) return "memory was not short";
         return check_all_correct(correct);
       });
 }

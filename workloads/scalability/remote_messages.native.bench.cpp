@@ -36,13 +36,12 @@ std::uint64_t written_bytes() {
 }
 
 // Returns an agent's status message, of about 84 bytes.
-std::string state_line(unsigned number, unsigned agent) {
+std::string make_status_text(unsigned number, unsigned agent) {
   char text[160];
-  const unsigned mixed = (agent * 7919 + number) * 2654435761u;
-  const int size =
-      std::snprintf(text, sizeof text, "task=%u agent=%u state=%s loss=0.%06u tokens=%u neighbours=%u,%u,%u queue=%u",
-                    number, agent, mixed % 5 == 0 ? "waiting" : "working", mixed % 1000000, mixed % 9000, agent + 1,
-                    agent + 2, agent + 5, mixed % 7);
+  const unsigned hash = (agent * 7919 + number) * 2654435761u;
+  const int size = std::snprintf(
+      text, sizeof text, "task=%u agent=%u state=%s loss=0.%06u tokens=%u neighbours=%u,%u,%u queue=%u", number, agent,
+      hash % 5 == 0 ? "waiting" : "working", hash % 1000000, hash % 9000, agent + 1, agent + 2, agent + 5, hash % 7);
   return {text, std::size_t(size)};
 }
 
@@ -50,9 +49,9 @@ class PacedSenders {
  public:
   static constexpr std::uint64_t period_ns = 200'000'000;
   PacedSenders(unsigned agents, unsigned rate) : agents_(agents), messages_(agents * rate * period_ns / 1'000'000'000) {
-    const Remote remote(there_, {.server = server_.url()});
-    remote.share("reader", there_.spawn([this](Context& self) { return read(self); }));
-    reader_ = Remote(here_, {.server = server_.url()}).address_of("reader");
+    const Remote remote(receiver_system_, {.server = server_.url()});
+    remote.share("reader", receiver_system_.spawn([this](Context& self) { return read(self); }));
+    reader_ = Remote(sender_system_, {.server = server_.url()}).address_of("reader");
   }
 
   // Returns the number of messages that arrived intact.
@@ -62,8 +61,8 @@ class PacedSenders {
     const std::uint64_t written_before = written_bytes();
     start_ns_ = now_ns() + 1'000'000;
     for (unsigned agent = 0; agent < agents_; ++agent)
-      here_.spawn([this, agent](Context& self) { return write(self, agent); });
-    here_.run();
+      sender_system_.spawn([this, agent](Context& self) { return write(self, agent); });
+    sender_system_.run();
     const bool all_arrived = all_arrived_.try_acquire_for(std::chrono::seconds{10});
     elapsed_ns = now_ns() - start_ns_;
     written = written_bytes() - written_before;
@@ -82,7 +81,7 @@ class PacedSenders {
     for (std::uint64_t message = agent; message < messages_; message += agents_) {
       const std::uint64_t now = now_ns(), due = due_ns(message);
       if (due > now) co_await self.sleep(Duration(due - now));
-      self.send(reader_, state_line(unsigned(message), agent));
+      self.send(reader_, make_status_text(unsigned(message), agent));
     }
   }
   Agent read(Context& self) {
@@ -90,7 +89,7 @@ class PacedSenders {
       const std::uint64_t now = now_ns();
       unsigned number = 0;
       if (std::sscanf(message.body().c_str(), "task=%u", &number) != 1) continue;
-      intact_ += message.body() == state_line(number, number % agents_);
+      intact_ += message.body() == make_status_text(number, number % agents_);
       latencies_ns.push_back(now - due_ns(number));
       if (latencies_ns.size() == messages_) all_arrived_.release();
     }
@@ -102,24 +101,25 @@ class PacedSenders {
   std::binary_semaphore all_arrived_{0};
   Address reader_ = nobody;
   LocalServer server_;
-  System there_{{.workers = 1, .agents = 64}}, here_{{.workers = 1, .agents = 64}};
+  System receiver_system_{{.workers = 1, .agents = 64}}, sender_system_{{.workers = 1, .agents = 64}};
 };
 
 std::unique_ptr<Work> paced(const Params& p) {
   if (!LocalServer::is_installed())
     return op([] { return 0; }).expect([](int) -> std::string { return "the package nats-server is missing"; });
-  auto pace = std::make_shared<PacedSenders>(unsigned(p["agents"]), unsigned(p["rate"]));
+  auto senders = std::make_shared<PacedSenders>(unsigned(p["agents"]), unsigned(p["rate"]));
   const double agents = double(p["agents"]);
-  return op([pace] { return pace->run(); })
-      .items(double(pace->messages()))
-      .metric("latency_p99_ns", [pace] { return percentile(pace->latencies_ns, 0.99); })
-      .metric("latency_p50_ns", [pace] { return percentile(pace->latencies_ns, 0.50); })
-      .metric("written", [pace] { return pace->per_second(double(pace->written)); })
+  return op([senders] { return senders->run(); })
+      .items(double(senders->messages()))
+      .metric("latency_p99_ns", [senders] { return percentile(senders->latencies_ns, 0.99); })
+      .metric("latency_p50_ns", [senders] { return percentile(senders->latencies_ns, 0.50); })
+      .metric("written", [senders] { return senders->per_second(double(senders->written)); })
       .metric("letters_of_an_agent",
-              [pace, agents] { return pace->per_second(double(pace->latencies_ns.size()) / agents); })
-      .expect([pace](std::uint64_t intact) -> std::string {
-        return intact == pace->messages() ? ""
-                                          : std::to_string(intact) + " messages of " + std::to_string(pace->messages());
+              [senders, agents] { return senders->per_second(double(senders->latencies_ns.size()) / agents); })
+      .expect([senders](std::uint64_t intact) -> std::string {
+        return intact == senders->messages()
+                   ? ""
+                   : std::to_string(intact) + " messages of " + std::to_string(senders->messages());
       });
 }
 

@@ -1,5 +1,5 @@
-// Benchmarks a round in which 5 to 100 agents all learn the sum of their values (runtime/scheduler/topology.h), with
-// the topology that suits their number, with a mesh, and with a tree.
+// Benchmarks a round in which 5 to 100 agents all learn the sum of their values (runtime/scheduler/topology.h).
+// impl=own chooses the topology by the number of agents. impl=mesh and impl=tree always use that topology.
 #include "workloads/scalability/round.h"
 
 #include <numeric>

@@ -11,44 +11,43 @@ namespace {
 using namespace bench;
 using namespace workloads::classifiers;
 
-class Crowd {
+class SpawnFixture {
  public:
-  Crowd(std::size_t agents, bool shares_network)
-      : network_(shares_network ? make_network() : nullptr), visitors_(agents) {
+  SpawnFixture(std::size_t agents, bool shares_network)
+      : network_(shares_network ? make_network() : nullptr), queries_(agents) {
     kernels::Mlp net({784, 256, 128, 10}, 1, kernels::Activation::relu, 7);
     for (std::size_t i = 0; i < agents; ++i) {
       std::vector<float> image(784);
       for (std::size_t k = 0; k < image.size(); ++k) image[k] = float((i * 31 + k * 17) % 97) / 97;
       const float* probabilities = net.forward(image.data(), 1);
-      visitors_[i].want.assign(probabilities, probabilities + 10);
-      visitors_[i].image = text_of(image);
+      queries_[i].want.assign(probabilities, probabilities + 10);
+      queries_[i].image = text_of(image);
     }
-    host_ = system_.spawn([this](Context& self) { return receive_visitors(self); });
+    parent_ = system_.spawn([this](Context& self) { return spawn_and_collect(self); });
   }
 
   // Returns the number of agents that answered.
   std::size_t spawn_and_query() {
     answered_ = 0;
-    system_.send(host_, "");
+    system_.send(parent_, "");
     system_.run();
     return answered_;
   }
 
   std::string problem(std::size_t answered) const {
-    if (answered != visitors_.size())
-      return std::to_string(answered) + " agents of " + std::to_string(visitors_.size());
+    if (answered != queries_.size()) return std::to_string(answered) + " agents of " + std::to_string(queries_.size());
     if (system_.agents() != 1) return "agents that do not end";
-    for (const Visitor& visitor : visitors_) {
-      const auto* got = reinterpret_cast<const float*>(visitor.answer.data());
-      for (std::size_t k = 0; k < visitor.want.size(); ++k) {
-        if (std::abs(got[k] - visitor.want[k]) > 1e-5f) return "an agent answers wrong";
+    for (const ImageQuery& query : queries_) {
+      const auto* got = reinterpret_cast<const float*>(query.answer.data());
+      for (std::size_t k = 0; k < query.want.size(); ++k) {
+        if (std::abs(got[k] - query.want[k]) > 1e-5f) return "an agent answers wrong";
       }
     }
     return "";
   }
 
  private:
-  struct Visitor {
+  struct ImageQuery {
     Address address = nobody;
     std::string image, answer;
     std::vector<float> want;
@@ -61,33 +60,33 @@ class Crowd {
     self.reply(image, classify(*network, image.body(), scratch.data()));
   }
 
-  Agent receive_visitors(Context& self) {
+  Agent spawn_and_collect(Context& self) {
     while (co_await self.receive()) {
-      for (Visitor& visitor : visitors_) {
-        visitor.address = self.spawn(answer_once, network_);
-        self.send(visitor.address, visitor.image);
+      for (ImageQuery& query : queries_) {
+        query.address = self.spawn(answer_once, network_);
+        self.send(query.address, query.image);
       }
-      for (; answered_ < visitors_.size(); ++answered_) {
+      for (; answered_ < queries_.size(); ++answered_) {
         Message answer = co_await self.receive(std::chrono::seconds{10});
         if (!answer) break;
-        const auto is_sender = [&answer](const Visitor& one) { return one.address == answer.from(); };
-        std::find_if(visitors_.begin(), visitors_.end(), is_sender)->answer = answer.take();
+        const auto is_sender = [&answer](const ImageQuery& one) { return one.address == answer.from(); };
+        std::find_if(queries_.begin(), queries_.end(), is_sender)->answer = answer.take();
       }
     }
   }
 
   const Network network_;
-  std::vector<Visitor> visitors_;
+  std::vector<ImageQuery> queries_;
   std::size_t answered_ = 0;
-  Address host_ = nobody;
+  Address parent_ = nobody;
   System system_{{.workers = 1, .agents = 64, .caller_works = true}};  // last, because its agents use the rest
 };
 
 std::unique_ptr<Work> spawn(const Params& p, bool shares_network) {
-  auto crowd = std::make_shared<Crowd>(std::size_t(p["agents"]), shares_network);
-  return op([crowd] { return crowd->spawn_and_query(); })
+  auto fixture = std::make_shared<SpawnFixture>(std::size_t(p["agents"]), shares_network);
+  return op([fixture] { return fixture->spawn_and_query(); })
       .items(double(p["agents"]))
-      .expect([crowd](std::size_t answered) { return crowd->problem(answered); });
+      .expect([fixture](std::size_t answered) { return fixture->problem(answered); });
 }
 
 BENCH({.name = "scalability/spawn", .version = 2, .params = grid("agents", {1, 10, 50}), .make = [](const Params& p) {

@@ -18,7 +18,7 @@ using namespace workloads::agents;
 using namespace std::chrono_literals;
 using workloads::now_ns;
 
-constexpr int questions = 200, askers = 20;
+constexpr int service_request_count = 200, client_agent_count = 20;
 
 Agent answer_slowly(Context& self, Connection caller) {
   for (;;) {
@@ -46,9 +46,9 @@ Agent ask(Context& self, std::uint16_t port, int count, int* answered) {
 struct SlowService {
   SlowService() { server.spawn(serve, listener); }
   // Returns the number of requests that were answered.
-  int ask_all(int agents, int each) {
+  int ask_all(int agents, int requests_each) {
     std::vector<int> answered(std::size_t(agents), 0);
-    for (int& count : answered) clients.spawn(ask, listener.port(), each, &count);
+    for (int& count : answered) clients.spawn(ask, listener.port(), requests_each, &count);
     clients.run();
     int sum = 0;
     for (const int count : answered) sum += count;
@@ -58,8 +58,8 @@ struct SlowService {
     const std::uint64_t start_ns = now_ns();
     ask_all(1, 10);
     const std::uint64_t single_ns = now_ns() - start_ns;
-    ask_all(askers, questions / askers);
-    return double(single_ns) * (questions / 10) / double(now_ns() - start_ns - single_ns);
+    ask_all(client_agent_count, service_request_count / client_agent_count);
+    return double(single_ns) * (service_request_count / 10) / double(now_ns() - start_ns - single_ns);
   }
   System server{{.workers = 1, .agents = 256}}, clients{{.workers = 2, .agents = 256}};
   Listener listener{server};
@@ -70,11 +70,13 @@ BENCH({.name = "scalability/waiting/service",
        .metrics = {{.name = "speedup", .unit = "1", .better = Better::more}},
        .make = [](const Params&) -> std::unique_ptr<Work> {
          auto service = std::make_shared<SlowService>();
-         return op([service] { return service->ask_all(askers, questions / askers); })
-             .items(questions)
+         return op([service] {
+                  return service->ask_all(client_agent_count, service_request_count / client_agent_count);
+                })
+             .items(service_request_count)
              .metric("speedup", [service] { return service->speedup(); })
              .expect([](int answered) -> std::string {
-               return answered == questions ? "" : std::to_string(answered) + " questions were answered";
+               return answered == service_request_count ? "" : std::to_string(answered) + " questions were answered";
              });
        }});
 
@@ -104,13 +106,13 @@ struct Sleepers {
   }
   std::uint64_t run_one_second() {
     const std::uint64_t before = woken, start_ns = now_ns();
-    const std::clock_t used = std::clock();
+    const std::clock_t start_cpu = std::clock();
     std::this_thread::sleep_for(1s);
-    core = double(std::clock() - used) * (1e9 / CLOCKS_PER_SEC) / double(now_ns() - start_ns);
+    cpu_fraction = double(std::clock() - start_cpu) * (1e9 / CLOCKS_PER_SEC) / double(now_ns() - start_ns);
     return woken - before;
   }
   std::atomic<std::uint64_t> woken{0};
-  double bytes = 0, core = 0;
+  double bytes = 0, cpu_fraction = 0;
   std::unique_ptr<System> system;  // declared last, because its agents use the other members
 };
 
@@ -124,7 +126,7 @@ BENCH({.name = "scalability/waiting/timers",
          return op([sleepers] { return sleepers->run_one_second(); })
              .items(Sleepers::count)
              .metric("resident", [sleepers] { return sleepers->bytes; })
-             .metric("core", [sleepers] { return sleepers->core; })
+             .metric("core", [sleepers] { return sleepers->cpu_fraction; })
              .expect([](std::uint64_t woken) -> std::string {
                return woken > 700 && woken < 1300 ? "" : std::to_string(woken) + " agents woke in a second; want 1000";
              });

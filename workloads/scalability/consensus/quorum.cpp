@@ -1,4 +1,4 @@
-// Simulates honest and two-faced participants (participant.h) on a network that runs in virtual time.
+// Simulates honest participants (participant.h) and two-faced (Byzantine) ones on a network that runs in virtual time.
 #include "workloads/runtime/agreement/participant.h"
 #include "workloads/scalability/consensus/network.h"
 #include "workloads/scalability/consensus/protocols.h"
@@ -7,7 +7,8 @@ namespace workloads::swarm::consensus {
 namespace {
 
 struct QuorumSimulation final : Table {
-  explicit QuorumSimulation(const ConsensusPlan& wanted) : plan(wanted), network(wanted.loss, wanted.seed) {}
+  explicit QuorumSimulation(const ConsensusPlan& requested)
+      : plan(requested), network(requested.loss, requested.seed) {}
   unsigned participants() const override { return plan.participants; }
   std::uint64_t timeout_us() const override { return 20'000; }
   // The proposer is pseudo-random, so that colluding participants can't hold consecutive rounds.
@@ -30,12 +31,12 @@ struct QuorumSimulation final : Table {
   }
 
   void decided(std::uint32_t value, int round) override {
-    minutes.note(value, is_a_proposal(value), unsigned(round) + 1, network.now_us());
+    decision_log.note(value, is_a_proposal(value), unsigned(round) + 1, network.now_us());
   }
 
   const ConsensusPlan& plan;
   Network network;
-  Minutes minutes;
+  Minutes decision_log;
 };
 
 // A colluding participant. It proposes different values to the two halves of the group, and votes for an accomplice's
@@ -45,8 +46,8 @@ class TwoFaced {
  public:
   TwoFaced(QuorumSimulation& simulation, unsigned id) : simulation_(simulation), id_(id) {}
   void receive(const Letter& message) {
-    if (message.round < next_ || message.kind > precommit) return;
-    next_ = message.round + 1;
+    if (message.round < next_round_ || message.kind > precommit) return;
+    next_round_ = message.round + 1;
     const unsigned proposer = simulation_.proposer(message.round);
     const bool is_accomplice = simulation_.faulty(proposer);
     const std::uint32_t even = is_accomplice ? proposer + 1 : message.value;
@@ -68,7 +69,7 @@ class TwoFaced {
   }
   QuorumSimulation& simulation_;
   unsigned id_;
-  int next_ = 0;
+  int next_round_ = 0;
 };
 
 }  // namespace
@@ -85,7 +86,7 @@ Decision decide_by_quorum(const ConsensusPlan& plan) {
   if (plan.fault == Fault::two_faced && simulation.faulty(simulation.proposer(0)))
     two_faced[simulation.proposer(0)].receive({});
   Letter message;
-  while (simulation.minutes.decision.decided < plan.participants - plan.faulty &&
+  while (simulation.decision_log.decision.decided < plan.participants - plan.faulty &&
          simulation.network.next(message, minute_us)) {
     if (!simulation.faulty(message.to)) {
       honest[message.to].receive(message);
@@ -93,8 +94,8 @@ Decision decide_by_quorum(const ConsensusPlan& plan) {
       two_faced[message.to].receive(message);
     }
   }
-  simulation.minutes.decision.letters = simulation.network.letters();
-  return simulation.minutes.decision;
+  simulation.decision_log.decision.letters = simulation.network.letters();
+  return simulation.decision_log.decision;
 }
 
 }  // namespace workloads::swarm::consensus
