@@ -11,7 +11,7 @@ from pathlib import Path
 EVERYTHING = re.compile(r"(^|/)(CMakeLists\.txt|CMakePresets\.json|[^/]*\.cmake|package(-lock)?\.json|conftest\.py)$"
                         r"|^scripts/(build|setup|test|packages\.txt|run_tests\.py|affected\.py)$|^harness/store/schema/")
 TEST = re.compile(r"(^|/)(test_[^/]*\.py|[^/]*\.test\.(cpp|mjs))$")
-NOT_LINKED = re.compile(r"\.(test|bench|peer)\.cpp$")  # these don't implement the header of the same name
+NOT_AN_IMPLEMENTATION = re.compile(r"\.(test|bench|peer)\.cpp$")  # these don't implement the header of the same name
 STYLE = "scripts/test_tidy.py"  # reads every file
 
 
@@ -27,7 +27,7 @@ def changed_files(root: Path) -> list[str]:
     return sorted({*git(root, "diff", "--name-only", base), *git(root, "ls-files", "--others", "--exclude-standard")})
 
 
-class Links:
+class DependencyGraph:
     """The direct dependencies of each file in the tree."""
 
     def __init__(self, texts: dict[str, str]):
@@ -35,17 +35,17 @@ class Links:
         self.parts: dict[tuple[str, str], list[str]] = {}  # the files that implement each header, by folder and stem
         self.modules: dict[str, list[str]] = {}  # Python files, by module name
         self.commands: dict[str, str] = {}
-        self.in_module = {path for path in texts if path.endswith(".cpp") and path.startswith(("kernels/", "workloads/", "harness/bench/"))
-                          and not re.search(r"(\.test|\.peer|\.native\.bench|native_main|_host)\.cpp$", path)}
+        self.wasm_sources = {path for path in texts if path.endswith(".cpp") and path.startswith(("kernels/", "workloads/", "harness/bench/"))
+                             and not re.search(r"(\.test|\.peer|\.native\.bench|native_main|_host)\.cpp$", path)}
         for path, text in texts.items():
             file = Path(path)
-            if file.suffix == ".cpp" and not NOT_LINKED.search(path):
+            if file.suffix == ".cpp" and not NOT_AN_IMPLEMENTATION.search(path):
                 self.parts.setdefault((str(file.parent), file.name.split(".")[0]), []).append(path)
                 self.commands |= {name: path for name in re.findall(r'^VERB\("(\w+)"', text, re.MULTILINE)}
             elif file.suffix == ".py":
                 self.modules.setdefault(file.stem, []).append(path)
 
-    def of(self, path: str) -> set[str]:
+    def dependencies_of(self, path: str) -> set[str]:
         text, file = self.texts.get(path, ""), Path(path)
         found: set[str] = set()
         if file.suffix in (".h", ".cpp"):
@@ -61,7 +61,7 @@ class Links:
             for name in re.findall(r"""["'](\.{1,2}/[^"']+\.mjs)["']""", text):
                 found.add(str((Path("/") / file.parent / name).resolve().relative_to("/")))
             if "build/wasm" in text:
-                found |= self.in_module
+                found |= self.wasm_sources
         return found & self.texts.keys()
 
 
@@ -70,18 +70,18 @@ def affected(texts: dict[str, str], changed: list[str]) -> list[str]:
     tests = sorted(path for path in texts if TEST.search(path))
     if any(EVERYTHING.search(path) for path in changed):
         return tests
-    links = Links(texts)
-    leads_here: dict[str, set[str]] = {}
+    graph = DependencyGraph(texts)
+    dependents: dict[str, set[str]] = {}
     for path in texts:
-        for to in links.of(path):
-            leads_here.setdefault(to, set()).add(path)
+        for to in graph.dependencies_of(path):
+            dependents.setdefault(to, set()).add(path)
     distance = {path: 0 for path in changed}
-    waiting = deque(changed)
-    while waiting:
-        path = waiting.popleft()
-        for user in leads_here.get(path, set()) - distance.keys():
+    queue = deque(changed)
+    while queue:
+        path = queue.popleft()
+        for user in dependents.get(path, set()) - distance.keys():
             distance[user] = distance[path] + 1
-            waiting.append(user)
+            queue.append(user)
     # A file that isn't source code, such as an asset, affects the tests in its folder.
     for path in changed:
         if path not in texts:

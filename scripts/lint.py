@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Runs each language's linters and type checkers on the files that are new since the commit SINCE.
 
-Which tool checks which files:
+The files are chosen as follows:
   1. A file is new unless it existed in SINCE, or git finds that it was moved or copied from a file that did. Uncommitted files count, too.
   2. flake8, eslint and shellcheck read all new files, tests included.
   3. mypy and tsc read new sources, without tests.
@@ -29,7 +29,7 @@ CHECKS = ("-*,bugprone-*,-bugprone-easily-swappable-parameters,-bugprone-narrowi
 TSC = ("node_modules/.bin/tsc", "--noEmit", "--allowJs", "--checkJs", "--target", "es2022", "--module", "nodenext", "--skipLibCheck")
 # These scripts have no type annotations, or import scripts that have none. Their public API is typed in workloads/runtime/js/index.d.ts.
 UNTYPED = re.compile(r"^(workloads/(runtime/js|wasm)|packaging|ci/studies/fixture|harness/languages/javascript/hooks)/")
-TIDY_MOST = 20  # the tests must finish within 25 minutes
+MAX_TIDY_FILES = 20  # the tests must finish within 25 minutes
 ESLINT_CACHE = "--cache", "--cache-strategy=content", "--cache-location=build/eslint/"
 FLAKE8 = "--max-line-length=160", "--extend-ignore=E731,W503"
 
@@ -64,25 +64,25 @@ def language(root: Path, path: str) -> str:
 
 def commands(files: dict[str, str], changed: set[str], tidy_all: bool) -> dict[str, list[str]]:
     """Returns the command for each checker, keyed by name. `files` maps each new file to its language."""
-    def of(kind: str, tests: bool = True) -> list[str]:
-        return [path for path, its in files.items() if its == kind and (tests or not TEST.search(path))]
+    def files_of(kind: str, tests: bool = True) -> list[str]:
+        return [path for path, file_kind in files.items() if file_kind == kind and (tests or not TEST.search(path))]
 
-    compiled = [path for path in of(".cpp") if not path.startswith("fuzz/") and (tidy_all or path in changed)]
-    compiled = compiled if tidy_all else compiled[:TIDY_MOST]
+    compiled = [path for path in files_of(".cpp") if not path.startswith("fuzz/") and (tidy_all or path in changed)]
+    compiled = compiled if tidy_all else compiled[:MAX_TIDY_FILES]
     found = {
-        "flake8": (["flake8", *FLAKE8], of(".py")),
-        "shellcheck": (["shellcheck"], of(".sh")),
-        "eslint": (["node_modules/.bin/eslint", "--config", "eslint.config.mjs", *ESLINT_CACHE], of(".mjs")),
-        "mypy": (["mypy", "--ignore-missing-imports", "--follow-imports=silent", "--cache-dir=build/mypy"], of(".py", tests=False)),
-        "tsc": ([*TSC], [path for path in of(".mjs", tests=False) if not UNTYPED.search(path)]),
-        "tsc, without annotations": ([*TSC, "--types", "node", "--strict", "false"], [path for path in of(".mjs", tests=False) if UNTYPED.search(path)]),
+        "flake8": (["flake8", *FLAKE8], files_of(".py")),
+        "shellcheck": (["shellcheck"], files_of(".sh")),
+        "eslint": (["node_modules/.bin/eslint", "--config", "eslint.config.mjs", *ESLINT_CACHE], files_of(".mjs")),
+        "mypy": (["mypy", "--ignore-missing-imports", "--follow-imports=silent", "--cache-dir=build/mypy"], files_of(".py", tests=False)),
+        "tsc": ([*TSC], [path for path in files_of(".mjs", tests=False) if not UNTYPED.search(path)]),
+        "tsc, without annotations": ([*TSC, "--types", "node", "--strict", "false"], [path for path in files_of(".mjs", tests=False) if UNTYPED.search(path)]),
         "clang-tidy": (["clang-tidy-14", "--quiet", "-p", "build/release/lint", "--warnings-as-errors=*", f"--checks={CHECKS}",
                         "--extra-arg=-Wno-everything"], compiled),
     }
     return {name: [*command, *paths] for name, (command, paths) in found.items() if paths}
 
 
-def without_compiled_headers(build: Path) -> None:
+def write_commands_without_pch(build: Path) -> None:
     """Writes a copy of the build's compile commands without precompiled headers, because clang cannot read those of g++."""
     if not build.exists():
         raise FileNotFoundError(f"clang-tidy needs {build.relative_to(ROOT)}, which isn't there: run scripts/build release")
@@ -98,7 +98,7 @@ def run(command: list[str]) -> str:
     return "" if done.returncode == 0 else done.stdout + done.stderr
 
 
-def with_headers(root: Path, path: str) -> dict[str, str]:
+def source_with_headers(root: Path, path: str) -> dict[str, str]:
     """Returns the texts of a source and of all the project's headers that it includes, by path."""
     texts: dict[str, str] = {}
     waiting = [root / path]
@@ -110,7 +110,7 @@ def with_headers(root: Path, path: str) -> dict[str, str]:
     return texts
 
 
-def run_once(command: list[str], inputs: object, passed: Path) -> str:
+def run_unless_cached(command: list[str], inputs: object, passed: Path) -> str:
     """Like run(), but skips a command that has passed with the same inputs. The folder `passed` has a file for each such run."""
     record = passed / hashlib.sha256(json.dumps([command, inputs], sort_keys=True).encode()).hexdigest()
     problems = "" if record.exists() else run(command)
@@ -122,10 +122,11 @@ def run_once(command: list[str], inputs: object, passed: Path) -> str:
 
 def clang_tidy_jobs(command: list[str], build: Path) -> list[Callable[[], str]]:
     """Splits the command into one job for each file, so that they can run in parallel and be skipped one by one."""
-    without_compiled_headers(build)
+    write_commands_without_pch(build)
     options, paths = [word for word in command if not word.endswith(".cpp")], [word for word in command if word.endswith(".cpp")]
     compilations = {entry["file"]: entry["command"] for entry in compile_commands(build)}
-    return [partial(run_once, [*options, path], [compilations.get(str(ROOT / path)), with_headers(ROOT, path)], build / "lint/passed") for path in paths]
+    return [partial(run_unless_cached, [*options, path], [compilations.get(str(ROOT / path)), source_with_headers(ROOT, path)], build / "lint/passed")
+            for path in paths]
 
 
 def lint(tidy_all: bool = False) -> dict[str, str]:
@@ -136,7 +137,7 @@ def lint(tidy_all: bool = False) -> dict[str, str]:
     jobs = {name: clang_tidy_jobs(command, ROOT / "build/release") if name == "clang-tidy" else [partial(run, command)]
             for name, command in chosen.items()}
     with ThreadPoolExecutor(2) as pool:
-        started = {name: [pool.submit(job) for job in its_jobs] for name, its_jobs in jobs.items()}
+        started = {name: [pool.submit(job) for job in checker_jobs] for name, checker_jobs in jobs.items()}
         return {name: "".join(future.result() for future in futures) for name, futures in started.items()}
 
 

@@ -13,7 +13,7 @@ ROOT = Path(__file__).resolve().parent.parent
 PAGE = ROOT / "docs/commands.md"
 
 
-def printed(program: Path, *arguments: str) -> str:
+def output_of(program: Path, *arguments: str) -> str:
     """Returns the program's output, formatted for a fixed width of 100 columns."""
     return subprocess.run([program, *arguments], capture_output=True, text=True, check=True, env={"COLUMNS": "100"}).stdout
 
@@ -21,7 +21,7 @@ def printed(program: Path, *arguments: str) -> str:
 def commands(program: Path) -> str:
     """Returns the command list of `swarmperf --help` as a table: a heading for each task, followed by examples with their descriptions."""
     rows = ["| command | what it does |", "|---|---|"]
-    for line in printed(program, "--help").split("[OPTIONS]\n")[1].split("\nThe arguments")[0].splitlines():
+    for line in output_of(program, "--help").split("[OPTIONS]\n")[1].split("\nThe arguments")[0].splitlines():
         if entry := re.match(r"  (\S.*?)\s{2,}(\S.*)", line):
             rows.append(f"| `{entry[1]}` | {entry[2]} |".replace(" | man -l -`", "`"))
         elif line.startswith("   "):
@@ -35,7 +35,7 @@ def commands(program: Path) -> str:
 
 def exit_codes(program: Path) -> str:
     """Returns the EXIT STATUS section of the man page as a table."""
-    section = printed(program, "man").split(".SH EXIT STATUS\n")[1].split(".SH")[0].replace("\\-", "-")
+    section = output_of(program, "man").split(".SH EXIT STATUS\n")[1].split(".SH")[0].replace("\\-", "-")
     found = re.findall(r"^\.TP\n\\fB(\d+)\\fR\n(.*)$", section, re.MULTILINE)
     return "\n".join(["| exit | meaning |", "|---|---|", *(f"| {code} | {text} |" for code, text in found)])
 
@@ -86,8 +86,8 @@ def keys() -> dict[str, tuple[str, str]]:
              r'(?:, (?!parse_)((?:[^(){},]|\{[^}]*\}|\([^)]*\))*))?(?:, (parse_\w+))?\)')
     for function, section in sections.items():
         body = re.split(rf"^\S.*\b{function}\([^{{]*\{{$", text, flags=re.MULTILINE)[1].split("\n}\n")[0]
-        for way, key, value, parse in re.findall(calls, body):
-            kind = KINDS[parse or way]
+        for method, key, value, parse in re.findall(calls, body):
+            kind = KINDS[parse or method]
             found[f"{section}.{key}"] = kind, default(kind, value)
     return found
 

@@ -26,9 +26,9 @@ def build(tmp_path):
     os.utime(tmp_path / "scripts/packages.txt", (1000, 1000))
     shutil.copy(SCRIPTS / "build", tmp_path / "scripts")
 
-    def call(wanted):
+    def call(target):
         (tmp_path / "called").write_text("")
-        subprocess.run([tmp_path / "scripts/build", wanted], env=os.environ | {"PATH": f"{tmp_path}/bin:/usr/bin:/bin"}, check=True)
+        subprocess.run([tmp_path / "scripts/build", target], env=os.environ | {"PATH": f"{tmp_path}/bin:/usr/bin:/bin"}, check=True)
         return (tmp_path / "called").read_text().splitlines()
     return call
 

@@ -33,15 +33,15 @@ def test_an_old_file_that_was_rewritten_and_moved_is_not_new(tmp_path, monkeypat
 
 
 def test_the_shebang_gives_the_language_of_a_script_without_an_extension(tmp_path):
-    for name, text, its in ("a", "#!/usr/bin/env bash\n", ".sh"), ("b", "#!/usr/bin/env python3\n", ".py"), ("c", "words\n", ""), ("d.mjs", "", ".mjs"):
+    for name, text, expected in ("a", "#!/usr/bin/env bash\n", ".sh"), ("b", "#!/usr/bin/env python3\n", ".py"), ("c", "words\n", ""), ("d.mjs", "", ".mjs"):
         (tmp_path / name).write_text(text)
-        assert lint.language(tmp_path, name) == its
+        assert lint.language(tmp_path, name) == expected
 
 
 def test_type_checkers_skip_tests_and_clang_tidy_skips_unchanged_files():
     files = {"test_a.py": ".py", "a.py": ".py", "a.test.mjs": ".mjs", "a.cpp": ".cpp", "b.cpp": ".cpp", "fuzz/c.cpp": ".cpp"}
-    last = {name: [word for word in command if word in files] for name, command in lint.commands(files, {"b.cpp"}, False).items()}
-    assert last == {"flake8": ["test_a.py", "a.py"], "eslint": ["a.test.mjs"], "mypy": ["a.py"], "clang-tidy": ["b.cpp"]}
+    checked_files = {name: [word for word in command if word in files] for name, command in lint.commands(files, {"b.cpp"}, False).items()}
+    assert checked_files == {"flake8": ["test_a.py", "a.py"], "eslint": ["a.test.mjs"], "mypy": ["a.py"], "clang-tidy": ["b.cpp"]}
     assert "a.cpp" in lint.commands(files, set(), True)["clang-tidy"]
 
 

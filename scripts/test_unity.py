@@ -21,19 +21,19 @@ cmake_language(DEFER CALL unity some)
 
 def test_no_batch_has_sources_with_conflicting_names(tmp_path):
     twice = "namespace {\n\nint twice(int n) { return 2 * n; }\n\n}  // namespace\n"
-    meet = {f"defines_{i}.cpp": f"{twice}int f{i}(int n) {{ return twice(n); }}\n" for i in range(9)}
-    meet["calls.cpp"] = "int twice(long n);\nint g() { return twice(1); }\n"  # in a shared batch, g() would call twice(int) instead
-    meet["second.cpp"] = "namespace {\n\nconstexpr int once = 1, twice = 2, more = 3;\n\n}  // namespace\nint s() { return once + twice + more; }\n"
-    own = {f"own_{i}.cpp": f"namespace a::own_{i}_verb {{\n{twice}}}\n" for i in range(9)}
+    conflicting = {f"defines_{i}.cpp": f"{twice}int f{i}(int n) {{ return twice(n); }}\n" for i in range(9)}
+    conflicting["calls.cpp"] = "int twice(long n);\nint g() { return twice(1); }\n"  # in a shared batch, g() would call twice(int) instead
+    conflicting["second.cpp"] = "namespace {\n\nconstexpr int once = 1, twice = 2, more = 3;\n\n}  // namespace\nint s() { return once + twice + more; }\n"
+    namespaced = {f"own_{i}.cpp": f"namespace a::own_{i}_verb {{\n{twice}}}\n" for i in range(9)}
     others = {f"other_{i}.cpp": f"// twice()\nint h{i}(int twice) {{ return twice; }}\n" for i in range(9)}
     others |= {f"defined_{i}.cpp": f"int d{i}() {{ return X; }}\n" for i in (1, 2)}
-    for name, text in {**meet, **own, **others, "CMakeLists.txt": PROJECT}.items():
+    for name, text in {**conflicting, **namespaced, **others, "CMakeLists.txt": PROJECT}.items():
         (tmp_path / name).write_text(text)
     build = tmp_path / "build/release"
     subprocess.run(["cmake", "-G", "Ninja", "-DSWARMPERF_UNITY=ON", "-S", tmp_path, "-B", build], check=True, capture_output=True)
-    assert sorted(Path(entry["file"]).name for entry in compile_commands(build)) == sorted({**meet, **own, **others})
+    assert sorted(Path(entry["file"]).name for entry in compile_commands(build)) == sorted({**conflicting, **namespaced, **others})
     batches = [file.read_text() for file in (build / "batches").iterdir()]
-    assert all(sum(f'"{name}"' in batch for name in meet) <= 1 for batch in batches)
+    assert all(sum(f'"{name}"' in batch for name in conflicting) <= 1 for batch in batches)
     assert max(batch.count("#include") for batch in batches) > 3, "what cannot meet is compiled together"
     assert '#include "defined_1.cpp"\n#include "defined_2.cpp"\n' in batches, "whose definitions are the same"
     subprocess.run(["cmake", "--build", build], check=True, capture_output=True)
